@@ -47,10 +47,12 @@ export function intervene(world: InterventionHost, intervention: WorldInterventi
 
 /** A message on a stream brings all before it. */
 function deliverNext({ queue, streams, nowUs }: InterventionHost, message: number): void {
-  const isIt = (slot: number): boolean => queue.kind[slot] === EventKind.deliver && queue.number[slot] === message
-  const slot = queue.waiting.find(isIt)
-  if (slot !== undefined) {
-    queue.hurry(slot, nowUs)
+  // Of a message and its copy, the one that would have come first.
+  const [event] = queue.waiting
+    .filter(({ kind, number }) => kind === EventKind.deliver && number === message)
+    .sort((one, other) => one.atUs - other.atUs)
+  if (event !== undefined) {
+    queue.hurry(event, nowUs)
     return
   }
   for (const { pipes } of streams.all) {

@@ -6,6 +6,7 @@ import { worldOptions } from './checked-options.ts'
 import type { ContextHost } from './process/context.ts'
 import { Delivery } from './delivery/delivery.ts'
 import { EventKind, EventQueue } from './events/event-queue.ts'
+import type { QueuedEvent } from './events/queued-event.ts'
 import { FaultDriver } from './fault-driver.ts'
 import { Forks, type WorldIntervention } from './delivery/forks.ts'
 import { type Handler, Handlers } from './process/handlers.ts'
@@ -19,7 +20,7 @@ import { Network, type FateRecord } from './network/network.ts'
 import { SimulatedNode, OutputKind, type NodeSpec } from './node/node.ts'
 import { Outputs } from './process/outputs.ts'
 import { Processes } from './process/processes.ts'
-import { randomStream } from './random/random.ts'
+import { nodeStream } from './random/random.ts'
 import { HistoryBook, TraceHash, TraceRecorder, type EventDetails } from './events/run-record.ts'
 import type { Packet, RuleVerdict } from './delivery/rules.ts'
 import { endStandstill, MOST_EVENTS_AT_ONCE } from './standstill.ts'
@@ -109,7 +110,7 @@ export class World implements ContextHost {
   /** Carries out every event up to a moment, then stands at it. `until` may end it earlier. */
   run(untilMs: Millis, until?: () => boolean): void {
     const untilUs = Math.round(untilMs * 1000)
-    while (this.queue.length > 0 && this.queue.nextAtUs <= untilUs) {
+    while (this.queue.hasDue(untilUs)) {
       this.step()
       if (until !== undefined && until()) return
     }
@@ -118,7 +119,7 @@ export class World implements ContextHost {
 
   /** Carries out events until the one with this number has happened: a break point. False where the run has no such event. */
   runToEvent(number: number, untilMs: Millis): boolean {
-    while (this.hash.events < number && this.queue.length > 0 && this.queue.nextAtUs <= untilMs * 1000) this.step()
+    while (this.hash.events < number && this.queue.hasDue(untilMs * 1000)) this.step()
     return this.hash.events >= number
   }
 
@@ -127,34 +128,27 @@ export class World implements ContextHost {
     const { queue } = this
     if (queue.length === 0) return
     if (this.hash.events >= this.forks.nextAfter && this.forks.carryOut()) return
-    const slot = queue.pop()
-    const node = this.nodes[queue.node[slot]!]
-    if (queue.poppedAtUs !== this.nowUs) {
-      this.nowUs = queue.poppedAtUs
+    const event = queue.pop()
+    const node = event.node < 0 ? undefined : this.nodes[event.node]
+    if (event.atUs !== this.nowUs) {
+      this.nowUs = event.atUs
       this.eventsNow = 0
     } else if (++this.eventsNow > MOST_EVENTS_AT_ONCE && node?.up === true) {
       this.eventsNow = 0
-      endStandstill(this, node, slot)
+      endStandstill(this, node, event)
       return
     }
-    if (node !== undefined && (node.paused || node.slowByUs > 0) && this.processes.putOff(node, slot)) return
-    const kind = queue.kind[slot]!
-    const incarnation = queue.incarnation[slot]!
-    const peer = queue.peer[slot]!
-    const number = queue.number[slot]!
-    const cause = queue.cause[slot]!
-    const body = queue.body[slot]
-    queue.free(slot)
+    if (node !== undefined && (node.paused || node.slowByUs > 0) && this.processes.putOff(node, event)) return
+    const { kind, incarnation, number, cause, body } = event
+    if (kind === EventKind.deliver) this.delivery.deliver(node!, this.nodes[event.peer]!, event)
+    else if (kind === EventKind.synced) this.outputs.synced(node!, incarnation, cause)
+    else if (kind === EventKind.timer) this.timers.fire(node!, incarnation, number, body)
+    else this.carryOutRare(event, node)
+    queue.free(event)
+  }
+
+  private carryOutRare({ kind, incarnation, number, cause, body }: QueuedEvent, node: SimulatedNode | undefined): void {
     switch (kind) {
-      case EventKind.deliver:
-        this.delivery.deliver(node!, this.nodes[peer]!, incarnation, number, cause, body as Tagged)
-        break
-      case EventKind.timer:
-        this.timers.fire(node!, incarnation, number, body)
-        break
-      case EventKind.synced:
-        this.outputs.synced(node!, incarnation, cause)
-        break
       case EventKind.start:
         this.processes.startIfDue(node!, incarnation, body)
         break
@@ -260,7 +254,7 @@ export class World implements ContextHost {
     more?: EventDetails,
   ): number {
     this.hash.add(this.nowUs, kind, node === undefined ? 4095 : node.index, labelNumber, number)
-    if (this.recorder !== undefined) this.recordTrace(kind, node, peer, { label, cause, body, ...more }, number)
+    if (this.recorder !== undefined) this.recordTrace(kind, node, peer, label, number, cause, body, more)
     return this.hash.events
   }
 
@@ -268,8 +262,11 @@ export class World implements ContextHost {
     kind: number,
     node: SimulatedNode | undefined,
     peer: SimulatedNode | undefined,
-    details: EventDetails & { readonly label: string; readonly cause: number; readonly body: unknown },
+    label: string,
     number: number,
+    cause: number,
+    body: unknown,
+    more: EventDetails | undefined,
   ): void {
     this.recorder!.add(kind, {
       number: this.hash.events,
@@ -277,7 +274,10 @@ export class World implements ContextHost {
       node: node?.id,
       peer: peer?.id,
       ...(isOfMessage(kind) ? { message: number } : {}),
-      ...details,
+      label,
+      cause,
+      body,
+      ...more,
     })
   }
 
@@ -321,12 +321,13 @@ export class World implements ContextHost {
   send(node: SimulatedNode, to: NodeId, message: Tagged): void {
     this.mustHandle(node)
     const target = this.byId.get(to)
-    if (target === undefined) {
-      this.unknownNodes.set(to, (this.unknownNodes.get(to) ?? 0) + 1)
-      this.note(node, 'no such node', to)
-      return
-    }
-    this.outputs.emit(OutputKind.send, target.index, message)
+    if (target === undefined) this.sendToNobody(node, to)
+    else this.outputs.emit(OutputKind.send, target.index, message)
+  }
+
+  private sendToNobody(node: SimulatedNode, to: NodeId): void {
+    this.unknownNodes.set(to, (this.unknownNodes.get(to) ?? 0) + 1)
+    this.note(node, 'no such node', to)
   }
 
   /** Puts a write, a sync or the end into the list of what the running handler says. */
@@ -357,7 +358,7 @@ export class World implements ContextHost {
   }
 
   randomOf(node: SimulatedNode): Random {
-    return randomStream(this.options.seed, 'node', node.id, node.luck)
+    return nodeStream(this.options.seed, 'node', node.id, node.luck)
   }
 
   buggify(node: SimulatedNode, label: string): boolean {

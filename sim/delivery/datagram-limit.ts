@@ -17,12 +17,14 @@ export class DatagramLimit {
   holds({ id }: Endpoint, type: TypeInfo, message: Tagged): boolean {
     if (message === this.fitting && id.length <= this.nameLength) return true
     if (type.sizes.exceeds(message, mostBytesOf(id))) return false
-    this.held(id, message)
+    this.held(id, type, message)
     return true
   }
 
   /** It came in a datagram from there. */
-  held(sender: string, message: Tagged): void {
+  held(sender: string, type: TypeInfo, message: Tagged): void {
+    // To ask its type is cheaper than to remember it.
+    if (type.sizes.declared !== undefined) return
     this.fitting = message
     this.nameLength = sender.length
   }

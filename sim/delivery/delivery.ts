@@ -3,8 +3,10 @@ import type { Millis, PlainData, Tagged } from '../machine/machine.ts'
 import type { Protocol } from '../machine/protocol.ts'
 import { Clogs } from './clogs.ts'
 import { DatagramLimit } from './datagram-limit.ts'
+import type { DeliveryHost } from './delivery-host.ts'
 import { EventKind, type EventQueue } from '../events/event-queue.ts'
-import { TAKEN_AWAY, type Forks, type MessageFate } from './forks.ts'
+import type { QueuedEvent } from '../events/queued-event.ts'
+import { TAKEN_AWAY, type MessageFate } from './forks.ts'
 import { hashPlain } from '../encoding/hash.ts'
 import { linkLimits } from '../network/link-limits.ts'
 import { draw, finish, mix } from '../random/mix.ts'
@@ -14,44 +16,8 @@ import type { SimulatedNode } from '../node/node.ts'
 import { Parcel, Parcels } from './parcel.ts'
 import { noMessage } from '../machine/promise.ts'
 import { Rules, type Packet } from './rules.ts'
-import type { TraceHash } from '../events/run-record.ts'
 import { Streams, type StreamHost } from './streams.ts'
 import { Kind } from '../events/trace.ts'
-
-/** What delivery needs of the world. */
-export interface DeliveryHost {
-  readonly nowUs: number
-  readonly nowMs: Millis
-  readonly seed: number
-  readonly queue: EventQueue
-  readonly nodes: readonly SimulatedNode[]
-  readonly network: Network
-  readonly hash: TraceHash
-  readonly forks: Forks
-  readonly handlers: {
-    receive(
-      to: SimulatedNode,
-      from: SimulatedNode,
-      type: TypeInfo,
-      message: Tagged,
-      number: number,
-      cause: number,
-    ): void
-    peerChanged(node: SimulatedNode, peer: SimulatedNode, status: 'up' | 'down'): void
-  }
-  record(
-    kind: number,
-    node: SimulatedNode,
-    peer: SimulatedNode,
-    label: string,
-    labelNumber: number,
-    number: number,
-    cause: number,
-    body: unknown,
-    more?: { readonly reason: string; readonly fault: number | undefined },
-  ): number
-  finding(property: string, summary: string, node: SimulatedNode): void
-}
 
 /** Messages on their way, from where they are said to where they are handled. */
 export class Delivery implements StreamHost {
@@ -92,8 +58,9 @@ export class Delivery implements StreamHost {
   /** Puts a message on its way; `cause` is the event in which it was said. */
   dispatch(node: SimulatedNode, to: number, message: Tagged, cause: number): void {
     const target = this.host.nodes[to]!
-    if (typeof message?.type !== 'string') throw noMessage(message, node.id)
-    const type = this.network.typeOf(message)
+    const name = message?.type
+    if (typeof name !== 'string') throw noMessage(message, node.id)
+    const type = this.network.typeNamed(name)
     const number = ++this.messages
     if (this.host.hash.contents !== undefined) this.hashContent(node, type, message)
     if (type.transport === 'local') {
@@ -179,7 +146,21 @@ export class Delivery implements StreamHost {
     cause: number,
   ): void {
     const { network } = this
-    network.decide(node, target, type, message, this.host.nowUs)
+    const isUntouched = network.decide(node, target, type, message, this.host.nowUs)
+    if (isUntouched && !this.packsAll && !network.isClosed(node.index, target.index))
+      this.queue.push(network.arrivalUs, EventKind.deliver, target.index, 0, node.index, number, cause, message, type)
+    else this.meetFate(node, target, type, message, number, cause)
+  }
+
+  private meetFate(
+    node: SimulatedNode,
+    target: SimulatedNode,
+    type: TypeInfo,
+    message: Tagged,
+    number: number,
+    cause: number,
+  ): void {
+    const { network } = this
     const isClosed = network.isClosed(node.index, target.index)
     if (isClosed || network.lost) {
       const [reason, fault] = isClosed ? ['partition'] : ['lost', network.lostBy]
@@ -286,14 +267,19 @@ export class Delivery implements StreamHost {
   }
 
   /** A datagram, or a local message, has arrived: event of kind `deliver`. */
-  deliver(
-    node: SimulatedNode,
-    from: SimulatedNode,
-    incarnation: number,
-    number: number,
-    cause: number,
-    body: Tagged | Parcel,
-  ): void {
+  deliver(node: SimulatedNode, from: SimulatedNode, event: QueuedEvent): void {
+    const { type, number, cause, body } = event
+    const { forks, hash, handlers } = this.host
+    const isOpen = node.up && node.protocol === undefined && !this.network.isClosed(from.index, node.index)
+    if (type !== undefined && isOpen && hash.events < forks.nextMessageAfter) {
+      this.datagrams.held(from.id, type, body as Tagged)
+      handlers.receive(node, from, type, body as Tagged, number, cause)
+    } else this.deliverUnlessHindered(node, from, event)
+  }
+
+  private deliverUnlessHindered(node: SimulatedNode, from: SimulatedNode, event: QueuedEvent): void {
+    const { incarnation, number, cause } = event
+    const body = event.body as Tagged | Parcel
     const message = this.parcels === undefined ? (body as Tagged) : this.unpack(node, from, body, number, cause)
     if (message === undefined) return
     const type = this.network.typeOf(message)
@@ -307,7 +293,7 @@ export class Delivery implements StreamHost {
     if (hash.events >= forks.nextMessageAfter && type.transport !== 'local') {
       if (this.forked(node, from, message, number, cause, body)) return
     }
-    if (type.transport === 'datagram') this.datagrams.held(from.id, message)
+    if (type.transport === 'datagram') this.datagrams.held(from.id, type, message)
     this.receive(node, from, type, message, number, cause)
   }
 

@@ -36,10 +36,8 @@ export function messagesUnderWay({ queue, nodes, streams, delivery }: MessageHos
   ): void =>
     void found.push({ number, cause, from, to, message: body instanceof Parcel ? body.message : (body as Tagged) })
   // What came to a paused node waits there.
-  for (const slot of [...queue.waiting, ...nodes.flatMap(({ held }) => held)]) {
-    if (queue.kind[slot] !== EventKind.deliver) continue
-    const [number, cause] = [queue.number[slot]!, queue.cause[slot]!]
-    add(nodes[queue.peer[slot]!]!, nodes[queue.node[slot]!]!, queue.body[slot], { number, cause })
+  for (const event of [...queue.waiting, ...nodes.flatMap(({ held }) => held)]) {
+    if (event.kind === EventKind.deliver) add(nodes[event.peer]!, nodes[event.node]!, event.body, event)
   }
   for (const datagram of delivery.clogs.all) add(datagram.from, datagram.to, datagram.body, datagram)
   for (const { pipes, ends } of streams.all) {

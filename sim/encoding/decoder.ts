@@ -50,11 +50,15 @@ const knownNames: string[] = Array.from({ length: KNOWN_MASK + 1 }, () => '')
 class Reader {
   offset = 0
   private readonly bytes: Uint8Array
-  private readonly view: DataView
+  private numbers: DataView | undefined
 
   constructor(bytes: Uint8Array) {
     this.bytes = bytes
-    this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
+  }
+
+  /** Most data needs none. */
+  private get view(): DataView {
+    return (this.numbers ??= new DataView(this.bytes.buffer, this.bytes.byteOffset, this.bytes.byteLength))
   }
 
   value(depth: number): PlainData {

@@ -99,30 +99,17 @@ class Writer {
   value(value: unknown, depth: number): void {
     if (depth > MAX_DEPTH) throw new TypeError(`data nested more than ${MAX_DEPTH} deep cannot be encoded`)
     this.reserve(10)
-    switch (typeof value) {
-      case 'string':
-        this.string(value)
-        break
-      case 'number':
-        this.number(value)
-        break
-      case 'boolean':
-        this.byte(value ? TRUE : FALSE)
-        break
-      case 'undefined':
-        this.byte(UNDEFINED)
-        break
-      case 'bigint':
-        this.byte(BIGINT)
-        this.string(value.toString(16))
-        break
-      case 'object':
-        if (value === null) this.byte(NULL)
-        else this.object(value, depth)
-        break
-      default:
-        throw new TypeError(`a ${typeof value} cannot be encoded`)
-    }
+    // A switch would have V8 make the name of the type, and compare that.
+    if (typeof value === 'number') this.number(value)
+    else if (typeof value === 'string') this.string(value)
+    else if (value === null) this.byte(NULL)
+    else if (typeof value === 'object') this.object(value, depth)
+    else if (typeof value === 'boolean') this.byte(value ? TRUE : FALSE)
+    else if (value === undefined) this.byte(UNDEFINED)
+    else if (typeof value === 'bigint') {
+      this.byte(BIGINT)
+      this.string(value.toString(16))
+    } else throw new TypeError(`a ${typeof value} cannot be encoded`)
   }
 
   /** Of an array, an object, a map or a set. */
@@ -132,12 +119,13 @@ class Writer {
   }
 
   private number(value: number): void {
-    if (!Number.isSafeInteger(value) || Object.is(value, -0)) {
+    if (value > 0 && (value & 127) === value) this.byte(SMALL_INTEGER | value)
+    else if (!Number.isSafeInteger(value) || Object.is(value, -0)) {
       this.byte(FLOAT)
       this.numbers.setFloat64(this.length, Number.isNaN(value) ? NaN : value)
       this.length += 8
-    } else if (value >= 0 && value < 128) {
-      this.byte(SMALL_INTEGER | value)
+    } else if (value === 0) {
+      this.byte(SMALL_INTEGER)
     } else {
       this.byte(value < 0 ? NEGATIVE : INTEGER)
       this.varint(Math.abs(value))
@@ -223,7 +211,7 @@ class Writer {
     this.reserve(8)
     let rest = value
     while (rest >= 128) {
-      this.byte(128 | (rest % 128))
+      this.byte(128 | (rest & 127))
       rest = Math.floor(rest / 128)
     }
     this.byte(rest)

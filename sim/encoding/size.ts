@@ -12,7 +12,7 @@ const MOST_BYTES_OF_A_UNIT = 3
 
 /** How large the messages of one type are: as the type declares, or else as their encoding is long. */
 export class Sizes {
-  private readonly declared: ((message: Tagged) => number) | undefined
+  readonly declared: ((message: Tagged) => number) | undefined
 
   /** `declared`: what the type says. */
   constructor(declared: ((message: Tagged) => number) | undefined) {

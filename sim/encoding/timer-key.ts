@@ -5,7 +5,10 @@ const PLAIN = /^[\w .:-]*$/
 
 /** What tells a timer from others of its node: its name, or its record written out, whatever the order of its fields. */
 export function timerKey(timer: TimerName): string {
-  if (typeof timer === 'string') return timer
+  return typeof timer === 'string' ? timer : recordKey(timer)
+}
+
+function recordKey(timer: TimerName): string {
   // The same text as JSON.stringify of the sorted record, without making that record: requests arm and cancel many.
   const fields = timer as unknown as Readonly<Record<string, unknown>>
   let text = ''
@@ -36,11 +39,15 @@ export function timerDelayUs(
   key: string,
   draws: number,
 ): number {
-  if (typeof after === 'number') return toUs(after)
-  return within(draw(mix(mixText(luck, key), draws), 0), toUs(after[0]), toUs(after[1]))
+  return typeof after === 'number' ? toUs(after) : drawnDelayUs(after, mixText(luck, key), draws)
 }
 
-function toUs(ms: Millis): number {
+/** The same for who has kept the timer's own luck: that of the node, mixed with its key. */
+export function drawnDelayUs(range: readonly [min: Millis, max: Millis], ownLuck: number, draws: number): number {
+  return within(draw(mix(ownLuck, draws), 0), toUs(range[0]), toUs(range[1]))
+}
+
+export function toUs(ms: Millis): number {
   if (!(ms >= 0 && ms < 1e12)) throw new RangeError(`a timer needs a time from 0 ms up, not ${ms}`)
   return Math.round(ms * 1000)
 }

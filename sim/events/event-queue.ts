@@ -1,5 +1,9 @@
 import type { Endpoint } from '../network/endpoint.ts'
 import type { Fault } from '../faults/faults.ts'
+import type { TypeInfo } from '../network/network.ts'
+import { EventHeap } from './event-heap.ts'
+import { precedes, type QueuedEvent } from './queued-event.ts'
+import { TimingWheel, WHEEL_SPAN_US } from './timing-wheel.ts'
 
 /** What an event is; the values are part of the trace hash. */
 export const EventKind = {
@@ -34,49 +38,34 @@ interface Armed {
   readonly cause: number
 }
 
-/**
- * Pending events in the order of (time, sequence): a binary heap in typed arrays, with the payload in pooled columns,
- * so that pushing and popping allocate nothing. A slot names an event from push until `free`.
- */
+/** Hurried events come before all others of their moment, in the order in which they were hurried. */
+const HURRIED = -(1 << 30)
+
+/** Pending events in the order of (time, sequence): those that come soon in a timing wheel, all others in a heap. */
 export class EventQueue {
-  private times = new Float64Array(256)
-  private sequences = new Uint32Array(256)
-  private slots = new Int32Array(256)
-  private size = 0
+  length = 0
+  private soon = new TimingWheel()
+  private later = new EventHeap()
+  private firstFree: QueuedEvent | undefined
   private nextSequence = 0
+  /** The latest time of an event that was popped. */
+  private reachedUs = 0
 
-  kind = new Uint8Array(256)
-  /** Where it happens: the index of a node. */
-  node = new Int32Array(256)
-  /** The incarnation it is meant for; 0 for any. */
-  incarnation = new Int32Array(256)
-  /** Sender or peer. */
-  peer = new Int32Array(256)
-  /** The number of the message, the generation of the timer, the number of the attempt to connect. */
-  number = new Int32Array(256)
-  /** The event it comes from. */
-  cause = new Int32Array(256)
-  /** 1 where a slow process has put it off once. */
-  delayed = new Uint8Array(256)
-  body: unknown[] = Array.from({ length: 256 })
-  private freeSlots: number[] = []
-  private slotCount = 0
-
-  /** The time of the last event popped, in microseconds. */
-  poppedAtUs = 0
-
-  get length(): number {
-    return this.size
-  }
-
-  /** The slots of all events to come, in no order. */
-  get waiting(): Int32Array {
-    return this.slots.subarray(0, this.size)
+  /** All events to come, in no order. */
+  get waiting(): readonly QueuedEvent[] {
+    return [...this.soon.events, ...this.later.events]
   }
 
   /** The time of the next event, in microseconds; Infinity where there is none. */
   get nextAtUs(): number {
-    return this.size === 0 ? Infinity : this.times[0]!
+    return Math.min(this.soon.first?.atUs ?? Infinity, this.later.first?.atUs ?? Infinity)
+  }
+
+  /** Whether an event comes at this moment or before. */
+  hasDue(untilUs: number): boolean {
+    const soon = this.soon.first
+    const later = this.later.first
+    return (soon !== undefined && soon.atUs <= untilUs) || (later !== undefined && later.atUs <= untilUs)
   }
 
   push(
@@ -88,17 +77,20 @@ export class EventQueue {
     number: number,
     cause: number,
     body: unknown,
+    type?: TypeInfo,
   ): void {
-    const slot = this.freeSlots.pop() ?? this.newSlot()
-    this.kind[slot] = kind
-    this.node[slot] = node
-    this.incarnation[slot] = incarnation
-    this.peer[slot] = peer
-    this.number[slot] = number
-    this.cause[slot] = cause
-    this.delayed[slot] = 0
-    this.body[slot] = body
-    this.pushSlot(atUs, slot)
+    const event = this.firstFree ?? blankEvent()
+    this.firstFree = event.next
+    event.kind = kind
+    event.node = node
+    event.incarnation = incarnation
+    event.peer = peer
+    event.number = number
+    event.cause = cause
+    event.body = body
+    event.type = type
+    event.isDelayed = false
+    this.pushAt(atUs, event)
   }
 
   /** The node starts, unless another incarnation than this one has started by then. */
@@ -139,110 +131,61 @@ export class EventQueue {
     this.push(atUs, kind, to.index, 0, from.index, number, 0, body)
   }
 
-  /** Puts a popped slot, not yet freed, back at another time. */
-  pushSlot(atUs: number, slot: number): void {
-    if (this.size === this.times.length) this.growHeap()
-    const { times, sequences, slots } = this
-    const sequence = this.nextSequence++
-    let hole = this.size++
-    while (hole > 0) {
-      const parent = (hole - 1) >> 1
-      // The new event has the highest sequence: at equal times it stays below.
-      if (times[parent]! <= atUs) break
-      times[hole] = times[parent]!
-      sequences[hole] = sequences[parent]!
-      slots[hole] = slots[parent]!
-      hole = parent
-    }
-    times[hole] = atUs
-    sequences[hole] = sequence
-    slots[hole] = slot
+  /** Also puts an event that was popped back, at another time. */
+  pushAt(atUs: number, event: QueuedEvent): void {
+    // The same number, but V8 keeps it in the event, and not in a box of its own.
+    event.atUs = (atUs | 0) === atUs ? atUs | 0 : atUs
+    event.sequence = this.nextSequence++
+    this.length++
+    const aheadUs = atUs - this.reachedUs
+    if (!(aheadUs >= 0 && aheadUs < WHEEL_SPAN_US && this.soon.add(event))) this.later.add(event)
   }
 
   /** An event comes sooner than it would have: before all others, if nothing else is due by then. */
-  hurry(slot: number, atUs: number): void {
-    const { times, sequences, slots } = this
-    let place = slots.indexOf(slot)
-    times[place] = atUs
-    sequences[place] = 0
-    for (let parent = (place - 1) >> 1; place > 0 && this.precedes(place, parent); parent = (place - 1) >> 1) {
-      for (const column of [times, sequences, slots]) {
-        const above = column[parent]!
-        column[parent] = column[place]!
-        column[place] = above
-      }
-      place = parent
+  hurry(event: QueuedEvent, atUs: number): void {
+    const { waiting } = this
+    event.atUs = atUs
+    event.sequence = HURRIED + this.nextSequence++
+    this.soon = new TimingWheel()
+    this.later = new EventHeap()
+    for (const one of waiting) this.later.add(one)
+  }
+
+  /** The next event; the queue must not be empty. */
+  pop(): QueuedEvent {
+    let event = this.soon.first
+    const later = this.later.first
+    if (event !== undefined && (later === undefined || precedes(event, later))) this.soon.removeFirst()
+    else {
+      event = later!
+      this.later.removeFirst()
     }
+    this.length--
+    if (event.atUs > this.reachedUs) this.reachedUs = event.atUs
+    return event
   }
 
-  /** The slot of the next event; the queue must not be empty. */
-  pop(): number {
-    const { times, sequences, slots } = this
-    const top = slots[0]!
-    this.poppedAtUs = times[0]!
-    const size = --this.size
-    const time = times[size]!
-    const sequence = sequences[size]!
-    const slot = slots[size]!
-    let hole = 0
-    let child = 1
-    while (child < size) {
-      const right = child + 1
-      if (right < size && this.precedes(right, child)) child = right
-      if (time < times[child]! || (time === times[child]! && sequence < sequences[child]!)) break
-      times[hole] = times[child]!
-      sequences[hole] = sequences[child]!
-      slots[hole] = slots[child]!
-      hole = child
-      child = 2 * hole + 1
-    }
-    times[hole] = time
-    sequences[hole] = sequence
-    slots[hole] = slot
-    return top
-  }
-
-  /** Whether the event at one place of the heap comes before the one at another. */
-  private precedes(one: number, other: number): boolean {
-    const earlier = this.times[one]! - this.times[other]!
-    return earlier < 0 || (earlier === 0 && this.sequences[one]! < this.sequences[other]!)
-  }
-
-  free(slot: number): void {
-    this.body[slot] = undefined
-    this.freeSlots.push(slot)
-  }
-
-  private newSlot(): number {
-    const slot = this.slotCount++
-    if (slot === this.kind.length) this.growColumns()
-    return slot
-  }
-
-  private growHeap(): void {
-    this.times = grown(this.times, Float64Array)
-    this.sequences = grown(this.sequences, Uint32Array)
-    this.slots = grown(this.slots, Int32Array)
-  }
-
-  private growColumns(): void {
-    this.kind = grown(this.kind, Uint8Array)
-    this.delayed = grown(this.delayed, Uint8Array)
-    this.node = grown(this.node, Int32Array)
-    this.incarnation = grown(this.incarnation, Int32Array)
-    this.peer = grown(this.peer, Int32Array)
-    this.number = grown(this.number, Int32Array)
-    this.cause = grown(this.cause, Int32Array)
+  /** An event that was popped is done with. */
+  free(event: QueuedEvent): void {
+    event.body = undefined
+    event.next = this.firstFree
+    this.firstFree = event
   }
 }
 
-interface Column {
-  readonly length: number
-  set(other: this): void
-}
-
-function grown<T extends Column>(column: T, make: new (length: number) => T): T {
-  const larger = new make(column.length * 2)
-  larger.set(column)
-  return larger
+function blankEvent(): QueuedEvent {
+  return {
+    atUs: 0,
+    sequence: 0,
+    kind: 0,
+    node: 0,
+    incarnation: 0,
+    peer: 0,
+    number: 0,
+    cause: 0,
+    body: undefined,
+    type: undefined,
+    isDelayed: false,
+    next: undefined,
+  }
 }

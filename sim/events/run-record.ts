@@ -107,14 +107,27 @@ export interface NodeRecorder extends HistoryRecorder {
   crash(): void
 }
 
+/** What a recorder remembers of its node. */
+interface Client {
+  generation: number
+  /** Since its last crash. */
+  readonly invoked: RecordedOperation[]
+}
+
+function isUnderWay({ returnedAtEvent, reason }: RecordedOperation): boolean {
+  return returnedAtEvent === undefined && reason === undefined
+}
+
 /**
  * The history of all clients, in true time. After an operation whose outcome nobody knows the client goes on under a
  * new process name, since a process has only one operation under way.
  */
 export class HistoryBook {
   readonly operations: RecordedOperation[] = []
-  private readonly open = new Map<number, RecordedOperation>()
-  private readonly begun = new Set<number>()
+  /** By the number of the operation. */
+  private readonly begun: RecordedOperation[] = []
+  /** Here, and not in closures alone, so that a savepoint finds them. */
+  private readonly clients: Client[] = []
   private readonly host: HistoryHost
 
   /** What was done before the world began comes first: each by a process of its own, under a number below 0. */
@@ -137,23 +150,24 @@ export class HistoryBook {
   }
 
   recorderFor(node: { readonly id: string; readonly index: number }): NodeRecorder {
-    let generation = 1
+    const client: Client = { generation: 1, invoked: [] }
+    this.clients.push(client)
     const end = (operation: number, outcome: 'ok' | 'fail' | 'info', output: PlainData, reason?: string): void => {
-      const record = this.open.get(operation)
-      if (record === undefined) throw new Error(`operation ${operation} ended as ${outcome}, but it is not under way`)
-      this.open.delete(operation)
+      const record = this.begun[operation]
+      if (record === undefined || !isUnderWay(record))
+        throw new Error(`operation ${operation} ended as ${outcome}, but it is not under way`)
       record.outcome = outcome
       record.output = output
       record.reason = reason
       record.returnedAtEvent = this.host.operationEvent('return', node.index, operation, output, reason ?? outcome)
       record.returnedAtMs = outcome === 'info' ? Infinity : this.host.nowUs / 1000
-      if (outcome === 'info') generation++
+      if (outcome === 'info') client.generation++
     }
     return {
-      begun: (operation) => this.begun.has(operation),
+      begun: (operation) => this.begun[operation] !== undefined,
       invoke: (operation, input) => {
-        if (this.begun.has(operation)) throw new Error(`operation ${operation} was invoked twice`)
-        this.begun.add(operation)
+        if (this.begun[operation] !== undefined) throw new Error(`operation ${operation} was invoked twice`)
+        const { generation } = client
         const record: RecordedOperation = {
           id: operation,
           process: generation === 1 ? node.id : `${node.id}/${generation}`,
@@ -167,17 +181,16 @@ export class HistoryBook {
           reason: undefined,
         }
         this.operations.push(record)
-        this.open.set(operation, record)
+        this.begun[operation] = record
+        client.invoked.push(record)
       },
       ok: (operation, output) => end(operation, 'ok', output),
       fail: (operation, reason) => end(operation, 'fail', undefined, reason),
       info: (operation, reason) => end(operation, 'info', undefined, reason),
       crash: () => {
-        const later = `${node.id}/`
-        const mine = [...this.open.values()].filter(({ process }) => process === node.id || process.startsWith(later))
-        for (const { id } of mine) this.open.delete(id)
+        const mine = client.invoked.splice(0).filter(isUnderWay)
         for (const record of mine) record.reason = 'the client crashed'
-        if (mine.length > 0) generation++
+        if (mine.length > 0) client.generation++
       },
     }
   }

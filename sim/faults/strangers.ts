@@ -6,7 +6,7 @@ import { UsageError } from '../validation/usage-error.ts'
 export function namedIn(fault: Fault): readonly NodeId[] {
   if ('node' in fault) return [fault.node]
   if ('message' in fault) return [fault.message.from, fault.message.to]
-  if (fault.kind === 'partition') return fault.groups.flat()
+  if (fault.kind === 'partition') return ([] as NodeId[]).concat(...fault.groups)
   return fault.kind === 'spawn' ? [] : [...(fault.from ?? []), ...(fault.to ?? [])]
 }
 

@@ -20,7 +20,7 @@ export interface TypeInfo {
   readonly number: number
   readonly key: number
   readonly transport: Transport
-  readonly declared: MessageType<any>
+  readonly identity: (message: Tagged) => number
   readonly sizes: Sizes
 }
 
@@ -98,9 +98,13 @@ export class Network {
 
   /** A type that no protocol declares is a datagram told apart by its content, unless the protocol has a `*`. */
   typeOf(message: Tagged): TypeInfo {
-    if (message.type === this.lastType?.name) return this.lastType
-    this.lastType = this.types.get(message.type) ?? this.declare(message.type, this.undeclared)
-    return this.lastType
+    return this.typeNamed(message.type)
+  }
+
+  typeNamed(name: string): TypeInfo {
+    const { lastType } = this
+    if (lastType !== undefined && name === lastType.name) return lastType
+    return (this.lastType = this.types.get(name) ?? this.declare(name, this.undeclared))
   }
 
   private declare(name: string, declared: MessageType<any>): TypeInfo {
@@ -109,37 +113,43 @@ export class Network {
       number: this.types.size + 1,
       key: mixText(1, name),
       transport: declared.transport,
-      declared,
+      identity: declared.identity ?? hashOf,
       sizes: new Sizes(declared.sizeBytes),
     }
     this.types.set(name, info)
     return info
   }
 
-  /** The fate of a datagram, left in the fields above. */
-  decide(from: Endpoint, to: Endpoint, type: TypeInfo, message: Tagged, nowUs: number): void {
-    const identity = identityOf(type, message)
+  /** The fate of a datagram, left in the fields above. True where it just arrives, once, as most do. */
+  decide(from: Endpoint, to: Endpoint, type: TypeInfo, message: Tagged, nowUs: number): boolean {
+    const identity = type.identity(message)
     const key = mix(mix(mix(from.key, to.key), type.key), identity)
     const occurrence = this.occurrences.next(key)
     const luck = mix(mix(this.seed, key), occurrence)
-    const drawn = draw(luck, 0)
     this.lostBy = undefined
     this.corrupt = false
     this.clogged = false
     this.copyAtUs = -1
-    this.lost = drawn < this.lossBelow
+    this.lost = this.lossBelow > 0 && draw(luck, 0) < this.lossBelow
     this.passedUs = this.bytesPerSecond === Infinity ? 0 : this.passUs(from, to, type.sizes.bytesOf(message), nowUs)
     this.arrivalUs = nowUs + this.latencyUs(from, to, luck) + this.passedUs
     const doubled = !this.lost && this.duplicationBelow > 0 && draw(luck, 2) < this.duplicationBelow
     if (doubled) this.copyAtUs = this.arrivalUs + this.copyLaterUs(from, to, draw(luck, 3))
     this.unhinderedUs = this.arrivalUs
-    if (!this.lost && !doubled && this.active.length === 0 && this.messageEffects.isEmpty) return
+    if (!this.lost && !doubled && this.active.length === 0 && this.messageEffects.isEmpty) return true
     this.name =
       this.onFate === undefined && this.clogs === 0
         ? undefined
-        : { from: from.id, to: to.id, type: type.name, identity, occurrence }
+        : {
+            from: from.id,
+            to: to.id,
+            type: type.name,
+            identity: type.identity === hashOf ? identity : identity | 0,
+            occurrence,
+          }
     this.meetTrouble(from, to, type, message, nowUs, luck)
     this.meetEffects(key, occurrence)
+    return !this.lost && !this.corrupt && !this.clogged && this.copyAtUs < 0
   }
 
   /** What goes wrong with a message, by the luck of the network or by faults that are in force. */
@@ -247,7 +257,7 @@ export class Network {
 
   /** The key of all that is drawn about one message of a stream. */
   streamLuck(from: Endpoint, to: Endpoint, type: TypeInfo, message: Tagged): number {
-    const key = mix(mix(mix(from.key, to.key), type.key), identityOf(type, message))
+    const key = mix(mix(mix(from.key, to.key), type.key), type.identity(message) | 0)
     return mix(mix(this.seed, key), this.occurrences.next(key))
   }
 
@@ -384,6 +394,6 @@ const RETRANSMISSION_US = 200_000
 /** The most that a fault delays a segment: a retransmission gets through by then, and before the silence is too long. */
 const STREAM_DELAY_MOST_US = 2_000_000
 
-function identityOf(type: TypeInfo, message: Tagged): number {
-  return type.declared.identity === undefined ? hashPlain(message, 0) : type.declared.identity(message) | 0
+function hashOf(message: Tagged): number {
+  return hashPlain(message, 0)
 }

@@ -1,18 +1,24 @@
 /** A table that would be longer takes more memory than a bit for every key there can be. */
 const LONGEST_TABLE = 1 << 25
+/** Enough for a run of the usual length. */
+const FIRST_TABLE = 1 << 13
+const MOST_LOAD = 0.625
 
 /**
- * Counts how often each 32-bit key was seen: which of several like messages on a link this one is. Open addressing,
- * key and count side by side in one typed array, as it is asked once for every message and memory is what it waits for.
+ * Counts how often each 32-bit key was seen: which of several like messages on a link this one is. It is asked once for
+ * every message, and memory is what it waits for. Most keys come once, so only those that come again get a count.
  *
- * In a long run nearly every message has a key of its own. Once these are too many for a table, a bit for each possible
- * key says which were seen, and the table has only those that were seen again.
+ * Both tables use open addressing. Once the keys are too many for a table, a bit for each possible one says which were seen.
  */
 export class Occurrences {
-  /** At even places the keys; behind each how often it was seen, 0 where the place is empty. */
-  private table = new Int32Array(2048)
-  private used = 0
-  private seen: Uint32Array | undefined
+  /** 0 where a place is empty. */
+  private keys = new Int32Array(FIRST_TABLE)
+  private room = (FIRST_TABLE * MOST_LOAD) | 0
+  private sawZero = false
+  private bits: Int32Array | undefined
+  /** At even places the keys; behind each how often it came again, 0 where the place is empty. */
+  private repeats = new Int32Array(1024)
+  private repeated = 0
   private readonly longestTable: number
 
   constructor(longestTable = LONGEST_TABLE) {
@@ -21,58 +27,73 @@ export class Occurrences {
 
   /** How often the key was seen before; counts this time. */
   next(key: number): number {
-    const { table } = this
-    const mask = table.length - 2
-    let place = ((key ^ (key >>> 15)) << 1) & mask
-    for (;;) {
-      const count = table[place + 1]!
-      if (count === 0) break
-      if (table[place] === key) {
-        table[place + 1] = count + 1
-        return count
-      }
-      place = (place + 2) & mask
-    }
-    if (this.seen !== undefined && isFirst(this.seen, key)) return 0
-    const before = this.seen === undefined ? 0 : 1
-    table[place] = key
-    table[place + 1] = before + 1
-    if (++this.used * 4 > table.length) this.makeRoom()
-    return before
+    if (key === 0 || this.bits !== undefined) return this.isNewBesideTable(key) ? 0 : this.again(key)
+    if (!addKey(this.keys, key)) return this.again(key)
+    if (--this.room === 0) this.makeRoom()
+    return 0
+  }
+
+  private isNewBesideTable(key: number): boolean {
+    if (key !== 0) return addBit(this.bits!, key)
+    const isNew = !this.sawZero
+    this.sawZero = true
+    return isNew
+  }
+
+  private again(key: number): number {
+    const { repeats } = this
+    const place = placeOfCount(repeats, key)
+    repeats[place] = key
+    const count = ++repeats[place + 1]!
+    if (count === 1 && ++this.repeated * 4 > repeats.length) this.repeats = grown(repeats)
+    return count
   }
 
   private makeRoom(): void {
-    const { table } = this
-    if (this.seen === undefined && table.length >= this.longestTable) {
-      this.seen = new Uint32Array(1 << 27)
-      for (let from = 0; from < table.length; from += 2) if (table[from + 1] !== 0) isFirst(this.seen, table[from]!)
-      this.refill(table.length, 2)
-    } else this.refill(table.length * 4, 1)
-  }
-
-  /** Puts the keys that were seen at least so often into a new table. */
-  private refill(length: number, least: number): void {
-    const { table } = this
-    const other = new Int32Array(length)
-    const mask = length - 2
-    this.used = 0
-    for (let from = 0; from < table.length; from += 2) {
-      if (table[from + 1]! < least) continue
-      const key = table[from]!
-      let place = ((key ^ (key >>> 15)) << 1) & mask
-      while (other[place + 1] !== 0) place = (place + 2) & mask
-      other[place] = key
-      other[place + 1] = table[from + 1]!
-      this.used++
+    const { keys } = this
+    if (keys.length >= this.longestTable) {
+      this.bits = new Int32Array(1 << 27)
+      this.keys = new Int32Array(0)
+      for (const key of keys) addBit(this.bits, key)
+      return
     }
-    this.table = other
+    this.keys = new Int32Array(4 * keys.length)
+    this.room = (3 * keys.length * MOST_LOAD) | 0
+    for (let place = 0; place < keys.length; place++) if (keys[place] !== 0) addKey(this.keys, keys[place]!)
   }
 }
 
-/** Sets the bit of a key. True where it was not set. */
-function isFirst(seen: Uint32Array, key: number): boolean {
-  const word = seen[key >>> 5]!
+/** True where it was not there. */
+function addKey(keys: Int32Array, key: number): boolean {
+  const mask = keys.length - 1
+  let place = (key ^ (key >> 15)) & mask
+  for (; keys[place] !== 0; place = (place + 1) & mask) if (keys[place] === key) return false
+  keys[place] = key
+  return true
+}
+
+/** True where it was not set. */
+function addBit(bits: Int32Array, key: number): boolean {
+  const word = bits[key >>> 5]!
   const bit = 1 << (key & 31)
-  seen[key >>> 5] = word | bit
+  bits[key >>> 5] = word | bit
   return (word & bit) === 0
+}
+
+function placeOfCount(repeats: Int32Array, key: number): number {
+  const mask = repeats.length - 2
+  let place = ((key ^ (key >> 15)) << 1) & mask
+  while (repeats[place + 1] !== 0 && repeats[place] !== key) place = (place + 2) & mask
+  return place
+}
+
+function grown(repeats: Int32Array): Int32Array<ArrayBuffer> {
+  const larger = new Int32Array(4 * repeats.length)
+  for (let from = 0; from < repeats.length; from += 2) {
+    if (repeats[from + 1] === 0) continue
+    const place = placeOfCount(larger, repeats[from]!)
+    larger[place] = repeats[from]!
+    larger[place + 1] = repeats[from + 1]!
+  }
+  return larger
 }

@@ -129,8 +129,8 @@ function newEnd(node: Endpoint, peer: Endpoint): End {
 
 /** What a node knows of its stream to the other one. */
 export function endOf(line: Line, node: Endpoint): End {
-  const [one, other] = line.ends
-  return other === undefined || one!.node.index === node.index ? one! : other
+  const { ends } = line
+  return ends.length === 1 || ends[0]!.node.index === node.index ? ends[0]! : ends[1]!
 }
 
 /** What a fault of bandwidth has held up arrives from this moment on, in order, unless it is due earlier. */

@@ -1,5 +1,6 @@
 import { File } from './file.ts'
 import type { FileStatus } from '../machine/kernel.ts'
+import { removeFirst } from '../machine/lists.ts'
 import { DiskError, type Disk } from '../machine/machine.ts'
 import { fileBefore, holds, names, renames, settledBy, type FileSync, type Write } from './write.ts'
 
@@ -161,8 +162,7 @@ export class SimulatedDisk implements Disk {
       this.settle()
       this.carriedOut -= this.syncing
       this.aheadFrom = Infinity
-      if (this.syncing === this.writes.length) this.writes = []
-      else this.writes.splice(0, this.syncing)
+      removeFirst(this.writes, this.syncing)
     }
     this.syncing = 0
   }

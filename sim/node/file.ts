@@ -1,11 +1,13 @@
+import { slabBytes } from '../encoding/slab.ts'
 import type { FileAttributes } from '../machine/kernel.ts'
 
 /** Memory that grows in many small steps costs more than some that is never filled. */
-const FIRST_GROWTH_BYTES = 1024
+const FIRST_GROWTH_BYTES = 256
+const NOTHING = new Uint8Array(0)
 
 /** A file as reads see it: the page cache, not the platter. */
 export class File {
-  bytes = new Uint8Array(64)
+  bytes: Uint8Array = NOTHING
   length = 0
   /** Where the last synced write began: what lies before it was durable when that was written. */
   settledLength = 0
@@ -18,8 +20,8 @@ export class File {
     if (length <= this.bytes.length) return
     let capacity = Math.max(FIRST_GROWTH_BYTES, this.bytes.length * 4)
     while (capacity < length) capacity *= 2
-    const larger = new Uint8Array(capacity)
-    larger.set(this.bytes.subarray(0, this.length))
+    const larger = slabBytes(capacity)
+    if (this.length > 0) larger.set(this.bytes)
     this.bytes = larger
   }
 
@@ -33,7 +35,8 @@ export class File {
 
   copy(): File {
     const copy = new File()
-    copy.bytes = this.bytes.slice(0, this.length)
+    copy.bytes = slabBytes(this.length)
+    copy.bytes.set(this.bytes.subarray(0, this.length))
     copy.length = this.length
     copy.settledLength = this.settledLength
     if (this.attributes !== undefined) copy.attributes = { ...this.attributes }

@@ -5,6 +5,7 @@ import type { DiskOnRestart } from '../faults/faults.ts'
 import { mixText } from '../random/mix.ts'
 import type { Endpoint } from '../network/network.ts'
 import type { NodePast } from '../events/past.ts'
+import type { QueuedEvent } from '../events/queued-event.ts'
 import type { Protocol } from '../machine/protocol.ts'
 import type { NodeRecorder } from '../events/run-record.ts'
 
@@ -42,6 +43,9 @@ export interface ArmedTimer {
   eventAtUs: number
   generation: number
   draws: number
+  /** What it is drawn by, and the luck of its node that this was made from. */
+  luck: number
+  nodeLuck: number | undefined
   cause: number
 }
 
@@ -112,8 +116,8 @@ export class SimulatedNode implements Endpoint {
   buggifyCount = 0
 
   paused = false
-  /** Slots of events that came while it was paused. */
-  held: number[] = []
+  /** Events that came while it was paused. */
+  held: QueuedEvent[] = []
   slowByUs = 0
   slowSyncByUs = 0
   diskErrorRate = 0

@@ -1,6 +1,7 @@
 import type { Tagged } from '../machine/machine.ts'
 import type { EventQueue } from '../events/event-queue.ts'
 import { FILE_RENAMED } from '../faults/faults.ts'
+import { removeFirst } from '../machine/lists.ts'
 import { draw, mix, UNIT, within } from '../random/mix.ts'
 import { OutputKind, type SimulatedNode } from '../node/node.ts'
 import { Kind } from '../events/trace.ts'
@@ -66,9 +67,12 @@ export class Outputs {
     const limit = crashes ? this.prefixOf(node, count) : count
     for (let index = 0; index < limit && node.up; index++) {
       const kind = this.kinds[index]!
-      if (node.syncing) node.backlog.push({ kind, to: this.targets[index]!, body: this.bodies[index], cause })
-      else this.perform(node, kind, this.targets[index]!, this.bodies[index], cause)
+      const to = this.targets[index]!
+      const body = this.bodies[index]
       this.bodies[index] = undefined
+      if (node.syncing) node.backlog.push({ kind, to, body, cause })
+      else if (kind === OutputKind.send) this.host.delivery.dispatch(node, to, body as Tagged, cause)
+      else this.perform(node, kind, to, body, cause)
     }
     if (crashes && node.up) this.host.processes.crashArmed(node)
   }
@@ -119,8 +123,7 @@ export class Outputs {
       if (kind !== OutputKind.done) this.perform(node, kind, to, body, cause)
     }
     if (!node.up) return
-    if (done === backlog.length) node.backlog = []
-    else backlog.splice(0, done)
+    removeFirst(backlog, done)
     if (crashes && done === limit && !node.syncing) this.host.processes.crashArmed(node)
   }
 

@@ -1,14 +1,16 @@
 import type { Millis } from '../machine/machine.ts'
 import { DiskError, InvariantError } from '../machine/machine.ts'
 import { NodeContext } from './context.ts'
-import { SimulatedDisk, type DiskUse, type WriteFate } from '../node/disk.ts'
+import { DiskController } from './disk-controller.ts'
+import { SimulatedDisk, type WriteFate } from '../node/disk.ts'
 import type { Write } from '../node/write.ts'
 import { EventKind, type EventQueue } from '../events/event-queue.ts'
+import type { QueuedEvent } from '../events/queued-event.ts'
 import type { DiskOnRestart } from '../faults/faults.ts'
 import { goOn, type GoOnHost } from './go-on.ts'
 import type { Handler } from './handlers.ts'
 import { draw, mix, UNIT, within } from '../random/mix.ts'
-import { OutputKind, type RestartPolicy, type SimulatedNode } from '../node/node.ts'
+import { type RestartPolicy, type SimulatedNode } from '../node/node.ts'
 import { isPromise } from '../machine/promise.ts'
 import type { Ending } from '../delivery/streams.ts'
 import { Kind } from '../events/trace.ts'
@@ -61,15 +63,7 @@ export class Processes {
 
   /** Gives a new node its disk. */
   provision(node: SimulatedNode): void {
-    node.disk = new SimulatedDisk(node.spec.disk, {
-      gate: (operation, path) => this.gate(node, operation, path),
-      wrote: (write) => this.host.emit(node, OutputKind.write, write),
-      synced: () => this.host.emit(node, OutputKind.sync),
-      misdirected: () => {
-        node.diskHarmed = true
-        this.host.count('misdirected-write')
-      },
-    })
+    node.disk = new SimulatedDisk(node.spec.disk, new DiskController(this.host, node))
   }
 
   /** Event of kind `start`: a first start has no request. A request is void once the node has been started since. */
@@ -205,22 +199,22 @@ export class Processes {
     node.held = []
     // What it catches up with is no sign that time stands still.
     this.host.eventsNow -= held.length
-    for (const slot of held) this.host.queue.pushSlot(this.host.nowUs, slot)
+    for (const event of held) this.host.queue.pushAt(this.host.nowUs, event)
   }
 
-  /** True where a paused node keeps the event in this slot for later, or a slow one has not come to it yet. */
-  putOff(node: SimulatedNode, slot: number): boolean {
+  /** True where a paused node keeps the event for later, or a slow one has not come to it yet. */
+  putOff(node: SimulatedNode, event: QueuedEvent): boolean {
     const { queue } = this.host
-    const kind = queue.kind[slot]!
+    const { kind } = event
     if (kind === EventKind.fault || kind === EventKind.heal || kind === EventKind.resume || kind === EventKind.probe)
       return false
     if (node.paused) {
-      node.held.push(slot)
+      node.held.push(event)
       return true
     }
-    if (queue.delayed[slot] === 1) return false
-    queue.delayed[slot] = 1
-    queue.pushSlot(this.host.nowUs + node.slowByUs, slot)
+    if (event.isDelayed) return false
+    event.isDelayed = true
+    queue.pushAt(this.host.nowUs + node.slowByUs, event)
     return true
   }
 
@@ -234,17 +228,6 @@ export class Processes {
     node.recorder.crash()
     this.host.streams.crash(node, ending)
     this.host.kernels.crash(node, ending)
-  }
-
-  private gate(node: SimulatedNode, operation: DiskUse, path: string): void {
-    if (operation === 'grow' && node.diskFull) {
-      this.host.count('disk-full')
-      throw new DiskError('ENOSPC', path)
-    }
-    const use = node.diskCount++
-    if (node.diskErrorRate === 0 || draw(mix(node.luck, use), 13) * UNIT >= node.diskErrorRate) return
-    this.host.count('disk-error')
-    throw new DiskError('EIO', path)
   }
 
   /**

@@ -3,7 +3,7 @@ import type { EventQueue } from '../events/event-queue.ts'
 import type { Handler } from './handlers.ts'
 import { mixText } from '../random/mix.ts'
 import type { ArmedTimer, SimulatedNode } from '../node/node.ts'
-import { timerDelayUs, timerKey } from '../encoding/timer-key.ts'
+import { drawnDelayUs, timerKey, toUs } from '../encoding/timer-key.ts'
 import { Kind } from '../events/trace.ts'
 
 /** What timers need of the world. */
@@ -35,9 +35,7 @@ export class Timers {
   /** Returns when it fires, in the world's microseconds. */
   set(node: SimulatedNode, timer: TimerName, after: Millis | readonly [Millis, Millis]): number {
     const armed = this.armedOf(node, timer)
-    const { key } = armed
-    const draws = typeof after === 'number' ? 0 : armed.draws++
-    const localUs = timerDelayUs(after, node.luck, key, draws)
+    const localUs = typeof after === 'number' ? toUs(after) : drawnDelayUs(after, luckOf(node, armed), armed.draws++)
     armed.timer = timer
     armed.deadlineUs = this.host.nowUs + node.clock.worldDurationUs(localUs)
     armed.cause = this.host.hash.events
@@ -67,7 +65,7 @@ export class Timers {
     const { queue, nowUs } = this.host
     armed.deadlineUs = nowUs
     this.await(node, armed)
-    const event = queue.waiting.find((slot) => queue.body[slot] === armed && queue.number[slot] === armed.generation)
+    const event = queue.waiting.find(({ body, number }) => body === armed && number === armed.generation)
     queue.hurry(event!, nowUs)
   }
 
@@ -98,7 +96,17 @@ export class Timers {
     const key = timerKey(timer)
     let armed = node.timers.get(key)
     if (armed === undefined) {
-      armed = { key, timer, deadlineUs: -1, eventAtUs: Infinity, generation: 0, draws: 0, cause: 0 }
+      armed = {
+        key,
+        timer,
+        deadlineUs: -1,
+        eventAtUs: Infinity,
+        generation: 0,
+        draws: 0,
+        luck: 0,
+        nodeLuck: undefined,
+        cause: 0,
+      }
       node.timers.set(key, armed)
     }
     return armed
@@ -109,4 +117,13 @@ export class Timers {
     armed.generation++
     this.host.queue.pushTimer(armed.deadlineUs, node, armed)
   }
+}
+
+/** A fork gives a node other luck. */
+function luckOf({ luck }: SimulatedNode, armed: ArmedTimer): number {
+  if (armed.nodeLuck !== luck) {
+    armed.nodeLuck = luck
+    armed.luck = mixText(luck, armed.key)
+  }
+  return armed.luck
 }

@@ -14,16 +14,20 @@ export function mix(hash: number, value: number): number {
 
 /** Spreads a running hash over all 32 bits: an integer from 0 to 2^32 − 1. */
 export function finish(hash: number): number {
-  let h = hash ^ (hash >>> 16)
-  h = Math.imul(h, 0x85ebca6b)
-  h ^= h >>> 13
-  h = Math.imul(h, 0xc2b2ae35)
-  return (h ^ (h >>> 16)) >>> 0
+  return drawSigned(hash, -1) >>> 0
 }
 
 /** The next of several numbers drawn from one key. */
 export function draw(key: number, index: number): number {
-  return finish(key + Math.imul(index + 1, 0x9e3779b9))
+  return drawSigned(key, index) >>> 0
+}
+
+/** V8 allocates half of all unsigned numbers that a function returns, unless that is so short that it is always inlined. */
+const drawSigned = (key: number, index: number): number => {
+  let h = (key + Math.imul(index + 1, 0x9e3779b9)) | 0
+  h = Math.imul(h ^ (h >>> 16), 0x85ebca6b)
+  h = Math.imul(h ^ (h >>> 13), 0xc2b2ae35)
+  return h ^ (h >>> 16)
 }
 
 /** Folds a text, by its UTF-16 code units. */

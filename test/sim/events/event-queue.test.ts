@@ -1,63 +1,66 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { EventQueue } from '../../../sim/events/event-queue.ts'
+import { WHEEL_SPAN_US } from '../../../sim/events/timing-wheel.ts'
 
-/** What a queue does, against a list that is sorted each time. */
-type Step = { readonly do: 'push'; readonly atUs: number } | { readonly do: 'pop' | 'put off' }
-
-const steps: fc.Arbitrary<readonly Step[]> = fc.array(
-  fc.oneof(
-    { weight: 3, arbitrary: fc.record({ do: fc.constant('push' as const), atUs: fc.integer({ min: 0, max: 20 }) }) },
-    { weight: 2, arbitrary: fc.record({ do: fc.constantFrom('pop' as const, 'put off' as const) }) },
-  ),
-  { maxLength: 900, size: 'max' },
+/** At one moment, in one bucket, all round the wheel, at its edge, far beyond it, and a little in the past. */
+const aheadUs = fc.oneof(
+  fc.integer({ min: -3, max: 20 }),
+  fc.integer({ min: 0, max: WHEEL_SPAN_US }),
+  fc.integer({ min: WHEEL_SPAN_US - 200, max: WHEEL_SPAN_US + 200 }),
+  fc.integer({ min: 0, max: 10 * WHEEL_SPAN_US }),
 )
+const action = fc.oneof(
+  { weight: 50, arbitrary: fc.constantFrom('push', 'push', 'pop', 'pop', 'put off') },
+  { weight: 1, arbitrary: fc.constant('hurry') },
+)
+const steps = fc.array(fc.tuple(action, aheadUs), { maxLength: 900, size: 'max' })
 
 describe('the event queue', () => {
-  test('gives the events in the order of time, equal times in the order they were pushed', () => {
-    fc.assert(
-      fc.property(steps, (all) => {
-        const queue = new EventQueue()
-        let model: { readonly atUs: number; readonly order: number; readonly name: number }[] = []
-        for (const [order, step] of all.entries()) {
-          if (step.do === 'push') {
-            queue.push(step.atUs, 1, order % 7, order, order + 1, order + 2, order + 3, `event ${order}`)
-            model.push({ atUs: step.atUs, order, name: order })
-          } else if (model.length > 0) {
-            model.sort((a, b) => a.atUs - b.atUs || a.order - b.order)
-            const [expected, ...rest] = model
-            model = rest
-            expect(queue.nextAtUs).toBe(expected!.atUs)
-            const slot = queue.pop()
-            expect([queue.body[slot], queue.poppedAtUs]).toEqual([`event ${expected!.name}`, expected!.atUs])
-            expect([queue.incarnation[slot], queue.peer[slot], queue.number[slot], queue.cause[slot]]).toEqual(
-              [0, 1, 2, 3].map((plus) => expected!.name + plus),
-            )
-            if (step.do === 'put off') {
-              queue.pushSlot(expected!.atUs + 5, slot)
-              model.push({ atUs: expected!.atUs + 5, order, name: expected!.name })
-            } else queue.free(slot)
+  test.each([0, 2 ** 31 - 100_000, 2 ** 32 - 100_000, 2 ** 42])(
+    'gives the events in the order of time, equal times in the order they were pushed, from %d µs on',
+    (beginUs) => {
+      fc.assert(
+        fc.property(steps, (all) => {
+          const queue = new EventQueue()
+          const sorted: { atUs: number; order: number; name: number }[] = []
+          let nowUs = beginUs
+          for (const [order, [step, afterUs]] of all.entries()) {
+            if (step === 'push' || sorted.length === 0) {
+              queue.push(nowUs + afterUs, 1, 0, 0, 0, order, 0, undefined)
+              sorted.push({ atUs: nowUs + afterUs, order, name: order })
+            } else if (step === 'hurry') {
+              const last = Object.assign(sorted.at(-1)!, { atUs: nowUs, order: order - all.length })
+              queue.hurry(
+                queue.waiting.find(({ number }) => number === last.name)!,
+                nowUs,
+              )
+            } else {
+              const { atUs, name } = sorted.shift()!
+              const event = queue.pop()
+              expect([event.atUs, event.number]).toEqual([atUs, name])
+              nowUs = atUs
+              if (step === 'put off') {
+                queue.pushAt(nowUs + afterUs, event)
+                sorted.push({ atUs: nowUs + afterUs, order, name })
+              } else queue.free(event)
+            }
+            sorted.sort((a, b) => a.atUs - b.atUs || a.order - b.order)
+            expect([queue.length, queue.nextAtUs]).toEqual([sorted.length, sorted[0]?.atUs ?? Infinity])
           }
-          expect(queue.length).toBe(model.length)
-        }
-      }),
-      { numRuns: 60 },
-    )
-  })
+        }),
+        { numRuns: 25, seed: 1 },
+      )
+    },
+  )
 
-  test('keeps its order when it has grown far beyond its first size', () => {
+  test('keeps its order when thousands of events crowd into a millisecond', () => {
     const queue = new EventQueue()
-    for (let event = 0; event < 5000; event++) queue.push((event * 7919) % 1000, 1, 0, 0, 0, event, 0, undefined)
-    let before = -1
-    const atEqualTime = new Map<number, number>()
-    while (queue.length > 0) {
-      const slot = queue.pop()
-      expect(queue.poppedAtUs).toBeGreaterThanOrEqual(before)
-      expect(queue.number[slot]).toBeGreaterThan(atEqualTime.get(queue.poppedAtUs) ?? -1)
-      atEqualTime.set(queue.poppedAtUs, queue.number[slot]!)
-      before = queue.poppedAtUs
-      queue.free(slot)
-    }
+    const pushed = Array.from({ length: 5000 }, (_, number) => ({ atUs: (number * 7919) % 1000, number }))
+    for (const { atUs, number } of pushed) queue.push(atUs, 1, 0, 0, 0, number, 0, undefined)
+    expect(pushed.map(() => queue.pop().number)).toEqual(
+      pushed.sort((a, b) => a.atUs - b.atUs).map(({ number }) => number),
+    )
     expect(queue.nextAtUs).toBe(Infinity)
   })
 })

@@ -1,0 +1,41 @@
+import type { EventQueue } from '../events/event-queue.ts'
+import type { TraceHash } from '../events/run-record.ts'
+import type { Millis, Tagged } from '../machine/machine.ts'
+import type { Network, TypeInfo } from '../network/network.ts'
+import type { SimulatedNode } from '../node/node.ts'
+import type { Forks } from './forks.ts'
+
+/** What delivery needs of the world. */
+export interface DeliveryHost {
+  readonly nowUs: number
+  readonly nowMs: Millis
+  readonly seed: number
+  readonly queue: EventQueue
+  readonly nodes: readonly SimulatedNode[]
+  readonly network: Network
+  readonly hash: TraceHash
+  readonly forks: Forks
+  readonly handlers: {
+    receive(
+      to: SimulatedNode,
+      from: SimulatedNode,
+      type: TypeInfo,
+      message: Tagged,
+      number: number,
+      cause: number,
+    ): void
+    peerChanged(node: SimulatedNode, peer: SimulatedNode, status: 'up' | 'down'): void
+  }
+  record(
+    kind: number,
+    node: SimulatedNode,
+    peer: SimulatedNode,
+    label: string,
+    labelNumber: number,
+    number: number,
+    cause: number,
+    body: unknown,
+    more?: { readonly reason: string; readonly fault: number | undefined },
+  ): number
+  finding(property: string, summary: string, node: SimulatedNode): void
+}

@@ -1,0 +1,85 @@
+import type { QueuedEvent } from './queued-event.ts'
+
+/** Once round the wheel is 2^16 microseconds, and a bucket is at first 2^7 of them. */
+const ROUND_BITS = 16
+const FIRST_BUCKET_BITS = 7
+/** Events that are less far apart never meet in a bucket by going round the wheel. */
+export const WHEEL_SPAN_US = (1 << ROUND_BITS) - (1 << FIRST_BUCKET_BITS)
+/** Most events are in a small part of the wheel. */
+const BUCKETS_AN_EVENT = 8
+/** To pass more events than these takes longer than a heap does. */
+const MOST_PASSED = 16
+
+/**
+ * Events of the near future, as most messages and syncs are, sorted into buckets by their time: to add one and to take
+ * the first cost the same however many there are. All must lie within {@link WHEEL_SPAN_US} of each other.
+ */
+export class TimingWheel {
+  first: QueuedEvent | undefined
+  private count = 0
+  private bucketBits = FIRST_BUCKET_BITS
+  private buckets = new Array<QueuedEvent | undefined>(1 << (ROUND_BITS - FIRST_BUCKET_BITS))
+  /** A bit for each bucket that holds something. */
+  private occupied = new Int32Array(this.buckets.length >> 5)
+
+  get events(): QueuedEvent[] {
+    const all: QueuedEvent[] = []
+    for (const head of this.buckets) for (let event = head; event !== undefined; event = event.next) all.push(event)
+    return all
+  }
+
+  /** Puts it behind all others of its moment. False where its bucket is too crowded for it. */
+  add(event: QueuedEvent): boolean {
+    const { atUs } = event
+    const { buckets, first } = this
+    const bucket = (atUs >> this.bucketBits) & (buckets.length - 1)
+    const head = buckets[bucket]
+    if (head !== undefined && head.atUs <= atUs) return this.addBehind(head, event)
+    event.next = head
+    buckets[bucket] = event
+    this.occupied[bucket >> 5]! |= 1 << bucket
+    this.count++
+    if (first === undefined || atUs < first.atUs) this.first = event
+    return true
+  }
+
+  removeFirst(): void {
+    const { atUs, next } = this.first!
+    const { buckets, occupied } = this
+    const bucket = (atUs >> this.bucketBits) & (buckets.length - 1)
+    buckets[bucket] = this.first = next
+    this.count--
+    if (next !== undefined) return
+    let word = bucket >> 5
+    // Shifts count modulo 32.
+    let later = (occupied[word]! &= ~(1 << bucket)) & (-1 << bucket)
+    if (this.count === 0) return
+    while (later === 0) later = occupied[(word = (word + 1) & (occupied.length - 1))]!
+    this.first = buckets[(word << 5) + 31 - Math.clz32(later & -later)]
+  }
+
+  private addBehind(head: QueuedEvent, event: QueuedEvent): boolean {
+    let before = head
+    for (let passed = 1; before.next !== undefined && before.next.atUs <= event.atUs; passed++) {
+      if (passed === MOST_PASSED) return false
+      before = before.next
+    }
+    event.next = before.next
+    before.next = event
+    if (++this.count * BUCKETS_AN_EVENT > this.buckets.length && this.bucketBits > 0) this.halveBuckets()
+    return true
+  }
+
+  private halveBuckets(): void {
+    const { events } = this
+    this.bucketBits--
+    this.buckets = new Array<QueuedEvent | undefined>(2 * this.buckets.length)
+    this.occupied = new Int32Array(this.buckets.length >> 5)
+    for (const event of events.reverse()) {
+      const bucket = (event.atUs >> this.bucketBits) & (this.buckets.length - 1)
+      event.next = this.buckets[bucket]
+      this.buckets[bucket] = event
+      this.occupied[bucket >> 5]! |= 1 << bucket
+    }
+  }
+}

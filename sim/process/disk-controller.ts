@@ -1,0 +1,46 @@
+import { DiskError } from '../machine/machine.ts'
+import type { DiskHost, DiskUse } from '../node/disk.ts'
+import { OutputKind, type SimulatedNode } from '../node/node.ts'
+import type { Write } from '../node/write.ts'
+import { draw, mix, UNIT } from '../random/mix.ts'
+
+interface ControllerHost {
+  emit(node: SimulatedNode, kind: number, body?: unknown): void
+  count(effect: string): void
+}
+
+/** Between a disk and its node: it fails as the node's faults have it, and lines writes up with all else that the node says. */
+export class DiskController implements DiskHost {
+  private readonly host: ControllerHost
+  private readonly node: SimulatedNode
+
+  constructor(host: ControllerHost, node: SimulatedNode) {
+    this.host = host
+    this.node = node
+  }
+
+  gate(operation: DiskUse, path: string): void {
+    const { node } = this
+    if (operation === 'grow' && node.diskFull) {
+      this.host.count('disk-full')
+      throw new DiskError('ENOSPC', path)
+    }
+    const use = node.diskCount++
+    if (node.diskErrorRate === 0 || draw(mix(node.luck, use), 13) * UNIT >= node.diskErrorRate) return
+    this.host.count('disk-error')
+    throw new DiskError('EIO', path)
+  }
+
+  wrote(write: Write): void {
+    this.host.emit(this.node, OutputKind.write, write)
+  }
+
+  synced(): void {
+    this.host.emit(this.node, OutputKind.sync)
+  }
+
+  misdirected(): void {
+    this.node.diskHarmed = true
+    this.host.count('misdirected-write')
+  }
+}
