@@ -42,7 +42,7 @@ export function onAppendEntriesReply(raft: Raft, from: NodeId, reply: AppendEntr
 }
 
 function progressOf({ followers, joining }: Leadership, id: NodeId): Progress | undefined {
-  for (const follower of followers) if (follower.id === id) return follower
+  for (let place = 0; place < followers.length; place++) if (followers[place]!.id === id) return followers[place]
   return joining?.progress.id === id ? joining.progress : undefined
 }
 

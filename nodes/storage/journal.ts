@@ -1,6 +1,7 @@
 import type { AnyPlainData, Disk, PlainData } from '../../sim/machine/machine.ts'
 import { crc32 } from '../../sim/encoding/checksum.ts'
 import { decodePlain, encodeForNow } from '../../sim/encoding/encoding.ts'
+import { slabBytes } from '../../sim/encoding/slab.ts'
 
 /**
  * An append-only file of records, for a state that must outlive a power loss at any byte.
@@ -54,9 +55,28 @@ export interface Recovered {
 
 /** Adds a record. It is durable once {@link syncJournal} is; several appends may share one sync. */
 export function appendRecord(journal: Journal, disk: Disk, record: AnyPlainData): void {
+  appendEncoded(journal, disk, encodedForNow(record))
+}
+
+/** A record that is in no journal yet. */
+export interface EncodedRecord {
+  /** Room for a header, and the data. */
+  readonly bytes: Uint8Array
+  readonly dataChecksum: number
+}
+
+/** For a record that goes into several journals. */
+export function encodeRecord(record: AnyPlainData): EncodedRecord {
+  const { bytes, dataChecksum } = encodedForNow(record)
+  const kept = slabBytes(bytes.length)
+  kept.set(bytes)
+  return { bytes: kept, dataChecksum }
+}
+
+export function appendEncoded(journal: Journal, disk: Disk, record: EncodedRecord): void {
   // A record may share its sync with those before it, and the disk may keep it and lose them.
-  const durableLength = disk.durableLength?.(journal.path) ?? Infinity
-  const bytes = encodeRecord(record, journal.length, Math.min(journal.syncedLength, durableLength))
+  const durableLength = disk.durableLength?.(journal.path) ?? journal.syncedLength
+  const bytes = withHeader(record, journal.length, Math.min(journal.syncedLength, durableLength))
   // The disk copies them before anything else is encoded.
   disk.append(journal.path, bytes)
   journal.length += bytes.length
@@ -77,7 +97,7 @@ export function journalImage(records: readonly AnyPlainData[], offset = 0): Uint
   let image: Uint8Array = new Uint8Array(FIRST_IMAGE_BYTES)
   let length = 0
   for (const record of records) {
-    const bytes = encodeRecord(record, offset + length, offset + length)
+    const bytes = withHeader(encodedForNow(record), offset + length, offset + length)
     if (length + bytes.length > image.length) image = grown(image, length + bytes.length)
     image.set(bytes, length)
     length += bytes.length
@@ -146,12 +166,16 @@ export function recordAt(bytes: Uint8Array, offset: number, path: string): Plain
 }
 
 /** In bytes that hold until the next record is encoded. */
-function encodeRecord(record: AnyPlainData, offset: number, syncedLength: number): Uint8Array {
+function encodedForNow(record: AnyPlainData): EncodedRecord {
   const bytes = encodeForNow(record, HEADER_BYTES)
+  return { bytes, dataChecksum: crc32(bytes, HEADER_BYTES, bytes.length) | 0 }
+}
+
+function withHeader({ bytes, dataChecksum }: EncodedRecord, offset: number, syncedLength: number): Uint8Array {
   putUint32(bytes, 0, bytes.length - HEADER_BYTES)
   putUint32(bytes, 4, offset)
   putUint32(bytes, 8, offset - syncedLength)
-  putUint32(bytes, 12, checksum(bytes, 0, bytes.length))
+  putUint32(bytes, 12, crc32(bytes, 0, 12) ^ dataChecksum)
   return bytes
 }
 

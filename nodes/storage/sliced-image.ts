@@ -64,6 +64,10 @@ export function encodeSlice(image: SlicedImage, sliceBytes: number): boolean {
   while (image.part < parts.length && image.length < enough) {
     const { head, keys, values } = parts[image.part]!
     if (image.entry === 0) add(image, head)
+    if (keys.length === 0) {
+      image.part++
+      continue
+    }
     const { bytes, end } = encodeEntries(keys, values, image.entry, enough - image.length)
     add(image, bytes)
     image.entry = end

@@ -19,5 +19,6 @@ export const CLUSTER_ACTIONS: readonly ClusterChange['action'][] = [
 
 /** Tells it from a command of the state machine, which must have no such action. */
 export function isClusterChange(input: object): input is ClusterChange {
-  return 'action' in input && (CLUSTER_ACTIONS as readonly unknown[]).includes(input.action)
+  const { action } = input as Partial<ClusterChange>
+  return action === 'add server' || action === 'remove server' || action === 'transfer leadership'
 }

@@ -52,7 +52,10 @@ export function raftProtocol(
         mix(mix(term, prevLogIndex), entries.length === 0 ? -round : entries.length),
       sizeBytes: ({ entries }) => {
         let bytes = 100
-        for (const { command } of entries) bytes += 56 + (command === null ? 0 : stateMachine.sizeBytes(command))
+        for (let place = 0; place < entries.length; place++) {
+          const { command } = entries[place]!
+          bytes += 56 + (command === null ? 0 : stateMachine.sizeBytes(command))
+        }
         return bytes
       },
     },

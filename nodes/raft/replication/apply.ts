@@ -23,7 +23,7 @@ export function applyCommitted(raft: Raft): void {
 
 function answerWaiter(raft: Raft, index: number, entry: Entry, outcome: Outcome | undefined): void {
   const { state, ctx } = raft
-  const waiter = state.waiting.get(index)
+  const waiter = state.waiting.size === 0 ? undefined : state.waiting.get(index)
   if (waiter === undefined) return
   state.waiting.delete(index)
   if (outcome !== undefined && raft.rules.isAnswerFor(waiter, entry.term)) answer(ctx, waiter, outcome)

@@ -1,3 +1,4 @@
+import { removeFirst } from '../../../sim/machine/lists.ts'
 import type { NodeId } from '../../../sim/machine/machine.ts'
 import type { ReadIndex, ReadIndexReply } from '../messages/messages.ts'
 import { confirmedRound } from '../state/quorum.ts'
@@ -110,5 +111,5 @@ export function confirmReads(raft: Raft, leadership: Leadership): void {
         readIndex: read.index,
       })
   }
-  if (count > 0) reads.splice(0, count)
+  if (count > 0) removeFirst(reads, count)
 }

@@ -16,7 +16,9 @@ export function broadcastAppendEntries(raft: Raft, leadership: Leadership): void
   leadership.round++
   ctx.setTimer('heartbeat', raft.options.heartbeatMs)
   let message: AppendEntries | undefined
-  for (const follower of leadership.followers) message = replicateTo(raft, leadership, follower, true, message)
+  const { followers } = leadership
+  for (let place = 0; place < followers.length; place++)
+    message = replicateTo(raft, leadership, followers[place]!, true, message)
   if (leadership.joining !== null) replicateTo(raft, leadership, leadership.joining.progress, true, message)
 }
 

@@ -14,7 +14,8 @@ export function heldIndex(raft: Raft, leadership: Leadership): number {
   const { followers, durableIndex, isMember } = leadership
   const needed = raft.rules.majority(state.configuration.servers.length)
   let held = isMember && holders(leadership, durableIndex) >= needed ? durableIndex : 0
-  for (const { matchIndex } of followers) {
+  for (let place = 0; place < followers.length; place++) {
+    const { matchIndex } = followers[place]!
     if (matchIndex > held && holders(leadership, matchIndex) >= needed) held = matchIndex
   }
   return Math.min(held, lastIndex(state.log))
@@ -23,7 +24,7 @@ export function heldIndex(raft: Raft, leadership: Leadership): number {
 /** How many servers hold the log durably up to the index. */
 function holders({ followers, durableIndex, isMember }: Leadership, index: number): number {
   let count = isMember && durableIndex >= index ? 1 : 0
-  for (const follower of followers) if (follower.matchIndex >= index) count++
+  for (let other = 0; other < followers.length; other++) if (followers[other]!.matchIndex >= index) count++
   return count
 }
 
@@ -35,10 +36,11 @@ export function confirmedRound(raft: Raft, leadership: Leadership): number {
   const needed = raft.rules.majority(state.configuration.servers.length)
   if (needed <= own) return round
   let latest = 0
-  for (const { ackedRound } of followers) {
+  for (let place = 0; place < followers.length; place++) {
+    const { ackedRound } = followers[place]!
     if (ackedRound <= latest) continue
     let count = own
-    for (const follower of followers) if (follower.ackedRound >= ackedRound) count++
+    for (let other = 0; other < followers.length; other++) if (followers[other]!.ackedRound >= ackedRound) count++
     if (count >= needed) latest = ackedRound
   }
   return latest

@@ -10,7 +10,10 @@ export interface RequestName {
 }
 
 export function answer(ctx: RaftContext, { client, session, serial }: RequestName, outcome: Outcome): void {
-  ctx.send(client, { type: 'ClientReply', session, serial, ...outcome })
+  // Nearly all are such, and a spread takes several times as long.
+  if (outcome.status === 'ok')
+    ctx.send(client, { type: 'ClientReply', session, serial, status: 'ok', answer: outcome.answer })
+  else ctx.send(client, { type: 'ClientReply', session, serial, ...outcome })
 }
 
 /** A server that cannot serve names the latest leader it knows (section 8), and where one is that was added. */

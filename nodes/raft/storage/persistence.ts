@@ -2,7 +2,10 @@ import type { Disk, NodeId, PlainData } from '../../../sim/machine/machine.ts'
 import { DecodeError } from '../../../sim/encoding/encoding.ts'
 import { FileDamaged, prepareFile, publishFile } from '../../storage/atomic-file.ts'
 import {
+  appendEncoded,
   appendRecord,
+  type EncodedRecord,
+  encodeRecord,
   type Journal,
   JournalDamaged,
   journalImage,
@@ -50,7 +53,21 @@ export function recordTerm(state: RaftState, disk: Disk): void {
 /** The term goes first: no entry may outlive the term in which it came. */
 export function recordEntries(state: RaftState, disk: Disk, index: number, entries: readonly Entry[]): void {
   recordTerm(state, disk)
-  appendRecord(state.journal, disk, entriesRecord(index, entries))
+  if (entries.length === 1) appendEncoded(state.journal, disk, encodedEntry(index, entries[0]!))
+  else appendRecord(state.journal, disk, entriesRecord(index, entries))
+}
+
+/** By the lowest bits of the index. */
+const lately = new Array<{ readonly index: number; readonly entry: Entry; readonly record: EncodedRecord }>(16)
+
+/** In simulation all servers write the very same entry, which never changes, one soon after the other. */
+function encodedEntry(index: number, entry: Entry): EncodedRecord {
+  const place = index & (lately.length - 1)
+  const known = lately[place]
+  if (known !== undefined && known.entry === entry && known.index === index) return known.record
+  const record = encodeRecord(entriesRecord(index, [entry]))
+  lately[place] = { index, entry, record }
+  return record
 }
 
 export function entriesRecord(index: number, entries: readonly Entry[]): PlainData {
