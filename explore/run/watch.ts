@@ -12,7 +12,7 @@ interface Gateway {
 }
 
 /**
- * A property with what it remembers in this run, and the gate in front of it, which may be one that is always open.
+ * A property with what it remembers in this run.
  * Name and check are taken from the property: properties have many shapes, and these are read after every event. For
  * the same reason all are made in one place, and none by spreading another, which would give each a shape of its own.
  */
@@ -20,17 +20,20 @@ interface Watched<Kind extends AlwaysProperty | SometimesProperty> {
   readonly name: string
   readonly check: Kind['check']
   readonly memory: unknown
-  readonly gateway: { readonly open: boolean }
   /** How often a `sometimes` property was seen. */
   times: number
 }
 
-interface Asked {
-  readonly invariants: readonly Watched<AlwaysProperty>[]
-  readonly sightings: readonly Watched<SometimesProperty>[]
+/** Properties that follow each other behind one gate: one glance passes over them all. */
+interface Group<Kind extends AlwaysProperty | SometimesProperty> {
+  readonly gateway: Gateway | undefined
+  readonly members: Watched<Kind>[]
 }
 
-const ALWAYS_OPEN = { open: true } as const
+interface Asked {
+  readonly invariants: readonly Group<AlwaysProperty>[]
+  readonly sightings: readonly Group<SometimesProperty>[]
+}
 
 /** Asks the `always` and `sometimes` properties of a run after each of its events, those that need to be asked. */
 export class Watch {
@@ -40,74 +43,100 @@ export class Watch {
   private readonly all: Asked
   /** Those that have no gate: all that is left to ask after most events. */
   private readonly ungated: Asked
-  /** The place of the property that is being asked, invariants first; −1 for a gate. A name would cost more to note. */
-  private asking = -1
+  /** The name of what is being asked. */
+  private asking = ''
 
   constructor(properties: readonly Property[], view: ClusterView) {
     this.view = view
     const gateways = new Map<Gate, Gateway>()
-    const watched = <Kind extends AlwaysProperty | SometimesProperty>(property: Kind): Watched<Kind> => {
-      const gateway = property.gate === undefined ? ALWAYS_OPEN : gatewayOf(gateways, property.gate)
-      return { name: property.name, check: property.check, memory: property.memory(), gateway, times: 0 }
-    }
     this.all = {
-      invariants: properties.flatMap((property) => (property.kind === 'always' ? [watched(property)] : [])),
-      sightings: properties.flatMap((property) => (property.kind === 'sometimes' ? [watched(property)] : [])),
+      invariants: grouped(
+        properties.filter((property) => property.kind === 'always'),
+        gateways,
+      ),
+      sightings: grouped(
+        properties.filter((property) => property.kind === 'sometimes'),
+        gateways,
+      ),
     }
     this.ungated = {
-      invariants: this.all.invariants.filter(({ gateway }) => gateway === ALWAYS_OPEN),
-      sightings: this.all.sightings.filter(({ gateway }) => gateway === ALWAYS_OPEN),
+      invariants: this.all.invariants.filter(({ gateway }) => gateway === undefined),
+      sightings: this.all.sightings.filter(({ gateway }) => gateway === undefined),
     }
     this.gateways = [...gateways.values()]
   }
 
   /** An event may have changed a node. Gives the first invariant that does not hold, and what is wrong in a sentence. */
   look(changed: NodeView): Wrong | undefined {
-    this.asking = -1
-    let asked = this.ungated
+    this.asking = 'a gate'
     try {
-      if (this.anyOpens(changed)) asked = this.all
-      return this.ask(asked, changed)
+      const { invariants, sightings } = this.anyOpens(changed) ? this.all : this.ungated
+      const wrong = this.firstBroken(invariants, changed)
+      if (wrong === undefined && sightings.length > 0) this.count(sightings, changed)
+      return wrong
     } catch (error) {
-      return thrownBy([...asked.invariants, ...asked.sightings][this.asking]?.name ?? 'a gate', error)
+      return thrownBy(this.asking, error)
     }
   }
 
-  private ask({ invariants, sightings }: Asked, changed: NodeView): Wrong | undefined {
-    for (let place = 0; place < invariants.length; place++) {
-      const { name, check, memory, gateway } = invariants[place]!
-      if (!gateway.open) continue
-      this.asking = place
-      const wrong = check(this.view, memory, changed)
-      if (wrong !== undefined) return { property: name, wrong: sentenceOf(name, wrong) }
-    }
-    for (let place = 0; place < sightings.length; place++) {
-      const sighting = sightings[place]!
-      if (!sighting.gateway.open) continue
-      this.asking = invariants.length + place
-      const seen: unknown = sighting.check(this.view, sighting.memory, changed)
-      if (seen === false) continue
-      if (isPromise(seen)) throw noAnswer(sighting.name, seen, 'true or false')
-      if (seen) sighting.times++
+  private firstBroken(groups: Asked['invariants'], changed: NodeView): Wrong | undefined {
+    for (let group = 0; group < groups.length; group++) {
+      const { gateway, members } = groups[group]!
+      if (gateway?.open === false) continue
+      for (let place = 0; place < members.length; place++) {
+        const { name, check, memory } = members[place]!
+        this.asking = name
+        const wrong = check(this.view, memory, changed)
+        if (wrong !== undefined) return { property: name, wrong: sentenceOf(name, wrong) }
+      }
     }
     return undefined
   }
 
+  private count(groups: Asked['sightings'], changed: NodeView): void {
+    for (let group = 0; group < groups.length; group++) {
+      const { gateway, members } = groups[group]!
+      if (gateway?.open === false) continue
+      for (let place = 0; place < members.length; place++) {
+        const sighting = members[place]!
+        this.asking = sighting.name
+        const seen: unknown = sighting.check(this.view, sighting.memory, changed)
+        if (seen === false) continue
+        if (isPromise(seen)) throw noAnswer(sighting.name, seen, 'true or false')
+        if (seen) sighting.times++
+      }
+    }
+  }
+
   /** How often each `sometimes` property was seen, of those that were. */
   get seen(): Record<string, number> {
-    const seen = this.all.sightings.filter(({ times }) => times > 0)
+    const seen = this.all.sightings.flatMap(({ members }) => members).filter(({ times }) => times > 0)
     return Object.fromEntries(seen.map(({ name, times }) => [name, times]))
   }
 
   private anyOpens(changed: NodeView): boolean {
     let any = false
-    for (const gateway of this.gateways) {
+    for (let place = 0; place < this.gateways.length; place++) {
+      const gateway = this.gateways[place]!
       const { gate, within, memory } = gateway
-      gateway.open = within?.open !== false && gate.opens(memory, changed, this.view)
+      gateway.open = within?.open !== false && Boolean(gate.opens(memory, changed, this.view))
       any ||= gateway.open
     }
     return any
   }
+}
+
+function grouped<Kind extends AlwaysProperty | SometimesProperty>(
+  properties: readonly Kind[],
+  gateways: Map<Gate, Gateway>,
+): readonly Group<Kind>[] {
+  const groups: Group<Kind>[] = []
+  for (const property of properties) {
+    const gateway = property.gate === undefined ? undefined : gatewayOf(gateways, property.gate)
+    if (groups.length === 0 || groups.at(-1)!.gateway !== gateway) groups.push({ gateway, members: [] })
+    groups.at(-1)!.members.push({ name: property.name, check: property.check, memory: property.memory(), times: 0 })
+  }
+  return groups
 }
 
 /** Made where there is none yet. */

@@ -6,7 +6,7 @@ import type { Entry } from '../messages/messages.ts'
 import { appliedKept, ownVoteKept } from './kept-word.ts'
 import { leaderRules } from './leader-rules.ts'
 import { sameEntry } from './same-entry.ts'
-import { serverChanged, standingChanged } from './server-changed.ts'
+import { leaderChanged, serverChanged, standingChanged } from './server-changed.ts'
 import { serverState } from './server-state.ts'
 import { snapshotSafety } from './snapshot-invariant.ts'
 import type { RaftState } from '../state/state.ts'
@@ -245,15 +245,10 @@ export const recoverability: AlwaysProperty = always('recoverability', (_view, _
 
 export const raftInvariants: readonly AlwaysProperty[] = [
   ...behind<AlwaysProperty>(standingChanged, [ownVoteKept, electionSafety]),
-  ...behind<AlwaysProperty>(serverChanged, [
-    leaderRules,
-    countedIsHeld,
-    appliedKept,
-    leaderAppendOnly,
-    logMatching,
-    leaderCompleteness,
-    stateMachineSafety,
-  ]),
+  ...behind<AlwaysProperty>(leaderChanged, [leaderRules, countedIsHeld, leaderAppendOnly]),
+  ...behind<AlwaysProperty>(serverChanged, [appliedKept, logMatching]),
+  ...behind<AlwaysProperty>(leaderChanged, [leaderCompleteness]),
+  ...behind<AlwaysProperty>(serverChanged, [stateMachineSafety]),
   ...behind<AlwaysProperty>(standingChanged, [snapshotSafety, termMonotonicity, recoverability]),
   durability,
 ]

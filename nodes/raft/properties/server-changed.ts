@@ -49,6 +49,13 @@ export const standingChanged: Gate<Map<string, Standing>> = {
   },
 }
 
+/** Opens where a server that leads changed. */
+export const leaderChanged: Gate<undefined> = {
+  within: serverChanged,
+  memory: () => undefined,
+  opens: (_memory, changed) => serverState(changed)?.role === 'leader',
+}
+
 function isAsBefore(look: Look, state: RaftState): boolean {
   const length = lastIndex(state.log)
   return (

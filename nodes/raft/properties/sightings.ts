@@ -53,7 +53,10 @@ const conflictOverwritten: SometimesProperty<Map<string, LogEnd>> = sometimes(
       end.incarnation === changed.incarnation &&
       end.length > state.log.baseIndex &&
       entryAt(state.log, end.length) !== end.last
-    ends.set(changed.id, { incarnation: changed.incarnation, length, last })
+    if (end?.incarnation === changed.incarnation) {
+      end.length = length
+      end.last = last
+    } else ends.set(changed.id, { incarnation: changed.incarnation, length, last })
     return overwritten
   },
   () => new Map(),
