@@ -35,7 +35,7 @@ export const electionBugs: readonly RaftBug[] = [
   {
     id: 'R04',
     about: 'a vote that comes twice counts twice',
-    violates: 'election safety',
+    violates: 'a candidate counts each vote once',
     rarity: 'rare',
     rules: { tally: (votes) => votes.length },
   },

@@ -47,7 +47,7 @@ export const replicationBugs: readonly RaftBug[] = [
   {
     id: 'R12',
     about: 'a leader takes a reply to a request of an earlier leadership of its own for one to this one',
-    violates: 'state machine safety',
+    violates: 'a leader keeps to its rules',
     rarity: 'very rare',
     rules: { isReplyToTerm: () => true },
   },

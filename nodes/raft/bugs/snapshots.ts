@@ -21,7 +21,7 @@ export const snapshotBugs: readonly RaftBug[] = [
     id: 'R26',
     about:
       "an installed snapshot leaves a log alone that is as long, whatever the term of the snapshot's last entry there",
-    violates: 'liveness: the follower never catches up',
+    violates: 'a log goes on from its snapshot',
     rarity: 'very rare',
     rules: { goesOnBehind: (log, snapshotIndex) => lastIndex(log) >= snapshotIndex },
   },

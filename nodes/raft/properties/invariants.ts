@@ -3,12 +3,13 @@ import { countedIsHeld } from './counted-is-held.ts'
 import { durability } from './durability-invariant.ts'
 import { entryAt, lastIndex, termAt } from '../state/log.ts'
 import type { Entry } from '../messages/messages.ts'
-import { appliedKept, ownVoteKept } from './kept-word.ts'
+import { appliedKept, logFitsSnapshot, ownVoteKept } from './kept-word.ts'
 import { leaderRules } from './leader-rules.ts'
 import { sameEntry } from './same-entry.ts'
 import { leaderChanged, serverChanged, standingChanged } from './server-changed.ts'
 import { serverState } from './server-state.ts'
 import { snapshotSafety } from './snapshot-invariant.ts'
+import { voteKept, votesCounted } from './votes.ts'
 import type { RaftState } from '../state/state.ts'
 
 /**
@@ -244,7 +245,7 @@ export const recoverability: AlwaysProperty = always('recoverability', (_view, _
 )
 
 export const raftInvariants: readonly AlwaysProperty[] = [
-  ...behind<AlwaysProperty>(standingChanged, [ownVoteKept, electionSafety]),
+  ...behind<AlwaysProperty>(standingChanged, [ownVoteKept, voteKept, votesCounted, electionSafety, logFitsSnapshot]),
   ...behind<AlwaysProperty>(leaderChanged, [leaderRules, countedIsHeld, leaderAppendOnly]),
   ...behind<AlwaysProperty>(serverChanged, [appliedKept, logMatching]),
   ...behind<AlwaysProperty>(leaderChanged, [leaderCompleteness]),

@@ -1,6 +1,6 @@
 import { always, type AlwaysProperty } from '../../../checks/property.ts'
 import type { Entry } from '../messages/messages.ts'
-import { entryAt } from '../state/log.ts'
+import { entryAt, termAt } from '../state/log.ts'
 import { sameEntry } from './same-entry.ts'
 import { serverState } from './server-state.ts'
 
@@ -45,6 +45,8 @@ export const appliedKept: AlwaysProperty<Map<string, Applied>> = always(
     let last = memory.get(changed.id)
     if (last === undefined) memory.set(changed.id, (last = { incarnation: 0, index: 0, entry: undefined }))
     const { index, entry } = last
+    if (last.incarnation === changed.incarnation && lastApplied < index)
+      return `${changed.id} had applied entry ${index}, and went back to entry ${lastApplied}`
     if (last.incarnation === changed.incarnation && entry !== undefined && index > log.baseIndex) {
       const present = entryAt(log, index)
       if (present === undefined || !sameEntry(present, entry))
@@ -56,5 +58,21 @@ export const appliedKept: AlwaysProperty<Map<string, Applied>> = always(
     return undefined
   },
   () => new Map(),
+  { nodeByNode: true },
+)
+
+/** A snapshot and the log behind it tell one history: they agree on the entry at which they meet (section 7). */
+export const logFitsSnapshot: AlwaysProperty = always(
+  'a log goes on from its snapshot',
+  (_view, _memory, changed) => {
+    const state = serverState(changed)
+    if (state === undefined || state.snapshot === null) return undefined
+    const { lastIndex, lastTerm } = state.snapshot
+    const term = termAt(state.log, lastIndex)
+    return term === lastTerm
+      ? undefined
+      : `${changed.id} has entry ${lastIndex} of term ${lastTerm} in its snapshot, and of term ${term} in its log`
+  },
+  undefined,
   { nodeByNode: true },
 )

@@ -1,6 +1,6 @@
 import { always, type AlwaysProperty } from '../../../checks/property.ts'
 import { termAt } from '../state/log.ts'
-import type { Leadership, RaftState } from '../state/state.ts'
+import type { Leadership, Progress, RaftState } from '../state/state.ts'
 import { serverState } from './server-state.ts'
 
 /** How far a leader was when it was last looked at. */
@@ -41,11 +41,21 @@ export const leaderRules: AlwaysProperty<Map<string, Looked>> = always(
   { nodeByNode: true },
 )
 
+/** A follower that the leader believes to have answered a round which it has not even begun. */
+export function answeredAhead({ followers, round }: Leadership): Progress | undefined {
+  for (let place = 0; place < followers.length; place++)
+    if (followers[place]!.ackedRound > round) return followers[place]
+  return undefined
+}
+
 function brokenRule(
   before: Looked,
   { log, commitIndex, configuration }: RaftState,
-  { noOpIndex }: Leadership,
+  leadership: Leadership,
 ): string | undefined {
+  const { noOpIndex } = leadership
+  const ahead = answeredAhead(leadership)
+  if (ahead !== undefined) return `took an answer of ${ahead.id} to something that it has not asked in this term`
   if (commitIndex > before.commitIndex && commitIndex < noOpIndex)
     return `counted who holds entry ${commitIndex} of term ${termAt(log, commitIndex)}, and committed it without one of its own`
   if (configuration.index === before.configurationIndex || configuration.index <= noOpIndex) return undefined

@@ -1,6 +1,7 @@
 import type { Gate } from '../../../checks/property.ts'
 import { entryAt, lastIndex } from '../state/log.ts'
 import type { Entry } from '../messages/messages.ts'
+import { answeredAhead } from './leader-rules.ts'
 import { serverState } from './server-state.ts'
 import type { RaftState } from '../state/state.ts'
 import { hasStanding, type Standing, standingOf } from './standing.ts'
@@ -29,7 +30,7 @@ export const serverChanged: Gate<Map<string, Look>> = {
     const look = looks.get(changed.id)
     if (look === undefined || !hasStanding(look.standing, changed, state))
       looks.set(changed.id, lookAt(standingOf(changed, state), state))
-    else if (isAsBefore(look, state)) return false
+    else if (isAsBefore(look, state)) return state.leadership !== null && answeredAhead(state.leadership) !== undefined
     else lookAgain(look, state)
     return true
   },

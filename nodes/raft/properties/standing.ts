@@ -6,6 +6,8 @@ export interface Standing {
   readonly incarnation: number
   readonly role: RaftState['role']
   readonly term: number
+  readonly votedFor: string | null
+  readonly votes: number
   readonly baseIndex: number
   readonly restoredIndex: number
   readonly snapshot: Snapshot | null
@@ -17,6 +19,8 @@ export interface Standing {
 export function hasStanding(standing: Standing, { incarnation }: NodeView, state: RaftState): boolean {
   return (
     standing.term === state.term &&
+    standing.votedFor === state.votedFor &&
+    standing.votes === state.votes.length &&
     standing.role === state.role &&
     standing.incarnation === incarnation &&
     standing.baseIndex === state.log.baseIndex &&
@@ -35,6 +39,8 @@ export function standingOf({ incarnation }: NodeView, state: RaftState): Standin
     incarnation,
     role,
     term,
+    votedFor: state.votedFor,
+    votes: state.votes.length,
     baseIndex,
     restoredIndex,
     snapshot,

@@ -8,8 +8,9 @@ import {
   stateMachineSafety,
 } from '../../../../nodes/raft/properties/invariants.ts'
 import { countedIsHeld } from '../../../../nodes/raft/properties/counted-is-held.ts'
-import { appliedKept, ownVoteKept } from '../../../../nodes/raft/properties/kept-word.ts'
+import { appliedKept, logFitsSnapshot, ownVoteKept } from '../../../../nodes/raft/properties/kept-word.ts'
 import { leaderRules } from '../../../../nodes/raft/properties/leader-rules.ts'
+import { voteKept, votesCounted } from '../../../../nodes/raft/properties/votes.ts'
 import { emptyLog } from '../../../../nodes/raft/state/log.ts'
 import type { Entry } from '../../../../nodes/raft/messages/messages.ts'
 import { emptyState, type RaftState } from '../../../../nodes/raft/state/state.ts'
@@ -179,4 +180,61 @@ describe('what one server has done binds it', () => {
     watched.becomes('n2', { journal, term: 4, log: [a] })
     expect(watched.becomes('n1', leads(3, 5))).toBeUndefined()
   })
+})
+
+describe('who is blamed for a vote', () => {
+  const standing = { term: 1, votedFor: 'n1', configuration: { index: 0, servers: ['n1', 'n2', 'n3', 'n4', 'n5'] } }
+
+  /** n1 is a candidate, and has heard of the vote of n2. */
+  function election(): Watched {
+    const watched = new Watched(votesCounted)
+    watched.becomes('n1', {})
+    watched.becomes('n1', { ...standing, role: 'candidate' })
+    watched.becomes('n2', standing)
+    expect(watched.becomes('n1', { ...standing, role: 'candidate', votes: ['n1', 'n2'] })).toBeUndefined()
+    return watched
+  }
+
+  test('nobody, where a third server gives the third', () => {
+    const watched = election()
+    watched.becomes('n3', standing)
+    expect(watched.becomes('n1', { ...standing, role: 'leader' })).toBeUndefined()
+  })
+
+  test('the candidate, where it counts one twice', () => {
+    expect(election().becomes('n1', { ...standing, role: 'leader' })).toBe(
+      'n1, candidate of term 1, won by counting 3 votes of 2 servers',
+    )
+  })
+
+  test('the candidate, where it counts one that was never given', () => {
+    expect(election().becomes('n1', { ...standing, role: 'candidate', votes: ['n1', 'n4'] })).toBe(
+      'n1, candidate of term 1, counts a vote that n4 has not given',
+    )
+  })
+
+  test('the voter, where it gives a second in one term', () => {
+    const watched = new Watched(voteKept)
+    expect(watched.becomes('n2', { term: 1, votedFor: 'n1' })).toBeUndefined()
+    expect(watched.becomes('n2', { term: 2, votedFor: 'n3' })).toBeUndefined()
+    expect(watched.becomes('n2', { term: 2, votedFor: 'n1' })).toBe('n2 voted for n3 in term 2, and took that back')
+  })
+})
+
+test('a server applies anew from the beginning only after a crash', () => {
+  const watched = new Watched(appliedKept)
+  watched.becomes('n1', { log: [a, b], lastApplied: 2 })
+  expect(watched.becomes('n1', { log: [a, b], lastApplied: 1 }, 2)).toBeUndefined()
+  expect(watched.becomes('n1', { log: [a, b], lastApplied: 0 }, 2)).toBe(
+    'n1 had applied entry 1, and went back to entry 0',
+  )
+})
+
+test('a log has the term of its snapshot where the two meet', () => {
+  const snapshot = { lastIndex: 2, lastTerm: 2, configuration: { index: 0, servers: [] }, bytes: new Uint8Array() }
+  const watched = new Watched(logFitsSnapshot)
+  expect(watched.becomes('n1', { snapshot, log: [a, c] })).toBeUndefined()
+  expect(watched.becomes('n1', { snapshot, log: [a, b] })).toBe(
+    'n1 has entry 2 of term 2 in its snapshot, and of term 1 in its log',
+  )
 })
