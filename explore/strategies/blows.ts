@@ -31,20 +31,31 @@ const SPREAD_MS = [0, 3, 30] as const
 const WHOLE_ROOM = 0.6
 const MOST_OTHERS = 3
 
+const ASLEEP: Blow = { needs: ['partition', 'pause'], leastMs: 2_200, faults: cutOffAsleep }
+const LEADER_BACK_LAST: Blow = { needs: ['power-loss', 'slow-sync'], leastMs: 2_400, faults: darkAndTheLeaderBackLast }
+
+/**
+ * What a system with a leader must stand above all: a leader that was replaced behind its back, and one that was alone with
+ * what it had promised. A run has time for three or four blows, so this share of runs begins with these.
+ */
+export const OPENINGS: readonly { readonly blow: Blow; readonly share: number }[] = [
+  { blow: ASLEEP, share: 0.9 },
+  { blow: LEADER_BACK_LAST, share: 0.5 },
+]
+
 /** What breaks most systems stands here several times. */
 export const BLOWS: readonly Blow[] = [
   { needs: ['partition'], faults: cutOff },
   { needs: ['partition'], faults: cutOff },
-  { needs: ['partition', 'pause'], faults: cutOffAsleep },
-  { needs: ['partition', 'pause'], faults: cutOffAsleep },
-  { needs: ['partition', 'pause'], faults: cutOffAsleep },
+  ASLEEP,
+  ASLEEP,
   { needs: ['partition'], faults: apart },
   { needs: ['one-way-partition'], faults: oneWay },
   { needs: ['kill'], faults: killed },
   { needs: ['kill'], faults: killed },
   { needs: ['power-loss', 'slow-sync'], faults: darkOnSlowDisks },
   { needs: ['power-loss', 'slow-sync'], faults: darkOnSlowDisks },
-  { needs: ['power-loss', 'slow-sync'], leastMs: 2_400, faults: darkAndTheLeaderBackLast },
+  LEADER_BACK_LAST,
   { needs: ['pause'], faults: paused },
   { needs: [], faults: anyFaults },
 ]
@@ -70,7 +81,7 @@ function cutOffAsleep(stage: Stage): readonly Unnumbered[] {
   const target = oneServer(stage, 1)
   const groups = [[target.node], without(servers, [target.node])]
   const { fromMs, untilMs } = stage.span
-  const forMs = toMicros((untilMs - fromMs) * (0.5 + 0.4 * stage.random.float()))
+  const forMs = toMicros((untilMs - fromMs) * (0.65 + 0.15 * stage.random.float()))
   return [
     { kind: 'partition', groups, ...lasting(stage), ...target.when },
     { kind: 'pause', node: target.node, atMs: fromMs, forMs, ...target.when },

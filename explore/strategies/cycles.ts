@@ -1,7 +1,7 @@
 import type { FaultKind } from '../../sim/faults/faults.ts'
 import { Draft, sample, toMicros } from '../faults/draft.ts'
 import { offeredKinds } from '../faults/fault-menu.ts'
-import { anyFaults, type Blow, BLOWS } from './blows.ts'
+import { anyFaults, type Blow, BLOWS, OPENINGS } from './blows.ts'
 import type { Strategy } from './strategy.ts'
 import { swarm } from './swarm.ts'
 
@@ -9,6 +9,8 @@ import { swarm } from './swarm.ts'
 const BLOW_MS = [400, 800, 1_200, 1_800] as const
 /** And the peace after it, in which all is well and clients are served. */
 const PEACE_MS = [300, 600, 1_000] as const
+/** Clients find their servers meanwhile: a blow before that takes nothing from anybody. */
+const FIRST_PEACE_MS = 600
 /** How often some other fault falls beside a blow. */
 const BESIDE = 0.5
 /** What nothing heals, as its node must stay away: it belongs to no cycle. */
@@ -27,9 +29,12 @@ export const cycles: Strategy = {
     const draft = new Draft(random, subject, new Set(kinds), { gathered: 0, favourites: false, intensities: [1] })
     const blows = BLOWS.filter(({ needs }) => needs.every((kind) => kinds.includes(kind)))
     const peaceMs = random.pick(PEACE_MS)
-    // All of them come before one comes again.
-    let left: Blow[] = []
-    let fromMs = toMicros(peaceMs * random.float())
+    const openings = subject.menu.leads === undefined ? [] : OPENINGS
+    // Taken from the end. After the openings all of them come before one comes again.
+    let left: Blow[] = openings
+      .flatMap(({ blow, share }) => (blows.includes(blow) && random.chance(share) ? [blow] : []))
+      .reverse()
+    let fromMs = toMicros(Math.min(FIRST_PEACE_MS, subject.calmAtMs / 8) * (1 + random.float() / 2))
     while (fromMs < subject.calmAtMs) {
       if (left.length === 0) left = sample(random, blows, blows.length)
       const blow = left.pop()!
@@ -37,7 +42,9 @@ export const cycles: Strategy = {
       const untilMs = toMicros(Math.min(fromMs + lastsMs, subject.calmAtMs))
       const span = { fromMs, untilMs, isLast: untilMs >= subject.calmAtMs }
       draft.entries.push(...blow.faults({ draft, random, kinds, span }))
-      if (random.chance(BESIDE)) draft.entries.push(...anyFaults({ draft, random, kinds, span }))
+      // What needs its time needs those who are spared to be well.
+      if (blow.leastMs === undefined && random.chance(BESIDE))
+        draft.entries.push(...anyFaults({ draft, random, kinds, span }))
       fromMs = toMicros(untilMs + peaceMs * (0.7 + 0.6 * random.float()))
     }
     return draft.entries

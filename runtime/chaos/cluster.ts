@@ -62,8 +62,8 @@ interface Member {
 
 const RESTART_MS = [30, 150] as const
 const READY_WITHIN_MS = 120_000
-/** A storm may kill all servers at once; a large cluster's are not all worth the memory. */
-const MOST_SPARES = 8
+/** A storm may kill all servers at once, and the next run needs as many; a large cluster's are not all worth the memory. */
+const MOST_SPARES = 10
 /** A process that is not ready after so long was left out. */
 const START_MS = 1_000
 const SETTLE_WITHIN_MS = 3_000
@@ -128,7 +128,7 @@ export class Cluster implements FaultTarget {
       }
     })
     this.refusal = undefined
-    this.setup.processes.keep(Math.min(MOST_SPARES, this.members.size))
+    this.setup.processes.keep(Math.min(MOST_SPARES, 2 * this.members.size))
   }
 
   /** Waits, though not for ever, until one leads, where there is such a role: the storm is to find it at work. */

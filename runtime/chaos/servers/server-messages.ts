@@ -43,6 +43,8 @@ export type ServerCommand =
 
 /** What it tells. */
 export type ServerNews =
+  /** Comes first. */
+  | { readonly kind: 'loaded' }
   | { readonly kind: 'up' }
   | { readonly kind: 'note'; readonly event: string }
   /** Events that it has handled so far, and how much later than it should this comes: a busy computer left it out. */

@@ -34,6 +34,7 @@ async function load(code: LoadedCode): Promise<void> {
   process.once('message', (command: Extract<ServerCommand, { readonly kind: 'begin' }>) => {
     run(scenario, command.request, code.config).catch(refuse)
   })
+  tell({ kind: 'loaded' })
 }
 
 async function run(scenario: Scenario, request: ServerRequest, config: string | undefined): Promise<void> {

@@ -1,9 +1,13 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { availableParallelism } from 'node:os'
 import { fileURLToPath } from 'node:url'
 import type { LoadedCode } from './server-messages.ts'
 
 const ENTRY = fileURLToPath(new URL('server-process.js', import.meta.url))
+
+/** Spares are replaced just when servers are recovering, which need the processors more. */
+const LOADING_AT_ONCE = Math.max(1, availableParallelism() >> 1)
 
 /** If this process ends before its servers do, they end with it, those that are halted as well. */
 const alive = new Set<ChildProcess>()
@@ -18,6 +22,7 @@ process.on('exit', () => {
 export class SpareProcesses {
   private readonly code: LoadedCode
   private readonly spares: ChildProcess[] = []
+  private readonly loading = new Set<ChildProcess>()
   private wanted = 0
 
   constructor(code: LoadedCode) {
@@ -27,15 +32,16 @@ export class SpareProcesses {
   /** From now on there are so many, or will be soon. */
   keep(count: number): void {
     this.wanted = count
-    while (this.spares.length < count) this.spares.push(this.begin())
+    while (this.spares.length < count && this.loading.size < LOADING_AT_ONCE) this.spares.push(this.begin())
   }
 
   /** The one that has had the most time to load. */
   take(): ChildProcess {
     const spare = this.spares.shift()
-    this.keep(this.wanted)
     // One that could not load its code has ended: whoever took it would never hear why.
-    return spare === undefined || hasEnded(spare) ? this.begin() : spare
+    const taken = spare === undefined || hasEnded(spare) ? this.begin() : spare
+    this.keep(this.wanted)
+    return taken
   }
 
   async close(): Promise<void> {
@@ -51,7 +57,15 @@ export class SpareProcesses {
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
     })
     alive.add(child)
-    const end = (): void => void alive.delete(child)
+    this.loading.add(child)
+    const loaded = (): void => {
+      if (this.loading.delete(child)) this.keep(this.wanted)
+    }
+    const end = (): void => {
+      alive.delete(child)
+      loaded()
+    }
+    child.once('message', loaded)
     child.once('exit', end)
     child.once('error', end)
     return child
