@@ -23,7 +23,7 @@ export interface DrawnFaults {
  */
 export function drawFaults(seed: number, all: PlanSubject, strategy: StrategyName = 'default'): DrawnFaults {
   const subject = withoutSpared(all)
-  const chosen = strategyOf(strategy, randomStream(seed, 'strategy'))
+  const chosen = strategyOf(strategy, randomStream(seed, 'strategy'), subject)
   const anyOrder = chosen.anyOrder === true
   const others = offeredKinds(subject).length === 0 ? [] : drawOthers(seed, subject, chosen)
   // Simulated clients ask for such changes by themselves, in runs whose shape allows it.

@@ -1,10 +1,12 @@
 import type { Random } from '../../sim/machine/machine.ts'
+import type { PlanSubject } from '../faults/draft.ts'
 import { anyOrder } from './any-order.ts'
 import { churn } from './churn.ts'
 import { crashes } from './crashes.ts'
 import { cycles } from './cycles.ts'
 import { moments } from './moments.ts'
 import type { StrategyName } from './names.ts'
+import { allowsMostPairs, pairs } from './pairs/pairs.ts'
 import { priorities } from './priorities.ts'
 import type { Strategy } from './strategy.ts'
 import { swarm } from './swarm.ts'
@@ -19,12 +21,15 @@ export const STRATEGIES: { readonly [Name in Single]: Strategy } = {
   moments,
   churn,
   crashes,
+  pairs,
   cycles,
   pct: priorities,
   pos: anyOrder,
 }
 
-/** The best mix that was measured: each strategy as often as it stands here. */
+/** Pairs find the most for each run. The others draw what no pair has, for bugs that nobody has thought of. */
+const SHARE_OF_PAIRS = 0.75
+/** Each as often as it stands here. */
 const MIX: readonly Single[] = [
   'swarm',
   'moments',
@@ -41,6 +46,8 @@ const MIX: readonly Single[] = [
 ]
 
 /** The strategy of one run; a guided search draws its fresh plans as the default does. */
-export function strategyOf(name: StrategyName, random: Random): Strategy {
-  return STRATEGIES[name === 'default' || name === 'guided' ? random.pick(MIX) : name]
+export function strategyOf(name: StrategyName, random: Random, subject: PlanSubject): Strategy {
+  if (name !== 'default' && name !== 'guided') return STRATEGIES[name]
+  const other = STRATEGIES[random.pick(MIX)]
+  return random.chance(SHARE_OF_PAIRS) && allowsMostPairs(subject) ? pairs : other
 }

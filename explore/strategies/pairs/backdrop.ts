@@ -1,0 +1,86 @@
+import { type FaultKind, FILE_RENAMED, NOTED } from '../../../sim/faults/faults.ts'
+import { type Draft, toMicros, type Unnumbered } from '../../faults/draft.ts'
+
+/** The half of a pair whose other half is whatever the system does meanwhile. */
+export interface Backdrop {
+  readonly needs: readonly FaultKind[]
+  /** The share of runs that have it. */
+  readonly share: number
+  readonly faults: (draft: Draft) => readonly Unnumbered[]
+}
+
+/** As long as any outage that is drawn. */
+const LONGEST_CUT_MS = 3_000
+
+export const BACKDROPS: readonly Backdrop[] = [
+  { needs: ['clock-skew'], share: 0.7, faults: clocksApart },
+  { needs: ['delay'], share: 0.35, faults: stragglers },
+  { needs: ['partition'], share: 0.5, faults: leftBehind },
+  { needs: ['power-loss'], share: 0.6, faults: darkAtRenames },
+  { needs: ['power-loss'], share: 0.5, faults: darkAtMoments },
+  { needs: ['crash-in-output', 'power-loss'], share: 0.5, faults: darkWhileWriting },
+  { needs: ['disk-error'], share: 0.3, faults: failingDisks },
+]
+
+/** No two servers agree on the time. */
+function clocksApart({ servers, random, subject }: Draft): readonly Unnumbered[] {
+  const mostMs = random.pick([500, 60_000, 60_000])
+  return servers.map((node) => {
+    const byMs = Math.round(mostMs * (2 * random.float() - 1))
+    return { kind: 'clock-skew', node, byMs, atMs: 0, forMs: subject.calmAtMs }
+  })
+}
+
+/** Much that servers tell each other is late, while clients are as quick as ever. */
+function stragglers({ servers, random, subject }: Draft): readonly Unnumbered[] {
+  const delay = { shape: 'exponential', meanMs: random.pick([80, 300]) } as const
+  const probability = random.pick([0.1, 0.3])
+  return [{ kind: 'delay', probability, delay, from: servers, to: servers, atMs: 0, forMs: subject.calmAtMs }]
+}
+
+/** One server after the other misses what the others do for a good part of the storm, and is asked by clients all the same. */
+function leftBehind({ servers, random, subject: { calmAtMs } }: Draft): readonly Unnumbered[] {
+  const turns = random.integer(2, 4)
+  return Array.from({ length: turns }, (_, turn) => {
+    const node = random.pick(servers)
+    const groups = [[node], servers.filter((id) => id !== node)]
+    const atMs = toMicros((calmAtMs * (turn + 0.2 * random.float())) / turns)
+    return { kind: 'partition', groups, atMs, forMs: toMicros(Math.min(LONGEST_CUT_MS, (0.8 * calmAtMs) / turns)) }
+  })
+}
+
+function darkAtRenames(draft: Draft): readonly Unnumbered[] {
+  return darkAt(draft, FILE_RENAMED, 8, 0.2)
+}
+
+function darkAtMoments(draft: Draft): readonly Unnumbered[] {
+  const { random, subject } = draft
+  return (subject.menu.moments ?? []).flatMap((note) => (random.chance(0.3) ? darkAt(draft, note, 4, 20) : []))
+}
+
+function darkWhileWriting(draft: Draft): readonly Unnumbered[] {
+  return draft.servers.map((node) => ({
+    kind: 'crash-in-output',
+    node,
+    atMs: draft.at(),
+    power: true,
+    writing: true,
+    restartAfterMs: 2,
+  }))
+}
+
+/** For a while any write may fail, whoever makes it and whatever it is for. */
+function failingDisks(draft: Draft): readonly Unnumbered[] {
+  const span = { atMs: draft.at(), forMs: 1_000 }
+  return draft.servers.map((node) => ({ kind: 'disk-error', node, probability: 0.1, restartAfterMs: 5, ...span }))
+}
+
+/** Who has just written the note loses its power, and is back before anyone has missed it. */
+function darkAt({ random }: Draft, note: string, times: number, withinMs: number): readonly Unnumbered[] {
+  let occurrence = 0
+  return Array.from({ length: times }, () => {
+    occurrence += random.integer(1, 4)
+    const atMs = toMicros(withinMs * random.float())
+    return { kind: 'power-loss', node: NOTED, atMs, restartAfterMs: random.pick([1, 5]), when: { note, occurrence } }
+  })
+}
