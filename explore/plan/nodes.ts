@@ -30,7 +30,9 @@ export function renameNodes(faults: readonly Fault[], names: Renaming): readonly
       const name = nameOf(id)
       return name === undefined ? [] : [name]
     })
-  return faults.flatMap((fault): readonly Fault[] => {
+  const sparing = (fault: Fault): Fault =>
+    fault.when?.spares === undefined ? fault : { ...fault, when: { ...fault.when, spares: namesOf(fault.when.spares) } }
+  return faults.map(sparing).flatMap((fault): readonly Fault[] => {
     if (fault.kind === 'spawn') return [fault]
     if ('node' in fault) {
       const node = nameOf(fault.node)

@@ -78,7 +78,9 @@ export function withoutStrangers(scenario: Scenario, plan: RunPlan): RunPlan {
   const { faults, forks = [] } = plan
   const isKnown = knownNames(scenario, plan.seed, plan.settings)
   const inForks = forks.flatMap((fork) => ('node' in fork ? [fork.node] : []))
-  const named = [...new Set([...faults.flatMap(namedIn), ...inForks])]
+  const named = [
+    ...new Set([...faults.flatMap(namedIn), ...inForks, ...faults.flatMap(({ when }) => when?.spares ?? [])]),
+  ]
   const known = new Map(named.filter(isKnown).map((id) => [id, id]))
   if (named.every((id) => known.has(id) || id === NOTED)) return plan
   return {

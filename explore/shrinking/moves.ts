@@ -124,7 +124,7 @@ const quietNetwork: Move = (plan) => {
 }
 
 /** Fewer servers: some of them, in their order, under the names of the first. */
-const fewerServers: Move = (plan, { scenario, random }) => {
+export const fewerServers: Move = (plan, { scenario, random }) => {
   const { nodes } = plan.settings
   if (nodes <= FEWEST_SERVERS || scenario.nodesAreGiven === true) return undefined
   const settings = { ...plan.settings, nodes: random.chance(0.7) ? FEWEST_SERVERS : nodes - 1 }

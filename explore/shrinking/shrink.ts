@@ -10,13 +10,14 @@ import { operationCount, type RunPlan, type RunResult, type Shrunk } from '../re
 import type { Scenario } from '../scenario/scenario.ts'
 import { minimize } from './minimize.ts'
 import { earlier, fewOf, type Ground, lastOf, namedOperations, smallerPlan } from './moves.ts'
+import { otherStorm } from './other-storms.ts'
 import { toMicros } from './retime.ts'
 import { simplerFaults } from './simpler.ts'
 import { Smallest, withoutRest } from './smallest.ts'
 import { coarseWeight, isChance, planWeight } from './weight.ts'
 
 export interface ShrinkOptions {
-  /** Runs it may take, 6,000 unless said: most of them are of plans that are small by then. */
+  /** Runs it may take, most of them of plans that are small by then: 6,000 unless said, and more while many faults are left. */
   readonly maxReplays?: number
   readonly onProgress?: (replays: number) => void
 }
@@ -45,6 +46,9 @@ const LUCKS_PER_FAULT = 12
 const OTHER_LUCKS = 20
 /** Of the seeds that show a failure, so many are shrunk at most. */
 const MOST_SEEDS = 3
+/** How often it begins again from another storm while more than a few faults are left, and how many such a storm has. */
+const RESTARTS = 3
+const FAULTS_OF_A_STORM = [3, 6, 8] as const
 
 /**
  * Makes a failure small: faults, operations, nodes, length and luck together, keeping its fingerprint. First it takes
@@ -97,8 +101,10 @@ interface Base {
 
 class Shrinker {
   private readonly scenario: Scenario
-  private readonly original: RunPlan
-  private readonly violation: Violation
+  private readonly drawn: Base
+  private readonly maxReplays: number
+  private original: RunPlan
+  private violation: Violation
   private readonly smallest: Smallest
   private readonly random: Random
   private lucks = 0
@@ -108,6 +114,8 @@ class Shrinker {
     this.random = randomStream(plan.seed, 'shrink')
     const budget = { maxReplays: options.maxReplays ?? MAX_REPLAYS, maxCost: 2 * MAX_COST }
     this.smallest = new Smallest(scenario, plan, fingerprint, budget, options.onProgress)
+    this.maxReplays = options.maxReplays ?? Infinity
+    this.drawn = { plan, result: this.smallest.result }
     this.original = plainPlan(plan, this.smallest.result)
     this.violation = this.smallest.result.violations[0]!
   }
@@ -116,14 +124,45 @@ class Shrinker {
     const { smallest } = this
     const before = sizesOf(smallest.plan, smallest.result)
     if (this.original !== smallest.plan) smallest.acceptSimpler(this.original)
+    this.reduce()
+    for (let left = RESTARTS; left > 0 && smallest.plan.faults.length > FEW_FAULTS; left--) this.restart()
+    const result = executeRun(this.scenario, smallest.plan, { trace: true })
+    return { plan: smallest.plan, result, replays: smallest.replays, before, required: this.required() }
+  }
+
+  private reduce(): void {
     this.onlyTheLast()
     this.takeAway()
     this.bringForward()
     this.search()
     this.bringForward()
     this.settle()
-    const result = executeRun(this.scenario, smallest.plan, { trace: true })
-    return { plan: smallest.plan, result, replays: smallest.replays, before, required: this.required() }
+  }
+
+  /** Looks for the same failure in a small storm and reduces that; where there is none, goes on with what it has. */
+  private restart(): void {
+    const { scenario, smallest, random, drawn } = this
+    const { plan, result } = smallest
+    const ground: Ground = { scenario, result: drawn.result, random }
+    this.allowMore(MAX_COST)
+    while (!smallest.spent) {
+      const storm = otherStorm(drawn.plan, random.pick(FAULTS_OF_A_STORM), ground)
+      if (smallest.restartFrom({ ...storm, luck: this.luck() })) break
+    }
+    this.original = smallest.plan
+    this.violation = smallest.result.violations[0]!
+    this.allowMore(MAX_COST)
+    this.reduce()
+    const more = smallest.plan.faults.length - plan.faults.length || this.weight - coarseWeight(plan, result)
+    if (more > 0) Object.assign(smallest, { plan, result })
+  }
+
+  private allowMore(cost: number): void {
+    const { smallest } = this
+    smallest.budget = {
+      maxReplays: Math.min(this.maxReplays, smallest.replays + MAX_REPLAYS),
+      maxCost: smallest.cost + cost,
+    }
   }
 
   /** Only what happened shortly before the violation, from the start: where that does with other luck, all is easier. */
@@ -141,7 +180,8 @@ class Shrinker {
   /** Takes away what this very run does not need, with the luck it has. */
   private takeAway(): void {
     const { smallest } = this
-    const enough = (): boolean => smallest.cost > MAX_COST
+    const untilCost = (smallest.cost + smallest.budget.maxCost) / 2
+    const enough = (): boolean => smallest.cost > untilCost
     const quiet = withoutLuck(smallest.plan.network)
     const named = namedOperations(smallest.result)
     smallest.accept({

@@ -2,6 +2,7 @@ import { executeRun, fingerprintOf } from '../run/run.ts'
 import type { RunPlan, RunResult } from '../result.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { isSurvivable } from './claims.ts'
+import { plainPlan } from './plain-plan.ts'
 import { coarseWeight, weightOf } from './weight.ts'
 
 /** What looking for a smaller plan may cost. */
@@ -24,7 +25,7 @@ export class Smallest {
   cost = 0
   private readonly scenario: Scenario
   private readonly fingerprint: string
-  private readonly budget: ShrinkBudget
+  budget: ShrinkBudget
   private readonly onReplay: ((replays: number) => void) | undefined
   /** False where the plan itself goes beyond what the system claims: then its parts may as well. */
   private readonly guarded: boolean
@@ -85,6 +86,18 @@ export class Smallest {
     if (this.guarded && !isSurvivable(this.scenario, plan)) return undefined
     const result = this.run(plan)
     return result !== undefined && this.shows(result) ? result : undefined
+  }
+
+  /**
+   * Goes on from this plan, whatever it weighs, where it shows the failure with its faults in the places to which they came.
+   */
+  restartFrom(aimed: RunPlan): boolean {
+    const first = this.run(aimed)
+    if (first === undefined || !this.shows(first)) return false
+    const plan = plainPlan(aimed, first)
+    const result = this.showing(plan)
+    if (result !== undefined) this.adopt(plan, result)
+    return result !== undefined
   }
 
   private adopt(plan: RunPlan, result: RunResult): void {

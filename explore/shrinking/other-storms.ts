@@ -1,0 +1,66 @@
+import type { Fault } from '../../sim/faults/faults.ts'
+import type { Millis, Random } from '../../sim/machine/machine.ts'
+import { subjectOf } from '../plan/plan-run.ts'
+import type { RunPlan } from '../result.ts'
+import { drawFaults } from '../strategies/fault-plan.ts'
+import { fewerServers, type Ground } from './moves.ts'
+import { toMicros } from './retime.ts'
+
+/**
+ * Some runs don't come apart: whatever is taken away, another server leads, and all later faults hit the wrong one. Faults
+ * that wait for a moment find their node and their time with any luck. So these are tried, a few at a time, on the same
+ * cluster under the same workload.
+ */
+
+/** Most tries are short, as they are many. */
+const LENGTHS_MS = [1_200, 2_000, 2_000, 3_200] as const
+/** How often a try is as long as the failure was: some need that much to have happened. */
+const WHOLE_LENGTH = 0.2
+/** How often its faults are of the failure's own plan, and not drawn anew. */
+const OWN_FAULTS = 0.5
+
+/** The plan of a failure, as it was drawn, with at most so many faults of its own or of other storms. */
+export function otherStorm(drawn: RunPlan, mostFaults: number, ground: Ground): RunPlan {
+  const { scenario, result, random } = ground
+  const plan = random.chance(0.6) ? (fewerServers(drawn, ground) ?? drawn) : drawn
+  const failedMs = result.violations[0]!.atMs
+  const needsCalm = failedMs >= plan.endMs
+  const endMs = needsCalm || random.chance(WHOLE_LENGTH) ? failedMs + 500 : random.pick(LENGTHS_MS)
+  const stormMs = Math.min(endMs, plan.calmAtMs)
+  const cameAbout = new Set(result.faultsOfMoments.map(({ id }) => id))
+  const all = random.chance(OWN_FAULTS)
+    ? plan.faults.filter(({ id, atMs, when }) => (when === undefined ? atMs <= failedMs : cameAbout.has(id)))
+    : drawFaults(random.integer(1, 0x7fffffff), { ...subjectOf(scenario, plan.seed, plan.settings), calmAtMs: stormMs })
+        .faults
+  const faults = fewGroups(groupsOf(all), mostFaults, stormMs, random).sort((a, b) => a.atMs - b.atMs)
+  return { ...plan, forks: undefined, faults, endMs: toMicros(Math.min(plan.endMs, endMs)) }
+}
+
+/** Faults that wait for one moment, or begin at one time, belong together. */
+function groupsOf(faults: readonly Fault[]): (readonly Fault[])[] {
+  const groups = new Map<string, Fault[]>()
+  for (const fault of faults) {
+    const key = fault.when?.occurrence === undefined ? `${fault.atMs}` : `${fault.when.occurrence} ${fault.when.note}`
+    groups.set(key, [...(groups.get(key) ?? []), fault])
+  }
+  return [...groups.values()]
+}
+
+/** Each waits for an early one of its moments, which a quiet run has as well, or comes within the storm. */
+function fewGroups(groups: (readonly Fault[])[], mostFaults: number, stormMs: Millis, random: Random): Fault[] {
+  const chosen: Fault[] = []
+  const occurrences = new Map<string, number>()
+  while (groups.length > 0 && chosen.length < mostFaults) {
+    const group = groups.splice(random.integer(0, groups.length - 1), 1)[0]!.slice(chosen.length - mostFaults)
+    const { when, atMs } = group[0]!
+    if (when?.occurrence === undefined) {
+      const movedMs = atMs < stormMs ? atMs : toMicros(stormMs * random.float())
+      chosen.push(...group.map((fault) => ({ ...fault, atMs: movedMs })))
+    } else {
+      const occurrence = (occurrences.get(when.note) ?? 0) + random.pick([1, 1, 1, 2])
+      occurrences.set(when.note, occurrence)
+      chosen.push(...group.map((fault) => ({ ...fault, when: { ...fault.when!, occurrence } })))
+    }
+  }
+  return chosen
+}
