@@ -61,7 +61,13 @@ function bugLines(measurement: Measurement, { bugs, overall }: MutantsFigures, s
     heading('  found       searches that found it, and runs to the first hit in the median search', style),
     colours(style).dim(clip(safe(`  ${first}`, style), COLUMNS, glyphsOf(style).ellipsis)),
     ...lines.map((line) => clip(safe(`  ${line}`, style), COLUMNS, glyphsOf(style).ellipsis)),
+    ...bugByBugLines(overall.internal ?? overall.client, style),
   ]
+}
+
+function bugByBugLines(overall: OverallFigures | undefined, style: Style): readonly string[] {
+  if (overall?.timesFewerBugByBug === undefined || overall.bugs < 2) return []
+  return [`  bug by bug: ${significant(overall.timesFewerBugByBug)}${glyphsOf(style).times} fewer runs in the median`]
 }
 
 /** A row for each oracle level; the second need not say again whose it is. */

@@ -19,6 +19,8 @@ export interface OverallFigures {
   readonly baseline: MedianOfBugs | undefined
   /** How many times fewer runs the strategy takes than the baseline: the baseline's median over the strategy's. */
   readonly timesFewer: number | undefined
+  /** The same ratio for each bug by itself, and the median of these. */
+  readonly timesFewerBugByBug: number | undefined
 }
 
 /** Undefined where no bug is measured yet. */
@@ -35,14 +37,23 @@ export function overallFigures(levels: readonly LevelFigures[]): OverallFigures 
     strategy,
     baseline,
     timesFewer: baseline === undefined ? undefined : baseline.medianRuns / strategy.medianRuns,
+    timesFewerBugByBug:
+      baseline === undefined
+        ? undefined
+        : middleOf(measured.map((level) => level.baseline!.medianRuns! / level.strategy.medianRuns!)),
   }
+}
+
+function middleOf(values: readonly number[]): number {
+  const sorted = [...values].sort((left, right) => left - right)
+  return (sorted[(sorted.length - 1) >> 1]! + sorted[sorted.length >> 1]!) / 2
 }
 
 function medianOf(ofBugs: readonly TrialFigures[]): MedianOfBugs {
   const medians = ofBugs.map(({ medianRuns }) => medianRuns!).sort((left, right) => left - right)
   const upper = medians[medians.length >> 1]!
   return {
-    medianRuns: (medians[(medians.length - 1) >> 1]! + upper) / 2,
+    medianRuns: middleOf(medians),
     // What is larger than it seems moves the middle only from below.
     isAtLeast: ofBugs.some(({ medianRuns, isAtLeast }) => isAtLeast && medianRuns! <= upper),
     found: ofBugs.reduce((sum, { found }) => sum + found, 0),

@@ -57,7 +57,7 @@ function overallEntry({ overall: { internal, client } }: MutantsFigures) {
 }
 
 function overallLevel(figures: OverallFigures) {
-  return { bugs: figures.bugs, ...levelEntry(figures) }
+  return { bugs: figures.bugs, ...levelEntry(figures), timesFewerBugByBug: figures.timesFewerBugByBug ?? null }
 }
 
 function levelEntry({ strategy, baseline, timesFewer }: LevelFigures) {

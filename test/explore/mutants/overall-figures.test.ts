@@ -23,6 +23,7 @@ test('over several bugs the medians in the middle count, and how many times fewe
     strategy: { medianRuns: 10, isAtLeast: false, found: 6, done: 6 },
     baseline: { medianRuns: 30, isAtLeast: false, found: 6, done: 6 },
     timesFewer: 3,
+    timesFewerBugByBug: 3,
   })
   expect(overallFigures(levels.slice(0, 2))).toMatchObject({
     strategy: { medianRuns: 52 },
@@ -50,4 +51,9 @@ test('without a baseline the strategy speaks for itself', () => {
     baseline: undefined,
     timesFewer: undefined,
   })
+})
+
+test('a gain for the bug in the middle alone shows over the medians, and not bug by bug', () => {
+  const levels = [level(trial(2), trial(2)), level(trial(10), trial(50)), level(trial(100), trial(100))]
+  expect(overallFigures(levels)).toMatchObject({ timesFewer: 5, timesFewerBugByBug: 1 })
 })
