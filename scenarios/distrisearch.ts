@@ -224,4 +224,6 @@ export const distriSearch: Scenario = {
     ...searchSightings,
   ],
   evidence: 0.6,
+  // The full-text index.
+  hiddenState: true,
 }

@@ -1,14 +1,14 @@
 import type { Fork } from '../../sim/delivery/forks.ts'
 import { draw, seedKey } from '../../sim/random/mix.ts'
 import type { RunPlan, RunResult } from '../result.ts'
-import { executeRun, fingerprintOf, type RunMode } from '../run/run.ts'
+import { executeRun, fingerprintOf, rewindable, type RunMode } from '../run/run.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 
 export type { Fork, Intervention } from '../../sim/delivery/forks.ts'
 
 /**
  * The futures of a run: the world is deterministic, so a run forks by being run again with something else from one
- * event on.
+ * event on. Many futures share what comes before that event: it is run once, and rewound to.
  */
 
 /** How a future ended, compared with the failure that was forked. */
@@ -67,16 +67,33 @@ export function runFork(
   mode: RunMode = {},
 ): Future {
   const forked = forkPlan(plan, fork)
-  const result = executeRun(scenario, forked, mode)
+  return futureOf(scenario, forked, executeRun(scenario, forked, mode), fingerprint)
+}
+
+function futureOf(scenario: Scenario, plan: RunPlan, result: RunResult, fingerprint: string | undefined): Future {
   const [first] = result.violations
   const own = first === undefined ? undefined : fingerprintOf(scenario.name, first)
-  return { plan: forked, result, outcome: outcomeOf(result, own, fingerprint), fingerprint: own }
+  return { plan, result, outcome: outcomeOf(result, own, fingerprint), fingerprint: own }
 }
 
 function outcomeOf(result: RunResult, own: string | undefined, looked: string | undefined): FutureOutcome {
   if (own !== undefined) return own === looked ? 'same failure' : 'other failure'
   return result.verdict === 'unknown' ? 'unknown' : 'passes'
 }
+
+type RerollOptions = RunMode & { readonly onProgress?: (done: number) => void }
+
+export interface RerollRequest {
+  readonly scenario: Scenario
+  readonly plan: RunPlan
+  readonly atEvent: number
+  readonly futures: number
+  readonly fingerprint: string | undefined
+  readonly options: RerollOptions
+}
+
+/** Fewer events than these are run again sooner than a world is put back. */
+const WORTH_REWINDING = 1_000
 
 /** Runs so many futures with new luck from an event on. */
 export function reroll(
@@ -85,21 +102,71 @@ export function reroll(
   atEvent: number,
   futures: number,
   fingerprint: string | undefined,
-  options: RunMode & { readonly onProgress?: (done: number) => void } = {},
+  options: RerollOptions = {},
 ): Reroll {
-  const groups = new Map<string, FutureGroup>()
-  for (let index = 0; index < futures; index++) {
-    const fork: Fork = { atEvent, kind: 'new-luck', luck: luckOfFuture(plan, index) }
-    const future = runFork(scenario, plan, fork, fingerprint, options)
-    const key = future.fingerprint ?? future.outcome
-    const known = groups.get(key)
-    groups.set(key, known === undefined ? { ...future, count: 1 } : { ...known, count: known.count + 1 })
-    options.onProgress?.(index + 1)
-  }
+  const asked = { scenario, plan, atEvent, futures, fingerprint, options }
+  const rewinds = atEvent >= WORTH_REWINDING && scenario.hiddenState !== true
+  const groups = (rewinds ? rewoundFutures(asked) : undefined) ?? replayedFutures(asked)
   const isSame = ({ outcome }: Future): number => (outcome === 'same failure' ? 1 : 0)
-  const sorted = [...groups.values()].sort((a, b) => isSame(b) - isSame(a) || b.count - a.count)
+  const sorted = groups.sort((a, b) => isSame(b) - isSame(a) || b.count - a.count)
   const failing = sorted.find(({ outcome }) => outcome === 'same failure')?.count ?? 0
   return { atEvent, futures, failing, groups: sorted }
+}
+
+/** Each future from the start of the run. */
+export function replayedFutures(asked: RerollRequest): FutureGroup[] {
+  const groups = new Map<string, FutureGroup>()
+  for (let index = 0; index < asked.futures; index++) {
+    const future = replayed(asked, index)
+    const known = groups.get(endOf(future))
+    groups.set(endOf(future), { ...(known ?? future), count: (known?.count ?? 0) + 1 })
+    asked.options.onProgress?.(index + 1)
+  }
+  return [...groups.values()]
+}
+
+/**
+ * Each future from a savepoint. Code may keep something where no savepoint sees it, so the first of each group is also run
+ * from the start; undefined where that goes another way. The very first is rewound to last, when most would have piled up.
+ */
+export function rewoundFutures(asked: RerollRequest): FutureGroup[] | undefined {
+  const { scenario, plan, atEvent, futures, fingerprint, options } = asked
+  const fork = { atEvent, kind: 'new-luck' as const, luck: 0 }
+  const runRest = rewindable(scenario, forkPlan(plan, fork), atEvent - 1, options)
+  if (runRest === undefined) return undefined
+  const ends = new Map<string, { readonly index: number; readonly traceHash: string; readonly count: number }>()
+  for (let index = futures - 1; index >= 0; index--) {
+    fork.luck = luckOfFuture(plan, index)
+    const result = unlessThrown(runRest)
+    if (result === undefined) return undefined
+    const end = endOf(futureOf(scenario, plan, result, fingerprint))
+    ends.set(end, { index, traceHash: result.traceHash, count: (ends.get(end)?.count ?? 0) + 1 })
+    options.onProgress?.(futures - index)
+  }
+  const groups: FutureGroup[] = []
+  for (const [end, { index, traceHash, count }] of [...ends].sort(([, a], [, b]) => a.index - b.index)) {
+    const future = replayed(asked, index)
+    if (future.result.traceHash !== traceHash || endOf(future) !== end) return undefined
+    groups.push({ ...future, count })
+  }
+  return groups
+}
+
+/** What was frozen since can't be put back. Any other error comes again in a run from the start. */
+function unlessThrown(run: () => RunResult): RunResult | undefined {
+  try {
+    return run()
+  } catch {
+    return undefined
+  }
+}
+
+function replayed({ scenario, plan, atEvent, fingerprint, options }: RerollRequest, index: number): Future {
+  return runFork(scenario, plan, { atEvent, kind: 'new-luck', luck: luckOfFuture(plan, index) }, fingerprint, options)
+}
+
+function endOf({ fingerprint, outcome }: Future): string {
+  return fingerprint ?? outcome
 }
 
 /** Two standard deviations of a normal distribution leave 5 % out. */

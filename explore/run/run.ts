@@ -13,6 +13,8 @@ import { absentNode, knownNames } from './node-names.ts'
 import { topologyOf } from '../plan/plan-run.ts'
 import type { RunPlan, RunResult } from '../result.ts'
 import type { Scenario } from '../scenario/scenario.ts'
+import { messageFaults } from './message-faults.ts'
+import { Savepoint } from './savepoint.ts'
 import { Watch } from './watch.ts'
 
 /** What a run shall keep beside its verdict. */
@@ -109,11 +111,24 @@ export function* runInTurnsFor(
   return run.result()
 }
 
+/**
+ * Runs a plan until so many events have happened, and gives what runs the rest of it, each time from there. A result holds
+ * until the next is asked for. Undefined where the run ends before, or has ordinary programs, which can't be rewound.
+ */
+export function rewindable(
+  scenario: Scenario,
+  plan: RunPlan,
+  events: number,
+  mode: RunMode,
+): (() => RunResult) | undefined {
+  return new Run(scenario, plan, mode, 1).rewindableAfter(events)
+}
+
 class Run {
   private readonly scenario: Scenario
   private readonly plan: RunPlan
   private readonly mode: RunMode
-  private readonly eventsATurn: number
+  private eventsATurn: number
   private readonly onlooker: Onlooker | undefined
   private readonly properties: readonly Property[]
   private readonly world: World
@@ -121,6 +136,11 @@ class Run {
   private readonly watch: Watch
   private readonly features: Features | undefined
   private readonly violations: Violation[] = []
+  /** What the calm is yet to bring, and when that was last looked at. */
+  private awaited:
+    | { readonly property: EventuallyProperty; readonly memory: unknown; missing: string | undefined }[]
+    | undefined
+  private lookedMs: number | undefined
   private clientVisible: Violation | undefined
   private unknown: string | undefined
 
@@ -142,7 +162,31 @@ class Run {
     onlooker?.begins(this.world)
   }
 
-  /** Goes through the run, and yields between turns. */
+  rewindableAfter(events: number): (() => RunResult) | undefined {
+    const { world, plan } = this
+    const turns = this.turns()
+    while (world.hash.events < events) {
+      if (turns.next().done !== true && programStarts(world) === 0) continue
+      world.kernels.dispose()
+      return undefined
+    }
+    this.eventsATurn = Infinity
+    const savepoint = new Savepoint(this, [
+      this.scenario,
+      plan,
+      ...(plan.forks ?? []),
+      this.view,
+      world.options,
+      world.options.protocol,
+    ])
+    return () => {
+      savepoint.restore()
+      this.turns().next()
+      return this.result()
+    }
+  }
+
+  /** Goes through the run from where it stands, and yields between turns. */
   *turns(): Generator<void, void> {
     const { world, plan, onlooker } = this
     const goesOn = this.mode.keepGoing === true
@@ -184,19 +228,21 @@ class Run {
 
   private *calm(stopped: () => boolean): Generator<void, void> {
     const { world, plan } = this
-    let waiting = this.ofKind('eventually').map((property) => ({
+    this.awaited ??= this.ofKind('eventually').map((property) => ({
       property,
       memory: property.memory?.() as unknown,
-      missing: 'it was never looked at' as string | undefined,
+      missing: 'it was never looked at',
     }))
-    while (world.nowMs < plan.endMs && !stopped()) {
-      yield* this.advance(Math.min(plan.endMs, world.nowMs + EVENTUALLY_EVERY_MS), stopped)
-      for (const one of waiting) one.missing = this.missing(one.property, one.memory)
-      waiting = waiting.filter(({ missing }) => missing !== undefined)
+    this.lookedMs ??= world.nowMs
+    while (this.lookedMs < plan.endMs && !stopped()) {
+      yield* this.advance(Math.min(plan.endMs, this.lookedMs + EVENTUALLY_EVERY_MS), stopped)
+      this.lookedMs = world.nowMs
+      for (const one of this.awaited) one.missing = this.missing(one.property, one.memory)
+      this.awaited = this.awaited.filter(({ missing }) => missing !== undefined)
     }
     // A run that was cut short has not had its whole calm: what did not come may still have come.
     if (stopped() || plan.endMs < plan.settings.durationMs) return
-    for (const { property, missing } of waiting) this.neverCame(property, missing!)
+    for (const { property, missing } of this.awaited) this.neverCame(property, missing!)
   }
 
   /** What is still missing; a property that throws is a violation by itself, and not asked again. */
@@ -312,7 +358,7 @@ class Run {
       trace: world.trace,
       nodesAtEnd:
         this.mode.nodesAtEnd === true ? world.nodes.map(({ id, up, state }) => ({ id, up, state })) : undefined,
-      messageFaults: this.mode.recordFates === true ? this.messageFaults() : undefined,
+      messageFaults: this.mode.recordFates === true ? messageFaults(plan, world.fates) : undefined,
       faultsOfMoments: world.faultDriver.cameAbout,
       features: this.features?.all,
     }
@@ -326,20 +372,6 @@ class Run {
     const isKnown = knownNames(scenario, plan.seed, plan.settings)
     const unknown = [...unknownNodes].filter(([id]) => !isKnown(id))
     return unknown.length === 0 ? undefined : Object.fromEntries(unknown)
-  }
-
-  private messageFaults(): NonNullable<RunResult['messageFaults']> {
-    const first = Math.max(0, ...this.plan.faults.map(({ id }) => id)) + 1
-    return this.world.fates.map(
-      ({ kind, byMs, message, atMs }, index) =>
-        ({
-          id: first + index,
-          kind,
-          atMs,
-          message,
-          ...(kind === 'slow-message' ? { byMs } : kind === 'doubled-message' ? { afterMs: byMs } : {}),
-        }) as NonNullable<RunResult['messageFaults']>[number],
-    )
   }
 }
 

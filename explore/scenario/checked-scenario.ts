@@ -101,6 +101,7 @@ export const scenarioDefinition = record({
     faults: faultMenu,
     calmAt: aShareBeforeTheCalm,
     evidence: aShare,
+    hiddenState: aFlag,
     ...common,
   },
 })
@@ -122,6 +123,7 @@ const wholeScenario = record({
     about: anyText,
     firstOperation: aCount,
     nodesAreGiven: aFlag,
+    hiddenState: aFlag,
     abstraction: aFunction,
     real: aRecord,
     ...common,

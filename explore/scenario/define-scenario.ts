@@ -70,6 +70,8 @@ export interface ScenarioDefinition {
   readonly calmAt?: number
   /** The share of operations that must end ok in the median run: 0.5 unless given. */
   readonly evidence?: number
+  /** True where machines keep something beside their state, such as an index: their runs are never rewound. */
+  readonly hiddenState?: boolean
 }
 
 const DEFAULTS: Settings = { nodes: 3, clients: 2, operations: 60, durationMs: 5000 }
@@ -92,6 +94,7 @@ export function defineScenario(definition: ScenarioDefinition): Scenario {
     calmAt: definition.calmAt ?? 0.6,
     evidence: definition.evidence ?? 0.5,
     faults: { quorumRole: 'server', ...definition.faults },
+    ...(definition.hiddenState === undefined ? {} : { hiddenState: definition.hiddenState }),
     ...(definition.system === undefined ? {} : { system: definition.system }),
     ...(definition.goingOn === undefined ? {} : { goingOn: definition.goingOn }),
     ...(definition.bugs === undefined ? {} : { bugs: definition.bugs }),

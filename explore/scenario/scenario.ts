@@ -203,6 +203,8 @@ export interface Scenario {
   readonly firstOperation?: number
   /** True where the nodes are given, so that none can be left out to make a failure smaller. */
   readonly nodesAreGiven?: boolean
+  /** True where machines keep something beside their state, such as an index: their runs are never rewound. */
+  readonly hiddenState?: boolean
   /** What of the cluster's state tells one situation from another: a guided search looks for new ones. */
   readonly abstraction?: (view: ClusterView, node: NodeView) => readonly number[]
   /** The median run of a sweep must end at least this share of its operations `ok`, or the sweep is no evidence. */
