@@ -18,7 +18,8 @@ export function becomeLeader(raft: Raft): void {
   const last = lastIndex(state.log)
   state.role = 'leader'
   state.leaderId = ctx.self
-  state.votes.length = 0
+  // Who elected it is kept for those who watch; in which order would only give an exhaustive search more states.
+  state.votes.sort()
   // The log up to here was synced with the candidate's own vote, before the first vote could come in.
   const leadership: Leadership = {
     followers: [],

@@ -7,7 +7,6 @@ export interface Standing {
   readonly role: RaftState['role']
   readonly term: number
   readonly votedFor: string | null
-  readonly votes: number
   readonly baseIndex: number
   readonly restoredIndex: number
   readonly snapshot: Snapshot | null
@@ -20,7 +19,6 @@ export function hasStanding(standing: Standing, { incarnation }: NodeView, state
   return (
     standing.term === state.term &&
     standing.votedFor === state.votedFor &&
-    standing.votes === state.votes.length &&
     standing.role === state.role &&
     standing.incarnation === incarnation &&
     standing.baseIndex === state.log.baseIndex &&
@@ -40,7 +38,6 @@ export function standingOf({ incarnation }: NodeView, state: RaftState): Standin
     role,
     term,
     votedFor: state.votedFor,
-    votes: state.votes.length,
     baseIndex,
     restoredIndex,
     snapshot,

@@ -185,7 +185,7 @@ export interface RaftState<Data extends object = any> {
   leaderId: NodeId | null
   /** When that leader was last heard of, on this server's clock. */
   leaderHeardMs: Millis
-  /** Who voted for this candidate, or would, in the order of their replies; itself included once its vote is durable. */
+  /** Who voted for this candidate or leader, or would, once for each reply; itself included once its vote is durable. */
   readonly votes: NodeId[]
   /** True where the last leader asked this server to take over. */
   isSuccessor: boolean

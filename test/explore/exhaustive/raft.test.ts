@@ -87,23 +87,27 @@ describe('elections of Raft, every behaviour', () => {
     },
   )
 
-  test('R04: where a vote that comes twice counts twice, four servers have two leaders', { timeout: 120_000 }, () => {
-    // Of all worlds only those in which n1 and n2 are the candidates, n3 votes for n1 and n4 for n2.
-    const votes = new Map([
-      ['n1', 'n1'],
-      ['n2', 'n2'],
-      ['n3', 'n1'],
-      ['n4', 'n2'],
-    ])
-    const within = (view: ClusterView): boolean =>
-      inFirstTerm(view) &&
-      view.nodes.every((node) => [undefined, null, votes.get(node.id)].includes(serverState(node)?.votedFor))
-    const bounds = { ...ELECTIONS, within, duplicates: 2, partialOrder: true }
-    const { violation, path } = exploreAll(raft(4, 'R04'), bounds)
-    expect(violation?.property).toBe('election safety')
-    expect(words(path)).toHaveLength(10)
-    expect(words(path).filter((step) => step.startsWith('duplicate'))).toEqual(['duplicate n1', 'duplicate n2'])
-  })
+  test(
+    'R04: where a vote that comes twice counts twice, one of four servers leads with two votes',
+    { timeout: 120_000 },
+    () => {
+      // Of all worlds only those in which n1 and n2 are the candidates, n3 votes for n1 and n4 for n2.
+      const votes = new Map([
+        ['n1', 'n1'],
+        ['n2', 'n2'],
+        ['n3', 'n1'],
+        ['n4', 'n2'],
+      ])
+      const within = (view: ClusterView): boolean =>
+        inFirstTerm(view) &&
+        view.nodes.every((node) => [undefined, null, votes.get(node.id)].includes(serverState(node)?.votedFor))
+      const bounds = { ...ELECTIONS, within, duplicates: 2, partialOrder: true }
+      const { violation, path } = exploreAll(raft(4, 'R04'), bounds)
+      expect(violation?.property).toBe('a candidate counts each vote once')
+      expect(words(path)).toHaveLength(5)
+      expect(words(path).filter((step) => step.startsWith('duplicate'))).toEqual(['duplicate n1'])
+    },
+  )
 })
 
 describe('operations of Raft, every behaviour', () => {

@@ -140,7 +140,7 @@ describe('what one server has done binds it', () => {
     role: 'leader',
     term: 3,
     log: [a, b, entry(3, 3), entry(3, 4), entry(3, 5)],
-    leadership: { noOpIndex: 3 } as RaftState['leadership'],
+    leadership: { noOpIndex: 3, followers: [] } as unknown as RaftState['leadership'],
     ...shape,
   })
   const changedAt = (index: number) => ({ configuration: { index, servers: [], addresses: {} } }) as Shape
@@ -151,6 +151,21 @@ describe('what one server has done binds it', () => {
     expect(watched.becomes('n1', leader({ commitIndex: 3 }))).toBeUndefined()
     expect(watched.becomes('n2', leader({ commitIndex: 1 }))).toBeUndefined()
     expect(watched.becomes('n2', leader({ commitIndex: 2 }))).toContain('counted who holds entry 2 of term 1')
+  })
+
+  test('a leader takes no answer to a round that it has not begun', () => {
+    const answered = (ackedRound: number) =>
+      leader({
+        leadership: {
+          noOpIndex: 3,
+          round: 2,
+          followers: [{ id: 'n2', ackedRound }],
+        } as unknown as RaftState['leadership'],
+      })
+    const watched = new Watched(leaderRules)
+    watched.becomes('n1', answered(0))
+    expect(watched.becomes('n1', answered(2))).toBeUndefined()
+    expect(watched.becomes('n1', answered(3))).toContain('took an answer of n2')
   })
 
   test('a leader changes the cluster once it has committed something, and the last change with it', () => {
@@ -185,32 +200,24 @@ describe('what one server has done binds it', () => {
 describe('who is blamed for a vote', () => {
   const standing = { term: 1, votedFor: 'n1', configuration: { index: 0, servers: ['n1', 'n2', 'n3', 'n4', 'n5'] } }
 
-  /** n1 is a candidate, and has heard of the vote of n2. */
-  function election(): Watched {
+  /** n2 and n3 have voted for n1; n4 has not, nor does n5 know of it since its crash. */
+  function wins(votes: string[]): string | undefined {
     const watched = new Watched(votesCounted)
-    watched.becomes('n1', {})
-    watched.becomes('n1', { ...standing, role: 'candidate' })
     watched.becomes('n2', standing)
-    expect(watched.becomes('n1', { ...standing, role: 'candidate', votes: ['n1', 'n2'] })).toBeUndefined()
-    return watched
+    watched.becomes('n3', standing)
+    watched.becomes('n4', {})
+    watched.becomes('n5', {}, 2)
+    return watched.becomes('n1', { ...standing, role: 'leader', votes })
   }
 
-  test('nobody, where a third server gives the third', () => {
-    const watched = election()
-    watched.becomes('n3', standing)
-    expect(watched.becomes('n1', { ...standing, role: 'leader' })).toBeUndefined()
+  test('not the candidate, where three servers have answered, however often and whatever they remember', () => {
+    expect(wins(['n1', 'n2', 'n2', 'n3'])).toBeUndefined()
+    expect(wins(['n1', 'n2', 'n5'])).toBeUndefined()
   })
 
-  test('the candidate, where it counts one twice', () => {
-    expect(election().becomes('n1', { ...standing, role: 'leader' })).toBe(
-      'n1, candidate of term 1, won by counting 3 votes of 2 servers',
-    )
-  })
-
-  test('the candidate, where it counts one that was never given', () => {
-    expect(election().becomes('n1', { ...standing, role: 'candidate', votes: ['n1', 'n4'] })).toBe(
-      'n1, candidate of term 1, counts a vote that n4 has not given',
-    )
+  test('the candidate, where it counts one twice, or one that was never given', () => {
+    expect(wins(['n1', 'n2', 'n2'])).toBe('n1 won term 1 by counting 3 votes of 2 servers')
+    expect(wins(['n1', 'n2', 'n4'])).toBe('n1 won term 1 by a vote that n4 has not given')
   })
 
   test('the voter, where it gives a second in one term', () => {
