@@ -41,9 +41,10 @@ export const cycles: Strategy = {
       const lastsMs = Math.max(random.pick(BLOW_MS) * (0.7 + 0.6 * random.float()), blow.leastMs ?? 0)
       const untilMs = toMicros(Math.min(fromMs + lastsMs, subject.calmAtMs))
       const span = { fromMs, untilMs, isLast: untilMs >= subject.calmAtMs }
-      draft.entries.push(...blow.faults({ draft, random, kinds, span }))
+      const faults = blow.faults({ draft, random, kinds, span })
+      draft.entries.push(...faults)
       // What needs its time needs those who are spared to be well.
-      if (blow.leastMs === undefined && random.chance(BESIDE))
+      if (faults.length === 0 || (blow.leastMs === undefined && random.chance(BESIDE)))
         draft.entries.push(...anyFaults({ draft, random, kinds, span }))
       fromMs = toMicros(untilMs + peaceMs * (0.7 + 0.6 * random.float()))
     }

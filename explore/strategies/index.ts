@@ -12,7 +12,7 @@ import type { Strategy } from './strategy.ts'
 import { swarm } from './swarm.ts'
 import { uniform } from './uniform.ts'
 
-type Single = Exclude<StrategyName, 'default' | 'guided'>
+type Single = Exclude<StrategyName, 'default' | 'guided' | 'mixed'>
 
 /** Ways of choosing what goes wrong, by name. */
 export const STRATEGIES: { readonly [Name in Single]: Strategy } = {
@@ -47,7 +47,7 @@ const MIX: readonly Single[] = [
 
 /** The strategy of one run; a guided search draws its fresh plans as the default does. */
 export function strategyOf(name: StrategyName, random: Random, subject: PlanSubject): Strategy {
-  if (name !== 'default' && name !== 'guided') return STRATEGIES[name]
+  if (name !== 'default' && name !== 'guided' && name !== 'mixed') return STRATEGIES[name]
   const other = STRATEGIES[random.pick(MIX)]
-  return random.chance(SHARE_OF_PAIRS) && allowsMostPairs(subject) ? pairs : other
+  return name !== 'mixed' && random.chance(SHARE_OF_PAIRS) && allowsMostPairs(subject) ? pairs : other
 }

@@ -1,4 +1,4 @@
-/** What `--strategy` takes; `default` draws one of the others for each run. */
+/** What `--strategy` takes; `default` and `mixed` draw one of the others for each run. */
 export const STRATEGY_NAMES = [
   'default',
   'uniform',
@@ -7,6 +7,7 @@ export const STRATEGY_NAMES = [
   'churn',
   'crashes',
   'pairs',
+  'mixed',
   'cycles',
   'pct',
   'pos',

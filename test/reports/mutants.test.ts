@@ -79,7 +79,7 @@ test('several bugs have a last line for all of them: the medians over the bugs',
   expect(lines.slice(at, at + 3)).toEqual([
     '  all 2          any check           4 of 4      12   3 of 4  > 1,304   > 109x',
     '                 clients             4 of 4      21   3 of 4  > 1,335  > 63.6x',
-    '',
+    '  bug by bug: 63.2x fewer runs in the median',
   ])
 })
 

@@ -9,7 +9,7 @@ import { broker } from '../../scenarios/broker.ts'
 const SEEDS = Array.from({ length: 16 }, (_, seed) => seed + 1)
 
 const run = (seed: number, bug?: string): RunResult =>
-  executeRun(broker, planRun(broker, seed, { ...broker.defaults, ...(bug && { bug }) }))
+  executeRun(broker, planRun(broker, seed, { ...broker.defaults, ...(bug && { bug }) }, { strategy: 'mixed' }))
 
 describe('a message broker among machines that crash', () => {
   test('keeps what it confirmed, and sees everything that can happen to a message (CS-5)', { timeout: 120_000 }, () => {

@@ -9,7 +9,7 @@ import { monitor } from '../../scenarios/monitor.ts'
 const SEEDS = Array.from({ length: 20 }, (_, seed) => seed + 1)
 
 const planOf = (seed: number, bug?: string): ReturnType<typeof planRun> =>
-  planRun(monitor, seed, { ...monitor.defaults, ...(bug && { bug }) })
+  planRun(monitor, seed, { ...monitor.defaults, ...(bug && { bug }) }, { strategy: 'mixed' })
 const run = (seed: number, bug?: string): RunResult => executeRun(monitor, planOf(seed, bug))
 const broken = ({ violations }: RunResult): readonly string[] => violations.map(({ property }) => property)
 

@@ -58,8 +58,9 @@ function darkAtMoments(draft: Draft): readonly Unnumbered[] {
   return (subject.menu.moments ?? []).flatMap((note) => (random.chance(0.3) ? darkAt(draft, note, 4, 20) : []))
 }
 
+/** Also of coordinators, gateways and whoever else has a disk. */
 function darkWhileWriting(draft: Draft): readonly Unnumbered[] {
-  return draft.servers.map((node) => ({
+  return [...draft.servers, ...draft.others].map((node) => ({
     kind: 'crash-in-output',
     node,
     atMs: draft.at(),

@@ -33,6 +33,7 @@ export const PAIRS: readonly Pair[] = [
   { needs: ['slow-sync', 'kill'], faults: killedWhileOthersAreSlow },
   { needs: ['clock-skew', 'kill'], faults: backAtAnotherTime },
   { needs: ['one-way-partition', 'kill'], faults: killedUnheard },
+  { needs: ['delay', 'pause'], faults: heardWhileAsleep },
 ]
 
 /** Nothing passes between a server and the others while clients still reach it; then all arrives, long out of date. */
@@ -152,6 +153,16 @@ function killedUnheard(episode: Episode): readonly Unnumbered[] {
     forMs: toMicros(forMs / 4),
   } as const
   return [...(draft.others.length === 0 ? [] : [unheard]), crash('kill', episode, node, atMs + unheard.forMs)]
+}
+
+/** What it has said to anyone arrives when others have long taken its place. */
+function heardWhileAsleep({ node, atMs, forMs }: Episode): readonly Unnumbered[] {
+  const delay = { shape: 'uniform', minMs: 0, maxMs: 2_000 } as const
+  const halfMs = toMicros(forMs / 2)
+  return [
+    { kind: 'delay', probability: 0.5, delay, from: [node], atMs, forMs: halfMs },
+    { kind: 'pause', node, atMs: toMicros(atMs + halfMs), forMs: halfMs },
+  ]
 }
 
 /** The node and those `along` on one side; the other servers, and those `beyond`, on the other. */

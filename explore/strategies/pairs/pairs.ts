@@ -68,6 +68,6 @@ function drawEpisodes(draft: Draft, offered: readonly Pair[]): void {
       else strike(NOTED, toMicros(random.pick(AFTER_MS) * random.float()), { note: leads, occurrence: ++leaders })
     } else if (notes.length > 0 && random.chance(0.5))
       strike(NOTED, 0, { note: random.pick(notes), occurrence: random.integer(1, MOST_OCCURRENCES) })
-    else strike(draft.server(), draft.at())
+    else strike(draft.anyone(), draft.at())
   }
 }

@@ -8,7 +8,7 @@ test(
   'a run whose eleven crashes all hang on each other gives way to a small storm with the same failure',
   { timeout: 240_000 },
   () => {
-    const plan = planRun(raftKv, 18, { ...raftKv.defaults, bug: 'R05' }, { strategy: 'crashes' })
+    const plan = planRun(raftKv, 18, { ...raftKv.defaults, bug: 'R05' }, { strategy: 'mixed' })
     const fingerprint = fingerprintOf(raftKv.name, executeRun(raftKv, plan).violations[0]!)
     const shrunk = shrinkFailure(raftKv, plan, fingerprint).plan
     expect(shrunk.faults.length).toBeLessThanOrEqual(3)

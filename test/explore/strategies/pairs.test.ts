@@ -3,6 +3,7 @@ import { planRun } from '../../../explore/plan/plan-run.ts'
 import { executeRun } from '../../../explore/run/run.ts'
 import { isSurvivable } from '../../../explore/shrinking/claims.ts'
 import { plainPlan } from '../../../explore/shrinking/plain-plan.ts'
+import { shippedScenarios } from '../../../runner/project/shipped-scenarios.ts'
 import { raftKv } from '../../../scenarios/raft-kv.ts'
 import type { Fault } from '../../../sim/faults/faults.ts'
 
@@ -14,6 +15,14 @@ const plans = SEEDS.map((seed) => {
 })
 const runsWith = (belong: (one: Fault, other: Fault) => boolean): number =>
   plans.filter(({ faults }) => faults.some((one) => faults.some((other) => belong(one, other)))).length
+
+test.each(shippedScenarios)('$name stands pairs of faults', { timeout: 120_000 }, async ({ load }) => {
+  const scenario = await load()
+  for (const seed of [1, 2])
+    expect(executeRun(scenario, planRun(scenario, seed, scenario.defaults, { strategy: 'pairs' })).violations).toEqual(
+      [],
+    )
+})
 
 describe('the strategy of pairs', () => {
   test.each(['slow-sync', 'disk-error'] as const)('cuts the power of a node within its %s', (kind) => {
@@ -46,14 +55,14 @@ describe('the strategy of pairs', () => {
   })
 
   test(
-    'shows a deposed leader that answers reads several times as often as uniform faults do',
+    'shows a leader that trusts its guess of a log several times as often as uniform faults do',
     { timeout: 120_000 },
     () => {
       const [ofPairs, ofUniform] = (['pairs', 'uniform'] as const).map(
         (strategy) =>
           SEEDS.filter(
             (seed) =>
-              executeRun(raftKv, planRun(raftKv, seed, { ...raftKv.defaults, bug: 'R23' }, { strategy })).verdict ===
+              executeRun(raftKv, planRun(raftKv, seed, { ...raftKv.defaults, bug: 'R10' }, { strategy })).verdict ===
               'violated',
           ).length,
       )

@@ -9,7 +9,7 @@ import type { Fault } from '../../../sim/faults/faults.ts'
 const SEEDS = Array.from({ length: 30 }, (_, seed) => seed + 1)
 
 const planOf = (seed: number, bug?: string): ReturnType<typeof planRun> =>
-  planRun(mutualExclusion, seed, { ...mutualExclusion.defaults, ...(bug && { bug }) })
+  planRun(mutualExclusion, seed, { ...mutualExclusion.defaults, ...(bug && { bug }) }, { strategy: 'mixed' })
 const run = (seed: number, bug?: string): RunResult => executeRun(mutualExclusion, planOf(seed, bug))
 const broken = ({ violations }: RunResult): readonly string[] => violations.map(({ property }) => property)
 

@@ -17,7 +17,10 @@ describe('planted bugs of DistriSearch', () => {
   for (const [bug, seed, property] of WITNESSES) {
     test(`${bug} breaks "${property}"`, { timeout: 120_000 }, () => {
       const run = (settings: object) =>
-        executeRun(distriSearch, planRun(distriSearch, seed, { ...distriSearch.defaults, ...settings }))
+        executeRun(
+          distriSearch,
+          planRun(distriSearch, seed, { ...distriSearch.defaults, ...settings }, { strategy: 'mixed' }),
+        )
       expect(run({ bug }).violations.map((violation) => violation.property)).toContain(property)
       expect(run({}).verdict).toBe('ok')
     })

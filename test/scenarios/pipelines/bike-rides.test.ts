@@ -6,7 +6,7 @@ import { gatewayBugs, pipelineBugs } from '../../../nodes/pipeline/bugs/index.ts
 import { bikeRides } from '../../../scenarios/pipelines/bike-rides.ts'
 
 const run = (seed: number, bug?: string): RunResult =>
-  executeRun(bikeRides, planRun(bikeRides, seed, { ...bikeRides.defaults, ...(bug && { bug }) }))
+  executeRun(bikeRides, planRun(bikeRides, seed, { ...bikeRides.defaults, ...(bug && { bug }) }, { strategy: 'mixed' }))
 
 /** In the last two, the gateway loses its disk in the middle of a session. */
 const SEEDS = [...Array.from({ length: 20 }, (_, place) => place + 1), 77, 129]
