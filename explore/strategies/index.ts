@@ -6,7 +6,7 @@ import { crashes } from './crashes.ts'
 import { cycles } from './cycles.ts'
 import { moments } from './moments.ts'
 import type { StrategyName } from './names.ts'
-import { allowsMostPairs, pairs } from './pairs/pairs.ts'
+import { pairs, suitsPairs } from './pairs/pairs.ts'
 import { priorities } from './priorities.ts'
 import type { Strategy } from './strategy.ts'
 import { swarm } from './swarm.ts'
@@ -49,5 +49,5 @@ const MIX: readonly Single[] = [
 export function strategyOf(name: StrategyName, random: Random, subject: PlanSubject): Strategy {
   if (name !== 'default' && name !== 'guided' && name !== 'mixed') return STRATEGIES[name]
   const other = STRATEGIES[random.pick(MIX)]
-  return name !== 'mixed' && random.chance(SHARE_OF_PAIRS) && allowsMostPairs(subject) ? pairs : other
+  return name !== 'mixed' && random.chance(SHARE_OF_PAIRS) && suitsPairs(subject) ? pairs : other
 }

@@ -43,9 +43,11 @@ export const pairs: Strategy = {
   },
 }
 
-/** With only a few pairs all runs would be alike. */
-export function allowsMostPairs(subject: PlanSubject): boolean {
-  return 2 * allowed(PAIRS, subject).length > PAIRS.length
+/** Most pairs set one server against the others; and where the menu allows only a few, all runs would be alike. */
+export function suitsPairs(subject: PlanSubject): boolean {
+  const { nodes, menu } = subject
+  const servers = nodes.filter(({ role }) => role === (menu.quorumRole ?? nodes[0]?.role))
+  return servers.length > 1 && 2 * allowed(PAIRS, subject).length > PAIRS.length
 }
 
 function allowed<Part extends Pick<Pair, 'needs'>>(parts: readonly Part[], subject: PlanSubject): readonly Part[] {
