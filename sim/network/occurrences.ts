@@ -1,7 +1,7 @@
 /** A table that would be longer takes more memory than a bit for every key there can be. */
 const LONGEST_TABLE = 1 << 25
-/** Enough for a run of the usual length. */
-const FIRST_TABLE = 1 << 13
+/** Enough for the short runs of shrinking; those of a sweep make it grow once. */
+const FIRST_TABLE = 1 << 11
 const MOST_LOAD = 0.625
 
 /**
