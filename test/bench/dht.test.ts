@@ -13,7 +13,7 @@ test('an event reaches all nodes in about log₂ N intervals of gossip, and late
   }
 })
 
-test('a node that joins takes about 1/N of the keys, and no key goes elsewhere (DH-12)', { timeout: 60_000 }, () => {
+test('a node that joins takes about 1/N of the keys, and no key goes elsewhere (DH-12)', () => {
   const figures = new Map(dhtBalance().map(({ name, value }) => [name, value]))
   expect(figures.get('table-moved-256-tokens')).toBeCloseTo(1, 1)
   expect(figures.get('table-balance-256-tokens')).toBeLessThan(1.2)

@@ -62,13 +62,13 @@ describe('a page is found wrong', () => {
     ],
     ['where a block has no language', page(['', 'a']), /a block is one of/],
     ['where an option is unknown', page(['ts norun', 'export {}']), /unknown option “norun”/],
-  ])('%s', { timeout: 60_000 }, (_what, markdown, finding) => {
+  ])('%s', (_what, markdown, finding) => {
     expect(check(markdown).join('\n')).toMatch(finding)
   })
 })
 
 describe('a page is found right', () => {
-  test('where blocks build on one another, and tests find what they should', { timeout: 60_000 }, () => {
+  test('where blocks build on one another, and tests find what they should', () => {
     const markdown = page(
       ['ts one.ts', "import { DiskError } from 'petrel'\nexport const one: string = new DiskError('EIO', 'a').code"],
       ['ts', "import { one } from './one.ts'\nif (one !== 'EIO') throw new Error(one)"],
@@ -80,7 +80,7 @@ describe('a page is found right', () => {
     expect(check(markdown)).toEqual([])
   })
 
-  test('where a diff mends what had failed', { timeout: 60_000 }, () => {
+  test('where a diff mends what had failed', () => {
     const markdown = page(
       ['ts sum.ts', 'export const sum = (a: number, b: number): number => {\n  return a - b\n}'],
       [

@@ -22,7 +22,7 @@ describe('a message broker among machines that crash', () => {
     expect([...seen].sort()).toEqual(sightings.map(({ name }) => name).sort())
   })
 
-  test('says nothing that its schemas would refuse', { timeout: 60_000 }, () => {
+  test('says nothing that its schemas would refuse', () => {
     const plan = planRun(broker, 3, broker.defaults)
     expect(executeRun(broker, plan, { wire: true }).traceHash).toBe(executeRun(broker, plan).traceHash)
   })
@@ -30,7 +30,7 @@ describe('a message broker among machines that crash', () => {
 
 describe('planted bugs of the broker', () => {
   for (const { id, violates } of brokerBugs) {
-    test(`${id} breaks "${violates}" within two runs`, { timeout: 60_000 }, () => {
+    test(`${id} breaks "${violates}" within two runs`, () => {
       const broken = [1, 2].flatMap((seed) => run(seed, id).violations.map(({ property }) => property))
       expect(broken).toContain(violates)
     })

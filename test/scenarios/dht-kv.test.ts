@@ -26,7 +26,7 @@ describe('dht-kv', () => {
       expect(seen).toContain(name)
   })
 
-  test('ends nearly every operation ok without faults, while nodes join and leave', { timeout: 60_000 }, () => {
+  test('ends nearly every operation ok without faults, while nodes join and leave', () => {
     for (const seed of [1, 2, 3, 4]) expect(calmRun(dhtKv, seed)).toBeGreaterThan(0.85)
   })
 })

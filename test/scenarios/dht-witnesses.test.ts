@@ -25,7 +25,7 @@ const WITNESSES = [
 
 describe('planted bugs of the table', () => {
   for (const [bug, seed, property] of WITNESSES) {
-    test(`${bug} breaks "${property}"`, { timeout: 60_000 }, () => {
+    test(`${bug} breaks "${property}"`, () => {
       const run = (settings: object) =>
         executeRun(dhtKv, planRun(dhtKv, seed, { ...dhtKv.defaults, ...settings }, { strategy: 'mixed' }))
       expect(run({ bug }).violations.map((violation) => violation.property)).toContain(property)

@@ -14,7 +14,7 @@ const run = (seed: number, bug?: string): RunResult => executeRun(monitor, planO
 const broken = ({ violations }: RunResult): readonly string[] => violations.map(({ property }) => property)
 
 describe('monitors of a pipeline', () => {
-  test('revive what crashes and hangs, and each other (CS-15, CS-16, CS-17)', { timeout: 60_000 }, () => {
+  test('revive what crashes and hangs, and each other (CS-15, CS-16, CS-17)', () => {
     const results = SEEDS.map((seed) => run(seed))
     expect(
       results.filter(({ verdict }) => verdict !== 'ok').map(({ seed, violations }) => ({ seed, violations })),
@@ -24,7 +24,7 @@ describe('monitors of a pipeline', () => {
     expect([...seen].sort()).toEqual(sightings.map(({ name }) => name).sort())
   })
 
-  test('say nothing that their schemas would refuse', { timeout: 60_000 }, () => {
+  test('say nothing that their schemas would refuse', () => {
     expect(executeRun(monitor, planOf(3), { wire: true }).traceHash).toBe(run(3).traceHash)
   })
 })
@@ -42,7 +42,7 @@ describe('planted bugs of monitors', () => {
     'as-published-start': 3,
   }
 
-  test.each(Object.entries(WITNESSES))('%s shows in run %d', { timeout: 60_000 }, (bug, seed) => {
+  test.each(Object.entries(WITNESSES))('%s shows in run %d', (bug, seed) => {
     expect(broken(run(seed, bug))).toContain(monitorBugs.find(({ id }) => id === bug)!.violates)
   })
 

@@ -7,7 +7,7 @@ import { calmRun } from './support/calm-run.ts'
 const SEEDS = Array.from({ length: 40 }, (_, seed) => seed + 1)
 
 describe('raft-kv', () => {
-  test('holds, whatever goes wrong, and most operations end ok (RK-1, RK-2)', { timeout: 60_000 }, () => {
+  test('holds, whatever goes wrong, and most operations end ok (RK-1, RK-2)', () => {
     const results = SEEDS.map((seed) => executeRun(raftKv, planRun(raftKv, seed, raftKv.defaults)))
     expect(
       results
@@ -27,15 +27,11 @@ describe('raft-kv', () => {
     }
   })
 
-  test(
-    'ends nearly every operation ok without faults, whatever its network and clients are like',
-    { timeout: 60_000 },
-    () => {
-      for (const seed of SEEDS.slice(0, 12)) expect(calmRun(raftKv, seed)).toBeGreaterThan(0.95)
-    },
-  )
+  test('ends nearly every operation ok without faults, whatever its network and clients are like', () => {
+    for (const seed of SEEDS.slice(0, 12)) expect(calmRun(raftKv, seed)).toBeGreaterThan(0.95)
+  })
 
-  test('works for one server, three, and seven', { timeout: 60_000 }, () => {
+  test('works for one server, three, and seven', () => {
     for (const nodes of [1, 3, 7]) {
       expect(calmRun(raftKv, 5, { ...raftKv.defaults, nodes, operations: 60, durationMs: 4_000 })).toBeGreaterThan(0.9)
     }

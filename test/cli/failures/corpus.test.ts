@@ -94,7 +94,7 @@ describe('the corpus', () => {
     expect(said(JSON.stringify({ ...entry, expect: 'maybe' }))).toContain('line 3: "expect"')
   })
 
-  test('loses nothing where several add at once', { timeout: 90_000 }, async () => {
+  test('loses nothing where several add at once', async () => {
     const folder = freshProject()
     const tokens = [1, 2, 3].map((seed) => petrelJson(folder, ['run', '--seed', String(seed)]).token)
     const command = join(ROOT, 'dist', 'cli.js')

@@ -96,7 +96,7 @@ async function expectAllThrough(
 }
 
 describe('a client whose broker goes away and comes back (CS-13)', () => {
-  test('gets everything through a broker that is killed', { timeout: 90_000 }, async () => {
+  test('gets everything through a broker that is killed', async () => {
     const [port] = await freePorts(1)
     const peers = { broker: { host: '127.0.0.1', port: port! } }
     const dataDirectory = join(temporaryFolder(), 'broker')
@@ -110,17 +110,13 @@ describe('a client whose broker goes away and comes back (CS-13)', () => {
     })
   })
 
-  test.runIf(hasRabbitMq)(
-    'gets everything through a RabbitMQ whose connections break',
-    { timeout: 90_000 },
-    async () => {
-      const queue = `petrel.test.${randomUUID().slice(0, 8)}.relayed`
-      onTestFinished(() => deleteQueue(queue))
-      const proxy = await proxyTo(new URL(RABBITMQ_URL))
-      const broker = await rabbitMq(proxy.url)
-      await expectAllThrough(queue, { services: { broker } }, async () => proxy.cut())
-    },
-  )
+  test.runIf(hasRabbitMq)('gets everything through a RabbitMQ whose connections break', async () => {
+    const queue = `petrel.test.${randomUUID().slice(0, 8)}.relayed`
+    onTestFinished(() => deleteQueue(queue))
+    const proxy = await proxyTo(new URL(RABBITMQ_URL))
+    const broker = await rabbitMq(proxy.url)
+    await expectAllThrough(queue, { services: { broker } }, async () => proxy.cut())
+  })
 })
 
 async function deleteQueue(queue: string): Promise<void> {

@@ -101,7 +101,7 @@ describe('a replica whose file was damaged', () => {
     asked: fc.constantFrom(...FOUNDERS),
   })
 
-  test('never shows what is left, nor denies the key, and gets the value again', { timeout: 60_000 }, () => {
+  test('never shows what is left, nor denies the key, and gets the value again', () => {
     fc.assert(
       fc.property(fc.array(damage, { minLength: 1, maxLength: 4 }), (damages) => {
         const table = new Table({ nodes: FOUNDERS, founders: FOUNDERS, options })
@@ -174,7 +174,7 @@ function loseIn(rounds: readonly Round[], seed: number, bug?: string): string | 
   return there.join() === needed.join() ? undefined : `there are ${there.join()}, and needed are ${needed.join()}`
 }
 
-describe('a node that loses its power between any two writes to its disk', { timeout: 60_000 }, () => {
+describe('a node that loses its power between any two writes to its disk', () => {
   test('has every value that it acknowledged, and no file that nobody needs', () => {
     fc.assert(
       fc.property(crashes, fc.integer({ min: 1, max: 1_000 }), (rounds, seed) => {

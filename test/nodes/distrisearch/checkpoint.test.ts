@@ -34,7 +34,7 @@ describe('a checkpoint', () => {
     [550, 'n1', storeFile('u2.txt', 'later')],
   ]
 
-  test('stays as it was while its files are changed and deleted, and any node gives it', { timeout: 60_000 }, () => {
+  test('stays as it was while its files are changed and deleted, and any node gives it', () => {
     const checkpoint = answersTo(...changes)[0]!.checkpoint!
     const files = (after: string): FileRequest => ({ type: 'CHECKPOINT FILES', checkpoint, after })
     const piece = (upload: string): FileRequest => ({ type: 'CHECKPOINT PIECE', checkpoint, upload, hash })

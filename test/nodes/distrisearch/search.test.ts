@@ -130,7 +130,7 @@ describe('a search', () => {
     expect(answers.map(({ unanswered }) => unanswered)).toEqual([['n2'], []])
   })
 
-  test('asks a third of the nodes where each keeps three arcs', { timeout: 60_000 }, () => {
+  test('asks a third of the nodes where each keeps three arcs', () => {
     const options = { tokens: 1, gossipEveryMs: 400 }
     const cluster = new SearchCluster(30, [[3_000, 'n1', search('same')]], options)
     const asked = new Set<string>()

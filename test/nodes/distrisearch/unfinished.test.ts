@@ -38,11 +38,11 @@ function upload(...atMs: readonly number[]) {
 }
 
 describe('an upload', () => {
-  test('that was given up takes no room, and is told so if it goes on after all', { timeout: 60_000 }, () => {
+  test('that was given up takes no room, and is told so if it goes on after all', () => {
     expect(upload(100, 110, 120, 5_000)).toEqual({ stored: 409, found: 404, pieces: [404, 404, 404] })
   })
 
-  test('that is finished in time stays for good', { timeout: 60_000 }, () => {
+  test('that is finished in time stays for good', () => {
     expect(upload(100, 200, 300, 500)).toEqual({ stored: 200, found: 200, pieces: [200, 200, 200] })
   })
 

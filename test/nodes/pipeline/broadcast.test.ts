@@ -59,25 +59,21 @@ test('what comes before the table waits for it, on the disk where it is much, un
   expect(tableLast('P12')[0]).not.toEqual(answers)
 })
 
-test(
-  'such a join loses and doubles nothing where a node crashes, and forgets its table in the end',
-  { timeout: 60_000 },
-  () => {
-    for (const tables of [
-      { shops, sales },
-      { sales, shops },
-    ])
-      for (const [place, node] of ['broker', 'gateway', ...WORKERS].entries())
-        for (let atMs = 15 + 5 * place; atMs < 250; atMs += 30) {
-          const kind = atMs % 20 < 10 ? 'kill' : 'power-loss'
-          const world = worldOf([[upload(1, tables)]], { pipeline, seed: atMs, options: { rowsInMemory: 5 } })
-          world.run(atMs)
-          world.inject({ kind, node, restartAfterMs: 30 })
-          world.run(6_000)
-          expect(world.findings).toEqual([])
-          expect(resultOf(world, 'c1'), `${kind} of ${node} at ${atMs}`).toEqual(answers)
-          expect(sessionsKept(world)).toBe(0)
-          for (const worker of WORKERS) expect(world.node(worker).disk.list('runs/')).toEqual([])
-        }
-  },
-)
+test('such a join loses and doubles nothing where a node crashes, and forgets its table in the end', () => {
+  for (const tables of [
+    { shops, sales },
+    { sales, shops },
+  ])
+    for (const [place, node] of ['broker', 'gateway', ...WORKERS].entries())
+      for (let atMs = 15 + 5 * place; atMs < 250; atMs += 30) {
+        const kind = atMs % 20 < 10 ? 'kill' : 'power-loss'
+        const world = worldOf([[upload(1, tables)]], { pipeline, seed: atMs, options: { rowsInMemory: 5 } })
+        world.run(atMs)
+        world.inject({ kind, node, restartAfterMs: 30 })
+        world.run(6_000)
+        expect(world.findings).toEqual([])
+        expect(resultOf(world, 'c1'), `${kind} of ${node} at ${atMs}`).toEqual(answers)
+        expect(sessionsKept(world)).toBe(0)
+        for (const worker of WORKERS) expect(world.node(worker).disk.list('runs/')).toEqual([])
+      }
+})

@@ -36,26 +36,22 @@ describe('a pipeline', () => {
     expect(resultOf(world, 'c1')).toEqual({ best: [], refused: [] })
   })
 
-  test(
-    'loses and doubles nothing, whoever crashes at whatever moment (CS-10, CS-12, CS-20, CS-21)',
-    { timeout: 60_000 },
-    () => {
-      let duplicates = 0
-      for (const [place, node] of ['broker', 'gateway', 'w1', 'w2', 'c1'].entries()) {
-        for (let atMs = 10 + 4 * place; atMs < 250; atMs += 20) {
-          const kind = atMs % 40 < 20 ? 'kill' : 'power-loss'
-          const world = worldOf([[upload(1, all)]], { seed: atMs })
-          world.run(atMs)
-          world.inject({ kind, node, restartAfterMs: 30 })
-          world.run(5_000)
-          expect(world.findings).toEqual([])
-          expect(resultOf(world, 'c1'), `${kind} of ${node} at ${atMs}`).toEqual(answers)
-          for (const { tally } of workersOf(world)) duplicates += tally.duplicates
-        }
+  test('loses and doubles nothing, whoever crashes at whatever moment (CS-10, CS-12, CS-20, CS-21)', () => {
+    let duplicates = 0
+    for (const [place, node] of ['broker', 'gateway', 'w1', 'w2', 'c1'].entries()) {
+      for (let atMs = 10 + 4 * place; atMs < 250; atMs += 20) {
+        const kind = atMs % 40 < 20 ? 'kill' : 'power-loss'
+        const world = worldOf([[upload(1, all)]], { seed: atMs })
+        world.run(atMs)
+        world.inject({ kind, node, restartAfterMs: 30 })
+        world.run(5_000)
+        expect(world.findings).toEqual([])
+        expect(resultOf(world, 'c1'), `${kind} of ${node} at ${atMs}`).toEqual(answers)
+        for (const { tally } of workersOf(world)) duplicates += tally.duplicates
       }
-      expect(duplicates).toBeGreaterThan(10)
-    },
-  )
+    }
+    expect(duplicates).toBeGreaterThan(10)
+  })
 
   test('sums up a journal that becomes long, and goes on from there', () => {
     const many = Array.from({ length: 400 }, (_, place) => ['abc'[place % 3]!, String(place)])

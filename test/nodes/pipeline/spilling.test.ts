@@ -37,7 +37,7 @@ test('keys that do not fit into memory go to the disk, and are merged in the end
   for (const node of WORKERS) expect(world.node(node).disk.list('runs/')).toEqual([])
 })
 
-test('rows on the disk are neither lost nor doubled where a worker crashes (CS-12)', { timeout: 60_000 }, () => {
+test('rows on the disk are neither lost nor doubled where a worker crashes (CS-12)', () => {
   for (const node of WORKERS)
     for (let atMs = 20; atMs < 260; atMs += 40) {
       const world = worldOf([[upload(1, tables, { rowsPerBatch: 10 })]], { options, seed: atMs })

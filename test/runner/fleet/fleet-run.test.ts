@@ -57,7 +57,7 @@ function sweepOver(fleet: FleetRun): Promise<SweepPart> {
   )
 }
 
-describe.skipIf(!hasRedis)('a run on a fleet', { timeout: 60_000 }, () => {
+describe.skipIf(!hasRedis)('a run on a fleet', () => {
   test('counts a chunk once that is reported twice', async () => {
     const { fleet, link: opened } = await fleetRun()
     work(opened, fleet.id, async (part, jobId) => {

@@ -204,7 +204,7 @@ describe.skipIf(!hasRedis)('a fleet', { timeout: 180_000 }, () => {
   )
 })
 
-describe('a fleet whose Redis is not to be had says so', { timeout: 60_000 }, () => {
+describe('a fleet whose Redis is not to be had says so', () => {
   const ended = (args: readonly string[], environment: NodeJS.ProcessEnv = {}): Promise<Ended> =>
     start(temporaryFolder(), ['fleet', ...args], environment).ended
 

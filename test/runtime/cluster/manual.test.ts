@@ -19,7 +19,7 @@ function commandsUnder(heading: string): readonly string[] {
     .map((line) => line.replace(/\s+#.*/, '').replace(/^npx petrel /, ''))
 }
 
-test('the first minute of a replicated store goes as the manual says', { timeout: 60_000 }, async () => {
+test('the first minute of a replicated store goes as the manual says', async () => {
   const [up, ...others] = commandsUnder('## A replicated store in one minute')
   const folder = temporaryFolder()
   const cluster = running(up!.split(' '), folder)

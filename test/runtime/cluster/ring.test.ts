@@ -131,7 +131,7 @@ describe('petrel up dht-kv', { timeout: 120_000 }, () => {
   })
 })
 
-describe('petrel node dht-kv', { timeout: 60_000 }, () => {
+describe('petrel node dht-kv', () => {
   test('says where its disk belongs, and that its disk or its port is taken', async () => {
     const folder = temporaryFolder()
     const [port, other] = await freePorts(2)

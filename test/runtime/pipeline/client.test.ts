@@ -63,44 +63,36 @@ async function clientThatGoesOn(): Promise<string> {
   return client.text()
 }
 
-test(
-  'CS-20: a killed client goes on with its session, though its files were copied anew',
-  { timeout: 60_000 },
-  async () => {
-    await killedClient('SIGKILL')
-    expect(foldersOfSessions()).toEqual([expect.stringMatching(/^session_.*\.unfinished$/)])
-    cpSync(join(folder, 'sales'), join(folder, 'copy'), { recursive: true })
-    rmSync(join(folder, 'sales'), { recursive: true })
-    renameSync(join(folder, 'copy'), join(folder, 'sales'))
-    const text = await clientThatGoesOn()
-    expect(text).toMatch(/^petrel: session \S+ goes on\.$/m)
-    expect(text).not.toContain('another one begins')
-  },
-)
+test('CS-20: a killed client goes on with its session, though its files were copied anew', async () => {
+  await killedClient('SIGKILL')
+  expect(foldersOfSessions()).toEqual([expect.stringMatching(/^session_.*\.unfinished$/)])
+  cpSync(join(folder, 'sales'), join(folder, 'copy'), { recursive: true })
+  rmSync(join(folder, 'sales'), { recursive: true })
+  renameSync(join(folder, 'copy'), join(folder, 'sales'))
+  const text = await clientThatGoesOn()
+  expect(text).toMatch(/^petrel: session \S+ goes on\.$/m)
+  expect(text).not.toContain('another one begins')
+})
 
-test(
-  'CS-20: it begins another session where a row has changed, though the file looks the same',
-  { timeout: 60_000 },
-  async () => {
-    await killedClient('SIGKILL')
-    const [file] = readdirSync(join(folder, 'sales/stores'))
-    const path = join(folder, 'sales/stores', file!)
-    const { atime, mtime, size } = statSync(path)
-    const text = readFileSync(path, 'utf8')
-    writeFileSync(path, text.replace(/(\n1,"?)\w/, '$1X'))
-    utimesSync(path, atime, mtime)
-    expect([statSync(path).size, readFileSync(path, 'utf8') === text]).toEqual([size, false])
-    expect(await clientThatGoesOn()).toMatch(/had other rows \(batch 0 of stores has changed\): another one begins\.$/m)
-  },
-)
+test('CS-20: it begins another session where a row has changed, though the file looks the same', async () => {
+  await killedClient('SIGKILL')
+  const [file] = readdirSync(join(folder, 'sales/stores'))
+  const path = join(folder, 'sales/stores', file!)
+  const { atime, mtime, size } = statSync(path)
+  const text = readFileSync(path, 'utf8')
+  writeFileSync(path, text.replace(/(\n1,"?)\w/, '$1X'))
+  utimesSync(path, atime, mtime)
+  expect([statSync(path).size, readFileSync(path, 'utf8') === text]).toEqual([size, false])
+  expect(await clientThatGoesOn()).toMatch(/had other rows \(batch 0 of stores has changed\): another one begins\.$/m)
+})
 
-test('CS-2: Ctrl-C ends the session, and leaves nothing', { timeout: 60_000 }, async () => {
+test('CS-2: Ctrl-C ends the session, and leaves nothing', async () => {
   const { text } = await killedClient('SIGINT')
   expect(text()).toContain('petrel: interrupted; nothing is left of what was begun.')
   expect(foldersOfSessions()).toEqual([])
 })
 
-test('a file that can not be read ends the session, and its place is free at once', { timeout: 60_000 }, async () => {
+test('a file that can not be read ends the session, and its place is free at once', async () => {
   const [file] = readdirSync(join(folder, 'sales/transaction_items')).slice(-1)
   const path = join(folder, 'sales/transaction_items', file!)
   const whole = readFileSync(path, 'utf8')

@@ -12,7 +12,7 @@ const planOf = (seed: number, bug?: string): ReturnType<typeof planRun> =>
 const run = (seed: number, bug?: string): RunResult => executeRun(distributedSnapshot, planOf(seed, bug))
 
 describe('distributed snapshots', () => {
-  test('have each item once, whether a node held it or it was on its way', { timeout: 60_000 }, () => {
+  test('have each item once, whether a node held it or it was on its way', () => {
     const results = SEEDS.map((seed) => run(seed))
     expect(
       results.filter(({ verdict }) => verdict !== 'ok').map(({ seed, violations }) => ({ seed, violations })),

@@ -14,7 +14,7 @@ const run = (seed: number, bug?: string): RunResult => executeRun(mutualExclusio
 const broken = ({ violations }: RunResult): readonly string[] => violations.map(({ property }) => property)
 
 describe('mutual exclusion by Ricart and Agrawala', () => {
-  test('lets one node at a time into the lock, and every node in time', { timeout: 60_000 }, () => {
+  test('lets one node at a time into the lock, and every node in time', () => {
     const results = SEEDS.map((seed) => run(seed))
     expect(
       results.filter(({ verdict }) => verdict !== 'ok').map(({ seed, violations }) => ({ seed, violations })),
@@ -44,7 +44,7 @@ describe('planted bugs of mutual exclusion', () => {
     'forgotten-number': 25,
   }
 
-  test.each(Object.entries(WITNESSES))('%s shows in run %d', { timeout: 60_000 }, (bug, seed) => {
+  test.each(Object.entries(WITNESSES))('%s shows in run %d', (bug, seed) => {
     expect(broken(run(seed, bug))).toContain(exclusionBugs.find(({ id }) => id === bug)!.violates)
     expect(run(seed).verdict).toBe('ok')
   })

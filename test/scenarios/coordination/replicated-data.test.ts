@@ -13,7 +13,7 @@ const run = (seed: number, bug?: string, wire = false): RunResult =>
   })
 
 describe('replicated data', () => {
-  test('comes to be the same everywhere, with every change in it', { timeout: 60_000 }, () => {
+  test('comes to be the same everywhere, with every change in it', () => {
     const results = SEEDS.map((seed) => run(seed))
     expect(results.flatMap(({ violations }) => violations)).toEqual([])
     expect(results.some(({ sometimes }) => 'two replicas were renamed at the same count' in sometimes)).toBe(true)

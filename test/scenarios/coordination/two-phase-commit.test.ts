@@ -14,7 +14,7 @@ const run = (seed: number, bug?: string): RunResult => executeRun(twoPhaseCommit
 const broken = ({ violations }: RunResult): readonly string[] => violations.map(({ property }) => property)
 
 describe('two-phase commit', () => {
-  test('does each transfer everywhere or nowhere', { timeout: 60_000 }, () => {
+  test('does each transfer everywhere or nowhere', () => {
     const results = SEEDS.map((seed) => run(seed))
     expect(
       results.filter(({ verdict }) => verdict !== 'ok').map(({ seed, violations }) => ({ seed, violations })),

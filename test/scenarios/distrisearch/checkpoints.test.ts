@@ -15,7 +15,7 @@ describe('checkpoints of DistriSearch', () => {
     expect(taken.filter(({ outcome }) => outcome === 'ok').length).toBeGreaterThan(10)
   })
 
-  test('lack acknowledged files where a majority of the nodes is enough', { timeout: 60_000 }, () => {
+  test('lack acknowledged files where a majority of the nodes is enough', () => {
     const { id: bug, violates } = distriSearchCheckpoints.bugs![0]!
     const violations = Array.from({ length: 20 }, (_, place) => run(place + 1, { bug }).violations).flat()
     expect(new Set(violations.map(({ property }) => property))).toEqual(new Set([violates]))

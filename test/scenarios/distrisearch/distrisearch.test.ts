@@ -17,11 +17,7 @@ describe('distrisearch', () => {
     expect(ok[ok.length >> 1]! / distriSearch.defaults.operations).toBeGreaterThanOrEqual(distriSearch.evidence)
   })
 
-  test(
-    'ends nearly every operation ok without faults, where writers number their versions and so may ask again',
-    { timeout: 60_000 },
-    () => {
-      expect(calmRun(distriSearch, 3)).toBeGreaterThan(0.95)
-    },
-  )
+  test('ends nearly every operation ok without faults, where writers number their versions and so may ask again', () => {
+    expect(calmRun(distriSearch, 3)).toBeGreaterThan(0.95)
+  })
 })

@@ -30,7 +30,7 @@ test.each([
   ['P12', 1],
   ['as-published-clock', 77],
   ['as-published-ids', 1],
-])('%s shows in run %i', { timeout: 60_000 }, (bug, seed) => {
+])('%s shows in run %i', (bug, seed) => {
   const { violates } = [...pipelineBugs, ...gatewayBugs].find(({ id }) => id === bug)!
   expect(run(seed, bug).violations.map(({ property }) => property)).toContain(violates)
 })

@@ -21,7 +21,7 @@ describe('the pipeline of the coffee shop, where everything crashes', () => {
     expect([...seen].sort()).toEqual(sightings.map(({ name }) => name).sort())
   })
 
-  test('says nothing that its schemas would refuse', { timeout: 60_000 }, () => {
+  test('says nothing that its schemas would refuse', () => {
     const plan = planRun(coffeeShop, 3, coffeeShop.defaults)
     expect(executeRun(coffeeShop, plan, { wire: true }).traceHash).toBe(executeRun(coffeeShop, plan).traceHash)
   })
@@ -34,7 +34,7 @@ describe('planted bugs of pipelines', () => {
   const ofSweeps = pipelineBugs.filter(({ id }) => !staged.has(id))
 
   for (const { id, violates } of ofSweeps) {
-    test(`${id} breaks "${violates}" within thirty runs`, { timeout: 60_000 }, () => {
+    test(`${id} breaks "${violates}" within thirty runs`, () => {
       const isBroken = (seed: number): boolean => run(seed, id).violations.some(({ property }) => property === violates)
       expect(SEEDS.some(isBroken)).toBe(true)
     })

@@ -63,7 +63,7 @@ async function guardedRing() {
 const idOf = (path: string) => resourceId({ node: 'uploads', path })
 const search = 'GET /api/search?thorough=true&q=storm'
 
-describe('DistriSearch with accounts', { timeout: 60_000 }, () => {
+describe('DistriSearch with accounts', () => {
   test('shows guests what is public, and not a sign of anything else', async () => {
     const { one, two, operator } = await guardedRing()
     const [status, found] = await ask(two, search)

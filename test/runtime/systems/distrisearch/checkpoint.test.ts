@@ -100,32 +100,28 @@ test(
   },
 )
 
-test(
-  'a checkpoint in the same folder brings what is new, and one that is damaged is refused',
-  { timeout: 60_000 },
-  async () => {
-    const [node] = await searchRing(1)
-    const client = new NodeClient([node!.url])
-    const put = async (path: string, body: string) =>
-      expect((await fetch(`${node!.url}/api/files?path=${path}`, { method: 'PUT', body })).status).toBe(200)
-    const folder = temporaryFolder()
-    await put('gull.txt', 'a gull')
-    await put('tern.txt', 'a tern')
-    expect((await saveCheckpoint(folder)(client)).text).toBe(`2 files (12 B) saved in ${folder}`)
-    const [first] = pieces(folder)
-    const writtenMs = statSync(first!).mtimeMs
-    await put('wren.txt', 'a wren')
-    expect((await saveCheckpoint(folder)(client)).document).toMatchObject({ files: 3, bytes: 18 })
-    expect(pieces(folder)).toHaveLength(3)
-    expect(statSync(first!).mtimeMs).toBe(writtenMs)
+test('a checkpoint in the same folder brings what is new, and one that is damaged is refused', async () => {
+  const [node] = await searchRing(1)
+  const client = new NodeClient([node!.url])
+  const put = async (path: string, body: string) =>
+    expect((await fetch(`${node!.url}/api/files?path=${path}`, { method: 'PUT', body })).status).toBe(200)
+  const folder = temporaryFolder()
+  await put('gull.txt', 'a gull')
+  await put('tern.txt', 'a tern')
+  expect((await saveCheckpoint(folder)(client)).text).toBe(`2 files (12 B) saved in ${folder}`)
+  const [first] = pieces(folder)
+  const writtenMs = statSync(first!).mtimeMs
+  await put('wren.txt', 'a wren')
+  expect((await saveCheckpoint(folder)(client)).document).toMatchObject({ files: 3, bytes: 18 })
+  expect(pieces(folder)).toHaveLength(3)
+  expect(statSync(first!).mtimeMs).toBe(writtenMs)
 
-    await put('tern.txt', 'another tern')
-    expect((await restoreCheckpoint(folder)(client)).text).toContain('of 1 file there is a later version, which stays')
-    writeFileSync(first!, 'no more')
-    await expect(restoreCheckpoint(folder)(client)).rejects.toThrow(NotDone)
-    expect(() => restoreCheckpoint(join(folder, 'pieces'))).toThrow('there is no checkpoint in this folder')
-  },
-)
+  await put('tern.txt', 'another tern')
+  expect((await restoreCheckpoint(folder)(client)).text).toContain('of 1 file there is a later version, which stays')
+  writeFileSync(first!, 'no more')
+  await expect(restoreCheckpoint(folder)(client)).rejects.toThrow(NotDone)
+  expect(() => restoreCheckpoint(join(folder, 'pieces'))).toThrow('there is no checkpoint in this folder')
+})
 
 test(
   'petrel up begins a cluster with the files of a checkpoint, and only a new one',

@@ -31,7 +31,7 @@ function stored({ said }: SearchRingNode, count: number): Promise<void> {
   )
 }
 
-describe('a watched folder', { timeout: 60_000 }, () => {
+describe('a watched folder', () => {
   test('is found at other nodes as it is: new, changed, moved and deleted files', async () => {
     const folder = temporaryFolder()
     write(folder, { 'birds/gull.md': '# A *gull*', 'birds/tern.txt': 'a tern', 'empty.txt': '' })

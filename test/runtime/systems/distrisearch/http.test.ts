@@ -20,7 +20,7 @@ function put(url: string, path: string, body: Uint8Array | string): Promise<Repl
   })
 }
 
-describe('files over HTTP', { timeout: 60_000 }, () => {
+describe('files over HTTP', () => {
   test('are stored at one node, found by their words at another, and given back under any name', async () => {
     const [one, two, three, four] = await searchRing(4)
     const path = 'birds/storm "petrel" ä😀%.html'
