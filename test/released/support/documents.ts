@@ -17,6 +17,8 @@ export const COMMANDS: readonly string[] = [
   'run raft-kv --runs 4 --jobs 1 --json',
   'run raft-kv --bug R14 --runs 4 --jobs 1 --json',
   'run raft-kv --bug R23 --seed 0x3f --runs 1 --jobs 1 --json',
+  // Only a failure that a fault decides has all fields.
+  'run raft-kv --bug R23 --seed 0x3f --strategy mixed --runs 1 --jobs 1 --json',
   'run raft-kv --runs 9 --jobs 1 --shard 1/3 --json',
   'run raft-kv --exhaustive --nodes 2 --depth 3 --json',
   'merge shards/1.json shards/2.json shards/3.json --no-shrink --json',

@@ -8,9 +8,13 @@ import { replicatedData } from '../../../scenarios/replicated-data.ts'
 const SEEDS = Array.from({ length: 30 }, (_, seed) => seed + 1)
 
 const run = (seed: number, bug?: string, wire = false): RunResult =>
-  executeRun(replicatedData, planRun(replicatedData, seed, { ...replicatedData.defaults, ...(bug && { bug }) }), {
-    wire,
-  })
+  executeRun(
+    replicatedData,
+    planRun(replicatedData, seed, { ...replicatedData.defaults, ...(bug && { bug }) }, { strategy: 'mixed' }),
+    {
+      wire,
+    },
+  )
 
 describe('replicated data', () => {
   test('comes to be the same everywhere, with every change in it', () => {

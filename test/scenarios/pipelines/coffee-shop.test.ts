@@ -8,7 +8,10 @@ import { coffeeShop } from '../../../scenarios/pipelines/coffee-shop.ts'
 const SEEDS = Array.from({ length: 30 }, (_, seed) => seed + 1)
 
 const run = (seed: number, bug?: string): RunResult =>
-  executeRun(coffeeShop, planRun(coffeeShop, seed, { ...coffeeShop.defaults, ...(bug && { bug }) }))
+  executeRun(
+    coffeeShop,
+    planRun(coffeeShop, seed, { ...coffeeShop.defaults, ...(bug && { bug }) }, { strategy: 'mixed' }),
+  )
 
 describe('the pipeline of the coffee shop, where everything crashes', () => {
   test('gives exact answers, once, and sees all that can happen to a batch (CS-10)', { timeout: 120_000 }, () => {
