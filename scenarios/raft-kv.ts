@@ -62,7 +62,7 @@ function workload(
   const writeShare = random.pick(WRITE_SHARES)
   const keys = KEYS.slice(0, random.pick(KEY_COUNTS))
   const wrote = new Map<string, string>()
-  return Array.from({ length: count }, (_, place) => {
+  return new Array<null>(count).fill(null).map((_, place) => {
     const atMs = Math.round(1_000 * spacingMs * (place + random.float())) / 1_000
     if (changes && random.chance(CHANGES)) return { atMs, input: clusterChange(random, nodes) }
     const action = random.chance(writeShare) ? random.pick(WRITES) : 'get'

@@ -105,12 +105,12 @@ export interface RaftServerConfiguration<Data extends object> extends Partial<Ra
 export function raftServer<Data extends object>(
   configuration: RaftServerConfiguration<Data>,
 ): Machine<RaftState<any>, RaftMessage, RaftTimer> {
-  const { servers, known = servers, stateMachine, bug, ...options } = configuration
+  const { servers, known = servers, stateMachine, bug } = configuration
   const setup: RaftSetup = {
     servers,
     known,
     stateMachine,
-    options: { ...defaultRaftOptions, ...options },
+    options: optionsOf(configuration),
     rules: bug === undefined ? correctRules : { ...correctRules, ...bugRules(bug) },
   }
   // All handlers of an incarnation are given the same, so the last one's is kept for the next.
@@ -124,6 +124,15 @@ export function raftServer<Data extends object>(
     },
     onTimer: (state, ctx, timer) => onTimer(raftOf(state, ctx), timer),
   }
+}
+
+const OPTIONS = Object.keys(defaultRaftOptions) as (keyof RaftOptions)[]
+
+/** Field by field: spreads give options many hidden classes, and every handler reads them. */
+function optionsOf(given: Partial<RaftOptions>): RaftOptions {
+  const options: Record<keyof RaftOptions, unknown> = { ...defaultRaftOptions }
+  for (const name of OPTIONS) options[name] = given[name] ?? options[name]
+  return options as RaftOptions
 }
 
 /** Its exit waits until all that other parts of its node said before is carried out; it takes part in nothing by then. */

@@ -193,7 +193,9 @@ function pick(ctx: Ctx, operation: ClientOperation, servers: readonly NodeId[]):
 
 /** Nobody answered in time, or nobody knew a leader: another server, at random. */
 function askAnother(client: Configuration, state: RaftClientState, ctx: Ctx): void {
-  const others = [...client.servers, ...state.added].filter((id) => id !== state.server)
+  const others = (state.added.length === 0 ? client.servers : [...client.servers, ...state.added]).filter(
+    (id) => id !== state.server,
+  )
   state.leader = null
   state.redirected = false
   ask(

@@ -262,12 +262,14 @@ function isMembers(members: readonly NodeId[] | Members | null): members is Memb
 
 function entryOf(record: readonly PlainData[], field: number): Entry {
   const members = record[field + 4] as readonly NodeId[] | Members | null
-  return {
+  const entry = {
     term: record[field] as number,
     session: record[field + 1] as string,
     serial: record[field + 2] as number,
     command: record[field + 3] as Command | null,
-    ...(isMembers(members) ? members : { servers: members }),
+    servers: isMembers(members) ? members.servers : members,
     stampMs: record[field + 5] as number,
   }
+  // Without a spread it has the hidden class of a leader's entries, which keeps all that reads entries fast.
+  return isMembers(members) ? { ...entry, addresses: members.addresses } : entry
 }
