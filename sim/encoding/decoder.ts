@@ -42,10 +42,16 @@ export function decodePlain(bytes: Uint8Array): PlainData {
 }
 
 const MAX_KNOWN_LENGTH = 31
-const KNOWN_MASK = 511
+const KNOWN_MASK = 2047
 
-/** Names of fields met before, each at a place made of its characters. */
+/** Short texts met before, each at a place made of its characters. */
 const knownNames: string[] = Array.from({ length: KNOWN_MASK + 1 }, () => '')
+
+/** True where the bytes from the offset on are the characters of a name, all of which are ASCII. */
+function spells(bytes: Uint8Array, offset: number, name: string): boolean {
+  for (let index = 0; index < name.length; index++) if (bytes[offset + index] !== name.charCodeAt(index)) return false
+  return true
+}
 
 class Reader {
   offset = 0
@@ -65,7 +71,7 @@ class Reader {
     if (depth > MAX_DEPTH) this.damaged(`data nested more than ${MAX_DEPTH} deep`)
     const tag = this.byte()
     if (tag >= SMALL_INTEGER) return tag - SMALL_INTEGER
-    if (tag >= SHORT_STRING) return this.text(tag - SHORT_STRING)
+    if (tag >= SHORT_STRING) return this.shortText(tag - SHORT_STRING)
     switch (tag) {
       case NULL:
         return null
@@ -123,34 +129,24 @@ class Reader {
 
   private string(): string {
     const tag = this.byte()
-    if (tag >= SHORT_STRING && tag < SMALL_INTEGER) return this.text(tag - SHORT_STRING)
+    if (tag >= SHORT_STRING && tag < SMALL_INTEGER) return this.shortText(tag - SHORT_STRING)
     return tag === STRING ? this.longString() : this.damaged('no string where one must be')
   }
 
-  /** Few names come again and again: one met before is looked up instead of built. */
-  private fieldName(): string {
-    this.need(1)
-    const length = this.bytes[this.offset]! - SHORT_STRING
-    if (length < 0 || length > MAX_KNOWN_LENGTH || this.offset + 1 + length > this.bytes.length) return this.string()
+  /** Few names, of fields, nodes and sessions, come again and again: one met before is looked up instead of built. */
+  private shortText(length: number): string {
+    const { bytes, offset } = this
+    if (length > MAX_KNOWN_LENGTH || offset + length > bytes.length) return this.text(length)
     let place = length
-    for (let index = 1; index <= length; index++) place = (place * 31 + this.bytes[this.offset + index]!) & KNOWN_MASK
+    for (let index = 0; index < length; index++) place = (place * 31 + bytes[offset + index]!) & KNOWN_MASK
     const known = knownNames[place]!
-    if (known.length === length && this.spells(known)) {
-      this.offset += 1 + length
+    if (known.length === length && spells(bytes, offset, known)) {
+      this.offset += length
       return known
     }
-    const name = this.string()
+    const name = this.text(length)
     if (name.length === length) knownNames[place] = name
     return name
-  }
-
-  /** True where the bytes behind the tag are the name's characters, all of them ASCII. */
-  private spells(name: string): boolean {
-    for (let index = 0; index < name.length; index++) {
-      const byte = this.bytes[this.offset + 1 + index]!
-      if (byte !== name.charCodeAt(index) || byte >= 0x80) return false
-    }
-    return true
   }
 
   private longString(): string {
@@ -176,7 +172,7 @@ class Reader {
     const object: Record<string, PlainData> = {}
     let last: string | undefined
     for (let count = this.count(2); count > 0; count--) {
-      const field = this.fieldName()
+      const field = this.string()
       if (last !== undefined && field <= last) this.damaged('fields out of order')
       last = field
       const value = this.value(depth + 1)
