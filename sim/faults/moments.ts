@@ -3,7 +3,7 @@ import type { Millis, NodeId } from '../machine/machine.ts'
 
 /** Keeps account of the notes that faults of a plan wait for, or are aimed by. */
 export class Moments {
-  private readonly waiting = new Map<string, Fault[]>()
+  private readonly waiting = new Map<string, Map<number, Fault[]>>()
   private readonly written = new Map<string, number>()
   private readonly lastWriter = new Map<string, NodeId>()
   private readonly known = new Set<string>()
@@ -13,7 +13,9 @@ export class Moments {
       if (fault.when === undefined) continue
       const { note, occurrence } = fault.when
       this.known.add(note)
-      if (occurrence !== undefined) this.waiting.set(note, [...(this.waiting.get(note) ?? []), fault])
+      if (occurrence === undefined) continue
+      const ofNote = this.waiting.get(note) ?? new Map<number, Fault[]>()
+      this.waiting.set(note, ofNote.set(occurrence, [...(ofNote.get(occurrence) ?? []), fault]))
     }
   }
 
@@ -23,8 +25,11 @@ export class Moments {
     const occurrence = (this.written.get(note) ?? 0) + 1
     this.written.set(note, occurrence)
     this.lastWriter.set(note, node)
-    return (this.waiting.get(note) ?? []).filter(
-      ({ when }) => when!.occurrence === occurrence && when!.spares?.includes(node) !== true,
+    return (
+      this.waiting
+        .get(note)
+        ?.get(occurrence)
+        ?.filter(({ when }) => when!.spares?.includes(node) !== true) ?? []
     )
   }
 
@@ -37,22 +42,17 @@ export class Moments {
 
 /** The fault that waited for a moment as one with a time and a node of its own: the same data as any other. */
 export function cameAbout(fault: Fault, noted: NodeId, atMs: Millis): Fault {
-  const { when: _when, ...rest } = fault
   const named = (id: NodeId): NodeId => (id === NOTED ? noted : id)
-  const side = (ids: readonly NodeId[] | undefined): readonly NodeId[] | undefined =>
-    ids && [...new Set(ids.map(named))]
-  const plain = { ...rest, atMs } as Fault
-  if ('node' in plain) return { ...plain, node: named(plain.node) }
-  if (plain.kind === 'partition') return { ...plain, groups: groupsWith(plain.groups, noted) }
-  if ('from' in plain || 'to' in plain) {
-    const { from, to } = plain as { readonly from?: readonly NodeId[]; readonly to?: readonly NodeId[] }
-    return {
-      ...plain,
-      ...(from === undefined ? {} : { from: side(from) }),
-      ...(to === undefined ? {} : { to: side(to) }),
-    } as Fault
+  const plain: Record<string, unknown> = {}
+  for (const field of Object.keys(fault)) {
+    const value = (fault as unknown as Readonly<Record<string, unknown>>)[field]
+    if (field === 'node') plain[field] = named(value as NodeId)
+    else if ((field === 'from' || field === 'to') && Array.isArray(value)) plain[field] = [...new Set(value.map(named))]
+    else if (field !== 'when') plain[field] = value
   }
-  return plain
+  if (fault.kind === 'partition') plain['groups'] = groupsWith(fault.groups, noted)
+  plain['atMs'] = atMs
+  return plain as unknown as Fault
 }
 
 /** Whoever wrote the note is where the plan wants it, and nowhere else. */
