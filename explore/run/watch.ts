@@ -40,6 +40,8 @@ export class Watch {
   private readonly view: ClusterView
   /** One that stands in front of another comes before it. */
   private readonly gateways: readonly Gateway[]
+  /** From this place on all stand behind another. */
+  private readonly outerUpTo: number
   private readonly all: Asked
   /** Those that have no gate: all that is left to ask after most events. */
   private readonly ungated: Asked
@@ -64,6 +66,7 @@ export class Watch {
       sightings: this.all.sightings.filter(({ gateway }) => gateway === undefined),
     }
     this.gateways = [...gateways.values()]
+    this.outerUpTo = this.gateways.map(({ within }) => within).lastIndexOf(undefined) + 1
   }
 
   /** An event may have changed a node. Gives the first invariant that does not hold, and what is wrong in a sentence. */
@@ -117,6 +120,7 @@ export class Watch {
   private anyOpens(changed: NodeView): boolean {
     let any = false
     for (let place = 0; place < this.gateways.length; place++) {
+      if (!any && place >= this.outerUpTo) break
       const gateway = this.gateways[place]!
       const { gate, within, memory } = gateway
       gateway.open = within?.open !== false && Boolean(gate.opens(memory, changed, this.view))

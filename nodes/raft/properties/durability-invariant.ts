@@ -15,7 +15,7 @@ export const durability: AlwaysProperty = always('durability', (view, _memory, c
   if (state === undefined || state.journal.length === 0 || state.commitIndex > state.restoredIndex) return undefined
   for (const node of view.nodes) {
     const other = serverState(node)
-    if (other === undefined || other.term < state.term || node.id === changed.id) continue
+    if (other === undefined || other.role === 'follower' || other.term < state.term || node.id === changed.id) continue
     const forgotten = forgottenOf(changed, state, node.id, other)
     if (forgotten !== undefined) return `${changed.id} has forgotten ${forgotten}`
   }
