@@ -4,6 +4,7 @@ import { expect, test } from 'vitest'
 import { petrel } from '../../cli/support/petrel.ts'
 import { blocksOf } from '../../docs/blocks.ts'
 import { ROOT } from '../../support/compiler.ts'
+import { fetchOnce } from '../../support/fetch-once.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { freePorts } from '../../../runtime/net/addresses/free-ports.ts'
 import { until } from '../host/support/hosted.ts'
@@ -63,7 +64,7 @@ test('a ring that anyone may join goes as the manual says', { timeout: 120_000 }
   for (const request of requests) {
     const [, body, url] = /^curl (?:-d '(.+)' |-X POST )?(http:\S+)$/.exec(here(request))!
     const method = request.includes('-d') || request.includes('-X POST') ? 'POST' : 'GET'
-    const ask = (): Promise<Response> => fetch(url!, { method, ...(body === undefined ? {} : { body }) })
+    const ask = (): Promise<Response> => fetchOnce(url!, { method, ...(body === undefined ? {} : { body }) })
     // To be tried again: the ring has settled for who joined, and perhaps not yet for all others.
     let response = await ask()
     for (let tries = 0; response.status === 503 && tries < 20; tries++) response = await afterASecond(ask)

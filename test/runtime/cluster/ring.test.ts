@@ -7,6 +7,7 @@ import { freePorts } from '../../../runtime/net/addresses/free-ports.ts'
 import { defaultDhtParameters } from '../../../runtime/systems/dht-kv/parameters.ts'
 import { dhtKvSystem } from '../../../runtime/systems/dht-kv/system.ts'
 import { petrel } from '../../cli/support/petrel.ts'
+import { fetchOnce } from '../../support/fetch-once.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { until } from '../host/support/hosted.ts'
 import { isAlive, processesIn, running } from './support/running.ts'
@@ -33,12 +34,13 @@ describe('petrel up dht-kv', { timeout: 120_000 }, () => {
     /** 503 is to be tried again: while nodes come and go, and do not agree yet on whose a key is. */
     const ask = async (place: number, body: object): Promise<void> => {
       const status = async (): Promise<number> =>
-        (await fetch(url(place), { method: 'POST', body: JSON.stringify(body) }).catch(() => ({ status: 503 }))).status
+        (await fetchOnce(url(place), { method: 'POST', body: JSON.stringify(body) }).catch(() => ({ status: 503 })))
+          .status
       await expect.poll(status, { timeout: 20_000 }).not.toBe(503)
       expect(await status()).toBe(200)
     }
     const events = async (): Promise<readonly Shown[]> =>
-      (await (await fetch(`${url(0)}/events`)).json()) as readonly Shown[]
+      (await (await fetchOnce(`${url(0)}/events`)).json()) as readonly Shown[]
     await expect.poll(async () => (await events()).length, { timeout: 20_000 }).toBe(3)
     expect((await events()).map(({ tokens }) => tokens.length)).toEqual([8, 8, 8])
     await ask(0, { type: 'PUT', key: 'k', value: 'v' })
@@ -51,7 +53,7 @@ describe('petrel up dht-kv', { timeout: 120_000 }, () => {
     await ask(1, { type: 'GET', key: 'k' })
     expect(await events()).toEqual(before)
 
-    expect((await fetch(`${url(2)}/shutdown`, { method: 'POST' })).status).toBe(200)
+    expect((await fetchOnce(`${url(2)}/shutdown`, { method: 'POST' })).status).toBe(200)
     await up.says(/^n3 +ended; stays down$/m)
     await ask(1, { type: 'GET', key: 'k' })
     expect(petrel(folder, words)).toMatchObject({ status: 64, stderr: expect.stringContaining('is up already') })
@@ -85,14 +87,16 @@ describe('petrel up dht-kv', { timeout: 120_000 }, () => {
       return [status, JSON.parse(stdout)]
     }
     const put = { method: 'POST', body: JSON.stringify({ type: 'PUT', key: 'k', value: 'v' }) }
-    await expect.poll(async () => (await fetch(`http://127.0.0.1:${base}`, put)).status, { timeout: 20_000 }).toBe(200)
+    await expect
+      .poll(async () => (await fetchOnce(`http://127.0.0.1:${base}`, put)).status, { timeout: 20_000 })
+      .toBe(200)
     expect(client('add')).toEqual([0, expect.objectContaining({ outcome: 'yes', server: 'n4' })])
     process.kill(processesIn(up.text()).get('n2')!, 'SIGKILL')
     await up.says(/^n2 +was killed/m)
     expect(client('replace', 'n2')).toEqual([0, expect.objectContaining({ server: 'n5' })])
     const keys = Array.from({ length: 100 }, (_, place) => `key ${place}`)
     const post = (path: string, body: object) =>
-      fetch(`http://127.0.0.1:${base! + 2}${path}`, { method: 'POST', body: JSON.stringify(body) })
+      fetchOnce(`http://127.0.0.1:${base! + 2}${path}`, { method: 'POST', body: JSON.stringify(body) })
     for (const key of keys) {
       const status = async () => (await post('/', { type: 'PUT', key, value: 'v' })).status
       await expect.poll(status, { timeout: 20_000 }).toBe(200)
@@ -108,7 +112,7 @@ describe('petrel up dht-kv', { timeout: 120_000 }, () => {
     expect([status, members.map(({ node }: { readonly node: string }) => node).sort()]).toEqual([0, ['n3', 'n4', 'n5']])
     expect(client('remove', 'n9')).toEqual([69, expect.objectContaining({ outcome: 'failed' })])
     const get = { method: 'POST', body: JSON.stringify({ type: 'GET', key: 'k' }) }
-    expect(await (await fetch(`http://127.0.0.1:${base! + 2}`, get)).json()).toMatchObject({ value: 'v' })
+    expect(await (await fetchOnce(`http://127.0.0.1:${base! + 2}`, get)).json()).toMatchObject({ value: 'v' })
     up.signal('SIGINT')
     expect(await up.closed).toBe(0)
   })
@@ -122,7 +126,7 @@ describe('petrel up dht-kv', { timeout: 120_000 }, () => {
     for (const id of ['n1', 'n2']) await up.says(new RegExp(`^${id} +is a member of the ring$`, 'm'))
     const body = JSON.stringify({ type: 'PUT', key: 'k', value: 'v' })
     const put = async (): Promise<number> =>
-      (await fetch(`http://127.0.0.1:${base! + 1}`, { method: 'POST', body })).status
+      (await fetchOnce(`http://127.0.0.1:${base! + 1}`, { method: 'POST', body })).status
     await expect.poll(put, { timeout: 20_000 }).toBe(200)
     up.signal('SIGINT')
     expect(await up.closed).toBe(0)
@@ -159,7 +163,7 @@ describe('petrel node dht-kv', () => {
     const node = running(['node', 'dht-kv', '--port', String(port), '--seeds', seed, '--data', 'disk'], folder)
     await node.says(new RegExp(`is in no ring yet: no seed has answered under the name ${seed}, `))
     const body = JSON.stringify({ type: 'GET', key: 'k' })
-    expect((await fetch(`http://127.0.0.1:${port}`, { method: 'POST', body })).status).toBe(503)
+    expect((await fetchOnce(`http://127.0.0.1:${port}`, { method: 'POST', body })).status).toBe(503)
     const first = running(['node', 'dht-kv', '--port', String(dead), '--data', 'first'], folder)
     await node.says(/"msg":"ring settled"/)
     for (const one of [node, first]) one.signal('SIGINT')
