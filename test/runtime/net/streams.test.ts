@@ -63,20 +63,16 @@ describe('a stream', () => {
   })
 
   test("lasts longer and longer where two processes of one name break each other's", async () => {
-    const b = await hosted('b')
+    const upAtMs: number[] = []
+    const b = await hosted('b', { onPeer: (ctx, _peer, status) => void (status === 'up' && upAtMs.push(ctx.now)) })
     const peers = { b: b.listening.streams[0]! }
-    await hosted('a', says('b', 1), { peers })
-    await hosted('a', says('b', 1), { peers })
-    const longest = (): number =>
-      Math.max(
-        ...heard(b)
-          .join('\n')
-          .split('up a')
-          .map((turn) => numbers(turn.split('\n'), 'a').length),
-      )
-    await until(() => longest() > 250, longest, 60_000)
-    expect(longest()).toBeGreaterThan(250)
-  }, 70_000)
+    await hosted('a', says('b', 100), { peers })
+    await hosted('a', says('b', 100), { peers })
+    // A busy computer only makes turns longer, and seldom three of them.
+    const longTurns = () => upAtMs.filter((atMs, turn) => turn > 0 && atMs - upAtMs[turn - 1]! > 250).length
+    await until(() => longTurns() >= 3, longTurns, 60_000)
+    expect(longTurns()).toBeGreaterThanOrEqual(3)
+  })
 
   test('to a peer that is not there keeps what is said until the first attempt has failed, and then hears that', async () => {
     const dataDirectory = temporaryFolder()

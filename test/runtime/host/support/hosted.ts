@@ -32,6 +32,7 @@ export interface Handlers {
   readonly start?: (ctx: WordContext) => void
   readonly onMessage?: (ctx: WordContext, message: Word, from: NodeId) => void
   readonly onTimer?: (ctx: WordContext, timer: string) => void
+  readonly onPeer?: (ctx: WordContext, peer: NodeId, status: 'up' | 'down') => void
 }
 
 /** A machine that keeps what it heard, as words: `datagram 3 from a`, `up b`, `timer tick`. */
@@ -49,8 +50,9 @@ export function listener(handlers: Handlers = {}): AnyMachine {
       state.push(`timer ${timer}`)
       handlers.onTimer?.(ctx, timer)
     },
-    onPeer: (state: string[], _ctx: WordContext, peer: NodeId, status: 'up' | 'down') => {
+    onPeer: (state: string[], ctx: WordContext, peer: NodeId, status: 'up' | 'down') => {
       state.push(`${status} ${peer}`)
+      handlers.onPeer?.(ctx, peer, status)
     },
   }
 }
