@@ -11,9 +11,10 @@ export function startingAs<State, Input, Output>(
   model: Model<State, Input, Output>,
   state: State,
 ): Model<State, Input, Output> {
-  // These two say what was done to a text or a collection that is empty at first.
-  const { text: _text, collection: _collection, ...rest } = model
-  return { ...(model.register === undefined ? rest : model), init: () => state }
+  // These two say what was done to what is empty at first, unless the state is the text itself.
+  const { text, collection: _collection, ...rest } = model
+  const ofText = text !== undefined && typeof state === 'string' ? { text } : {}
+  return { ...(model.register === undefined ? rest : model), ...ofText, init: () => state }
 }
 
 /**

@@ -101,6 +101,45 @@ describe('what the object held before the history began', () => {
     expect(violation).toMatchObject({ operations: [0, 1], summary: expect.stringContaining('recorded as failed') })
   })
 
+  test.each(['put', 'append'])('leaves texts to their specialists, where clients %s', (action) => {
+    const get = { action: 'get', key: 'x' }
+    const writes = Array.from({ length: 20 }, (_, at) => [{ action, key: 'x', value: `${at};` }, null] as const)
+    const history = inTurn([get, '0'], ...writes)
+    // A search needs a step for each write.
+    const { judge } = subjects.find(({ name }) => name === 'kv')!
+    expect(judge(history, { budgetSteps: 5 })).toMatchObject({ verdict: 'ok', initial: '0' })
+    expect(judge(history, { budgetSteps: 5, initial: '0' }).verdict).toBe('ok')
+  })
+
+  test('is the one among several that explains every key', () => {
+    const get = (key: string, found: string) => [{ action: 'get', key }, found] as const
+    const [put, ...rest] = inTurn([{ action: 'put', key: 'x', value: 'new' }, null], get('x', 'new'), get('y', 'old'))
+    const history = [{ ...put!, process: 'd', returnedAtMs: 99 }, ...rest]
+    expect(judged('kv', history)).toMatchObject({ verdict: 'ok', initial: 'old' })
+    expect(judged('kv', inTurn(get('x', 'new'), get('y', 'old'))).verdict).toBe('violated')
+  })
+
+  describe('where the budget is spent on another beginning', () => {
+    const enqueue = (value: number) => [{ action: 'enqueue', value }, null] as const
+    const dequeue = (value: number | null) => [{ action: 'dequeue' }, value] as const
+    const rest = Array.from({ length: 100 }, (_, at) => [enqueue(100 + at), dequeue(100 + at)]).flat()
+    const withFewSteps = (history: History) =>
+      subjects.find(({ name }) => name === 'queue')!.judge(history, { budgetSteps: 50 })
+
+    test('nothing is condemned that this beginning would explain', () => {
+      expect(withFewSteps(inTurn(dequeue(8), ...rest))).toMatchObject({
+        verdict: 'unknown',
+        reason: expect.stringContaining('if that was [8]'),
+      })
+    })
+
+    test('what it would not explain stays a violation', () => {
+      const history = inTurn(enqueue(8), dequeue(8), ...rest, enqueue(1), enqueue(2), dequeue(2))
+      const early = history.map((operation) => (operation.id === 1 ? { ...operation, invokedAtMs: 1 } : operation))
+      expect(withFewSteps(early).verdict).toBe('violated')
+    })
+  })
+
   test('may be said, and is then held against', () => {
     expect(judged('register', inTurn([read, 0]), 1).verdict).toBe('violated')
   })

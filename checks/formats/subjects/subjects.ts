@@ -13,13 +13,13 @@ import { multiRegister } from '../../models/multi-register.ts'
 import { queue, stack } from '../../models/queue.ts'
 import { register } from '../../models/register.ts'
 import { set } from '../../models/set.ts'
-import { canonical } from '../../plain.ts'
+import { canonical, inWords } from '../../plain.ts'
 import { translate } from './dialect.ts'
 import type { Dialect } from './dialect.ts'
 import * as dialects from './dialects.ts'
 import { judgeSubjects } from './judge-subjects.ts'
 import type { Subject } from './subject.ts'
-import type { Verdict } from '../../verdict.ts'
+import type { Verdict, Violation } from '../../verdict.ts'
 import { multiRegisterHistory } from './multi-register.ts'
 import { transactionSubjects } from './transaction-subjects.ts'
 
@@ -60,26 +60,51 @@ function linearizable(model: Model, dialect: Dialect, about: string): Subject {
     judge: (history, options) => {
       const asked = weaker.find(({ name }) => name === options.consistency)
       const budget = options.budgetSteps === undefined ? {} : { budgetSteps: options.budgetSteps }
-      const judge: Judge = (begun) =>
-        asked === undefined ? check(history, begun, budget) : asked.judge(history, begun, budget)
+      const judge: Judge = (some, begun) =>
+        asked === undefined ? check(some, begun, budget) : asked.judge(some, begun, budget)
       return judgedFromStart(history, model, options.initial, judge)
     },
     describe: model.describe,
   }
 }
 
-type Judge = (model: Model) => Verdict
+type Judge = (history: History<any, any>, model: Model) => Verdict
 
 /** Nobody says in a history what was there before it: where the usual beginning can't be, another may explain all. */
 function judgedFromStart(history: History<any, any>, model: Model, initial: unknown, judge: Judge): Verdict {
-  if (initial !== undefined) return judge(startingAs(model, initial))
-  const verdict = judge(model)
+  if (initial !== undefined) return judge(history, startingAs(model, initial))
+  const verdict = judge(history, model)
   if (verdict.verdict !== 'violated') return verdict
-  for (const state of initialStatesOf(history, model)) {
-    const other = judge(startingAs(model, state))
+  const states = initialStatesOf(history, model)
+  const ofWrongKey = states.length > 1 ? operationsOfKey(verdict.violations[0]!, history, model) : undefined
+  let open: Verdict | undefined
+  for (const state of states) {
+    const begun = startingAs(model, state)
+    if (ofWrongKey !== undefined && judge(ofWrongKey, begun).verdict === 'violated') continue
+    const other = judge(history, begun)
     if (other.verdict === 'ok') return Object.assign(other, { initial: state })
+    if (other.verdict !== 'unknown' || open !== undefined) continue
+    // What is wrong only with the usual beginning proves nothing while another is undecided.
+    if (verdict.violations.every((violation) => judge(operationsOf(violation, history), begun).verdict === 'ok')) {
+      const reason = `it is wrong unless it began with something, and if that was ${inWords(state)}: ${other.reason}`
+      open = { ...other, reason }
+    }
   }
-  return verdict
+  return open ?? verdict
+}
+
+/** Those of a key in conflict, which refute most beginnings sooner than all. Undefined where there are no others. */
+function operationsOfKey(violation: Violation, history: History<any, any>, { key }: Model) {
+  const [first] = operationsOf(violation, history)
+  if (key === undefined || first === undefined || history.some(({ input }) => key(input) === undefined))
+    return undefined
+  const some = history.filter(({ input }) => key(input) === key(first.input))
+  return some.length < history.length ? some : undefined
+}
+
+function operationsOf({ operations }: Violation, history: History<any, any>): History<any, any> {
+  const ids = new Set(operations)
+  return history.filter(({ id }) => ids.has(id))
 }
 
 /** A state of the model is mostly the value itself. */

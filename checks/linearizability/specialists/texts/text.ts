@@ -8,6 +8,7 @@ import { BEGINNING, piecesOf } from './pieces.ts'
 import type { Pieces } from './pieces.ts'
 import type { RegisterFacts } from '../register-facts.ts'
 import { decideRegister } from '../registers/register.ts'
+import type { RegisterOutcome } from '../registers/register.ts'
 import type { Specialist } from '../../specialist.ts'
 
 /**
@@ -22,11 +23,14 @@ export const textOfPieces: Specialist = (entries, model) => {
   const { text } = model
   if (text === undefined) return undefined
   const views = viewsOf(entries, text)
-  const cutter = views && Cutter.of(views)
+  const initial: unknown = model.init()
+  const put: TextView | undefined =
+    typeof initial === 'string' && initial !== '' ? { does: 'put', text: initial } : undefined
+  const cutter = views && Cutter.of(put === undefined ? views : [put, ...views])
   if (cutter === undefined) return undefined
   return verdictOf(
     entries,
-    (some) => decide(some, text, cutter),
+    (some) => decide(some, text, cutter, put),
     (core) => parts(core, text),
   )
 }
@@ -44,18 +48,35 @@ function viewsOf<Input, Output>(entries: readonly Entry<Input, Output>[], text: 
   return views
 }
 
-function decide<Input, Output>(entries: readonly Entry<Input, Output>[], text: TextOf<Input, Output>, cutter: Cutter) {
+/** A text that is not "" at first is one that was `put` before anything else began; no order and no core shows that. */
+function decide<Input, Output>(
+  entries: readonly Entry<Input, Output>[],
+  text: TextOf<Input, Output>,
+  cutter: Cutter,
+  put: TextView | undefined,
+): Outcome<Input, Output> {
   const views = viewsOf(entries, text)
-  const pieces = views && piecesOf(entries, views, cutter)
-  if (views === undefined || pieces === undefined) return undefined
-  const condemned = (core: readonly number[]): Outcome<Input, Output> => ({
-    core: withWitnesses(core, views, pieces).map((index) => entries[index]!),
-  })
-  if (pieces.conflict.length > 0) return condemned(pieces.conflict)
-  const outcome = decideRegister(entries, registerFacts(views, pieces))
+  if (views === undefined) return undefined
+  const isPut = put !== undefined && entries.length > 0
+  const outcome = isPut ? decideViews(behindOne(entries), [put, ...views], cutter) : decideViews(entries, views, cutter)
   if (outcome === undefined) return undefined
-  if ('core' in outcome) return condemned(outcome.core)
-  return { order: () => outcome.order().map((index) => entries[index]!) }
+  const among = (indexes: readonly number[]) =>
+    isPut ? indexes.flatMap((index) => entries[index - 1] ?? []) : indexes.map((index) => entries[index]!)
+  return 'core' in outcome ? { core: among(outcome.core) } : { order: () => among(outcome.order()) }
+}
+
+/** The same, after one more that had returned before any of them was invoked. Only its times count. */
+function behindOne(entries: readonly Entry[]): readonly Entry[] {
+  const later = entries.map((entry) => ({ ...entry, invoked: entry.invoked + 2, returned: entry.returned + 2 }))
+  return [{ ...entries[0]!, invoked: 0, returned: 1 }, ...later]
+}
+
+function decideViews(entries: readonly Entry[], views: readonly TextView[], cutter: Cutter): RegisterOutcome {
+  const pieces = piecesOf(entries, views, cutter)
+  if (pieces === undefined) return undefined
+  if (pieces.conflict.length > 0) return { core: withWitnesses(pieces.conflict, views, pieces) }
+  const outcome = decideRegister(entries, registerFacts(views, pieces))
+  return outcome !== undefined && 'core' in outcome ? { core: withWitnesses(outcome.core, views, pieces) } : outcome
 }
 
 /** Values are pieces: the text at the beginning has the number 0, and what an operation made the operation's plus one. */

@@ -1,12 +1,14 @@
 import { describe, expect, test } from 'vitest'
 import type { History } from '../../../../checks/history.ts'
+import { startingAs } from '../../../../checks/initial.ts'
 import { textOfPieces } from '../../../../checks/linearizability/specialists/texts/text.ts'
 import { kv } from '../../../../checks/models/kv.ts'
 import type { KvInput } from '../../../../checks/models/kv.ts'
 import { holdAgainstBruteForce } from '../../support/hold-against.ts'
 import { historyOf } from '../../support/histories.ts'
+import { howMany } from '../../support/how-many.ts'
 import { judgedBy } from '../../support/judged.ts'
-import { textWriting } from '../../support/repeated-plays.ts'
+import { scribbling, textWriting } from '../../support/repeated-plays.ts'
 
 const get: KvInput = { action: 'get', key: 'k' }
 const put = (value: string): KvInput => ({ action: 'put', key: 'k', value })
@@ -21,6 +23,18 @@ describe('texts of pieces of which it is certain who made them', () => {
     const tally = holdAgainstBruteForce(textOfPieces, textWriting, { seed: 1, count: 3000, length: 8 })
     expect(Math.min(tally.ok, tally.violated)).toBeGreaterThan(500)
     expect(tally.left).toBeLessThan(1000)
+  })
+
+  test.each([
+    ['a text of its own', 'z', textWriting],
+    ['a piece that is also written', 'a', textWriting],
+    ['a text that two pieces make', 'ab', textWriting],
+    ['a piece of which some are deleted', 'a', scribbling],
+  ])('are judged so where they begin with %s', (_, initial, play) => {
+    const count = howMany(1000)
+    const begun = { ...play, model: startingAs(kv, initial) }
+    const tally = holdAgainstBruteForce(textOfPieces, begun, { seed: 2, count, length: 8 })
+    expect(Math.min(tally.ok, tally.violated)).toBeGreaterThan(count / 50)
   })
 
   test('a piece that was made twice is the one that fits in time', () => {
