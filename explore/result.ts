@@ -161,6 +161,8 @@ export interface SweepSummary {
   /** Of the run; of all, combined in seed order, where there are several. */
   readonly traceHash: string
   readonly operations: { readonly ok: number; readonly fail: number; readonly info: number; readonly medianOk: number }
+  /** Left out where no operation ended ok. */
+  readonly latencyMs?: Latencies | undefined
   readonly faults: { readonly [kind: string]: number }
   readonly sometimes: { readonly [name: string]: number }
   /** Names of `sometimes` properties that no run has shown. */
@@ -171,6 +173,14 @@ export interface SweepSummary {
   readonly failures: readonly Failure[]
   /** Seeds whose second run was not the first, where that is what the sweep was to find out. */
   readonly diverged?: readonly DivergedSeed[]
+}
+
+/** How long operations took that ended ok, in virtual milliseconds, rounded up to two digits. */
+export interface Latencies {
+  readonly p50: number
+  readonly p95: number
+  readonly p99: number
+  readonly max: number
 }
 
 /** A seed that ran twice, with the first event that differed and who handled it. */

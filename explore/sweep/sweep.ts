@@ -1,5 +1,6 @@
 import type { VerdictName, Violation } from '../../checks/verdict.ts'
 import { chainHashes, NO_RUNS } from './chained-hash.ts'
+import { latenciesOf, type LatencyCounts, LatencyTally } from './latencies.ts'
 import type { Shown } from '../guided/knowledge.ts'
 import { type Recipe, recipeOf } from '../guided/recipe.ts'
 import { type PlanChoice, planOf, planRun } from '../plan/plan-run.ts'
@@ -50,6 +51,7 @@ export interface SweepPart {
   readonly operations: { readonly ok: number; readonly fail: number; readonly info: number }
   /** How many runs ended with how many operations ok, the least first. */
   readonly okCounts: readonly (readonly [ok: number, runs: number])[]
+  readonly latencyCounts?: LatencyCounts | undefined
   readonly faults: { readonly [kind: string]: number }
   readonly sometimes: { readonly [name: string]: number }
   readonly failures: readonly RawFailure[]
@@ -101,6 +103,7 @@ export class Tally {
   private traceHash = NO_RUNS
   private readonly operations = { ok: 0, fail: 0, info: 0 }
   private readonly okCounts = new Map<number, number>()
+  private readonly latencies = new LatencyTally()
   private readonly faults = new Map<string, number>()
   private readonly sometimes = new Map<string, number>()
   private readonly unknownNodes = new Map<string, number>()
@@ -115,6 +118,7 @@ export class Tally {
     const unknown = result.verdict === 'unknown'
     const { features } = result
     const shown = features === undefined ? undefined : { recipe: recipeOf(plan), features }
+    this.latencies.addHistory(result.history)
     this.addPart({
       ...result,
       checkpoints: thinCheckpoints(result.checkpoints),
@@ -138,6 +142,7 @@ export class Tally {
     this.traceHash = chainHashes(this.traceHash, part.traceHash, part.runs)
     for (const outcome of ['ok', 'fail', 'info'] as const) this.operations[outcome] += part.operations[outcome]
     for (const [ok, runs] of part.okCounts) this.okCounts.set(ok, (this.okCounts.get(ok) ?? 0) + runs)
+    this.latencies.addCounts(part.latencyCounts ?? [])
     addAll(this.faults, part.faults)
     addAll(this.sometimes, part.sometimes)
     addAll(this.unknownNodes, part.unknownNodes ?? {})
@@ -162,6 +167,7 @@ export class Tally {
       traceHash: this.traceHash,
       operations: { ...this.operations },
       okCounts: [...this.okCounts].sort(([a], [b]) => a - b),
+      latencyCounts: this.latencies.counts(),
       faults: sorted(this.faults),
       sometimes: sorted(this.sometimes),
       failures: [...this.failures.values()],
@@ -213,16 +219,18 @@ export class SweepMerge {
 
   /** What is known by now: for the progress line, and at the end. */
   totals(): SweepTotals {
-    const { okCounts, unknownReason, operations, checkpoints: _checkpoints, ...part } = this.part()
+    const { okCounts, latencyCounts = [], unknownReason, operations, checkpoints: _checkpoints, ...part } = this.part()
     const names = this.scenario
       .properties(this.settings)
       .flatMap((property) => (property.kind === 'sometimes' ? [property.name] : []))
     const medianOk = medianOf(okCounts, part.runs)
+    const latencyMs = latenciesOf(latencyCounts)
     return {
       scenario: this.scenario.name,
       ...this.verdict(part, unknownReason, medianOk),
       ...part,
       operations: { ...operations, medianOk },
+      ...(latencyMs === undefined ? {} : { latencyMs }),
       neverSeen: names.filter((name) => part.sometimes[name] === undefined),
     }
   }

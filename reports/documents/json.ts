@@ -61,6 +61,8 @@ interface SweepFields {
   readonly wallMs: number
   readonly traceHash: string
   readonly operations: SweepSummary['operations']
+  /** Percentiles of the operations that ended ok; absent where none did. */
+  readonly latencyMs?: SweepSummary['latencyMs']
   readonly failures: readonly FailureEntry[]
   readonly sometimes: { readonly [name: string]: number }
   readonly neverSeen: readonly string[]

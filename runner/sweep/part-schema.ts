@@ -57,6 +57,10 @@ export const sweepPartSchema: z.ZodType<SweepPart> = z.looseObject({
   traceHash: z.string().regex(/^[0-9a-f]{16}$/),
   operations: z.looseObject({ ok: count, fail: count, info: count }),
   okCounts: z.array(z.tuple([count, count])).max(MOST_ITEMS),
+  latencyCounts: z
+    .array(z.tuple([count, count]))
+    .max(MOST_ITEMS)
+    .optional(),
   faults: counts,
   sometimes: counts,
   failures: z.array(rawFailureSchema).max(MOST_ITEMS),
