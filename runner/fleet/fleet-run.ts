@@ -5,7 +5,7 @@ import type { Catalogue } from '../project/catalogue.ts'
 import { findScenario } from '../project/catalogue.ts'
 import type { OpenRunner, Runner, Task, TaskKind, TaskResults } from '../sweep/task.ts'
 import type { Link } from './link.ts'
-import { announce, KEY_PREFIX, queueName, remove, type Notice } from './run-board.ts'
+import { announce, KEY_PREFIX, letExpire, queueName, remove, type Notice } from './run-board.ts'
 import { readResult, writeWork, type Work } from './wire.ts'
 
 export interface FleetRunOptions {
@@ -18,10 +18,6 @@ export interface FleetRunOptions {
 /** Chunks in the queue at a time: enough for many workers to find one as soon as they are free. */
 const WINDOW = 64
 const LONGEST_BEAT_MS = 10_000
-/** Redis forgets the queue of a run whose process was killed, even where no other Petrel ever looks. */
-const ABANDONED_MS = 3_600_000
-/** Keys whose own time to live means something: BullMQ looks for dead workers again when the first is gone. */
-const OWN_EXPIRY = new Set(['stalled-check', 'limiter'])
 /** Of its stream of events: what came while the connection was lost is read later. */
 const MOST_EVENTS = 20 * WINDOW
 
@@ -117,15 +113,8 @@ export class FleetRun {
   private async enqueue(tasks: readonly (readonly [id: string, waiting: Waiting])[]): Promise<void> {
     const opts = { removeOnComplete: true, removeOnFail: true }
     await this.queue.addBulk(tasks.map(([jobId, { work }]) => ({ name: 'task', data: work, opts: { ...opts, jobId } })))
-    await this.letExpire(tasks.map(([id]) => id))
-  }
-
-  /** Said after each change: a list that was empty for a moment is a new key, which would stay for ever. */
-  private async letExpire(tasks: readonly string[]): Promise<void> {
-    const kept = Object.keys(this.queue.keys).filter((name) => !OWN_EXPIRY.has(name))
-    const pipeline = this.link.redis.pipeline()
-    for (const name of [...kept, ...tasks]) pipeline.pexpire(this.queue.toKey(name), ABANDONED_MS)
-    await pipeline.exec()
+    const ids = tasks.map(([id]) => id)
+    await letExpire(this.link, this.queue, ids)
   }
 
   /** Of a task that is kept but stands in no list, as a Redis short of memory evicts lists, no worker ever hears. */

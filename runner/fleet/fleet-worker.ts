@@ -4,7 +4,7 @@ import { codeOf, type Catalogue } from '../project/catalogue.ts'
 import { warn } from '../terminal/output.ts'
 import type { Runner } from '../sweep/task.ts'
 import type { Link } from './link.ts'
-import { currentRuns, isCurrent, KEY_PREFIX, queueName, remove, type Notice } from './run-board.ts'
+import { currentRuns, isCurrent, KEY_PREFIX, letExpire, queueName, remove, type Notice } from './run-board.ts'
 import { readWork, writeResult } from './wire.ts'
 
 export interface FleetWorkerOptions {
@@ -54,6 +54,8 @@ export class FleetWorker {
       const notices = await currentRuns(this.link)
       for (const notice of notices) if (!this.runs.has(notice.id)) this.runs.set(notice.id, this.join(notice))
       for (const id of this.runs.keys()) if (!notices.some((notice) => notice.id === id)) this.leave(id)
+      // BullMQ's search for dead workers makes keys too, and tells nobody.
+      for (const worker of this.runs.values()) if (worker !== undefined) await letExpire(this.link, worker)
       await delay(LOOK_EVERY_MS, undefined, { signal }).catch(() => undefined)
     }
   }
@@ -66,7 +68,11 @@ export class FleetWorker {
       return undefined
     }
     const { bullmq, redis: connection } = this.link
-    const worker = new bullmq.Worker(queueName(id), ({ data }) => this.carryOut(notice, data), {
+    const take = async ({ data }: { readonly data: unknown }): Promise<string> => {
+      await letExpire(this.link, worker)
+      return this.carryOut(notice, data)
+    }
+    const worker: Worker = new bullmq.Worker(queueName(id), take, {
       connection,
       prefix: KEY_PREFIX,
       name: this.options.name,

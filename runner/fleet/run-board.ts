@@ -1,3 +1,4 @@
+import type { QueueBase } from 'bullmq'
 import { z } from 'zod'
 import type { Link } from './link.ts'
 
@@ -11,6 +12,10 @@ export const KEY_PREFIX = 'petrel'
 const RUNS_KEY = `${KEY_PREFIX}:runs`
 export const LEASE_MS = 60_000
 const LONGEST_NOTICE = 100_000
+/** Redis forgets the queue of a run whose process was killed, even where no other Petrel ever looks. */
+const ABANDONED_MS = 3_600_000
+/** Keys whose own time to live means something: BullMQ looks for dead workers again when the first is gone. */
+const OWN_EXPIRY = new Set(['stalled-check', 'limiter'])
 
 const noticeSchema = z.object({
   schema: z.literal(1),
@@ -32,6 +37,18 @@ export function queueName(id: string): string {
 export async function announce({ redis }: Link, notice: Notice): Promise<void> {
   await redis.set(leaseKey(notice.id), JSON.stringify(notice), 'PX', LEASE_MS)
   await redis.sadd(RUNS_KEY, notice.id)
+  await redis.pexpire(RUNS_KEY, ABANDONED_MS)
+}
+
+/**
+ * Said after each change, by the run and by its workers: a list that was empty for a moment is a new key, which would
+ * stay for ever.
+ */
+export async function letExpire({ redis }: Link, queue: QueueBase, tasks: readonly string[] = []): Promise<void> {
+  const kept = Object.keys(queue.keys).filter((name) => !OWN_EXPIRY.has(name))
+  const pipeline = redis.pipeline()
+  for (const name of [...kept, ...tasks]) pipeline.pexpire(queue.toKey(name), ABANDONED_MS)
+  await pipeline.exec()
 }
 
 /** The runs that go on; of abandoned ones everything is removed. What is no notice of ours is let be. */

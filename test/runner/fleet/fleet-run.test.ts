@@ -1,12 +1,15 @@
+import { randomBytes } from 'node:crypto'
 import type { Worker } from 'bullmq'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { sweepSeeds, type SweepRequest, type SweepPart } from '../../../explore/sweep/sweep.ts'
-import type { Catalogue } from '../../../runner/project/catalogue.ts'
+import { codeOf, type Catalogue } from '../../../runner/project/catalogue.ts'
 import { FleetRun } from '../../../runner/fleet/fleet-run.ts'
+import { FleetWorker } from '../../../runner/fleet/fleet-worker.ts'
 import { openLink, type Link } from '../../../runner/fleet/link.ts'
-import { announce, currentRuns, queueName, type Notice } from '../../../runner/fleet/run-board.ts'
-import { readWork, writeResult } from '../../../runner/fleet/wire.ts'
+import { announce, currentRuns, queueName, remove, type Notice } from '../../../runner/fleet/run-board.ts'
+import { readWork, writeResult, writeWork } from '../../../runner/fleet/wire.ts'
 import { sweep } from '../../../runner/sweep/sweep.ts'
+import type { Runner } from '../../../runner/sweep/task.ts'
 import { raftKv } from '../../../scenarios/raft-kv.ts'
 import { hasRedis, keysOf, REDIS_URL } from './support/redis.ts'
 
@@ -101,6 +104,38 @@ describe.skipIf(!hasRedis)('a run on a fleet', () => {
   })
 })
 
+describe.skipIf(!hasRedis)('a worker of a fleet', () => {
+  test('lets the list of chunks under way expire, which it makes after the run was killed', async () => {
+    const opened = await link()
+    const { redis, bullmq } = opened
+    const id = randomBytes(6).toString('hex')
+    // Under a name that the workers of other tests don't know.
+    const scenario = { ...raftKv, name: `only-${id}` }
+    const own: Catalogue = { ...catalogue, scenarios: [scenario] }
+    const scenarios = [{ scenario: scenario.name, code: codeOf(own, scenario) }]
+    onTestFinished(() => remove(opened, id))
+    await announce(opened, { schema: 1, id, lostAfterMs: 30_000, scenarios })
+    const queue = new bullmq.Queue(queueName(id), { connection: redis, prefix: 'petrel' })
+    const input = { firstSeed: 1, count: 1 }
+    await queue.add(
+      'task',
+      writeWork({ verify: false, task: { kind: 'sweep', scenario: scenario.name, order: request, input } }),
+    )
+    await queue.close()
+
+    const stop = new AbortController()
+    let timeToLive: number | undefined
+    const look = async (): Promise<never> => {
+      timeToLive = await redis.pttl(`petrel:${queueName(id)}:active`)
+      stop.abort()
+      throw new Error('seen enough')
+    }
+    const runner: Runner = { parallel: 1, taskRuns: 1, run: look, verify: look, close: () => Promise.resolve() }
+    await new FleetWorker(opened, own, { name: 'test', runner, signal: stop.signal }).serve()
+    expect(timeToLive).toBeGreaterThan(0)
+  })
+})
+
 describe.skipIf(!hasRedis)('the board of runs', () => {
   const notice: Notice = {
     schema: 1,
@@ -121,6 +156,13 @@ describe.skipIf(!hasRedis)('the board of runs', () => {
     await redis.del(`petrel:lease:${notice.id}`)
     expect(await currentRuns(opened)).not.toContainEqual(notice)
     expect(await keysOf(redis, notice.id)).toEqual([])
+  })
+
+  test('expires where nobody looks at it any more', async () => {
+    const opened = await link()
+    onTestFinished(() => remove(opened, notice.id))
+    await announce(opened, notice)
+    expect(await opened.redis.pttl('petrel:runs')).toBeGreaterThan(0)
   })
 
   test('passes over what is no notice', async () => {
