@@ -51,6 +51,7 @@ export interface RunResult {
   readonly checkpoints: readonly number[]
   readonly events: number
   readonly messages: number
+  readonly messagesByType?: { readonly [type: string]: number } | undefined
   /** How often ordinary programs were started. Each start loads their modules anew, which takes longer than most runs. */
   readonly programStarts?: number | undefined
   /** How many messages were said to each name that no node has, in this run or another. */
@@ -156,6 +157,7 @@ export interface SweepSummary {
   readonly runs: number
   readonly events: number
   readonly messages: number
+  readonly messagesByType?: { readonly [type: string]: number } | undefined
   readonly virtualMs: number
   readonly wallMs: number
   /** Of the run; of all, combined in seed order, where there are several. */

@@ -323,6 +323,7 @@ class Run {
       checkpoints: world.hash.checkpoints,
       events: world.hash.events,
       messages: world.messages,
+      messagesByType: world.network.saidByType,
       programStarts: programStarts(world),
       unknownNodes: this.unknownNodes(),
       virtualMs: world.nowMs,

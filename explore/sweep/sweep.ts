@@ -43,6 +43,7 @@ export interface SweepPart {
   readonly runs: number
   readonly events: number
   readonly messages: number
+  readonly messagesByType?: { readonly [type: string]: number } | undefined
   readonly virtualMs: number
   /** The trace hashes of the runs, chained in seed order: 16 hex digits. */
   readonly traceHash: string
@@ -99,6 +100,7 @@ export class Tally {
   private runs = 0
   private events = 0
   private messages = 0
+  private readonly messagesByType = new Map<string, number>()
   private virtualMs = 0
   private traceHash = NO_RUNS
   private readonly operations = { ok: 0, fail: 0, info: 0 }
@@ -138,6 +140,7 @@ export class Tally {
     this.runs += part.runs
     this.events += part.events
     this.messages += part.messages
+    addAll(this.messagesByType, part.messagesByType ?? {})
     this.virtualMs = addMicros(this.virtualMs, part.virtualMs)
     this.traceHash = chainHashes(this.traceHash, part.traceHash, part.runs)
     for (const outcome of ['ok', 'fail', 'info'] as const) this.operations[outcome] += part.operations[outcome]
@@ -163,6 +166,7 @@ export class Tally {
       runs: this.runs,
       events: this.events,
       messages: this.messages,
+      messagesByType: sorted(this.messagesByType),
       virtualMs: this.virtualMs,
       traceHash: this.traceHash,
       operations: { ...this.operations },

@@ -57,6 +57,7 @@ interface SweepFields {
   readonly runs: number
   readonly events: number
   readonly messages: number
+  readonly messagesByType?: SweepSummary['messagesByType']
   readonly virtualMs: number
   readonly wallMs: number
   readonly traceHash: string

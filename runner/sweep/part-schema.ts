@@ -53,6 +53,7 @@ export const sweepPartSchema: z.ZodType<SweepPart> = z.looseObject({
   runs: count,
   events: count,
   messages: count,
+  messagesByType: counts.optional(),
   virtualMs: z.number().min(0),
   traceHash: z.string().regex(/^[0-9a-f]{16}$/),
   operations: z.looseObject({ ok: count, fail: count, info: count }),

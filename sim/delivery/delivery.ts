@@ -62,6 +62,7 @@ export class Delivery implements StreamHost {
     if (typeof name !== 'string') throw noMessage(message, node.id)
     const type = this.network.typeNamed(name)
     const number = ++this.messages
+    type.said++
     if (this.host.hash.contents !== undefined) this.hashContent(node, type, message)
     if (type.transport === 'local') {
       this.sendLocal(node, target, message, number, cause)

@@ -22,6 +22,8 @@ export interface TypeInfo {
   readonly transport: Transport
   readonly identity: (message: Tagged) => number
   readonly sizes: Sizes
+  /** How many were said. */
+  said: number
 }
 
 export type { Endpoint } from './endpoint.ts'
@@ -107,6 +109,12 @@ export class Network {
     return (this.lastType = this.types.get(name) ?? this.declare(name, this.undeclared))
   }
 
+  /** How many messages were said, of each type that had any. */
+  get saidByType(): Record<string, number> {
+    const types = [...this.types.values()].filter(({ said }) => said > 0)
+    return Object.fromEntries(types.map(({ name, said }) => [name, said]))
+  }
+
   private declare(name: string, declared: MessageType<any>): TypeInfo {
     const info: TypeInfo = {
       name,
@@ -115,6 +123,7 @@ export class Network {
       transport: declared.transport,
       identity: declared.identity ?? hashOf,
       sizes: new Sizes(declared.sizeBytes),
+      said: 0,
     }
     this.types.set(name, info)
     return info
