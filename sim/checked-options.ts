@@ -50,7 +50,7 @@ const worldFields: { readonly [Option in keyof WorldOptions]-?: Check } = {
   protocol: aRecord,
   nodes: listOf(aNode),
   history: listOf(aRecord),
-  network: aNetwork,
+  network: aPartOfANetwork,
   syncMs: aRange,
   faults: listOf(aPlannedFault),
   forks: listOf(aRecord),

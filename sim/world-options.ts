@@ -6,8 +6,6 @@ import type { SimulatedNode, NodeSpec } from './node/node.ts'
 import type { PastOperation } from './events/past.ts'
 import type { Protocol } from './machine/protocol.ts'
 
-export const QUIET_NETWORK: NetworkOptions = { latencyMs: [1, 10], loss: 0, duplication: 0 }
-
 export interface WorldOptions {
   /** An integer from 0 to 2^53 − 1. */
   readonly seed: number
@@ -16,7 +14,7 @@ export interface WorldOptions {
   /** What clients had done before it began. */
   readonly history?: readonly PastOperation[] | undefined
   /** 1 to 10 ms and no loss unless said. */
-  readonly network?: NetworkOptions
+  readonly network?: Partial<NetworkOptions>
   /** How long a sync takes; 0.2 to 2 ms unless said. */
   readonly syncMs?: readonly [min: Millis, max: Millis]
   readonly faults?: readonly Fault[]
@@ -42,6 +40,11 @@ export interface WorldOptions {
   readonly noted?: (node: SimulatedNode, note: string) => void
   /** Called after every event that may have changed a node. */
   readonly observe?: (node: SimulatedNode) => void
+}
+
+export function networkOf({ network = {} }: WorldOptions): NetworkOptions {
+  const { latencyMs = [1, 10], loss = 0, duplication = 0 } = network
+  return { ...network, latencyMs, loss, duplication }
 }
 
 /** Something wrong that the world itself saw: a machine that threw, a message changed after sending. */

@@ -28,7 +28,7 @@ import type { Streams } from './delivery/streams.ts'
 import { noSuchNode } from './faults/strangers.ts'
 import { Timers } from './process/timers.ts'
 import { Kind, type Trace } from './events/trace.ts'
-import { type Finding, QUIET_NETWORK, type WorldOptions } from './world-options.ts'
+import { type Finding, networkOf, type WorldOptions } from './world-options.ts'
 
 export type { Packet, RuleVerdict } from './delivery/rules.ts'
 export type { Finding, WorldOptions } from './world-options.ts'
@@ -74,7 +74,7 @@ export class World implements ContextHost {
     mustPass(worldOptions, options, 'bad-option', 'the options of a World')
     this.options = options
     this.seed = seedKey(options.seed)
-    this.network = new Network(this.seed, options.protocol, options.network ?? QUIET_NETWORK)
+    this.network = new Network(this.seed, options.protocol, networkOf(options))
     this.network.onEffect = (effect) => this.count(effect)
     if (options.recordFates === true) this.network.onFate = (record) => this.fates.push(record)
     this.hash = new TraceHash(options.verify === true)

@@ -6,7 +6,7 @@ import { heard, node, worldOf, type Message } from '../support/world.ts'
 const QUIET = { latencyMs: [1, 1], loss: 0, duplication: 0 } as const
 
 /** `n1` says something to `n2` and `n3`, and they answer. */
-function talk(network: NetworkOptions, type: 'datagram' | 'stream' = 'datagram', count = 1): World {
+function talk(network: Partial<NetworkOptions>, type: 'datagram' | 'stream' = 'datagram', count = 1): World {
   const answers = {
     onMessage: (ctx: { send: (to: string, message: Message) => void }, { n }: Message, from: string) => {
       if (n < 100) ctx.send(from, { type, n: n + 100 })
@@ -99,4 +99,8 @@ describe('a network of limited bandwidth', () => {
     expect(arrivals(healed, 'n2', 'n1').at(-1)).toBeLessThan(5_600)
     expect(heard(healed, 'n2').slice(1)).toEqual(Array.from({ length: 20 }, (_, n) => `stream ${n + 1} from n1`))
   })
+})
+
+test('a world needs only what is otherwise than usual of its network', () => {
+  expect(arrivals(talk({ latencyMs: [30, 30] }, 'datagram', 20), 'n2', 'n1')).toEqual(Array(20).fill(30))
 })
