@@ -56,7 +56,10 @@ export type PlainData =
   | ReadonlySet<PlainData>
 
 /** The same where it is taken in: also objects whose type is an `interface`, which has no index signature. */
-export type AnyPlainData = PlainData | (object & { readonly call?: never; readonly apply?: never })
+export type AnyPlainData =
+  | PlainData
+  | { readonly [field: string]: AnyPlainData }
+  | (object & { readonly call?: never; readonly apply?: never })
 
 /** Every message says what it is. */
 export interface Tagged {

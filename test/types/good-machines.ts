@@ -79,6 +79,7 @@ export const voter: Machine<Ballot, Message> = {
   start: (ctx) => {
     const ballot: Ballot = { term: 1, votes: [] }
     ctx.note('voted', ballot)
+    ctx.note('voted', { ballot })
     writeAtomically(ctx.disk, 'ballot', ballot)
     // @ts-expect-error: a function is none
     ctx.note('voted', () => ballot)
