@@ -27,7 +27,7 @@ beforeEach(async () => {
   const [port] = await freePorts(1)
   const shop = running(['up', 'coffee-shop', '--base-port', String(port), '--workers', '1'], folder)
   await until(
-    () => processesIn(shop.text()).size === 3,
+    () => ['broker', 'gateway', 'worker-1'].every((node) => processesIn(shop.text()).has(node)),
     () => shop.text(),
   )
 })
