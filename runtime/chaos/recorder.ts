@@ -22,8 +22,13 @@ export class ChaosRecorder {
     })
   }
 
+  /** As in simulation, what a client gave up on never returns: it may take effect at any later time. */
   get history(): readonly Operation[] {
-    return this.recorder.history.map((operation, place) => ({ ...operation, id: this.ids[place]! }))
+    return this.recorder.history.map((operation, place) => ({
+      ...operation,
+      id: this.ids[place]!,
+      returnedAtMs: operation.outcome === 'info' ? Infinity : operation.returnedAtMs,
+    }))
   }
 
   /** How many operations have ended, and how many of them ok. */
