@@ -1,7 +1,7 @@
 import type { AnyPlainData, Disk, PlainData } from '../../sim/machine/machine.ts'
 import { crc32 } from '../../sim/encoding/checksum.ts'
 import { decodePlain, encodeForNow } from '../../sim/encoding/encoding.ts'
-import { slabBytes } from '../../sim/encoding/slab.ts'
+import { slabCopy } from '../../sim/encoding/slab.ts'
 
 /**
  * An append-only file of records, for a state that must outlive a power loss at any byte.
@@ -68,9 +68,7 @@ export interface EncodedRecord {
 /** For a record that goes into several journals. */
 export function encodeRecord(record: AnyPlainData): EncodedRecord {
   const { bytes, dataChecksum } = encodedForNow(record)
-  const kept = slabBytes(bytes.length)
-  kept.set(bytes)
-  return { bytes: kept, dataChecksum }
+  return { bytes: slabCopy(bytes), dataChecksum }
 }
 
 export function appendEncoded(journal: Journal, disk: Disk, record: EncodedRecord): void {

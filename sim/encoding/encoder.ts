@@ -19,6 +19,7 @@ import {
   MAX_DEPTH,
   typedArrayKinds,
 } from './encoding-tags.ts'
+import { slabCopy } from './slab.ts'
 import { utf8Length, writeUtf8 } from './utf8.ts'
 
 /**
@@ -66,7 +67,7 @@ export function encodeEntries(
     scratch.value(keys[end], 1)
     scratch.value(values[end++], 1)
   }
-  return { bytes: scratch.bytes.slice(0, scratch.length), end }
+  return { bytes: slabCopy(scratch.view()), end }
 }
 
 /** The scratch buffer is kept up to this size: to grow a new one for each long message costs as much as to encode it. */

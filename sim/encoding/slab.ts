@@ -16,3 +16,9 @@ export function slabBytes(length: number): Uint8Array {
   slab.usedBytes += length
   return new Uint8Array(slab.buffer, slab.usedBytes - length, length)
 }
+
+export function slabCopy(bytes: Uint8Array): Uint8Array {
+  const copy = slabBytes(bytes.length)
+  copy.set(bytes)
+  return copy
+}

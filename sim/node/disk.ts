@@ -381,5 +381,7 @@ export class SimulatedDisk implements Disk {
 }
 
 function copyOf(files: ReadonlyMap<string, File>): Map<string, File> {
-  return new Map([...files].map(([path, file]) => [path, file.copy()]))
+  const copies = new Map<string, File>()
+  for (const [path, file] of files) copies.set(path, file.copy())
+  return copies
 }

@@ -1,4 +1,4 @@
-import { slabBytes } from '../encoding/slab.ts'
+import { slabBytes, slabCopy } from '../encoding/slab.ts'
 import type { FileAttributes } from '../machine/kernel.ts'
 
 /** Memory that grows in many small steps costs more than some that is never filled. */
@@ -35,8 +35,7 @@ export class File {
 
   copy(): File {
     const copy = new File()
-    copy.bytes = slabBytes(this.length)
-    copy.bytes.set(this.bytes.subarray(0, this.length))
+    copy.bytes = slabCopy(this.bytes.subarray(0, this.length))
     copy.length = this.length
     copy.settledLength = this.settledLength
     if (this.attributes !== undefined) copy.attributes = { ...this.attributes }

@@ -36,6 +36,8 @@ export type WorldNode = NodeSpec
 /** A timer of one incarnation; at most one event waits for it, and finds here whether it is still wanted, and when. */
 export interface ArmedTimer {
   readonly key: string
+  /** What stands for the key in the trace hash. */
+  readonly label: number
   timer: TimerName
   /** When it fires, in the world's microseconds; −1 where it is not armed. */
   deadlineUs: number

@@ -83,7 +83,7 @@ export class Timers {
     if (armed.deadlineUs < 0) return
     armed.deadlineUs = -1
     const { timer } = armed
-    this.host.record(Kind.timer, node, undefined, armed.key, mixText(0, armed.key) & 0xfff, 0, armed.cause, timer)
+    this.host.record(Kind.timer, node, undefined, armed.key, armed.label, 0, armed.cause, timer)
     const handler: Handler = (machine, context) => {
       if (machine.onTimer === undefined) throw new TypeError(`the timer ${armed.key} has come, and there is no onTimer`)
       return machine.onTimer(node.state, context, timer)
@@ -98,6 +98,7 @@ export class Timers {
     if (armed === undefined) {
       armed = {
         key,
+        label: mixText(0, key) & 0xfff,
         timer,
         deadlineUs: -1,
         eventAtUs: Infinity,
