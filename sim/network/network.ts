@@ -6,28 +6,16 @@ import { distanceOf, Zoning, type Distance } from './zones.ts'
 import type { Fault, MessageName } from '../faults/faults.ts'
 import type { Tagged } from '../machine/machine.ts'
 import { MessageEffects } from '../faults/message-effects.ts'
-import type { MessageType, Protocol, Transport } from '../machine/protocol.ts'
-import { draw, mix, mixText, UNIT, within } from '../random/mix.ts'
+import type { MessageType, Protocol } from '../machine/protocol.ts'
+import { draw, mix, UNIT, within } from '../random/mix.ts'
 import { NarrowLinks } from './narrow-links.ts'
 import { Occurrences } from './occurrences.ts'
-import { hashPlain } from '../encoding/hash.ts'
 import { delayUs } from '../faults/delay.ts'
-import { Sizes } from '../encoding/size.ts'
-
-/** What a message type is to the network, looked up once a message. */
-export interface TypeInfo {
-  readonly name: string
-  readonly number: number
-  readonly key: number
-  readonly transport: Transport
-  readonly identity: (message: Tagged) => number
-  readonly sizes: Sizes
-  /** How many were said. */
-  said: number
-}
+import { hashOf, type TypeInfo, typeInfo } from './type-info.ts'
 
 export type { Endpoint } from './endpoint.ts'
 export type { NetworkOptions } from './network-options.ts'
+export type { TypeInfo } from './type-info.ts'
 
 /** An effect on one message that a probability had, for whoever writes it down; `byMs` after its undelayed arrival. */
 export interface FateRecord {
@@ -116,15 +104,7 @@ export class Network {
   }
 
   private declare(name: string, declared: MessageType<any>): TypeInfo {
-    const info: TypeInfo = {
-      name,
-      number: this.types.size + 1,
-      key: mixText(1, name),
-      transport: declared.transport,
-      identity: declared.identity ?? hashOf,
-      sizes: new Sizes(declared.sizeBytes),
-      said: 0,
-    }
+    const info = typeInfo(name, this.types.size + 1, declared)
     this.types.set(name, info)
     return info
   }
@@ -402,7 +382,3 @@ const ORDER_FACTORS = [0.1, 0.25, 0.5, 1, 1, 2, 4, 10] as const
 const RETRANSMISSION_US = 200_000
 /** The most that a fault delays a segment: a retransmission gets through by then, and before the silence is too long. */
 const STREAM_DELAY_MOST_US = 2_000_000
-
-function hashOf(message: Tagged): number {
-  return hashPlain(message, 0)
-}
