@@ -16,7 +16,7 @@ export interface TypeInfo {
   said: number
 }
 
-export function typeInfo(name: string, number: number, declared: MessageType<any>): TypeInfo {
+export function typeInfo(name: string, number: number, declared: MessageType<Tagged>): TypeInfo {
   return {
     name,
     number,
