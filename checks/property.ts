@@ -32,8 +32,11 @@ export interface Gate<Memory = any> {
   readonly within?: Gate
   /** Plain data, made anew for each run: what the nodes were like when they were last looked at. */
   readonly memory: () => Memory
-  /** False only where every property behind it would find what it found when it was last asked about this node. */
-  readonly opens: (memory: Memory, changed: NodeView, view: ClusterView) => boolean
+  /**
+   * False only where every property behind it would find what it found when it was last asked about this node. A gate
+   * that can tell what has changed gives a bit for each such aspect; true stands for all.
+   */
+  readonly opens: (memory: Memory, changed: NodeView, view: ClusterView) => boolean | number
 }
 
 /** Looked at after every event that a node handled; says in one sentence what is wrong, or undefined. */
@@ -41,6 +44,8 @@ export interface AlwaysProperty<Memory = any> {
   readonly kind: 'always'
   readonly name: string
   readonly gate?: Gate
+  /** The bits of its gate that concern it; all unless given. */
+  readonly aspects?: number
   /** Plain data it must remember between events, made anew for each run. */
   readonly memory: () => Memory
   /**
@@ -68,6 +73,8 @@ export interface SometimesProperty<Memory = any> {
   readonly kind: 'sometimes'
   readonly name: string
   readonly gate?: Gate
+  /** The bits of its gate that concern it; all unless given. */
+  readonly aspects?: number
   readonly memory: () => Memory
   readonly check: (view: ClusterView, memory: Memory, changed: NodeView) => boolean
 }
@@ -110,12 +117,13 @@ export function sometimes<Memory = undefined>(
   return { kind: 'sometimes', name, check, memory: memory ?? (() => undefined as Memory) }
 }
 
-/** The same properties, asked only where the gate opens. */
+/** The same properties, asked only where the gate opens; with `aspects`, only where it gives one of these bits. */
 export function behind<Asked extends AlwaysProperty | SometimesProperty>(
   gate: Gate,
   properties: readonly Asked[],
+  aspects = -1,
 ): readonly Asked[] {
-  return properties.map((property) => ({ ...property, gate }))
+  return properties.map((property) => ({ ...property, gate, aspects }))
 }
 
 /** What is wrong with a history as a whole. */

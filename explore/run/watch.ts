@@ -8,8 +8,11 @@ interface Gateway {
   /** The one in front of it. */
   readonly within: Gateway | undefined
   readonly memory: unknown
-  open: boolean
+  /** The aspects that it has opened for after this event, a bit each. */
+  opened: number
 }
+
+const ALL_ASPECTS = -1
 
 /**
  * A property with what it remembers in this run.
@@ -24,9 +27,10 @@ interface Watched<Kind extends AlwaysProperty | SometimesProperty> {
   times: number
 }
 
-/** Properties that follow each other behind one gate: one glance passes over them all. */
+/** Properties that follow each other behind one gate, for the same aspects: one glance passes over them all. */
 interface Group<Kind extends AlwaysProperty | SometimesProperty> {
   readonly gateway: Gateway | undefined
+  readonly aspects: number
   readonly members: Watched<Kind>[]
 }
 
@@ -84,8 +88,8 @@ export class Watch {
 
   private firstBroken(groups: Asked['invariants'], changed: NodeView): Wrong | undefined {
     for (let group = 0; group < groups.length; group++) {
-      const { gateway, members } = groups[group]!
-      if (gateway?.open === false) continue
+      const { gateway, aspects, members } = groups[group]!
+      if (gateway !== undefined && (gateway.opened & aspects) === 0) continue
       for (let place = 0; place < members.length; place++) {
         const { name, check, memory } = members[place]!
         this.asking = name
@@ -98,8 +102,8 @@ export class Watch {
 
   private count(groups: Asked['sightings'], changed: NodeView): void {
     for (let group = 0; group < groups.length; group++) {
-      const { gateway, members } = groups[group]!
-      if (gateway?.open === false) continue
+      const { gateway, aspects, members } = groups[group]!
+      if (gateway !== undefined && (gateway.opened & aspects) === 0) continue
       for (let place = 0; place < members.length; place++) {
         const sighting = members[place]!
         this.asking = sighting.name
@@ -123,8 +127,9 @@ export class Watch {
       if (!any && place >= this.outerUpTo) break
       const gateway = this.gateways[place]!
       const { gate, within, memory } = gateway
-      gateway.open = within?.open !== false && Boolean(gate.opens(memory, changed, this.view))
-      any ||= gateway.open
+      const opened = within?.opened !== 0 && gate.opens(memory, changed, this.view)
+      gateway.opened = typeof opened === 'number' ? opened | 0 : opened ? ALL_ASPECTS : 0
+      any ||= gateway.opened !== 0
     }
     return any
   }
@@ -137,7 +142,10 @@ function grouped<Kind extends AlwaysProperty | SometimesProperty>(
   const groups: Group<Kind>[] = []
   for (const property of properties) {
     const gateway = property.gate === undefined ? undefined : gatewayOf(gateways, property.gate)
-    if (groups.length === 0 || groups.at(-1)!.gateway !== gateway) groups.push({ gateway, members: [] })
+    const { aspects = ALL_ASPECTS } = property
+    const last = groups.at(-1)
+    if (last === undefined || last.gateway !== gateway || last.aspects !== aspects)
+      groups.push({ gateway, aspects, members: [] })
     groups.at(-1)!.members.push({ name: property.name, check: property.check, memory: property.memory(), times: 0 })
   }
   return groups
@@ -148,7 +156,7 @@ function gatewayOf(gateways: Map<Gate, Gateway>, gate: Gate): Gateway {
   const known = gateways.get(gate)
   if (known !== undefined) return known
   const within = gate.within === undefined ? undefined : gatewayOf(gateways, gate.within)
-  const gateway = { gate, within, memory: gate.memory(), open: false }
+  const gateway = { gate, within, memory: gate.memory(), opened: 0 }
   gateways.set(gate, gateway)
   return gateway
 }

@@ -7,12 +7,11 @@ import type { RaftState } from '../state/state.ts'
  * What a server answered outlives its crash (figure 2: "updated on stable storage before responding to RPCs"): it has
  * the entries that a leader counts on, and the vote that a candidate counts on. Asked of a server that was started
  * again, until it knows of something committed; one that is about to exit has read nothing. Others change meanwhile,
- * so it stands behind no gate.
+ * so it is asked after each of its events.
  */
 export const durability: AlwaysProperty = always('durability', (view, _memory, changed) => {
-  if (changed.incarnation === 1) return undefined
   const state = serverState(changed)
-  if (state === undefined || state.journal.length === 0 || state.commitIndex > state.restoredIndex) return undefined
+  if (state === undefined || state.journal.length === 0 || !isRecovering(changed, state)) return undefined
   for (const node of view.nodes) {
     const other = serverState(node)
     if (other === undefined || other.role === 'follower' || other.term < state.term || node.id === changed.id) continue
@@ -21,6 +20,10 @@ export const durability: AlwaysProperty = always('durability', (view, _memory, c
   }
   return undefined
 })
+
+export function isRecovering({ incarnation }: NodeView, state: RaftState): boolean {
+  return incarnation !== 1 && state.commitIndex <= state.restoredIndex
+}
 
 /** What a server counts on in its present term that this one has not, though its term is no later. */
 function forgottenOf({ id }: NodeView, state: RaftState, by: string, other: RaftState): string | undefined {

@@ -6,7 +6,7 @@ import type { Entry } from '../messages/messages.ts'
 import { appliedKept, logFitsSnapshot, ownVoteKept } from './kept-word.ts'
 import { leaderRules } from './leader-rules.ts'
 import { sameEntry } from './same-entry.ts'
-import { leaderChanged, serverChanged, standingChanged } from './server-changed.ts'
+import { Changed, serverChanged } from './server-changed.ts'
 import { serverState } from './server-state.ts'
 import { snapshotSafety } from './snapshot-invariant.ts'
 import { voteKept, votesCounted } from './votes.ts'
@@ -244,12 +244,20 @@ export const recoverability: AlwaysProperty = always('recoverability', (_view, _
     : undefined,
 )
 
+function after(aspects: number, invariants: readonly AlwaysProperty[]): readonly AlwaysProperty[] {
+  return behind(serverChanged, invariants, aspects)
+}
+
+/** Causes stand before their consequences: the first that breaks is reported. */
 export const raftInvariants: readonly AlwaysProperty[] = [
-  ...behind<AlwaysProperty>(standingChanged, [ownVoteKept, voteKept, votesCounted, electionSafety, logFitsSnapshot]),
-  ...behind<AlwaysProperty>(leaderChanged, [leaderRules, countedIsHeld, leaderAppendOnly]),
-  ...behind<AlwaysProperty>(serverChanged, [appliedKept, logMatching]),
-  ...behind<AlwaysProperty>(leaderChanged, [leaderCompleteness]),
-  ...behind<AlwaysProperty>(serverChanged, [stateMachineSafety]),
-  ...behind<AlwaysProperty>(standingChanged, [snapshotSafety, termMonotonicity, recoverability]),
-  durability,
+  ...after(Changed.standing, [ownVoteKept, voteKept, votesCounted, electionSafety, logFitsSnapshot]),
+  ...after(Changed.leadersLog | Changed.leadersCommit | Changed.leadersRounds, [leaderRules]),
+  ...after(Changed.leadersCommit, [countedIsHeld]),
+  ...after(Changed.leadersLog, [leaderAppendOnly]),
+  ...after(Changed.log | Changed.commit, [appliedKept]),
+  ...after(Changed.log, [logMatching]),
+  ...after(Changed.leadersCommit, [leaderCompleteness]),
+  ...after(Changed.commit, [stateMachineSafety]),
+  ...after(Changed.standing, [snapshotSafety, termMonotonicity, recoverability]),
+  ...after(Changed.recovery, [durability]),
 ]

@@ -1,10 +1,27 @@
 import type { Gate } from '../../../checks/property.ts'
 import { entryAt, lastIndex } from '../state/log.ts'
 import type { Entry } from '../messages/messages.ts'
+import { isRecovering } from './durability-invariant.ts'
 import { answeredAhead } from './leader-rules.ts'
 import { serverState } from './server-state.ts'
 import type { RaftState } from '../state/state.ts'
 import { hasStanding, type Standing, standingOf } from './standing.ts'
+
+/** What of a server may have changed. With its standing all has, for who looks at it. */
+export const Changed = {
+  standing: 1,
+  log: 2,
+  /** What it knows to be committed, or has applied. */
+  commit: 4,
+  /** What it counts for people, and how many clients wait at one that does not lead. */
+  counts: 8,
+  leadersLog: 16,
+  leadersCommit: 32,
+  /** A leader believes that a round was answered which it has not begun. */
+  leadersRounds: 64,
+  /** It was started again and knows of nothing committed since: what others count on may have changed. */
+  recovery: 128,
+} as const
 
 /** All of a server that its invariants and sightings look at. */
 interface Look {
@@ -13,12 +30,14 @@ interface Look {
   last: Entry | undefined
   commitIndex: number
   lastApplied: number
+  /** Within one standing these counts only rise, so their sum tells of each. */
+  counted: number
   waiting: number
 }
 
 /**
- * Opens where something of a server changed that the properties behind it look at. A heartbeat and its answer change
- * nothing of it, and they are most of what happens. A property that looks at more must not stand behind this gate.
+ * Tells what of a server has changed. A heartbeat and its answer change nothing of it, and they are most of what happens.
+ * A property that looks at more than its aspects must not stand behind this gate.
  */
 export const serverChanged: Gate<Map<string, Look>> = {
   memory: () => new Map(),
@@ -28,57 +47,40 @@ export const serverChanged: Gate<Map<string, Look>> = {
     // Down: some properties look at how it ended.
     if (state === undefined) return true
     const look = looks.get(changed.id)
-    if (look === undefined || !hasStanding(look.standing, changed, state))
-      looks.set(changed.id, lookAt(standingOf(changed, state), state))
-    else if (isAsBefore(look, state)) return state.leadership !== null && answeredAhead(state.leadership) !== undefined
-    else lookAgain(look, state)
+    if (look !== undefined && hasStanding(look.standing, changed, state))
+      return lookAgain(look, state) | (isRecovering(changed, state) ? Changed.recovery : 0)
+    looks.set(changed.id, lookAt(standingOf(changed, state), state))
     return true
   },
-}
-
-/** Opens where the standing of a server changed, for properties that look at nothing else. */
-export const standingChanged: Gate<Map<string, Standing>> = {
-  within: serverChanged,
-  memory: () => new Map(),
-  opens: (standings, changed) => {
-    const state = serverState(changed)
-    if (state === undefined) return true
-    const before = standings.get(changed.id)
-    if (before !== undefined && hasStanding(before, changed, state)) return false
-    standings.set(changed.id, standingOf(changed, state))
-    return true
-  },
-}
-
-/** Opens where a server that leads changed. */
-export const leaderChanged: Gate<undefined> = {
-  within: serverChanged,
-  memory: () => undefined,
-  opens: (_memory, changed) => serverState(changed)?.role === 'leader',
-}
-
-function isAsBefore(look: Look, state: RaftState): boolean {
-  const length = lastIndex(state.log)
-  return (
-    look.commitIndex === state.commitIndex &&
-    look.length === length &&
-    look.last === entryAt(state.log, length) &&
-    look.lastApplied === state.lastApplied &&
-    look.waiting === state.waiting.size
-  )
 }
 
 function lookAt(standing: Standing, state: RaftState): Look {
-  const look = { standing, length: 0, last: undefined, commitIndex: 0, lastApplied: 0, waiting: 0 }
+  const look = { standing, length: 0, last: undefined, commitIndex: 0, lastApplied: 0, counted: 0, waiting: 0 }
   lookAgain(look, state)
   return look
 }
 
-/** Most events that open the gate leave the standing as it was. */
-function lookAgain(look: Look, state: RaftState): void {
-  look.length = lastIndex(state.log)
-  look.last = entryAt(state.log, look.length)
-  look.commitIndex = state.commitIndex
-  look.lastApplied = state.lastApplied
-  look.waiting = state.waiting.size
+/** Gives what has changed since the last look. */
+function lookAgain(look: Look, state: RaftState): number {
+  const { log, commitIndex, lastApplied, leadership } = state
+  const leads = leadership !== null
+  const length = lastIndex(log)
+  const last = entryAt(log, length)
+  const counted = state.followerReads + state.expiredSessions + state.preVotesRefused
+  const waiting = leads ? 0 : state.waiting.size
+  let changed = leads && answeredAhead(leadership) !== undefined ? Changed.leadersRounds : 0
+  if (look.length !== length || look.last !== last) {
+    changed |= leads ? Changed.log | Changed.leadersLog : Changed.log
+    look.length = length
+    look.last = last
+  }
+  if (look.commitIndex !== commitIndex || look.lastApplied !== lastApplied) {
+    changed |= leads ? Changed.commit | Changed.leadersCommit : Changed.commit
+    look.commitIndex = commitIndex
+    look.lastApplied = lastApplied
+  }
+  if (look.counted !== counted || look.waiting !== waiting) changed |= Changed.counts
+  look.counted = counted
+  look.waiting = waiting
+  return changed
 }

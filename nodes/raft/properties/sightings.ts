@@ -1,6 +1,6 @@
 import { behind, sometimes, type SometimesProperty } from '../../../checks/property.ts'
 import { risingCount } from '../../rising-count.ts'
-import { serverChanged, standingChanged } from './server-changed.ts'
+import { Changed, serverChanged } from './server-changed.ts'
 import { serverState } from './server-state.ts'
 import { entryAt, lastIndex } from '../state/log.ts'
 import type { Entry } from '../messages/messages.ts'
@@ -117,17 +117,19 @@ const preVoteRefused = risingCount('pre-vote refused', (node) => serverState(nod
 
 const steppedDown = risingCount('a leader without a quorum stepped down', (node) => serverState(node)?.stepDowns ?? 0)
 
+function after(aspects: number, sightings: readonly SometimesProperty[]): readonly SometimesProperty[] {
+  return behind(serverChanged, sightings, aspects)
+}
+
 export const raftSightings: readonly SometimesProperty[] = [
-  ...behind<SometimesProperty>(serverChanged, [conflictOverwritten, deposedWithUncommitted, membersChanged]),
-  ...behind<SometimesProperty>(standingChanged, [
-    leaderChanged,
-    twoCandidates,
-    followerRead,
-    logCompacted,
-    snapshotInstalled,
-    sessionExpired,
-    leadershipTransferred,
-    preVoteRefused,
-    steppedDown,
-  ]),
+  ...after(Changed.log, [conflictOverwritten]),
+  ...after(Changed.counts, [deposedWithUncommitted]),
+  ...after(Changed.commit, [membersChanged]),
+  ...after(Changed.standing, [leaderChanged, twoCandidates]),
+  ...after(Changed.counts, [followerRead]),
+  ...after(Changed.standing, [logCompacted, snapshotInstalled]),
+  ...after(Changed.counts, [sessionExpired]),
+  ...after(Changed.standing, [leadershipTransferred]),
+  ...after(Changed.counts, [preVoteRefused]),
+  ...after(Changed.standing, [steppedDown]),
 ]

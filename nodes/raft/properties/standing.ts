@@ -10,9 +10,6 @@ export interface Standing {
   readonly baseIndex: number
   readonly restoredIndex: number
   readonly snapshot: Snapshot | null
-  readonly followerReads: number
-  readonly expiredSessions: number
-  readonly preVotesRefused: number
 }
 
 export function hasStanding(standing: Standing, { incarnation }: NodeView, state: RaftState): boolean {
@@ -23,15 +20,12 @@ export function hasStanding(standing: Standing, { incarnation }: NodeView, state
     standing.incarnation === incarnation &&
     standing.baseIndex === state.log.baseIndex &&
     standing.restoredIndex === state.restoredIndex &&
-    standing.snapshot === state.snapshot &&
-    standing.followerReads === state.followerReads &&
-    standing.expiredSessions === state.expiredSessions &&
-    standing.preVotesRefused === state.preVotesRefused
+    standing.snapshot === state.snapshot
   )
 }
 
 export function standingOf({ incarnation }: NodeView, state: RaftState): Standing {
-  const { role, term, restoredIndex, snapshot, followerReads, expiredSessions, preVotesRefused } = state
+  const { role, term, restoredIndex, snapshot } = state
   const { baseIndex } = state.log
   return {
     incarnation,
@@ -41,8 +35,5 @@ export function standingOf({ incarnation }: NodeView, state: RaftState): Standin
     baseIndex,
     restoredIndex,
     snapshot,
-    followerReads,
-    expiredSessions,
-    preVotesRefused,
   }
 }

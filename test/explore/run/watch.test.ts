@@ -78,6 +78,21 @@ describe('a watch', () => {
     expect({ looks, seen: watch.seen }).toEqual({ looks: 1, seen: { a: 1, b: 1 } })
   })
 
+  test('asks of a gate that tells what has changed only the properties that this concerns', () => {
+    const [LOG, TERM] = [1, 2]
+    const telling: Gate = { memory: () => undefined, opens: (_memory, { state }) => state as number | boolean }
+    const watch = new Watch(
+      [
+        ...behind(telling, [sometimes('log', () => true)], LOG),
+        ...behind(telling, [sometimes('term', () => true)], TERM),
+        ...behind(telling, [sometimes('any', () => true)]),
+      ],
+      view,
+    )
+    for (const changed of [0, LOG, LOG, LOG | TERM, false, true]) watch.look(node('n1', changed))
+    expect(watch.seen).toEqual({ log: 4, term: 2, any: 4 })
+  })
+
   test('asks a gate behind another only where that one opens', () => {
     const asked: string[] = []
     const opening = (name: string, opens: (state: number) => boolean, within?: Gate): Gate => ({
