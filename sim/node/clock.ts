@@ -8,11 +8,17 @@ const EPOCH_MS = 1_700_000_000_000
  * Local time is kept in whole microseconds.
  */
 export class Clock {
-  private rate = 1
+  private rate: number
   private anchorWorldUs = 0
   private anchorLocalUs = 0
   private bootLocalUs = 0
-  private wallOffsetUs = 0
+  private wallOffsetUs: number
+
+  /** Begun as whole numbers where they are declared, these would have V8 compile all anew at the first fault of a clock. */
+  constructor() {
+    this.rate = 1
+    this.wallOffsetUs = 0
+  }
 
   private localUs(worldUs: number): number {
     return this.rate === 1

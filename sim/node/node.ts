@@ -122,7 +122,7 @@ export class SimulatedNode implements Endpoint {
   held: QueuedEvent[] = []
   slowByUs = 0
   slowSyncByUs = 0
-  diskErrorRate = 0
+  diskErrorRate: number
   diskFull = false
   /** Its disk once broke a promise: what it had said was durable was lost, changed, or put back to an older state. */
   diskHarmed = false
@@ -142,5 +142,7 @@ export class SimulatedNode implements Endpoint {
     this.id = spec.id
     this.role = spec.role
     this.key = mixText(0, spec.id)
+    // Not where it is declared: its first fraction would have V8 compile all anew that looks at a node.
+    this.diskErrorRate = 0
   }
 }
