@@ -16,6 +16,8 @@ export interface ActiveLinkFault {
   readonly id: number
   readonly from: readonly string[] | undefined
   readonly to: readonly string[] | undefined
+  /** What it is counted as. */
+  readonly effect: string
   /** Which messages it hits; 0 where that is not left to chance. */
   readonly probability: number
   /** Each of these belongs to one kind; the others have what changes nothing. */
@@ -35,6 +37,7 @@ export function inForce(fault: DrawnLinkFault): ActiveLinkFault {
     id,
     from,
     to,
+    effect: kind === 'delay' ? `delay-${fault.delay.shape}` : kind,
     probability: 'probability' in fault ? fault.probability : 0,
     delay: kind === 'delay' ? fault.delay : NO_DELAY,
     withinMs: kind === 'reordering' ? fault.withinMs : 0,

@@ -178,7 +178,7 @@ export class Network {
         case 'delay':
           if (!hit) break
           this.arrivalUs += delayUs(active.delay, draw(own, 1))
-          this.onEffect(`delay-${active.delay.shape}`)
+          this.onEffect(active.effect)
           break
         case 'reordering':
           if (!hit) break
@@ -267,7 +267,7 @@ export class Network {
       if (kind === 'loss' && hit) latencyUs += RETRANSMISSION_US
       if (kind === 'delay' && hit) latencyUs += delayUs(delay, draw(own, 1))
       if (kind === 'slow-link') latencyUs = Math.round(latencyUs * active.factor)
-      if (latencyUs > beforeUs && bytes > 0) this.onEffect(kind === 'delay' ? `delay-${delay.shape}` : kind)
+      if (latencyUs > beforeUs && bytes > 0) this.onEffect(active.effect)
     }
     const delayedUs = plainUs + Math.min(latencyUs - plainUs, STREAM_DELAY_MOST_US)
     this.narrowedUs = 0
