@@ -65,14 +65,15 @@ function mostBytes(value: unknown, depth: number): number {
   return bytes
 }
 
-/** Nearly every datagram passes here, and most hold a few numbers and names: so these take no call. */
+/** Nearly every datagram passes here, and most hold a few numbers: so these take no call. */
 function mostBytesOfFields(record: object, depth: number): number {
+  const fields = Object.keys(record)
   let bytes = MOST_BYTES_OF_A_NUMBER
-  for (const field in record) {
+  for (let place = 0; place < fields.length; place++) {
+    const field = fields[place]!
     const item = (record as Record<string, unknown>)[field]
     bytes += 2 * MOST_BYTES_OF_A_NUMBER + MOST_BYTES_OF_A_UNIT * field.length
-    if (typeof item === 'string') bytes += MOST_BYTES_OF_A_NUMBER + MOST_BYTES_OF_A_UNIT * item.length
-    else if (typeof item !== 'number') bytes += mostBytes(item, depth + 1)
+    if (typeof item !== 'number') bytes += mostBytes(item, depth + 1)
   }
   return bytes
 }
