@@ -1,4 +1,4 @@
-import type { AlwaysProperty, ClusterView, Gate, NodeView, Property } from './property.ts'
+import type { AlwaysProperty, AnyGate, ClusterView, NodeView, Property } from './property.ts'
 
 /** The part's state in that of the whole; undefined where this node has no such part. */
 export type PartState = (state: any) => unknown
@@ -8,7 +8,7 @@ export type PartState = (state: any) => unknown
  * A node without the part looks to them like one that is down. Properties behind one gate belong into one call.
  */
 export function ofPart<Any extends Property>(stateOf: PartState, properties: readonly Any[]): readonly Any[] {
-  const gates = new Map<Gate, Gate>()
+  const gates = new Map<AnyGate, AnyGate>()
   // Properties are asked after every event, and always of the same view: it is wrapped once.
   let last: PartView | undefined
   const inside = (view: ClusterView): PartView => (last?.whole === view ? last : (last = new PartView(view, stateOf)))
@@ -37,11 +37,11 @@ export function ofPart<Any extends Property>(stateOf: PartState, properties: rea
 }
 
 /** The same gate for all that stand behind it, so that it is still asked once. */
-function gateInside(gates: Map<Gate, Gate>, inside: (view: ClusterView) => PartView, gate: Gate): Gate {
+function gateInside(gates: Map<AnyGate, AnyGate>, inside: (view: ClusterView) => PartView, gate: AnyGate): AnyGate {
   const known = gates.get(gate)
   if (known !== undefined) return known
   const { within, memory, opens } = gate
-  const made: Gate = {
+  const made: AnyGate = {
     ...(within === undefined ? {} : { within: gateInside(gates, inside, within) }),
     memory,
     opens: (remembered, changed, view) => opens(remembered, inside(view).part(changed), inside(view)),

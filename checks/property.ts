@@ -27,23 +27,25 @@ export interface NodeView {
  * Says cheaply whether an event changed anything that the properties behind it look at. Most events change nothing of
  * the kind, and one glance for all properties together costs less than a glance of each.
  */
-export interface Gate<Memory = any> {
+export interface Gate<Memory = any, Opened extends boolean | number = boolean> {
   /** A gate in front of this one, which is only asked where that one opens. */
-  readonly within?: Gate
+  readonly within?: AnyGate
   /** Plain data, made anew for each run: what the nodes were like when they were last looked at. */
   readonly memory: () => Memory
   /**
    * False only where every property behind it would find what it found when it was last asked about this node. A gate
    * that can tell what has changed gives a bit for each such aspect; true stands for all.
    */
-  readonly opens: (memory: Memory, changed: NodeView, view: ClusterView) => boolean | number
+  readonly opens: (memory: Memory, changed: NodeView, view: ClusterView) => Opened
 }
+
+export type AnyGate = Gate<any, boolean | number>
 
 /** Looked at after every event that a node handled; says in one sentence what is wrong, or undefined. */
 export interface AlwaysProperty<Memory = any> {
   readonly kind: 'always'
   readonly name: string
-  readonly gate?: Gate
+  readonly gate?: AnyGate
   /** The bits of its gate that concern it; all unless given. */
   readonly aspects?: number
   /** Plain data it must remember between events, made anew for each run. */
@@ -72,7 +74,7 @@ export interface EventuallyProperty<Memory = any> {
 export interface SometimesProperty<Memory = any> {
   readonly kind: 'sometimes'
   readonly name: string
-  readonly gate?: Gate
+  readonly gate?: AnyGate
   /** The bits of its gate that concern it; all unless given. */
   readonly aspects?: number
   readonly memory: () => Memory
@@ -119,7 +121,7 @@ export function sometimes<Memory = undefined>(
 
 /** The same properties, asked only where the gate opens; with `aspects`, only where it gives one of these bits. */
 export function behind<Asked extends AlwaysProperty | SometimesProperty>(
-  gate: Gate,
+  gate: AnyGate,
   properties: readonly Asked[],
   aspects = -1,
 ): readonly Asked[] {

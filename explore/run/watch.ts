@@ -1,10 +1,17 @@
-import type { AlwaysProperty, ClusterView, Gate, NodeView, Property, SometimesProperty } from '../../checks/property.ts'
+import type {
+  AlwaysProperty,
+  AnyGate,
+  ClusterView,
+  NodeView,
+  Property,
+  SometimesProperty,
+} from '../../checks/property.ts'
 import { isPromise } from '../../sim/machine/promise.ts'
 import { noAnswer, sentenceOf, thrownBy, type Wrong } from './asked.ts'
 
 /** A gate of this run. */
 interface Gateway {
-  readonly gate: Gate
+  readonly gate: AnyGate
   /** The one in front of it. */
   readonly within: Gateway | undefined
   readonly memory: unknown
@@ -54,7 +61,7 @@ export class Watch {
 
   constructor(properties: readonly Property[], view: ClusterView) {
     this.view = view
-    const gateways = new Map<Gate, Gateway>()
+    const gateways = new Map<AnyGate, Gateway>()
     this.all = {
       invariants: grouped(
         properties.filter((property) => property.kind === 'always'),
@@ -137,7 +144,7 @@ export class Watch {
 
 function grouped<Kind extends AlwaysProperty | SometimesProperty>(
   properties: readonly Kind[],
-  gateways: Map<Gate, Gateway>,
+  gateways: Map<AnyGate, Gateway>,
 ): readonly Group<Kind>[] {
   const groups: Group<Kind>[] = []
   for (const property of properties) {
@@ -152,7 +159,7 @@ function grouped<Kind extends AlwaysProperty | SometimesProperty>(
 }
 
 /** Made where there is none yet. */
-function gatewayOf(gateways: Map<Gate, Gateway>, gate: Gate): Gateway {
+function gatewayOf(gateways: Map<AnyGate, Gateway>, gate: AnyGate): Gateway {
   const known = gateways.get(gate)
   if (known !== undefined) return known
   const within = gate.within === undefined ? undefined : gatewayOf(gateways, gate.within)

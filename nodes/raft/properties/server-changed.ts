@@ -39,7 +39,7 @@ interface Look {
  * Tells what of a server has changed. A heartbeat and its answer change nothing of it, and they are most of what happens.
  * A property that looks at more than its aspects must not stand behind this gate.
  */
-export const serverChanged: Gate<Map<string, Look>> = {
+export const serverChanged: Gate<Map<string, Look>, boolean | number> = {
   memory: () => new Map(),
   opens: (looks, changed) => {
     if (changed.role !== 'server') return false

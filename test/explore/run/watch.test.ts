@@ -80,7 +80,10 @@ describe('a watch', () => {
 
   test('asks of a gate that tells what has changed only the properties that this concerns', () => {
     const [LOG, TERM] = [1, 2]
-    const telling: Gate = { memory: () => undefined, opens: (_memory, { state }) => state as number | boolean }
+    const telling: Gate<undefined, boolean | number> = {
+      memory: () => undefined,
+      opens: (_memory, { state }) => state as number | boolean,
+    }
     const watch = new Watch(
       [
         ...behind(telling, [sometimes('log', () => true)], LOG),

@@ -12,7 +12,8 @@ const withoutGate: Scenario = {
 } as Scenario
 
 function outcome(scenario: Scenario, seed: number, bug?: string) {
-  const { violations, sometimes, events } = executeRun(scenario, planRun(scenario, seed, { ...raftKv.defaults, bug }))
+  const settings = bug === undefined ? raftKv.defaults : { ...raftKv.defaults, bug }
+  const { violations, sometimes, events } = executeRun(scenario, planRun(scenario, seed, settings))
   return { violations, sometimes, events }
 }
 
