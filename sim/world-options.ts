@@ -14,7 +14,7 @@ export interface WorldOptions {
   /** What clients had done before it began. */
   readonly history?: readonly PastOperation[] | undefined
   /** 1 to 10 ms and no loss unless said. */
-  readonly network?: Partial<NetworkOptions>
+  readonly network?: NetworkOptions
   /** How long a sync takes; 0.2 to 2 ms unless said. */
   readonly syncMs?: readonly [min: Millis, max: Millis]
   readonly faults?: readonly Fault[]
@@ -42,9 +42,18 @@ export interface WorldOptions {
   readonly observe?: (node: SimulatedNode) => void
 }
 
-export function networkOf({ network = {} }: WorldOptions): NetworkOptions {
+/** Who makes a world may give a part of its network; who reads its options finds the whole. */
+export type GivenWorldOptions = Omit<WorldOptions, 'network'> & { readonly network?: Partial<NetworkOptions> }
+
+export function networkOf({ network = {} }: GivenWorldOptions): NetworkOptions {
   const { latencyMs = [1, 10], loss = 0, duplication = 0 } = network
   return { ...network, latencyMs, loss, duplication }
+}
+
+export function completed(given: GivenWorldOptions): WorldOptions {
+  const { network } = given
+  const isWhole = network === undefined || ![network.latencyMs, network.loss, network.duplication].includes(undefined)
+  return isWhole ? (given as WorldOptions) : { ...given, network: networkOf(given) }
 }
 
 /** Something wrong that the world itself saw: a machine that threw, a message changed after sending. */

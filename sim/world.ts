@@ -28,7 +28,7 @@ import type { Streams } from './delivery/streams.ts'
 import { noSuchNode } from './faults/strangers.ts'
 import { Timers } from './process/timers.ts'
 import { Kind, type Trace } from './events/trace.ts'
-import { type Finding, networkOf, type WorldOptions } from './world-options.ts'
+import { completed, type Finding, type GivenWorldOptions, networkOf, type WorldOptions } from './world-options.ts'
 
 export type { Packet, RuleVerdict } from './delivery/rules.ts'
 export type { Finding, WorldOptions } from './world-options.ts'
@@ -70,9 +70,9 @@ export class World implements ContextHost {
   readonly handlers: Handlers
   readonly observe: ((node: SimulatedNode) => void) | undefined
 
-  constructor(options: WorldOptions) {
+  constructor(options: GivenWorldOptions) {
     mustPass(worldOptions, options, 'bad-option', 'the options of a World')
-    this.options = options
+    this.options = completed(options)
     this.seed = seedKey(options.seed)
     this.network = new Network(this.seed, options.protocol, networkOf(options))
     this.network.onEffect = (effect) => this.count(effect)

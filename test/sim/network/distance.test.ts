@@ -103,4 +103,9 @@ describe('a network of limited bandwidth', () => {
 
 test('a world needs only what is otherwise than usual of its network', () => {
   expect(arrivals(talk({ latencyMs: [30, 30] }, 'datagram', 20), 'n2', 'n1')).toEqual(Array(20).fill(30))
+  expect(worldOf([], { network: { loss: 0.5 } }).options.network).toEqual({
+    latencyMs: [1, 10],
+    loss: 0.5,
+    duplication: 0,
+  })
 })

@@ -3,7 +3,8 @@ import { DiskError } from '../../../sim/machine/machine.ts'
 import type { NodeSpec } from '../../../sim/node/node.ts'
 import { protocol } from '../../../sim/machine/protocol.ts'
 import type { TraceKind } from '../../../sim/events/trace.ts'
-import { World, type WorldOptions } from '../../../sim/world.ts'
+import { World } from '../../../sim/world.ts'
+import type { GivenWorldOptions } from '../../../sim/world-options.ts'
 
 /** What the nodes of these tests say to each other: a number, by each of the ways to travel. */
 export type Message =
@@ -61,7 +62,7 @@ export function node(id: string, script: Script = {}, more: Partial<NodeSpec> = 
 }
 
 /** A world of these nodes; every message takes 1 ms and every sync 10 ms unless said. */
-export function worldOf(nodes: readonly NodeSpec[], options: Partial<WorldOptions> = {}): World {
+export function worldOf(nodes: readonly NodeSpec[], options: Partial<GivenWorldOptions> = {}): World {
   return new World({
     seed: 1,
     protocol: messages,
