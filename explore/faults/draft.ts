@@ -4,7 +4,7 @@ import type { FaultMenu } from '../scenario/scenario.ts'
 
 /** What a plan is drawn for. */
 export interface PlanSubject {
-  readonly nodes: readonly { readonly id: NodeId; readonly role: string }[]
+  readonly nodes: readonly { readonly id: NodeId; readonly role: string; readonly upgraded?: unknown }[]
   readonly menu: FaultMenu
   /** The storm lasts from the start to here. */
   readonly calmAtMs: Millis
@@ -106,9 +106,9 @@ export class Draft {
   /** What a crashed node comes back with: sometimes another disk, sometimes other code. */
   private shape(node: NodeId): Partial<Extract<Fault, { readonly kind: 'kill' }>> {
     const { menu, nodes } = this.subject
-    const role = nodes.find(({ id }) => id === node)!.role
+    const { role, upgraded } = nodes.find(({ id }) => id === node)!
     const luck = this.random.float()
-    if (luck < 0.1) return { upgrade: true }
+    if (luck < 0.1) return upgraded === undefined ? {} : { upgrade: true }
     const expendable = !this.servers.includes(node) || this.expendable.includes(node)
     if (luck < 0.25 && expendable && menu.emptyDiskRoles?.includes(role) === true) return { disk: 'empty' }
     if (luck < 0.4 && menu.oldDiskRoles?.includes(role) === true) return { disk: 'old' }

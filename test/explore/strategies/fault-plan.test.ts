@@ -5,7 +5,10 @@ import { FAULT_KINDS, type Fault, FILE_RENAMED, NOTED } from '../../../sim/fault
 
 const SERVERS = ['n1', 'n2', 'n3', 'n4', 'n5']
 const subject: PlanSubject = {
-  nodes: [...SERVERS.map((id) => ({ id, role: 'server' })), ...['c1', 'c2'].map((id) => ({ id, role: 'client' }))],
+  nodes: [
+    ...SERVERS.map((id) => ({ id, role: 'server', upgraded: true })),
+    ...['c1', 'c2'].map((id) => ({ id, role: 'client' })),
+  ],
   menu: { quorumRole: 'server', oldDiskRoles: ['client'], emptyDiskRoles: ['server', 'client'] },
   calmAtMs: 6000,
 }
@@ -80,7 +83,8 @@ describe('a drawn plan', () => {
     )
     const crashes = all.filter(isCrash)
     expect(new Set(crashes.map(({ disk }) => disk))).toEqual(new Set([undefined, 'old', 'empty']))
-    expect(crashes.some(({ upgrade }) => upgrade === true)).toBe(true)
+    // Only the servers have other code.
+    expect(new Set(crashes.filter(({ upgrade }) => upgrade === true).map(({ node }) => node))).toEqual(new Set(SERVERS))
     expect(crashes.some(({ forGood }) => forGood === true)).toBe(true)
   })
 
