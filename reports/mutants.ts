@@ -56,7 +56,7 @@ function bugLines(measurement: Measurement, { bugs, overall }: MutantsFigures, s
   const rows = bugs.flatMap(({ mutant, bug, internal, client }) =>
     rowsOf([mutant.id, bug.rarity], count(mutant.budgetRuns), internal, client, style),
   )
-  const [first = '', ...lines] = aligned([head, ...rows, ...overallRows(overall, style)])
+  const [first = '', ...lines] = fitted([head, ...rows, ...overallRows(overall, style)])
   return [
     heading('  found       searches that found it, and runs to the first hit in the median search', style),
     colours(style).dim(clip(safe(`  ${first}`, style), COLUMNS, glyphsOf(style).ellipsis)),
@@ -105,6 +105,13 @@ function cellsOf({ strategy, baseline, timesFewer }: LevelFigures | OverallFigur
 function trialCells({ done, found, medianRuns, isAtLeast }: TrialFigures | MedianOfBugs): readonly string[] {
   const median = medianRuns === null ? '?' : `${isAtLeast ? '> ' : ''}${count(medianRuns)}`
   return [`${found} of ${done}`, median]
+}
+
+/** Beside long names there is no room for the rarity: the last column is what the table is for. */
+function fitted(rows: readonly Row[]): readonly string[] {
+  const lines = aligned(rows)
+  if (lines.every((line) => GAP.length + line.length <= COLUMNS)) return lines
+  return aligned(rows.map(([bug = '', _rarity, ...rest]) => [bug, '', ...rest]))
 }
 
 /** Words to the left, figures to the right, each column as wide as its widest cell. */

@@ -114,6 +114,15 @@ test('no line is wider than 100 columns', () => {
     expect(line.length).toBeLessThanOrEqual(100)
 })
 
+test('beside a long name the rarity gives way, and no figure is cut off', () => {
+  const id = 'as-published-endless-forwarding'
+  const scenario = dice(2, 2, 'very rare')
+  const progress = Object.fromEntries(Object.entries(ALL).map(([key, trial]) => [key.replace('D1', id), trial]))
+  const text = summary(progress, 'uniform', [{ ...scenario, bugs: [{ ...scenario.bugs![0]!, id }] }])
+  expect(text).toContain('> 80.3x')
+  expect(text).not.toContain('very rare')
+})
+
 test('progress fits its line', () => {
   const progress = {
     trial: { key: 'dice/D1/default/2', runs: 1200, budgetRuns: 5000 },
