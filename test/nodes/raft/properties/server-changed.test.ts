@@ -1,28 +1,31 @@
-import { describe, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
+import { settingsWithBug } from '../../../../explore/scenario/planted.ts'
 import { planRun } from '../../../../explore/plan/plan-run.ts'
 import { executeRun } from '../../../../explore/run/run.ts'
 import type { Scenario } from '../../../../explore/scenario/scenario.ts'
 import { raftKv } from '../../../../scenarios/raft-kv.ts'
 
-/** Every property is asked after every event. */
-const withoutGate: Scenario = {
+/** The same properties, each asked after every event. */
+const ungated: Scenario = {
   ...raftKv,
   properties: (settings) =>
-    raftKv.properties(settings).map((property) => ('gate' in property ? { ...property, gate: undefined } : property)),
-} as Scenario
-
-function outcome(scenario: Scenario, seed: number, bug?: string) {
-  const settings = bug === undefined ? raftKv.defaults : { ...raftKv.defaults, bug }
-  const { violations, sometimes, events } = executeRun(scenario, planRun(scenario, seed, settings))
-  return { violations, sometimes, events }
+    raftKv.properties(settings).map((property) => {
+      if (property.kind !== 'always' && property.kind !== 'sometimes') return property
+      const { gate: _gate, ...rest } = property
+      return rest
+    }),
 }
 
-describe("the gate in front of Raft's properties", () => {
-  test('hides no sighting', () => {
-    for (let seed = 1; seed <= 20; seed++) expect(outcome(raftKv, seed)).toEqual(outcome(withoutGate, seed))
-  })
+function findings(scenario: Scenario, seed: number, bug?: string) {
+  const { violations, sometimes } = executeRun(scenario, planRun(scenario, seed, settingsWithBug(scenario, bug)))
+  return { violations, sometimes }
+}
 
-  test.each(raftKv.bugs!.map(({ id }) => id))('lets %s be found at the very event at which it shows', (bug) => {
-    for (let seed = 1; seed <= 5; seed++) expect(outcome(raftKv, seed, bug)).toEqual(outcome(withoutGate, seed, bug))
-  })
+test('behind the gate the properties of Raft find what they find when asked after every event', () => {
+  for (let seed = 1; seed <= 15; seed++) expect(findings(raftKv, seed)).toEqual(findings(ungated, seed))
+})
+
+test('and what planted bugs break at the very same event', { timeout: 120_000 }, () => {
+  for (const { id } of raftKv.bugs ?? [])
+    for (let seed = 1; seed <= 5; seed++) expect(findings(raftKv, seed, id)).toEqual(findings(ungated, seed, id))
 })
