@@ -5,13 +5,9 @@ import type { SimulatedNode } from './node.ts'
 const BUGGIFY_SITE_ACTIVE = 0.25
 const BUGGIFY_FIRES = 0.05
 
-/** A site in a hot path is asked again and again. */
-const last = { seed: 0, label: '', site: mixText(0, '') }
-
 /** Whether a rare path is taken: each site is active in some runs, and then fires now and then. */
 export function buggifies(seed: number, node: SimulatedNode, label: string): boolean {
-  if (last.seed !== seed || last.label !== label) Object.assign(last, { seed, label, site: mixText(seed, label) })
-  const { site } = last
+  const site = mixText(seed, label)
   if (draw(site, 0) * UNIT >= BUGGIFY_SITE_ACTIVE) return false
   return draw(mix(mix(site, node.luck), node.buggifyCount++), 1) * UNIT < BUGGIFY_FIRES
 }
