@@ -39,7 +39,11 @@ export interface Gate<Memory = any, Opened extends boolean | number = boolean> {
   readonly opens: (memory: Memory, changed: NodeView, view: ClusterView) => Opened
 }
 
+/** A gate that says yes or no, or one that tells aspects. */
 export type AnyGate = Gate<any, boolean | number>
+
+/** Every bit is set. */
+export const ALL_ASPECTS = -1
 
 /** Looked at after every event that a node handled; says in one sentence what is wrong, or undefined. */
 export interface AlwaysProperty<Memory = any> {
@@ -123,7 +127,7 @@ export function sometimes<Memory = undefined>(
 export function behind<Asked extends AlwaysProperty | SometimesProperty>(
   gate: AnyGate,
   properties: readonly Asked[],
-  aspects = -1,
+  aspects = ALL_ASPECTS,
 ): readonly Asked[] {
   return properties.map((property) => ({ ...property, gate, aspects }))
 }

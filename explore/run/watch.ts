@@ -1,10 +1,11 @@
-import type {
-  AlwaysProperty,
-  AnyGate,
-  ClusterView,
-  NodeView,
-  Property,
-  SometimesProperty,
+import {
+  ALL_ASPECTS,
+  type AlwaysProperty,
+  type AnyGate,
+  type ClusterView,
+  type NodeView,
+  type Property,
+  type SometimesProperty,
 } from '../../checks/property.ts'
 import { isPromise } from '../../sim/machine/promise.ts'
 import { noAnswer, sentenceOf, thrownBy, type Wrong } from './asked.ts'
@@ -18,8 +19,6 @@ interface Gateway {
   /** The aspects that it has opened for after this event, a bit each. */
   opened: number
 }
-
-const ALL_ASPECTS = -1
 
 /**
  * A property with what it remembers in this run.

@@ -1,4 +1,4 @@
-import { always, type AlwaysProperty, behind, type ClusterView } from '../../../checks/property.ts'
+import { always, type AlwaysProperty, type ClusterView } from '../../../checks/property.ts'
 import { countedIsHeld } from './counted-is-held.ts'
 import { durability } from './durability-invariant.ts'
 import { entryAt, lastIndex, termAt } from '../state/log.ts'
@@ -6,7 +6,7 @@ import type { Entry } from '../messages/messages.ts'
 import { appliedKept, logFitsSnapshot, ownVoteKept } from './kept-word.ts'
 import { leaderRules } from './leader-rules.ts'
 import { sameEntry } from './same-entry.ts'
-import { Changed, serverChanged } from './server-changed.ts'
+import { after, Changed } from './server-changed.ts'
 import { serverState } from './server-state.ts'
 import { snapshotSafety } from './snapshot-invariant.ts'
 import { voteKept, votesCounted } from './votes.ts'
@@ -243,10 +243,6 @@ export const recoverability: AlwaysProperty = always('recoverability', (_view, _
     ? `${changed.id} stays away, though its disk kept every promise: ${changed.exitReason}`
     : undefined,
 )
-
-function after(aspects: number, invariants: readonly AlwaysProperty[]): readonly AlwaysProperty[] {
-  return behind(serverChanged, invariants, aspects)
-}
 
 /** Causes stand before their consequences: the first that breaks is reported. */
 export const raftInvariants: readonly AlwaysProperty[] = [

@@ -1,4 +1,4 @@
-import type { Gate } from '../../../checks/property.ts'
+import { type AlwaysProperty, behind, type Gate, type SometimesProperty } from '../../../checks/property.ts'
 import { entryAt, lastIndex } from '../state/log.ts'
 import type { Entry } from '../messages/messages.ts'
 import { isRecovering } from './durability-invariant.ts'
@@ -7,7 +7,7 @@ import { serverState } from './server-state.ts'
 import type { RaftState } from '../state/state.ts'
 import { hasStanding, type Standing, standingOf } from './standing.ts'
 
-/** What of a server may have changed. With its standing all has, for who looks at it. */
+/** What of a server may have changed. A new standing counts as a change of all. */
 export const Changed = {
   standing: 1,
   log: 2,
@@ -39,7 +39,7 @@ interface Look {
  * Tells what of a server has changed. A heartbeat and its answer change nothing of it, and they are most of what happens.
  * A property that looks at more than its aspects must not stand behind this gate.
  */
-export const serverChanged: Gate<Map<string, Look>, boolean | number> = {
+const serverChanged: Gate<Map<string, Look>, boolean | number> = {
   memory: () => new Map(),
   opens: (looks, changed) => {
     if (changed.role !== 'server') return false
@@ -53,6 +53,15 @@ export const serverChanged: Gate<Map<string, Look>, boolean | number> = {
     return true
   },
 }
+
+/** The same properties, asked only after events that changed one of these aspects of a server. */
+export function after(aspects: number, properties: readonly AlwaysProperty[]): readonly AlwaysProperty[]
+export function after(aspects: number, properties: readonly SometimesProperty[]): readonly SometimesProperty[]
+export function after(aspects: number, properties: readonly Asked[]): readonly Asked[] {
+  return behind(serverChanged, properties, aspects)
+}
+
+type Asked = AlwaysProperty | SometimesProperty
 
 function lookAt(standing: Standing, state: RaftState): Look {
   const look = { standing, length: 0, last: undefined, commitIndex: 0, lastApplied: 0, counted: 0, waiting: 0 }

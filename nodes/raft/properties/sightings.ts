@@ -1,6 +1,6 @@
-import { behind, sometimes, type SometimesProperty } from '../../../checks/property.ts'
+import { sometimes, type SometimesProperty } from '../../../checks/property.ts'
 import { risingCount } from '../../rising-count.ts'
-import { Changed, serverChanged } from './server-changed.ts'
+import { after, Changed } from './server-changed.ts'
 import { serverState } from './server-state.ts'
 import { entryAt, lastIndex } from '../state/log.ts'
 import type { Entry } from '../messages/messages.ts'
@@ -116,10 +116,6 @@ const leadershipTransferred: SometimesProperty<{ term: number }> = sometimes(
 const preVoteRefused = risingCount('pre-vote refused', (node) => serverState(node)?.preVotesRefused ?? 0)
 
 const steppedDown = risingCount('a leader without a quorum stepped down', (node) => serverState(node)?.stepDowns ?? 0)
-
-function after(aspects: number, sightings: readonly SometimesProperty[]): readonly SometimesProperty[] {
-  return behind(serverChanged, sightings, aspects)
-}
 
 export const raftSightings: readonly SometimesProperty[] = [
   ...after(Changed.log, [conflictOverwritten]),
