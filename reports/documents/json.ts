@@ -9,7 +9,7 @@ import {
 } from '../../explore/result.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import type { VerdictName } from '../../checks/verdict.ts'
-import { confidence } from '../../explore/causes/futures.ts'
+import { confidence } from '../../explore/causes/confidence.ts'
 import type { Exploration, ExploredFuture } from '../explore.ts'
 import { divergenceSentence, isDiverged } from '../divergence.ts'
 import { seedText } from '../text/words.ts'

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { bakedIn } from '../../../explore/causes/baked-in.ts'
-import { confidence, forkPlan, reroll, runFork } from '../../../explore/causes/futures.ts'
+import { confidence } from '../../../explore/causes/confidence.ts'
+import { forkPlan, reroll, runFork } from '../../../explore/causes/futures.ts'
 import type { BakedIn, RunResult } from '../../../explore/result.ts'
 import { executeRun, fingerprintOf } from '../../../explore/run/run.ts'
 import { planRun } from '../../../explore/plan/plan-run.ts'
