@@ -138,6 +138,7 @@ function topology({ settings, operations, choose, timeoutFactor = 1 }: ScenarioI
         serverTimeoutMs,
         timeToRetryMs: timeoutFactor * 2_500,
         catchesUp: timeoutFactor > 1,
+        endsAtMs: settings.durationMs * LAST_OPERATION_AT,
       }),
   })
   return {

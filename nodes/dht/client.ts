@@ -40,6 +40,8 @@ export interface DhtClientConfiguration {
   readonly pauseMs?: Millis
   /** True where it reads and writes also what was due long ago, as slow clients of a real run do. */
   readonly catchesUp?: boolean
+  /** When the workload is over, in the time of the experiment: also for a client that a crash has set back. */
+  readonly endsAtMs?: Millis
 }
 
 type ClientTimer = 'next' | 'retry' | 'give up'
@@ -118,8 +120,14 @@ function isLeftOut(
   return atMs < nowMs - LATE_MS && !(catchesUp && 'key' in input)
 }
 
+/** Each incarnation spaces what is left anew, so its own clock does not tell how far behind the client is by now. */
+function isOver({ endsAtMs = Infinity }: DhtClientConfiguration, ctx: Ctx): boolean {
+  return (ctx.history.elapsedMs?.() ?? 0) > endsAtMs + LATE_MS
+}
+
 function begin(client: DhtClientConfiguration, state: ClientState, ctx: Ctx): void {
   const { operations } = client
+  if (isOver(client, ctx)) return
   while (state.next < operations.length && isLeftOut(client, operations[state.next]!, ctx.now - state.shiftMs))
     state.next++
   const operation = operations[state.next++]

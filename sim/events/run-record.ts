@@ -165,6 +165,7 @@ export class HistoryBook {
     }
     return {
       begun: (operation) => this.begun[operation] !== undefined,
+      elapsedMs: () => this.host.nowUs / 1000,
       invoke: (operation, input) => {
         if (this.begun[operation] !== undefined) throw new Error(`operation ${operation} was invoked twice`)
         const { generation } = client

@@ -216,6 +216,11 @@ export interface HistoryRecorder {
    * experiment, not to the client: it survives what the client's disk does not, so no operation is done twice.
    */
   begun(operation: number): boolean
+  /**
+   * How long the experiment has lasted, which a client that was down can't tell by its own clocks. Only a simulated
+   * world knows it.
+   */
+  elapsedMs?(): Millis
   /** The client begins an operation; `operation` is its number in the workload. */
   invoke(operation: number, input: AnyPlainData): void
   /** It took effect, with this answer. */
