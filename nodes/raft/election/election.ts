@@ -5,12 +5,16 @@ import { lastIndex, lastTerm } from '../state/log.ts'
 import type { RequestVote, RequestVoteReply } from '../messages/messages.ts'
 import { persistThenSend, recordTerm } from '../storage/persistence.ts'
 import type { Raft } from '../state/raft.ts'
-import { armElection, becomeCandidate, becomeFollower, hearsLeader } from '../state/roles.ts'
+import { armElection, becomeCandidate, becomeFollower, hearsLeader, standBack } from '../state/roles.ts'
 
-/** No leader was heard of for an election timeout, or no candidate has won: a new term, a new election (section 5.2). */
+/**
+ * No leader was heard of for an election timeout, or no candidate has won: a new term, a new election (section 5.2).
+ * Messages get lost, so it asks once more after a heartbeat; who is silent then is hardly there.
+ */
 export function startElection(raft: Raft, isSuccessor: boolean): void {
   becomeCandidate(raft, isSuccessor)
   raft.rules.campaign(raft)
+  if (raft.state.role === 'candidate') raft.ctx.setTimer('heartbeat', raft.options.heartbeatMs)
 }
 
 /** What a candidate promises itself must be durable before anyone hears of it: it votes for nobody else in this term. */
@@ -25,7 +29,7 @@ export function makeOwnVoteDurable({ state, ctx }: Raft): void {
   ctx.send(ctx.self, { type: 'Durable', term: state.term, index: lastIndex(state.log) })
 }
 
-/** Asks all who have not granted their vote; again and again while the election lasts, as messages get lost. */
+/** Asks all who have not granted their vote. */
 export function requestVotes(raft: Raft): void {
   const { state, ctx } = raft
   const message: RequestVote = {
@@ -36,7 +40,6 @@ export function requestVotes(raft: Raft): void {
     leadershipTransfer: state.isSuccessor,
   }
   for (const id of state.configuration.servers) if (id !== ctx.self && !state.votes.includes(id)) ctx.send(id, message)
-  ctx.setTimer('heartbeat', raft.options.heartbeatMs)
 }
 
 /**
@@ -57,12 +60,25 @@ export function onRequestVote(raft: Raft, from: NodeId, message: RequestVote): v
     raft.rules.isUpToDate(message.lastLogTerm, message.lastLogIndex, state.log)
   const reply: RequestVoteReply = { type: 'RequestVoteReply', term: state.term, granted }
   if (!granted) {
+    if (isSplit(raft, message) && !outranks(raft, from, message)) standBack(raft)
     persistThenSend(raft, from, reply)
     return
   }
   if (state.votedFor === null) ctx.note('voted', { term: state.term, for: from })
   raft.rules.answerVote(raft, from, reply)
   armElection(raft)
+}
+
+/** A second candidate asks in a term whose vote is given, and that has no leader as far as is known here. */
+function isSplit({ state }: Raft, { term }: RequestVote): boolean {
+  return term === state.term && state.votedFor !== null && state.leaderId === null
+}
+
+/** Of the candidates of a term one is ahead of all others: by its log, and where logs end alike by its name. */
+function outranks({ state, ctx }: Raft, rival: NodeId, { lastLogTerm, lastLogIndex }: RequestVote): boolean {
+  if (state.role !== 'candidate') return false
+  const lead = lastTerm(state.log) - lastLogTerm || lastIndex(state.log) - lastLogIndex
+  return lead === 0 ? ctx.self < rival : lead > 0
 }
 
 /** A vote that the candidate will count on must outlive a crash: a voter that forgot it could vote twice in a term. */

@@ -78,3 +78,12 @@ export function armElection(raft: Raft): void {
   const { ctx } = raft
   ctx.setTimer('election', raft.options.electionTimeoutMs)
 }
+
+/**
+ * After a split vote: waits out the longest timeout of the first candidate, who so has the next election to itself.
+ * Chance alone heals splits slowly where a candidate's sync takes a good part of the range of timeouts.
+ */
+export function standBack(raft: Raft): void {
+  const [minMs, maxMs] = raft.options.electionTimeoutMs
+  raft.ctx.setTimer('election', [maxMs, 2 * maxMs - minMs])
+}
