@@ -26,6 +26,17 @@ describe('dht-kv', () => {
       expect(seen).toContain(name)
   })
 
+  test('asks for nothing towards the end of a run, also by a client that was down for most of the storm', () => {
+    const plan = planRun(dhtKv, 1, dhtKv.defaults)
+    const { history } = executeRun(dhtKv, {
+      ...plan,
+      faults: [{ kind: 'kill', node: 'c1', atMs: 1_000, restartAfterMs: 6_000, id: 1 }],
+    })
+    const lastMs = Math.max(...history.map(({ invokedAtMs }) => invokedAtMs))
+    expect(lastMs).toBeGreaterThan(11_000)
+    expect(lastMs).toBeLessThanOrEqual(12_100)
+  })
+
   test('ends nearly every operation ok without faults, while nodes join and leave', () => {
     for (const seed of [1, 2, 3, 4]) expect(calmRun(dhtKv, seed)).toBeGreaterThan(0.85)
   })
