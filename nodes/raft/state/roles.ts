@@ -82,8 +82,9 @@ export function armElection(raft: Raft): void {
 /**
  * After a split vote: waits out the longest timeout of the first candidate, who so has the next election to itself.
  * Chance alone heals splits slowly where a candidate's sync takes a good part of the range of timeouts.
+ * A timeout without a range is left alone: who sets one stages elections, and wants them when they said.
  */
 export function standBack(raft: Raft): void {
   const [minMs, maxMs] = raft.options.electionTimeoutMs
-  raft.ctx.setTimer('election', [maxMs, 2 * maxMs - minMs])
+  if (minMs < maxMs) raft.ctx.setTimer('election', [maxMs, 2 * maxMs - minMs])
 }

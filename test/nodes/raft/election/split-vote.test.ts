@@ -49,6 +49,14 @@ describe('after a split vote (RK-4)', () => {
     expect(server.ctx.timers.get('election')).toEqual(USUAL)
   })
 
+  test('a fixed timeout stays as it was set, so that a lesson can show votes that split for ever', () => {
+    const server = newServer({ electionTimeoutMs: [150, 150] })
+    server.fire('election')
+    server.ctx.timers.clear()
+    server.receive('n0', requestVote(1))
+    expect(server.ctx.timers.has('election')).toBe(false)
+  })
+
   test('three servers of five with slow disks have a leader within a second and a half, in each of 500 runs', () => {
     const timesMs = Array.from({ length: 500 }, (_, seed) => timeToLeaderMs(seed))
     expect(Math.max(...timesMs)).toBeLessThan(1_500)
