@@ -5,7 +5,7 @@ import type { Catalogue } from '../project/catalogue.ts'
 import { findScenario } from '../project/catalogue.ts'
 import type { OpenRunner, Runner, Task, TaskKind, TaskResults } from '../sweep/task.ts'
 import type { Link } from './link.ts'
-import { announce, KEY_PREFIX, letExpire, queueName, remove, type Notice } from './run-board.ts'
+import { announce, KEY_PREFIX, letExpire, MOST_DEATHS, queueName, remove, type Notice } from './run-board.ts'
 import { readResult, writeWork, type Work } from './wire.ts'
 
 export interface FleetRunOptions {
@@ -140,9 +140,7 @@ export class FleetRun {
       }
     }
     this.events.on('completed', ({ jobId, returnvalue }) => take(jobId, ({ settle }) => settle(returnvalue)))
-    this.events.on('failed', ({ jobId, failedReason }) =>
-      take(jobId, ({ fail }) => fail(new Error(`a worker of the fleet failed: ${failedReason}`))),
-    )
+    this.events.on('failed', ({ jobId, failedReason }) => take(jobId, ({ fail }) => fail(failureOf(failedReason))))
     // Of a lost connection the link tells; a stream that is not BullMQ's is the end.
     this.events.on('error', (error) => error instanceof SyntaxError && this.failAll(error))
     this.queue.on('error', () => undefined)
@@ -189,4 +187,15 @@ export class FleetRun {
     for (const { fail } of this.waiting.values()) fail(this.failure)
     this.waiting.clear()
   }
+}
+
+/** What BullMQ gives as the reason where too many workers were lost with a job. */
+const STALLED = 'job stalled more than allowable limit'
+
+function failureOf(reason: string): Error {
+  if (reason !== STALLED) return new Error(`a worker of the fleet failed: ${reason}`)
+  return new Error(
+    `${MOST_DEATHS} workers in a row were lost with the same chunk of runs. One of its runs may end their process, ` +
+      'as by taking all memory; if they were only slow, give a longer --lost-after',
+  )
 }

@@ -4,7 +4,16 @@ import { codeOf, type Catalogue } from '../project/catalogue.ts'
 import { warn } from '../terminal/output.ts'
 import type { Runner } from '../sweep/task.ts'
 import type { Link } from './link.ts'
-import { currentRuns, isCurrent, KEY_PREFIX, letExpire, queueName, remove, type Notice } from './run-board.ts'
+import {
+  currentRuns,
+  isCurrent,
+  KEY_PREFIX,
+  letExpire,
+  MOST_DEATHS,
+  queueName,
+  remove,
+  type Notice,
+} from './run-board.ts'
 import { readWork, writeResult } from './wire.ts'
 
 export interface FleetWorkerOptions {
@@ -17,8 +26,6 @@ export interface FleetWorkerOptions {
 
 /** A run begins or ends for a worker within this time. */
 const LOOK_EVERY_MS = 500
-/** A chunk that was under way in so many workers that died is given up: it may be what kills them. */
-const MOST_DEATHS = 5
 
 /** Looks for runs and works for each that has the same code; comes and goes as it likes. */
 export class FleetWorker {

@@ -11,6 +11,8 @@ import type { Link } from './link.ts'
 export const KEY_PREFIX = 'petrel'
 const RUNS_KEY = `${KEY_PREFIX}:runs`
 export const LEASE_MS = 60_000
+/** A chunk that was under way in so many workers that died is given up: it may be what kills them. */
+export const MOST_DEATHS = 5
 const LONGEST_NOTICE = 100_000
 /** Redis forgets the queue of a run whose process was killed, even where no other Petrel ever looks. */
 const ABANDONED_MS = 3_600_000

@@ -84,6 +84,23 @@ describe.skipIf(!hasRedis)('a run on a fleet', () => {
     await expect(sweepOver(fleet)).rejects.toThrow('a worker of the fleet failed: the machine threw')
   })
 
+  test('says so in words of its own where worker after worker is lost with a chunk', async () => {
+    const { fleet, link: opened } = await fleetRun()
+    // It takes a chunk and never renews its hold, as one that died; after the first loss the queue gives up.
+    const dying = new opened.bullmq.Worker(queueName(fleet.id), () => new Promise(() => undefined), {
+      connection: opened.redis,
+      prefix: 'petrel',
+      concurrency: 20,
+      skipLockRenewal: true,
+      lockDuration: 50,
+      stalledInterval: 50,
+      maxStalledCount: 0,
+    })
+    dying.on('error', () => undefined)
+    onTestFinished(() => dying.close(true))
+    await expect(sweepOver(fleet)).rejects.toThrow('workers in a row were lost with the same chunk of runs')
+  })
+
   test('finds its work again in a Redis that lost everything', async () => {
     const { fleet, link: opened } = await fleetRun()
     const part = sweepOver(fleet)
