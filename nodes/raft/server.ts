@@ -44,7 +44,7 @@ import type {
   ServerMessage,
 } from './messages/messages.ts'
 import { persistThenSend, recoverServer, replaceFiles, rewriteJournal, withoutJournal } from './storage/persistence.ts'
-import { onPreVote, onPreVoteReply, startPreVote } from './election/pre-vote.ts'
+import { onPreVote, onPreVoteReply, requestPreVotes, startPreVote } from './election/pre-vote.ts'
 import { checkQuorum, hasQuorum, majority } from './state/quorum.ts'
 import { defaultRaftOptions, type Raft, type RaftOptions, type RaftSetup, type Rules } from './state/raft.ts'
 import { onRead, onReadIndex, onReadIndexReply, readIndex, readRound } from './replication/read-index.ts'
@@ -183,6 +183,8 @@ function onTimer(raft: Raft, timer: RaftTimer): void {
     onHeartbeat(raft, state.leadership)
   } else if (state.role === 'candidate') {
     requestVotes(raft)
+  } else if (state.role === 'pre-candidate') {
+    requestPreVotes(raft)
   }
 }
 

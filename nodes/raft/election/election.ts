@@ -7,14 +7,10 @@ import { persistThenSend, recordTerm } from '../storage/persistence.ts'
 import type { Raft } from '../state/raft.ts'
 import { armElection, becomeCandidate, becomeFollower, hearsLeader, standBack } from '../state/roles.ts'
 
-/**
- * No leader was heard of for an election timeout, or no candidate has won: a new term, a new election (section 5.2).
- * Messages get lost, so it asks once more after a heartbeat; who is silent then is hardly there.
- */
+/** No leader was heard of for an election timeout, or no candidate has won: a new term, a new election (section 5.2). */
 export function startElection(raft: Raft, isSuccessor: boolean): void {
   becomeCandidate(raft, isSuccessor)
   raft.rules.campaign(raft)
-  if (raft.state.role === 'candidate') raft.ctx.setTimer('heartbeat', raft.options.heartbeatMs)
 }
 
 /** What a candidate promises itself must be durable before anyone hears of it: it votes for nobody else in this term. */
@@ -29,7 +25,7 @@ export function makeOwnVoteDurable({ state, ctx }: Raft): void {
   ctx.send(ctx.self, { type: 'Durable', term: state.term, index: lastIndex(state.log) })
 }
 
-/** Asks all who have not granted their vote. */
+/** Asks all who have not granted their vote; again and again while the election lasts, as messages get lost. */
 export function requestVotes(raft: Raft): void {
   const { state, ctx } = raft
   const message: RequestVote = {
@@ -40,6 +36,7 @@ export function requestVotes(raft: Raft): void {
     leadershipTransfer: state.isSuccessor,
   }
   for (const id of state.configuration.servers) if (id !== ctx.self && !state.votes.includes(id)) ctx.send(id, message)
+  ctx.setTimer('heartbeat', raft.options.heartbeatMs)
 }
 
 /**

@@ -24,10 +24,10 @@ export function startPreVote(raft: Raft): void {
 }
 
 /**
- * Once an election timeout: an attempt that is lost has cost no term. So does a server that was removed, as it may never
- * hear that this is committed.
+ * Asks all who have not agreed; again and again while it lasts, as messages get lost. A server that was removed may
+ * never hear that this is committed: it asks now and then.
  */
-function requestPreVotes(raft: Raft): void {
+export function requestPreVotes(raft: Raft): void {
   const { state, ctx } = raft
   const message: PreVote = {
     type: 'PreVote',
@@ -35,7 +35,9 @@ function requestPreVotes(raft: Raft): void {
     lastLogIndex: lastIndex(state.log),
     lastLogTerm: lastTerm(state.log),
   }
-  for (const id of state.configuration.servers) if (id !== ctx.self) ctx.send(id, message)
+  const { servers } = state.configuration
+  for (const id of servers) if (id !== ctx.self && !state.votes.includes(id)) ctx.send(id, message)
+  if (servers.includes(ctx.self)) ctx.setTimer('heartbeat', raft.options.heartbeatMs)
 }
 
 /** Agrees where it would vote so in that term, and knows of no leader itself. Its own term stays as it is. */

@@ -75,17 +75,6 @@ describe('an election (RK-3, RK-4, RK-8)', () => {
     expect(server.fire('heartbeat').map(({ to: id }) => id)).toEqual(['n3', 'n4', 'n5'])
   })
 
-  test('it asks again only once in a term, and a pre-candidate not before its next timeout', () => {
-    const server = newServer()
-    server.fire('election')
-    expect(server.ctx.timers.has('heartbeat')).toBe(true)
-    server.fire('heartbeat')
-    expect([...server.ctx.timers.keys()]).toEqual(['election'])
-    const careful = newServer({ preVote: true })
-    expect(careful.fire('election')).toHaveLength(4)
-    expect([...careful.ctx.timers.keys()]).toEqual(['election'])
-  })
-
   test('the winner tells everyone at once with a no-op of its term', () => {
     const server = newServer()
     const sent = elected(server)
