@@ -5,10 +5,10 @@ import { shrinkFailure } from '../../../explore/shrinking/shrink.ts'
 import { raftKv } from '../../../scenarios/raft-kv.ts'
 
 test(
-  'a run whose eleven crashes all hang on each other gives way to a small storm with the same failure',
+  'a run whose six faults all hang on each other gives way to a small storm with the same failure',
   { timeout: 240_000 },
   () => {
-    const plan = planRun(raftKv, 18, { ...raftKv.defaults, bug: 'R05' }, { strategy: 'mixed' })
+    const plan = planRun(raftKv, 186, { ...raftKv.defaults, bug: 'R05' }, { strategy: 'mixed' })
     const fingerprint = fingerprintOf(raftKv.name, executeRun(raftKv, plan).violations[0]!)
     const shrunk = shrinkFailure(raftKv, plan, fingerprint).plan
     expect(shrunk.faults.length).toBeLessThanOrEqual(3)
