@@ -1,6 +1,6 @@
 import type { Violation } from '../checks/verdict.ts'
 import { confidence } from '../explore/causes/confidence.ts'
-import { type Future, type FutureGroup, type FutureOutcome, type Reroll } from '../explore/causes/futures.ts'
+import type { Future, FutureGroup, FutureOutcome, Reroll } from '../explore/causes/futures.ts'
 import type { Intervention } from '../sim/delivery/forks.ts'
 import type { TraceEvent } from '../sim/events/trace.ts'
 import { interventionWords } from './text/fork-words.ts'
