@@ -46,7 +46,7 @@ export function topologyOf(
 }
 
 /** Choices of a run by their name, the same whatever else is drawn. */
-function chooserOf(seed: number): ScenarioInput['choose'] {
+export function chooserOf(seed: number): ScenarioInput['choose'] {
   const key = seedKey(seed)
   return (name, options) => options[draw(mixText(key, name), 0) % options.length]!
 }

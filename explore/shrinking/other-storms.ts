@@ -2,6 +2,7 @@ import type { Fault } from '../../sim/faults/faults.ts'
 import type { Millis, Random } from '../../sim/machine/machine.ts'
 import { subjectOf } from '../plan/plan-run.ts'
 import type { RunPlan } from '../result.ts'
+import { chooserOf, planOperations } from '../scenario/topology.ts'
 import { drawFaults } from '../strategies/fault-plan.ts'
 import { fewerServers, type Ground } from './moves.ts'
 import { toMicros } from './retime.ts'
@@ -19,8 +20,54 @@ const WHOLE_LENGTH = 0.2
 /** How often its faults are of the failure's own plan, and not drawn anew. */
 const OWN_FAULTS = 0.5
 
+/** How many faults it has at most. */
+const FAULTS_OF_A_STORM = [3, 6, 8] as const
+/** How often a storm that broke the same property in another way is tried again, once there is such a one. */
+const FROM_A_NEAR_MISS = 0.7
+
+/** Small storms in which to look for the failure of a plan. */
+export class Storms {
+  private readonly drawn: RunPlan
+  private readonly ground: Ground
+  private readonly nearMisses: RunPlan[] = []
+  private isWide = false
+
+  constructor(drawn: RunPlan, ground: Ground) {
+    this.drawn = drawn
+    this.ground = ground
+  }
+
+  next(): RunPlan {
+    const { drawn, ground, nearMisses } = this
+    const { random } = ground
+    const fresh = (): RunPlan => otherStorm(drawn, random.pick(FAULTS_OF_A_STORM), ground)
+    if (!this.isWide) return fresh()
+    const isNear = nearMisses.length > 0 && random.chance(FROM_A_NEAR_MISS)
+    return withOtherWorkload(isNear ? random.pick(nearMisses) : fresh(), ground)
+  }
+
+  /** This storm broke the same property in another way. */
+  cameNear(storm: RunPlan): void {
+    this.nearMisses.push(storm)
+  }
+
+  /**
+   * From now on storms meet other workloads, and most of them are near misses: in which way a property breaks hangs on
+   * what clients happen to ask just then, and some ways are rare.
+   */
+  widen(): void {
+    this.isWide = true
+  }
+}
+
+/** What the plan's seed chooses stays, as its cluster is built for that. */
+function withOtherWorkload(plan: RunPlan, { scenario, random }: Ground): RunPlan {
+  const seed = random.integer(1, 0x7fffffff)
+  return { ...plan, operations: planOperations(scenario, seed, plan.settings, chooserOf(plan.seed)) }
+}
+
 /** The plan of a failure, as it was drawn, with at most so many faults of its own or of other storms. */
-export function otherStorm(drawn: RunPlan, mostFaults: number, ground: Ground): RunPlan {
+function otherStorm(drawn: RunPlan, mostFaults: number, ground: Ground): RunPlan {
   const { scenario, result, random } = ground
   const plan = random.chance(0.6) ? (fewerServers(drawn, ground) ?? drawn) : drawn
   const failedMs = result.violations[0]!.atMs

@@ -10,7 +10,7 @@ import { operationCount, type RunPlan, type RunResult, type Shrunk } from '../re
 import type { Scenario } from '../scenario/scenario.ts'
 import { minimize } from './minimize.ts'
 import { earlier, fewOf, type Ground, lastOf, namedOperations, smallerPlan } from './moves.ts'
-import { otherStorm } from './other-storms.ts'
+import { Storms } from './other-storms.ts'
 import { toMicros } from './retime.ts'
 import { simplerFaults } from './simpler.ts'
 import { Smallest, withoutRest } from './smallest.ts'
@@ -46,9 +46,8 @@ const LUCKS_PER_FAULT = 12
 const OTHER_LUCKS = 20
 /** Of the seeds that show a failure, so many are shrunk at most. */
 const MOST_SEEDS = 3
-/** How often it begins again from another storm while more than a few faults are left, and how many such a storm has. */
-const RESTARTS = 3
-const FAULTS_OF_A_STORM = [3, 6, 8] as const
+/** It begins again from another storm once for each of these, while more faults than that are left. */
+const RESTARTS_ABOVE_FAULTS = [3, 3, 3, 6, 6, 6, 6] as const
 
 /**
  * Makes a failure small: faults, operations, nodes, length and luck together, keeping its fingerprint. First it takes
@@ -125,7 +124,16 @@ class Shrinker {
     const before = sizesOf(smallest.plan, smallest.result)
     if (this.original !== smallest.plan) smallest.acceptSimpler(this.original)
     this.reduce()
-    for (let left = RESTARTS; left > 0 && smallest.plan.faults.length > FEW_FAULTS; left--) this.restart()
+    const storms = new Storms(this.drawn.plan, {
+      scenario: this.scenario,
+      result: this.drawn.result,
+      random: this.random,
+    })
+    for (const mostFaults of RESTARTS_ABOVE_FAULTS) {
+      if (smallest.plan.faults.length <= mostFaults) break
+      this.restart(storms)
+      storms.widen()
+    }
     const result = executeRun(this.scenario, smallest.plan, { trace: true })
     return { plan: smallest.plan, result, replays: smallest.replays, before, required: this.required() }
   }
@@ -140,14 +148,15 @@ class Shrinker {
   }
 
   /** Looks for the same failure in a small storm and reduces that; where there is none, goes on with what it has. */
-  private restart(): void {
-    const { scenario, smallest, random, drawn } = this
+  private restart(storms: Storms): void {
+    const { smallest } = this
     const { plan, result } = smallest
-    const ground: Ground = { scenario, result: drawn.result, random }
     this.allowMore(MAX_COST)
     while (!smallest.spent) {
-      const storm = otherStorm(drawn.plan, random.pick(FAULTS_OF_A_STORM), ground)
-      if (smallest.restartFrom({ ...storm, luck: this.luck() })) break
+      const storm = storms.next()
+      const outcome = smallest.restartFrom({ ...storm, luck: this.luck() })
+      if (outcome === 'restarted') break
+      if (outcome === 'near miss') storms.cameNear(storm)
     }
     this.original = smallest.plan
     this.violation = smallest.result.violations[0]!

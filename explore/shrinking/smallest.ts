@@ -90,14 +90,21 @@ export class Smallest {
 
   /**
    * Goes on from this plan, whatever it weighs, where it shows the failure with its faults in the places to which they came.
+   * A near miss breaks the same property in another way.
    */
-  restartFrom(aimed: RunPlan): boolean {
+  restartFrom(aimed: RunPlan): 'restarted' | 'near miss' | 'miss' {
     const first = this.run(aimed)
-    if (first === undefined || !this.shows(first)) return false
+    const violation = first?.violations[0]
+    if (first === undefined || violation === undefined) return 'miss'
+    if (!this.shows(first)) {
+      const { shape } = this.result.violations[0]!
+      return fingerprintOf(this.scenario.name, { ...violation, shape }) === this.fingerprint ? 'near miss' : 'miss'
+    }
     const plan = plainPlan(aimed, first)
     const result = this.showing(plan)
-    if (result !== undefined) this.adopt(plan, result)
-    return result !== undefined
+    if (result === undefined) return 'miss'
+    this.adopt(plan, result)
+    return 'restarted'
   }
 
   private adopt(plan: RunPlan, result: RunResult): void {

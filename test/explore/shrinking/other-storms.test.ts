@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { planRun } from '../../../explore/plan/plan-run.ts'
 import { executeRun, fingerprintOf } from '../../../explore/run/run.ts'
+import { readToken, thinCheckpoints, writeToken } from '../../../explore/run/token.ts'
 import { shrinkFailure } from '../../../explore/shrinking/shrink.ts'
 import { raftKv } from '../../../scenarios/raft-kv.ts'
 
@@ -14,5 +15,31 @@ test(
     expect(shrunk.faults.length).toBeLessThanOrEqual(3)
     expect(shrunk.faults.filter(({ when }) => when !== undefined)).toEqual([])
     expect(fingerprintOf(raftKv.name, executeRun(raftKv, shrunk).violations[0]!)).toBe(fingerprint)
+  },
+)
+
+test(
+  'a rare kind of violation is found again under another workload, and its token holds that',
+  { timeout: 400_000 },
+  () => {
+    const plan = planRun(raftKv, 7, { ...raftKv.defaults, bug: 'R21' })
+    const violation = executeRun(raftKv, plan).violations[0]!
+    expect(violation.shape).toBe('value read and lost again')
+    const fingerprint = fingerprintOf(raftKv.name, violation)
+    const { plan: shrunk, result } = shrinkFailure(raftKv, plan, fingerprint)
+    expect(shrunk.faults.length).toBeLessThanOrEqual(6)
+    const { traceHash } = result
+    const content = {
+      scenario: raftKv.name,
+      seed: 7,
+      plan: shrunk,
+      code: '0000000',
+      traceHash,
+      checkpoints: thinCheckpoints(result.checkpoints),
+      fingerprint,
+    }
+    const replayed = executeRun(raftKv, readToken(raftKv, writeToken(raftKv, content)).plan)
+    expect(replayed.traceHash).toBe(traceHash)
+    expect(fingerprintOf(raftKv.name, replayed.violations[0]!)).toBe(fingerprint)
   },
 )
