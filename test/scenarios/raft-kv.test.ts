@@ -4,7 +4,8 @@ import { planRun } from '../../explore/plan/plan-run.ts'
 import { raftKv } from '../../scenarios/raft-kv.ts'
 import { calmRun } from './support/calm-run.ts'
 
-const SEEDS = Array.from({ length: 40 }, (_, seed) => seed + 1)
+// The median of a few dozen runs is off by twenty operations either way.
+const SEEDS = Array.from({ length: 300 }, (_, seed) => seed + 1)
 
 describe('raft-kv', () => {
   test('holds, whatever goes wrong, and most operations end ok (RK-1, RK-2)', () => {
