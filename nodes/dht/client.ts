@@ -40,7 +40,7 @@ export interface DhtClientConfiguration {
   readonly pauseMs?: Millis
   /** True where it reads and writes also what was due long ago, as slow clients of a real run do. */
   readonly catchesUp?: boolean
-  /** When the workload is over, in the time of the experiment: also for a client that a crash has set back. */
+  /** When the last operation is due, in the time of the experiment; none begins more than `LATE_MS` after that. */
   readonly endsAtMs?: Millis
 }
 
