@@ -1,4 +1,5 @@
 import { raftAbstraction } from '../nodes/raft/properties/abstraction.ts'
+import { extended } from '../sim/machine/records.ts'
 import type { MembersChange } from '../sim/faults/faults.ts'
 import type { NodeId, PlainData, Random } from '../sim/machine/machine.ts'
 import { linearizable } from '../checks/linearizability/linearizable.ts'
@@ -199,7 +200,7 @@ function server(id: string, configuration: RaftServerConfiguration<Dictionary>):
     role: 'server',
     machine: () => raftServer(configuration),
     upgraded: () =>
-      raftServer({ ...configuration, maxEntriesPerMessage: 8, heartbeatMs: 0.8 * configuration.heartbeatMs! }),
+      raftServer(extended(configuration, { maxEntriesPerMessage: 8, heartbeatMs: 0.8 * configuration.heartbeatMs! })),
     disk: formatServer(id),
   }
 }

@@ -1,4 +1,5 @@
 import type { Fault } from './faults/faults.ts'
+import { extended } from './machine/records.ts'
 import type { Fork } from './delivery/forks.ts'
 import type { Millis, NodeId } from './machine/machine.ts'
 import type { NetworkOptions } from './network/network.ts'
@@ -47,7 +48,7 @@ export type GivenWorldOptions = Omit<WorldOptions, 'network'> & { readonly netwo
 
 export function networkOf({ network = {} }: GivenWorldOptions): NetworkOptions {
   const { latencyMs = [1, 10], loss = 0, duplication = 0 } = network
-  return { ...network, latencyMs, loss, duplication }
+  return extended(network, { latencyMs, loss, duplication })
 }
 
 export function completed(given: GivenWorldOptions): WorldOptions {

@@ -1,4 +1,5 @@
 import type { FaultKind } from '../../sim/faults/faults.ts'
+import { extended } from '../../sim/machine/records.ts'
 import { randomStream } from '../../sim/random/random.ts'
 import { checkScenario } from '../scenario/checked-scenario.ts'
 import { drawFaults } from '../strategies/fault-plan.ts'
@@ -70,11 +71,11 @@ function freshRecipe(scenario: Scenario, seed: number, settings: Settings, choic
   const scale = random.pick(LATENCY_SCALES)
   const subject = { nodes, menu, calmAtMs: calmAt(scenario, settings), nemesis: choice.nemesis }
   const { faults, anyOrder } = drawFaults(seed, subject, choice.strategy)
-  const network = { ...farther(scenario.network, scale), loss, duplication }
+  const network = extended(farther(scenario.network, scale), { loss, duplication })
   return {
     seed,
     luck: seed,
-    network: anyOrder ? { ...network, anyOrder } : network,
+    network: anyOrder ? extended(network, { anyOrder }) : network,
     syncMs: random.pick(SYNC_MS),
     faults,
   }

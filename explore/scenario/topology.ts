@@ -1,4 +1,5 @@
 import type { Random } from '../../sim/machine/machine.ts'
+import { extended } from '../../sim/machine/records.ts'
 import { draw, mixText, seedKey } from '../../sim/random/mix.ts'
 import { atOnce } from '../../sim/machine/promise.ts'
 import { randomStream } from '../../sim/random/random.ts'
@@ -58,5 +59,5 @@ export function subjectOf(
   settings: Settings,
 ): { readonly nodes: readonly NodeSpec[]; readonly menu: FaultMenu } {
   const { nodes, faults } = topologyOf(scenario, seed, settings, [])
-  return { nodes, menu: { ...scenario.faults, ...faults } }
+  return { nodes, menu: extended(scenario.faults, faults ?? {}) }
 }

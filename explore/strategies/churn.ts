@@ -1,4 +1,5 @@
 import { NOTED } from '../../sim/faults/faults.ts'
+import { extended } from '../../sim/machine/records.ts'
 import type { Millis, NodeId, Random } from '../../sim/machine/machine.ts'
 import { Draft, sample, toMicros, type Unnumbered } from '../faults/draft.ts'
 import { DRAW } from '../faults/draw-faults.ts'
@@ -42,7 +43,7 @@ export const churn: Strategy = {
     const strike = (atMs: Millis, occurrence: { readonly occurrence?: number }): void => {
       const blow = random.pick(chosen).draw(draft, random)
       const spares = 'node' in blow ? { spares: [...draft.untrusted] } : {}
-      draft.entries.push({ ...blow, atMs, when: { note: leads, ...occurrence, ...spares } })
+      draft.entries.push(extended(blow, { atMs, when: { note: leads, ...occurrence, ...spares } }))
     }
     if (random.chance(CUT_FOR_GOOD)) draft.entries.push(...cutsForGood(draft, random))
     const times = Array.from({ length: TIMED_BLOWS }, () => draft.at())

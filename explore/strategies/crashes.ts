@@ -1,4 +1,5 @@
 import { FILE_RENAMED, type Moment, NOTED } from '../../sim/faults/faults.ts'
+import { extended } from '../../sim/machine/records.ts'
 import type { Millis, NodeId, Random } from '../../sim/machine/machine.ts'
 import { Draft, sample, toMicros, type Unnumbered } from '../faults/draft.ts'
 import { DRAW } from '../faults/draw-faults.ts'
@@ -74,7 +75,7 @@ function crashAt(draft: Draft, when: Moment, kind: (typeof CRASHES)[number], ran
   const atMs = toMicros(random.pick(AFTER_MS) * random.float())
   const spares = [...draft.untrusted]
   if (!random.chance(ALL_AT_ONCE)) {
-    const crash = crashOf(NOTED, atMs, kind, { ...when, spares }, random)
+    const crash = crashOf(NOTED, atMs, kind, extended(when, { spares }), random)
     return [random.chance(DISK_LOST) ? withoutDisk(draft, crash, when) : crash]
   }
   return draft.servers
@@ -88,7 +89,7 @@ function withoutDisk(draft: Draft, crash: Unnumbered, when: Moment): Unnumbered 
   const role = subject.nodes.find(({ id }) => id === servers[0])?.role
   if (role === undefined || subject.menu.emptyDiskRoles?.includes(role) !== true) return crash
   const spares = servers.filter((id) => !expendable.includes(id) || untrusted.has(id))
-  return { ...crash, disk: 'empty', when: { ...when, spares } } as Unnumbered
+  return extended(crash, { disk: 'empty', when: extended(when, { spares }) }) as Unnumbered
 }
 
 function crashOf(node: NodeId, atMs: Millis, kind: (typeof CRASHES)[number], when: Moment, random: Random): Unnumbered {

@@ -1,4 +1,5 @@
 import { type Moment, NOTED } from '../../sim/faults/faults.ts'
+import { extended } from '../../sim/machine/records.ts'
 import type { NodeId, Random } from '../../sim/machine/machine.ts'
 import { type Aim, Draft, type PlanSubject, sample, toMicros, type Unnumbered } from '../faults/draft.ts'
 import { DRAW } from '../faults/draw-faults.ts'
@@ -83,7 +84,7 @@ function successive(focus: readonly string[], random: Random): () => Moment {
 }
 
 function atMoment(draft: Draft, entry: Unnumbered, moment: Moment, random: Random): Unnumbered {
-  const waiting = { ...entry, atMs: toMicros(random.pick(DELAYS_MS) * random.float()), when: moment }
+  const waiting = extended(entry, { atMs: toMicros(random.pick(DELAYS_MS) * random.float()), when: moment })
   return random.chance(AT_THE_NODE) ? aimed(draft, waiting, moment, random) : waiting
 }
 
@@ -94,16 +95,16 @@ function aimed(draft: Draft, plain: Unnumbered, moment: Moment, random: Random):
     if (!servers.includes(plain.node)) return plain
     // It may be any server: one whose disk lied must not come back, and none may lose its disk.
     const { disk: _disk, ...rest } = plain as typeof plain & { readonly disk?: unknown }
-    return { ...rest, node: NOTED, when: { ...moment, spares: [...draft.untrusted] } } as Unnumbered
+    return extended(rest, { node: NOTED, when: extended(moment, { spares: [...draft.untrusted] }) }) as Unnumbered
   }
-  const entry = { ...plain, when: moment }
+  const entry = extended(plain, { when: moment })
   switch (entry.kind) {
     case 'partition':
-      return { ...entry, groups: sides(entry.groups, servers, others, random) }
+      return extended(entry, { groups: sides(entry.groups, servers, others, random) })
     case 'one-way-partition':
       return random.chance(0.5)
-        ? { ...entry, from: [NOTED], to: [...servers, ...others] }
-        : { ...entry, from: [...servers, ...others], to: [NOTED] }
+        ? extended(entry, { from: [NOTED], to: [...servers, ...others] })
+        : extended(entry, { from: [...servers, ...others], to: [NOTED] })
     case 'spawn':
     case 'lost-message':
     case 'doubled-message':
@@ -113,7 +114,7 @@ function aimed(draft: Draft, plain: Unnumbered, moment: Moment, random: Random):
     default: {
       const { from: _from, to: _to, ...rest } = entry
       const side = random.chance(0.5) ? { from: [NOTED] } : { to: [NOTED] }
-      return { ...rest, ...side } as Unnumbered
+      return extended(rest, side) as Unnumbered
     }
   }
 }

@@ -1,4 +1,5 @@
 import { type FaultKind, type Moment, NOTED } from '../../../sim/faults/faults.ts'
+import { extended } from '../../../sim/machine/records.ts'
 import type { Millis, NodeId } from '../../../sim/machine/machine.ts'
 import { type Aim, Draft, type PlanSubject, toMicros } from '../../faults/draft.ts'
 import { DRAW } from '../../faults/draw-faults.ts'
@@ -33,7 +34,12 @@ export const pairs: Strategy = {
     if (offered.length === 0) return moments.faults(random, subject)
     const kinds = offeredKinds(subject)
     // Nothing in the draft takes a server for good, so that any may be the one that is lost in the end.
-    const draft = new Draft(random, { ...subject, menu: { ...subject.menu, lostForGood: 0 } }, new Set(kinds), AIM)
+    const draft = new Draft(
+      random,
+      extended(subject, { menu: extended(subject.menu, { lostForGood: 0 }) }),
+      new Set(kinds),
+      AIM,
+    )
     for (let left = random.pick(OTHERS); left > 0; left--) DRAW[random.pick(kinds)](draft)
     drawEpisodes(draft, offered)
     for (const { share, faults } of allowed(BACKDROPS, subject))
@@ -61,7 +67,7 @@ function drawEpisodes(draft: Draft, offered: readonly Pair[]): void {
   const strike = (node: NodeId, atMs: Millis, when?: Moment): void => {
     const forMs = toMicros(random.pick(LASTS_MS) * (0.7 + 0.6 * random.float()))
     for (const fault of random.pick(offered).faults({ draft, random, node, atMs, forMs }))
-      if (fault.atMs < subject.calmAtMs) draft.entries.push(when === undefined ? fault : { ...fault, when })
+      if (fault.atMs < subject.calmAtMs) draft.entries.push(when === undefined ? fault : extended(fault, { when }))
   }
   let leaders = 0
   for (let left = random.pick(EPISODES); left > 0; left--) {

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../sim/machine/machine.ts'
-import { withAddresses } from '../messages/addresses.ts'
+import { extended } from '../../../sim/machine/records.ts'
 import { introduceUnknown } from '../state/introductions.ts'
 import { startElection } from './election.ts'
 import { lastIndex, lastTerm } from '../state/log.ts'
@@ -50,9 +50,11 @@ export function onPreVote(raft: Raft, from: NodeId, message: PreVote): void {
   if (!granted) state.preVotesRefused++
   const { addresses, servers } = state.configuration
   const term = granted ? message.term : state.term
+  let reply: PreVoteReply = { type: 'PreVoteReply', term, granted }
+  if (addresses !== undefined) reply = extended(reply, { addresses })
   // A release that does not know the field drops the message. So members never get it: they need the answer.
-  const leader = !servers.includes(from) && hearsLeader(raft) ? { leader: state.leaderId! } : {}
-  ctx.send(from, { type: 'PreVoteReply', term, granted, ...withAddresses(addresses), ...leader })
+  if (!servers.includes(from) && hearsLeader(raft)) reply = extended(reply, { leader: state.leaderId! })
+  ctx.send(from, reply)
 }
 
 /** A refusal may tell of a later term, which is taken over, so that the next attempt is for one that can be won. */

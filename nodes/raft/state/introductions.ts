@@ -13,7 +13,8 @@ export function introduceAdded(ctx: RaftContext, now: Configuration, before: Con
 
 /** What people have written down of a server goes before what was heard of it some time. */
 export function introduceUnknown({ ctx, known }: Raft, addresses: Addresses | undefined): void {
-  for (const [id, address] of Object.entries(addresses ?? {})) {
+  if (addresses === undefined) return
+  for (const [id, address] of Object.entries(addresses)) {
     if (address !== null && id !== ctx.self && !known.includes(id)) ctx.introduce(id, address)
   }
 }
