@@ -2,6 +2,7 @@ import type { Fault } from './faults/faults.ts'
 import type { Millis, NodeId } from './machine/machine.ts'
 import type { EventQueue } from './events/event-queue.ts'
 import { draw, mix } from './random/mix.ts'
+import { type Link, linksBetween, linksOf, partitionName } from './faults/links.ts'
 import { cameAbout, Moments } from './faults/moments.ts'
 import type { Network } from './network/network.ts'
 import type { RestartPolicy, SimulatedNode, NodeSpec } from './node/node.ts'
@@ -59,10 +60,12 @@ export class FaultDriver {
   private readonly calmAtMs: Millis
   private readonly active = new Set<Fault>()
   /** The links that each partition under way has closed: only those does its end open. */
-  private readonly cuts = new Map<Fault, readonly (readonly [SimulatedNode, SimulatedNode])[]>()
+  private readonly cuts = new Map<Fault, readonly Link[]>()
   private readonly moments: Moments
   /** The faults that waited for a moment and met it, as they came about. */
   readonly cameAbout: Fault[] = []
+  /** True once the whole plan is known to name no strangers. */
+  private knowsPlan = false
   private nextInjected = 1_000_000
   /** Tells whether other runs have a node of this name: a fault that names it hits nobody here, which is no mistake. */
   private isElsewhere: (id: NodeId) => boolean = (id) => this.isSpawned(id)
@@ -79,6 +82,7 @@ export class FaultDriver {
   refuseStrangers(isElsewhere: (id: NodeId) => boolean): void {
     this.isElsewhere = isElsewhere
     for (const fault of this.plan) this.mustKnow(fault)
+    this.knowsPlan = true
   }
 
   private mustKnow(fault: Fault): void {
@@ -115,14 +119,14 @@ export class FaultDriver {
   }
 
   inject(fault: Omit<Fault, 'id' | 'atMs'>): void {
-    this.begin({ ...fault, id: this.nextInjected++, atMs: this.host.nowUs / 1000 } as Fault)
+    this.begin({ ...fault, id: this.nextInjected++, atMs: this.host.nowUs / 1000 } as Fault, false)
   }
 
   /** Event of kind `fault`. */
-  begin(planned: Fault): void {
+  begin(planned: Fault, isKnown = this.knowsPlan): void {
     const fault = planned.when === undefined ? planned : this.aimed(planned)
     if (fault === undefined) return
-    this.mustKnow(fault)
+    if (!isKnown) this.mustKnow(fault)
     const node = 'node' in fault ? this.host.find(fault.node) : undefined
     if ('node' in fault && node === undefined) return
     this.host.record(Kind.fault, node, undefined, fault.kind, 0, fault.id, 0, fault, { fault: fault.id })
@@ -311,46 +315,23 @@ export class FaultDriver {
   }
 
   private cut(fault: Of<'partition' | 'one-way-partition'>): void {
-    const groupsOf = fault.kind === 'partition' ? groupsByNode(fault) : undefined
-    const cuts = [...this.pairs(fault.kind === 'partition' ? {} : fault)].filter(([from, to]) => {
-      if (groupsOf === undefined) return true
-      const [mine, theirs] = [groupsOf.get(from.id), groupsOf.get(to.id)]
-      return mine !== undefined && theirs !== undefined && ![...mine].some((group) => theirs.has(group))
-    })
-    for (const [from, to] of cuts) this.host.network.close(from.index, to.index, 1)
+    const { nodes } = this.host
+    const cuts = fault.kind === 'partition' ? linksBetween(nodes, fault.groups) : linksOf(nodes, fault)
+    for (const { from, to } of cuts) this.host.network.close(from.index, to.index, 1)
     this.cuts.set(fault, cuts)
-    if (cuts.length > 0) this.host.count(groupsOf === undefined ? fault.kind : this.partitionName(groupsOf))
+    if (cuts.length > 0) this.host.count(fault.kind === 'partition' ? partitionName(nodes, fault.groups) : fault.kind)
   }
 
   private mend(fault: Fault): void {
-    for (const [from, to] of this.cuts.get(fault) ?? []) this.host.network.close(from.index, to.index, -1)
+    for (const { from, to } of this.cuts.get(fault) ?? []) this.host.network.close(from.index, to.index, -1)
     this.cuts.delete(fault)
-  }
-
-  /** A bridge has a node in two groups; a partial partition leaves nodes out of all. */
-  private partitionName(groupsOf: ReadonlyMap<NodeId, ReadonlySet<number>>): string {
-    if ([...groupsOf.values()].some((groups) => groups.size > 1)) return 'bridge'
-    const servers = this.host.nodes.filter(({ role }) => role === this.host.nodes[0]!.role)
-    return servers.some(({ id }) => !groupsOf.has(id)) ? 'partial-partition' : 'partition'
   }
 
   private reset(fault: Of<'stream-reset'>): void {
     const { streams, kernels } = this.host
-    for (const [from, to] of this.pairs(fault)) {
+    for (const { from, to } of linksOf(this.host.nodes, fault)) {
       if (streams.reset(from, to)) this.host.count(fault.kind)
       if (kernels.connections.reset(from, to)) this.host.count(fault.kind)
-    }
-  }
-
-  private *pairs(fault: {
-    readonly from?: readonly NodeId[]
-    readonly to?: readonly NodeId[]
-  }): Generator<[SimulatedNode, SimulatedNode]> {
-    for (const from of this.host.nodes) {
-      if (fault.from !== undefined && !fault.from.includes(from.id)) continue
-      for (const to of this.host.nodes) {
-        if (from !== to && (fault.to === undefined || fault.to.includes(to.id))) yield [from, to]
-      }
     }
   }
 
@@ -365,12 +346,4 @@ export class FaultDriver {
     let drawn = 0
     return (count) => draw(mix(this.host.seed, fault), drawn++) % count
   }
-}
-
-function groupsByNode(fault: Of<'partition'>): ReadonlyMap<NodeId, ReadonlySet<number>> {
-  const groupsOf = new Map<NodeId, Set<number>>()
-  for (const [group, members] of fault.groups.entries()) {
-    for (const id of members) groupsOf.set(id, (groupsOf.get(id) ?? new Set()).add(group))
-  }
-  return groupsOf
 }

@@ -1,6 +1,8 @@
 import { type Fault, NOTED } from './faults.ts'
 import type { Millis, NodeId } from '../machine/machine.ts'
 
+const NONE: readonly Fault[] = []
+
 /** Keeps account of the notes that faults of a plan wait for, or are aimed by. */
 export class Moments {
   private readonly waiting = new Map<string, Map<number, Fault[]>>()
@@ -21,7 +23,7 @@ export class Moments {
 
   /** A node wrote a note: the faults that waited for it. */
   noted(node: NodeId, note: string): readonly Fault[] {
-    if (!this.known.has(note)) return []
+    if (this.known.size === 0 || !this.known.has(note)) return NONE
     const occurrence = (this.written.get(note) ?? 0) + 1
     this.written.set(note, occurrence)
     this.lastWriter.set(note, node)
@@ -29,7 +31,7 @@ export class Moments {
       this.waiting
         .get(note)
         ?.get(occurrence)
-        ?.filter(({ when }) => when!.spares?.includes(node) !== true) ?? []
+        ?.filter(({ when }) => when!.spares?.includes(node) !== true) ?? NONE
     )
   }
 

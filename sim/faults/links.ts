@@ -1,0 +1,51 @@
+import type { NodeId } from '../machine/machine.ts'
+import type { SimulatedNode } from '../node/node.ts'
+
+export interface Link {
+  readonly from: SimulatedNode
+  readonly to: SimulatedNode
+}
+
+type Groups = readonly (readonly NodeId[])[]
+
+/** The links that a fault names: from everyone, and to everyone, unless it says otherwise. */
+export function linksOf(
+  nodes: readonly SimulatedNode[],
+  named: { readonly from?: readonly NodeId[]; readonly to?: readonly NodeId[] },
+): readonly Link[] {
+  const links: Link[] = []
+  const receivers = among(nodes, named.to)
+  for (const from of among(nodes, named.from)) for (const to of receivers) if (from !== to) links.push({ from, to })
+  return links
+}
+
+function among(nodes: readonly SimulatedNode[], ids: readonly NodeId[] | undefined): readonly SimulatedNode[] {
+  return ids === undefined ? nodes : nodes.filter(({ id }) => ids.includes(id))
+}
+
+/** The links that a partition cuts: of nodes that are each in a group, and in none together. */
+export function linksBetween(nodes: readonly SimulatedNode[], groups: Groups): readonly Link[] {
+  const links: Link[] = []
+  const groupsOf = nodes.map(({ id }) => groupsWith(id, groups))
+  for (const from of nodes) {
+    const mine = groupsOf[from.index]!
+    if (mine.length === 0) continue
+    for (const to of nodes) {
+      const theirs = groupsOf[to.index]!
+      if (theirs.length > 0 && !theirs.some((group) => mine.includes(group))) links.push({ from, to })
+    }
+  }
+  return links
+}
+
+/** A bridge has a node in two groups; a partial partition leaves nodes out of all. */
+export function partitionName(nodes: readonly SimulatedNode[], groups: Groups): string {
+  if (groups.some((group) => group.some((id) => groupsWith(id, groups).length > 1))) return 'bridge'
+  const isLeftOut = ({ id, role }: SimulatedNode): boolean =>
+    role === nodes[0]!.role && groupsWith(id, groups).length === 0
+  return nodes.some(isLeftOut) ? 'partial-partition' : 'partition'
+}
+
+function groupsWith(id: NodeId, groups: Groups): Groups {
+  return groups.filter((group) => group.includes(id))
+}
