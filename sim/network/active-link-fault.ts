@@ -1,4 +1,5 @@
 import type { Delay, Fault } from '../faults/faults.ts'
+import type { Endpoint } from './endpoint.ts'
 
 /** Of all faults of links those that hit single messages; a partition closes a link for all. */
 export type DrawnLinkFault = Extract<
@@ -16,6 +17,8 @@ export interface ActiveLinkFault {
   readonly id: number
   readonly from: readonly string[] | undefined
   readonly to: readonly string[] | undefined
+  /** By the index of a node, as far as was asked: whether it is among the senders, and among the receivers. */
+  readonly ends: number[]
   /** What it is counted as. */
   readonly effect: string
   /** Which messages it hits; 0 where that is not left to chance. */
@@ -37,6 +40,7 @@ export function inForce(fault: DrawnLinkFault): ActiveLinkFault {
     id,
     from,
     to,
+    ends: [],
     effect: kind === 'delay' ? `delay-${fault.delay.shape}` : kind,
     probability: 'probability' in fault ? fault.probability : 0,
     delay: kind === 'delay' ? fault.delay : NO_DELAY,
@@ -47,6 +51,20 @@ export function inForce(fault: DrawnLinkFault): ActiveLinkFault {
 }
 
 /** True where the fault concerns what goes from one node to the other. */
-export function touches({ from, to }: ActiveLinkFault, sender: string, receiver: string): boolean {
-  return (from === undefined || from.includes(sender)) && (to === undefined || to.includes(receiver))
+export function touches(fault: ActiveLinkFault, sender: Endpoint, receiver: Endpoint): boolean {
+  return (endsOf(fault, sender) & SENDS) !== 0 && (endsOf(fault, receiver) & RECEIVES) !== 0
+}
+
+const UNKNOWN = -1
+const SENDS = 1
+const RECEIVES = 2
+
+function endsOf(fault: ActiveLinkFault, node: Endpoint): number {
+  const known = node.index < fault.ends.length ? fault.ends[node.index]! : UNKNOWN
+  return known === UNKNOWN ? lookUp(fault, node) : known
+}
+
+function lookUp({ from, to, ends }: ActiveLinkFault, { id, index }: Endpoint): number {
+  while (ends.length <= index) ends.push(UNKNOWN)
+  return (ends[index] = (from?.includes(id) === false ? 0 : SENDS) | (to?.includes(id) === false ? 0 : RECEIVES))
 }

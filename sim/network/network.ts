@@ -137,7 +137,7 @@ export class Network {
             occurrence,
           }
     this.meetTrouble(from, to, type, message, nowUs, luck)
-    this.meetEffects(key, occurrence)
+    if (!this.messageEffects.isEmpty) this.meetEffects(key, occurrence)
     return !this.lost && !this.corrupt && !this.clogged && this.copyAtUs < 0
   }
 
@@ -159,7 +159,7 @@ export class Network {
   private meetFaults(from: Endpoint, to: Endpoint, type: TypeInfo, message: Tagged, nowUs: number, luck: number): void {
     let isNarrow = false
     for (const active of this.active) {
-      if (!touches(active, from.id, to.id)) continue
+      if (!touches(active, from, to)) continue
       const { kind, id, probability } = active
       const own = mix(luck, id)
       const hit = draw(own, 0) * UNIT < probability
@@ -259,7 +259,7 @@ export class Network {
     const plainUs = this.latencyUs(from, to, luck)
     let latencyUs = plainUs
     for (const active of this.active) {
-      if (!touches(active, from.id, to.id)) continue
+      if (!touches(active, from, to)) continue
       const { kind, delay, id, probability } = active
       const own = mix(luck, id)
       const hit = draw(own, 0) * UNIT < probability
@@ -305,7 +305,7 @@ export class Network {
   /** True where a clog holds back what goes from one node to the other. */
   isClogged(from: Endpoint, to: Endpoint): boolean {
     if (this.clogs === 0) return false
-    return this.active.some((active) => active.kind === 'clog' && touches(active, from.id, to.id))
+    return this.active.some((active) => active.kind === 'clog' && touches(active, from, to))
   }
 
   /** True where nothing passes from one node to the other. */
@@ -354,7 +354,7 @@ export class Network {
   narrowest(from: Endpoint, to: Endpoint): number {
     let narrowest = Infinity
     for (const active of this.active) {
-      if (active.kind === 'bandwidth' && touches(active, from.id, to.id))
+      if (active.kind === 'bandwidth' && touches(active, from, to))
         narrowest = Math.min(narrowest, active.bytesPerSecond)
     }
     return narrowest
