@@ -109,6 +109,8 @@ export class SimulatedNode implements Endpoint {
   state: unknown
   context: unknown
   timers = new Map<string, ArmedTimer>()
+  /** Of those with a name. Most nodes arm the same one again and again. */
+  lastArmed: ArmedTimer | undefined
   /** What it said and what waits behind the sync under way. */
   backlog: Output[] = []
   syncing = false

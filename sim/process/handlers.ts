@@ -2,7 +2,7 @@ import type { AnyMachine, PlainData, Tagged } from '../machine/machine.ts'
 import { hashPlain } from '../encoding/hash.ts'
 import { orTooDeep } from '../encoding/nesting.ts'
 import type { TypeInfo } from '../network/network.ts'
-import type { SimulatedNode } from '../node/node.ts'
+import type { ArmedTimer, SimulatedNode } from '../node/node.ts'
 import { refusePromise } from '../machine/promise.ts'
 import type { TraceHash } from '../events/run-record.ts'
 import { Kind } from '../events/trace.ts'
@@ -16,7 +16,7 @@ export interface HandlerHost {
   record(
     kind: number,
     node: SimulatedNode,
-    peer: SimulatedNode,
+    peer: SimulatedNode | undefined,
     label: string,
     labelNumber: number,
     number: number,
@@ -77,6 +77,23 @@ export class Handlers {
     }
     if (returned !== undefined) refusePromise(returned, 'onMessage', node.id)
     this.finish(node, threw, thrown)
+  }
+
+  /** A timer has come: its node handles it. */
+  wake(node: SimulatedNode, { timer, key, label, cause }: ArmedTimer): void {
+    this.host.record(Kind.timer, node, undefined, key, label, 0, cause, timer)
+    this.handling = node
+    let returned: unknown
+    try {
+      const machine = node.machine!
+      if (machine.onTimer === undefined) throw new TypeError(`the timer ${key} has come, and there is no onTimer`)
+      returned = machine.onTimer(node.state, node.context, timer)
+    } catch (error) {
+      this.finish(node, true, error)
+      return
+    }
+    if (returned !== undefined) refusePromise(returned, 'onTimer', node.id)
+    this.finish(node, false, undefined)
   }
 
   peerChanged(node: SimulatedNode, peer: SimulatedNode, status: 'up' | 'down'): void {

@@ -110,6 +110,7 @@ export class Processes {
     node.incarnation++
     node.luck = mix(mix(mix(this.host.seed, node.key), request.cause), node.recoveryCrashes)
     node.timers = new Map()
+    node.lastArmed = undefined
     node.backlog = []
     node.syncing = false
     node.syncCount = 0

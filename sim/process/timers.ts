@@ -1,27 +1,15 @@
-import type { AnyMachine, Millis, TimerName } from '../machine/machine.ts'
+import type { Millis, TimerName } from '../machine/machine.ts'
 import type { EventQueue } from '../events/event-queue.ts'
-import type { Handler } from './handlers.ts'
 import { mixText } from '../random/mix.ts'
 import type { ArmedTimer, SimulatedNode } from '../node/node.ts'
 import { drawnDelayUs, timerKey, toUs } from '../encoding/timer-key.ts'
-import { Kind } from '../events/trace.ts'
 
 /** What timers need of the world. */
 export interface TimerHost {
   readonly nowUs: number
   readonly queue: EventQueue
   readonly hash: { readonly events: number }
-  record(
-    kind: number,
-    node: SimulatedNode,
-    peer: undefined,
-    label: string,
-    labelNumber: number,
-    number: number,
-    cause: number,
-    body: unknown,
-  ): number
-  handle(node: SimulatedNode, handler: Handler, name?: keyof AnyMachine): void
+  readonly handlers: { wake(node: SimulatedNode, armed: ArmedTimer): void }
 }
 
 /** The timers of all nodes. Arming one anew for later costs nothing: the event that waits for it finds the new time. */
@@ -34,7 +22,7 @@ export class Timers {
 
   /** Returns when it fires, in the world's microseconds. */
   set(node: SimulatedNode, timer: TimerName, after: Millis | readonly [Millis, Millis]): number {
-    const armed = this.armedOf(node, timer)
+    const armed = typeof timer === 'string' ? this.named(node, timer) : this.armedOf(node, timer)
     const localUs = typeof after === 'number' ? toUs(after) : drawnDelayUs(after, luckOf(node, armed), armed.draws++)
     armed.timer = timer
     armed.deadlineUs = this.host.nowUs + node.clock.worldDurationUs(localUs)
@@ -82,13 +70,12 @@ export class Timers {
     if (typeof armed.timer !== 'string') node.timers.delete(armed.key)
     if (armed.deadlineUs < 0) return
     armed.deadlineUs = -1
-    const { timer } = armed
-    this.host.record(Kind.timer, node, undefined, armed.key, armed.label, 0, armed.cause, timer)
-    const handler: Handler = (machine, context) => {
-      if (machine.onTimer === undefined) throw new TypeError(`the timer ${armed.key} has come, and there is no onTimer`)
-      return machine.onTimer(node.state, context, timer)
-    }
-    this.host.handle(node, handler, 'onTimer')
+    this.host.handlers.wake(node, armed)
+  }
+
+  private named(node: SimulatedNode, name: string): ArmedTimer {
+    const last = node.lastArmed
+    return last?.timer === name ? last : (node.lastArmed = this.armedOf(node, name))
   }
 
   /** Made where there is none yet. */
