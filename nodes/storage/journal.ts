@@ -1,6 +1,6 @@
 import type { AnyPlainData, Disk, PlainData } from '../../sim/machine/machine.ts'
 import { crc32 } from '../../sim/encoding/checksum.ts'
-import { decodePlain, encodeForNow } from '../../sim/encoding/encoding.ts'
+import { decodeBetween, encodeForNow } from '../../sim/encoding/encoding.ts'
 import { slabCopy } from '../../sim/encoding/slab.ts'
 
 /**
@@ -17,7 +17,8 @@ import { slabCopy } from '../../sim/encoding/slab.ts'
 /** Length of the data, place of the record, bytes not synced before it, checksum: four bytes each, big-endian. */
 const HEADER_BYTES = 16
 
-const FIRST_IMAGE_BYTES = 512
+/** Where images are put together, unless they are larger. */
+const scratch = new Uint8Array(16_384)
 
 /** A journal that is open: plain data, to be kept in a machine's state. Lengths in bytes. */
 export interface Journal {
@@ -92,7 +93,13 @@ export function syncJournal(journal: Journal, disk: Disk): void {
  * take `offset` bytes, the part of such an image that follows them.
  */
 export function journalImage(records: readonly AnyPlainData[], offset = 0): Uint8Array {
-  let image: Uint8Array = new Uint8Array(FIRST_IMAGE_BYTES)
+  const image = journalImageForNow(records, offset)
+  return image.buffer === scratch.buffer ? image.slice() : image
+}
+
+/** The same, in bytes that hold only until the next image is made: for whoever copies them at once, as a disk does. */
+export function journalImageForNow(records: readonly AnyPlainData[], offset: number): Uint8Array {
+  let image: Uint8Array = scratch
   let length = 0
   for (const record of records) {
     const bytes = withHeader(encodedForNow(record), offset + length, offset + length)
@@ -126,7 +133,7 @@ export function recoverJournal(disk: Disk, path: string, isWhole = isWholeRecord
     const next = end + HEADER_BYTES + view.getUint32(end)
     offsets.push(end)
     durableLength = Math.max(durableLength, end - view.getUint32(end + 8))
-    records.push(decodePlain(bytes.subarray(end + HEADER_BYTES, next)))
+    records.push(decodeBetween(bytes, end + HEADER_BYTES, next))
     end = next
   }
   const cutBytes = bytes.length - end
@@ -160,7 +167,7 @@ export function recordAt(bytes: Uint8Array, offset: number, path: string): Plain
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
   if (!isWholeRecord(bytes, view, offset)) throw new JournalDamaged(path, offset)
   const start = offset + HEADER_BYTES
-  return decodePlain(bytes.subarray(start, start + view.getUint32(offset)))
+  return decodeBetween(bytes, start, start + view.getUint32(offset))
 }
 
 /** In bytes that hold until the next record is encoded. */

@@ -1,6 +1,7 @@
 import type { PlainData } from '../../sim/machine/machine.ts'
 import { crc32 } from '../../sim/encoding/checksum.ts'
 import { encodeEntries, encodeHead, encodePlain } from '../../sim/encoding/encoding.ts'
+import { slabBytes } from '../../sim/encoding/slab.ts'
 import { HEADER_BYTES } from './atomic-file.ts'
 
 /** Entries that follow each other in the file, behind what comes before them. */
@@ -90,8 +91,8 @@ function add(image: SlicedImage, piece: Uint8Array): void {
 export function joinSlice(image: SlicedImage, sliceBytes: number): Uint8Array {
   const from = image.joinedBytes
   if (image.bytes === null) {
-    image.bytes = new Uint8Array(HEADER_BYTES + image.length)
-    new DataView(image.bytes.buffer).setUint32(0, image.checksum)
+    image.bytes = slabBytes(HEADER_BYTES + image.length)
+    new DataView(image.bytes.buffer, image.bytes.byteOffset).setUint32(0, image.checksum)
     image.joinedBytes = HEADER_BYTES
   }
   while (image.joinedPieces < image.pieces.length && image.joinedBytes - from < sliceBytes) {

@@ -35,9 +35,14 @@ export class DecodeError extends Error {
 
 /** Decodes what `encodePlain` gave. Throws a {@link DecodeError} for anything else, bytes left over included. */
 export function decodePlain(bytes: Uint8Array): PlainData {
-  const reader = new Reader(bytes)
+  return decodeBetween(bytes, 0, bytes.length)
+}
+
+/** The same of a part of the bytes, from whose start offsets count: a view of it would cost as much as a short record. */
+export function decodeBetween(bytes: Uint8Array, start: number, end: number): PlainData {
+  const reader = new Reader(bytes, start, Math.min(end, bytes.length))
   const value = reader.value(0)
-  if (reader.offset !== bytes.length) throw new DecodeError('more bytes than the data needs', reader.offset)
+  reader.mustBeAtEnd()
   return value
 }
 
@@ -47,19 +52,34 @@ const KNOWN_MASK = 2047
 /** Short texts met before, each at a place made of its characters. */
 const knownNames: string[] = Array.from({ length: KNOWN_MASK + 1 }, () => '')
 
-/** True where the bytes from the offset on are the characters of a name, all of which are ASCII. */
-function spells(bytes: Uint8Array, offset: number, name: string): boolean {
-  for (let index = 0; index < name.length; index++) if (bytes[offset + index] !== name.charCodeAt(index)) return false
+/** Of each its length and its bytes, which are compared faster than characters. */
+const KNOWN_BYTES = 1 + MAX_KNOWN_LENGTH
+const knownBytes = new Uint8Array(KNOWN_BYTES * knownNames.length)
+
+/** True where the bytes from the offset on are those of the name that is known at that place. */
+function spellsKnown(bytes: Uint8Array, offset: number, length: number, place: number): boolean {
+  const start = place * KNOWN_BYTES + 1
+  if (knownBytes[start - 1] !== length) return false
+  for (let index = 0; index < length; index++) if (bytes[offset + index] !== knownBytes[start + index]) return false
   return true
 }
 
 class Reader {
-  offset = 0
   private readonly bytes: Uint8Array
+  private readonly start: number
+  private readonly end: number
+  private offset: number
   private numbers: DataView | undefined
 
-  constructor(bytes: Uint8Array) {
+  constructor(bytes: Uint8Array, start: number, end: number) {
     this.bytes = bytes
+    this.start = start
+    this.end = end
+    this.offset = start
+  }
+
+  mustBeAtEnd(): void {
+    if (this.offset !== this.end) this.damaged('more bytes than the data needs')
   }
 
   /** Most data needs none. */
@@ -136,16 +156,17 @@ class Reader {
   /** Few names, of fields, nodes and sessions, come again and again: one met before is looked up instead of built. */
   private shortText(length: number): string {
     const { bytes, offset } = this
-    if (length > MAX_KNOWN_LENGTH || offset + length > bytes.length) return this.text(length)
+    if (length > MAX_KNOWN_LENGTH || offset + length > this.end) return this.text(length)
     let place = length
     for (let index = 0; index < length; index++) place = (place * 31 + bytes[offset + index]!) & KNOWN_MASK
-    const known = knownNames[place]!
-    if (known.length === length && spells(bytes, offset, known)) {
+    if (spellsKnown(bytes, offset, length, place)) {
       this.offset += length
-      return known
+      return knownNames[place]!
     }
     const name = this.text(length)
-    if (name.length === length) knownNames[place] = name
+    knownNames[place] = name
+    knownBytes[place * KNOWN_BYTES] = length
+    for (let index = 0; index < length; index++) knownBytes[place * KNOWN_BYTES + 1 + index] = bytes[offset + index]!
     return name
   }
 
@@ -250,11 +271,11 @@ class Reader {
   }
 
   private need(length: number): void {
-    if (this.offset + length > this.bytes.length) this.damaged('bytes end too early')
+    if (this.offset + length > this.end) this.damaged('bytes end too early')
   }
 
   private damaged(sentence: string): never {
-    throw new DecodeError(sentence, this.offset)
+    throw new DecodeError(sentence, this.offset - this.start)
   }
 }
 

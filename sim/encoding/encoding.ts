@@ -5,4 +5,4 @@
  * A value is a tag of one byte and what belongs to it. Lengths are varints (LEB128), numbers big-endian.
  */
 export { encodeEntries, encodeForNow, encodeHead, encodePlain } from './encoder.ts'
-export { decodePlain, DecodeError } from './decoder.ts'
+export { decodeBetween, decodePlain, DecodeError } from './decoder.ts'

@@ -1,6 +1,6 @@
 import type { PlainData } from '../../../sim/machine/machine.ts'
 import { extendFile, prepareFile } from '../../storage/atomic-file.ts'
-import { journalImage } from '../../storage/journal.ts'
+import { journalImageForNow } from '../../storage/journal.ts'
 import { baseAt, entriesBetween, entryAt, lastIndex } from '../state/log.ts'
 import { entriesRecord, firstRecords, JOURNAL_PATH } from './persistence.ts'
 import { entryBytes, type Raft } from '../state/raft.ts'
@@ -35,7 +35,7 @@ export function copySlice(raft: Raft, copy: JournalCopy): boolean {
   if (catchesUp && !begins && (term !== copy.recorded.term || votedFor !== copy.recorded.votedFor)) {
     records.push(['term', term, votedFor])
   }
-  const bytes = journalImage(records, copy.length)
+  const bytes = journalImageForNow(records, copy.length)
   if (begins) prepareFile(disk, JOURNAL_PATH, bytes)
   else extendFile(disk, JOURNAL_PATH, bytes)
   // Unless twice as much is copied as comes in meanwhile, the copy catches up late, or never.

@@ -143,3 +143,10 @@ describe('a journal', () => {
     )
   })
 })
+
+test.each([10, 100_000])('an image with a text of %i characters stays as it is when another is made', (length) => {
+  const record = ['first', 'a'.repeat(length)]
+  const image = journalImage([record])
+  journalImage([['second', 'b'.repeat(length)]])
+  expect(recoverJournal(new MemoryDisk(new Map([[PATH, image]])), PATH)!.records).toEqual([record])
+})

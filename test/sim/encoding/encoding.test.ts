@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import fc from 'fast-check'
-import { decodePlain, DecodeError, encodePlain } from '../../../sim/encoding/encoding.ts'
+import { decodeBetween, decodePlain, DecodeError, encodePlain } from '../../../sim/encoding/encoding.ts'
 import { hashPlain } from '../../../sim/encoding/hash.ts'
 import { readUtf8, utf8Length, writeUtf8 } from '../../../sim/encoding/utf8.ts'
 import type { PlainData } from '../../../sim/machine/machine.ts'
@@ -192,3 +192,34 @@ function holdsTypedFloats(value: PlainData): boolean {
   if (value instanceof Set) return [...value].some(holdsTypedFloats)
   return Object.values(value).some(holdsTypedFloats)
 }
+
+describe('a part of some bytes', () => {
+  function outcomeOf(decode: () => PlainData) {
+    try {
+      return { value: decode() }
+    } catch (error) {
+      if (!(error instanceof DecodeError)) throw error
+      return { refusal: error.message }
+    }
+  }
+
+  test('is decoded, or refused, as if nothing stood around it', () => {
+    const around = fc.uint8Array({ maxLength: 20 })
+    fc.assert(
+      fc.property(around, anyPlain, around, fc.integer({ min: -3, max: 3 }), (before, value, behind, longerBy) => {
+        const encoded = encodePlain(value)
+        const bytes = new Uint8Array([...before, ...encoded, ...behind])
+        const end = before.length + Math.max(0, encoded.length + longerBy)
+        expect(outcomeOf(() => decodeBetween(bytes, before.length, end))).toEqual(
+          outcomeOf(() => decodePlain(bytes.slice(before.length, end))),
+        )
+      }),
+      { seed: 1, numRuns: 500 },
+    )
+  })
+})
+
+test('short texts come back as they were, however many others were decoded before', () => {
+  const texts = Array.from({ length: 10_000 }, (_, number) => `${['', 'n', 'ñ', '名'][number % 4]}${number}`).concat('')
+  expect(decodePlain(encodePlain([texts, texts]))).toEqual([texts, texts])
+})
