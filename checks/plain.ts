@@ -50,11 +50,12 @@ function sameItems(left: readonly unknown[], right: readonly unknown[]): boolean
 function sameFields(left: Record<string, unknown>, right: Record<string, unknown>): boolean {
   let count = 0
   for (const name of Object.keys(left)) {
-    if (left[name] === undefined) continue
-    if (!samePlain(left[name], right[name])) return false
+    const field = left[name]
+    if (field === undefined) continue
+    if (!samePlain(field, right[name])) return false
     count += 1
   }
-  for (const name of Object.keys(right)) if (right[name] !== undefined) count -= 1
+  for (const field of Object.values(right)) if (field !== undefined) count -= 1
   return count === 0
 }
 

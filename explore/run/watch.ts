@@ -28,16 +28,18 @@ interface Gateway {
 interface Watched<Kind extends AlwaysProperty | SometimesProperty> {
   readonly name: string
   readonly check: Kind['check']
+  readonly aspects: number
   readonly memory: unknown
   /** How often a `sometimes` property was seen. */
   times: number
 }
 
-/** Properties that follow each other behind one gate, for the same aspects: one glance passes over them all. */
+/** Properties that follow each other behind one gate: one glance passes over them all. */
 interface Group<Kind extends AlwaysProperty | SometimesProperty> {
   readonly gateway: Gateway | undefined
-  readonly aspects: number
   readonly members: Watched<Kind>[]
+  /** By what the gate has opened for: the members whom that concerns. */
+  readonly concerned: Map<number, readonly Watched<Kind>[]>
 }
 
 interface Asked {
@@ -94,8 +96,7 @@ export class Watch {
 
   private firstBroken(groups: Asked['invariants'], changed: NodeView): Wrong | undefined {
     for (let group = 0; group < groups.length; group++) {
-      const { gateway, aspects, members } = groups[group]!
-      if (gateway !== undefined && (gateway.opened & aspects) === 0) continue
+      const members = concernedOf(groups[group]!)
       for (let place = 0; place < members.length; place++) {
         const { name, check, memory } = members[place]!
         this.asking = name
@@ -108,8 +109,7 @@ export class Watch {
 
   private count(groups: Asked['sightings'], changed: NodeView): void {
     for (let group = 0; group < groups.length; group++) {
-      const { gateway, aspects, members } = groups[group]!
-      if (gateway !== undefined && (gateway.opened & aspects) === 0) continue
+      const members = concernedOf(groups[group]!)
       for (let place = 0; place < members.length; place++) {
         const sighting = members[place]!
         this.asking = sighting.name
@@ -141,6 +141,27 @@ export class Watch {
   }
 }
 
+const NOBODY: readonly never[] = []
+
+/** Those of a group that are to be asked after this event. */
+function concernedOf<Kind extends AlwaysProperty | SometimesProperty>(group: Group<Kind>): readonly Watched<Kind>[] {
+  if (group.gateway === undefined) return group.members
+  const { opened } = group.gateway
+  return opened === 0 ? NOBODY : (group.concerned.get(opened) ?? pickConcerned(group, opened))
+}
+
+function pickConcerned<Kind extends AlwaysProperty | SometimesProperty>(
+  { members, concerned }: Group<Kind>,
+  opened: number,
+): readonly Watched<Kind>[] {
+  const picked = members.filter(({ aspects }) => (aspects & opened) !== 0)
+  if (concerned.size < MOST_REMEMBERED) concerned.set(opened, picked)
+  return picked
+}
+
+/** A gate of many aspects may open for ever new sets of them. */
+const MOST_REMEMBERED = 256
+
 function grouped<Kind extends AlwaysProperty | SometimesProperty>(
   properties: readonly Kind[],
   gateways: Map<AnyGate, Gateway>,
@@ -148,11 +169,10 @@ function grouped<Kind extends AlwaysProperty | SometimesProperty>(
   const groups: Group<Kind>[] = []
   for (const property of properties) {
     const gateway = property.gate === undefined ? undefined : gatewayOf(gateways, property.gate)
-    const { aspects = ALL_ASPECTS } = property
+    const { name, check, aspects = ALL_ASPECTS } = property
     const last = groups.at(-1)
-    if (last === undefined || last.gateway !== gateway || last.aspects !== aspects)
-      groups.push({ gateway, aspects, members: [] })
-    groups.at(-1)!.members.push({ name: property.name, check: property.check, memory: property.memory(), times: 0 })
+    if (last === undefined || last.gateway !== gateway) groups.push({ gateway, members: [], concerned: new Map() })
+    groups.at(-1)!.members.push({ name, check, aspects, memory: property.memory(), times: 0 })
   }
   return groups
 }

@@ -5,33 +5,43 @@ import { isRecovering } from './durability-invariant.ts'
 import { answeredAhead } from './leader-rules.ts'
 import { serverState } from './server-state.ts'
 import type { RaftState } from '../state/state.ts'
-import { hasStanding, type Standing, standingOf } from './standing.ts'
+import { hasFooting, hasOffice, type Standing, standingOf } from './standing.ts'
 
-/** What of a server may have changed. A new standing counts as a change of all. */
+/** What of a server may have changed. A start, and a snapshot, count as a change of all. */
 export const Changed = {
+  /** Its role, its term or its vote. */
   standing: 1,
   log: 2,
   /** What it knows to be committed, or has applied. */
   commit: 4,
-  /** What it counts for people, and how many clients wait at one that does not lead. */
-  counts: 8,
+  /** How many clients wait at one that does not lead. */
+  waiting: 8,
   leadersLog: 16,
   leadersCommit: 32,
   /** A leader believes that a round was answered which it has not begun. */
   leadersRounds: 64,
   /** It was started again and knows of nothing committed since: what others count on may have changed. */
   recovery: 128,
+  /** What it counts for people. */
+  followerReads: 256,
+  expiredSessions: 512,
+  preVotesRefused: 1024,
+  /** It knows of more to be committed, and its latest configuration was not among that before. */
+  configurationsCommit: 2048,
 } as const
+
+const ALL_OF_A_LEADER = Changed.leadersLog | Changed.leadersCommit | Changed.leadersRounds
 
 /** All of a server that its invariants and sightings look at. */
 interface Look {
-  readonly standing: Standing
+  standing: Standing
   length: number
   last: Entry | undefined
   commitIndex: number
   lastApplied: number
-  /** Within one standing these counts only rise, so their sum tells of each. */
-  counted: number
+  followerReads: number
+  expiredSessions: number
+  preVotesRefused: number
   waiting: number
 }
 
@@ -47,10 +57,14 @@ const serverChanged: Gate<Map<string, Look>, boolean | number> = {
     // Down: some properties look at how it ended.
     if (state === undefined) return true
     const look = looks.get(changed.id)
-    if (look !== undefined && hasStanding(look.standing, changed, state))
-      return lookAgain(look, state) | (isRecovering(changed, state) ? Changed.recovery : 0)
-    looks.set(changed.id, lookAt(standingOf(changed, state), state))
-    return true
+    if (look === undefined || !hasFooting(look.standing, changed, state)) {
+      looks.set(changed.id, lookAt(standingOf(changed, state), state))
+      return true
+    }
+    const aspects = lookAgain(look, state) | (isRecovering(changed, state) ? Changed.recovery : 0)
+    if (hasOffice(look.standing, state)) return aspects
+    look.standing = standingOf(changed, state)
+    return aspects | Changed.standing | (state.role === 'leader' ? ALL_OF_A_LEADER : 0)
   },
 }
 
@@ -64,7 +78,17 @@ export function after(aspects: number, properties: readonly Asked[]): readonly A
 type Asked = AlwaysProperty | SometimesProperty
 
 function lookAt(standing: Standing, state: RaftState): Look {
-  const look = { standing, length: 0, last: undefined, commitIndex: 0, lastApplied: 0, counted: 0, waiting: 0 }
+  const look = {
+    standing,
+    length: 0,
+    last: undefined,
+    commitIndex: 0,
+    lastApplied: 0,
+    followerReads: 0,
+    expiredSessions: 0,
+    preVotesRefused: 0,
+    waiting: 0,
+  }
   lookAgain(look, state)
   return look
 }
@@ -75,8 +99,6 @@ function lookAgain(look: Look, state: RaftState): number {
   const leads = leadership !== null
   const length = lastIndex(log)
   const last = entryAt(log, length)
-  const counted = state.followerReads + state.expiredSessions + state.preVotesRefused
-  const waiting = leads ? 0 : state.waiting.size
   let changed = leads && answeredAhead(leadership) !== undefined ? Changed.leadersRounds : 0
   if (look.length !== length || look.last !== last) {
     changed |= leads ? Changed.log | Changed.leadersLog : Changed.log
@@ -85,11 +107,24 @@ function lookAgain(look: Look, state: RaftState): number {
   }
   if (look.commitIndex !== commitIndex || look.lastApplied !== lastApplied) {
     changed |= leads ? Changed.commit | Changed.leadersCommit : Changed.commit
+    if (state.configuration.index > look.commitIndex) changed |= Changed.configurationsCommit
     look.commitIndex = commitIndex
     look.lastApplied = lastApplied
   }
-  if (look.counted !== counted || look.waiting !== waiting) changed |= Changed.counts
-  look.counted = counted
+  return changed | countAgain(look, state)
+}
+
+function countAgain(look: Look, state: RaftState): number {
+  const { followerReads, expiredSessions, preVotesRefused } = state
+  const waiting = state.leadership === null ? state.waiting.size : 0
+  const changed =
+    (look.waiting === waiting ? 0 : Changed.waiting) |
+    (look.followerReads === followerReads ? 0 : Changed.followerReads) |
+    (look.expiredSessions === expiredSessions ? 0 : Changed.expiredSessions) |
+    (look.preVotesRefused === preVotesRefused ? 0 : Changed.preVotesRefused)
   look.waiting = waiting
+  look.followerReads = followerReads
+  look.expiredSessions = expiredSessions
+  look.preVotesRefused = preVotesRefused
   return changed
 }

@@ -119,13 +119,13 @@ const steppedDown = risingCount('a leader without a quorum stepped down', (node)
 
 export const raftSightings: readonly SometimesProperty[] = [
   ...after(Changed.log, [conflictOverwritten]),
-  ...after(Changed.counts, [deposedWithUncommitted]),
-  ...after(Changed.commit, [membersChanged]),
+  ...after(Changed.waiting, [deposedWithUncommitted]),
+  ...after(Changed.configurationsCommit, [membersChanged]),
   ...after(Changed.standing, [leaderChanged, twoCandidates]),
-  ...after(Changed.counts, [followerRead]),
+  ...after(Changed.followerReads, [followerRead]),
   ...after(Changed.standing, [logCompacted, snapshotInstalled]),
-  ...after(Changed.counts, [sessionExpired]),
+  ...after(Changed.expiredSessions, [sessionExpired]),
   ...after(Changed.standing, [leadershipTransferred]),
-  ...after(Changed.counts, [preVoteRefused]),
+  ...after(Changed.preVotesRefused, [preVoteRefused]),
   ...after(Changed.standing, [steppedDown]),
 ]

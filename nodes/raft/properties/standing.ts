@@ -12,11 +12,14 @@ export interface Standing {
   readonly snapshot: Snapshot | null
 }
 
-export function hasStanding(standing: Standing, { incarnation }: NodeView, state: RaftState): boolean {
+/** True where it has the same role, term and vote. */
+export function hasOffice(standing: Standing, state: RaftState): boolean {
+  return standing.term === state.term && standing.votedFor === state.votedFor && standing.role === state.role
+}
+
+/** True where it is the same incarnation, and its log goes on from the same snapshot. */
+export function hasFooting(standing: Standing, { incarnation }: NodeView, state: RaftState): boolean {
   return (
-    standing.term === state.term &&
-    standing.votedFor === state.votedFor &&
-    standing.role === state.role &&
     standing.incarnation === incarnation &&
     standing.baseIndex === state.log.baseIndex &&
     standing.restoredIndex === state.restoredIndex &&
