@@ -36,6 +36,8 @@ import {
 import { holds, isUpToDate, lastIndex } from './state/log.ts'
 import { addServer, checkJoining, mayChangeConfiguration, removeServer } from './membership.ts'
 import type {
+  AppendEntries,
+  AppendEntriesReply,
   ClientRequest,
   ClusterRequest,
   Durable,
@@ -46,7 +48,7 @@ import type {
 import { persistThenSend, recoverServer, replaceFiles, rewriteJournal, withoutJournal } from './storage/persistence.ts'
 import { onPreVote, onPreVoteReply, requestPreVotes, startPreVote } from './election/pre-vote.ts'
 import { checkQuorum, hasQuorum, majority } from './state/quorum.ts'
-import { defaultRaftOptions, type Raft, type RaftOptions, type RaftSetup, type Rules } from './state/raft.ts'
+import { optionsOf, type Raft, type RaftOptions, type RaftSetup, type Rules } from './state/raft.ts'
 import { onRead, onReadIndex, onReadIndexReply, readIndex, readRound } from './replication/read-index.ts'
 import { refuseAsFollower, refuseForGood } from './state/replies.ts'
 import { broadcastAppendEntries, setNextIndex } from './replication/replication.ts'
@@ -126,15 +128,6 @@ export function raftServer<Data extends object>(
   }
 }
 
-const OPTIONS = Object.keys(defaultRaftOptions) as (keyof RaftOptions)[]
-
-/** Field by field: spreads give options many hidden classes, and every handler reads them. */
-function optionsOf(given: Partial<RaftOptions>): RaftOptions {
-  const options: Record<keyof RaftOptions, unknown> = { ...defaultRaftOptions }
-  for (const name of OPTIONS) options[name] = given[name] ?? options[name]
-  return options as RaftOptions
-}
-
 /** Its exit waits until all that other parts of its node said before is carried out; it takes part in nothing by then. */
 function staysAway({ journal }: RaftState): boolean {
   return journal.path === ''
@@ -206,6 +199,13 @@ function onHeartbeat(raft: Raft, leadership: Leadership): void {
 function onMessage(raft: Raft, from: NodeId, message: RaftMessage): void {
   const { state } = raft
   switch (message.type) {
+    // The most frequent come first. Also from who is no member, as below.
+    case 'AppendEntries':
+      onAppendEntries(raft, from, message)
+      break
+    case 'AppendEntriesReply':
+      onAppendEntriesReply(raft, from, message)
+      break
     case 'ClientRequest':
       onClientRequest(raft, from, message)
       break
@@ -235,14 +235,12 @@ function onMessage(raft: Raft, from: NodeId, message: RaftMessage): void {
   }
 }
 
-function onServerMessage(raft: Raft, from: NodeId, message: ServerMessage): void {
+function onServerMessage(
+  raft: Raft,
+  from: NodeId,
+  message: Exclude<ServerMessage, AppendEntries | AppendEntriesReply>,
+): void {
   switch (message.type) {
-    case 'AppendEntries':
-      onAppendEntries(raft, from, message)
-      break
-    case 'AppendEntriesReply':
-      onAppendEntriesReply(raft, from, message)
-      break
     case 'InstallSnapshot':
       onInstallSnapshot(raft, from, message)
       break

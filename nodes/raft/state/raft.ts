@@ -63,6 +63,30 @@ export const defaultRaftOptions: RaftOptions = {
   minServers: 1,
 }
 
+/** Field by field: spreads give options many hidden classes, and every handler reads them. */
+export function optionsOf(given: Partial<RaftOptions>): RaftOptions {
+  const usual = defaultRaftOptions
+  return {
+    electionTimeoutMs: given.electionTimeoutMs ?? usual.electionTimeoutMs,
+    heartbeatMs: given.heartbeatMs ?? usual.heartbeatMs,
+    preVote: given.preVote ?? usual.preVote,
+    checkQuorum: given.checkQuorum ?? usual.checkQuorum,
+    maxEntriesPerMessage: given.maxEntriesPerMessage ?? usual.maxEntriesPerMessage,
+    maxBytesPerMessage: given.maxBytesPerMessage ?? usual.maxBytesPerMessage,
+    maxInFlightMessages: given.maxInFlightMessages ?? usual.maxInFlightMessages,
+    maxRepeatedEntries: given.maxRepeatedEntries ?? usual.maxRepeatedEntries,
+    maxUncommittedEntries: given.maxUncommittedEntries ?? usual.maxUncommittedEntries,
+    maxWaitingReads: given.maxWaitingReads ?? usual.maxWaitingReads,
+    snapshotAfterEntries: given.snapshotAfterEntries ?? usual.snapshotAfterEntries,
+    snapshotTrailingEntries: given.snapshotTrailingEntries ?? usual.snapshotTrailingEntries,
+    snapshotSliceBytes: given.snapshotSliceBytes ?? usual.snapshotSliceBytes,
+    sessionTtlMs: given.sessionTtlMs ?? usual.sessionTtlMs,
+    unopenedSessions: given.unopenedSessions ?? usual.unopenedSessions,
+    followerReads: given.followerReads ?? usual.followerReads,
+    minServers: given.minServers ?? usual.minServers,
+  }
+}
+
 /**
  * The rules on which safety hangs and which real systems got wrong, each by itself, so that a planted bug is one other
  * rule. The right ones stand beside the code that they govern.
