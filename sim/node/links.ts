@@ -1,5 +1,5 @@
 import type { NodeId } from '../machine/machine.ts'
-import type { SimulatedNode } from '../node/node.ts'
+import type { SimulatedNode } from './node.ts'
 
 export interface Link {
   readonly from: SimulatedNode
