@@ -14,7 +14,7 @@ import { listValues, readValue, readValues, removeValue, writeValue } from './va
  * of either, and what was known before counts.
  *
  * A file that the disk lost or damaged later is noticed by its checksum: its node is then a replica that lacks the value,
- * and repair brings it again.
+ * and repair brings it again, unless the file can be read again before.
  */
 
 /** Files removed in one go, at most. */
@@ -99,5 +99,21 @@ export function checkNextFile(dht: Dht): void {
     files.toCheck = [...items].flatMap(([position, { siblings }]) => (filesOf(siblings).length > 0 ? [position] : []))
   }
   const position = files.toCheck.pop()
-  if (position !== undefined) readItem(dht, position)
+  const item = position === undefined ? undefined : items.get(position)
+  if (item?.isLost === true) findAgain(dht, position!, item)
+  else if (item !== undefined) readItem(dht, position!)
+}
+
+/** An error of the disk may pass, and no other replica need have the value: a write reaches its coordinator first. */
+function findAgain({ state, ctx, rules }: Dht, position: Position, { key, siblings }: StoredItem): void {
+  const versions = siblings.versions.map((version) => {
+    if (!isFiled(version.value)) return version
+    const { isLost, ...value } = version.value
+    const isFound = isLost === true && readValue(ctx.disk, value, rules.isIntact) !== undefined
+    return isFound ? { dot: version.dot, value } : version
+  })
+  if (versions.every((version, place) => version === siblings.versions[place])) return
+  state.items.set(position, itemOf(key, { clock: siblings.clock, versions }))
+  state.changed?.add(position)
+  ctx.note('has found a value again', { key })
 }

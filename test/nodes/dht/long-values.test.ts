@@ -131,6 +131,33 @@ describe('a replica whose file was damaged', () => {
 
 const ALONE = { replicas: 1, writeQuorum: 1, readQuorum: 1, ownWrites: 1 }
 
+describe('the only copy of a value', () => {
+  function unreadable() {
+    const table = new Table({ nodes: ['n1'], founders: ['n1'], options: { ...options, ...ALONE } })
+    table.put('n1', 'k', long('whale'))
+    table.runFor(300)
+    const [file] = valueFiles(table, 'n1').values()
+    file!.bytes[7]! ^= 4
+    table.runFor(3_000)
+    expect(table.state('n1').items.get(sha1OfText('k'))!.isLost).toBe(true)
+    return { table, file: file! }
+  }
+
+  test('is served again once its file can be read again', () => {
+    const { table, file } = unreadable()
+    file.bytes[7]! ^= 4
+    table.runFor(3_000)
+    expect(table.get('n1', 'k')).toMatchObject({ status: 200, values: [long('whale')] })
+  })
+
+  test('stays lost as long as its file is damaged, and is counted once', () => {
+    const { table } = unreadable()
+    table.runFor(10_000)
+    expect(table.get('n1', 'k').status).toBe(503)
+    expect(table.state('n1').tally.lostValues).toBe(1)
+  })
+})
+
 /** A write of each key after the other; so long after the last one has reached the disk, a power loss or a kill comes. */
 const crashes = fc.array(
   fc.record({
