@@ -78,7 +78,10 @@ describe('a ring that is asked over HTTP', () => {
     await three!.again()
     // What was being written may have come to be, or not.
     await until(() => one!.state().operations.size === 0)
-    const [status, answer] = await one!.post({ type: 'GET', key: 'k' })
+    // To connect anew may take longer than one request is given.
+    const get = () => one!.post({ type: 'GET', key: 'k' })
+    let [status, answer] = await get()
+    for (let tries = 1; status === 503 && tries < 10; tries++) [status, answer] = await get()
     expect([status, ['v', 'w']]).toEqual([200, expect.arrayContaining([(answer as { readonly value: string }).value])])
   })
 
