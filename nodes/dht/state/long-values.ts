@@ -99,9 +99,10 @@ export function checkNextFile(dht: Dht): void {
     files.toCheck = [...items].flatMap(([position, { siblings }]) => (filesOf(siblings).length > 0 ? [position] : []))
   }
   const position = files.toCheck.pop()
-  const item = position === undefined ? undefined : items.get(position)
-  if (item?.isLost === true) findAgain(dht, position!, item)
-  else if (item !== undefined) readItem(dht, position!)
+  if (position === undefined) return
+  const item = items.get(position)
+  if (item?.isLost === true) findAgain(dht, position, item)
+  else readItem(dht, position)
 }
 
 /** An error of the disk may pass, and no other replica need have the value: a write reaches its coordinator first. */
