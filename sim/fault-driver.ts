@@ -64,8 +64,6 @@ export class FaultDriver {
   private readonly moments: Moments
   /** The faults that waited for a moment and met it, as they came about. */
   readonly cameAbout: Fault[] = []
-  /** True once the whole plan is known to name no strangers. */
-  private knowsPlan = false
   private nextInjected = 1_000_000
   /** Tells whether other runs have a node of this name: a fault that names it hits nobody here, which is no mistake. */
   private isElsewhere: (id: NodeId) => boolean = (id) => this.isSpawned(id)
@@ -82,7 +80,6 @@ export class FaultDriver {
   refuseStrangers(isElsewhere: (id: NodeId) => boolean): void {
     this.isElsewhere = isElsewhere
     for (const fault of this.plan) this.mustKnow(fault)
-    this.knowsPlan = true
   }
 
   private mustKnow(fault: Fault): void {
@@ -119,14 +116,14 @@ export class FaultDriver {
   }
 
   inject(fault: Omit<Fault, 'id' | 'atMs'>): void {
-    this.begin({ ...fault, id: this.nextInjected++, atMs: this.host.nowUs / 1000 } as Fault, false)
+    this.begin({ ...fault, id: this.nextInjected++, atMs: this.host.nowUs / 1000 } as Fault)
   }
 
   /** Event of kind `fault`. */
-  begin(planned: Fault, isKnown = this.knowsPlan): void {
+  begin(planned: Fault): void {
     const fault = planned.when === undefined ? planned : this.aimed(planned)
     if (fault === undefined) return
-    if (!isKnown) this.mustKnow(fault)
+    this.mustKnow(fault)
     const node = 'node' in fault ? this.host.find(fault.node) : undefined
     if ('node' in fault && node === undefined) return
     this.host.record(Kind.fault, node, undefined, fault.kind, 0, fault.id, 0, fault, { fault: fault.id })

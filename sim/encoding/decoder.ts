@@ -52,15 +52,9 @@ const KNOWN_MASK = 2047
 /** Short texts met before, each at a place made of its characters. */
 const knownNames: string[] = Array.from({ length: KNOWN_MASK + 1 }, () => '')
 
-/** Of each its length and its bytes, which are compared faster than characters. */
-const KNOWN_BYTES = 1 + MAX_KNOWN_LENGTH
-const knownBytes = new Uint8Array(KNOWN_BYTES * knownNames.length)
-
-/** True where the bytes from the offset on are those of the name that is known at that place. */
-function spellsKnown(bytes: Uint8Array, offset: number, length: number, place: number): boolean {
-  const start = place * KNOWN_BYTES + 1
-  if (knownBytes[start - 1] !== length) return false
-  for (let index = 0; index < length; index++) if (bytes[offset + index] !== knownBytes[start + index]) return false
+/** True where the bytes from the offset on are the characters of a name, all of which are ASCII. */
+function spells(bytes: Uint8Array, offset: number, name: string): boolean {
+  for (let index = 0; index < name.length; index++) if (bytes[offset + index] !== name.charCodeAt(index)) return false
   return true
 }
 
@@ -159,14 +153,13 @@ class Reader {
     if (length > MAX_KNOWN_LENGTH || offset + length > this.end) return this.text(length)
     let place = length
     for (let index = 0; index < length; index++) place = (place * 31 + bytes[offset + index]!) & KNOWN_MASK
-    if (spellsKnown(bytes, offset, length, place)) {
+    const known = knownNames[place]!
+    if (known.length === length && spells(bytes, offset, known)) {
       this.offset += length
-      return knownNames[place]!
+      return known
     }
     const name = this.text(length)
-    knownNames[place] = name
-    knownBytes[place * KNOWN_BYTES] = length
-    for (let index = 0; index < length; index++) knownBytes[place * KNOWN_BYTES + 1 + index] = bytes[offset + index]!
+    if (name.length === length) knownNames[place] = name
     return name
   }
 

@@ -23,7 +23,7 @@ export class Moments {
 
   /** A node wrote a note: the faults that waited for it. */
   noted(node: NodeId, note: string): readonly Fault[] {
-    if (this.known.size === 0 || !this.known.has(note)) return NONE
+    if (!this.known.has(note)) return NONE
     const occurrence = (this.written.get(note) ?? 0) + 1
     this.written.set(note, occurrence)
     this.lastWriter.set(note, node)
