@@ -4,7 +4,7 @@ import type { ProcessChanged } from '../supervisor/messages.ts'
 import type { Ok } from './health/messages.ts'
 import type { Tally } from './messages/messages.ts'
 import type { Monitor, MonitorOptions, WatchedNode } from './state/monitor.ts'
-import { learn, oneMore, settledNow, triesOf } from './state/tallies.ts'
+import { learn, oneMore, revivalsOf, settledNow, triesOf } from './state/tallies.ts'
 
 /** A new leader asks all nodes at once, and waits with a node that was revived of late as the former one would have. */
 export function beginWatching(monitor: Monitor): void {
@@ -29,17 +29,20 @@ export function check({ options, state, ctx }: Monitor): void {
       type: 'health/Ping',
       message: { type: 'Ping', id },
     })
-    request(state.pings, ctx, node, ping, options.pingTimeoutMs, undefined)
+    request(state.pings, ctx, node, ping, options.pingTimeoutMs, revivalsOf(state.tallies, node))
   }
   ctx.setTimer('check', options.checkIntervalMs)
 }
 
 export function onOk(monitor: Monitor, from: NodeId, { id, upMs }: Ok): void {
   const { options, state, ctx } = monitor
-  const watch = settle(state.pings, ctx, from, id) && state.watches.get(from)
-  if (watch === undefined) return
+  const ping = settle(state.pings, ctx, from, id)
+  const watch = state.watches.get(from)
+  if (ping === undefined || watch === undefined) return
   watch.failedAttempts = 0
   if (upMs < options.settledAfterMs || triesOf(state.tallies, from) === 0) return
+  // The answer may be the last word of a process that was replaced since.
+  if (ping.detail !== revivalsOf(state.tallies, from)) return
   // Its troubles are over: should it fail again, it is revived as often as at first.
   watch.givenUp = false
   record(monitor, settledNow(state.tallies, from))

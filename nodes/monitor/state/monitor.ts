@@ -97,7 +97,8 @@ export interface MonitorState {
   readonly tallies: Map<string, Tally>
   /** Of the tallies. */
   journal: Journal
-  readonly pings: Requests
+  /** Each with how many revivals of its node were known when it was sent. */
+  readonly pings: Requests<number>
   readonly health: HealthState
 }
 

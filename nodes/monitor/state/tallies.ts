@@ -22,6 +22,13 @@ export function triesOf(tallies: Tallies, node: NodeId): number {
   return tries
 }
 
+/** How often the node was ever revived, whoever did it. */
+export function revivalsOf(tallies: Tallies, node: NodeId): number {
+  let revivals = 0
+  for (const tally of tallies.values()) if (tally.node === node) revivals += tally.revivals
+  return revivals
+}
+
 /** What changes as this monitor revives the node. */
 export function oneMore({ state, ctx }: Monitor, node: NodeId): readonly Tally[] {
   const tally = state.tallies.get(keyOf({ node, by: ctx.self })) ?? { node, by: ctx.self, revivals: 0, settled: 0 }

@@ -97,6 +97,24 @@ describe('the leading monitor revives nodes (CS-16, CS-17)', () => {
     })
   })
 
+  test('that a worker was up for long says nothing of the one that has replaced it since', () => {
+    const pipeline = new WatchedPipeline()
+    const { world } = pipeline
+    world.run(99_000)
+    world.rule(({ from, message }) => {
+      const isLate = message.type === 'StopProcess' || (from === 'w1' && message.type === 'health/Ok')
+      return isLate ? 'hold' : 'pass'
+    })
+    // Three answers are missing by then, and a fourth is waited for.
+    world.run(115_500)
+    world.release(({ message }) => message.type === 'StopProcess')
+    world.run(115_600)
+    expect(pipeline.notes('revives a node')).toHaveLength(1)
+    world.release()
+    world.run(116_000)
+    expect(triesOf(pipeline.monitor('m3').tallies, 'w1')).toBe(1)
+  })
+
   test('revivals by a leader that was cut off count, also where another leader saw the node well before them', () => {
     const byTwo = talliesOf([
       { node: 'w1', by: 'm2', revivals: 1, settled: 1 },
