@@ -4,6 +4,7 @@ import { UsageError } from '../../explore/usage-error.ts'
 import type { Catalogue } from '../project/catalogue.ts'
 import type { OpenRunner, Runner, Task, TaskKind, TaskResults } from './task.ts'
 import { verify } from './verify.ts'
+import { workerHeap } from './worker-heap.ts'
 
 /** What a worker is started with, so that it loads the same scenarios: the user's, and those of ours that are named. */
 export interface WorkerStart {
@@ -21,14 +22,6 @@ interface Waiting {
   readonly resolve: (value: unknown) => void
   readonly reject: (error: unknown) => void
 }
-
-/**
- * Each worker's heap, in mebibytes. The young generation is kept small: a run's garbage is short-lived, and what V8
- * would reserve for it grows with every worker.
- */
-const HEAP_LIMITS = { maxYoungGenerationSizeMb: 16, maxOldGenerationSizeMb: 512 }
-/** One that is alone may take as much as a process may: a single run can be as large as anyone likes. */
-const ALONE = { maxYoungGenerationSizeMb: HEAP_LIMITS.maxYoungGenerationSizeMb }
 
 /**
  * Threads on this machine, at most so many as `jobs`. One job has a thread, too: this one hears signals and the clock
@@ -60,7 +53,7 @@ export class WorkerPool implements Runner {
   }
 
   verify(task: Task<'print'>): Promise<SweepPart> {
-    return verify(task, this, (again) => runInFreshWorker(this.workerStart, again))
+    return verify(task, this, (again) => runInFreshWorker(this.workerStart, workerHeap(this.parallel), again))
   }
 
   async close(): Promise<void> {
@@ -78,7 +71,7 @@ export class WorkerPool implements Runner {
   }
 
   private start(): Worker {
-    const worker = startWorker(this.workerStart, this.parallel === 1 ? ALONE : HEAP_LIMITS)
+    const worker = startWorker(this.workerStart, workerHeap(this.parallel))
     this.workers.add(worker)
     return worker
   }
@@ -101,9 +94,10 @@ export class WorkerPool implements Runner {
 /** Carries out one task in a worker that has seen no other. */
 async function runInFreshWorker<Kind extends TaskKind>(
   start: WorkerStart,
+  heap: ResourceLimits,
   task: Task<Kind>,
 ): Promise<TaskResults[Kind]> {
-  const worker = startWorker(start)
+  const worker = startWorker(start, heap)
   try {
     return (await ask(worker, task)) as TaskResults[Kind]
   } finally {
@@ -111,7 +105,7 @@ async function runInFreshWorker<Kind extends TaskKind>(
   }
 }
 
-function startWorker(start: WorkerStart, resourceLimits: ResourceLimits = HEAP_LIMITS): Worker {
+function startWorker(start: WorkerStart, resourceLimits: ResourceLimits): Worker {
   const worker = new Worker(new URL('./worker.js', import.meta.url), { workerData: start, resourceLimits })
   worker.setMaxListeners(0)
   return worker

@@ -1,0 +1,23 @@
+import { describe, expect, test } from 'vitest'
+import { workerHeap } from '../../../runner/sweep/worker-heap.ts'
+
+const GIBIBYTE = 2 ** 30
+const oldMib = (workers: number, gibibytes: number) => workerHeap(workers, gibibytes * GIBIBYTE).maxOldGenerationSizeMb
+
+describe('the heap of a worker', () => {
+  test('is 2 GiB where all can have as much, and no more on a larger computer', () => {
+    expect([oldMib(2, 7), oldMib(4, 16), oldMib(4, 256)]).toEqual([2048, 2048, 2048])
+  })
+
+  test('leaves a share of the memory to the main thread', () => {
+    expect(oldMib(3, 4)).toBe(1024)
+  })
+
+  test('is 512 MiB however many there are', () => {
+    expect(oldMib(64, 4)).toBe(512)
+  })
+
+  test('has no limit of its own where the worker is alone', () => {
+    expect(oldMib(1, 4)).toBeUndefined()
+  })
+})
