@@ -124,7 +124,9 @@ function failureOf(
   isShrunk: boolean,
   commandFor: (seed: string) => string,
 ): BranchFailure {
-  const least = isShrunk ? shrinkAmong(scenario, plansOf(scenario, request, raw), raw.fingerprint) : undefined
+  const least = isShrunk
+    ? shrinkAmong(scenario, plansOf(scenario, request, raw), raw.fingerprint, { nemesis: request.nemesis })
+    : undefined
   const shrunk = least && understood(scenario, least, raw.fingerprint)
   const plan = shrunk?.plan ?? plansOf(scenario, request, raw).next().value!
   const result = executeRun(scenario, plan, { trace: true })

@@ -1,4 +1,6 @@
 import { FAULT_KINDS, type Fault, type FaultKind, type Links, NOTED } from '../../sim/faults/faults.ts'
+import { namedIn } from '../../sim/faults/strangers.ts'
+import { samePlain } from '../../checks/plain.ts'
 import type { PlanSubject, Unnumbered } from './draft.ts'
 
 /** Kinds that may be drawn: those that were asked for, or those of the menu, which are all unless it says otherwise. */
@@ -21,6 +23,16 @@ export function onTheMenu(entries: readonly Unnumbered[], subject: PlanSubject):
   const touching = sparedRoles === undefined ? entries : entries.map((entry) => amongThem(entry, subject))
   const wanted = roles === undefined ? touching : touching.filter((entry) => isWanted(entry, subject))
   return bounds === undefined ? wanted : wanted.map((entry) => bounded(entry, bounds))
+}
+
+/** True where the fault hits only nodes that the menu has it for, and is within its bounds. */
+export function keepsToMenu(fault: Fault, subject: PlanSubject): boolean {
+  const { bounds, roles, sparedRoles = [] } = subject.menu
+  const isSpared = (id: string): boolean =>
+    subject.nodes.some((node) => node.id === id && sparedRoles.includes(node.role))
+  if (!('message' in fault) && namedIn(fault).some(isSpared)) return false
+  if (roles !== undefined && !isWanted(fault, subject)) return false
+  return bounds === undefined || samePlain(bounded(fault, bounds), fault)
 }
 
 /** Links to everyone would be links to those that are spared as well. */

@@ -1,4 +1,4 @@
-import { FAULT_KINDS, type Fault, type FaultKind } from '../../sim/faults/faults.ts'
+import type { Fault, FaultKind } from '../../sim/faults/faults.ts'
 import type { Millis, NodeId, Random } from '../../sim/machine/machine.ts'
 import { namedIn } from '../../sim/faults/strangers.ts'
 import { isCrash } from './claims.ts'
@@ -16,7 +16,7 @@ const CUT_MS = [50, 200, 600] as const
 export function coveringFault(
   covered: readonly Fault[],
   cast: Cast,
-  kinds: readonly FaultKind[] | undefined,
+  offered: ReadonlySet<FaultKind>,
   random: Random,
 ): Fault | undefined {
   const timed = covered.filter(isTimed)
@@ -29,7 +29,6 @@ export function coveringFault(
     forMs: toMicros(untilMs - atMs > 10 ? untilMs - atMs : random.pick(CUT_MS)),
     node: random.pick(named.length > 0 && random.chance(0.8) ? named : cast.servers),
   }
-  const offered: ReadonlySet<FaultKind> = new Set(kinds ?? FAULT_KINDS)
   const forms = [
     ...(covered.some(isCrash) ? [kill, kill, kill] : [kill]),
     ...(covered.some((fault) => fault.kind === 'power-loss' || ('power' in fault && fault.power)) ? [powerLoss] : []),

@@ -6,12 +6,14 @@ import type { RunPlan, RunResult } from '../result.ts'
 import type { PlannedOperation, Scenario } from '../scenario/scenario.ts'
 import { coveringFault } from './covering.ts'
 import { castOf, renameInOperations, renameNodes } from '../plan/nodes.ts'
+import type { Offer } from './offer.ts'
 import { endOf, isTimed, retimed, toMicros } from './retime.ts'
 import { isChance } from './weight.ts'
 
 /** What a step from one plan to another may know. */
 export interface Ground {
   readonly scenario: Scenario
+  readonly offer: Offer
   /** The run of the plan that the step begins with. */
   readonly result: RunResult
   readonly random: Random
@@ -105,13 +107,13 @@ const certain: Move = (plan, { scenario, random }) => {
 }
 
 /** One fault in the place of several near each other, or of one that acts by chance. */
-const coverFaults: Move = (plan, { scenario, random }) => {
+const coverFaults: Move = (plan, { scenario, offer, random }) => {
   if (plan.faults.length === 0) return undefined
   const first = random.pick(plan.faults)
   const nearest = [...plan.faults].sort((a, b) => Math.abs(a.atMs - first.atMs) - Math.abs(b.atMs - first.atMs))
   const most = plan.faults.length > MANY ? plan.faults.length : 3
   const covered = nearest.slice(0, random.integer(1, Math.min(most, nearest.length)))
-  const covering = coveringFault(covered, castOf(scenario, plan), scenario.faults.kinds, random)
+  const covering = coveringFault(covered, castOf(scenario, plan), offer.kinds, random)
   if (covering === undefined) return undefined
   return { ...plan, faults: inTime([...plan.faults.filter((fault) => !covered.includes(fault)), covering]) }
 }
@@ -275,7 +277,7 @@ export function fewOf(
   const near = ({ atMs }: { readonly atMs: number }): boolean => Math.abs(atMs - aroundMs) < withinMs
   const cast = castOf(ground.scenario, plan)
   const faults = some(timed.filter(near), random.integer(Math.min(1, most.faults), most.faults), random).map((fault) =>
-    random.chance(PLAINER) ? (coveringFault([fault], cast, ground.scenario.faults.kinds, random) ?? fault) : fault,
+    random.chance(PLAINER) ? (coveringFault([fault], cast, ground.offer.kinds, random) ?? fault) : fault,
   )
   const operations = some(alike(plan, violation, random).filter(near), random.integer(0, most.operations), random)
   const wholeCalm = plan.endMs >= plan.settings.durationMs

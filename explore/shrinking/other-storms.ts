@@ -1,6 +1,5 @@
 import type { Fault } from '../../sim/faults/faults.ts'
 import type { Millis, Random } from '../../sim/machine/machine.ts'
-import { subjectOf } from '../plan/plan-run.ts'
 import type { RunPlan } from '../result.ts'
 import { chooserOf, planOperations } from '../scenario/topology.ts'
 import { drawFaults } from '../strategies/fault-plan.ts'
@@ -68,7 +67,7 @@ function withOtherWorkload(plan: RunPlan, { scenario, random }: Ground): RunPlan
 
 /** The plan of a failure, as it was drawn, with at most so many faults of its own or of other storms. */
 function otherStorm(drawn: RunPlan, mostFaults: number, ground: Ground): RunPlan {
-  const { scenario, result, random } = ground
+  const { offer, result, random } = ground
   const plan = random.chance(0.6) ? (fewerServers(drawn, ground) ?? drawn) : drawn
   const failedMs = result.violations[0]!.atMs
   const needsCalm = failedMs >= plan.endMs
@@ -77,8 +76,7 @@ function otherStorm(drawn: RunPlan, mostFaults: number, ground: Ground): RunPlan
   const cameAbout = new Set(result.faultsOfMoments.map(({ id }) => id))
   const all = random.chance(OWN_FAULTS)
     ? plan.faults.filter(({ id, atMs, when }) => (when === undefined ? atMs <= failedMs : cameAbout.has(id)))
-    : drawFaults(random.integer(1, 0x7fffffff), { ...subjectOf(scenario, plan.seed, plan.settings), calmAtMs: stormMs })
-        .faults
+    : drawFaults(random.integer(1, 0x7fffffff), { ...offer.subjectOf(plan), calmAtMs: stormMs }).faults
   const faults = fewGroups(groupsOf(all), mostFaults, stormMs, random).sort((a, b) => a.atMs - b.atMs)
   return { ...plan, forks: undefined, faults, endMs: toMicros(Math.min(plan.endMs, endMs)) }
 }

@@ -1,4 +1,4 @@
-import type { Fault } from '../../sim/faults/faults.ts'
+import type { Fault, FaultKind } from '../../sim/faults/faults.ts'
 import type { Random } from '../../sim/machine/machine.ts'
 import { draw, seedKey } from '../../sim/random/mix.ts'
 import { withoutLuck } from '../../sim/network/network-options.ts'
@@ -19,6 +19,8 @@ import { coarseWeight, isChance, planWeight } from './weight.ts'
 export interface ShrinkOptions {
   /** Runs it may take, most of them of plans that are small by then: 6,000 unless said, and more while many faults are left. */
   readonly maxReplays?: number
+  /** The kinds of faults that the sweep was asked for, in the place of the scenario's. */
+  readonly nemesis?: readonly FaultKind[] | undefined
   readonly onProgress?: (replays: number) => void
 }
 
@@ -112,7 +114,7 @@ class Shrinker {
     this.scenario = scenario
     this.random = randomStream(plan.seed, 'shrink')
     const budget = { maxReplays: options.maxReplays ?? MAX_REPLAYS, maxCost: 2 * MAX_COST }
-    this.smallest = new Smallest(scenario, plan, fingerprint, budget, options.onProgress)
+    this.smallest = new Smallest(scenario, plan, fingerprint, budget, options.nemesis, options.onProgress)
     this.maxReplays = options.maxReplays ?? Infinity
     this.drawn = { plan, result: this.smallest.result }
     this.original = plainPlan(plan, this.smallest.result)
@@ -124,11 +126,7 @@ class Shrinker {
     const before = sizesOf(smallest.plan, smallest.result)
     if (this.original !== smallest.plan) smallest.acceptSimpler(this.original)
     this.reduce()
-    const storms = new Storms(this.drawn.plan, {
-      scenario: this.scenario,
-      result: this.drawn.result,
-      random: this.random,
-    })
+    const storms = new Storms(this.drawn.plan, this.groundOf(this.drawn.result))
     for (const mostFaults of RESTARTS_ABOVE_FAULTS) {
       if (smallest.plan.faults.length <= mostFaults) break
       this.restart(storms)
@@ -218,9 +216,9 @@ class Shrinker {
 
   /** Lets the first fault or operation come soon after the start: shorter runs are read, and tried, faster. */
   private bringForward(): void {
-    const { smallest, random } = this
+    const { smallest } = this
     for (let count = 0; count < LUCKS_PER_FAULT; count++) {
-      const plan = earlier(smallest.plan, { scenario: this.scenario, result: smallest.result, random })
+      const plan = earlier(smallest.plan, this.groundOf(smallest.result))
       if (plan === undefined) return
       smallest.accept(this.withOtherLuck(plan))
     }
@@ -258,10 +256,10 @@ class Shrinker {
   }
 
   private candidate(others: readonly Base[]): RunPlan | undefined {
-    const { scenario, smallest, random } = this
+    const { smallest, random } = this
     const { plan, result } =
       others.length > 0 && random.chance(0.5) ? random.pick(others) : { plan: smallest.plan, result: smallest.result }
-    const ground: Ground = { scenario, result, random }
+    const ground = this.groundOf(result)
     const anew = result.events > MANY_EVENTS ? ANEW_FROM_MUCH : ANEW
     if (plan.faults.length < 2 || !random.chance(anew)) return smallerPlan(plan, ground)
     const most = {
@@ -271,6 +269,10 @@ class Shrinker {
     return random.chance(0.5)
       ? fewOf(this.original, this.violation, most, ground)
       : fewOf(plan, result.violations[0]!, most, ground)
+  }
+
+  private groundOf(result: RunResult): Ground {
+    return { scenario: this.scenario, offer: this.smallest.offer, result, random: this.random }
   }
 
   private get weight(): number {

@@ -1,7 +1,9 @@
+import type { FaultKind } from '../../sim/faults/faults.ts'
 import { executeRun, fingerprintOf } from '../run/run.ts'
 import type { RunPlan, RunResult } from '../result.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { isSurvivable } from './claims.ts'
+import { Offer } from './offer.ts'
 import { plainPlan } from './plain-plan.ts'
 import { coarseWeight, weightOf } from './weight.ts'
 
@@ -23,6 +25,7 @@ export class Smallest {
   result: RunResult
   replays = 0
   cost = 0
+  readonly offer: Offer
   private readonly scenario: Scenario
   private readonly fingerprint: string
   budget: ShrinkBudget
@@ -35,6 +38,7 @@ export class Smallest {
     plan: RunPlan,
     fingerprint: string,
     budget: ShrinkBudget,
+    nemesis: readonly FaultKind[] | undefined,
     onReplay?: (replays: number) => void,
   ) {
     this.scenario = scenario
@@ -45,6 +49,7 @@ export class Smallest {
     this.guarded = isSurvivable(scenario, plan)
     this.result = executeRun(scenario, plan, { recordFates: true })
     if (!this.shows(this.result)) throw new Error(`the run does not show the failure ${fingerprint}: nothing to shrink`)
+    this.offer = new Offer(scenario, plan, this.result, nemesis)
   }
 
   get weight(): number {
@@ -83,7 +88,7 @@ export class Smallest {
   }
 
   private showing(plan: RunPlan): RunResult | undefined {
-    if (this.guarded && !isSurvivable(this.scenario, plan)) return undefined
+    if (!this.offer.admits(plan) || (this.guarded && !isSurvivable(this.scenario, plan))) return undefined
     const result = this.run(plan)
     return result !== undefined && this.shows(result) ? result : undefined
   }

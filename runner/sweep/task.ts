@@ -67,7 +67,9 @@ const PERFORM: {
   sweep: (scenario, request, { firstSeed, count }) => sweepSeeds(scenario, request, firstSeed, count),
   print: (scenario, request, { firstSeed, count }) => printSeeds(scenario, request, firstSeed, count),
   shrink: (scenario, request, { failure }) => {
-    const shrunk = shrinkAmong(scenario, plansOf(scenario, request, failure), failure.fingerprint)
+    const shrunk = shrinkAmong(scenario, plansOf(scenario, request, failure), failure.fingerprint, {
+      nemesis: request.nemesis,
+    })
     return shrunk === undefined ? undefined : understood(scenario, shrunk, failure.fingerprint)
   },
   handler: (scenario, request, { seed, event }) => sourceOfDifference(scenario, request, seed, event),

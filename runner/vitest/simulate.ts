@@ -134,9 +134,10 @@ function shrunkFailure(
   range: SeedRange,
   code: string,
 ): Failure {
-  const { settings } = request
+  const { settings, nemesis } = request
   const plan = planRun(scenario, failure.seed, settings, request)
-  const shrunk = understood(scenario, shrinkFailure(scenario, plan, failure.fingerprint), failure.fingerprint)
+  const smallest = shrinkFailure(scenario, plan, failure.fingerprint, { nemesis })
+  const shrunk = understood(scenario, smallest, failure.fingerprint)
   const { traceHash, checkpoints } = shrunk.result
   const token = writeToken(scenario, {
     scenario: scenario.name,
