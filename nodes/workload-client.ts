@@ -24,6 +24,11 @@ export interface WorkloadClientOptions<Message extends Tagged, Input> {
   readonly timeoutMs: Millis
   /** How often to ask before nobody knows the outcome, each time another server at random; once unless given. */
   readonly attempts?: number
+  /**
+   * After so much of a simulated run it begins no operation, however far timeouts and crashes have set it back: for what
+   * must come once nobody writes, such as replicas that agree.
+   */
+  readonly untilMs?: Millis
   /** Which server to ask; one at random unless given. */
   readonly choose?: (servers: readonly NodeId[], random: Random) => NodeId
 }
@@ -47,7 +52,7 @@ type Timer = 'next' | 'timeout'
 export function workloadClient<Message extends Tagged, Input extends PlainData = PlainData>(
   options: WorkloadClientOptions<Message, Input>,
 ): ClientMachine<State, Message, Timer> {
-  const { operations, servers, timeoutMs, attempts = 1 } = options
+  const { operations, servers, timeoutMs, attempts = 1, untilMs = Infinity } = options
   const choose = (random: Random): NodeId =>
     options.choose === undefined
       ? random.pick(servers)
@@ -89,6 +94,7 @@ export function workloadClient<Message extends Tagged, Input extends PlainData =
     onTimer: (state, ctx, timer) => {
       const operation = operations[state.at]!
       if (timer === 'next') {
+        if ((ctx.history.elapsedMs?.() ?? 0) > untilMs) return
         state.waiting = true
         state.attempt = 1
         ctx.history.invoke(operation.id, operation.input)

@@ -10,6 +10,8 @@ import { workloadClient } from '../nodes/workload-client.ts'
 import type { Random } from '../sim/machine/machine.ts'
 
 const CALM_AT = 0.6
+/** Replicas need only agree once changes have stopped: a client that is behind stops at this share of the run. */
+const QUIET_AT = 0.9
 const GOSSIP_EVERY_MS = 50
 const TIMEOUT_MS = 500
 const TAGS = ['blue', 'green', 'red']
@@ -29,13 +31,14 @@ export const replicatedData: Scenario = defineScenario({
   protocol: replicaProtocol,
   server: ({ servers, bug, timeoutFactor }) =>
     replica({ replicas: servers, gossipEveryMs: timeoutFactor * GOSSIP_EVERY_MS, bug }),
-  client: ({ servers, operations, timeoutFactor }) =>
+  client: ({ servers, operations, settings, timeoutFactor }) =>
     workloadClient<Message, Change>({
       operations,
       servers,
       request: ({ id, input }) => ({ type: 'Request', id, change: input }),
       reply: (message) => (message.type === 'Done' ? { operation: message.id, outcome: 'ok' } : undefined),
       timeoutMs: timeoutFactor * TIMEOUT_MS,
+      untilMs: settings.durationMs * QUIET_AT,
     }),
   operation: drawChange,
   calmAt: CALM_AT,

@@ -109,6 +109,14 @@ describe('a client of a workload', () => {
     ])
   })
 
+  test('begins nothing after its time is over, though its own clock began anew in a restart', () => {
+    const world = worldOf([1, 2, 3, 4], { untilMs: 450 })
+    world.run(150)
+    world.inject({ kind: 'kill', node: 'c1', restartAfterMs: 150 })
+    world.run(1_000)
+    expect(historyOf(world).map(({ invokedAtMs }) => invokedAtMs)).toEqual([100, 300, 400])
+  })
+
   test('asks the server it is told to', () => {
     const world = worldOf([1, 2, 3, 4, 5, 6], { choose: ([first]) => first! })
     world.run(1000)
