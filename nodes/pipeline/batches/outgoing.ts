@@ -38,8 +38,13 @@ export function passed({ name, stage }: Step, parcel: Batch | End, table?: Reado
   return { ...parcel, from: name, rows: transform(stage as Filter | Group | Join, parcel.rows, table) }
 }
 
+/**
+ * Of two unconfirmed messages with one id only the first is published. So the id has the epoch: a client that has not
+ * heard that its session was lost opens it again in the next one, and what is void must not stand in for what counts.
+ */
 export function publishedTo(queue: string, parcel: Parcel, body = encodeParcel(parcel)): Published {
-  return { exchange: '', routingKey: queue, messageId: `${queue} ${nameOf(parcel)}`, body }
+  const name = parcel.kind === 'epoch' ? nameOf(parcel) : `${parcel.epoch} ${nameOf(parcel)}`
+  return { exchange: '', routingKey: queue, messageId: `${queue} ${name}`, body }
 }
 
 /** Rows with equal keys go to one instance, whichever batch they are in. */

@@ -1,6 +1,7 @@
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { encodePlain } from '../../../sim/encoding/encoding.ts'
+import { publishedTo } from '../../../nodes/pipeline/batches/outgoing.ts'
 import { decodeParcel, encodeParcel, nameOf, readParcel } from '../../../nodes/pipeline/batches/parcel.ts'
 import { come, hasCome, isWhole, newProgress } from '../../../nodes/pipeline/batches/progress.ts'
 import { confirmed, newConfirms, whenConfirmed } from '../../../nodes/pipeline/worker/confirms.ts'
@@ -81,4 +82,10 @@ test('what waits for several messages is due with the last of them, also where t
   expect(confirmed(confirms, ['a'])).toEqual([])
   expect(confirmed(confirms, ['b', 'unknown'])).toEqual(['first', 'second'])
   expect([confirms.groups.size, confirms.groupsOf.size]).toEqual([0, 0])
+})
+
+test('a batch is the same message when it is derived again, and another one in another epoch', () => {
+  const idIn = (epoch: number) => publishedTo('sums', { ...batch, epoch, rows: [] }).messageId
+  expect(idIn(1)).toBe(idIn(1))
+  expect(idIn(2)).not.toBe(idIn(1))
 })
