@@ -15,6 +15,8 @@ import {
 import type { Random } from '../sim/machine/machine.ts'
 
 const CALM_AT = 0.5
+/** Somebody is in doubt as long as transfers go on: a client that is behind stops at this share of the run. */
+const QUIET_AT = 0.85
 const COORDINATOR = 'coordinator'
 const ACCOUNTS = ['a', 'b', 'c', 'd']
 const BALANCES = Object.fromEntries(ACCOUNTS.map((account) => [account, 100]))
@@ -45,8 +47,8 @@ const withoutCoordinator = defineScenario({
     const inquireAfterMs = 2 * timeoutFactor * RETRY_MS
     return participant({ coordinator: COORDINATOR, balances: BALANCES, inquireAfterMs, bug })
   },
-  client: ({ operations, timeoutFactor }) =>
-    transferringClient(COORDINATOR, operations, timeoutFactor * CLIENT_TIMEOUT_MS),
+  client: ({ operations, settings, timeoutFactor }) =>
+    transferringClient(COORDINATOR, operations, timeoutFactor * CLIENT_TIMEOUT_MS, settings.durationMs * QUIET_AT),
   operation: drawTransfer,
   calmAt: CALM_AT,
   bugs: commitBugs.map(({ id, about, violates, rarity }) => ({ id, about, violates, rarity })),

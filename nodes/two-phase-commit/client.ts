@@ -10,6 +10,7 @@ export function transferringClient(
   coordinator: NodeId,
   operations: readonly ClientOperation[],
   timeoutMs: Millis,
+  untilMs: Millis = Infinity,
 ): AnyMachine {
   return workloadClient<Message, Transfer>({
     operations,
@@ -20,5 +21,6 @@ export function transferringClient(
         ? { operation: message.id, outcome: message.committed ? 'ok' : 'fail' }
         : undefined,
     timeoutMs,
+    untilMs,
   })
 }
