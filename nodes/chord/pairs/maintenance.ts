@@ -48,13 +48,13 @@ export function onOwnerFound(chord: Chord, behind: Peer, successors: readonly Pe
   const following = successors.length < copies ? allRound(behind, successors) : successors
   const responsible = chord.rules.holders(following, copies)
   const pairs = pairsBetween(chord, behind.id, owner.id)
-  // A ring too small to hold all copies is one that has lost its members, or is about to. Other pairs have their turn.
-  if (following.length < copies || !takesPairs(state)) {
+  if (!takesPairs(state)) {
     state.maintaining = false
     return
   }
   const others = responsible.filter(({ node }) => node !== state.self.node)
-  const keep = others.length < responsible.length
+  // In a ring too small for all copies each member should have one, and none may drop its own.
+  const keep = others.length < responsible.length || following.length < copies
   if (!keep) beginDropping(state, pairs)
   placePairs(chord, pairs, others, { type: 'maintain', keep })
 }

@@ -82,13 +82,23 @@ function answerHops(node: OneNode, following: readonly string[]): void {
   }
 }
 
-describe('pairs in a ring of as many members as there are copies', () => {
+describe('pairs in a ring of no more members than there are copies', () => {
   test('are looked after by whoever holds them, for all of these are to', () => {
     const node = new OneNode('n100', ['n100', 'n200'])
     node.receive('n200', store(pair('k180', 4)))
     node.fire('maintain')
     node.answer('n200', 'Compare', { type: 'Compared', accepted: true, lacks: ['k180'] })
     expect(node.ctx.sent).toMatchObject([{ to: 'n200', message: { type: 'Store' } }])
+    expect(node.state.pairs.has('k180')).toBe(true)
+  })
+
+  test('go to the other member also where there should be three copies', () => {
+    const node = new OneNode('n100', ['n100', 'n200'], { redundancy: 3, copies: 3 })
+    node.receive('n200', store(pair('k180', 4)))
+    node.fire('maintain')
+    node.answer('n200', 'Compare', { type: 'Compared', accepted: true, lacks: ['k180'] })
+    expect(node.ctx.sent).toMatchObject([{ to: 'n200', message: { type: 'Store' } }])
+    node.answer('n200', 'Store', { type: 'Stored', accepted: true })
     expect(node.state.pairs.has('k180')).toBe(true)
   })
 
