@@ -1,6 +1,6 @@
-import type { Gate, NodeView } from '../../../checks/property.ts'
+import type { ClusterView, Gate, NodeView } from '../../../checks/property.ts'
 import type { NodeId } from '../../../sim/machine/machine.ts'
-import { isMember } from '../state/neighbours.ts'
+import { isMember, seeksPlace } from '../state/neighbours.ts'
 import { NODE_ROLE, nodeState } from './node-state.ts'
 import { flawOf, inRingOrder, type Member } from './ring-view.ts'
 
@@ -8,6 +8,12 @@ import { flawOf, inRingOrder, type Member } from './ring-view.ts'
 interface Seen extends Member {
   readonly incarnation: number
   readonly dropped: number
+}
+
+/** A request whose answer may become a node's list of successors. */
+interface Question {
+  readonly node: NodeId
+  readonly request: number
 }
 
 /** Plain memory of a gate. */
@@ -20,6 +26,8 @@ export interface Assumptions {
   /** Members that failed or left since then. */
   failures: number
   redundancy: number
+  /** While the ring is ideal: what was asked before it became so, and is still under way. */
+  earlier: readonly Question[] | undefined
 }
 
 /**
@@ -27,23 +35,41 @@ export interface Assumptions {
  * dead is no member, so that nobody begins a second ring; and since the ring was last ideal, so few members have failed or left that each list of successors
  * has a live one left, and more have stayed than a list is long. Once they are broken nothing is claimed until the ring
  * is ideal again, which a later property sees to.
+ *
+ * In the proof a node reads another's list in one step. Here an answer on its way may tell of the ring as it was, so
+ * a ring counts as ideal only once all that was asked before is answered or given up.
  */
 export const underAssumptions: Gate<Assumptions> = {
-  memory: () => ({ members: new Map(), hold: false, base: new Set(), failures: 0, redundancy: 1 }),
+  memory: () => ({ members: new Map(), hold: false, base: new Set(), failures: 0, redundancy: 1, earlier: undefined }),
   opens: (memory, changed, view) => {
     if (changed.role !== NODE_ROLE) return false
     // A crash is no event of the node that crashed, so all are looked at.
     let anyChanged = false
     for (const node of view.nodes) if (node.role === NODE_ROLE && update(memory, node)) anyChanged = true
-    if (!anyChanged) return false
-    const members = inRingOrder([...memory.members.values()])
-    if (members.length > Math.max(1, memory.redundancy) && flawOf(members, memory.redundancy) === undefined) {
+    if (anyChanged) memory.earlier = isIdeal(memory) ? (memory.earlier ?? questionsIn(view)) : undefined
+    else if (memory.earlier === undefined || memory.earlier.length === 0) return false
+    memory.earlier = memory.earlier?.filter(({ node, request }) => nodeState(view.node(node)!)?.pending.has(request))
+    if (memory.earlier?.length === 0) {
       memory.hold = true
       memory.failures = 0
-      for (const { self } of members) memory.base.add(self.node)
+      for (const node of memory.members.keys()) memory.base.add(node)
     } else if (memory.failures >= memory.redundancy || memory.base.size <= memory.redundancy) memory.hold = false
-    return memory.hold
+    return anyChanged && memory.hold
   },
+}
+
+function isIdeal({ members, redundancy }: Assumptions): boolean {
+  return members.size > Math.max(1, redundancy) && flawOf(inRingOrder([...members.values()]), redundancy) === undefined
+}
+
+function questionsIn(view: ClusterView): readonly Question[] {
+  return view.nodes.flatMap((node) => {
+    const state = nodeState(node)
+    if (state === undefined) return []
+    return [...state.pending]
+      .filter(([, { purpose }]) => seeksPlace(state) || purpose.type === 'stabilize' || purpose.type === 'adopt')
+      .map(([request]) => ({ node: node.id, request }))
+  })
 }
 
 /** Takes over what changed of a node; false where nothing did. */

@@ -136,6 +136,24 @@ describe('the assumptions', () => {
     expect(ring.opens()).toBe(true)
   })
 
+  test('hold again only once what was asked before the ring became ideal is answered', () => {
+    const ring = new Ring()
+    const asker = new OneNode('n50', MEMBERS)
+    ring.nodes['n50']!.state = asker.state
+    ring.crash('n200')
+    ring.crash('n250')
+    expect(ring.opens()).toBe(false)
+    asker.fire('stabilize')
+    ring.set('n10', ['n50', 'n100'], 'n150')
+    ring.set('n100', ['n150', 'n10'])
+    ring.set('n150', ['n10', 'n50'])
+    expect(ring.opens()).toBe(false)
+    asker.neighbours('n100', 'n50', ['n150', 'n10'])
+    ring.opens()
+    ring.crash('n150')
+    expect(ring.opens()).toBe(true)
+  })
+
   test('a crash is seen although it is no event of the node that crashed', () => {
     const ring = new Ring()
     expect(ring.opens()).toBe(false)
