@@ -100,15 +100,11 @@ class SweepDriver {
 
   private async driveOn(): Promise<SweepMerge> {
     const guided = this.job.request.strategy === 'guided'
+    const stopped = Promise.race([this.job.signal, this.bailed.signal, this.late.signal].map(aborted))
     do {
       this.epochEndSeed = guided ? Math.min(this.endSeed, this.nextSeed + EPOCH_RUNS) : this.endSeed
       const lanes = Array.from({ length: this.runner.parallel }, () => this.lane())
-      await Promise.race([
-        Promise.all(lanes),
-        aborted(this.job.signal),
-        aborted(this.bailed.signal),
-        aborted(this.late.signal),
-      ])
+      await Promise.race([Promise.all(lanes), stopped])
       this.knowledge.learn(this.shown.splice(0))
     } while (this.goesOn(this.endSeed))
     return this.merge

@@ -1,0 +1,28 @@
+import { getEventListeners } from 'node:events'
+import { expect, test } from 'vitest'
+import { EPOCH_RUNS } from '../../../explore/guided/knowledge.ts'
+import { sweep } from '../../../runner/sweep/sweep.ts'
+import { perform, type Runner } from '../../../runner/sweep/task.ts'
+import { echo } from '../vitest/echo.ts'
+
+test('a guided sweep listens for an interruption once, however often it learns', async () => {
+  const scenario = echo({ defaults: { operations: 2, durationMs: 200 } })
+  const runner: Runner = {
+    parallel: 1,
+    taskRuns: EPOCH_RUNS,
+    run: async (task) => perform(scenario, task),
+    verify: () => Promise.reject(new Error('nothing is verified here')),
+    close: async () => {},
+  }
+  const { signal } = new AbortController()
+  const merge = await sweep({
+    scenario,
+    request: { settings: scenario.defaults, strategy: 'guided' },
+    range: { firstSeed: 1, runs: 3 * EPOCH_RUNS },
+    openRunner: () => runner,
+    signal,
+    onProgress: () => {},
+  })
+  expect(merge.totals().runs).toBe(3 * EPOCH_RUNS)
+  expect(getEventListeners(signal, 'abort')).toHaveLength(1)
+})
