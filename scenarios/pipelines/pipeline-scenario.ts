@@ -91,7 +91,8 @@ function workload<Input extends { readonly [field: string]: PlainData }>(
 
 function topology<Input>(trial: PipelineTrial<Input>, input: ScenarioInput): Topology {
   const { settings, operations, choose, timeoutFactor = 1 } = input
-  const pipeline = trial.pipeline(choose('instances', [1, 2]))
+  // Each instance needs a worker.
+  const pipeline = trial.pipeline(Math.min(settings.nodes, choose('instances', [1, 2])))
   const options = {
     broker: BROKER,
     prefetch: choose('prefetch', [4, 16]),

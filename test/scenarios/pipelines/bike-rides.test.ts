@@ -34,3 +34,11 @@ test.each([
   const { violates } = [...pipelineBugs, ...gatewayBugs].find(({ id }) => id === bug)!
   expect(run(seed, bug).violations.map(({ property }) => property)).toContain(violates)
 })
+
+test('a single worker answers all, whatever the seed chooses for two', () => {
+  const settings = { ...bikeRides.defaults, nodes: 1 }
+  const violations = [1, 2, 3, 4, 5, 6].flatMap(
+    (seed) => executeRun(bikeRides, planRun(bikeRides, seed, settings, { nemesis: [] })).violations,
+  )
+  expect(violations).toEqual([])
+})
