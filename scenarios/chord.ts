@@ -83,12 +83,12 @@ function command(client: number, place: number, random: Random, clients: number)
 function topology({ settings, operations, choose }: ScenarioInput): Topology {
   const nodes = Array.from({ length: settings.nodes }, (_, place) => `n${place + 1}`)
   const members = nodes.slice(0, Math.max(1, Math.ceil(settings.nodes * (1 - WAITING_SHARE))))
-  const redundancy = Math.min(choose('redundancy', [2, 3, 3]), Math.max(0, members.length - 1))
+  const redundancy = Math.min(choose('redundancy', [2, 3, 3]), Math.max(1, members.length - 1))
   const configuration: ChordConfiguration = {
     members,
     identify: sha1Identifier(MAX_BITS, choose('ring', RINGS)),
     redundancy,
-    copies: Math.min(choose('copies', [2, 3]), Math.max(1, redundancy)),
+    copies: Math.min(choose('copies', [2, 3]), redundancy),
     compactAfterBytes: choose('compact after', [2_000, 65_536]),
     bug: settings.bug,
   }

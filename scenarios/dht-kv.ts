@@ -147,7 +147,8 @@ function topology({ settings, operations, choose, timeoutFactor = 1 }: ScenarioI
       ...servers.map(node),
       ...Array.from({ length: settings.clients }, (_, place) => client(place, operationsOf(operations, place))),
     ],
-    faults: { lostForGood: lossOf(choose) === 'a disk' ? 1 : 0 },
+    // Of one or two nodes none can be spared.
+    faults: { lostForGood: lossOf(choose) === 'a disk' && settings.nodes > 2 ? 1 : 0 },
     spawn: (index) => client(settings.clients + index, lateOperations(settings.operations + settings.clients, index)),
   }
 }

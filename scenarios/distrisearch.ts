@@ -143,7 +143,8 @@ function topology({ settings, operations, choose, timeoutFactor = 1 }: ScenarioI
       ...servers.map(node),
       ...Array.from({ length: settings.clients }, (_, place) => client(place, operationsOf(operations, place))),
     ],
-    faults: { lostForGood: 1 },
+    // Of one or two voters none can be spared.
+    faults: { lostForGood: voters.length > 2 ? 1 : 0 },
     spawn: (index) => client(settings.clients + index, lateOperations(settings, index)),
   }
 }
