@@ -30,10 +30,12 @@ function leftOf(property: Property, menu: FaultMenu, nemesis?: readonly FaultKin
     return { plan, violation: executeRun(scenario, plan).violations[0] }
   }).filter(({ violation }) => violation !== undefined)
   expect(failures.length).toBeGreaterThanOrEqual(FAILURES)
-  return failures.slice(0, FAILURES).flatMap(({ plan, violation }) => {
+  const left = failures.slice(0, FAILURES).flatMap(({ plan, violation }) => {
     const fingerprint = fingerprintOf(scenario.name, violation!)
     return shrinkFailure(scenario, plan, fingerprint, { maxReplays: 600, nemesis }).plan.faults
   })
+  expect(left).not.toEqual([])
+  return left
 }
 
 const kindsOf = (faults: readonly Fault[]) => [
