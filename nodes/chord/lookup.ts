@@ -13,6 +13,8 @@ import type { ChordState, Lookup, LookupPurpose } from './state/state.ts'
 
 /** Alternatives to the best next hop, for when that one is dead. */
 const ALTERNATIVES = 3
+/** How many of the nodes that it met last a node names that has left. */
+const REFERRALS = 8
 /** No lookup in a ring that is anywhere near right asks so many. */
 const MOST_HOPS = 64
 
@@ -33,7 +35,7 @@ export function beginLookup(chord: Chord, target: Identifier, purpose: LookupPur
   advance(chord, id, lookup)
 }
 
-/** What a member answers who is asked for the way to a place. */
+/** What a node answers that is asked for the way to a place. */
 export function nextHop(
   chord: Chord,
   target: Identifier,
@@ -42,6 +44,7 @@ export function nextHop(
   const { self, successors, fingers } = state
   const [successor] = successors
   if (state.phase === 'lost') return { found: false, peers: [] }
+  if (state.phase === 'outside') return { found: false, peers: state.known.slice(0, REFERRALS) }
   if (successor === undefined || isWithin(self.id, target, successor.id)) return { found: true, peers: successors }
   const before = new Map<string, Peer>()
   for (const peer of successors) if (isBetween(self.id, peer.id, target)) before.set(peer.node, peer)
@@ -82,8 +85,13 @@ export function onHop(chord: Chord, id: number, from: Peer, answer: Hop): void {
     finish(state, id, lookup, from, answer.peers)
     return
   }
-  if (answer.member) lookup.candidates = merged(chord, lookup, answer.peers)
+  if (answer.member || seeksRing(lookup)) lookup.candidates = merged(chord, lookup, answer.peers)
   advance(chord, id, lookup)
+}
+
+/** Such a lookup begins at any node that is known. That one may have left, and be the only way to those who stayed. */
+function seeksRing({ purpose }: Lookup): boolean {
+  return purpose.type === 'join' || purpose.type === 'reunite'
 }
 
 /** Those not asked yet, the nearest to the place first. */

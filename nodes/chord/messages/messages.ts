@@ -49,7 +49,10 @@ export interface Hop {
   readonly member: boolean
   /** True where the place lies between the one who answers and its successor. */
   readonly found: boolean
-  /** Then the successors of the one who answers; otherwise those it knows that come before the place, the nearest first. */
+  /**
+   * Then the successors of the one who answers; otherwise those it knows that come before the place, the nearest first.
+   * A node that has left names those that it met last.
+   */
   readonly peers: readonly Peer[]
 }
 

@@ -147,6 +147,23 @@ describe('joining', () => {
     expect(node.state).toMatchObject({ phase: 'member', predecessor: peer('n10') })
   })
 
+  test('finds the ring by way of a node that has left it', () => {
+    const node = new OneNode('n70', ['n200'])
+    node.receive('admin', ofAdministrator({ action: 'join', node: 'n70' }))
+    node.fire('join')
+    node.answer('n200', 'AskHop', { ...hop(['n50']), member: false })
+    find(node, 'n50', ['n100', 'n150'])
+    expect(node.state).toMatchObject({ phase: 'member', predecessor: peer('n50') })
+  })
+
+  test('a node that has left names those that it knew, and says that it is no member', () => {
+    const node = new OneNode('n10', MEMBERS)
+    node.receive('admin', ofAdministrator({ action: 'leave', node: 'n10' }))
+    expect(node.receive('n70', { type: 'AskHop', request: 1, target: 70 })).toMatchObject([
+      { message: { member: false, found: false, peers: ['n50', 'n100', 'n150', 'n200'].map(peer) } },
+    ])
+  })
+
   test('keeps out where somebody has its place', () => {
     const twin = new OneNode('m70', MEMBERS, { contactsPerTry: MEMBERS.length })
     twin.receive('admin', ofAdministrator({ action: 'join', node: 'm70' }))
