@@ -1,4 +1,5 @@
 import { existsSync, statSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { LONGEST_TOKEN } from '../../explore/run/token.ts'
 import { UsageError } from '../../explore/usage-error.ts'
 import { quoted } from '../../reports/text/quoted.ts'
@@ -44,7 +45,7 @@ export function recordedFrom(given: string): Recorded {
   if (isFile(path)) return recordedIn(given, readText(path).split('\n')[Number(line) - 1]?.trim() ?? '')
   throw new UsageError(
     'not-a-token',
-    `"${given}" is neither a token nor a file. A token looks like v1.raft-kv.5eed1f.kQ4x...; copy the whole line that follows "petrel replay".`,
+    `"${given}" is neither a token nor a file. A token looks like v2.raft-kv.5eed1f.kQ4x...; copy the whole line that follows "petrel replay".`,
   )
 }
 
@@ -64,13 +65,27 @@ function recordedIn(path: string, text: string): Recorded {
 /** In quotes where the scenario's name needs them in a shell. */
 const TOKEN_IN_TEXT = /(?<=^|\s)(?:'(v\d+\.[^\n]+?\.[0-9a-f]+\.[\w-]+)'|v\d+\.[^\s']+\.[0-9a-f]+\.[\w-]+)/gm
 
+/** What a report says in the place of a long token. */
+const TOKEN_FILE_IN_TEXT = /(?<=petrel replay )petrel-[\w-]+\.token\b/g
+
+/** It was written to the working folder, and may have been passed on with its report. */
+function tokenBeside(report: string, name: string): string {
+  const path = [join(dirname(report), name), name].find(isFile)
+  if (path !== undefined) return readText(path).trim()
+  throw new UsageError(
+    'not-a-token',
+    `The token of ${report} is in ${name}, which is missing: put it beside the report.`,
+  )
+}
+
 /** A report names a failure's token more than once, and the tokens of several failures. */
 function tokenIn(path: string, text: string): string {
   if (/^v\d+\.(?:\S+|[^\n]+\.[0-9a-f]+\.[\w-]+)$/.test(text)) return text
   const found = text.matchAll(TOKEN_IN_TEXT)
-  const [token, ...others] = new Set(
-    Array.from(found, ([word, inQuotes]) => inQuotes?.replaceAll("'\\''", "'") ?? word),
-  )
+  const [token, ...others] = new Set([
+    ...Array.from(found, ([word, inQuotes]) => inQuotes?.replaceAll("'\\''", "'") ?? word),
+    ...Array.from(text.matchAll(TOKEN_FILE_IN_TEXT), ([name]) => tokenBeside(path, name)),
+  ])
   if (token === undefined) throw notSaved(path)
   if (others.length === 0) return token
   throw new UsageError('not-a-token', `${path} holds ${others.length + 1} tokens: give the one that is meant.`)
