@@ -324,19 +324,26 @@ class Shrinker {
     }
   }
 
-  /** Puts what chance did to single messages in the place of the chance, where few of them matter. */
+  /**
+   * Puts what chance did to single messages in the place of the chance, where few of them matter. Also that of the network
+   * itself, which no report lists: a failure that needs a lost message would seem to need no fault.
+   */
   private writeDownChance(): void {
-    const { smallest } = this
+    const { plan } = this.smallest
+    const { network } = plan
+    const isNoisy = network.loss > 0 || network.duplication > 0
+    if (isNoisy && this.writeDownOn({ ...network, loss: 0, duplication: 0 })) return
+    if (plan.faults.some(isChance)) this.writeDownOn(network)
+  }
+
+  private writeDownOn(network: RunPlan['network']): boolean {
+    const { scenario, smallest } = this
     const { plan } = smallest
-    if (!plan.faults.some(isChance)) return
-    const recorded = executeRun(this.scenario, plan, { recordFates: true }).messageFaults ?? []
+    const recorded = executeRun(scenario, plan, { recordFates: true }).messageFaults ?? []
     const staged = plan.faults.filter((fault) => !isChance(fault))
-    let faults: readonly Fault[] = [...staged, ...recorded]
-    const shows = (left: readonly Fault[]): boolean =>
-      smallest.shows(executeRun(this.scenario, { ...plan, faults: [...staged, ...left] }))
-    if (!shows(recorded)) return
-    faults = [...staged, ...minimize(recorded, shows)]
-    smallest.acceptSimpler({ ...plan, faults })
+    const planWith = (left: readonly Fault[]): RunPlan => ({ ...plan, network, faults: [...staged, ...left] })
+    const shows = (left: readonly Fault[]): boolean => smallest.shows(executeRun(scenario, planWith(left)))
+    return shows(recorded) && smallest.acceptSimpler(planWith(minimize(recorded, shows)))
   }
 
   private luck(): number {

@@ -16,6 +16,12 @@ const notTwoAway = always('two are never away at once', (view, _memory, changed)
   changed.role === 'server' && changed.up && away(view) === 2 ? 'two were away' : undefined,
 )
 
+const unanswered = afterwards('all are answered soon', (history, { nowMs }) =>
+  history.some(({ outcome, invokedAtMs }) => outcome !== 'ok' && invokedAtMs < nowMs - 350)
+    ? { summary: 'one was not answered' }
+    : undefined,
+)
+
 const crash = (id: number, node: string, atMs: number, restartAfterMs = 300): Fault => ({
   id,
   kind: 'kill',
@@ -112,11 +118,6 @@ describe('a shrunk failure', () => {
   })
 
   test('has one fault in the place of many that lose messages by chance', () => {
-    const unanswered = afterwards('all are answered soon', (history, { nowMs }) =>
-      history.some(({ outcome, invokedAtMs }) => outcome !== 'ok' && invokedAtMs < nowMs - 350)
-        ? { summary: 'one was not answered' }
-        : undefined,
-    )
     const scenario = scenarioOf(unanswered)
     const losses = Array.from({ length: 8 }, (_, index): Fault => ({
       id: index + 1,
@@ -129,6 +130,14 @@ describe('a shrunk failure', () => {
     expect(shrunk.plan.faults).toHaveLength(1)
     expect(shrunk.plan.faults.filter((fault) => 'probability' in fault && fault.probability < 1)).toEqual([])
     expect(shrunk.result.history).toHaveLength(1)
+  })
+
+  test('names the message that the network itself has lost', () => {
+    const scenario = scenarioOf(unanswered)
+    const network = { latencyMs: [1, 10], loss: 0.2, duplication: 0 } as const
+    const { plan } = shrink(scenario, { ...planOf(scenario, []), network })
+    expect(plan.faults.map(({ kind }) => kind)).toEqual(['lost-message'])
+    expect(plan.network.loss).toBe(0)
   })
 
   test('has planned operations in the place of those of a client that joins late', () => {
