@@ -64,7 +64,9 @@ async function workThrough(
   }
   for (const { id, input, atMs } of operations) {
     if (history.begun(id)) continue
-    if (atMs > now()) await program.sleep(atMs - now())
+    // Its own clock begins anew with each start: by that one it would wait again for all the time that has passed.
+    const waitMs = atMs - (history.elapsedMs?.() ?? now())
+    if (waitMs > 0) await program.sleep(waitMs)
     history.invoke(id, input)
     await settle(history, id, withinTime(program, timeoutMs, work({ id, input, servers, now, refuse })))
   }

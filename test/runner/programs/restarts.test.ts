@@ -84,3 +84,12 @@ test('nothing of a dead process runs on', async () => {
 test('what a dead process has left where others find it is seen to run', async () => {
   expect((await die('yes', 3)).dead).toBeGreaterThan(0)
 })
+
+test('a client that was killed asks at the times of its workload, not by its new clock', async () => {
+  const { scenario } = lives('no')
+  const operations = [100, 600, 900].map((atMs, id) => ({ id, client: 0, atMs, input: null }))
+  const faults = [{ id: 1, kind: 'kill', node: 'c1', atMs: 400, restartAfterMs: 100 }] as const
+  const plan = { ...planRun(scenario, 1, scenario.defaults), operations, faults, calmAtMs: 1_000, endMs: 1_000 }
+  const { history } = await outsidePromises(() => executeRun(scenario, plan))
+  expect(history.map(({ invokedAtMs }) => Math.round(invokedAtMs))).toEqual([100, 600, 900])
+})
