@@ -55,5 +55,7 @@ test('BR-13: a client whose gateway has lost its disk begins anew, and gets the 
 function holdsWord(folder: string, word: string): boolean {
   if (!existsSync(folder)) return false
   const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile())
-  return files.some(({ parentPath, name }) => readFileSync(join(parentPath, name)).includes(word))
+  // A lock comes and goes, and may be gone before it is read.
+  const lasting = files.filter(({ name }) => !name.startsWith('lock'))
+  return lasting.some(({ parentPath, name }) => readFileSync(join(parentPath, name)).includes(word))
 }
