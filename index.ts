@@ -76,7 +76,7 @@ export { World } from './sim/world.ts'
 export type { Finding, Packet, RuleVerdict, WorldOptions } from './sim/world.ts'
 export type { SimulatedNode, WorldNode } from './sim/node/node.ts'
 export type { NetworkOptions } from './sim/network/network.ts'
-export { randomStream } from './sim/random/random.ts'
+export { independentStream, randomStream } from './sim/random/random.ts'
 export { FAULT_KINDS, NOTED } from './sim/faults/faults.ts'
 export type {
   ClockFault,

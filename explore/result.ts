@@ -23,6 +23,8 @@ export interface RunPlan {
   readonly calmAtMs: number
   /** The run ends here: the scenario's duration, unless shrinking cut it. */
   readonly endMs: number
+  /** Of a token of version 1: workload and nodes draw from the related streams that it was made with. */
+  readonly relatedStreams?: true
 }
 
 /** A node as it was when a run was over. */

@@ -62,6 +62,7 @@ const worldFields: { readonly [Option in keyof WorldOptions]-?: Check } = {
   verify: aFlag,
   recordFates: aFlag,
   wire: aFlag,
+  relatedStreams: aFlag,
   noted: aFunction,
   observe: aFunction,
 }

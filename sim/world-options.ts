@@ -37,6 +37,8 @@ export interface WorldOptions {
   readonly recordFates?: boolean
   /** Send each message through its codec. */
   readonly wire?: boolean
+  /** Named random streams are related, as in a run of a token of version 1. */
+  readonly relatedStreams?: boolean
   /** Called with each note, within the handler that writes it. */
   readonly noted?: (node: SimulatedNode, note: string) => void
   /** Called after every event that may have changed a node. */

@@ -358,7 +358,7 @@ export class World implements ContextHost {
   }
 
   randomOf(node: SimulatedNode): Random {
-    return nodeStream(this.options.seed, 'node', node.id, node.luck)
+    return nodeStream(this.options.seed, node.id, node.luck, this.options.relatedStreams)
   }
 
   buggify(node: SimulatedNode, label: string): boolean {

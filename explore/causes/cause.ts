@@ -1,7 +1,7 @@
 import type { Fault } from '../../sim/faults/faults.ts'
 import type { Random } from '../../sim/machine/machine.ts'
 import { mixText } from '../../sim/random/mix.ts'
-import { randomStream } from '../../sim/random/random.ts'
+import { independentStream } from '../../sim/random/random.ts'
 import { hex } from '../../sim/events/run-record.ts'
 import type { Trace, TraceEvent } from '../../sim/events/trace.ts'
 import type { Violation } from '../../checks/verdict.ts'
@@ -89,7 +89,7 @@ export function refinedFingerprint(fingerprint: string, { adversity, answeredBy:
 }
 
 function showsIn(scenario: Scenario, plan: RunPlan, adversity: Adversity, fingerprint: string): boolean {
-  const random = randomStream(plan.seed, 'cause', adversity)
+  const random = independentStream(plan.seed, 'cause', adversity)
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     const milder = milderPlan(scenario, plan, adversity, attempt < AS_IT_WAS ? undefined : random)
     const luck = attempt === 0 ? plan.luck : luckOfFuture(plan, attempt)

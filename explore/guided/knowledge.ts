@@ -1,4 +1,4 @@
-import { randomStream } from '../../sim/random/random.ts'
+import { independentStream } from '../../sim/random/random.ts'
 import { mutate } from './mutate.ts'
 import type { Recipe } from './recipe.ts'
 
@@ -22,7 +22,7 @@ export interface Shown {
  */
 export function guidedRecipe(seed: number, corpus: readonly Recipe[], calmAtMs: number): Recipe | undefined {
   if (corpus.length === 0) return undefined
-  const random = randomStream(seed, 'guided')
+  const random = independentStream(seed, 'guided')
   if (random.chance(FRESH)) return undefined
   // The later ones are what the search has come to last.
   const parent = random.chance(0.5)

@@ -1,7 +1,7 @@
 import type { Fault } from '../../sim/faults/faults.ts'
 import type { NodeId, Random } from '../../sim/machine/machine.ts'
 import { draw, seedKey } from '../../sim/random/mix.ts'
-import { randomStream } from '../../sim/random/random.ts'
+import { independentStream } from '../../sim/random/random.ts'
 import { toMicros } from '../faults/draft.ts'
 import type { Recipe } from './recipe.ts'
 
@@ -14,7 +14,7 @@ const SHIFT_MS = 200
  * moved, or taken over from another plan. A pure function of the seed and what it is given.
  */
 export function mutate(seed: number, parent: Recipe, other: Recipe, calmAtMs: number): Recipe {
-  const random = randomStream(seed, 'mutation')
+  const random = independentStream(seed, 'mutation')
   let { faults } = parent
   if (random.chance(0.4)) faults = without(faults, random)
   if (random.chance(0.4)) faults = faults.map((fault) => moved(fault, calmAtMs, random))

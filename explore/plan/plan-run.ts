@@ -1,6 +1,6 @@
 import type { FaultKind } from '../../sim/faults/faults.ts'
 import { extended } from '../../sim/machine/records.ts'
-import { randomStream } from '../../sim/random/random.ts'
+import { independentStream } from '../../sim/random/random.ts'
 import { checkScenario } from '../scenario/checked-scenario.ts'
 import { drawFaults } from '../strategies/fault-plan.ts'
 import { guidedRecipe } from '../guided/knowledge.ts'
@@ -63,7 +63,7 @@ function calmAt(scenario: Scenario, settings: Settings): number {
 
 function freshRecipe(scenario: Scenario, seed: number, settings: Settings, choice: PlanChoice): Recipe {
   const { nodes, menu } = subjectOf(scenario, seed, settings)
-  const random = randomStream(seed, 'network')
+  const random = independentStream(seed, 'network')
   // Who wants no faults at all gets a network that loses nothing of its own, either.
   const share = choice.nemesis?.length === 0 ? 0 : 1
   const loss = share * scenario.network.loss * random.pick([0, 1, 1, 3])

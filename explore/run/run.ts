@@ -51,6 +51,7 @@ export function worldOf(
     verify: mode.verify === true,
     recordFates: mode.recordFates === true,
     wire: mode.wire === true,
+    relatedStreams: plan.relatedStreams === true,
   })
   world.faultDriver.refuseStrangers(knownNames(scenario, plan.seed, plan.settings))
   return world

@@ -3,13 +3,17 @@ import { crc32 } from '../../sim/encoding/checksum.ts'
 import type { Fault } from '../../sim/faults/faults.ts'
 import type { Fork } from '../../sim/delivery/forks.ts'
 import { withoutStrangers } from './node-names.ts'
-import { planRun } from '../plan/plan-run.ts'
+import { independentStream, randomStream } from '../../sim/random/random.ts'
+import { chooserOf, planOperations } from '../scenario/topology.ts'
+import { checkScenario } from '../scenario/checked-scenario.ts'
 import type { RunPlan } from '../result.ts'
 import type { NetworkOptions, PlannedOperation, Scenario, Settings } from '../scenario/scenario.ts'
 
 /**
- * A run as one line: `v1.SCENARIO.SEED.PAYLOAD`. The payload holds what differs from the run that scenario and seed
+ * A run as one line: `v2.SCENARIO.SEED.PAYLOAD`. The payload holds what differs from the run that scenario and seed
  * alone would give, the trace hash, checkpoints, and the hash of the code, deflated, with a checksum, in base64url.
+ *
+ * Version 1 has the same form. Its runs draw from related random streams, and so do all that are made from them.
  */
 
 /** What a token says beside scenario and seed. */
@@ -113,7 +117,7 @@ export function writeToken(scenario: Scenario, content: TokenContent): string {
   const bytes = new Uint8Array(packed.length + 4)
   new DataView(bytes.buffer).setUint32(0, crc32(packed))
   bytes.set(packed, 4)
-  return `v1.${content.scenario}.${content.seed.toString(16)}.${toBase64Url(bytes)}`
+  return `${plan.relatedStreams === true ? 'v1' : 'v2'}.${content.scenario}.${content.seed.toString(16)}.${toBase64Url(bytes)}`
 }
 
 /** The scenario's name of a token, so that the scenario can be found. Throws a {@link TokenError}. */
@@ -123,9 +127,10 @@ export function scenarioOfToken(token: string): string {
 
 /** Reads a token. Throws a {@link TokenError} where it is none or damaged. */
 export function readToken(scenario: Scenario, token: string): TokenContent {
-  const { seed, payload } = split(token)
+  const { version, seed, payload } = split(token)
   const value = unpack(payload)
-  const operations = restoreOperations(scenario, seed, value)
+  const origin: Origin = { seed, settings: value.s, ...(version === 'v1' ? { relatedStreams: true } : {}) }
+  const operations = restoreOperations(scenario, origin, value)
   const [every, ...hashes] = value.k
   return {
     scenario: scenario.name,
@@ -137,9 +142,8 @@ export function readToken(scenario: Scenario, token: string): TokenContent {
     checkpoints: { every, hashes },
     plan: withoutStrangers(scenario, {
       scenario: scenario.name,
-      seed,
+      ...origin,
       luck: value.l ?? seed,
-      settings: value.s,
       network: value.n,
       syncMs: value.d,
       faults: value.a,
@@ -151,21 +155,30 @@ export function readToken(scenario: Scenario, token: string): TokenContent {
   }
 }
 
-function split(token: string): { readonly scenario: string; readonly seed: number; readonly payload: string } {
+interface Parts {
+  readonly version: 'v1' | 'v2'
+  readonly scenario: string
+  readonly seed: number
+  readonly payload: string
+}
+
+function split(token: string): Parts {
   // The name of a scenario may have dots.
   const [, version, scenario = '', seedHex = '', payload = ''] =
     /^(v\d+)\.(.*)\.([^.]*)\.([^.]*)$/s.exec(token.trim()) ?? []
   if (version === undefined) {
     throw new TokenError(
-      'this is not a token: one looks like v1.raft-kv.5eed1f.kQ4x…; copy the whole line that follows "petrel replay"',
+      'this is not a token: one looks like v2.raft-kv.5eed1f.kQ4x…; copy the whole line that follows "petrel replay"',
     )
   }
-  if (version !== 'v1')
-    throw new TokenError(`this token is of version ${version}; this petrel reads v1: install the version that made it`)
+  if (version !== 'v1' && version !== 'v2')
+    throw new TokenError(
+      `this token is of version ${version}; this petrel reads v1 and v2: install the version that made it`,
+    )
   const seed = /^[0-9a-f]{1,14}$/.test(seedHex) ? Number.parseInt(seedHex, 16) : Number.NaN
   if (!Number.isSafeInteger(seed))
     throw new TokenError(`the token's seed "${seedHex}" is not a hexadecimal number: copy the token anew`)
-  return { scenario, seed, payload }
+  return { version, scenario, seed, payload }
 }
 
 function unpack(text: string): Payload {
@@ -237,13 +250,17 @@ function damaged(): TokenError {
   )
 }
 
+/** What the operations of a plan are drawn from. */
+type Origin = Pick<RunPlan, 'seed' | 'settings' | 'relatedStreams'>
+
+function drawnOperations(scenario: Scenario, { seed, settings, relatedStreams }: Origin): readonly PlannedOperation[] {
+  checkScenario(scenario)
+  const streamOf = relatedStreams === true ? randomStream : independentStream
+  return planOperations(scenario, seed, settings, chooserOf(seed), streamOf)
+}
+
 function keptOperations(scenario: Scenario, plan: RunPlan): Pick<Payload, 'o' | 'p'> {
-  const all = new Map(
-    planRun(scenario, plan.seed, plan.settings).operations.map((operation) => [
-      operation.id,
-      JSON.stringify(operation),
-    ]),
-  )
+  const all = new Map(drawnOperations(scenario, plan).map((operation) => [operation.id, JSON.stringify(operation)]))
   if (!plan.operations.every((operation) => all.get(operation.id) === JSON.stringify(operation)))
     return { p: plan.operations }
   if (plan.operations.length === all.size) return {}
@@ -256,9 +273,9 @@ function keptOperations(scenario: Scenario, plan: RunPlan): Pick<Payload, 'o' | 
   return { o: ranges }
 }
 
-function restoreOperations(scenario: Scenario, seed: number, value: Payload): readonly PlannedOperation[] {
+function restoreOperations(scenario: Scenario, origin: Origin, value: Payload): readonly PlannedOperation[] {
   if (value.p !== undefined) return value.p
-  const { operations } = planRun(scenario, seed, value.s)
+  const operations = drawnOperations(scenario, origin)
   const ranges = value.o
   if (ranges === undefined) return operations
   return operations.filter(({ id }) => ranges.some(([from, to]) => id >= from && id <= to))

@@ -2,7 +2,7 @@ import type { Random } from '../../sim/machine/machine.ts'
 import { extended } from '../../sim/machine/records.ts'
 import { draw, mixText, seedKey } from '../../sim/random/mix.ts'
 import { atOnce } from '../../sim/machine/promise.ts'
-import { randomStream } from '../../sim/random/random.ts'
+import { independentStream } from '../../sim/random/random.ts'
 import type { FaultMenu, NodeSpec, PlannedOperation, Scenario, ScenarioInput, Settings, Topology } from './scenario.ts'
 
 /** What the clients of a run are to do. */
@@ -11,12 +11,13 @@ export function planOperations(
   seed: number,
   settings: Settings,
   choose: ScenarioInput['choose'] = chooserOf(seed),
+  streamOf: typeof independentStream = independentStream,
 ): readonly PlannedOperation[] {
   const { firstOperation = 0 } = scenario
   const all: PlannedOperation[] = []
   for (let client = 0; client < settings.clients; client++) {
     const count = Math.floor((settings.operations + settings.clients - 1 - client) / settings.clients)
-    const random: Random = randomStream(seed, 'client', client)
+    const random: Random = streamOf(seed, 'client', client)
     const workload = atOnce(
       scenario.workload(client, count, random, settings, choose),
       `workload of ${scenario.name}`,

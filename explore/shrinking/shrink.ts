@@ -2,7 +2,7 @@ import type { Fault, FaultKind } from '../../sim/faults/faults.ts'
 import type { Random } from '../../sim/machine/machine.ts'
 import { draw, seedKey } from '../../sim/random/mix.ts'
 import { withoutLuck } from '../../sim/network/network-options.ts'
-import { randomStream } from '../../sim/random/random.ts'
+import { independentStream } from '../../sim/random/random.ts'
 import type { Violation } from '../../checks/verdict.ts'
 import { plainPlan } from './plain-plan.ts'
 import { executeRun, fingerprintOf } from '../run/run.ts'
@@ -112,7 +112,7 @@ class Shrinker {
 
   constructor(scenario: Scenario, plan: RunPlan, fingerprint: string, options: ShrinkOptions) {
     this.scenario = scenario
-    this.random = randomStream(plan.seed, 'shrink')
+    this.random = independentStream(plan.seed, 'shrink')
     const budget = { maxReplays: options.maxReplays ?? MAX_REPLAYS, maxCost: 2 * MAX_COST }
     this.smallest = new Smallest(scenario, plan, fingerprint, budget, options.nemesis, options.onProgress)
     this.maxReplays = options.maxReplays ?? Infinity

@@ -1,5 +1,5 @@
 import type { Fault } from '../../sim/faults/faults.ts'
-import { randomStream } from '../../sim/random/random.ts'
+import { independentStream } from '../../sim/random/random.ts'
 import type { Millis, Random } from '../../sim/machine/machine.ts'
 import { type PlanSubject, toMicros, type Unnumbered } from '../faults/draft.ts'
 import { offeredKinds, onTheMenu, withoutSpared } from '../faults/fault-menu.ts'
@@ -23,19 +23,20 @@ export interface DrawnFaults {
  */
 export function drawFaults(seed: number, all: PlanSubject, strategy: StrategyName = 'default'): DrawnFaults {
   const subject = withoutSpared(all)
-  const chosen = strategyOf(strategy, randomStream(seed, 'strategy'), subject)
+  const chosen = strategyOf(strategy, independentStream(seed, 'strategy'), subject)
   const anyOrder = chosen.anyOrder === true
   const others = offeredKinds(subject).length === 0 ? [] : drawOthers(seed, subject, chosen)
   // Simulated clients ask for such changes by themselves, in runs whose shape allows it.
   const changesMembers = subject.nemesis?.includes('members') ?? strategy === 'cycles'
-  const members = changesMembers ? drawMembers(randomStream(seed, 'members'), subject, others) : []
+  const members = changesMembers ? drawMembers(independentStream(seed, 'members'), subject, others) : []
   const faults = [...others, ...members].map(numbered)
   return { faults: faults.sort((a, b) => a.atMs - b.atMs), anyOrder }
 }
 
 function drawOthers(seed: number, subject: PlanSubject, chosen: Strategy): readonly Unnumbered[] {
-  const drawn = chosen.faults(randomStream(seed, 'faults'), subject)
-  const lasting = chosen.keepsTime === true ? drawn : stretched(drawn, subject.calmAtMs, randomStream(seed, 'outages'))
+  const drawn = chosen.faults(independentStream(seed, 'faults'), subject)
+  const lasting =
+    chosen.keepsTime === true ? drawn : stretched(drawn, subject.calmAtMs, independentStream(seed, 'outages'))
   return onTheMenu(lasting, subject)
 }
 

@@ -1,4 +1,4 @@
-import { randomStream } from '../../sim/random/random.ts'
+import { independentStream } from '../../sim/random/random.ts'
 import type { Address, NodeId } from '../../sim/machine/machine.ts'
 import type { Protocol } from '../../sim/machine/protocol.ts'
 import type { NodeSpec } from '../../explore/scenario/scenario.ts'
@@ -27,7 +27,11 @@ export class Client {
   constructor(spec: NodeSpec, setup: ClientSetup) {
     this.spec = spec
     this.setup = setup
-    this.links = new InjectedLinkFaults(spec.id, setup.plan.network, randomStream(setup.plan.seed, 'chaos', spec.id, 0))
+    this.links = new InjectedLinkFaults(
+      spec.id,
+      setup.plan.network,
+      independentStream(setup.plan.seed, 'chaos', spec.id, 0),
+    )
   }
 
   get isUp(): boolean {

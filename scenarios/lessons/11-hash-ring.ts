@@ -19,6 +19,7 @@ export const lesson: Lesson = {
     members: 3,
     clients: 1,
     ring: 241,
+    luck: 76,
     variants: {
       'hash mod N': { ...oneCopy, bug: 'hash-mod-n' },
       'hash mod N, one key a message': { ...oneCopy, bug: 'hash-mod-n', maxItemsPerMessage: 1 },

@@ -28,6 +28,7 @@ export const lesson: Lesson = {
     members: 5,
     clients: 1,
     ring: 239,
+    luck: 369,
     variants: {
       'nobody compares': { ...copies, repairEveryMs: ONCE_A_DAY_MS },
       'nobody compares, tries longer': { ...copies, repairEveryMs: ONCE_A_DAY_MS, requestTimeoutMs: 2_000 },
@@ -136,8 +137,8 @@ export const lesson: Lesson = {
       tell: 'n2 has seen what n3 lacks, and sent it: n3 has 61 names. One name was sent, and not 61. Hashes of parts, of parts of these, and so on are called a Merkle tree. With a million names it takes four messages more.',
     },
     {
-      until: ({ kind, label, node }) => kind === 'deliver' && label === 'Pulled' && node === 'n4',
-      tell: 'Now all five have kate. n5 has it from n3, and n1 and n4 have it from n5. Nobody planned that: each server talks to another one, picked at random, and news goes round as it does among people. That is why this is called gossip.',
+      until: ({ kind, label, node }) => kind === 'deliver' && label === 'Pulled' && node === 'n1',
+      tell: 'Now all five have kate. n5 has it from n3, n4 from n5, and n1 from n2. Nobody planned that: each server talks to another one, picked at random, and news goes round as it does among people. That is why this is called gossip.',
     },
   ],
   summary:

@@ -43,6 +43,7 @@ export const lesson: Lesson = {
     members: 4,
     clients: 2,
     ring: 59,
+    luck: 2,
     variants: {
       'no copies': copies(1),
       'copies everywhere': copies(4),

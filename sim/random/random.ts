@@ -1,20 +1,35 @@
 import seedrandom from 'seedrandom'
-import type { Random } from '../machine/machine.ts'
+import type { NodeId, Random } from '../machine/machine.ts'
+import { hashedNames, joinedNames, type Naming } from './stream-keys.ts'
 import { Xor128 } from './xor128.ts'
 
-/** A stream of its own for whatever the words name: `randomStream(seed, 'plan')`, `randomStream(seed, 'client', 2)`. */
-export function randomStream(seed: number, ...words: readonly (string | number)[]): Random {
-  return streamOf(seeded([seed, ...words].join('/')))
+type Words = readonly (string | number)[]
+
+/** A stream of its own for whatever the words name: `independentStream(seed, 'plan')`, `independentStream(seed, 'client', 2)`. */
+export function independentStream(seed: number, ...words: Words): Random {
+  const key = [seed, ...words].reduce<string>((outer, word) => hashedNames(outer)(String(word)), '')
+  return streamOf(key, hashedNames, ofSeedrandom)
 }
 
-/** The same numbers for a node of a world: these can be rewound with it, and a named stream costs next to nothing. */
-export function nodeStream(seed: number, ...words: readonly (string | number)[]): Random {
-  return streamOf(new Xor128([seed, ...words].join('/')))
+/**
+ * The numbers of seedrandom's `xor128` for seed and words, joined by slashes. Streams whose words are equally long are
+ * related under every seed: where several meet in one run, take {@link independentStream}.
+ */
+export function randomStream(seed: number, ...words: Words): Random {
+  return streamOf([seed, ...words].join('/'), joinedNames, ofSeedrandom)
+}
+
+/**
+ * `ctx.random` of a node. It can be rewound with a world. Its luck is a hash, which keeps it apart from other nodes.
+ *
+ * @param isRelated its named streams are those that old tokens and recordings were made with
+ */
+export function nodeStream(seed: number, node: NodeId, luck: number, isRelated = false): Random {
+  return streamOf(`${seed}/node/${node}/${luck}`, isRelated ? joinedNames : hashedNames, rewindable)
 }
 
 interface Generator {
   int32(): number
-  named(name: string): Generator
 }
 
 /** What changes is in its fields, where a savepoint finds it. */
@@ -23,11 +38,17 @@ interface Stream extends Random {
   streams: Map<string, Random> | undefined
 }
 
-function seeded(key: string): Generator {
-  return { int32: seedrandom.xor128(key).int32, named: (name) => seeded(`${key}/${name}`) }
+function ofSeedrandom(key: string): Generator {
+  return { int32: seedrandom.xor128(key).int32 }
 }
 
-function streamOf(generator: Generator): Random {
+function rewindable(key: string): Generator {
+  return new Xor128(key)
+}
+
+function streamOf(key: string, naming: Naming, generatorOf: (key: string) => Generator): Random {
+  const generator = generatorOf(key)
+  let keyOf: ReturnType<Naming> | undefined
   const stream: Stream = {
     generator,
     streams: undefined,
@@ -37,7 +58,12 @@ function streamOf(generator: Generator): Random {
     pick: (items) => items[Math.floor(floatOf(generator) * items.length)]!,
     named: (name) => {
       let named = stream.streams?.get(name)
-      if (named === undefined) (stream.streams ??= new Map()).set(name, (named = streamOf(generator.named(name))))
+      if (named === undefined) {
+        keyOf ??= naming(key)
+        named = streamOf(keyOf(String(name)), naming, generatorOf)
+        stream.streams ??= new Map()
+        stream.streams.set(name, named)
+      }
       return named
     },
   }

@@ -10,13 +10,17 @@ import { copyOf, keptJson, present, releases } from './support/releases.ts'
 describe.each(releases)('of the files that %s wrote', (release) => {
   test('each token says the whole plan that it said', async () => {
     const folder = copyOf(release, 'tokens')
-    const plans = keptJson<Readonly<Record<string, unknown>>>(release, 'tokens.json')
+    const plans = keptJson<Readonly<Record<string, { readonly plan: object }>>>(release, 'tokens.json')
     const read = Object.keys(plans).map(async (file) => {
       const token = readFileSync(join(folder, file), 'utf8').trim()
       const scenario = await shippedScenarios.find(({ name }) => name === scenarioOfToken(token))!.load()
       return [file, readToken(scenario, token)]
     })
-    expect(Object.fromEntries(await Promise.all(read))).toEqual(plans)
+    const withStreams = Object.entries(plans).map(([file, content]) => [
+      file,
+      { ...content, plan: { ...content.plan, relatedStreams: true } },
+    ])
+    expect(Object.fromEntries(await Promise.all(read))).toEqual(Object.fromEntries(withStreams))
   })
 
   test('each token is replayed, and it is said what became of its violation', { timeout: 120_000 }, () => {

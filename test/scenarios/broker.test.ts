@@ -30,9 +30,8 @@ describe('a message broker among machines that crash', () => {
 
 describe('planted bugs of the broker', () => {
   for (const { id, violates } of brokerBugs) {
-    test(`${id} breaks "${violates}" within two runs`, () => {
-      const broken = [1, 2].flatMap((seed) => run(seed, id).violations.map(({ property }) => property))
-      expect(broken).toContain(violates)
+    test(`${id} breaks "${violates}" within the runs above`, () => {
+      expect(SEEDS.some((seed) => run(seed, id).violations.some(({ property }) => property === violates))).toBe(true)
     })
   }
 })

@@ -8,19 +8,19 @@ import { dhtKv } from '../../scenarios/dht-kv.ts'
  * right machine breaks nothing. Step by step the bugs are told in test/nodes/dht/transcripts.
  */
 const WITNESSES = [
-  ['D01', 0x438, 'an answer holds every acknowledged write'],
-  ['D04', 0x3ec, 'all nodes come to one ring'],
-  ['D05', 0x4f8, 'all nodes come to one ring'],
-  ['D06', 0x3eb, 'all replicas are equal'],
-  ['D08', 0x3f8, 'no two writes have one dot'],
-  ['as-published-clock', 0x4cf, 'the ring settles'],
-  ['as-published-forwarding', 0x3f1, 'no request goes round for ever'],
-  ['as-published-ghost', 0x421, 'the ring has no ghosts'],
-  ['as-published-leave', 0x3e8, 'the ring has no ghosts'],
-  ['as-published-migration', 0x438, 'an answer holds every acknowledged write'],
-  ['as-published-missing', 0x3f3, 'an answer holds every acknowledged write'],
-  ['as-published-neighbours', 0x3ef, 'no acknowledged write is lost'],
-  ['as-published-one-copy', 0x3f1, 'no acknowledged write is lost'],
+  ['D01', 14, 'an answer holds every acknowledged write'],
+  ['D04', 357, 'all nodes come to one ring'],
+  ['D05', 193, 'all nodes come to one ring'],
+  ['D06', 4, 'all replicas are equal'],
+  ['D08', 50, 'no two writes have one dot'],
+  ['as-published-clock', 56, 'the ring settles'],
+  ['as-published-forwarding', 1, 'no request goes round for ever'],
+  ['as-published-ghost', 324, 'the ring has no ghosts'],
+  ['as-published-leave', 1_000, 'the ring has no ghosts'],
+  ['as-published-migration', 40, 'an answer holds every acknowledged write'],
+  ['as-published-missing', 27, 'an answer holds every acknowledged write'],
+  ['as-published-neighbours', 16, 'no acknowledged write is lost'],
+  ['as-published-one-copy', 23, 'no acknowledged write is lost'],
 ] as const
 
 describe('planted bugs of the table', () => {

@@ -30,20 +30,21 @@ describe('monitors of a pipeline', () => {
 })
 
 describe('planted bugs of monitors', () => {
-  /** The seed of a run that shows each bug; the right monitors pass the same runs above. */
+  /** The seed of a run that shows each bug; the right monitors pass the same run. */
   const WITNESSES: Readonly<Record<string, number>> = {
-    W01: 1,
-    W02: 7,
+    W01: 32,
+    W02: 4,
     W04: 3,
     W05: 1,
-    'as-published-health': 3,
+    'as-published-health': 1,
     'as-published-limit': 3,
-    'as-published-memory': 5,
+    'as-published-memory': 12,
     'as-published-start': 3,
   }
 
   test.each(Object.entries(WITNESSES))('%s shows in run %d', (bug, seed) => {
     expect(broken(run(seed, bug))).toContain(monitorBugs.find(({ id }) => id === bug)!.violates)
+    expect(run(seed).verdict).toBe('ok')
   })
 
   test('as-published-answer shows where the last higher monitor answers and is lost before it leads', () => {

@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import type { Violation } from '../../../checks/verdict.ts'
 import { MOST_HITS } from '../../../nodes/distrisearch/messages/schemas.ts'
 import type { Millis } from '../../../sim/machine/machine.ts'
-import { randomStream } from '../../../sim/random/random.ts'
+import { independentStream } from '../../../sim/random/random.ts'
 import { neverCame } from '../judge.ts'
 import { operatorToken } from './people/accounts.ts'
 import { download, search } from './people/file-work.ts'
@@ -27,7 +27,7 @@ export async function lookAtAll(scene: Scene, now: () => Millis, signal: AbortSi
     ]
     let movedMs = performance.now()
     const ask = async (place: number): Promise<void> => {
-      const person = new Person(`the end of ${url}, ${place}`, scene, randomStream(0, 'end'))
+      const person = new Person(`the end of ${url}, ${place}`, scene, independentStream(0, 'end'))
       for (let question = questions.shift(); question !== undefined && !signal.aborted; question = questions.shift()) {
         person.token = await operatorToken(scene.options.clusterKey)
         const [outcome, answer] = await question(person)

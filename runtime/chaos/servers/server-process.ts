@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { serialize } from 'node:v8'
-import { randomStream } from '../../../sim/random/random.ts'
+import { independentStream } from '../../../sim/random/random.ts'
 import type { Scenario } from '../../../explore/scenario/scenario.ts'
 import { findScenario, loadCatalogue } from '../../../runner/project/catalogue.ts'
 import { hostMachine, type HostedMachine } from '../../host/host-machine.ts'
@@ -42,7 +42,7 @@ async function run(scenario: Scenario, request: ServerRequest, config: string | 
   const { plan, protocol } = system
   const { self, peers, dataDirectory } = request
   const spec = specsOf(system).find(({ id }) => id === self)!
-  const luck = randomStream(request.seed, 'chaos', self, request.incarnation)
+  const luck = independentStream(request.seed, 'chaos', self, request.incarnation)
   const links = new InjectedLinkFaults(self, plan.network, luck.named('links'))
   const disk = new InjectedDiskFaults(self, plan.syncMs, luck.named('disk'))
   const broker =

@@ -11,7 +11,7 @@ import type {
 } from '../../../sim/machine/machine.ts'
 import { mix, mixText } from '../../../sim/encoding/hash.ts'
 import { refusePromise } from '../../../sim/machine/promise.ts'
-import { randomStream } from '../../../sim/random/random.ts'
+import { nodeStream } from '../../../sim/random/random.ts'
 import { FileDisk } from '../../disk/disk.ts'
 import type { LinkListener } from '../../net/link-context.ts'
 import type { MessageTypes } from '../../net/message-types.ts'
@@ -100,7 +100,7 @@ export class Host implements ContextHost, LinkListener {
     this.tap = tap
     const luck = mixText(mix(seed | 0, Math.floor(seed / 2 ** 32)), callbacks.self)
     this.incarnation = { self: callbacks.self, seed, luck, startedAt: Date.now() }
-    const random = randomStream(seed, 'node', callbacks.self, luck)
+    const random = nodeStream(seed, callbacks.self, luck)
     this.counted = tap === undefined ? undefined : new CountedRandom(random)
     this.random = this.counted ?? random
     this.recorder = tap === undefined ? history : tappedRecorder(history, tap)

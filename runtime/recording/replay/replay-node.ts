@@ -2,7 +2,7 @@ import { decodePlain } from '../../../sim/encoding/encoding.ts'
 import { hashPlain, mix, mixText } from '../../../sim/encoding/hash.ts'
 import type { AnyMachine, Millis, NodeId, PlainData, TimerName } from '../../../sim/machine/machine.ts'
 import type { Protocol } from '../../../sim/machine/protocol.ts'
-import { randomStream } from '../../../sim/random/random.ts'
+import { nodeStream } from '../../../sim/random/random.ts'
 import { timerDelayUs, timerKey } from '../../../sim/encoding/timer-key.ts'
 import { decodeMessage } from '../../../sim/encoding/wire.ts'
 import { CountedRandom } from '../../host/incarnation/counted-random.ts'
@@ -67,7 +67,7 @@ export class ReplayNode implements ReplayContextHost {
     const { seed, self } = head
     this.self = self
     this.luck = mixText(mix(seed | 0, Math.floor(seed / 2 ** 32)), self)
-    this.random = new CountedRandom(randomStream(seed, 'node', self, this.luck))
+    this.random = new CountedRandom(nodeStream(seed, self, this.luck, head.relatedStreams))
     this.random.advance(image.draws)
     for (const { timer, leftMs, draws } of image.timers) {
       const deadlineUs = leftMs === undefined ? undefined : head.nowUs + Math.round(leftMs * 1000)

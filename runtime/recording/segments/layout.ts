@@ -12,7 +12,9 @@ import type { TimerLook } from '../../host/incarnation/input-tap.ts'
  * and what it said, by digest.
  */
 export const MAGIC = 'PTREC'
-export const FORMAT_VERSION = 3
+export const FORMAT_VERSION = 4
+/** It has the same layout, and its nodes drew from related random streams. */
+export const RELATED_STREAMS_VERSION = 3
 export const PREAMBLE_BYTES = MAGIC.length + 1
 
 export const RecordKind = { head: 1, image: 2, input: 3, outcome: 4, end: 5 } as const
@@ -34,6 +36,8 @@ export interface SegmentHead {
   /** The clocks that its first event counts from: the monotonic one in microseconds, the wall clock in milliseconds. */
   readonly nowUs: number
   readonly wallClock: Millis
+  /** Not written: the version of the format says it. */
+  readonly relatedStreams?: true
 }
 
 /** How a node stands between two events: as V8 writes it down, since objects that are there twice must stay so. */

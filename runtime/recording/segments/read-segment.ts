@@ -11,6 +11,7 @@ import {
   MAGIC,
   PREAMBLE_BYTES,
   RecordKind,
+  RELATED_STREAMS_VERSION,
   type RecordedEvent,
   type SegmentHead,
   type SegmentImage,
@@ -43,10 +44,10 @@ export function readSegment(path: string): Segment | undefined {
   }
   if (bytes.toString('latin1', 0, MAGIC.length) !== MAGIC) throw damaged(path, 'it does not begin like a recording')
   const version = bytes[MAGIC.length]!
-  if (version !== FORMAT_VERSION) {
+  if (version !== FORMAT_VERSION && version !== RELATED_STREAMS_VERSION) {
     throw new UsageError(
       'recording-version',
-      `${path} is of version ${version} of the format, and this Petrel reads version ${FORMAT_VERSION}: replay it with the Petrel that recorded it.`,
+      `${path} is of version ${version} of the format, and this Petrel reads versions ${RELATED_STREAMS_VERSION} and ${FORMAT_VERSION}: replay it with the Petrel that recorded it.`,
     )
   }
   const { blocks, tornBytes, damagedAt } = blocksOf(bytes, PREAMBLE_BYTES)
@@ -58,7 +59,7 @@ export function readSegment(path: string): Segment | undefined {
   const part = readPart(path, () => eventsOf(head, rest))
   return {
     path,
-    head,
+    head: version === RELATED_STREAMS_VERSION ? { ...head, relatedStreams: true } : head,
     // Read when asked for, and anew each time: who replays changes it.
     get image() {
       return image()

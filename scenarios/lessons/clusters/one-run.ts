@@ -14,6 +14,8 @@ export interface LessonRun<Input> {
   readonly faults: readonly Fault[]
   readonly calmAtMs: number
   readonly durationMs: number
+  /** For what the machines draw, where the story hangs on it; 1 unless given. */
+  readonly luck?: number
 }
 
 /** Every message takes as long as the others, so that a class can follow. */
@@ -25,14 +27,14 @@ export function names(letter: string, count: number): readonly string[] {
   return Array.from({ length: count }, (_, place) => `${letter}${place + 1}`)
 }
 
-/** A scenario for the sake of one run, with the plan of that run: nothing in it is drawn. */
+/** A scenario for the sake of one run, with the plan of that run: nothing in the plan is drawn. */
 export function oneRun<Input>(
   run: LessonRun<Input>,
   /** With which it begins. */
   variant: string,
   { topology, properties }: Pick<Scenario, 'topology' | 'properties'>,
 ): { readonly scenario: Scenario; readonly plan: RunPlan } {
-  const { name, about, faults, calmAtMs, durationMs } = run
+  const { name, about, faults, calmAtMs, durationMs, luck = 1 } = run
   const operations = run.operations.map(({ client, atMs, input }, id): PlannedOperation => {
     return { id, client, atMs, input: input as PlainData }
   })
@@ -53,7 +55,7 @@ export function oneRun<Input>(
   const plan: RunPlan = {
     scenario: name,
     seed: 1,
-    luck: 1,
+    luck,
     settings: { ...size, bug: variant },
     network,
     syncMs: [SYNC_MS, SYNC_MS],

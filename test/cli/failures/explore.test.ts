@@ -49,7 +49,7 @@ describe('the futures of a failure', () => {
     editMachine(
       other,
       "if (message.type !== 'ask') return",
-      "if (message.type !== 'ask' || message.id % 2 === 1) return",
+      "if (message.type !== 'ask' || message.input.action === 'write') return",
     )
     const { status, stderr } = petrel(other, ['explore', token, '--at', '2', '--reroll', '2'])
     expect(stderr).toContain('the run is another: events have other numbers')

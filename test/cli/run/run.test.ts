@@ -133,16 +133,7 @@ test('a handler that never returns keeps nobody from ending the run: the time li
 test('a printed replay names the configuration where the command would not find it', () => {
   const folder = freshProject()
   renameSync(join(folder, 'petrel.config.ts'), join(folder, 'other.ts'))
-  const { stdout } = petrel(folder, [
-    'run',
-    '--config',
-    'other.ts',
-    '--bug',
-    'skips-sync',
-    '--seed',
-    '1',
-    '--no-shrink',
-  ])
+  const { stdout } = petrel(folder, ['run', '--config', 'other.ts', '--bug', 'skips-sync', '--bail', '--no-shrink'])
   const [, token, config] = /npx petrel replay \\?\s*(\S+) --config (\S+)/.exec(stdout)!
   expect(petrel(folder, ['replay', token!, '--config', config!]).status).toBe(1)
 })

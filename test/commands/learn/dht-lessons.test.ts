@@ -59,7 +59,7 @@ test('lesson 12: five hashes and sixteen lead to the one name that is sent, and 
   const told = film
     .eventsUpTo(event, event)
     .filter(({ kind, label }) => kind === 'deliver' && ['Handover', 'Pulled'].includes(label))
-  expect(told.map(({ peer, node }) => `${peer} ${node}`)).toEqual(['n2 n3', 'n3 n5', 'n5 n1', 'n5 n4'])
+  expect(told.map(({ peer, node }) => `${peer} ${node}`)).toEqual(['n2 n3', 'n3 n5', 'n5 n4', 'n2 n1'])
 })
 
 test('lesson 13: each of the four properties depends on how many copies there are', () => {

@@ -1,15 +1,21 @@
+import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { planRun } from '../../../explore/plan/plan-run.ts'
+import type { RunPlan } from '../../../explore/result.ts'
 import { executeRun, fingerprintOf } from '../../../explore/run/run.ts'
 import { readToken, thinCheckpoints, writeToken } from '../../../explore/run/token.ts'
 import { shrinkFailure } from '../../../explore/shrinking/shrink.ts'
 import { raftKv } from '../../../scenarios/raft-kv.ts'
 
+/** Few runs are so hard to shrink. Their tokens keep them, whatever their seeds come to draw. */
+function keptPlan(bug: string): RunPlan {
+  return readToken(raftKv, readFileSync(new URL(`tokens/${bug}.token`, import.meta.url), 'utf8')).plan
+}
+
 test(
   'a run whose six faults all hang on each other gives way to a small storm with the same failure',
   { timeout: 240_000 },
   () => {
-    const plan = planRun(raftKv, 186, { ...raftKv.defaults, bug: 'R05' }, { strategy: 'mixed' })
+    const plan = keptPlan('R05')
     const fingerprint = fingerprintOf(raftKv.name, executeRun(raftKv, plan).violations[0]!)
     const shrunk = shrinkFailure(raftKv, plan, fingerprint).plan
     expect(shrunk.faults.length).toBeLessThanOrEqual(3)
@@ -22,7 +28,7 @@ test(
   'a rare kind of violation is found again under another workload, and its token holds that',
   { timeout: 400_000 },
   () => {
-    const plan = planRun(raftKv, 7, { ...raftKv.defaults, bug: 'R21' })
+    const plan = keptPlan('R21')
     const violation = executeRun(raftKv, plan).violations[0]!
     expect(violation.shape).toBe('value read and lost again')
     const fingerprint = fingerprintOf(raftKv.name, violation)

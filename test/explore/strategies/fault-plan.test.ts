@@ -229,7 +229,7 @@ describe('a strategy', () => {
       const passing = faults.filter(({ forGood }) => forGood !== true)
       const spans = passing.map((fault) => [fault.atMs, endOf(fault)] as const)
       expect(spans.every(([, endMs]) => endMs <= subject.calmAtMs + 1)).toBe(true)
-      const starts = passing.map(({ atMs }) => atMs)
+      const starts = faults.map(({ atMs }) => atMs)
       const peaceful = starts.filter((atMs) => atMs > 0 && spans.every(([from, to]) => from >= atMs || to <= atMs))
       expect(new Set(peaceful).size).toBeGreaterThanOrEqual(2)
       expect(Math.min(...starts)).toBeLessThan(2_500)

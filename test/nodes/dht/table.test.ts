@@ -211,7 +211,8 @@ describe('a table of four', () => {
   })
 
   test('a seed whose disk was lost begins a ring of its own, and is one member again once the two have met', () => {
-    const table = new Table({ nodes: FOUNDERS, founders: FOUNDERS })
+    // With this luck nobody gossips with it before it is asked to join.
+    const table = new Table({ nodes: FOUNDERS, founders: FOUNDERS, seed: 3 })
     table.world.inject({ kind: 'kill', node: 'n1', restartAfterMs: 50, disk: 'empty' })
     table.runFor(60)
     // It is the only seed and knows nobody to ask.

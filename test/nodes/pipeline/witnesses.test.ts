@@ -4,9 +4,12 @@ import type { PlainData } from '../../../sim/machine/machine.ts'
 import { answers, sales, shops } from './support/shop-sums.ts'
 import { resultOf, upload, worldOf } from './support/world.ts'
 
+/** With it a batch is under way at the moments below. */
+const SEED = 3
+
 test('an upload that was cut short gets no answers, unless the gateway ends its tables by itself', () => {
   const cutShort = (bug?: string): PlainData => {
-    const world = worldOf([[upload(1, { shops, sales }, { rowsPerBatch: 1 })]], { options: { bug } })
+    const world = worldOf([[upload(1, { shops, sales }, { rowsPerBatch: 1 })]], { seed: SEED, options: { bug } })
     let isCut = false
     world.rule<PipelineMessage>(({ message }) => {
       if (!isCut && message.type === 'session.taken' && message.source === 'sales') {
@@ -39,7 +42,7 @@ test('a join waits for a table that comes last, unless it has the bug P12', () =
 
 /** What becomes of an upload where something happens to a worker in the middle of it. */
 function interrupted(kind: 'kill' | 'power-loss', node: string, bug?: string): PlainData {
-  const world = worldOf([[upload(1, { shops, sales }, { rowsPerBatch: 1 })]], { options: { bug } })
+  const world = worldOf([[upload(1, { shops, sales }, { rowsPerBatch: 1 })]], { seed: SEED, options: { bug } })
   world.run(100)
   world.inject({ kind, node, restartAfterMs: 100 })
   world.run(8_000)

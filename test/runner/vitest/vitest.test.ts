@@ -47,7 +47,7 @@ describe('simulate', () => {
   })
 
   test('also within a run, which stays the same run, whatever others do meanwhile', () => {
-    const scenario = echo({ defaults: { operations: 1000 } })
+    const scenario = echo({ defaults: { operations: 1000, durationMs: 20_000 } })
     const plans = [1, 2].map((seed) => planRun(scenario, seed, scenario.defaults))
     const [one, other] = plans.map((plan) => runInTurns(scenario, plan))
     let turns = 0
@@ -97,7 +97,7 @@ describe('the message of a failed simulation test', () => {
       Math.max(
         ...message
           .split('\n')
-          .filter((line) => !line.startsWith('v1.'))
+          .filter((line) => !line.startsWith('v2.'))
           .map((line) => line.length),
       ),
     ).toBeLessThanOrEqual(110)

@@ -15,7 +15,7 @@ import { ROOT } from '../../support/compiler.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 
 /** One whose network loses nothing and whose disks are quick, and whose clients ask the leader and are patient. */
-const SEED = 2_179
+const SEED = 2_636
 const SERVERS = ['n1', 'n2', 'n3']
 const SETS_EACH = 25
 const SET_EVERY_MS = 40

@@ -38,10 +38,10 @@ describe('planted bugs of mutual exclusion', () => {
   /** The seed of a run that shows each bug; the right nodes pass the same run. */
   const WITNESSES = {
     Q02: 1,
-    Q03: 2,
+    Q03: 20,
     'as-published-majority': 1,
     'no-tie-break': 1,
-    'forgotten-number': 25,
+    'forgotten-number': 46,
   }
 
   test.each(Object.entries(WITNESSES))('%s shows in run %d', (bug, seed) => {

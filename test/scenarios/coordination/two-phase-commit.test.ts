@@ -6,7 +6,7 @@ import { commitBugs } from '../../../nodes/two-phase-commit/bugs/index.ts'
 import { twoPhaseCommit } from '../../../scenarios/two-phase-commit.ts'
 import type { Fault } from '../../../sim/faults/faults.ts'
 
-const SEEDS = Array.from({ length: 30 }, (_, seed) => seed + 1)
+const SEEDS = Array.from({ length: 50 }, (_, seed) => seed + 1)
 
 const planOf = (seed: number, bug?: string): ReturnType<typeof planRun> =>
   planRun(twoPhaseCommit, seed, { ...twoPhaseCommit.defaults, ...(bug && { bug }) }, { strategy: 'mixed' })
@@ -42,7 +42,7 @@ describe('two-phase commit', () => {
 
 describe('planted bugs of two-phase commit', () => {
   /** The seed of a run that shows each bug; the right nodes pass the same run. */
-  const WITNESSES = { Q04: 53, Q05: 4, 'vote-in-memory': 4 }
+  const WITNESSES = { Q04: 163, Q05: 2, 'vote-in-memory': 5 }
 
   test.each(Object.entries(WITNESSES))('%s shows in run %d', (bug, seed) => {
     expect(broken(run(seed, bug))).toContain(commitBugs.find(({ id }) => id === bug)!.violates)

@@ -7,10 +7,10 @@ import { distriSearch } from '../../../scenarios/distrisearch.ts'
 const WITNESSES = [
   ['as-published-clock', 4, 'a search finds the files as they are'],
   ['as-published-content', 1, 'a download gives the file as it is, and whole'],
-  ['as-published-events', 8, 'a search finds the files as they are'],
-  ['files-named-again', 7, 'all replicas are equal'],
+  ['as-published-events', 4, 'a search finds the files as they are'],
+  ['files-named-again', 12, 'all replicas are equal'],
   ['forgotten-token', 1, 'nobody heeds a coordinator that was replaced'],
-  ['unfenced', 76, 'nobody heeds a coordinator that was replaced'],
+  ['unfenced', 106, 'nobody heeds a coordinator that was replaced'],
 ] as const
 
 describe('planted bugs of DistriSearch', () => {

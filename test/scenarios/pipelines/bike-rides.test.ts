@@ -9,7 +9,7 @@ const run = (seed: number, bug?: string): RunResult =>
   executeRun(bikeRides, planRun(bikeRides, seed, { ...bikeRides.defaults, ...(bug && { bug }) }, { strategy: 'mixed' }))
 
 /** In the last two, the gateway loses its disk in the middle of a session. */
-const SEEDS = [...Array.from({ length: 20 }, (_, place) => place + 1), 77, 129]
+const SEEDS = [...Array.from({ length: 20 }, (_, place) => place + 1), 51, 121]
 
 test(
   'BR-15, BR-20: answers are exact whatever crashes, also where the gateway loses its disk',
@@ -28,7 +28,7 @@ test(
 test.each([
   ['P08', 1],
   ['P12', 1],
-  ['as-published-clock', 77],
+  ['as-published-clock', 51],
   ['as-published-ids', 1],
 ])('%s shows in run %i', (bug, seed) => {
   const { violates } = [...pipelineBugs, ...gatewayBugs].find(({ id }) => id === bug)!

@@ -6,7 +6,7 @@ import type { Scenario, Settings } from '../../../explore/scenario/scenario.ts'
 /** A run without any fault, on fast disks; the share of its operations that ended ok. */
 export function calmRun(scenario: Scenario, seed: number, settings: Settings = scenario.defaults): number {
   const plan = planRun(scenario, seed, settings)
-  const network = { ...plan.network, loss: 0, duplication: 0 }
+  const network = { ...plan.network, loss: 0, duplication: 0, anyOrder: false }
   const { verdict, operations } = executeRun(scenario, { ...plan, network, syncMs: [0.2, 2], faults: [] })
   expect(verdict).toBe('ok')
   return operations.ok / settings.operations

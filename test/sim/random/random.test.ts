@@ -1,17 +1,69 @@
 import fc from 'fast-check'
-import { expect, test } from 'vitest'
-import { nodeStream, randomStream } from '../../../sim/random/random.ts'
+import seedrandom from 'seedrandom'
+import { describe, expect, test } from 'vitest'
+import type { Random } from '../../../sim/machine/machine.ts'
+import { finish } from '../../../sim/random/mix.ts'
+import { independentStream, nodeStream, randomStream } from '../../../sim/random/random.ts'
+import { Xor128 } from '../../../sim/random/xor128.ts'
 
-test('the stream of a node gives the numbers of seedrandom, under any names', () => {
-  const name = fc.string({ unit: 'binary' })
+const text = fc.string({ unit: 'binary' })
+const numbersOf = (random: Random): number[] => Array.from({ length: 10 }, random.float)
+
+test('the generator that can be rewound gives the numbers of seedrandom', () => {
   fc.assert(
-    fc.property(fc.maxSafeNat(), name, fc.array(name, { maxLength: 3 }), (seed, word, names) => {
-      const [own, theirs] = [nodeStream, randomStream].map((open) => {
-        const stream = names.reduce((outer, inner) => outer.named(inner), open(seed, word))
-        return Array.from({ length: 10 }, stream.float)
-      })
-      expect(own).toEqual(theirs)
+    fc.property(text, (key) => {
+      const [own, theirs] = [new Xor128(key), seedrandom.xor128(key)]
+      for (let drawn = 0; drawn < 10; drawn++) expect(own.int32()).toBe(theirs.int32())
     }),
     { seed: 1 },
   )
+})
+
+test('a node of an old token or recording draws what randomStream does, under any names', () => {
+  fc.assert(
+    fc.property(fc.maxSafeNat(), text, fc.integer(), fc.array(text, { maxLength: 3 }), (seed, node, luck, names) => {
+      const named = names.reduce((outer, name) => outer.named(name), nodeStream(seed, node, luck, true))
+      expect(numbersOf(named)).toEqual(numbersOf(randomStream(seed, 'node', node, luck, ...names)))
+    }),
+    { seed: 1 },
+  )
+})
+
+test('a word more is a name within the stream', () => {
+  expect(numbersOf(independentStream(7, 'client', 2))).toEqual(numbersOf(independentStream(7, 'client').named('2')))
+  expect(numbersOf(independentStream(7, 'a', 'b'))).not.toEqual(numbersOf(independentStream(7, 'a/b')))
+})
+
+describe('the coins of three streams', () => {
+  const SEEDS = 4_000
+  const NAMES = ['a', 'b', 'c']
+
+  /** How often each way to fall came, over all seeds, at the coin with this number. */
+  function fallsOf(streamsOf: (seed: number) => readonly Random[], coin: number): number[] {
+    const counts = new Map<string, number>()
+    for (let seed = 1; seed <= SEEDS; seed++) {
+      const fall = streamsOf(seed).map((random) => numbersOf(random)[coin]! < 0.5)
+      counts.set(fall.join(), (counts.get(fall.join()) ?? 0) + 1)
+    }
+    return [...counts.values()]
+  }
+
+  test.each<[string, (seed: number) => readonly Random[]]>([
+    ['of clients', (seed) => [0, 1, 2].map((client) => independentStream(seed, 'client', client))],
+    ['of a plan', (seed) => ['network', 'members', 'outages'].map((part) => independentStream(seed, part))],
+    ['within a node', (seed) => NAMES.map(nodeStream(seed, 'n1', finish(seed)).named)],
+    ['of nodes', (seed) => [1, 2, 3].map((node) => nodeStream(seed, `n${node}`, finish(3 * seed + node)))],
+    ['of seeds that follow each other', (seed) => [0, 1, 2].map((more) => independentStream(3 * seed + more))],
+  ])('%s fall in all eight ways, each about as often', (_, streamsOf) => {
+    for (const coin of [0, 1, 9]) {
+      const falls = fallsOf(streamsOf, coin)
+      expect(falls).toHaveLength(8)
+      // Five standard deviations.
+      for (const count of falls) expect(Math.abs(count - SEEDS / 8)).toBeLessThan(105)
+    }
+  })
+
+  test('that are related fall in two ways only, whatever the seed', () => {
+    expect(fallsOf((seed) => NAMES.map((name) => randomStream(seed, name)), 0)).toHaveLength(2)
+  })
 })

@@ -1,6 +1,6 @@
 import type { FaultKind } from '../../../../sim/faults/faults.ts'
 import type { Millis, Random } from '../../../../sim/machine/machine.ts'
-import { randomStream } from '../../../../sim/random/random.ts'
+import { independentStream } from '../../../../sim/random/random.ts'
 
 /** What happens to one of the nodes. `luck`, from 0 to 1, says to which of those there are by then. */
 export type Trouble =
@@ -30,7 +30,7 @@ export function planTroubles(
   durationMs: Millis,
   kinds: readonly FaultKind[] = TROUBLES,
 ): readonly PlannedTrouble[] {
-  const random = randomStream(seed, 'whole nodes')
+  const random = independentStream(seed, 'whole nodes')
   const wanted = TROUBLES.filter((kind) => kinds.includes(kind))
   if (wanted.length === 0) return []
   const planned: PlannedTrouble[] = []

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Millis } from '../../../../sim/machine/machine.ts'
-import { randomStream } from '../../../../sim/random/random.ts'
+import { independentStream } from '../../../../sim/random/random.ts'
 import { signToken } from '../../../access/tokens.ts'
 import { OPERATOR, SESSION } from '../../../systems/distrisearch/access/operator.ts'
 import { UPLOADS } from '../../../systems/distrisearch/files/uploads.ts'
@@ -63,12 +63,12 @@ export class Crowd {
   }
 
   private person(name: string): Person {
-    return new Person(name, this.scene, randomStream(this.scene.options.seed, 'person', name))
+    return new Person(name, this.scene, independentStream(this.scene.options.seed, 'person', name))
   }
 
   private live({ act, mostWaitMs, name }: Actor): void {
     const { signal } = this.scene.over
-    const random = randomStream(this.scene.options.seed, 'waits', name)
+    const random = independentStream(this.scene.options.seed, 'waits', name)
     const life = async (): Promise<void> => {
       while (!signal.aborted) {
         // Who was not answered goes on with something else.

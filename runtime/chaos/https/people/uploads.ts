@@ -1,6 +1,6 @@
 import { createCipheriv, createHash } from 'node:crypto'
 import { COMMON_WORD } from '../../../../nodes/distrisearch/client/operations.ts'
-import { randomStream } from '../../../../sim/random/random.ts'
+import { independentStream } from '../../../../sim/random/random.ts'
 
 /** Most files are short; those of the last kind take several pieces. */
 const SIZES_BYTES: readonly (readonly [least: number, most: number])[] = [
@@ -27,7 +27,7 @@ export class Uploads {
 
   /** The bytes follow from the seed. No two uploads of a file are of one length, so that a search tells which it shows. */
   make(id: number, file: string): Buffer {
-    const random = randomStream(this.seed, 'upload', id)
+    const random = independentStream(this.seed, 'upload', id)
     const isText = file.endsWith('.txt')
     let sizeBytes = random.integer(...random.pick(SIZES_BYTES))
     if (isText) sizeBytes = Math.min(sizeBytes, LONGEST_TEXT_BYTES + id)

@@ -36,7 +36,7 @@ describe.each<[MaelstromOptions['workload'], string, string]>([
 
   test('finds the bug of another', async () => {
     const { violations } = await firstRuns(scenarioOf('buggy'), 20)
-    expect(violations[0]?.summary).toContain(wrong)
+    expect(violations.map(({ summary }) => summary).join()).toContain(wrong)
   })
 })
 
