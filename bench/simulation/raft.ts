@@ -1,8 +1,10 @@
 import { executeRun, worldOf } from '../../explore/run/run.ts'
 import { planRun } from '../../explore/plan/plan-run.ts'
 import type { RunPlan } from '../../explore/result.ts'
+import { chooserOf, planOperations } from '../../explore/scenario/topology.ts'
 import type { Figure } from '../../reports/documents/json.ts'
 import { raftKv } from '../../scenarios/raft-kv.ts'
+import { randomStream } from '../../sim/random/random.ts'
 import { bareRaft } from './bare-raft.ts'
 import { against, median, rate } from '../measure.ts'
 
@@ -34,15 +36,19 @@ export function raft5(): readonly Figure[] {
   ]
 }
 
-/** Clients that ask without a pause, in a network that loses a little. */
+/**
+ * Clients that ask without a pause, in a network that loses a little. A read costs less than a write, so the operations
+ * come from a stream whose numbers are the same in every version.
+ */
 function raftPlan(): RunPlan {
   const settings = { ...raftKv.defaults, operations: OPERATIONS, durationMs: 3_600_000 }
-  const drawn = planRun(raftKv, 1, settings)
+  const operations = planOperations(raftKv, 1, settings, chooserOf(1), randomStream)
   return {
-    ...drawn,
+    ...planRun(raftKv, 1, settings),
     faults: [],
     network: { latencyMs: [1, 10], loss: 0.01, duplication: 0 },
-    operations: drawn.operations.map((operation) => ({ ...operation, atMs: 0 })),
+    syncMs: [0.2, 2],
+    operations: operations.map((operation) => ({ ...operation, atMs: 0 })),
     calmAtMs: 3_600_000,
     endMs: 3_600_000,
   }
