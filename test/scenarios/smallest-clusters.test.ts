@@ -1,17 +1,23 @@
 import { expect, test } from 'vitest'
-import { planRun } from '../../explore/plan/plan-run.ts'
+import { planRun, subjectOf } from '../../explore/plan/plan-run.ts'
 import { executeRun } from '../../explore/run/run.ts'
 import { chord } from '../../scenarios/chord.ts'
 import { dhtKv } from '../../scenarios/dht-kv.ts'
 import { distriSearch } from '../../scenarios/distrisearch.ts'
 
-/** Seeds that would take a node for good, or add one to a ring whose only member keeps no successor. */
-test.each([
-  { scenario: dhtKv, nodes: 1, seed: 0x4 },
-  { scenario: dhtKv, nodes: 2, seed: 0x1e },
-  { scenario: distriSearch, nodes: 2, seed: 0x1 },
-  { scenario: chord, nodes: 1, seed: 0x3 },
-])('$scenario.name asks no more of $nodes nodes than they can do', ({ scenario, nodes, seed }) => {
-  const { violations } = executeRun(scenario, planRun(scenario, seed, { ...scenario.defaults, nodes }))
-  expect(violations).toEqual([])
+const SEEDS = Array.from({ length: 20 }, (_, place) => place + 1)
+
+test.each([dhtKv, distriSearch])(
+  '$name loses none of one or two nodes for good, but one of its usual number',
+  (scenario) => {
+    const mostLost = (nodes: number): number =>
+      Math.max(...SEEDS.map((seed) => subjectOf(scenario, seed, { ...scenario.defaults, nodes }).menu.lostForGood!))
+    expect([1, 2, scenario.defaults.nodes].map(mostLost)).toEqual([0, 0, 1])
+  },
+)
+
+test('a ring of Chord with one member takes in others', () => {
+  const results = SEEDS.map((seed) => executeRun(chord, planRun(chord, seed, { ...chord.defaults, nodes: 1 })))
+  expect(results.some(({ sometimes }) => 'node joined' in sometimes)).toBe(true)
+  expect(results.flatMap(({ violations }) => violations)).toEqual([])
 })
