@@ -67,6 +67,7 @@ export const raftKvClient: SystemClient<RaftParameters> = {
       serverTimeoutMs: Math.min(SERVER_TIMEOUT, timeoutMs ?? Infinity),
       timeToRetryMs: timeoutMs ?? TIME_TO_RETRY,
       sessionTtlMs: SESSION_TTL_MS,
+      isEndless: true,
     }),
   help: Object.values(USAGES).map(({ words, about }) => `${words.padEnd(16)} ${about}`),
   parse: ([command = '', ...words]) => {

@@ -26,6 +26,8 @@ export interface RaftClientConfiguration {
   readonly readsFrom?: 'leader' | 'any server'
   /** As the servers have it: where finite, commands need a session that was opened, and an idle one is not trusted. */
   readonly sessionTtlMs?: Millis
+  /** True where operations never end. A random stream is kept for good, so then they all draw from one. */
+  readonly isEndless?: boolean
 }
 
 /** `next`: the next operation is due. `retry`: ask again. `give up`: the request took too long. */
@@ -85,6 +87,7 @@ function complete(configuration: RaftClientConfiguration): Configuration {
     pauseMs: 30,
     readsFrom: 'leader',
     sessionTtlMs: Infinity,
+    isEndless: false,
     ...configuration,
   }
 }
@@ -159,7 +162,12 @@ function begin(client: Configuration, state: RaftClientState, ctx: Ctx, operatio
   if (client.sessionTtlMs < Infinity && ctx.now - state.usedMs > client.sessionTtlMs / 2) state.session = null
   const anywhere = client.readsFrom === 'any server' && isRead(client, operation)
   state.redirected = false
-  ask(client, state, ctx, anywhere || state.leader === null ? pick(ctx, operation, client.servers) : state.leader)
+  ask(
+    client,
+    state,
+    ctx,
+    anywhere || state.leader === null ? pick(client, ctx, operation, client.servers) : state.leader,
+  )
 }
 
 function ask(client: Configuration, state: RaftClientState, ctx: Ctx, server: NodeId): void {
@@ -186,9 +194,9 @@ function isRead(client: Configuration, { input }: ClientOperation): boolean {
   return !isClusterChange(input) && client.stateMachine.readOnly(input)
 }
 
-/** Each operation has luck of its own, so that taking another one away changes nothing here. */
-function pick(ctx: Ctx, operation: ClientOperation, servers: readonly NodeId[]): NodeId {
-  return ctx.random.named(`operation ${operation.id}`).pick(servers)
+/** Each operation of a workload has luck of its own, so that taking another one away changes nothing here. */
+function pick({ isEndless }: Configuration, ctx: Ctx, { id }: ClientOperation, servers: readonly NodeId[]): NodeId {
+  return ctx.random.named(isEndless ? 'servers' : `operation ${id}`).pick(servers)
 }
 
 /** Nobody answered in time, or nobody knew a leader: another server, at random. */
@@ -202,7 +210,7 @@ function askAnother(client: Configuration, state: RaftClientState, ctx: Ctx): vo
     client,
     state,
     ctx,
-    others.length === 0 || state.current === null ? client.servers[0]! : pick(ctx, state.current, others),
+    others.length === 0 || state.current === null ? client.servers[0]! : pick(client, ctx, state.current, others),
   )
 }
 

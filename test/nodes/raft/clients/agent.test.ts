@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { dictionary } from '../../../../nodes/dictionary/dictionary.ts'
 import { dictionaryAnswerSchema, dictionaryCommandSchema } from '../../../../nodes/dictionary/schemas.ts'
 import { type AgentState, raftAgent } from '../../../../nodes/raft/clients/agent.ts'
@@ -8,6 +8,7 @@ import { formatServer } from '../../../../nodes/raft/storage/persistence.ts'
 import { raftProtocol } from '../../../../nodes/raft/messages/protocol.ts'
 import { raftSchemas } from '../../../../nodes/raft/messages/schemas.ts'
 import { raftServer } from '../../../../nodes/raft/server.ts'
+import { raftKvClient } from '../../../../runtime/systems/raft-kv-client.ts'
 import type { AnyMachine, Context } from '../../../../sim/machine/machine.ts'
 import { World } from '../../../../sim/world.ts'
 import { HandDriven } from '../../support/hand-driven.ts'
@@ -63,6 +64,19 @@ describe('a client that does what it is asked', () => {
     expect(one.receive('person', { type: 'Ask', id: 3, command: set })).toMatchObject([
       { message: { id: 3, result: { outcome: 'failed', reason: 'too much is asked at once' } } },
     ])
+  })
+
+  test('as `petrel client`, spreads its reads over the servers and keeps no random stream for each', () => {
+    const parameters = { SERVER_TIMEOUT: 150, TIME_TO_RETRY: 2_000 }
+    const one = new HandDriven<AgentState>(raftKvClient.machine({ servers: SERVERS, parameters } as never), 'c1')
+    const named = vi.spyOn(one.ctx.random, 'named')
+    const asked = new Set<string>()
+    for (let id = 0; id < 50; id++) {
+      asked.add(one.receive('person', { type: 'Ask', id, command: get })[0]!.to)
+      replyTo(one, { session: one.state.client.name, status: 'ok', answer: null })
+    }
+    expect(asked).toEqual(new Set(SERVERS))
+    expect(new Set(named.mock.calls.flat()).size).toBe(1)
   })
 })
 
