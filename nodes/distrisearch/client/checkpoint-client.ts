@@ -83,7 +83,9 @@ function nothingRead(): Pick<State, 'checkpoint' | 'after' | 'left' | 'pieces' |
 
 function awaitNext({ operations }: CheckpointClientConfiguration, { next }: State, ctx: Ctx): void {
   const operation = operations[next]
-  if (operation !== undefined) ctx.setTimer('next', Math.max(0, operation.atMs - ctx.now))
+  if (operation === undefined) return
+  // Its own clock begins anew with each start: by that one it would wait again for all the time that has passed.
+  ctx.setTimer('next', Math.max(0, operation.atMs - (ctx.history.elapsedMs?.() ?? ctx.now)))
 }
 
 function begin(client: CheckpointClientConfiguration, state: State, ctx: Ctx): void {

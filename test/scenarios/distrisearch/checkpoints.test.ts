@@ -15,6 +15,19 @@ describe('checkpoints of DistriSearch', () => {
     expect(taken.filter(({ outcome }) => outcome === 'ok').length).toBeGreaterThan(10)
   })
 
+  test('are taken at the times of the workload by an administrator that was killed', () => {
+    const operations = [1_000, 4_000, 5_000].map((atMs, id) => ({
+      id,
+      client: 0,
+      atMs,
+      input: { action: 'checkpoint', node: 'n1' },
+    }))
+    const faults = [{ id: 1, kind: 'kill', node: 'c1', atMs: 3_200, restartAfterMs: 100 }] as const
+    const plan = { ...planOf(1), operations, faults, calmAtMs: 6_000, endMs: 6_000 }
+    const taken = executeRun(distriSearchCheckpoints, plan).history.filter(({ input }) => isCheckpoint(input))
+    expect(taken.map(({ invokedAtMs }) => Math.round(invokedAtMs))).toEqual([1_000, 4_000, 5_000])
+  })
+
   test('lack acknowledged files where a majority of the nodes is enough', () => {
     const { id: bug, violates } = distriSearchCheckpoints.bugs![0]!
     const violations = Array.from({ length: 20 }, (_, place) => run(place + 1, { bug }).violations).flat()
