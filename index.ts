@@ -130,6 +130,7 @@ export { casRegister, check, dictionary, kv, linearizable } from './checks/index
 export { afterwards, always, behind, eventually, inHistory, ofPart, sometimes } from './checks/index.ts'
 export type {
   AlwaysProperty,
+  AnyGate,
   Breach,
   Call,
   CasRegisterInput,

@@ -9,6 +9,7 @@ export type { Call, Collection, CollectionView, Model, RegisterView, SumView, Te
 export { afterwards, always, behind, eventually, inHistory, sometimes } from './property.ts'
 export type {
   AlwaysProperty,
+  AnyGate,
   Breach,
   ClusterView,
   EventuallyProperty,
