@@ -129,12 +129,9 @@ function begin(client: SearchClientConfiguration, state: ClientState, ctx: Ctx):
 }
 
 /** A version that is numbered where it arrives would be another one if it arrived twice. */
-function mayRepeat({ step, isOpen }: ClientState, input: SearchInput): boolean {
-  return !isOpen || !('isNumbered' in input) || input.isNumbered || !isStoringFile(input, step)
-}
-
-function isStoringFile({ action }: SearchInput, step: number): boolean {
-  return action === 'delete' || (action === 'upload' && step > 0)
+function mayRepeat({ step, isOpen, upload }: ClientState, input: SearchInput): boolean {
+  const isPiece = upload !== null && step < upload.pieces.length
+  return !isOpen || isPiece || !('isNumbered' in input) || input.isNumbered
 }
 
 function ask(client: SearchClientConfiguration, state: ClientState, ctx: Ctx, operation: SearchOperation): void {

@@ -1,0 +1,39 @@
+import { describe, expect, test } from 'vitest'
+import { searchClient } from '../../../nodes/distrisearch/client/client.ts'
+import { piecesOf, type SearchInput } from '../../../nodes/distrisearch/client/operations.ts'
+import type { AnyMachine } from '../../../sim/machine/machine.ts'
+import { HandDriven, type Sent } from '../support/hand-driven.ts'
+
+const OPERATION = 2
+const PIECES = piecesOf(OPERATION).length
+const FILE = 'c1/birch.txt'
+
+/** What the client asks for when it is time to try again, after so many steps were done and one stayed unanswered. */
+function repeatedAfter(steps: number, input: SearchInput): string[] {
+  const operations = [{ id: OPERATION, atMs: 0, input }]
+  const machine = searchClient({ servers: ['n1', 'n2'], operations, serverTimeoutMs: 400, timeToRetryMs: 2_500 })
+  const client = new HandDriven(machine as AnyMachine, 'c1')
+  let sent: readonly Sent[] = client.fire('next')
+  for (let step = 0; step < steps; step++) {
+    sent = client.receive(sent[0]!.to, { type: 'Answer', id: sent[0]!.message['id'], answer: { status: 200 } })
+  }
+  return client.fire('retry').map(({ message }) => (message['request'] as { type: string }).type)
+}
+
+describe('a client whose versions the node numbers', () => {
+  const upload = { action: 'upload', file: FILE, isNumbered: false } as const
+
+  test('sends each piece again that went unanswered, as a piece is the same however often it arrives', () => {
+    expect(PIECES).toBeGreaterThan(1)
+    for (let piece = 0; piece < PIECES; piece++) expect(repeatedAfter(piece, upload)).toEqual(['STORE PIECE'])
+  })
+
+  test('sends no version again that may have arrived, as it would get a second number', () => {
+    expect(repeatedAfter(PIECES, upload)).toEqual([])
+    expect(repeatedAfter(0, { ...upload, action: 'delete' })).toEqual([])
+  })
+})
+
+test('a client that numbers its versions sends them again', () => {
+  expect(repeatedAfter(PIECES, { action: 'upload', file: FILE, isNumbered: true })).toEqual(['STORE FILE'])
+})
