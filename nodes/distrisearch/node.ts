@@ -49,7 +49,7 @@ const correctRules: SearchRules = {
 
 export interface SearchNodeConfiguration {
   /** Of its part in the ring that keeps all files. */
-  readonly storage: Omit<DhtConfiguration, 'bug' | 'tellsOfItems' | 'ownWrites'>
+  readonly storage: Omit<DhtConfiguration, 'bug' | 'completesReads' | 'tellsOfItems' | 'ownWrites'>
   /** Of its part in the registry of nodes. */
   readonly control: ControlConfiguration
   /** How often the coordinator tells the others who is there. */
@@ -82,6 +82,8 @@ export function searchNode(
     largeValueBytes: LARGE_VALUE_BYTES,
     ...options,
     ownWrites,
+    // While the ring changes, a quorum of answers may lack the last version, and the pieces of the one before are gone.
+    completesReads: true,
     tellsOfItems: true,
     bug: fileBugs.find(({ id }) => id === bug)?.id,
   }

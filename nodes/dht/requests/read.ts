@@ -139,14 +139,14 @@ function concludeRead(dht: Dht, operation: ReadOperation): void {
 /**
  * That nothing is there is only said once no acknowledged write can have been missed; until then it waits for more
  * replicas, and in the end tells its client to try again. A value may be an older one, where quorums are to overlap and
- * do not, as not all have answered: then it waits for a moment.
+ * do not, as not all have answered: then it waits for a moment, or as long as for nothing where reads must be complete.
  */
 function answer(dht: Dht, operation: ReadOperation): void {
   const { state, ctx } = dht
   const known = knownTo(operation)
   const values = eachOnce(valuesOf(known))
   const isComplete = seesEverything(state.quorums, operation.homes, operation.found)
-  if (!isComplete && (values.length === 0 || mayWait(dht, operation))) return
+  if (!isComplete && (values.length === 0 || dht.options.completesReads || mayWait(dht, operation))) return
   operation.isAnswered = true
   state.tally.readsAnswered++
   if (values.length > 1) state.tally.siblingsShown++

@@ -53,6 +53,24 @@ describe('a file', () => {
     expect(answers[6]!.status).toBe(404)
   })
 
+  test.each(['n1', 'n2', 'n3'])('is never given as %s has it, which missed its last change', (behind) => {
+    // One answer is enough for a read here. In a ring that changes, two may know as little.
+    const other = behind === 'n1' ? 'n2' : 'n1'
+    const asked = [
+      [100, other, upload('a', 'one', 'u1', 1)],
+      [4_000, other, upload('a', 'two', 'u2', 2)],
+      [5_100, behind, find('a')],
+    ] as const
+    const cluster = new SearchCluster(3, asked, { readQuorum: 1, repairEveryMs: 3_600_000, suspectAfterMs: 1_000 })
+    cluster.world.rule(({ from, to, atMs, message }) => {
+      const isCutOff = atMs > 200 && atMs < 5_000 && from !== to && [from, to].includes(behind)
+      return isCutOff || (atMs > 200 && to === behind && message.type === 'storage/Store') ? 'drop' : 'pass'
+    })
+    const [, changed, found] = cluster.answers(7_000)
+    expect(changed!.status).toBe(200)
+    expect(found!.file).toMatchObject({ upload: 'u2' })
+  })
+
   test('that was deleted stays away, also where an older version comes late', () => {
     const cluster = new SearchCluster(5, [
       [100, 'n1', upload('a', 'one', 'u1', 1)],
