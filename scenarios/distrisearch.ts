@@ -51,6 +51,8 @@ const RINGS = Array.from({ length: 256 }, (_, ring) => ring)
 const MOST_BYTES_A_MESSAGE = 32_768
 const LATE_OPERATIONS = 20
 const LATE_EVERY_MS = 120
+/** Further late clients only search: the calm is too short for a node that leaves to hand over the files of many more. */
+const MOST_LATE_WRITERS = 10
 
 /** Each client has files of its own, which it uploads, changes and deletes, and looks for those of all. */
 function workload(
@@ -158,8 +160,10 @@ function lateOperations({ operations, clients }: Settings, index: number): reado
   const firstId = operations + clients + index * LATE_OPERATIONS
   return Array.from({ length: LATE_OPERATIONS }, (_, place) => {
     const file = `c${clients + index + 1}/${FILES[(place >> 1) % FILES.length]!}`
-    const input: SearchInput =
-      place % 2 === 0 ? { action: 'upload', file, isNumbered: true } : { action: 'search', isThorough: true }
+    const uploads = place % 2 === 0 && index < MOST_LATE_WRITERS
+    const input: SearchInput = uploads
+      ? { action: 'upload', file, isNumbered: true }
+      : { action: 'search', isThorough: true }
     return { id: firstId + place, atMs: place * LATE_EVERY_MS, input }
   })
 }
