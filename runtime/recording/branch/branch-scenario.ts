@@ -108,6 +108,7 @@ export function branchScenario(
     const { spawn } = made
     const newcomers = made.nodes.filter(({ id }) => !missing.includes(id) && !cast.some((one) => one.id === id))
     const mostLost = made.faults?.lostForGood ?? scenario.faults.lostForGood ?? (cast.length + missing.length - 1) >> 1
+    const memberChanges = made.faults?.memberChanges ?? scenario.faults.memberChanges ?? []
     return {
       ...made,
       protocol: { ...made.protocol, ...cast[0]!.code.protocol },
@@ -116,8 +117,14 @@ export function branchScenario(
         ...newcomers.map((spec) => renamed(spec, heardOf)),
       ],
       ...(spawn === undefined ? {} : { spawn: (index: number) => renamed(spawn(index), heardOf) }),
-      // Who is missing, or had ended in good order, is lost for good already.
-      faults: { ...made.faults, lostForGood: Math.max(0, mostLost - missing.length - gone.length) },
+      faults: {
+        ...made.faults,
+        // Who is missing, or had ended in good order, is lost for good already.
+        lostForGood: Math.max(0, mostLost - missing.length - gone.length),
+        // Servers were recorded with options of their own: one that the scenario adds would not be of their kind, and
+        // they need not refuse a removal that the scenario's would.
+        memberChanges: memberChanges.filter((change) => change === 'transfer'),
+      },
       ...(goingOn === undefined ? {} : { history: () => historyOf(goingOn, cast, made, input) }),
     }
   }

@@ -56,6 +56,16 @@ describe('five recorded servers of Raft, one of them killed and started again, g
     expect(operations.ok).toBeGreaterThan(0.6 * SEEDS * from.settings.operations)
   })
 
+  test('among themselves: a server that the scenario adds would have other options than theirs', () => {
+    const { scenario, settings } = branch({ at: 'end' })
+    const changesIn = (one: Scenario) =>
+      Array.from({ length: 50 }, (_, seed) => planRun(one, seed, settings, { strategy: 'cycles' }).faults)
+        .flat()
+        .flatMap((fault) => (fault.kind === 'members' ? [fault.change] : []))
+    expect(changesIn(raftKv)).toContain('add')
+    expect(new Set(changesIn(scenario))).toEqual(new Set(['transfer']))
+  })
+
   test('the same way each time', () => {
     const [one, other] = [0, 1].map(() => sweep(branch({ at: { event: events >> 1 } }), 5))
     expect(one!.traceHash).toBe(other!.traceHash)
