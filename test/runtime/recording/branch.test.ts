@@ -117,7 +117,7 @@ test('a bug that a healthy cluster does not show is found by what might have com
   const healthy = await recordedCluster(join(shared, 'R23'), { bug: 'R23' }, (cluster) => cluster.answers(60))
   const { scenario, settings } = branchOf(healthy)
   // Each recording is another one: whoever leads must be cut off often, so that any of them shows it.
-  const request: SweepRequest = { settings, strategy: 'churn', nemesis: ['partition', 'one-way-partition'] }
+  const request: SweepRequest = { settings, strategy: 'cycles' }
   let failures: SweepPart['failures'] = []
   for (let seed = 1; seed <= 300 && failures.length === 0; seed++)
     failures = sweepSeeds(scenario, request, seed, 1).failures
