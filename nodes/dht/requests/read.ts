@@ -139,7 +139,7 @@ function concludeRead(dht: Dht, operation: ReadOperation): void {
 /**
  * That nothing is there is only said once no acknowledged write can have been missed; until then it waits for more
  * replicas, and in the end tells its client to try again. A value may be an older one, where quorums are to overlap and
- * do not, as not all have answered: then it waits for a moment, or as long as for nothing where reads must be complete.
+ * do not, as not all have answered: then it waits for a moment. With `completesReads` a value is held back like a 404.
  */
 function answer(dht: Dht, operation: ReadOperation): void {
   const { state, ctx } = dht
