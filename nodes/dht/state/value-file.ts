@@ -54,11 +54,16 @@ export function readValues(disk: Disk, siblings: KeptSiblings, isWhole: Intact):
   return { clock: siblings.clock, versions }
 }
 
-/** True where every file is there that was there when this was written down. */
+/**
+ * True where every file is there that was there when this was written down. An error of the disk is thrown: it does not
+ * tell that a file was never written, and what is taken for that is forgotten for good, though it may have been acknowledged.
+ */
 export function hasItsFiles(disk: Disk, { versions }: KeptSiblings, isWhole: Intact): boolean {
-  return versions.every(
-    ({ value }) => !isFiled(value) || value.isLost === true || readValue(disk, value, isWhole) !== undefined,
-  )
+  return versions.every(({ value }) => {
+    if (!isFiled(value) || value.isLost === true) return true
+    const bytes = disk.read(FOLDER + value.file)
+    return bytes !== undefined && isWhole(bytes, value)
+  })
 }
 
 export function removeValue(disk: Disk, file: string): void {

@@ -1,7 +1,8 @@
 import fc from 'fast-check'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { filesOf } from '../../../nodes/dht/state/kept-value.ts'
 import { sha1OfText } from '../../../nodes/ring/sha1.ts'
+import { DiskError } from '../../../sim/machine/machine.ts'
 import { Table } from '../support/table.ts'
 
 const FOUNDERS = ['n1', 'n2', 'n3', 'n4']
@@ -91,6 +92,25 @@ describe('on a slow disk', () => {
     table.runFor(2_000)
     for (const place of answers.keys()) expect(table.get('n1', `k${place}`).values).toEqual([long(`whale ${place}`)])
   })
+})
+
+test('a value that was written last is not forgotten because its file can not be read at a start', () => {
+  const table = new Table({ nodes: ['n1'], founders: ['n1'], options })
+  expect(table.put('n1', 'k', long('whale')).status).toBe(200)
+  const { disk } = table.world.node('n1')
+  const read = disk.read.bind(disk)
+  const failing = vi.spyOn(disk, 'read').mockImplementation((path, ...rest) => {
+    if (!path.startsWith('dht/values/')) return read(path, ...rest)
+    failing.mockRestore()
+    throw new DiskError('EIO', path)
+  })
+  for (let start = 0; start < 2; start++) {
+    table.world.inject({ kind: 'kill', node: 'n1', restartAfterMs: 10 })
+    table.runFor(1_000)
+    table.world.heal()
+  }
+  table.runFor(1_000)
+  expect(table.get('n1', 'k').values).toEqual([long('whale')])
 })
 
 describe('a replica whose file was damaged', () => {
