@@ -11,12 +11,13 @@ const options = { largeValueBytes: LONG }
 
 const long = (word: string): string => `${word} `.repeat(40)
 
-/** The files of values on a node's disk, as bytes that may be changed behind its back. */
-function valueFiles(table: Table, id: string): Map<string, { bytes: Uint8Array; length: number }> {
-  const { files } = table.world.node(id).disk as unknown as {
-    files: Map<string, { bytes: Uint8Array; length: number }>
-  }
-  return new Map([...files].filter(([path]) => path.startsWith('dht/values/')))
+type Files = Map<string, { bytes: Uint8Array; length: number }>
+
+/** The files on a node's disk, as bytes that may be changed behind its back. */
+const allFiles = (table: Table, id: string) => (table.world.node(id).disk as unknown as { files: Files }).files
+
+function valueFiles(table: Table, id: string): Files {
+  return new Map([...allFiles(table, id)].filter(([path]) => path.startsWith('dht/values/')))
 }
 
 /** The names of the files that a node needs. */
@@ -113,6 +114,35 @@ test('a value that was written last is not forgotten because its file can not be
   expect(table.get('n1', 'k').values).toEqual([long('whale')])
 })
 
+test('a node that can never read its last value starts once the file is removed, and gets the value again', () => {
+  const table = new Table({ nodes: FOUNDERS, founders: FOUNDERS, options })
+  // After the members have met, nothing else is written: the value stays the last record.
+  table.runFor(2_000)
+  expect(table.put('n1', 'k', long('whale')).status).toBe(200)
+  table.runFor(100)
+  const id = table.owners('n1', 'k')[0]!
+  const node = table.world.node(id)
+  const [unreadable] = valueFiles(table, id).keys()
+  const read = node.disk.read.bind(node.disk)
+  const failing = vi.spyOn(node.disk, 'read').mockImplementation((path, ...rest) => {
+    if (path === unreadable) throw new DiskError('EIO', path)
+    return read(path, ...rest)
+  })
+  table.world.inject({ kind: 'kill', node: id, restartAfterMs: 10 })
+  table.runFor(1_000)
+  table.world.heal()
+  table.runFor(1_000)
+  expect(node.up).toBe(false)
+
+  failing.mockRestore()
+  allFiles(table, id).delete(unreadable!)
+  table.world.heal()
+  table.runFor(10_000)
+  expect(node.up).toBe(true)
+  expect(valueFiles(table, id).size).toBe(1)
+  expect(table.get(id, 'k').values).toEqual([long('whale')])
+})
+
 describe('a replica whose file was damaged', () => {
   const damage = fc.record({
     replica: fc.integer({ min: 0, max: 2 }),
@@ -132,7 +162,7 @@ describe('a replica whose file was damaged', () => {
           const [[path, file]] = [...valueFiles(table, id)] as [[string, { bytes: Uint8Array; length: number }]]
           if (how === 'a bit') file.bytes[7]! ^= 4
           else if (how === 'its end') file.length -= 10
-          else (table.world.node(id).disk as unknown as { files: Map<string, unknown> }).files.delete(path)
+          else allFiles(table, id).delete(path)
           if (restarts) table.world.inject({ kind: 'kill', node: id, restartAfterMs: 1 })
           if (restarts) table.runFor(600)
           expect(table.get(asked, 'k')).toMatchObject({ status: 200, values: [long('whale')] })
