@@ -1,5 +1,5 @@
-import { type Clockwork, Realm } from './realm.ts'
-import { Untouched } from './untouched.ts'
+import { type Clockwork, Realm } from './realm/realm.ts'
+import { Untouched } from './realm/untouched.ts'
 
 /** So many wait for the next program; more than the nodes of nearly all runs. */
 const MOST_IDLE = 100

@@ -1,7 +1,7 @@
 import { constants, createContext, runInContext, Script } from 'node:vm'
 import type { Context } from 'node:vm'
-import { mayBeEndless } from '../modules/endless-patterns.ts'
-import type { StackOf } from './stacks.ts'
+import { mayBeEndless } from '../../modules/endless-patterns.ts'
+import type { StackOf } from '../stacks.ts'
 import { reachableFrom, Untouched } from './untouched.ts'
 
 /** What the language itself would tell of this computer, as the program is to see it. */
