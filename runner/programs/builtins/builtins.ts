@@ -5,6 +5,7 @@ import webStreams from 'node:stream/web'
 import timersModule from 'node:timers'
 import type zlib from 'node:zlib'
 import type { Program } from '../host/program.ts'
+import { forms } from '../host/running.ts'
 import type { Sandbox } from '../host/sandbox.ts'
 import { ProgramTimers } from '../host/timers.ts'
 import type { Loader } from '../modules/loader.ts'
@@ -147,6 +148,7 @@ export class Builtins {
         net: () => netClassesOf(network, sandbox),
         zlib: () => this.get('zlib') as typeof zlib,
       }),
+      ...forms.classes,
       AbortSignal: abortSignalOf(timers),
       File: fileOf(() => program.ctx.wallClock),
       ...channels,

@@ -1,10 +1,10 @@
-import crypto from 'node:crypto'
 import dgram from 'node:dgram'
 import net from 'node:net'
 import process from 'node:process'
 import { isNativeError } from 'node:util/types'
 import { getDefaultHighWaterMark, setDefaultHighWaterMark } from 'node:stream'
 import { refusal } from './errors.ts'
+import { formTakers, type FormTakers } from './forms.ts'
 import type { StackOf } from './stacks.ts'
 
 /** What Node's own library needs of the program on whose behalf it works. */
@@ -36,6 +36,8 @@ const TICK_STEPS = 20
 let running: Running | undefined
 let isInstalled = false
 
+export const forms: FormTakers = formTakers((limit) => running?.drawBelow(limit) ?? 0)
+
 /** Does something as this program; programs don't nest. */
 export function runAs(program: Running, work: () => void): void {
   install()
@@ -43,9 +45,11 @@ export function runAs(program: Running, work: () => void): void {
   setDefaultHighWaterMark(false, BUFFERED_BYTES)
   const { prepareStackTrace } = Error
   Error.prepareStackTrace = program.stackOf
+  forms.standIn(true)
   try {
     work()
   } finally {
+    forms.standIn(false)
     setDefaultHighWaterMark(false, OURS)
     running = undefined
     Error.prepareStackTrace = prepareStackTrace
@@ -62,7 +66,6 @@ function install(): void {
   guardSockets()
   streamBlobsAtOnce()
   knowTheirErrors()
-  drawBoundaries()
   dateEvents()
   const { nextTick, emit } = process
   process.nextTick = (callback: (...items: unknown[]) => void, ...items: unknown[]): void => {
@@ -81,17 +84,6 @@ function install(): void {
     else return Reflect.apply(emit as (...all: unknown[]) => boolean, this, [event, ...items])
     return true
   } as typeof process.emit
-}
-
-/** Node draws what separates the fields of a form that is sent: for a program, as the seed has it. */
-function drawBoundaries(): void {
-  const { randomInt } = crypto
-  crypto.randomInt = ((...items: readonly [unknown, unknown]): unknown => {
-    const isBelow = items.length === 2 && items[0] === 0 && Number.isSafeInteger(items[1]) && Number(items[1]) > 0
-    return running !== undefined && isBelow
-      ? running.drawBelow(Number(items[1]))
-      : Reflect.apply(randomInt as (...all: unknown[]) => unknown, crypto, items)
-  }) as typeof randomInt
 }
 
 /** Node's events and streams ask whether something is an error: those of a program's own realm are as well. */

@@ -21,15 +21,54 @@ describe('HTTP between programs', () => {
     ])
   })
 
-  test('sends a form with a boundary that the seed draws', async () => {
+  test.each([
+    ['fetch', `await fetch('http://n1/', { method: 'POST', body })`],
+    ['a Request', `await fetch(new Request('http://n1/', { method: 'POST', body }))`],
+    ['a Response', `new Response(body)`],
+  ])('gives a form in %s a boundary that the seed draws', async (_taker, response) => {
     const client = `
       const body = new FormData()
       body.set('name', 'value')
-      console.log(await (await fetch('http://n1/', { method: 'POST', body })).text())`
+      body.set('file', new Blob(['bytes']), 'file.txt')
+      console.log(await (${response}).text())`
     const sent = async () => output(await run({ n1: SERVER, n2: client }), 'n2')
     const first = await sent()
-    expect(first.join()).toMatch(/form-data; name="name"/)
+    expect(first.join()).toMatch(/form-data; name="name".*filename="file.txt".*bytes/s)
     expect(await sent()).toEqual(first)
+  })
+
+  test('has requests and responses that know their class, also one that a program derives', async () => {
+    const client = `
+      class Own extends Response {}
+      const request = new Request('http://n1/')
+      console.log(request.constructor === Request, request.clone().constructor === Request)
+      console.log(Response.json(1).constructor === Response, new Own().constructor === Own, new Own() instanceof Response)`
+    expect(output(await run({ n1: client }), 'n1')).toEqual(['true true', 'true true true'])
+    expect(new Response().constructor).toBe(Response)
+  })
+
+  test('encodes a form as Node does', async () => {
+    const fields = [
+      ['a "name"\nof two lines', 'one\ntwo\r\nthree\rü'],
+      ['', ''],
+    ] as const
+    const client = `
+      const form = new FormData()
+      for (const [name, value] of ${JSON.stringify(fields)}) form.append(name, value)
+      form.append('file', new Blob(['a\\nb'], { type: 'text/csv' }), 'ü "x"\\n.csv')
+      form.append('file', new Blob([]))
+      const response = new Response(form)
+      console.log(JSON.stringify(response.headers.get('content-type') + (await response.text())))`
+    const form = new FormData()
+    for (const [name, value] of fields) form.append(name, value)
+    form.append('file', new Blob(['a\nb'], { type: 'text/csv' }), 'ü "x"\n.csv')
+    form.append('file', new Blob([]))
+    const real = new Response(form)
+    const withoutLuck = (text: string) => text.replace(/undici-\d{12}/g, 'undici').trimEnd()
+    const [said] = output(await run({ n1: client }), 'n1')
+    expect(withoutLuck(JSON.parse(said!) as string)).toBe(
+      withoutLuck(real.headers.get('content-type')! + (await real.text())),
+    )
   })
 
   test('has the same headers from fetch on all versions of Node', async () => {

@@ -40,8 +40,6 @@ const PLATFORM = [
   'ReadableStreamBYOBRequest',
   'ReadableStreamDefaultController',
   'ReadableStreamDefaultReader',
-  'Request',
-  'Response',
   'SubtleCrypto',
   'TextDecoder',
   'TextDecoderStream',

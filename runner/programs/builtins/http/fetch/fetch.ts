@@ -1,4 +1,5 @@
 import type zlib from 'node:zlib'
+import { forms } from '../../../host/running.ts'
 import type { ProgramTimers } from '../../../host/timers.ts'
 import type { NetClasses } from '../../sockets/net.ts'
 import { Connections } from './connections.ts'
@@ -28,7 +29,7 @@ export function fetchOf({ net, zlib: library, timers }: FetchHost): Fetch {
   const connections = new Connections(timers, net)
   return async function fetch(input, init = {}) {
     const plain = plainRequestOf(input, init)
-    if (plain === undefined) return await nodeFetch([input, init], connections, library)
+    if (plain === undefined) return await nodeFetch([input, forms.optionsOf(init)], connections, library)
     const [head, answer] = await ask(connections, plain)
     if (isUnusual(head)) return await nodeFetch([input, init], connections, library, answer)
     const isEmpty = plain.asked.method === 'HEAD' || EMPTY.has(head.status)

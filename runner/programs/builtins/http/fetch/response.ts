@@ -119,7 +119,7 @@ for (const [name, { value, get }] of Object.entries(Object.getOwnPropertyDescrip
         }
   Object.defineProperty(FetchedResponse.prototype, name, { ...own, configurable: true })
 }
-Object.defineProperty(FetchedResponse.prototype, 'constructor', { value: Response })
+Reflect.deleteProperty(FetchedResponse.prototype, 'constructor')
 Object.setPrototypeOf(FetchedResponse.prototype, Response.prototype)
 
 /** `answer`: undefined where there is no body. */

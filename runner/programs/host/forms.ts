@@ -1,0 +1,70 @@
+/**
+ * Node draws what separates the fields of a form from a source that it holds on to, maybe since before Petrel was loaded.
+ * So it never sees a program's form: it gets the bytes, with a boundary as the seed has it.
+ */
+
+/** All that takes a form for a body, as programs have it. */
+export interface FormTakers {
+  readonly classes: { readonly Request: typeof Request; readonly Response: typeof Response }
+  /** The options of a request, with bytes in place of a form. */
+  readonly optionsOf: (init: RequestInit) => RequestInit
+  /** While this is on, instances name these classes as their `constructor`, and not Node's. */
+  readonly standIn: (isOn: boolean) => void
+}
+
+const { Request: NodeRequest, Response: NodeResponse } = globalThis
+
+export function formTakers(drawBelow: (limit: number) => number): FormTakers {
+  // In lower case, as the type of a blob is.
+  const boundary = (): string => `----formdata-undici-${String(drawBelow(1e11)).padStart(12, '0')}`
+  const bodyOf = (body: unknown): unknown => (isForm(body) ? encoded(body, boundary()) : body)
+  const optionsOf = (init: RequestInit): RequestInit =>
+    isForm(init?.body) ? { ...init, body: encoded(init.body, boundary()) } : init
+  const classes = {
+    Request: taking(NodeRequest, (item, place) => (place === 1 ? optionsOf(item as RequestInit) : item)),
+    Response: taking(NodeResponse, (item, place) => (place === 0 ? bodyOf(item) : item)),
+  }
+  const standIn = (isOn: boolean): void => {
+    NodeRequest.prototype.constructor = isOn ? classes.Request : NodeRequest
+    NodeResponse.prototype.constructor = isOn ? classes.Response : NodeResponse
+  }
+  return { classes, optionsOf, standIn }
+}
+
+/** The class, whose constructor gets other arguments than it is given. */
+function taking<Class extends new (...items: never[]) => object>(
+  real: Class,
+  change: (item: unknown, place: number) => unknown,
+): Class {
+  const changed: Class = new Proxy(real, {
+    construct: (target, items, newTarget) =>
+      Reflect.construct(target, items.map(change), newTarget === changed ? target : newTarget) as object,
+  })
+  return changed
+}
+
+/** Node's own, or that of the package `undici`, which older versions of Node take as well. */
+function isForm(body: unknown): body is FormData {
+  if (Object.prototype.toString.call(body) !== '[object FormData]') return false
+  const values = (body as Partial<FormData>).values?.()
+  return values !== undefined && [...values].every((value) => typeof value === 'string' || value instanceof Blob)
+}
+
+/** As the HTML standard encodes `multipart/form-data`. */
+function encoded(form: FormData, boundary: string): Blob {
+  const parts = [...form].flatMap(([name, value]) => {
+    const head = `--${boundary}\r\nContent-Disposition: form-data; name="${escaped(withCrLf(name))}"`
+    if (typeof value === 'string') return [`${head}\r\n\r\n${withCrLf(value)}\r\n`]
+    const filename = value.name === '' ? '' : `; filename="${escaped(value.name)}"`
+    return [`${head}${filename}\r\nContent-Type: ${value.type || 'application/octet-stream'}\r\n\r\n`, value, '\r\n']
+  })
+  return new Blob([...parts, `--${boundary}--\r\n`], { type: `multipart/form-data; boundary=${boundary}` })
+}
+
+function withCrLf(text: string): string {
+  return text.replace(/\r?\n|\r/g, '\r\n')
+}
+
+function escaped(name: string): string {
+  return name.replace(/[\n\r"]/g, encodeURIComponent)
+}
