@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net'
 import type { Server, TLSSocket } from 'node:tls'
 import type { Address } from '../../sim/machine/machine.ts'
 import { sayLast } from '../http/last-words.ts'
@@ -15,32 +16,40 @@ export async function listenTls(
   onSocket: (socket: TLSSocket) => void,
 ): Promise<StreamListener> {
   const newcomers = new Newcomers()
-  let handshakes = 0
-  let isClosed = false
-  server.on('tlsClientError', () => handshakes--)
+  /** The connections whose handshake is under way. */
+  const handshakes = new Map<string, Socket>()
+  // Node only tells of a handshake that takes too long, and leaves its connection open.
+  server.on('tlsClientError', (_error, socket) => socket.destroy())
   server.on('secureConnection', (socket) => {
-    handshakes--
-    if (isClosed) socket.destroy()
-    else onSocket(socket.ref())
+    handshakes.delete(endsOf(socket))
+    onSocket(socket)
   })
+  const shakeHands = (socket: Socket): void => {
+    const ends = endsOf(socket)
+    handshakes.set(ends, socket)
+    socket.once('close', () => handshakes.get(ends) === socket && handshakes.delete(ends))
+    server.emit('connection', socket)
+  }
   const listener = await tcp.listen(address, (socket) =>
     newcomers.hear(socket, (first) => {
       if (first !== HANDSHAKE) {
         sayLast(socket, '400 Bad Request', 'this port speaks TLS: write https:// in place of http://')
-      } else if (handshakes === MOST_HANDSHAKES) socket.destroy()
-      else {
-        handshakes++
-        // Who does not go on must not keep the process from ending.
-        server.emit('connection', socket.unref())
-      }
+      } else if (handshakes.size >= MOST_HANDSHAKES) socket.destroy()
+      else shakeHands(socket)
     }),
   )
   return {
     address: listener.address,
     close: () => {
-      isClosed = true
       newcomers.close()
+      // A listener is closed once its last connection is, and these are nobody else's yet.
+      for (const socket of handshakes.values()) socket.destroy()
       return listener.close()
     },
   }
+}
+
+/** What a plain connection and the secure one over it have in common. */
+function endsOf({ localAddress, remoteAddress, remotePort }: Socket): string {
+  return `${localAddress} ${remoteAddress} ${remotePort}`
 }
