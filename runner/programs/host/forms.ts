@@ -17,9 +17,9 @@ const { Request: NodeRequest, Response: NodeResponse } = globalThis
 export function formTakers(drawBelow: (limit: number) => number): FormTakers {
   // In lower case, as the type of a blob is.
   const boundary = (): string => `----formdata-undici-${String(drawBelow(1e11)).padStart(12, '0')}`
-  const bodyOf = (body: unknown): unknown => (isForm(body) ? encoded(body, boundary()) : body)
+  const bodyOf = (body: unknown): unknown => (body instanceof FormData ? encoded(body, boundary()) : body)
   const optionsOf = (init: RequestInit): RequestInit =>
-    isForm(init?.body) ? { ...init, body: encoded(init.body, boundary()) } : init
+    init?.body instanceof FormData ? { ...init, body: encoded(init.body, boundary()) } : init
   const classes = {
     Request: taking(NodeRequest, (item, place) => (place === 1 ? optionsOf(item as RequestInit) : item)),
     Response: taking(NodeResponse, (item, place) => (place === 0 ? bodyOf(item) : item)),
@@ -41,13 +41,6 @@ function taking<Class extends new (...items: never[]) => object>(
       Reflect.construct(target, items.map(change), newTarget === changed ? target : newTarget) as object,
   })
   return changed
-}
-
-/** Node's own, or that of the package `undici`, which older versions of Node take as well. */
-function isForm(body: unknown): body is FormData {
-  if (Object.prototype.toString.call(body) !== '[object FormData]') return false
-  const values = (body as Partial<FormData>).values?.()
-  return values !== undefined && [...values].every((value) => typeof value === 'string' || value instanceof Blob)
 }
 
 /** As the HTML standard encodes `multipart/form-data`. */

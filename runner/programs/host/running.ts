@@ -1,3 +1,4 @@
+import crypto from 'node:crypto'
 import dgram from 'node:dgram'
 import net from 'node:net'
 import process from 'node:process'
@@ -66,6 +67,7 @@ function install(): void {
   guardSockets()
   streamBlobsAtOnce()
   knowTheirErrors()
+  drawBoundaries()
   dateEvents()
   const { nextTick, emit } = process
   process.nextTick = (callback: (...items: unknown[]) => void, ...items: unknown[]): void => {
@@ -84,6 +86,17 @@ function install(): void {
     else return Reflect.apply(emit as (...all: unknown[]) => boolean, this, [event, ...items])
     return true
   } as typeof process.emit
+}
+
+/** Before version 24 Node also encodes what only looks like a form, and asks anew each time for what draws the boundary. */
+function drawBoundaries(): void {
+  const { randomInt } = crypto
+  crypto.randomInt = ((...items: readonly [unknown, unknown]): unknown => {
+    const isBelow = items.length === 2 && items[0] === 0 && Number.isSafeInteger(items[1]) && Number(items[1]) > 0
+    return running !== undefined && isBelow
+      ? running.drawBelow(Number(items[1]))
+      : Reflect.apply(randomInt as (...all: unknown[]) => unknown, crypto, items)
+  }) as typeof randomInt
 }
 
 /** Node's events and streams ask whether something is an error: those of a program's own realm are as well. */

@@ -37,6 +37,17 @@ describe('HTTP between programs', () => {
     expect(await sent()).toEqual(first)
   })
 
+  test('has the same run where something only looks like a form, which older versions of Node take for one', async () => {
+    const client = `
+      const methods = Object.fromEntries(['append', 'delete', 'get', 'getAll', 'has', 'set'].map((name) => [name, () => {}]))
+      const body = { ...methods, [Symbol.toStringTag]: 'FormData', *[Symbol.iterator]() { yield ['name', 'value'] } }
+      console.log(await new Response(body).text())`
+    const said = async () => output(await run({ n1: client }), 'n1')
+    const first = await said()
+    expect(first.join()).toMatch(/name="name"|\[object FormData\]/)
+    expect(await said()).toEqual(first)
+  })
+
   test('has requests and responses that know their class, also one that a program derives', async () => {
     const client = `
       class Own extends Response {}
@@ -64,6 +75,7 @@ describe('HTTP between programs', () => {
     form.append('file', new Blob(['a\nb'], { type: 'text/csv' }), 'ü "x"\n.csv')
     form.append('file', new Blob([]))
     const real = new Response(form)
+    // Versions of Node differ in whether a line break ends the form.
     const withoutLuck = (text: string) => text.replace(/undici-\d{12}/g, 'undici').trimEnd()
     const [said] = output(await run({ n1: client }), 'n1')
     expect(withoutLuck(JSON.parse(said!) as string)).toBe(

@@ -119,6 +119,7 @@ for (const [name, { value, get }] of Object.entries(Object.getOwnPropertyDescrip
         }
   Object.defineProperty(FetchedResponse.prototype, name, { ...own, configurable: true })
 }
+// It inherits that of `Response`, which is another while a program runs.
 Reflect.deleteProperty(FetchedResponse.prototype, 'constructor')
 Object.setPrototypeOf(FetchedResponse.prototype, Response.prototype)
 
