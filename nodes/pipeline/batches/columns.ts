@@ -15,16 +15,18 @@ export function packed(values: readonly PlainData[]): Column {
     const lengths = values.map(({ length }) => length)
     return {
       text: values.join(''),
-      lengths: isWithin(lengths, 0, MOST_IN_BYTE) ? Uint8Array.from(lengths) : Uint32Array.from(lengths),
+      lengths: isWithin(lengths, 0, MOST_IN_BYTE) ? new Uint8Array(lengths) : new Uint32Array(lengths),
     }
   }
-  if (isWithin(values, 0, MOST_IN_BYTE)) return Uint8Array.from(values)
-  return isWithin(values, -0x80000000, 0x7fffffff) ? Int32Array.from(values) : values
+  if (isWithin(values, 0, MOST_IN_BYTE)) return new Uint8Array(values)
+  return isWithin(values, -0x80000000, 0x7fffffff) ? new Int32Array(values) : values
 }
 
 /** Throws where the column is none. */
 export function unpacked(column: Column): ArrayLike<PlainData> {
-  if (!('text' in column)) return column
+  if (Array.isArray(column) || ArrayBuffer.isView(column)) return column
+  // A record with a `length` would make as many rows as it likes out of a few bytes.
+  if (!('text' in column)) throw new TypeError('a column that is no list')
   const { text, lengths } = column
   const texts: string[] = []
   let start = 0

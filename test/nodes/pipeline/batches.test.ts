@@ -50,6 +50,11 @@ test('bytes that are no parcel are told from one', () => {
   for (const changed of wrong) expect(readParcel(encodePlain({ ...parcel, ...changed }))).toBeUndefined()
 })
 
+test('a column that only claims a length makes no rows, however many it claims', () => {
+  for (const length of [3, 1e9, 1e15])
+    expect(readParcel(encodePlain({ ...batch, rows: { fields: ['a'], columns: [{ length }] } }))).toBeUndefined()
+})
+
 test('a batch has one name, whoever derives it', () => {
   expect(nameOf({ ...batch, rows: [{ a: 1 }] })).toBe(nameOf({ ...batch, rows: [] }))
   expect(nameOf({ ...batch, lane: 1, rows: [] })).not.toBe(nameOf({ ...batch, rows: [] }))
