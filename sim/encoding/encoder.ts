@@ -134,22 +134,19 @@ class Writer {
   }
 
   private string(text: string): void {
-    // Short for certain: the bytes are written first, and then the tag that says how many they are.
-    if (text.length <= 21) {
-      this.reserve(64)
-      const end = writeUtf8(text, this.bytes, this.length + 1)
-      this.bytes[this.length] = SHORT_STRING | (end - this.length - 1)
-      this.length = end
-      return
+    // Most likely short: the bytes are written first, and then the tag that says how many they are.
+    if (text.length < 64) {
+      this.reserve(1 + 3 * text.length)
+      const written = writeUtf8(text, this.bytes, this.length + 1) - this.length - 1
+      if (written < 64) {
+        this.byte(SHORT_STRING | written)
+        this.length += written
+        return
+      }
     }
     const length = utf8Length(text)
     this.reserve(length + 10)
-    if (length < 64) {
-      this.byte(SHORT_STRING | length)
-    } else {
-      this.byte(STRING)
-      this.varint(length)
-    }
+    this.head(STRING, length)
     this.length = writeUtf8(text, this.bytes, this.length)
   }
 

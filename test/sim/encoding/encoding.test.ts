@@ -223,3 +223,14 @@ test('short texts come back as they were, however many others were decoded befor
   const texts = Array.from({ length: 10_000 }, (_, number) => `${['', 'n', 'ñ', '名'][number % 4]}${number}`).concat('')
   expect(decodePlain(encodePlain([texts, texts]))).toEqual([texts, texts])
 })
+
+test('a text is short by its bytes, not by its characters', () => {
+  for (const letter of ['a', 'é', '€', '😀', '\ud800']) {
+    for (let count = 0; count <= 70; count++) {
+      const text = letter.repeat(count)
+      expect(decodePlain(encodePlain([text, 1]))).toEqual([text, 1])
+    }
+  }
+  expect(encodePlain('€'.repeat(21))).toHaveLength(1 + 63)
+  expect(encodePlain('é'.repeat(32))).toHaveLength(2 + 64)
+})
