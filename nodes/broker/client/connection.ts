@@ -1,4 +1,5 @@
 import type { Context, Millis, NodeId } from '../../../sim/machine/machine.ts'
+import { extended } from '../../../sim/machine/records.ts'
 import type { BrokerMessage, BrokerReply, Confirm, Deliver } from '../messages.ts'
 import type { BrokerTopology } from '../topology.ts'
 import type { BrokerEvent, Delivery } from './events.ts'
@@ -256,6 +257,6 @@ function confirmed(
 }
 
 function delivered({ connection, consumer, first, messages }: Deliver): BrokerEvent {
-  const deliveries = messages.map((message, place): Delivery => ({ ...message, connection, tag: first + place }))
+  const deliveries = messages.map((message, place): Delivery => extended(message, { connection, tag: first + place }))
   return { event: 'delivered', consumer, deliveries }
 }

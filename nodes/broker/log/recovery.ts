@@ -123,13 +123,13 @@ function forgetQueue({ state, holders }: Recovery, queue: string): void {
   for (const queues of holders.values()) queues.delete(queue)
 }
 
-function takeIn({ state, holders }: Recovery, record: MessageRecord, place: Place): void {
+function takeIn({ state, holders }: Recovery, record: MessageRecord, { segment, offset, recordBytes }: Place): void {
   const [, number, isPersistent, , , , body, , , queues] = record
   state.nextMessage = Math.max(state.nextMessage, number + 1)
   // Nobody asked for more of a transient message, or of a queue that is not durable, than that it lasts until a restart.
   const held = queues.filter(([queue]) => isPersistent && state.queues.has(queue))
   holders.set(number, new Map(held))
-  state.messages.set(number, { ...place, bodyBytes: body.length, isPersistent, queues: [] })
+  state.messages.set(number, { segment, offset, recordBytes, bodyBytes: body.length, isPersistent, queues: [] })
 }
 
 /** Each message to the queues that hold it, in the order of the numbers. */

@@ -1,4 +1,5 @@
 import type { NodeId } from '../../../sim/machine/machine.ts'
+import { extended } from '../../../sim/machine/records.ts'
 import { BATCH_BYTES } from '../limits.ts'
 import { contentOfMessage } from '../log/contents.ts'
 import { allowDelivery } from '../log/log.ts'
@@ -78,11 +79,8 @@ function deliveredAs(broker: Broker, queue: QueueState, number: number): Deliver
   const { passed: _passed, ...content } = contentOfMessage(broker, number)
   const returns = queue.returns.get(number) ?? 0
   const redelivered = broker.rules.isRedelivered(queue, number)
-  return {
-    ...content,
-    redelivered,
-    ...(queue.queue.kind === 'quorum' && returns > 0 ? { deliveryCount: returns } : {}),
-  }
+  const isCounted = queue.queue.kind === 'quorum' && returns > 0
+  return extended(content, isCounted ? { redelivered, deliveryCount: returns } : { redelivered })
 }
 
 export function isRedelivered(queue: QueueState, number: number): boolean {

@@ -20,10 +20,10 @@ export function store(
   const number = state.nextMessage
   const holders = queues.map((name) => [name, 0] as const)
   try {
-    const place = append(broker, messageRecord(number, isPersistent, content, holders))
-    messages.set(number, { ...place, bodyBytes: content.body.length, isPersistent, queues })
-    log.segments.get(place.segment)!.live.add(number)
-    log.liveBytes += place.recordBytes
+    const { segment, offset, recordBytes } = append(broker, messageRecord(number, isPersistent, content, holders))
+    messages.set(number, { segment, offset, recordBytes, bodyBytes: content.body.length, isPersistent, queues })
+    log.segments.get(segment)!.live.add(number)
+    log.liveBytes += recordBytes
   } catch (error) {
     if (!isDiskFull(error)) throw error
     noticeFull(broker)
