@@ -1,4 +1,5 @@
 import { hashPlain } from '../../../sim/encoding/hash.ts'
+import { tabulate } from '../../../sim/machine/lists.ts'
 import type { Published } from '../../broker/messages.ts'
 import type { Filter, Group, Join, Key, Row } from '../declaration/pipeline.ts'
 import { isPassing, keyOf, type Plan, queueOf, type Step } from '../declaration/plan.ts'
@@ -27,7 +28,7 @@ export function outgoing(plan: Plan, parcel: Batch | End): readonly Published[] 
 }
 
 function queuesFor(plan: Plan, step: Step, parcel: Batch | End): readonly string[] {
-  const queues = Array.from({ length: step.keeps ? step.instances : 1 }, (_, at) => queueOf(plan, step, at))
+  const queues = tabulate(step.keeps ? step.instances : 1, (at) => queueOf(plan, step, at))
   if (!step.keeps || !isPassing(step, parcel.from)) return queues
   return [queues[hashPlain(nameOf(parcel), 0) % queues.length]!]
 }
@@ -51,7 +52,7 @@ export function publishedTo(queue: string, parcel: Parcel, body = encodeParcel(p
 function divided(step: Step, instances: number, { from, rows }: Batch): readonly (readonly Row[])[] {
   const needed = neededBy(step, from, rows)
   if (instances === 1) return [needed]
-  const parts = Array.from({ length: instances }, (): Row[] => [])
+  const parts = tabulate(instances, (): Row[] => [])
   const key = keyOf(step, from)
   for (const row of needed) parts[hashPlain(key(row), 0) % instances]!.push(row)
   return parts

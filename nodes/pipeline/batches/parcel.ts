@@ -1,6 +1,7 @@
 import type { PlainData } from '../../../sim/machine/machine.ts'
 import { invariant } from '../../../sim/machine/machine.ts'
 import { decodePlain, encodePlain } from '../../../sim/encoding/encoding.ts'
+import { tabulate } from '../../../sim/machine/lists.ts'
 import type { Row } from '../declaration/pipeline.ts'
 import { type Column, packed, unpacked } from './columns.ts'
 
@@ -110,7 +111,7 @@ function tableOf(rows: readonly Row[]): Table {
 function rowsOf({ fields, columns }: Table): readonly Row[] {
   if (fields.length === 0) return []
   const values = columns.map(unpacked)
-  return Array.from({ length: values[0]!.length }, (_, index) => {
+  return tabulate(values[0]!.length, (index) => {
     const row: Fields = {}
     for (let place = 0; place < fields.length; place++) row[fields[place]!] = values[place]![index]
     return row

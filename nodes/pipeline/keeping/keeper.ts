@@ -1,4 +1,5 @@
 import type { Millis } from '../../../sim/machine/machine.ts'
+import { tabulate } from '../../../sim/machine/lists.ts'
 import { type Batch, encodeParcel, type End } from '../batches/parcel.ts'
 import { come, hasCome, isWhole, newProgress, type Progress } from '../batches/progress.ts'
 import { isPassing, type Step } from '../declaration/plan.ts'
@@ -93,5 +94,5 @@ export function isComplete(session: KeptSession, { inputs }: Step): boolean {
 
 /** What has come of each lane of an input. */
 export function lanesOf({ progress }: KeptSession, from: string, lanes: number): readonly Progress[] {
-  return Array.from({ length: lanes }, (_, lane) => progress.get(`${from} ${lane}`) ?? newProgress())
+  return tabulate(lanes, (lane) => progress.get(`${from} ${lane}`) ?? newProgress())
 }
