@@ -1,4 +1,4 @@
-import { sometimes, type SometimesProperty } from '../../../checks/property.ts'
+import { behind, type Gate, sometimes, type SometimesProperty } from '../../../checks/property.ts'
 import { risingCount } from '../../rising-count.ts'
 import { dhtState } from './dht-state.ts'
 import type { Tally } from '../state/state.ts'
@@ -6,6 +6,20 @@ import type { Tally } from '../state/state.ts'
 /** What a sweep must have seen, or its silence on the properties means little: counts that nodes keep. */
 function counted(name: string, count: keyof Tally): SometimesProperty {
   return risingCount(name, (node) => dhtState(node)?.tally[count] ?? 0)
+}
+
+/** Counts only rise, so their sum tells of any change within an incarnation. Most events count nothing. */
+const tallyChanged: Gate<Map<string, { readonly tally: Tally | undefined; readonly sum: number }>> = {
+  memory: () => new Map(),
+  opens: (looks, changed) => {
+    const tally = dhtState(changed)?.tally
+    let sum = 0
+    if (tally !== undefined) for (const count of Object.values(tally) as number[]) sum += count
+    const last = looks.get(changed.id)
+    if (last !== undefined && last.tally === tally && last.sum === sum) return false
+    looks.set(changed.id, { tally, sum })
+    return true
+  },
 }
 
 const leftTheRing: SometimesProperty<Map<string, string>> = sometimes(
@@ -24,15 +38,17 @@ const leftTheRing: SometimesProperty<Map<string, string>> = sometimes(
 export const fileSightings: readonly SometimesProperty[] = [counted('a lost value was noticed', 'lostValues')]
 
 export const dhtSightings: readonly SometimesProperty[] = [
-  counted('request forwarded', 'forwarded'),
-  counted('another view refused', 'refusedViews'),
-  counted('a stand-in took a write', 'standIns'),
-  counted('a copy handed over', 'handedOver'),
-  counted('a copy fetched', 'fetched'),
-  counted('read repair', 'readRepairs'),
-  counted('replicas compared and repaired', 'repaired'),
-  counted('a deletion forgotten', 'collected'),
-  counted('siblings shown to a client', 'siblingsShown'),
-  counted('quorums in several rings', 'jointQuorums'),
+  ...behind(tallyChanged, [
+    counted('request forwarded', 'forwarded'),
+    counted('another view refused', 'refusedViews'),
+    counted('a stand-in took a write', 'standIns'),
+    counted('a copy handed over', 'handedOver'),
+    counted('a copy fetched', 'fetched'),
+    counted('read repair', 'readRepairs'),
+    counted('replicas compared and repaired', 'repaired'),
+    counted('a deletion forgotten', 'collected'),
+    counted('siblings shown to a client', 'siblingsShown'),
+    counted('quorums in several rings', 'jointQuorums'),
+  ]),
   leftTheRing,
 ]
