@@ -27,7 +27,8 @@ export function recordsMissing<Content>(
   records: ReadonlyMap<string, GossipRecord<Content>>,
   digest: GossipDigest,
 ): readonly GossipRecord<Content>[] {
-  const known = new Map(digest.map(([owner, generation, version]) => [owner, { generation, version }]))
+  const known = new Map<string, { generation: number; version: number }>()
+  for (const [owner, generation, version] of digest) known.set(owner, { generation, version })
   return [...records.values()].filter((record) => isNewer(record, known.get(record.owner)))
 }
 

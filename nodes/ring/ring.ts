@@ -53,8 +53,12 @@ export function tokenAt(ring: Ring, position: Position): number {
  * Dynamo (DeCandia et al., SOSP 2007, section 4.3). Fewer where the ring has fewer.
  */
 export function ownersAt(ring: Ring, position: Position, count: number): readonly string[] {
+  return ownersFrom(ring, tokenAt(ring, position), count)
+}
+
+/** The same from a token on, given by its place in the ring. */
+export function ownersFrom(ring: Ring, first: number, count: number): readonly string[] {
   const owners: string[] = []
-  const first = tokenAt(ring, position)
   for (let step = 0; step < ring.length && owners.length < count; step++) {
     const { owner } = ring[(first + step) % ring.length]!
     if (!owners.includes(owner)) owners.push(owner)

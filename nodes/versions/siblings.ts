@@ -60,7 +60,7 @@ export function isEqual(one: Siblings<unknown>, other: Siblings<unknown>): boole
 
 /** The values that a reader is shown. */
 export function valuesOf<Kept>({ versions }: Siblings<Kept>): readonly Kept[] {
-  return versions.flatMap(({ value }) => (value === null ? [] : [value]))
+  return versions.map(({ value }) => value).filter((value) => value !== null)
 }
 
 /** In bytes. */

@@ -1,4 +1,5 @@
 import type { NodeId } from '../../../sim/machine/machine.ts'
+import { extended } from '../../../sim/machine/records.ts'
 import type { Dht, DhtOptions, DhtSetup } from '../state/dht.ts'
 import { memberAt } from '../state/history.ts'
 import type { GossipAck, GossipSyn } from '../messages/messages.ts'
@@ -56,7 +57,7 @@ export function withQuorums<Message extends GossipSyn | GossipAck>(
   message: Message,
 ): Message {
   const isInRing = standing !== 'idle' && standing !== 'joining'
-  return isInRing && !wordless.has(to) ? { ...message, quorums } : message
+  return isInRing && !wordless.has(to) ? (extended(message, { quorums }) as Message) : message
 }
 
 /** False where the other is of a ring with which this node, or its ring, can have nothing in common. */
@@ -86,7 +87,10 @@ export function mayLearnFrom(dht: Dht, from: NodeId, said: Said): boolean {
   return false
 }
 
-type Said = Pick<GossipSyn, 'quorums'> & { readonly events: readonly unknown[] }
+interface Said {
+  readonly quorums?: Quorums | undefined
+  readonly events: readonly unknown[]
+}
 
 function agree(dht: Dht, quorums: Quorums): void {
   const { state, ctx } = dht

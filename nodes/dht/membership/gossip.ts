@@ -61,12 +61,11 @@ export function onGossipSyn(dht: Dht, from: NodeId, syn: GossipSyn): void {
 const NOTHING_TO_TELL: GossipAck = { type: 'GossipAck', events: [], records: [], known: null }
 
 function ackFor(state: DhtState, known: Pick<GossipSyn, 'events' | 'records'>, asks: boolean): GossipAck {
-  const { events, records } = synOf(state)
   return {
     type: 'GossipAck',
     events: eventsMissing(state.history, known.events),
     records: recordsMissing(state.records, known.records),
-    known: asks ? { events, records } : null,
+    known: asks ? { events: digestOf(state.history), records: digestRecords(state.records) } : null,
   }
 }
 
@@ -74,7 +73,7 @@ function ackFor(state: DhtState, known: Pick<GossipSyn, 'events' | 'records'>, a
 export function onGossipAck(dht: Dht, from: NodeId, ack: GossipAck): boolean {
   const { state, ctx } = dht
   const events = [...ack.events, ...(ack.known?.events ?? [])]
-  if (!mayLearnFrom(dht, from, { ...ack, events })) return false
+  if (!mayLearnFrom(dht, from, { quorums: ack.quorums, events })) return false
   const changed = learn(dht, ack.events)
   hearRecords(dht, ack.records)
   if (ack.known !== null) {

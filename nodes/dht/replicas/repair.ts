@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../sim/machine/machine.ts'
 import { compareEntries, compareNode, merkleDigest, type MerkleEntry } from '../../merkle/merkle.ts'
-import { comparePositions, ownersAt, type Position, tokenAt } from '../../ring/ring.ts'
+import { comparePositions, ownersFrom, type Position, tokenAt } from '../../ring/ring.ts'
 import type { Dht, SharedArcs } from '../state/dht.ts'
 import { isDoubtful } from '../membership/doubt.ts'
 import { fitting } from '../state/items.ts'
@@ -42,8 +42,8 @@ function isFetchingFrom({ sync }: DhtState, member: string): boolean {
 function arcsSharedWith(state: DhtState, other: string): SharedArcs {
   const { ring } = state.history
   const arcs = new Map<Position, MerkleEntry[]>()
-  for (const { position } of ring) {
-    const owners = ownersAt(ring, position, state.quorums.replicas)
+  for (const [place, { position }] of ring.entries()) {
+    const owners = ownersFrom(ring, place, state.quorums.replicas)
     if (owners.includes(other) && owners.includes(state.identity.id)) arcs.set(position, [])
   }
   for (const [position, { digest }] of state.items) {

@@ -1,4 +1,5 @@
 import type { NodeId } from '../../../sim/machine/machine.ts'
+import { extended } from '../../../sim/machine/records.ts'
 import { suspect } from '../../failure-detection/heartbeats.ts'
 import { ownersAt } from '../../ring/ring.ts'
 import { answerTo } from '../state/answer.ts'
@@ -109,12 +110,12 @@ function passOnAgain(dht: Dht, forwarding: Forwarding): void {
 }
 
 function repeated({ asker, asked }: Forwarding): Asker {
-  return { ...asker, repeats: asked.length }
+  return extended(asker, { repeats: asked.length })
 }
 
 export function onForward(dht: Dht, from: NodeId, message: Forward): void {
   const { id, request, hops } = message
-  const asker: Asker = { ...askerOf(dht, from, id), isForwarded: true }
+  const asker: Asker = extended(askerOf(dht, from, id), { isForwarded: true })
   if (request.type === 'GET' || request.type === 'PUT' || request.type === 'DELETE') {
     onKeyRequest(dht, asker, request, hops)
   }
@@ -135,7 +136,7 @@ export function onForwarded(dht: Dht, from: NodeId, { id, answer }: Forwarded): 
   const isAwaited = forwarding.to !== from && last !== undefined && !isDoubtful(dht, last)
   if (answer.status === 503 && isAwaited) return
   end(dht, id)
-  answerTo(ctx, { ...forwarding.asker, repeats: forwarding.asked.length - 1 }, answer)
+  answerTo(ctx, extended(forwarding.asker, { repeats: forwarding.asked.length - 1 }), answer)
 }
 
 export function onForwardTimer(dht: Dht, id: number): void {

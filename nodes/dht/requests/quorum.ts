@@ -41,16 +41,18 @@ function areSameMembers(some: readonly Member[], others: readonly Member[]): boo
 
 /** All that keep the key, each once. */
 export function everyHome(homes: Homes): readonly Member[] {
-  return eachOnce(homes.flatMap(({ members }) => members))
+  return eachOnce(homes, ({ members }) => members)
 }
 
 /** And those that may stand in for them. */
 export function everyoneListed(homes: Homes): readonly Member[] {
-  return eachOnce(homes.flatMap(({ members, standIns }) => [...members, ...standIns]))
+  return eachOnce(homes, ({ members, standIns }) => [...members, ...standIns])
 }
 
-function eachOnce(members: readonly Member[]): readonly Member[] {
-  return [...new Map(members.map((member) => [member.id, member])).values()]
+function eachOnce(homes: Homes, membersOf: (home: Home) => readonly Member[]): readonly Member[] {
+  // Only while the ring changes are there several.
+  if (homes.length === 1) return membersOf(homes[0]!)
+  return [...new Map(homes.flatMap(membersOf).map((member) => [member.id, member])).values()]
 }
 
 export function mayStandIn({ ownWrites, writeQuorum }: Quorums): boolean {

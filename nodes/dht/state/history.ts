@@ -1,4 +1,5 @@
 import type { NodeId } from '../../../sim/machine/machine.ts'
+import { extended } from '../../../sim/machine/records.ts'
 import { sha1OfText } from '../../ring/sha1.ts'
 import { type Ring, ringOf } from '../../ring/ring.ts'
 import type { Member } from '../messages/member.ts'
@@ -42,7 +43,7 @@ export function historyOf(events: readonly MembershipEvent[], order: EventOrder,
   const names = namesOf([...last.values()].map(({ member }) => member))
   const whose = (type: MembershipEvent['type']): Map<string, Member> => {
     const such = [...last.values()].filter((event) => event.type === type)
-    return new Map(such.map(({ member }) => [member.id, { ...member, name: names.get(member.id)! }]))
+    return new Map(such.map(({ member }) => [member.id, extended(member, { name: names.get(member.id)! })]))
   }
   const members = whose('ADD')
   return {

@@ -26,7 +26,10 @@ export function isAnyLost({ versions }: KeptSiblings): boolean {
 }
 
 export function filesOf({ versions }: KeptSiblings): readonly string[] {
-  return versions.flatMap(({ value }) => (isFiled(value) ? [value.file] : []))
+  return versions
+    .map(({ value }) => value)
+    .filter(isFiled)
+    .map(({ file }) => file)
 }
 
 /** Without reading it. */
