@@ -132,8 +132,9 @@ export function searchNode(
 }
 
 function handlingNode(setup: SearchSetup, state: SearchNodeState, ctx: SearchContext): SearchNode {
-  const { whole, storage } = setup
-  return { ...setup, state, ctx, dht: handling(storage, state.storage, whole.parts.storage.context(ctx)) }
+  const { whole, storage, options, rules } = setup
+  const dht = handling(storage, state.storage, whole.parts.storage.context(ctx))
+  return { whole, storage, options, rules, state, ctx, dht }
 }
 
 function start(setup: SearchSetup, ctx: SearchContext): SearchNodeState {

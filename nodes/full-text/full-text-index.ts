@@ -1,4 +1,5 @@
 import MiniSearch from 'minisearch'
+import { extended } from '../../sim/machine/records.ts'
 import { patternOf, queryOf, type Term } from './query.ts'
 import { snippetOf, type Snippet } from './snippet.ts'
 import { wordsOf } from './words.ts'
@@ -118,7 +119,7 @@ class MiniSearchIndex implements FullTextIndex {
     )
     found.sort((one, other) => other.score - one.score || (one.file.id < other.file.id ? -1 : 1))
     const hits = found.slice(0, Math.max(0, request.limit)).map(({ file: { text, ...rest }, score }): Hit => {
-      return { ...rest, score, ...snippetOf(text, patterns) }
+      return extended(rest, { score, ...snippetOf(text, patterns) })
     })
     return { hits, total: found.length, ignoredWords }
   }

@@ -1,4 +1,5 @@
 import type { NodeId } from '../../../sim/machine/machine.ts'
+import { extended } from '../../../sim/machine/records.ts'
 import { sendSyn } from '../../dht/membership/gossip.ts'
 import { fullTextIndex, type Hit } from '../../full-text/full-text-index.ts'
 import { type FileVersion, fileKey, isFileKey } from '../files/version.ts'
@@ -80,5 +81,5 @@ function ofUploads(
 
 function shown({ file, revision, upload, hash }: IndexedVersion, hit: Hit): FoundFile {
   const { type, sizeBytes, modifiedMs, snippet, marked, score } = hit
-  return { ...file, revision, upload, hash, type, sizeBytes, modifiedMs, snippet, marked, score }
+  return extended(file, { revision, upload, hash, type, sizeBytes, modifiedMs, snippet, marked, score })
 }
