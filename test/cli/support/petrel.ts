@@ -66,7 +66,7 @@ export function endedBy(
   environment: Readonly<Record<string, string>>,
   signals: readonly NodeJS.Signals[],
   isReady: () => boolean,
-): Promise<Pick<Outcome, 'status' | 'stdout'>> {
+): Promise<Pick<Outcome, 'status' | 'stdout'> & { readonly signal: NodeJS.Signals | null }> {
   const child = spawn(process.execPath, [COMMAND, ...args], {
     cwd: folder,
     env: environmentOf(environment),
@@ -84,9 +84,9 @@ export function endedBy(
     else child.kill(signal)
   }, LOOK_EVERY_MS)
   return new Promise((resolve) =>
-    child.on('close', (status) => {
+    child.on('close', (status, signal) => {
       clearInterval(looking)
-      resolve({ status, stdout })
+      resolve({ status, signal, stdout })
     }),
   )
 }
