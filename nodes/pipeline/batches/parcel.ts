@@ -111,7 +111,10 @@ function tableOf(rows: readonly Row[]): Table {
 function rowsOf({ fields, columns }: Table): readonly Row[] {
   if (fields.length === 0) return []
   const values = columns.map(unpacked)
-  return tabulate(values[0]!.length, (index) => {
+  const { length } = values[0]!
+  // One long column beside many empty ones would make far more cells than there are bytes.
+  if (values.some((column) => column.length !== length)) throw new RangeError('columns of unequal length')
+  return tabulate(length, (index) => {
     const row: Fields = {}
     for (let place = 0; place < fields.length; place++) row[fields[place]!] = values[place]![index]
     return row

@@ -55,6 +55,11 @@ test('a column that only claims a length makes no rows, however many it claims',
     expect(readParcel(encodePlain({ ...batch, rows: { fields: ['a'], columns: [{ length }] } }))).toBeUndefined()
 })
 
+test('columns of unequal length make no rows', () => {
+  const rows = { fields: ['a', 'b'], columns: [new Uint8Array(1_000), []] }
+  expect(readParcel(encodePlain({ ...batch, rows }))).toBeUndefined()
+})
+
 test('a batch has one name, whoever derives it', () => {
   expect(nameOf({ ...batch, rows: [{ a: 1 }] })).toBe(nameOf({ ...batch, rows: [] }))
   expect(nameOf({ ...batch, lane: 1, rows: [] })).not.toBe(nameOf({ ...batch, rows: [] }))
