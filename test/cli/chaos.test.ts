@@ -44,8 +44,8 @@ describe('whoever ends it', () => {
         () => processesOf(place.TMPDIR) >= 5,
       )
       // After the report Node takes itself down and hears no signal: a second one ends it then, which shells call 130 too.
-      const cameLast = signals.length > 1 && ended.signal === 'SIGINT' && ended.stdout !== ''
-      expect(cameLast ? 130 : ended.status).toBe(130)
+      const mayComeLate = signals.length > 1 && ended.stdout !== ''
+      expect(mayComeLate ? [130, 'SIGINT'] : [130]).toContain(ended.status ?? ended.signal)
       // What nothing was seen of did not pass.
       expect(ended.stdout).not.toMatch(/PASS|exit 0/)
       await expect.poll(() => processesOf(place.TMPDIR), { timeout: 10_000 }).toBe(0)
