@@ -6,7 +6,8 @@ import { World, type WorldOptions } from '../../sim/world.ts'
 import type { History } from '../../checks/history.ts'
 import type { ClusterView, EventuallyProperty, HistoryProperty, Property } from '../../checks/property.ts'
 import type { Verdict, Violation } from '../../checks/verdict.ts'
-import { noAnswer, sentenceOf, thrownBy, withPlace, type Wrong } from './asked.ts'
+import { noAnswer, thrownBy, withPlace, type Wrong } from './asked.ts'
+import { Awaited } from './awaited.ts'
 import { checkScenario } from '../scenario/checked-scenario.ts'
 import { Features } from '../guided/features.ts'
 import { absentNode, knownNames } from './node-names.ts'
@@ -113,9 +114,7 @@ class Run {
   private readonly features: Features | undefined
   private readonly violations: Violation[] = []
   /** What the calm is yet to bring, and when that was last looked at. */
-  private awaited:
-    | { readonly property: EventuallyProperty; readonly memory: unknown; missing: string | undefined }[]
-    | undefined
+  private awaited: Awaited | undefined
   private lookedMs: number | undefined
   private clientVisible: Violation | undefined
   private unknown: string | undefined
@@ -204,32 +203,16 @@ class Run {
 
   private *calm(stopped: () => boolean): Generator<void, void> {
     const { world, plan } = this
-    this.awaited ??= this.ofKind('eventually').map((property) => ({
-      property,
-      memory: property.memory?.() as unknown,
-      missing: 'it was never looked at',
-    }))
+    this.awaited ??= new Awaited(this.ofKind('eventually'))
     this.lookedMs ??= world.nowMs
     while (this.lookedMs < plan.endMs && !stopped()) {
       yield* this.advance(Math.min(plan.endMs, this.lookedMs + EVENTUALLY_EVERY_MS), stopped)
       this.lookedMs = world.nowMs
-      for (const one of this.awaited) one.missing = this.missing(one.property, one.memory)
-      this.awaited = this.awaited.filter(({ missing }) => missing !== undefined)
+      for (const thrown of this.awaited.look(this.view, this.history)) this.violate(thrown, [])
     }
     // A run that was cut short has not had its whole calm: what did not come may still have come.
     if (stopped() || plan.endMs < plan.settings.durationMs) return
-    for (const { property, missing } of this.awaited) this.neverCame(property, missing!)
-  }
-
-  /** What is still missing; a property that throws is a violation by itself, and not asked again. */
-  private missing({ name, check }: EventuallyProperty, memory: unknown): string | undefined {
-    try {
-      const missing = check(this.view, this.history, memory)
-      return missing === undefined ? undefined : sentenceOf(name, missing)
-    } catch (error) {
-      this.violate(thrownBy(name, error), [])
-      return undefined
-    }
+    for (const { property, missing } of this.awaited.open) this.neverCame(property, missing)
   }
 
   private neverCame(property: EventuallyProperty, missing: string): void {
