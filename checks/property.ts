@@ -70,6 +70,12 @@ export interface EventuallyProperty<Memory = any> {
   readonly memory?: () => Memory
   /** True where a client notices that it does not hold, and not only who looks into the nodes. */
   readonly clientVisible?: boolean
+  /**
+   * True where it is looked at only when the run ends. For what holds at first because nothing has happened yet, such as
+   * "no request is left unanswered": the first look would pass it for good. As work may still be under way at the end, it
+   * is violated only if it does not come to hold either where the same run lasts twice as long.
+   */
+  readonly atEnd?: boolean
   /** Undefined where it holds by now; otherwise what is still missing, in a sentence. */
   readonly check: (view: ClusterView, history: History, memory: Memory) => string | undefined
 }
@@ -110,7 +116,7 @@ export function always<Memory = undefined>(
 export function eventually<Memory = undefined>(
   name: string,
   check: (view: ClusterView, history: History, memory: Memory) => string | undefined,
-  options: { readonly clientVisible?: boolean; readonly memory?: () => Memory } = {},
+  options: Pick<EventuallyProperty<Memory>, 'atEnd' | 'clientVisible' | 'memory'> = {},
 ): EventuallyProperty<Memory> {
   return { kind: 'eventually', name, check, ...options }
 }

@@ -22,10 +22,11 @@ export class Awaited {
   }
 
   /** What holds is not asked again. Nor is a property that throws: it is given back, as a violation by itself. */
-  look(view: ClusterView, history: History): readonly Wrong[] {
+  look(view: ClusterView, history: History, isEnd: boolean): readonly Wrong[] {
     const thrown: Wrong[] = []
     this.open = this.open.filter((one) => {
-      const { name, check } = one.property
+      const { name, check, atEnd } = one.property
+      if (atEnd === true && !isEnd) return true
       try {
         const missing = check(view, history, one.memory)
         if (missing !== undefined) one.missing = sentenceOf(name, missing)

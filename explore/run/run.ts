@@ -7,7 +7,7 @@ import type { History } from '../../checks/history.ts'
 import type { ClusterView, EventuallyProperty, HistoryProperty, Property } from '../../checks/property.ts'
 import type { Verdict, Violation } from '../../checks/verdict.ts'
 import { noAnswer, thrownBy, withPlace, type Wrong } from './asked.ts'
-import { Awaited } from './awaited.ts'
+import { Awaited, type Open } from './awaited.ts'
 import { checkScenario } from '../scenario/checked-scenario.ts'
 import { Features } from '../guided/features.ts'
 import { absentNode, knownNames } from './node-names.ts'
@@ -202,17 +202,41 @@ class Run {
   }
 
   private *calm(stopped: () => boolean): Generator<void, void> {
+    const { plan } = this
+    const open = yield* this.lookAgainAndAgain(stopped)
+    // A run that was cut short has not had its whole calm: what did not come may still have come.
+    if (stopped() || plan.endMs < plan.settings.durationMs) return
+    const stuck = open.some(({ property }) => property.atEnd === true) ? yield* this.openAfterOvertime() : []
+    for (const { property, missing } of open)
+      if (property.atEnd !== true || stuck.includes(property.name)) this.neverCame(property, missing)
+  }
+
+  /** Goes through the calm, and gives what it has not brought. */
+  private *lookAgainAndAgain(stopped: () => boolean): Generator<void, readonly Open[]> {
     const { world, plan } = this
     this.awaited ??= new Awaited(this.ofKind('eventually'))
     this.lookedMs ??= world.nowMs
     while (this.lookedMs < plan.endMs && !stopped()) {
       yield* this.advance(Math.min(plan.endMs, this.lookedMs + EVENTUALLY_EVERY_MS), stopped)
       this.lookedMs = world.nowMs
-      for (const thrown of this.awaited.look(this.view, this.history)) this.violate(thrown, [])
+      const isEnd = world.nowMs >= Math.floor(plan.settings.durationMs)
+      for (const thrown of this.awaited.look(this.view, this.history, isEnd)) this.violate(thrown, [])
     }
-    // A run that was cut short has not had its whole calm: what did not come may still have come.
-    if (stopped() || plan.endMs < plan.settings.durationMs) return
-    for (const { property, missing } of this.awaited.open) this.neverCame(property, missing)
+    return this.awaited.open
+  }
+
+  /**
+   * Tells a system that is stuck from one that is slow: the names of what is still missing where the run lasts twice as
+   * long. That is another world, so that this one ends where its plan says, with the trace that its token names.
+   */
+  private *openAfterOvertime(): Generator<void, readonly string[]> {
+    const { scenario, plan } = this
+    const longer = new Run(scenario, { ...plan, endMs: 2 * plan.endMs }, {}, this.eventsATurn)
+    const never = (): boolean => false
+    yield* longer.advance(plan.calmAtMs, never)
+    const open = yield* longer.lookAgainAndAgain(never)
+    longer.world.kernels.dispose()
+    return open.map(({ property }) => property.name)
   }
 
   private neverCame(property: EventuallyProperty, missing: string): void {
