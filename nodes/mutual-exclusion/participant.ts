@@ -1,7 +1,17 @@
 import type { Context, Machine, Millis, NodeId } from '../../sim/machine/machine.ts'
 import { bugRules } from './bugs/index.ts'
-import type { Message, RegisterMessage, Token } from './messages.ts'
-import { enter, fencingToken, hear, leave, type Lock, lockRules, openLock, repeatRequest } from './ricart-agrawala.ts'
+import type { Message, RegisterMessage } from './messages.ts'
+import {
+  enter,
+  fencingToken,
+  hear,
+  isSame,
+  leave,
+  type Lock,
+  lockRules,
+  openLock,
+  repeatRequest,
+} from './ricart-agrawala.ts'
 
 export interface ParticipantOptions {
   /** All who share the lock. */
@@ -10,6 +20,11 @@ export interface ParticipantOptions {
   readonly register: NodeId
   /** How long to wait for an answer before asking again. */
   readonly retryMs: Millis
+  /**
+   * What has waited longer than this for its turn is dropped, as its client would be gone before the answer. After an
+   * outage the lock would otherwise stay busy with such work, while what is asked anew grows as old. Never, unless given.
+   */
+  readonly dropAfterMs?: Millis
   readonly bug?: string | undefined
 }
 
@@ -17,6 +32,7 @@ export interface ParticipantOptions {
 interface Wanted {
   readonly client: NodeId
   readonly id: number
+  readonly sinceMs: Millis
 }
 
 export interface ParticipantState {
@@ -34,7 +50,7 @@ type ParticipantContext = Context<Message, 'retry'>
  * other adds. So each does it inside the lock.
  */
 export function participant(options: ParticipantOptions): Machine<ParticipantState, Message, 'retry'> {
-  const { register, retryMs } = options
+  const { register, retryMs, dropAfterMs = Infinity } = options
   const rules = { ...lockRules, ...bugRules(options.bug).lock }
 
   const askRegister = (state: ParticipantState, ctx: ParticipantContext, message: RegisterMessage): void => {
@@ -44,6 +60,7 @@ export function participant(options: ParticipantOptions): Machine<ParticipantSta
   const read = (state: ParticipantState, ctx: ParticipantContext): void =>
     askRegister(state, ctx, { type: 'Read', token: fencingToken(state.lock, ctx) })
   const begin = (state: ParticipantState, ctx: ParticipantContext): void => {
+    while (state.wanted.length > 0 && ctx.now - state.wanted[0]!.sinceMs > dropAfterMs) state.wanted.shift()
     if (state.wanted.length === 0) return
     ctx.setTimer('retry', retryMs)
     if (enter(state.lock, ctx, rules)) read(state, ctx)
@@ -77,7 +94,7 @@ export function participant(options: ParticipantOptions): Machine<ParticipantSta
           if (hear(state.lock, ctx, from, message, rules)) read(state, ctx)
           break
         case 'Add':
-          state.wanted.push({ client: from, id: message.id })
+          state.wanted.push({ client: from, id: message.id, sinceMs: ctx.now })
           if (state.wanted.length === 1) begin(state, ctx)
           break
         case 'Contents':
@@ -93,8 +110,4 @@ export function participant(options: ParticipantOptions): Machine<ParticipantSta
       else if (repeatRequest(state.lock, ctx, rules)) read(state, ctx)
     },
   }
-}
-
-function isSame(one: Token, other: Token): boolean {
-  return one.number === other.number && one.holder === other.holder
 }

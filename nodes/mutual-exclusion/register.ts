@@ -24,9 +24,11 @@ export function register(bug?: string): Machine<RegisterState, Message> {
         ctx.send(from, { type: 'Refused', token })
         return
       }
-      state.fence = token
-      if (message.type === 'Write') state.items = message.items
-      writeAtomically(ctx.disk, PATH, rules.kept(state))
+      if (!rules.isRepeated(state, message)) {
+        state.fence = token
+        if (message.type === 'Write') state.items = message.items
+        writeAtomically(ctx.disk, PATH, rules.kept(state))
+      }
       ctx.send(
         from,
         message.type === 'Write' ? { type: 'Written', token } : { type: 'Contents', token, items: state.items },

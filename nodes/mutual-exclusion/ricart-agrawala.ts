@@ -52,6 +52,10 @@ export function isEarlier(one: Token, other: Token): boolean {
   return one.number < other.number || (one.number === other.number && one.holder < other.holder)
 }
 
+export function isSame(one: Token, other: Token): boolean {
+  return one.number === other.number && one.holder === other.holder
+}
+
 export const lockRules: LockRules = {
   isEarlier,
   hasEnough: ({ awaited }) => awaited.size === 0,

@@ -57,6 +57,13 @@ export const exclusionBugs: readonly ExclusionBug[] = [
     rarity: 'rare',
     lock: { reserve: () => {} },
   },
+  {
+    id: 'retry-storm',
+    about: 'the register syncs again for each repeated request, and on a slow disk falls behind for good',
+    violates: 'clients are served in the calm',
+    rarity: 'common',
+    register: { isRepeated: () => false },
+  },
 ]
 
 /** The rules that the bug changes; none without one or with one of another system. */
