@@ -12,19 +12,32 @@ export interface ServiceInTheCalm {
   readonly word: 'operations' | 'requests'
 }
 
-/** Whoever asks in the calm is served: something ends ok. Nothing is missing where nobody has asked for long enough. */
+/** A connection whose handshake the storm has held up may be back only so long after the last fault. */
+export const STREAMS_BACK_WITHIN_MS = 4_000
+
+/** A simulated network loses messages in the calm too: there fewer than these may all fail by chance. */
+const FEWEST_IN_SIMULATION = 3
+
+/**
+ * Whoever asks in the calm is served: something ends ok. Nothing is missing where nobody has asked for long enough; so it
+ * holds when the calm begins, and is judged at its end.
+ */
 export function clientsServedIn(service: ServiceInTheCalm): EventuallyProperty {
   const { calmAtMs, settlesWithinMs, answersWithinMs, isAsked, word } = service
   const check: EventuallyProperty['check'] = (view, history) => {
     let asked = 0
+    let isOverdue = false
     for (let place = history.length - 1; place >= 0; place--) {
       const { invokedAtMs, outcome, input } = history[place]!
       if (invokedAtMs < calmAtMs) break
       if (!isAsked(input)) continue
       if (outcome === 'ok') return undefined
-      if (invokedAtMs >= calmAtMs + settlesWithinMs && invokedAtMs <= view.nowMs - answersWithinMs) asked++
+      asked++
+      isOverdue ||= invokedAtMs >= calmAtMs + settlesWithinMs && invokedAtMs <= view.nowMs - answersWithinMs
     }
-    return asked === 0 ? undefined : `${asked} ${word} began in the calm and none has ended ok`
+    // Of real processes only the history is seen, and no node.
+    const fewest = view.nodes.length === 0 ? 1 : FEWEST_IN_SIMULATION
+    return isOverdue && asked >= fewest ? `${asked} ${word} began in the calm and none has ended ok` : undefined
   }
-  return eventually('clients are served in the calm', check, { clientVisible: true })
+  return eventually('clients are served in the calm', check, { atEnd: true, clientVisible: true })
 }

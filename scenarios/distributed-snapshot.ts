@@ -1,6 +1,6 @@
 import { defineScenario } from '../explore/scenario/define-scenario.ts'
 import type { Scenario } from '../explore/scenario/scenario.ts'
-import { clientsServedIn } from '../nodes/clients-served.ts'
+import { clientsServedIn, STREAMS_BACK_WITHIN_MS } from '../nodes/clients-served.ts'
 import { snapshotBugs, UNORDERED_MARKERS } from '../nodes/distributed-snapshot/bugs/index.ts'
 import { snapshotClient } from '../nodes/distributed-snapshot/client.ts'
 import { holder } from '../nodes/distributed-snapshot/holder.ts'
@@ -8,7 +8,7 @@ import { snapshotProtocol } from '../nodes/distributed-snapshot/messages.ts'
 import { consistentSnapshots, snapshotSightings } from '../nodes/distributed-snapshot/properties/properties.ts'
 import type { NodeId } from '../sim/machine/machine.ts'
 
-const CALM_AT = 0.6
+const CALM_AT = 0.3
 const ITEMS_PER_NODE = 10
 const PASS_EVERY_MS = [2, 20] as const
 const TIMEOUT_MS = 2_000
@@ -21,7 +21,7 @@ function itemsOf(id: NodeId, members: readonly NodeId[]): readonly number[] {
 const withMarkersInOrder = defineScenario({
   name: 'distributed-snapshot',
   about: 'pictures of all nodes as they could have been at one moment, taken while they work (Chandy and Lamport)',
-  defaults: { nodes: 4, clients: 2, operations: 40, durationMs: 6_000 },
+  defaults: { nodes: 4, clients: 2, operations: 80, durationMs: 12_000 },
   protocol: snapshotProtocol(),
   server: ({ id, servers, bug }) =>
     holder({ members: servers, items: itemsOf(id, servers), passEveryMs: PASS_EVERY_MS, bug }),
@@ -49,7 +49,7 @@ const withMarkersInOrder = defineScenario({
     consistentSnapshots(nodes * ITEMS_PER_NODE),
     clientsServedIn({
       calmAtMs: durationMs * CALM_AT,
-      settlesWithinMs: durationMs * 0.1,
+      settlesWithinMs: STREAMS_BACK_WITHIN_MS,
       answersWithinMs: TIMEOUT_MS,
       isAsked: () => true,
       word: 'requests',

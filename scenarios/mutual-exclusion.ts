@@ -1,5 +1,6 @@
 import { defineScenario } from '../explore/scenario/define-scenario.ts'
 import type { Scenario } from '../explore/scenario/scenario.ts'
+import { STREAMS_BACK_WITHIN_MS } from '../nodes/clients-served.ts'
 import { exclusionBugs } from '../nodes/mutual-exclusion/bugs/index.ts'
 import { addingClient } from '../nodes/mutual-exclusion/client.ts'
 import { exclusionProtocol } from '../nodes/mutual-exclusion/messages.ts'
@@ -13,7 +14,7 @@ import {
 } from '../nodes/mutual-exclusion/properties/properties.ts'
 import { register } from '../nodes/mutual-exclusion/register.ts'
 
-const CALM_AT = 0.6
+const CALM_AT = 0.4
 const REGISTER = 'register'
 const RETRY_MS = 50
 const TIMEOUT_MS = 1_000
@@ -21,10 +22,16 @@ const TIMEOUT_MS = 1_000
 const withoutRegister = defineScenario({
   name: 'mutual-exclusion',
   about: 'nodes that agree, without a server, which of them may change a register (Ricart and Agrawala)',
-  defaults: { nodes: 4, clients: 4, operations: 80, durationMs: 10_000 },
+  defaults: { nodes: 4, clients: 4, operations: 120, durationMs: 15_000 },
   protocol: exclusionProtocol,
   server: ({ servers, bug, timeoutFactor }) =>
-    participant({ members: servers, register: REGISTER, retryMs: timeoutFactor * RETRY_MS, bug }),
+    participant({
+      members: servers,
+      register: REGISTER,
+      retryMs: timeoutFactor * RETRY_MS,
+      dropAfterMs: (timeoutFactor * TIMEOUT_MS) / 2,
+      bug,
+    }),
   client: ({ servers, operations, timeoutFactor }) => addingClient(servers, operations, timeoutFactor * TIMEOUT_MS),
   operation: () => ({ action: 'add' }),
   calmAt: CALM_AT,
@@ -40,7 +47,7 @@ const withoutRegister = defineScenario({
   properties: ({ durationMs }) => [
     oneInside,
     nothingLost,
-    clientsServed({ calmAtMs: durationMs * CALM_AT, settlesWithinMs: durationMs * 0.2 }),
+    clientsServed({ calmAtMs: durationMs * CALM_AT, settlesWithinMs: STREAMS_BACK_WITHIN_MS }),
     ...exclusionSightings,
   ],
   evidence: 0.3,

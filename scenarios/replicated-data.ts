@@ -1,6 +1,6 @@
 import { defineScenario } from '../explore/scenario/define-scenario.ts'
 import type { Scenario } from '../explore/scenario/scenario.ts'
-import { clientsServedIn } from '../nodes/clients-served.ts'
+import { clientsServedIn, STREAMS_BACK_WITHIN_MS } from '../nodes/clients-served.ts'
 import { replicaBugs } from '../nodes/replicated-data/bugs/index.ts'
 import type { Change } from '../nodes/replicated-data/document.ts'
 import { type Message, replicaProtocol } from '../nodes/replicated-data/messages.ts'
@@ -9,7 +9,7 @@ import { replica } from '../nodes/replicated-data/replica.ts'
 import { workloadClient } from '../nodes/workload-client.ts'
 import type { Random } from '../sim/machine/machine.ts'
 
-const CALM_AT = 0.6
+const CALM_AT = 0.4
 /** Replicas need only agree once changes have stopped: a client that is behind stops at this share of the run. */
 const QUIET_AT = 0.9
 const GOSSIP_EVERY_MS = 50
@@ -27,7 +27,7 @@ function drawChange(random: Random): Change {
 export const replicatedData: Scenario = defineScenario({
   name: 'replicated-data',
   about: 'a counter, a title and a set that replicas change by themselves and merge (CRDTs)',
-  defaults: { nodes: 3, clients: 3, operations: 90, durationMs: 10_000 },
+  defaults: { nodes: 3, clients: 3, operations: 135, durationMs: 15_000 },
   protocol: replicaProtocol,
   server: ({ servers, bug, timeoutFactor }) =>
     replica({ replicas: servers, gossipEveryMs: timeoutFactor * GOSSIP_EVERY_MS, bug }),
@@ -55,7 +55,7 @@ export const replicatedData: Scenario = defineScenario({
     nothingLost,
     clientsServedIn({
       calmAtMs: durationMs * CALM_AT,
-      settlesWithinMs: durationMs * 0.1,
+      settlesWithinMs: STREAMS_BACK_WITHIN_MS,
       answersWithinMs: TIMEOUT_MS,
       isAsked: () => true,
       word: 'requests',

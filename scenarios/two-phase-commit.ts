@@ -1,6 +1,6 @@
 import { defineScenario } from '../explore/scenario/define-scenario.ts'
 import type { Scenario, Settings } from '../explore/scenario/scenario.ts'
-import { clientsServedIn } from '../nodes/clients-served.ts'
+import { clientsServedIn, STREAMS_BACK_WITHIN_MS } from '../nodes/clients-served.ts'
 import { commitBugs } from '../nodes/two-phase-commit/bugs/index.ts'
 import { type Transfer, transferringClient } from '../nodes/two-phase-commit/client.ts'
 import { coordinator } from '../nodes/two-phase-commit/coordinator.ts'
@@ -14,7 +14,7 @@ import {
 } from '../nodes/two-phase-commit/properties/properties.ts'
 import type { Random } from '../sim/machine/machine.ts'
 
-const CALM_AT = 0.5
+const CALM_AT = 0.4
 /** Somebody is in doubt as long as transfers go on: a client that is behind stops at this share of the run. */
 const QUIET_AT = 0.85
 const COORDINATOR = 'coordinator'
@@ -41,7 +41,7 @@ function drawTransfer(random: Random, _index: number, { nodes }: Settings): Tran
 const withoutCoordinator = defineScenario({
   name: 'two-phase-commit',
   about: 'transfers between accounts on several nodes, each done everywhere or nowhere',
-  defaults: { nodes: 3, clients: 3, operations: 90, durationMs: 12_000 },
+  defaults: { nodes: 3, clients: 3, operations: 114, durationMs: 15_000 },
   protocol: commitProtocol,
   server: ({ bug, timeoutFactor }) => {
     const inquireAfterMs = 2 * timeoutFactor * RETRY_MS
@@ -65,7 +65,7 @@ const withoutCoordinator = defineScenario({
     nobodyInDoubt,
     clientsServedIn({
       calmAtMs: durationMs * CALM_AT,
-      settlesWithinMs: durationMs * 0.2,
+      settlesWithinMs: STREAMS_BACK_WITHIN_MS,
       answersWithinMs: CLIENT_TIMEOUT_MS,
       isAsked: () => true,
       word: 'requests',

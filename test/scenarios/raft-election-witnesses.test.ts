@@ -46,6 +46,7 @@ function heardAndDeaf(bug?: string): { stage: Stage; goesOn: boolean } {
     operations: [
       { client: 'c1', at: 2_000, server: 'n2', input: set('a') },
       { client: 'c2', at: 2_500, server: 'n3', input: set('b') },
+      { client: 'c1', at: 3_000, server: 'n2', input: set('c') },
     ],
   })
   stage.world.run(600)
@@ -78,11 +79,11 @@ describe('each planted bug of elections shows in its script, and the right machi
       clientsServed(400).check(stage.view, stage.world.history.operations, undefined)
     const stuck = heardAndDeaf('R24')
     expect(stuck.goesOn).toBe(true)
-    expect(stuck.stage.answers).toEqual(['info', 'info'])
+    expect(stuck.stage.answers).toEqual(['info', 'info', 'info'])
     expect(missing(stuck)).toContain('none has ended ok')
     const well = heardAndDeaf()
     expect(well.goesOn).toBe(false)
-    expect(well.stage.answers).toEqual([null, 'a'])
+    expect(well.stage.answers).toEqual([null, 'a', 'b'])
     expect(missing(well)).toBeUndefined()
   })
 })

@@ -29,6 +29,15 @@ describe('mutual exclusion by Ricart and Agrawala', () => {
     expect(executeRun(mutualExclusion, plan).operations.ok).toBe(0)
   })
 
+  test('comes back from an outage on slow disks, as it drops what has waited too long', () => {
+    const faults: readonly Fault[] = [{ id: 1, kind: 'pause', node: 'register', atMs: 0, forMs: 5_999 }]
+    const plan = { ...planOf(1), syncMs: [20, 80] as const, faults }
+    const soonAfter = executeRun(mutualExclusion, plan).history.filter(
+      ({ invokedAtMs }) => invokedAtMs >= plan.calmAtMs && invokedAtMs < plan.calmAtMs + 2_000,
+    )
+    expect(soonAfter.map(({ outcome }) => outcome)).toContain('ok')
+  })
+
   test('says nothing that its schemas would refuse', () => {
     expect(executeRun(mutualExclusion, planOf(3), { wire: true }).traceHash).toBe(run(3).traceHash)
   })
@@ -39,9 +48,11 @@ describe('planted bugs of mutual exclusion', () => {
   const WITNESSES = {
     Q02: 1,
     Q03: 20,
+    'Q03-restart': 38,
     'as-published-majority': 1,
     'no-tie-break': 1,
-    'forgotten-number': 46,
+    'forgotten-number': 6,
+    'retry-storm': 2,
   }
 
   test.each(Object.entries(WITNESSES))('%s shows in run %d', (bug, seed) => {
