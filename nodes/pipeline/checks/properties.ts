@@ -3,16 +3,20 @@ import { risingCount } from '../../rising-count.ts'
 import { clientState, gatewayState, workerState } from './looking.ts'
 
 /** No session is stuck, whatever crashed: every client that lives gets the answers to all that it sent. */
-const allAnswered: EventuallyProperty = eventually('all sessions of living clients are answered', (view) => {
-  for (const node of view.nodes) {
-    const client = clientState(node)
-    if (client === undefined) continue
-    if (client.attempt !== null) return `${node.id} waits for answers`
-    for (const { json, reason } of client.results.values())
-      if (json === null) return `${node.id} has no answers: ${reason}`
-  }
-  return undefined
-})
+const allAnswered: EventuallyProperty = eventually(
+  'all sessions of living clients are answered',
+  (view) => {
+    for (const node of view.nodes) {
+      const client = clientState(node)
+      if (client === undefined) continue
+      if (client.attempt !== null) return `${node.id} waits for answers`
+      for (const { json, reason } of client.results.values())
+        if (json === null) return `${node.id} has no answers: ${reason}`
+    }
+    return undefined
+  },
+  { atEnd: true },
+)
 
 /** With real processes, where a run lasts until it holds. In simulation a slow clock may leave an upload for after the end. */
 export const allSent: EventuallyProperty = eventually('clients have sent all that they were to send', (view) => {
@@ -24,14 +28,18 @@ export const allSent: EventuallyProperty = eventually('clients have sent all tha
 })
 
 /** Every stage frees what it kept, of sessions that were answered and of those that were ended. */
-const nothingLeft: EventuallyProperty = eventually('nothing is kept of sessions that are over', (view) => {
-  const served = new Set(view.nodes.flatMap((node) => [...(gatewayState(node)?.keeper.sessions.keys() ?? [])]))
-  for (const node of view.nodes)
-    for (const { step, sessions } of workerState(node)?.store.keepers.values() ?? [])
-      for (const session of sessions.keys())
-        if (!served.has(session)) return `stage ${step} has something of a session that is over`
-  return undefined
-})
+const nothingLeft: EventuallyProperty = eventually(
+  'nothing is kept of sessions that are over',
+  (view) => {
+    const served = new Set(view.nodes.flatMap((node) => [...(gatewayState(node)?.keeper.sessions.keys() ?? [])]))
+    for (const node of view.nodes)
+      for (const { step, sessions } of workerState(node)?.store.keepers.values() ?? [])
+        for (const session of sessions.keys())
+          if (!served.has(session)) return `stage ${step} has something of a session that is over`
+    return undefined
+  },
+  { atEnd: true },
+)
 
 /** What a sweep must have seen, or its silence on the answers means little. */
 const sightings: readonly SometimesProperty[] = [

@@ -19,11 +19,15 @@ function documents(view: ClusterView): readonly Document[] {
   return replicas.map(({ state }) => (state as ReplicaState).document)
 }
 
-/** Whatever each has heard in which order. Looked at while changes still come, so it need be true only once. */
-export const replicasAgree: EventuallyProperty = eventually('replicas agree', (view) => {
-  const [first, ...others] = documents(view)
-  return others.every((other) => samePlain(first, other)) ? undefined : 'two replicas hold different documents'
-})
+/** Whatever each has heard in which order; of all changes, also those of the calm. */
+export const replicasAgree: EventuallyProperty = eventually(
+  'replicas agree',
+  (view) => {
+    const [first, ...others] = documents(view)
+    return others.every((other) => samePlain(first, other)) ? undefined : 'two replicas hold different documents'
+  },
+  { atEnd: true },
+)
 
 const changeOf = ({ input }: Operation): Change => input as Change
 const isLost = ({ outcome }: Operation): boolean => outcome === 'fail'

@@ -28,7 +28,7 @@ describe('replicated data', () => {
   })
 
   /** The seed of a run that shows each bug; the right replicas pass the same run. */
-  test.each(Object.entries({ Q08: 263, Q09: 15 }))('the planted bug %s shows in run %d', (bug, seed) => {
+  test.each(Object.entries({ Q08: 21, Q09: 15 }))('the planted bug %s shows in run %d', (bug, seed) => {
     expect(run(seed, bug).violations.map(({ property }) => property)).toContain(
       replicaBugs.find(({ id }) => id === bug)!.violates,
     )
