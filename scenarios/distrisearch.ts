@@ -228,7 +228,8 @@ export const distriSearch: Scenario = {
     }),
     ...searchSightings,
   ],
-  evidence: 0.6,
+  // Clients spend much of the storm waiting: a share near the median run's, 0.7, would fail short sweeps by chance.
+  evidence: 0.4,
   // The full-text index.
   hiddenState: true,
 }

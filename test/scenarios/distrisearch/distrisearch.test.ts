@@ -14,7 +14,7 @@ describe('distrisearch', () => {
       results.flatMap(({ seed, violations, reason }) => (violations.length > 0 ? [{ seed, violations, reason }] : [])),
     ).toEqual([])
     const ok = results.map(({ operations }) => operations.ok).sort((one, other) => one - other)
-    expect(ok[ok.length >> 1]! / distriSearch.defaults.operations).toBeGreaterThanOrEqual(distriSearch.evidence)
+    expect(ok[ok.length >> 1]! / distriSearch.defaults.operations).toBeGreaterThanOrEqual(0.6)
   })
 
   test('ends nearly every operation ok without faults, where writers number their versions and so may ask again', () => {
