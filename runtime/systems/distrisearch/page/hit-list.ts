@@ -208,6 +208,8 @@ export class HitList {
       this.tools.announce(`${this.tools.isolated(hit.path)} is deleted.`)
     } catch (error) {
       this.tools.element('undeleted').textContent = `Not deleted: ${(error as Error).message}.`
+      // A button loses the focus when it is disabled.
+      this.tools.element('keep').focus()
     }
     button.disabled = false
   }

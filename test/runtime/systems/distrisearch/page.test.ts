@@ -153,7 +153,42 @@ describe.skipIf(!hasBrowser)(`the page of DistriSearch, in ${browser}`, { timeou
     await page.click('.details button')
     await page.click('#delete')
     await finds(page)
-    expect(await focused(page)).toBe('words')
+    // The list may hear of the deletion before the dialog has its answer.
+    await expect.poll(() => focused(page), { timeout: 20_000 }).toBe('words')
+  })
+
+  test('keeps the focus in the dialog where deleting fails, and gives it back where the answer comes last', async () => {
+    const [one] = await searchRing(1)
+    await put(one!, 'gull.txt', 'gull')
+    const page = await openPage(one!.url)
+    await finds(page, 'gull.txt')
+    await page.evaluate(`{
+      const ask = window.fetch
+      window.fetch = async (path, options) => {
+        if (options?.method !== 'DELETE') return ask(path, options)
+        const response = window.hasFailed ? await ask(path, options) : undefined
+        await new Promise((resolve) => (window.letThrough = resolve))
+        window.letThrough = undefined
+        window.hasFailed = true
+        return response ?? Promise.reject(new TypeError('no connection'))
+      }
+    }`)
+    const answer = async () => {
+      await expect.poll(() => page.evaluate('typeof letThrough'), { timeout: 20_000 }).toBe('function')
+      await expect.poll(() => focused(page), { timeout: 20_000 }).toBe('nothing')
+      await page.evaluate('letThrough()')
+    }
+    await page.click('#hits button')
+    await shows(page, '.copies', /\S/)
+    await page.click('.details button')
+    await page.click('#delete')
+    await answer()
+    await shows(page, '#undeleted', /^Not deleted/)
+    expect(await focused(page)).toBe('keep')
+    await page.click('#delete')
+    await finds(page)
+    await answer()
+    await expect.poll(() => focused(page), { timeout: 20_000 }).toBe('words')
   })
 
   test('takes folders that are dropped, without what is hidden in them, and replaces all at once', async () => {
