@@ -71,9 +71,9 @@ export interface EventuallyProperty<Memory = any> {
   /** True where a client notices that it does not hold, and not only who looks into the nodes. */
   readonly clientVisible?: boolean
   /**
-   * True where it is looked at only when the run ends. For what holds at first because nothing has happened yet, such as
-   * "no request is left unanswered": the first look would pass it for good. As work may still be under way at the end, it
-   * is violated only if it does not come to hold either where the same run lasts twice as long.
+   * True where it must hold once more when the run ends. For what holds at first because nothing has happened yet, such as
+   * "no request is left unanswered": the first look would pass it for good. As work may still be under way at the end, a
+   * miss there counts only if it does not come to hold either where the same run lasts twice as long.
    */
   readonly atEnd?: boolean
   /** Undefined where it holds by now; otherwise what is still missing, in a sentence. */

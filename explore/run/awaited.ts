@@ -2,11 +2,13 @@ import type { History } from '../../checks/history.ts'
 import type { ClusterView, EventuallyProperty } from '../../checks/property.ts'
 import { sentenceOf, thrownBy, type Wrong } from './asked.ts'
 
-/** A property that has not held yet, and what it lacked at the last look. */
+/** A property that is yet to hold, and what it lacked at the last look. */
 export interface Open {
   readonly property: EventuallyProperty
   readonly memory: unknown
   missing: string
+  /** True where it has held in the calm, and is to hold again at the end. */
+  hasHeld: boolean
 }
 
 /** What the calm is yet to bring. */
@@ -18,19 +20,21 @@ export class Awaited {
       property,
       memory: property.memory?.() as unknown,
       missing: 'it was never looked at',
+      hasHeld: false,
     }))
   }
 
-  /** What holds is not asked again. Nor is a property that throws: it is given back, as a violation by itself. */
+  /** What holds is not asked again, or only at the end. A property that throws is given back, as a violation by itself. */
   look(view: ClusterView, history: History, isEnd: boolean): readonly Wrong[] {
     const thrown: Wrong[] = []
     this.open = this.open.filter((one) => {
       const { name, check, atEnd } = one.property
-      if (atEnd === true && !isEnd) return true
+      if (one.hasHeld && !isEnd) return true
       try {
         const missing = check(view, history, one.memory)
-        if (missing !== undefined) one.missing = sentenceOf(name, missing)
-        return missing !== undefined
+        if (missing === undefined) one.hasHeld = true
+        else one.missing = sentenceOf(name, missing)
+        return missing !== undefined || (atEnd === true && !isEnd)
       } catch (error) {
         thrown.push(thrownBy(name, error))
         return false

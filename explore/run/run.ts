@@ -206,9 +206,9 @@ class Run {
     const open = yield* this.lookAgainAndAgain(stopped)
     // A run that was cut short has not had its whole calm: what did not come may still have come.
     if (stopped() || plan.endMs < plan.settings.durationMs) return
-    const stuck = open.some(({ property }) => property.atEnd === true) ? yield* this.openAfterOvertime() : []
-    for (const { property, missing } of open)
-      if (property.atEnd !== true || stuck.includes(property.name)) this.neverCame(property, missing)
+    const stuck = open.some(({ hasHeld }) => hasHeld) ? yield* this.openAfterOvertime() : []
+    for (const { property, missing, hasHeld } of open)
+      if (!hasHeld || stuck.includes(property.name)) this.neverCame(property, missing)
   }
 
   /** Goes through the calm, and gives what it has not brought. */
