@@ -34,6 +34,7 @@ export const fingersRight: EventuallyProperty = eventually('fingers become right
 export const pairsInPlace: EventuallyProperty = eventually(
   'acknowledged pairs lie where they belong',
   (view, history) => misplaced(view, history),
+  { atEnd: true },
 )
 
 function misplaced(view: ClusterView, history: History): string | undefined {
