@@ -35,11 +35,8 @@ describe('that clients are served in the calm', { timeout: 60_000 }, () => {
     expect(executeRun(raftKv, plan).violations.map(({ property }) => property)).toEqual([SERVED])
   })
 
-  test.each([
-    ['snapshots on slow disks cost one leader after the other its office', 9_153],
-    ['the connections of clients are not back yet', 46_689],
-  ])('holds of a Raft that serves nobody until the end, but later: %s', (_why, seed) => {
-    const plan = planRun(raftKv, seed, raftKv.defaults, { strategy: 'default' })
+  test('holds of a Raft that serves nobody until the end, as the connections of its clients come back only then', () => {
+    const plan = planRun(raftKv, 46_689, raftKv.defaults, { strategy: 'default' })
     const { verdict, history } = executeRun(raftKv, plan)
     expect(history.filter(({ invokedAtMs, outcome }) => invokedAtMs >= plan.calmAtMs && outcome === 'ok')).toEqual([])
     expect(verdict).toBe('ok')

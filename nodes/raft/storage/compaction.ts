@@ -18,7 +18,11 @@ export function takeSnapshotWhenDue(raft: Raft): void {
   const { state } = raft
   if (state.underWay !== null) return
   const lastIndex = state.lastApplied
-  if (lastIndex - (state.snapshot?.lastIndex ?? 0) < raft.options.snapshotAfterEntries) return
+  const every = raft.options.snapshotAfterEntries
+  const before = state.snapshot?.lastIndex ?? 0
+  if (lastIndex - before < every) return
+  // Of those that a backlog makes due only the last: the syncs of them all would silence a leader until it is deposed.
+  if (Math.floor((state.commitIndex - before) / every) > Math.floor((lastIndex - before) / every)) return
   const lastBytes = state.snapshot?.bytes.length ?? 0
   if (lastBytes >= LARGE_BYTES && state.journal.length < lastBytes) return
   state.underWay = cutSnapshot(raft, lastIndex)
