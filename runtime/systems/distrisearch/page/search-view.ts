@@ -167,7 +167,6 @@ export class SearchView {
 
   async search(): Promise<void> {
     this.timer = undefined
-    this.askedMs = performance.now()
     const number = ++this.asked
     const parameters = this.parameters()
     this.writeAddress(parameters)
@@ -177,7 +176,10 @@ export class SearchView {
     const results = this.tools.element('results')
     results.setAttribute('aria-busy', 'true')
     try {
-      const found = (await this.tools.ask(`/api/search?${query}`)) as Found
+      const answer = this.tools.ask(`/api/search?${query}`)
+      // Only now: on a busy computer what comes before takes its time, which would be missing from the pause.
+      this.askedMs = performance.now()
+      const found = (await answer) as Found
       if (number === this.asked) this.show(found, parameters)
     } catch (error) {
       if (number === this.asked) this.fail(error as Refusal)
