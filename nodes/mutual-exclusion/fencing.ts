@@ -1,3 +1,4 @@
+import { samePlain } from '../../checks/plain.ts'
 import type { RegisterMessage, Token } from './messages.ts'
 import { isEarlier, isSame } from './ricart-agrawala.ts'
 
@@ -24,10 +25,6 @@ export interface RegisterRules {
 export const registerRules: RegisterRules = {
   isOver: ({ fence }, token) => isEarlier(token, fence),
   isRepeated: ({ fence, items }, request) =>
-    isSame(request.token, fence) && (request.type === 'Read' || areEqual(request.items, items)),
+    isSame(request.token, fence) && (request.type === 'Read' || samePlain(request.items, items)),
   kept: (state) => state,
-}
-
-function areEqual(one: readonly number[], other: readonly number[]): boolean {
-  return one.length === other.length && one.every((item, place) => item === other[place])
 }
