@@ -1,6 +1,7 @@
 import { planRun } from '../../explore/plan/plan-run.ts'
 import type { RunPlan, Shrunk } from '../../explore/result.ts'
-import { executeRun, fingerprintOf } from '../../explore/run/run.ts'
+import { fingerprintOf } from '../../explore/run/fingerprint.ts'
+import { executeRun } from '../../explore/run/run.ts'
 import { shrinkFailure } from '../../explore/shrinking/shrink.ts'
 import type { Figure } from '../../reports/documents/json.ts'
 import { raftKv } from '../../scenarios/raft-kv.ts'

@@ -1,4 +1,4 @@
-import { fingerprintOf } from '../../explore/run/run.ts'
+import { fingerprintOf } from '../../explore/run/fingerprint.ts'
 import type { VerdictName, Violation } from '../../checks/verdict.ts'
 import type { FaultKind } from '../../sim/faults/faults.ts'
 import type { StrategyName } from '../../explore/strategies/names.ts'

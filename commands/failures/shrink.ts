@@ -1,5 +1,6 @@
 import { understood } from '../../explore/causes/understand.ts'
-import { executeRun, fingerprintOf } from '../../explore/run/run.ts'
+import { fingerprintOf } from '../../explore/run/fingerprint.ts'
+import { executeRun } from '../../explore/run/run.ts'
 import type { Failure, Shrunk } from '../../explore/result.ts'
 import { shrinkFailure } from '../../explore/shrinking/shrink.ts'
 import { UsageError } from '../../explore/usage-error.ts'

@@ -1,6 +1,7 @@
 import { existsSync, statSync } from 'node:fs'
 import { metItsFaults } from '../../explore/run/corpus.ts'
-import { executeRun, fingerprintOf } from '../../explore/run/run.ts'
+import { fingerprintOf } from '../../explore/run/fingerprint.ts'
+import { executeRun } from '../../explore/run/run.ts'
 import type { RunResult } from '../../explore/result.ts'
 import { divergedWithin } from '../../explore/run/token.ts'
 import { firstDifference, handlerOf } from '../../explore/sweep/verify.ts'

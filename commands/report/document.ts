@@ -1,5 +1,5 @@
 import type { RunResult } from '../../explore/result.ts'
-import { fingerprintOf } from '../../explore/run/run.ts'
+import { fingerprintOf } from '../../explore/run/fingerprint.ts'
 import type { Exported, ExportedRun } from '../../reports/exports/exported-run.ts'
 import { EXPORTS } from '../../reports/exports/exports.ts'
 import { shownToken, storyOfToken, type TokenRun } from '../../runner/project/token-run.ts'

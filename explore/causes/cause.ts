@@ -8,7 +8,8 @@ import type { Violation } from '../../checks/verdict.ts'
 import { luckOfFuture } from './futures.ts'
 import type { Cause, RunPlan, RunResult } from '../result.ts'
 import { topologyOf } from '../plan/plan-run.ts'
-import { executeRun, fingerprintOf } from '../run/run.ts'
+import { fingerprintOf } from '../run/fingerprint.ts'
+import { executeRun } from '../run/run.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 
 /**

@@ -1,7 +1,8 @@
 import type { Fork } from '../../sim/delivery/forks.ts'
 import { draw, seedKey } from '../../sim/random/mix.ts'
 import type { RunPlan, RunResult } from '../result.ts'
-import { executeRun, fingerprintOf, rewindable, type RunMode } from '../run/run.ts'
+import { fingerprintOf } from '../run/fingerprint.ts'
+import { executeRun, rewindable, type RunMode } from '../run/run.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 
 export type { Fork, Intervention } from '../../sim/delivery/forks.ts'

@@ -1,7 +1,7 @@
 import type { AlwaysProperty, HistoryProperty, Property, SometimesProperty } from '../../checks/property.ts'
 import type { ClusterView } from '../../checks/property.ts'
 import type { Violation } from '../../checks/verdict.ts'
-import { withoutNames } from '../run/run.ts'
+import { withoutNames } from '../run/fingerprint.ts'
 import { Folder, type Fingerprint } from './fingerprints/fingerprint.ts'
 import { FingerprintTable } from './fingerprints/fingerprint-table.ts'
 import { essence, type SmallHistory } from './state/history.ts'

@@ -1,5 +1,5 @@
 import type { RunResult } from '../result.ts'
-import { fingerprintOf } from './run.ts'
+import { fingerprintOf } from './fingerprint.ts'
 import type { TokenContent } from './token.ts'
 
 /** A run worth keeping: one line of the file that people commit. */

@@ -1,7 +1,5 @@
 import type { NodeId } from '../../sim/machine/machine.ts'
-import { mixText } from '../../sim/random/mix.ts'
 import type { SimulatedNode } from '../../sim/node/node.ts'
-import { hex } from '../../sim/events/run-record.ts'
 import { World, type WorldOptions } from '../../sim/world.ts'
 import type { History } from '../../checks/history.ts'
 import type { ClusterView, EventuallyProperty, HistoryProperty, Property } from '../../checks/property.ts'
@@ -9,6 +7,7 @@ import type { Verdict, Violation } from '../../checks/verdict.ts'
 import { noAnswer, thrownBy, withPlace, type Wrong } from './asked.ts'
 import { Awaited, type Open } from './awaited.ts'
 import { checkScenario } from '../scenario/checked-scenario.ts'
+import { withoutNames } from './fingerprint.ts'
 import { Features } from '../guided/features.ts'
 import { absentNode, knownNames } from './node-names.ts'
 import { topologyOf } from '../plan/plan-run.ts'
@@ -373,20 +372,9 @@ function viewOf(world: World, absent: (id: NodeId) => undefined): ClusterView {
   }
 }
 
-/** A sentence with names of nodes and numbers taken out, so that it is the same from every seed. */
-export function withoutNames(sentence: string): string {
-  return sentence.replace(/\b[a-z]+\d+\b/g, '·').replace(/\d+/g, '·')
-}
-
 /** How often nodes were started that are ordinary programs. */
 function programStarts({ nodes }: World): number {
   let starts = 0
   for (const { machine, incarnation } of nodes) if (machine?.onKernel !== undefined) starts += incarnation
   return starts
-}
-
-/** What tells one failure from another, whatever seed shows it: 8 hex digits. */
-export function fingerprintOf(scenario: string, violation: Violation): string {
-  const property = violation.property.replace(/\(.*\)/, '')
-  return hex(mixText(mixText(mixText(0, scenario), property), violation.shape))
 }

@@ -1,5 +1,6 @@
 import type { FaultKind } from '../../sim/faults/faults.ts'
-import { executeRun, fingerprintOf } from '../run/run.ts'
+import { fingerprintOf } from '../run/fingerprint.ts'
+import { executeRun } from '../run/run.ts'
 import type { RunPlan, RunResult } from '../result.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { isSurvivable } from './claims.ts'

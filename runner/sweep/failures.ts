@@ -1,4 +1,5 @@
-import { executeRun, fingerprintOf } from '../../explore/run/run.ts'
+import { fingerprintOf } from '../../explore/run/fingerprint.ts'
+import { executeRun } from '../../explore/run/run.ts'
 import type { Failure, RunPlan, RunResult } from '../../explore/result.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { plansOf, type RawFailure, type SweepRequest } from '../../explore/sweep/sweep.ts'

@@ -1,7 +1,7 @@
 import type { Operation } from '../../checks/history.ts'
 import type { ClusterView, Property } from '../../checks/property.ts'
 import type { VerdictName, Violation } from '../../checks/verdict.ts'
-import { withoutNames } from '../../explore/run/run.ts'
+import { withoutNames } from '../../explore/run/fingerprint.ts'
 import type { RunPlan } from '../../explore/result.ts'
 import type { Scenario, Settings } from '../../explore/scenario/scenario.ts'
 

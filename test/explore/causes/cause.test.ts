@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest'
 import { ADVERSITIES, adversityOf, causeOf, refinedFingerprint } from '../../../explore/causes/cause.ts'
 import { planRun } from '../../../explore/plan/plan-run.ts'
-import { executeRun, fingerprintOf } from '../../../explore/run/run.ts'
+import { fingerprintOf } from '../../../explore/run/fingerprint.ts'
+import { executeRun } from '../../../explore/run/run.ts'
 import type { Fault } from '../../../sim/faults/faults.ts'
 import { raftKv } from '../../../scenarios/raft-kv.ts'
 

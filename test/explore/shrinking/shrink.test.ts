@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { afterwards, always, type ClusterView, eventually, type Property } from '../../../checks/property.ts'
-import { executeRun, fingerprintOf } from '../../../explore/run/run.ts'
+import { fingerprintOf } from '../../../explore/run/fingerprint.ts'
+import { executeRun } from '../../../explore/run/run.ts'
 import type { RunPlan, Shrunk } from '../../../explore/result.ts'
 import type { Scenario } from '../../../explore/scenario/scenario.ts'
 import { shrinkAmong, shrinkFailure } from '../../../explore/shrinking/shrink.ts'

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { executeRun, planRun } from '../../../index.ts'
-import { fingerprintOf } from '../../../explore/run/run.ts'
+import { fingerprintOf } from '../../../explore/run/fingerprint.ts'
 import { shrinkFailure } from '../../../explore/shrinking/shrink.ts'
 import { outsidePromises } from '../../../runner/programs/host/microtasks.ts'
 import { simulationTest } from '../../../runner/vitest/index.ts'
