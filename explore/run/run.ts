@@ -172,7 +172,13 @@ class Run {
     const stopped = onlooker === undefined ? isOver : steppedTo
     yield* this.advance(Math.min(plan.calmAtMs, plan.endMs), stopped)
     if (!stopped() && plan.endMs > plan.calmAtMs) yield* this.calm(stopped)
-    for (const { property, summary, node, atMs, atEvent, thrownAt } of world.findings) {
+    this.takeFindings()
+    if (this.violations.length === 0 || goesOn) this.judgeHistory()
+  }
+
+  /** What the world itself has seen go wrong, such as a node that threw. */
+  private takeFindings(): void {
+    for (const { property, summary, node, atMs, atEvent, thrownAt } of this.world.findings) {
       this.violations.push({
         property,
         shape: withoutNames(summary),
@@ -184,7 +190,6 @@ class Run {
         nodes: [node],
       })
     }
-    if (this.violations.length === 0 || goesOn) this.judgeHistory()
   }
 
   private *advance(untilMs: number, stopped: () => boolean): Generator<void, void> {
@@ -227,15 +232,25 @@ class Run {
   /**
    * Tells a system that is stuck from one that is slow: the names of what is still missing where the run lasts twice as
    * long. That is another world, so that this one ends where its plan says, with the trace that its token names.
+   * What breaks there is a violation all the same.
    */
   private *openAfterOvertime(): Generator<void, readonly string[]> {
     const { scenario, plan } = this
     const longer = new Run(scenario, { ...plan, endMs: 2 * plan.endMs }, {}, this.eventsATurn)
-    const never = (): boolean => false
-    yield* longer.advance(plan.calmAtMs, never)
-    const open = yield* longer.lookAgainAndAgain(never)
+    const hasAllCome = (): boolean => longer.awaited?.open.length === 0
+    yield* longer.advance(plan.calmAtMs, hasAllCome)
+    const open = yield* longer.lookAgainAndAgain(hasAllCome)
     longer.world.kernels.dispose()
+    longer.takeFindings()
+    for (const violation of longer.violations) if (violation.atMs > plan.endMs) this.brokeInOvertime(violation)
     return open.map(({ property }) => property.name)
+  }
+
+  /** Placed at the end, since the trace goes no further. */
+  private brokeInOvertime(violation: Violation): void {
+    const { nowMs, hash } = this.world
+    const when = `this came at ${seconds(violation.atMs)}, in overtime: the trace ends at ${seconds(nowMs)}, and a longer --duration may show it`
+    this.violations.push({ ...violation, because: [when], atMs: nowMs, atEvent: hash.events })
   }
 
   private neverCame(property: EventuallyProperty, missing: string): void {
@@ -244,7 +259,7 @@ class Run {
       shape: 'never in the calm',
       summary: missing,
       because: [
-        `the calm began at ${(this.plan.calmAtMs / 1000).toFixed(3)}, and by ${(this.world.nowMs / 1000).toFixed(3)} this did not hold: ${missing}`,
+        `the calm began at ${seconds(this.plan.calmAtMs)}, and by ${seconds(this.world.nowMs)} this did not hold: ${missing}`,
       ],
       operations: [],
       atMs: this.world.nowMs,
@@ -356,6 +371,10 @@ class Run {
     const unknown = [...unknownNodes].filter(([id]) => !isKnown(id))
     return unknown.length === 0 ? undefined : Object.fromEntries(unknown)
   }
+}
+
+function seconds(atMs: number): string {
+  return (atMs / 1000).toFixed(3)
 }
 
 function isVerdict(value: unknown): value is Verdict {

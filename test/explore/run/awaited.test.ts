@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest'
-import { eventually } from '../../../checks/property.ts'
+import { always, eventually } from '../../../checks/property.ts'
 import { planRun } from '../../../explore/plan/plan-run.ts'
 import { executeRun, runInTurns } from '../../../explore/run/run.ts'
-import { echo } from '../../runner/vitest/echo.ts'
+import type { Machine } from '../../../sim/machine/machine.ts'
+import { echo, type EchoMessage } from '../../runner/vitest/echo.ts'
 
 const END_MS = echo().defaults.durationMs
 
@@ -31,6 +32,46 @@ describe('what the calm must bring', () => {
     const [well, stuck] = [0, Infinity].map((backMs) => executeRun(...planned(goneUntil(backMs), true)))
     expect(stuck!.violations).toMatchObject([{ property: 'p', summary: 'not yet', atMs: END_MS }])
     expect([stuck!.traceHash, stuck!.history, stuck!.virtualMs]).toEqual([well!.traceHash, well!.history, END_MS])
+  })
+
+  describe('what breaks only in overtime is reported at the end of the run, with its time', () => {
+    const isLate = (nowMs: number) => nowMs > 1.2 * END_MS
+    const slow = eventually('p', ({ nowMs }) => (goneUntil(1.5 * END_MS)(nowMs) ? undefined : 'not yet'), {
+      atEnd: true,
+    })
+    const ticking = (tick: (nowMs: number) => void) => (): Machine<object, EchoMessage, 'tick'> => ({
+      start: (ctx) => {
+        ctx.setTimer('tick', 50)
+        return {}
+      },
+      onMessage: () => {},
+      onTimer: (_state, ctx) => {
+        tick(ctx.now)
+        ctx.setTimer('tick', 50)
+      },
+    })
+    const throwLate = (nowMs: number) => {
+      if (isLate(nowMs)) throw new Error('too late')
+    }
+    const throwing = eventually('p', ({ nowMs }) => throwLate(nowMs) ?? (nowMs < END_MS ? undefined : 'not yet'), {
+      atEnd: true,
+    })
+    const early = always('q', ({ nowMs }) => (isLate(nowMs) ? 'too late' : undefined))
+
+    test.each([
+      ['an invariant', [slow, early], () => {}],
+      ['a property that throws', [throwing], () => {}],
+      ['a node that throws', [slow], throwLate],
+    ])('%s', (_what, properties, tick) => {
+      const scenario = echo({ properties, server: ticking(tick) })
+      const { violations, events } = executeRun(scenario, { ...planRun(scenario, 1, scenario.defaults), faults: [] })
+      expect(violations[0]).toMatchObject({
+        summary: expect.stringContaining('too late'),
+        atMs: END_MS,
+        atEvent: events,
+      })
+      expect(violations[0]!.because).toEqual([expect.stringMatching(/^this came at 6\.\d+, in overtime/)])
+    })
   })
 
   test('a run that gives way now and then comes to the same', () => {
