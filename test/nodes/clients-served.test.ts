@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { planRun, topologyOf } from '../../explore/plan/plan-run.ts'
 import { executeRun } from '../../explore/run/run.ts'
+import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { shippedScenarios } from '../../runner/project/shipped-scenarios.ts'
 import { raftKv } from '../../scenarios/raft-kv.ts'
 import type { Fault } from '../../sim/faults/faults.ts'
@@ -10,25 +11,35 @@ const SERVED = 'clients are served in the calm'
 const scenarios = await Promise.all(shippedScenarios.map(({ load }) => load()))
 const serving = scenarios.filter((one) => one.properties(one.defaults).some(({ name }) => name === SERVED))
 
+/** What is said of the service where all but the clients die for good, so long after the calm has begun. */
+function whereAllDie(scenario: Scenario, seed: number, afterMs: number) {
+  const plan = planRun(scenario, seed, scenario.defaults)
+  const faults = topologyOf(scenario, plan.seed, plan.settings, plan.operations)
+    .nodes.filter(({ role }) => role !== 'client')
+    .map(({ id }, place): Fault => ({
+      id: place + 1,
+      kind: 'kill',
+      node: id,
+      atMs: plan.calmAtMs + afterMs,
+      forGood: true,
+    }))
+  return executeRun(scenario, { ...plan, faults }).violations.find(({ property }) => property === SERVED)?.summary
+}
+
 describe('that clients are served in the calm', { timeout: 60_000 }, () => {
   test.each(serving)('is violated in $name where only the clients outlive the storm', (scenario) => {
-    const isViolated = (seed: number) => {
-      const plan = planRun(scenario, seed, scenario.defaults)
-      const faults = topologyOf(scenario, plan.seed, plan.settings, plan.operations)
-        .nodes.filter(({ role }) => role !== 'client')
-        .map(({ id }, place): Fault => ({
-          id: place + 1,
-          kind: 'kill',
-          node: id,
-          atMs: plan.calmAtMs - 1,
-          forGood: true,
-        }))
-      const { violations } = executeRun(scenario, { ...plan, faults })
-      return violations.some(({ property }) => property === SERVED)
-    }
+    const isViolated = (seed: number) => whereAllDie(scenario, seed, -1) !== undefined
     // Chord is asked only in the last tenth of a run, in which a client that waits may begin nothing.
     expect((scenario.name === 'chord' ? [1, 2, 3, 4, 5] : [1]).some(isViolated)).toBe(true)
   })
+
+  test.each(['raft-kv', 'dht-kv', 'distrisearch', 'broker'])(
+    'is violated in %s where the service comes back and stops again',
+    (name) => {
+      const scenario = serving.find((one) => one.name === name)!
+      expect(whereAllDie(scenario, 1, 500)).toMatch(/^clients were served in the calm, and then none of/)
+    },
+  )
 
   test('is violated by a leader of Raft that hears nobody and goes on, which only clients notice', () => {
     const plan = planRun(raftKv, 24, { ...raftKv.defaults, bug: 'R24' }, { strategy: 'default' })
