@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { sha256Of } from '../../../nodes/distrisearch/files/version.ts'
 import type { FileRequest } from '../../../nodes/distrisearch/messages/requests.ts'
+import { indexFollows } from '../../../nodes/distrisearch/properties/index-follows.ts'
 import { SearchCluster } from '../support/search-cluster.ts'
 
 const bytes = Uint8Array.of(0, 128, 255)
@@ -159,5 +160,25 @@ describe('a search', () => {
     expect(cluster.answers(3_200)[0]).toMatchObject({ isWhole: true })
     expect(asked.size).toBeLessThanOrEqual(10)
     expect(asked.size).toBeGreaterThanOrEqual(9)
+  })
+})
+
+describe('the check that every replica finds what it holds', () => {
+  test('sees a file that the index lacks, and one that only the index has', () => {
+    const cluster = new SearchCluster(3, [
+      [100, 'n1', piece('u1')],
+      [200, 'n1', upload('a', 'one', 'u1')],
+    ])
+    cluster.answers(500)
+    const { nodes } = cluster.world
+    const missing = () => indexFollows.check({ nowMs: 500, nodes, node: () => undefined }, [], undefined)
+    expect(missing()).toBeUndefined()
+
+    const { files } = cluster.state('n2')
+    const [position, file] = [...files][0]!
+    files.delete(position)
+    expect(missing()).toMatch(/^n2 holds .* and does not find it$/)
+    files.set(position, file).set('elsewhere', file)
+    expect(missing()).toBe('n2 finds files that it does not hold')
   })
 })

@@ -1,0 +1,26 @@
+import { describe, expect, test } from 'vitest'
+import type { History } from '../../../checks/history.ts'
+import { readsWhatWasWritten } from '../../../nodes/chord/properties/operations.ts'
+
+const NO_NODES = { nowMs: 0, nodes: [], node: () => undefined }
+
+/** The first operation writes `one` to `a`, which makes version 1; the second reads. */
+function verdictOf(key: string, found: unknown) {
+  const history: History = [
+    { input: { action: 'put', key: 'a', value: 'one' }, output: null },
+    { input: { action: 'get', key }, output: found },
+  ].map((asked, id) => ({ id, process: 'c1', invokedAtMs: 2 * id, returnedAtMs: 2 * id + 1, outcome: 'ok', ...asked }))
+  return readsWhatWasWritten.check(history, NO_NODES).verdict
+}
+
+describe('a read of Chord', () => {
+  test.each([
+    ['what was written', 'a', { value: 'one', version: 1 }, 'ok'],
+    ['nothing', 'a', null, 'ok'],
+    ['another value under that version', 'a', { value: 'two', version: 1 }, 'violated'],
+    ['a version that no write has', 'a', { value: 'one', version: 7 }, 'violated'],
+    ['what was written under another key', 'b', { value: 'one', version: 1 }, 'violated'],
+  ])('that finds %s', (_what, key, found, verdict) => {
+    expect(verdictOf(key, found)).toBe(verdict)
+  })
+})
