@@ -37,6 +37,13 @@ describe('dht-kv', () => {
     expect(lastMs).toBeLessThanOrEqual(12_100)
   })
 
+  test('has a ghost reported that comes only after the calm has begun well', () => {
+    const plan = planRun(dhtKv, 4, { ...dhtKv.defaults, bug: 'as-published-leave' }, { strategy: 'default' })
+    const untilItHolds = dhtKv.properties(plan.settings).map((property) => ({ ...property, atEnd: false }))
+    expect(executeRun({ ...dhtKv, properties: () => untilItHolds }, plan).verdict).toBe('ok')
+    expect(executeRun(dhtKv, plan).violations.map(({ property }) => property)).toEqual(['the ring has no ghosts'])
+  })
+
   test('ends nearly every operation ok without faults, while nodes join and leave', () => {
     for (const seed of [1, 2, 3, 4]) expect(calmRun(dhtKv, seed)).toBeGreaterThan(0.85)
   })

@@ -9,26 +9,34 @@ import type { ChordState } from '../state/state.ts'
 /** What becomes of ring and pairs once nothing goes wrong any more. */
 
 /** Every node that is to be in the ring is, and all their pointers are right. */
-export const ringIdeal: EventuallyProperty = eventually('the ring becomes ideal', (view) => {
-  const seeking = view.nodes.find((node) => nodeState(node)?.phase === 'joining')
-  if (seeking !== undefined) return `${seeking.id} has not found its place`
-  const members = membersOf(view) as readonly ChordState[]
-  return members.length === 0 ? 'nobody is in the ring' : flawOf(members, members[0]!.redundancy)
-})
+export const ringIdeal: EventuallyProperty = eventually(
+  'the ring becomes ideal',
+  (view) => {
+    const seeking = view.nodes.find((node) => nodeState(node)?.phase === 'joining')
+    if (seeking !== undefined) return `${seeking.id} has not found its place`
+    const members = membersOf(view) as readonly ChordState[]
+    return members.length === 0 ? 'nobody is in the ring' : flawOf(members, members[0]!.redundancy)
+  },
+  { atEnd: true },
+)
 
 /** Every finger is the first member at or behind its place (Stoica et al. 2003, figure 3); a node is no finger of its own. */
-export const fingersRight: EventuallyProperty = eventually('fingers become right', (view) => {
-  const members = membersOf(view) as readonly ChordState[]
-  for (const { self, fingers } of members) {
-    const size = powerOfTwo(fingers.length)
-    for (let index = 0, start = 1; index < fingers.length; index++, start *= 2) {
-      const { node } = ownerOf(members, (self.id + start) % size).self
-      const has = fingers[index]?.node ?? self.node
-      if (has !== node) return `finger ${index} of ${self.node} is ${has}, and should be ${node}`
+export const fingersRight: EventuallyProperty = eventually(
+  'fingers become right',
+  (view) => {
+    const members = membersOf(view) as readonly ChordState[]
+    for (const { self, fingers } of members) {
+      const size = powerOfTwo(fingers.length)
+      for (let index = 0, start = 1; index < fingers.length; index++, start *= 2) {
+        const { node } = ownerOf(members, (self.id + start) % size).self
+        const has = fingers[index]?.node ?? self.node
+        if (has !== node) return `finger ${index} of ${self.node} is ${has}, and should be ${node}`
+      }
     }
-  }
-  return undefined
-})
+    return undefined
+  },
+  { atEnd: true },
+)
 
 /** Every pair whose write was acknowledged lies with its owner and the members behind it, as many as there are copies. */
 export const pairsInPlace: EventuallyProperty = eventually(

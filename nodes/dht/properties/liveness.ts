@@ -36,37 +36,45 @@ function isCutOff(state: DhtState): boolean {
 }
 
 /** Every node that takes part knows the same events, and so has the same ring. */
-export const ringsAgree: EventuallyProperty = eventually('all nodes come to one ring', (view) => {
-  const [first, ...others] = present(view)
-  if (first === undefined) return 'no node takes part'
-  const { history } = first.state
-  const differs = others.find(({ state }) => state.history.view !== history.view)
-  if (differs !== undefined) {
-    return `${first.id} and ${differs.id} know ${history.events.length} and ${differs.state.history.events.length} events, not the same ones`
-  }
-  const apart = others.find(({ state }) => membersOf(state) !== membersOf(first.state))
-  return apart === undefined ? undefined : `${first.id} and ${apart.id} know the same events, and have other members`
-})
+export const ringsAgree: EventuallyProperty = eventually(
+  'all nodes come to one ring',
+  (view) => {
+    const [first, ...others] = present(view)
+    if (first === undefined) return 'no node takes part'
+    const { history } = first.state
+    const differs = others.find(({ state }) => state.history.view !== history.view)
+    if (differs !== undefined) {
+      return `${first.id} and ${differs.id} know ${history.events.length} and ${differs.state.history.events.length} events, not the same ones`
+    }
+    const apart = others.find(({ state }) => membersOf(state) !== membersOf(first.state))
+    return apart === undefined ? undefined : `${first.id} and ${apart.id} know the same events, and have other members`
+  },
+  { atEnd: true },
+)
 
 function membersOf({ history }: DhtState): string {
   return [...history.members.keys()].sort().join(' ')
 }
 
 /** Nobody is in the ring who is not at the place that the ring names, or down. */
-export const noGhosts: EventuallyProperty = eventually('the ring has no ghosts', (view) => {
-  const nodes = present(view)
-  for (const { id: seenBy, state } of nodes) {
-    for (const { id, name, uri } of state.history.members.values()) {
-      const node = view.node(uri)
-      const there = node === undefined ? undefined : dhtState(node)
-      if (node?.exitReason?.includes('left') === true) return `${seenBy} has ${name} in its ring, which has left`
-      if (there === undefined || cannotSay(there) || isUnheard(nodes, state, id, there)) continue
-      if (there.identity.id === id && there.standing === 'member') continue
-      return `${seenBy} has ${name} in its ring at ${uri}, where there is no such member`
+export const noGhosts: EventuallyProperty = eventually(
+  'the ring has no ghosts',
+  (view) => {
+    const nodes = present(view)
+    for (const { id: seenBy, state } of nodes) {
+      for (const { id, name, uri } of state.history.members.values()) {
+        const node = view.node(uri)
+        const there = node === undefined ? undefined : dhtState(node)
+        if (node?.exitReason?.includes('left') === true) return `${seenBy} has ${name} in its ring, which has left`
+        if (there === undefined || cannotSay(there) || isUnheard(nodes, state, id, there)) continue
+        if (there.identity.id === id && there.standing === 'member') continue
+        return `${seenBy} has ${name} in its ring at ${uri}, where there is no such member`
+      }
     }
-  }
-  return undefined
-})
+    return undefined
+  },
+  { atEnd: true },
+)
 
 /** A node that came back as another, and is cut off, cannot tell anyone that the one it was is gone. */
 function cannotSay(state: DhtState): boolean {
@@ -87,38 +95,46 @@ function isUnheard(nodes: readonly Present[], seenBy: DhtState, id: string, ther
 }
 
 /** Where every member is up, no older ring is in force any more, and who was to leave has left. */
-export const ringSettles: EventuallyProperty = eventually('the ring settles', (view) => {
-  const nodes = present(view)
-  const members = new Set(nodes.map(({ state }) => state.identity.id))
-  for (const { id, state } of nodes) {
-    if (othersOf(state).some((other) => !members.has(other.id))) continue
-    if (state.standing !== 'member') return `${id} is still ${state.standing}`
-    if (!isSettled(state)) return `${id} has ${state.inForce.length} rings in force`
-  }
-  return undefined
-})
+export const ringSettles: EventuallyProperty = eventually(
+  'the ring settles',
+  (view) => {
+    const nodes = present(view)
+    const members = new Set(nodes.map(({ state }) => state.identity.id))
+    for (const { id, state } of nodes) {
+      if (othersOf(state).some((other) => !members.has(other.id))) continue
+      if (state.standing !== 'member') return `${id} is still ${state.standing}`
+      if (!isSettled(state)) return `${id} has ${state.inForce.length} rings in force`
+    }
+    return undefined
+  },
+  { atEnd: true },
+)
 
 /**
  * All that keep a key know the same of it, and all that any other copy knows; and there are no other copies where every
  * member can be reached, and so the ring be settled.
  */
-export const replicasEqual: EventuallyProperty = eventually('all replicas are equal', (view) => {
-  const nodes = present(view)
-  const byMember = new Map(nodes.map((node) => [node.state.identity.id, node]))
-  for (const { id, state } of nodes) {
-    const isWhole = othersOf(state).every((other) => byMember.has(other.id))
-    for (const [position, { key, siblings }] of state.items) {
-      const isStray = state.strays.has(position)
-      if (isStray && isWhole) return `${id} still has a copy of ${key}`
-      for (const home of ownersAt(state.history.ring, position, state.quorums.replicas)) {
-        const other = byMember.get(home)
-        if (other === undefined || knowsAll(other.state, position, siblings, isStray)) continue
-        return `${other.id} does not know of ${key} what ${id} knows`
+export const replicasEqual: EventuallyProperty = eventually(
+  'all replicas are equal',
+  (view) => {
+    const nodes = present(view)
+    const byMember = new Map(nodes.map((node) => [node.state.identity.id, node]))
+    for (const { id, state } of nodes) {
+      const isWhole = othersOf(state).every((other) => byMember.has(other.id))
+      for (const [position, { key, siblings }] of state.items) {
+        const isStray = state.strays.has(position)
+        if (isStray && isWhole) return `${id} still has a copy of ${key}`
+        for (const home of ownersAt(state.history.ring, position, state.quorums.replicas)) {
+          const other = byMember.get(home)
+          if (other === undefined || knowsAll(other.state, position, siblings, isStray)) continue
+          return `${other.id} does not know of ${key} what ${id} knows`
+        }
       }
     }
-  }
-  return undefined
-})
+    return undefined
+  },
+  { atEnd: true },
+)
 
 /**
  * True where the node knows the same; or, of a stray copy, at least as much. A deletion that nobody can miss any more is

@@ -4,18 +4,22 @@ import { isFileKey, latestOf } from '../files/version.ts'
 import { searchState } from './search-state.ts'
 
 /** Replicas are equal in the end; so each finds the same once its index has all that it holds, and nothing else. */
-export const indexFollows: EventuallyProperty = eventually('every replica finds what it holds', (view) => {
-  for (const node of view.nodes) {
-    const state = searchState(node)
-    if (state === undefined) continue
-    let files = 0
-    for (const [position, { key, siblings }] of state.storage.items) {
-      const version = isFileKey(key) ? latestOf(valuesOf(siblings)) : undefined
-      if (version === undefined || version.content === null) continue
-      files++
-      if (state.files.get(position)?.upload !== version.upload) return `${node.id} holds ${key} and does not find it`
+export const indexFollows: EventuallyProperty = eventually(
+  'every replica finds what it holds',
+  (view) => {
+    for (const node of view.nodes) {
+      const state = searchState(node)
+      if (state === undefined) continue
+      let files = 0
+      for (const [position, { key, siblings }] of state.storage.items) {
+        const version = isFileKey(key) ? latestOf(valuesOf(siblings)) : undefined
+        if (version === undefined || version.content === null) continue
+        files++
+        if (state.files.get(position)?.upload !== version.upload) return `${node.id} holds ${key} and does not find it`
+      }
+      if (files < state.files.size) return `${node.id} finds files that it does not hold`
     }
-    if (files < state.files.size) return `${node.id} finds files that it does not hold`
-  }
-  return undefined
-})
+    return undefined
+  },
+  { atEnd: true },
+)

@@ -36,11 +36,15 @@ export const atomicity: HistoryProperty = afterwards('a transfer is done everywh
 })
 
 /** In the calm the coordinator is up, so all who wait for a decision hear it. */
-export const nobodyInDoubt: EventuallyProperty = eventually('nobody stays in doubt', (view) => {
-  // A transfer of this moment is no doubt yet: one that stays is there at every look.
-  const waiting = view.nodes.find((node) => (participantState(node)?.prepared.size ?? 0) > 0)
-  return waiting === undefined ? undefined : `${waiting.id} does not know what became of a transfer`
-})
+export const nobodyInDoubt: EventuallyProperty = eventually(
+  'nobody stays in doubt',
+  (view) => {
+    // A transfer of this moment is no doubt yet: one that stays is there at every look.
+    const waiting = view.nodes.find((node) => (participantState(node)?.prepared.size ?? 0) > 0)
+    return waiting === undefined ? undefined : `${waiting.id} does not know what became of a transfer`
+  },
+  { atEnd: true },
+)
 
 /** What a sweep must have seen, or its silence means little. */
 export const commitSightings: readonly SometimesProperty[] = [
