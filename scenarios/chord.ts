@@ -10,6 +10,8 @@ import { chordBugs } from '../nodes/chord/bugs/index.ts'
 import type { ChordOperation } from '../nodes/chord/client.ts'
 import { chordClient } from '../nodes/chord/client.ts'
 import { fingersRight, pairsInPlace, ringIdeal } from '../nodes/chord/properties/convergence.ts'
+import { droppedSafely } from '../nodes/chord/properties/copies.ts'
+import { durability } from '../nodes/chord/properties/durability.ts'
 import { sha1Identifier } from '../nodes/chord/messages/hash.ts'
 import { MAX_BITS } from '../nodes/chord/messages/identifiers.ts'
 import { chordInvariants } from '../nodes/chord/properties/invariants.ts'
@@ -139,6 +141,8 @@ export const chord: Scenario = {
   },
   properties: ({ durationMs }) => [
     ...chordInvariants,
+    droppedSafely,
+    durability,
     ringIdeal,
     fingersRight,
     pairsInPlace,

@@ -12,21 +12,21 @@ export const pairBugs: readonly ChordBug[] = [
   {
     id: 'CH09',
     about: 'a node says that it holds pairs which are only in its page cache',
-    violates: 'acknowledged pairs lie where they belong',
+    violates: 'a pair that was said to be held outlives a crash',
     rarity: 'rare',
     rules: { makeDurable: () => undefined },
   },
   {
     id: 'CH10',
     about: 'a node leaves without handing over what it holds',
-    violates: 'acknowledged pairs lie where they belong',
+    violates: 'a pair is dropped only where enough others hold it',
     rarity: 'rare',
     rules: { mayGo: () => true },
   },
   {
     id: 'CH11',
     about: 'a node drops pairs that belong to others as soon as it has offered them, before these have them',
-    violates: 'acknowledged pairs lie where they belong',
+    violates: 'a pair is dropped only where enough others hold it',
     rarity: 'rare',
     rules: {
       isPlaced: (_state, { purpose, waiting }) => {
@@ -38,7 +38,7 @@ export const pairBugs: readonly ChordBug[] = [
     id: 'CH12',
     about:
       'a node that is about to drop a pair still counts as a holder, so that two may drop it because of each other',
-    violates: 'acknowledged pairs lie where they belong',
+    violates: 'a pair is dropped only where enough others hold it',
     rarity: 'very rare',
     rules: { countsWhileGoing: () => true },
   },
