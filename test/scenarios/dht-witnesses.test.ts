@@ -9,8 +9,8 @@ import { dhtKv } from '../../scenarios/dht-kv.ts'
  */
 const WITNESSES = [
   ['D01', 14, 'an answer holds every acknowledged write'],
-  ['D04', 357, 'all nodes come to one ring'],
-  ['D05', 193, 'all nodes come to one ring'],
+  ['D04', 357, 'a node forgets no membership event'],
+  ['D05', 193, 'the same events are applied in the same order'],
   ['D06', 4, 'all replicas are equal'],
   ['D08', 50, 'no two writes have one dot'],
   ['as-published-clock', 56, 'the ring settles'],
@@ -27,7 +27,9 @@ describe('planted bugs of the table', () => {
   for (const [bug, seed, property] of WITNESSES) {
     test(`${bug} breaks "${property}"`, () => {
       const run = (settings: object) =>
-        executeRun(dhtKv, planRun(dhtKv, seed, { ...dhtKv.defaults, ...settings }, { strategy: 'mixed' }))
+        executeRun(dhtKv, planRun(dhtKv, seed, { ...dhtKv.defaults, ...settings }, { strategy: 'mixed' }), {
+          keepGoing: true,
+        })
       expect(run({ bug }).violations.map((violation) => violation.property)).toContain(property)
       expect(run({}).verdict).toBe('ok')
     })

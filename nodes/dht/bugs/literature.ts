@@ -20,14 +20,14 @@ export const literatureBugs: readonly DhtBug[] = [
   {
     id: 'D04',
     about: 'a member that is silent for long is forgotten, without an event, and comes back by gossip',
-    violates: 'all nodes come to one ring, and what follows from that',
+    violates: 'a node forgets no membership event',
     rarity: 'common',
     rules: { onSilence: forgetSilent },
   },
   {
     id: 'D05',
     about: 'membership events are applied in the order in which they arrive',
-    violates: 'all nodes come to one ring',
+    violates: 'the same events are applied in the same order',
     rarity: 'rare',
     rules: { eventOrder: () => 0 },
   },

@@ -2,6 +2,7 @@ import { always, type AlwaysProperty } from '../../../checks/property.ts'
 import { crc32 } from '../../../sim/encoding/checksum.ts'
 import { isFiled, type KeptValue } from '../state/kept-value.ts'
 import { dhtState } from './dht-state.ts'
+import { eventsStay, sameOrder } from './membership-invariants.ts'
 import type { DhtState, StoredItem } from '../state/state.ts'
 
 /**
@@ -68,4 +69,4 @@ export const requestsArrive: AlwaysProperty = always('no request goes round for 
   return undefined
 })
 
-export const dhtInvariants: readonly AlwaysProperty[] = [dotsAreUnique, requestsArrive]
+export const dhtInvariants: readonly AlwaysProperty[] = [dotsAreUnique, requestsArrive, eventsStay, sameOrder]
