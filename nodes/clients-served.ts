@@ -1,5 +1,5 @@
-import type { History } from '../checks/history.ts'
-import { eventually, type EventuallyProperty } from '../checks/property.ts'
+import type { History, Operation } from '../checks/history.ts'
+import { type ClusterView, eventually, type EventuallyProperty } from '../checks/property.ts'
 import type { Millis } from '../sim/machine/machine.ts'
 
 export interface ServiceInTheCalm {
@@ -10,6 +10,8 @@ export interface ServiceInTheCalm {
   readonly answersWithinMs: Millis
   /** True for what clients ask of the system; changes of its members are another matter. */
   readonly isAsked: (input: unknown) => boolean
+  /** False for what the system, though it serves others, cannot do without the nodes that are lost for good. */
+  readonly isPossible?: (input: unknown, view: ClusterView) => boolean
   readonly word: 'operations' | 'requests'
 }
 
@@ -25,37 +27,49 @@ const FEWEST_IN_SIMULATION = 3
  * holds when the calm begins, and is judged at its end.
  */
 export function clientsServedIn(service: ServiceInTheCalm): EventuallyProperty {
-  const { calmAtMs, settlesWithinMs, answersWithinMs, word } = service
   const check: EventuallyProperty['check'] = (view, history) => {
-    const { askedAtMs, wasServed } = sinceLastServed(service, history)
-    const asked = askedAtMs.length
-    // Of real processes only the history is seen, and no node.
-    const isReal = view.nodes.length === 0
-    if (asked < (isReal ? 1 : FEWEST_IN_SIMULATION)) return undefined
-    if (wasServed) {
-      // A real computer may stall at any time, also in the calm.
-      const hasStopped = !isReal && askedAtMs[0]! - askedAtMs.at(-1)! >= Math.max(settlesWithinMs, answersWithinMs)
-      return hasStopped ? `clients were served in the calm, and then none of ${asked} ${word} has ended ok` : undefined
-    }
-    const isOverdue = (atMs: Millis): boolean =>
-      atMs >= calmAtMs + settlesWithinMs && atMs <= view.nowMs - answersWithinMs
-    return askedAtMs.some(isOverdue) ? `${asked} ${word} began in the calm and none has ended ok` : undefined
+    const { unserved, wasServed } = sinceLastServed(service, history)
+    return wasServed ? stoppedAgain(service, unserved, view) : neverServed(service, unserved, view)
   }
   return eventually('clients are served in the calm', check, { atEnd: true, clientVisible: true })
 }
 
-/** When clients have asked in the calm since they last did so with success, the latest first. */
+/** What clients have asked in the calm since they last did so with success, the latest first. */
 function sinceLastServed(
   { calmAtMs, isAsked }: ServiceInTheCalm,
   history: History,
-): { readonly askedAtMs: readonly Millis[]; readonly wasServed: boolean } {
-  const askedAtMs: Millis[] = []
+): { readonly unserved: History; readonly wasServed: boolean } {
+  const unserved: Operation[] = []
   for (let place = history.length - 1; place >= 0; place--) {
-    const { invokedAtMs, outcome, input } = history[place]!
-    if (invokedAtMs < calmAtMs) break
-    if (!isAsked(input)) continue
-    if (outcome === 'ok') return { askedAtMs, wasServed: true }
-    askedAtMs.push(invokedAtMs)
+    const operation = history[place]!
+    if (operation.invokedAtMs < calmAtMs) break
+    if (!isAsked(operation.input)) continue
+    if (operation.outcome === 'ok') return { unserved, wasServed: true }
+    unserved.push(operation)
   }
-  return { askedAtMs, wasServed: false }
+  return { unserved, wasServed: false }
+}
+
+function neverServed(service: ServiceInTheCalm, unserved: History, view: ClusterView): string | undefined {
+  const { calmAtMs, settlesWithinMs, answersWithinMs, word } = service
+  const isOverdue = unserved.some(
+    ({ invokedAtMs }) => invokedAtMs >= calmAtMs + settlesWithinMs && invokedAtMs <= view.nowMs - answersWithinMs,
+  )
+  if (!isOverdue || unserved.length < (isReal(view) ? 1 : FEWEST_IN_SIMULATION)) return undefined
+  return `${unserved.length} ${word} began in the calm and none has ended ok`
+}
+
+function stoppedAgain(service: ServiceInTheCalm, unserved: History, view: ClusterView): string | undefined {
+  const { settlesWithinMs, answersWithinMs, word, isPossible = () => true } = service
+  // A real computer may stall at any time, also in the calm.
+  if (isReal(view)) return undefined
+  const owed = unserved.filter(({ input }) => isPossible(input, view))
+  if (owed.length < FEWEST_IN_SIMULATION) return undefined
+  if (owed[0]!.invokedAtMs - owed.at(-1)!.invokedAtMs < Math.max(settlesWithinMs, answersWithinMs)) return undefined
+  return `clients were served in the calm, and then none of ${owed.length} ${word} has ended ok`
+}
+
+/** Of real processes only the history is seen, and no node. */
+function isReal({ nodes }: ClusterView): boolean {
+  return nodes.length === 0
 }

@@ -3,6 +3,7 @@ import { planRun, topologyOf } from '../../explore/plan/plan-run.ts'
 import { executeRun } from '../../explore/run/run.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { shippedScenarios } from '../../runner/project/shipped-scenarios.ts'
+import { dhtKv } from '../../scenarios/dht-kv.ts'
 import { raftKv } from '../../scenarios/raft-kv.ts'
 import type { Fault } from '../../sim/faults/faults.ts'
 
@@ -50,6 +51,13 @@ describe('that clients are served in the calm', { timeout: 60_000 }, () => {
     const plan = planRun(raftKv, 46_689, raftKv.defaults, { strategy: 'default' })
     const { verdict, history } = executeRun(raftKv, plan)
     expect(history.filter(({ invokedAtMs, outcome }) => invokedAtMs >= plan.calmAtMs && outcome === 'ok')).toEqual([])
+    expect(verdict).toBe('ok')
+  })
+
+  test('holds of a table whose last requests need two copies of two, of which one is lost for good', () => {
+    const plan = planRun(dhtKv, 3_477, dhtKv.defaults, { strategy: 'default' })
+    const { verdict, history } = executeRun(dhtKv, plan)
+    expect(history.slice(-8).map(({ outcome }) => outcome)).not.toContain('ok')
     expect(verdict).toBe('ok')
   })
 

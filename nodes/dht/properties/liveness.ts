@@ -4,6 +4,8 @@ import { isSuspected } from '../../failure-detection/heartbeats.ts'
 import { ownersAt } from '../../ring/ring.ts'
 import { isEqual, isTombstone, merge } from '../../versions/siblings.ts'
 import type { DhtInput } from '../client.ts'
+import { ringsToAsk } from '../requests/quorum.ts'
+import { positionOf } from '../state/items.ts'
 import { siblingsAt } from '../state/contents.ts'
 import type { KeptSiblings } from '../state/kept-value.ts'
 import { dhtState } from './dht-state.ts'
@@ -159,6 +161,23 @@ export function clientsServed(calmAtMs: number): EventuallyProperty {
     settlesWithinMs: GRACE_MS,
     answersWithinMs: GRACE_MS,
     isAsked: (input) => 'key' in (input as DhtInput),
+    isPossible: (input, view) => hasQuorum(input as KeyInput, view),
     word: 'requests',
+  })
+}
+
+type KeyInput = Extract<DhtInput, { key: string }>
+
+/** Where a quorum takes all owners of a key, one that is lost and still in the ring leaves that key without any. */
+function hasQuorum({ action, key }: KeyInput, view: ClusterView): boolean {
+  const nodes = present(view)
+  const there = new Set(nodes.map(({ state }) => state.identity.id))
+  return nodes.every(({ state }) => {
+    const { replicas, readQuorum, writeQuorum } = state.quorums
+    return ringsToAsk(state).every(({ ring }) => {
+      const owners = ownersAt(ring, positionOf(key), replicas)
+      const needed = Math.min(owners.length, action === 'get' ? readQuorum : writeQuorum)
+      return owners.filter((id) => there.has(id)).length >= needed
+    })
   })
 }
