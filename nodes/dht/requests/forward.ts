@@ -1,11 +1,12 @@
 import type { NodeId } from '../../../sim/machine/machine.ts'
 import { extended } from '../../../sim/machine/records.ts'
 import { suspect } from '../../failure-detection/heartbeats.ts'
-import { ownersAt } from '../../ring/ring.ts'
+import { ownersAt, type Position } from '../../ring/ring.ts'
 import { answerTo } from '../state/answer.ts'
 import type { Dht } from '../state/dht.ts'
 import { isDoubtful } from '../membership/doubt.ts'
 import { sendSyn } from '../membership/gossip.ts'
+import { othersOf } from '../membership/membership.ts'
 import { positionOf } from '../state/items.ts'
 import type { Member } from '../messages/member.ts'
 import type { Forward, Forwarded } from '../messages/messages.ts'
@@ -57,8 +58,8 @@ function coordinatorFor(
   asked: readonly string[] = [],
 ): Member | undefined {
   const { state } = dht
-  const { history, identity, inForce, quorums } = state
-  const ids = ownersAt(history.ring, positionOf(key), quorums.replicas)
+  const { history, identity, inForce } = state
+  const ids = candidatesFor(dht, positionOf(key))
   // One that has joined, and has not yet heard that everyone knows, keeps keys but coordinates nothing.
   const able = ids.filter((id) => (id !== identity.id || inForce.length > 0) && !asked.includes(id))
   // Whoever it was forwarded to coordinates it if it can: the other suspects the owner, perhaps.
@@ -66,6 +67,23 @@ function coordinatorFor(
   if (isTaken && able.includes(identity.id)) return history.members.get(identity.id)
   const members = able.map((id) => history.members.get(id)!)
   return members.find((member) => member.id === identity.id || !isDoubtful(dht, member)) ?? members[0]
+}
+
+/**
+ * The owners of a key, in the order in which they are asked. While a member is down no ring settles, so those that have
+ * joined since cannot coordinate, for however long that lasts: they come last, behind the owners in the settled ring,
+ * which still keep the key.
+ */
+function candidatesFor(dht: Dht, position: Position): readonly string[] {
+  const { state } = dht
+  const { history, inForce, quorums } = state
+  const owners = ownersAt(history.ring, position, quorums.replicas)
+  const [settled] = inForce
+  if (settled === undefined || settled.view === history.view) return owners
+  const old = owners.filter((id) => settled.members.some((member) => member.id === id))
+  if (old.length === owners.length || !othersOf(state).some((member) => isDoubtful(dht, member))) return owners
+  const former = ownersAt(settled.ring, position, quorums.replicas).filter((id) => history.members.has(id))
+  return [...new Set([...old, ...former, ...owners])]
 }
 
 function coordinate(dht: Dht, asker: Asker, request: KeyRequest): void {

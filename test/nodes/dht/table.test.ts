@@ -254,3 +254,21 @@ function ownersOf(table: Table, key: string): readonly string[] {
   const up = FOUNDERS.find((id) => table.world.node(id).up)!
   return table.ownersOf(up, sha1OfText(key))
 }
+
+describe('a table that nodes join while a member is down, so that no ring settles', () => {
+  test('serves every key at the older members, also one whose owners are all new or down', () => {
+    const founders = ['n1', 'n2', 'n3']
+    const table = new Table({ nodes: founders, founders })
+    for (const key of KEYS) table.put('n1', key, 'before')
+    table.world.inject({ kind: 'kill', node: 'n3' })
+    for (const id of ['n4', 'n5']) table.join(id)
+    table.runFor(2 * defaultDhtOptions.suspectAfterMs)
+    expect(KEYS.map((key) => [...table.owners('n1', key)].sort().join(' '))).toContain('n3 n4 n5')
+
+    for (const key of KEYS) {
+      expect(table.get('n2', key).values).toEqual(['before'])
+      expect(table.put('n1', key, 'after').status).toBe(200)
+      expect(table.get('n2', key).values).toEqual(['after'])
+    }
+  })
+})
