@@ -29,7 +29,8 @@ const FEWEST_IN_SIMULATION = 3
 export function clientsServedIn(service: ServiceInTheCalm): EventuallyProperty {
   const check: EventuallyProperty['check'] = (view, history) => {
     const { unserved, wasServed } = sinceLastServed(service, history)
-    return wasServed ? stoppedAgain(service, unserved, view) : neverServed(service, unserved, view)
+    const owed = unserved.filter(({ input }) => service.isPossible?.(input, view) ?? true)
+    return wasServed ? stoppedAgain(service, owed, view) : neverServed(service, owed, view)
   }
   return eventually('clients are served in the calm', check, { atEnd: true, clientVisible: true })
 }
@@ -50,20 +51,19 @@ function sinceLastServed(
   return { unserved, wasServed: false }
 }
 
-function neverServed(service: ServiceInTheCalm, unserved: History, view: ClusterView): string | undefined {
+function neverServed(service: ServiceInTheCalm, owed: History, view: ClusterView): string | undefined {
   const { calmAtMs, settlesWithinMs, answersWithinMs, word } = service
-  const isOverdue = unserved.some(
+  const isOverdue = owed.some(
     ({ invokedAtMs }) => invokedAtMs >= calmAtMs + settlesWithinMs && invokedAtMs <= view.nowMs - answersWithinMs,
   )
-  if (!isOverdue || unserved.length < (isReal(view) ? 1 : FEWEST_IN_SIMULATION)) return undefined
-  return `${unserved.length} ${word} began in the calm and none has ended ok`
+  if (!isOverdue || owed.length < (isReal(view) ? 1 : FEWEST_IN_SIMULATION)) return undefined
+  return `${owed.length} ${word} began in the calm and none has ended ok`
 }
 
-function stoppedAgain(service: ServiceInTheCalm, unserved: History, view: ClusterView): string | undefined {
-  const { settlesWithinMs, answersWithinMs, word, isPossible = () => true } = service
+function stoppedAgain(service: ServiceInTheCalm, owed: History, view: ClusterView): string | undefined {
+  const { settlesWithinMs, answersWithinMs, word } = service
   // A real computer may stall at any time, also in the calm.
   if (isReal(view)) return undefined
-  const owed = unserved.filter(({ input }) => isPossible(input, view))
   if (owed.length < FEWEST_IN_SIMULATION) return undefined
   if (owed[0]!.invokedAtMs - owed.at(-1)!.invokedAtMs < Math.max(settlesWithinMs, answersWithinMs)) return undefined
   return `clients were served in the calm, and then none of ${owed.length} ${word} has ended ok`

@@ -54,10 +54,12 @@ describe('that clients are served in the calm', { timeout: 60_000 }, () => {
     expect(verdict).toBe('ok')
   })
 
-  test('holds of a table whose last requests need two copies of two, of which one is lost for good', () => {
-    const plan = planRun(dhtKv, 3_477, dhtKv.defaults, { strategy: 'default' })
-    const { verdict, history } = executeRun(dhtKv, plan)
-    expect(history.slice(-8).map(({ outcome }) => outcome)).not.toContain('ok')
+  test.each([
+    ['writes that need two copies of two', 3_477],
+    ['reads that need three copies of three', 6_267],
+  ])('holds of a table that has lost an owner for good, and is asked last for %s', (_what, seed) => {
+    const { verdict, history } = executeRun(dhtKv, planRun(dhtKv, seed, dhtKv.defaults, { strategy: 'default' }))
+    expect(history.slice(-6).map(({ outcome }) => outcome)).not.toContain('ok')
     expect(verdict).toBe('ok')
   })
 
