@@ -27,7 +27,12 @@ test('nodes of the table come and go as processes, and are looked into in the en
   expect(document).toMatchObject({ command: 'chaos', scenario: 'dht-kv', runs: 1, failures: [] })
   expect(['ok', 'unknown']).toContain(document.verdict)
   // What must hold at each moment only simulation can see.
-  expect(document.notJudged).toEqual(['no two writes have one dot', 'no request goes round for ever'])
+  expect(document.notJudged).toEqual([
+    'no two writes have one dot',
+    'no request goes round for ever',
+    'a node forgets no membership event',
+    'the same events are applied in the same order',
+  ])
 }, 90_000)
 
 describe('whoever ends it', () => {
