@@ -1,3 +1,4 @@
+import type { Verdict } from '../../checks/verdict.ts'
 import { isPromise, neverAsync } from '../../sim/machine/promise.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import { userFrame } from '../../sim/process/user-frame.ts'
@@ -24,6 +25,12 @@ export function thrownBy(property: string, error: unknown): Wrong {
 export function sentenceOf(property: string, answer: unknown): string {
   if (typeof answer === 'string') return answer
   throw noAnswer(property, answer, 'a sentence that says what is wrong, or undefined')
+}
+
+/** What a property of the history has answered. Throws where that is no verdict. */
+export function verdictFrom(property: string, answer: unknown): Verdict {
+  if (typeof answer === 'object' && answer !== null && 'verdict' in answer) return answer as Verdict
+  throw noAnswer(property, answer, '{ summary, operations } of what is wrong, or undefined')
 }
 
 /** A property gave something that is no answer. */

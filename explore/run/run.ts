@@ -4,7 +4,7 @@ import { World, type WorldOptions } from '../../sim/world.ts'
 import type { History } from '../../checks/history.ts'
 import type { ClusterView, EventuallyProperty, HistoryProperty, Property } from '../../checks/property.ts'
 import type { Verdict, Violation } from '../../checks/verdict.ts'
-import { noAnswer, thrownBy, withPlace, type Wrong } from './asked.ts'
+import { thrownBy, verdictFrom, withPlace, type Wrong } from './asked.ts'
 import { Awaited, type Open } from './awaited.ts'
 import { checkScenario } from '../scenario/checked-scenario.ts'
 import { withoutNames } from './fingerprint.ts'
@@ -284,9 +284,7 @@ class Run {
 
   private verdictOf({ name, check }: HistoryProperty): Verdict {
     try {
-      const verdict: unknown = check(this.history, this.view)
-      if (isVerdict(verdict)) return verdict
-      throw noAnswer(name, verdict, '{ summary, operations } of what is wrong, or undefined')
+      return verdictFrom(name, check(this.history, this.view))
     } catch (error) {
       this.violate(thrownBy(name, error), [])
       return { verdict: 'ok', steps: 0 }
@@ -375,10 +373,6 @@ class Run {
 
 function seconds(atMs: number): string {
   return (atMs / 1000).toFixed(3)
-}
-
-function isVerdict(value: unknown): value is Verdict {
-  return typeof value === 'object' && value !== null && 'verdict' in value
 }
 
 function viewOf(world: World, absent: (id: NodeId) => undefined): ClusterView {
