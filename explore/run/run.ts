@@ -171,9 +171,10 @@ class Run {
     }
     const stopped = onlooker === undefined ? isOver : steppedTo
     yield* this.advance(Math.min(plan.calmAtMs, plan.endMs), stopped)
-    if (!stopped() && plan.endMs > plan.calmAtMs) yield* this.calm(stopped)
+    const hasLasted = !stopped() && plan.endMs > plan.calmAtMs && (yield* this.calm(stopped))
     this.takeFindings()
-    if (this.violations.length === 0 || goesOn) this.judgeHistory()
+    // What the calm has not brought leaves the history whole, and a wrong answer in it is the graver matter.
+    if (this.violations.length === 0 || goesOn || hasLasted) this.judgeHistory()
   }
 
   /** What the world itself has seen go wrong, such as a node that threw. */
@@ -205,14 +206,16 @@ class Run {
     }
   }
 
-  private *calm(stopped: () => boolean): Generator<void, void> {
+  /** True where the run has lasted until the end of its calm. */
+  private *calm(stopped: () => boolean): Generator<void, boolean> {
     const { plan } = this
     const open = yield* this.lookAgainAndAgain(stopped)
     // A run that was cut short has not had its whole calm: what did not come may still have come.
-    if (stopped() || plan.endMs < plan.settings.durationMs) return
+    if (stopped() || plan.endMs < plan.settings.durationMs) return false
     const stuck = open.some(({ hasHeld }) => hasHeld) ? yield* this.openAfterOvertime() : []
     for (const { property, missing, hasHeld } of open)
       if (!hasHeld || stuck.includes(property.name)) this.neverCame(property, missing)
+    return true
   }
 
   /** Goes through the calm, and gives what it has not brought. */

@@ -27,9 +27,7 @@ describe('planted bugs of the table', () => {
   for (const [bug, seed, property] of WITNESSES) {
     test(`${bug} breaks "${property}"`, () => {
       const run = (settings: object) =>
-        executeRun(dhtKv, planRun(dhtKv, seed, { ...dhtKv.defaults, ...settings }, { strategy: 'mixed' }), {
-          keepGoing: true,
-        })
+        executeRun(dhtKv, planRun(dhtKv, seed, { ...dhtKv.defaults, ...settings }, { strategy: 'mixed' }))
       expect(run({ bug }).violations.map((violation) => violation.property)).toContain(property)
       expect(run({}).verdict).toBe('ok')
     })

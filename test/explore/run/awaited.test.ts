@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { always, eventually } from '../../../checks/property.ts'
+import { always, eventually, type HistoryProperty } from '../../../checks/property.ts'
 import { planRun } from '../../../explore/plan/plan-run.ts'
 import { executeRun, runInTurns } from '../../../explore/run/run.ts'
 import type { Machine } from '../../../sim/machine/machine.ts'
@@ -72,6 +72,21 @@ describe('what the calm must bring', () => {
       })
       expect(violations[0]!.because).toEqual([expect.stringMatching(/^this came at 6\.\d+, in overtime/)])
     })
+  })
+
+  test.each([
+    ['stands before it where it came earlier', 1_000, ['answers are right', 'p']],
+    ['stands behind it where only the end shows it', END_MS, ['p', 'answers are right']],
+  ])('where it never comes the history is judged all the same, and a wrong answer %s', (_what, atMs, told) => {
+    const violation = { property: 'answers are right', shape: '', summary: '', because: [], operations: [], atMs }
+    const wrong: HistoryProperty = {
+      kind: 'history',
+      name: violation.property,
+      check: () => ({ verdict: 'violated', steps: 0, violations: [violation] }),
+    }
+    const scenario = echo({ properties: [eventually('p', () => 'not yet'), wrong] })
+    const { violations } = executeRun(scenario, planRun(scenario, 1, scenario.defaults))
+    expect(violations.map(({ property }) => property)).toEqual(told)
   })
 
   test('a run that gives way now and then comes to the same', () => {

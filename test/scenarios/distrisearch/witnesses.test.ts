@@ -20,7 +20,6 @@ describe('planted bugs of DistriSearch', () => {
         executeRun(
           distriSearch,
           planRun(distriSearch, seed, { ...distriSearch.defaults, ...settings }, { strategy: 'mixed' }),
-          { keepGoing: true },
         )
       expect(run({ bug }).violations.map((violation) => violation.property)).toContain(property)
       expect(run({}).verdict).toBe('ok')
