@@ -1,12 +1,15 @@
 import { extendFile, prepareFile, publishFile } from '../../storage/atomic-file.ts'
 import { encodeSlice, joinSlice } from '../../storage/sliced-image.ts'
 import { beginJournalCopy, copySlice } from './journal-copy.ts'
-import { compactTo } from '../state/log.ts'
+import { compactTo, lastIndex as lastIndexOf } from '../state/log.ts'
 import { JOURNAL_PATH, recordTerm, reopen } from './persistence.ts'
 import type { Raft } from '../state/raft.ts'
 import { LARGE_BYTES } from '../state/roles.ts'
 import { cutSnapshot, SNAPSHOT_PATH } from './snapshot.ts'
-import type { SnapshotUnderWay } from '../state/state.ts'
+import type { RaftState, SnapshotUnderWay } from '../state/state.ts'
+
+/** Even a server that never gets on top of its load takes one snapshot in so many, or its log would grow without end. */
+const MOST_PUT_OFF = 30
 
 /**
  * Takes a snapshot where enough entries were applied since the last; beside a large one the log must have grown as large,
@@ -21,12 +24,22 @@ export function takeSnapshotWhenDue(raft: Raft): void {
   const every = raft.options.snapshotAfterEntries
   const before = state.snapshot?.lastIndex ?? 0
   if (lastIndex - before < every) return
-  // Of those that a backlog makes due only the last: the syncs of them all would silence a leader until it is deposed.
-  if (Math.floor((state.commitIndex - before) / every) > Math.floor((lastIndex - before) / every)) return
+  if (isPutOff(state, before, every)) return
   const lastBytes = state.snapshot?.bytes.length ?? 0
   if (lastBytes >= LARGE_BYTES && state.journal.length < lastBytes) return
   state.underWay = cutSnapshot(raft, lastIndex)
   writeSlice(raft, state.underWay)
+}
+
+/**
+ * The syncs of a snapshot hold up all that a server says. Were each one taken that a backlog makes due, a leader would be
+ * silent until it is deposed, and its successor would find a larger backlog. So of those that are committed only the last
+ * is taken, and none while enough for another still waits to be committed.
+ */
+function isPutOff({ log, commitIndex, lastApplied }: RaftState, before: number, every: number): boolean {
+  const due = Math.floor((lastApplied - before) / every)
+  if (Math.floor((commitIndex - before) / every) > due) return true
+  return lastIndexOf(log) - commitIndex >= every && due < MOST_PUT_OFF
 }
 
 /**

@@ -167,3 +167,13 @@ describe('a snapshot in slices', () => {
     }
   })
 })
+
+test('a server that is always a snapshot behind with its commits takes one in thirty, and the next once it has caught up', () => {
+  const server = newServer({ snapshotAfterEntries: 2 })
+  const entries = Array.from({ length: 70 }, (_, place) => entry(1, place + 1))
+  const snapshotAt = (committed: number) => {
+    server.receive('n2', appendEntries(1, 0, 0, entries, committed))
+    return server.state.snapshot?.lastIndex
+  }
+  expect([2, 59, 60, 68, 70].map(snapshotAt)).toEqual([undefined, undefined, 60, 60, 70])
+})
