@@ -12,6 +12,8 @@ export interface ServiceInTheCalm {
   readonly isAsked: (input: unknown) => boolean
   /** False for what the system, though it serves others, cannot do without the nodes that are lost for good. */
   readonly isPossible?: (input: unknown, view: ClusterView) => boolean
+  /** Such as `reads` and `writes`: each kind is owed its own service, or those that are served would hide the others. */
+  readonly kindOf?: (input: unknown) => string
   readonly word: 'operations' | 'requests'
 }
 
@@ -20,6 +22,8 @@ export const STREAMS_BACK_WITHIN_MS = 4_000
 
 /** A simulated network loses messages in the calm too: there fewer than these may all fail by chance. */
 const FEWEST_IN_SIMULATION = 3
+/** Where others are served meanwhile it takes more to tell neglect from bad luck. */
+const FEWEST_OF_A_KIND = 8
 
 /**
  * Whoever asks in the calm is served: something ends ok, and clients do not then ask in vain up to the end, for longer
@@ -29,8 +33,10 @@ const FEWEST_IN_SIMULATION = 3
 export function clientsServedIn(service: ServiceInTheCalm): EventuallyProperty {
   const check: EventuallyProperty['check'] = (view, history) => {
     const { unserved, wasServed } = sinceLastServed(service, history)
-    const owed = unserved.filter(({ input }) => service.isPossible?.(input, view) ?? true)
-    return wasServed ? stoppedAgain(service, owed, view) : neverServed(service, owed, view)
+    const owed = possible(service, unserved, view)
+    if (!wasServed) return neverServed(service, owed, view)
+    // A real computer may stall at any time, also in the calm.
+    return isReal(view) ? undefined : (stoppedAgain(service, owed) ?? neglected(service, history, view))
   }
   return eventually('clients are served in the calm', check, { atEnd: true, clientVisible: true })
 }
@@ -60,13 +66,32 @@ function neverServed(service: ServiceInTheCalm, owed: History, view: ClusterView
   return `${owed.length} ${word} began in the calm and none has ended ok`
 }
 
-function stoppedAgain(service: ServiceInTheCalm, owed: History, view: ClusterView): string | undefined {
-  const { settlesWithinMs, answersWithinMs, word } = service
-  // A real computer may stall at any time, also in the calm.
-  if (isReal(view)) return undefined
-  if (owed.length < FEWEST_IN_SIMULATION) return undefined
-  if (owed[0]!.invokedAtMs - owed.at(-1)!.invokedAtMs < Math.max(settlesWithinMs, answersWithinMs)) return undefined
-  return `clients were served in the calm, and then none of ${owed.length} ${word} has ended ok`
+function stoppedAgain(service: ServiceInTheCalm, owed: History): string | undefined {
+  return goesOnInVain(service, owed, FEWEST_IN_SIMULATION)
+    ? `clients were served in the calm, and then none of ${owed.length} ${service.word} has ended ok`
+    : undefined
+}
+
+function neglected(service: ServiceInTheCalm, history: History, view: ClusterView): string | undefined {
+  const { isAsked, kindOf } = service
+  if (kindOf === undefined) return undefined
+  const inTheCalm = history.filter(({ invokedAtMs, input }) => invokedAtMs >= service.calmAtMs && isAsked(input))
+  for (const kind of new Set(inTheCalm.map(({ input }) => kindOf(input)))) {
+    const ofKind = inTheCalm.filter(({ input }) => kindOf(input) === kind)
+    const owed = possible(service, sinceLastServed(service, ofKind).unserved, view)
+    if (goesOnInVain(service, owed, FEWEST_OF_A_KIND))
+      return `others are served in the calm, but none of the last ${owed.length} ${kind} has ended ok`
+  }
+  return undefined
+}
+
+function possible({ isPossible }: ServiceInTheCalm, unserved: History, view: ClusterView): History {
+  return unserved.filter(({ input }) => isPossible?.(input, view) ?? true)
+}
+
+function goesOnInVain({ settlesWithinMs, answersWithinMs }: ServiceInTheCalm, owed: History, fewest: number): boolean {
+  if (owed.length < fewest) return false
+  return owed[0]!.invokedAtMs - owed.at(-1)!.invokedAtMs >= Math.max(settlesWithinMs, answersWithinMs)
 }
 
 /** Of real processes only the history is seen, and no node. */

@@ -257,7 +257,7 @@ export const raftKv: Scenario = {
     leaderKnown,
     leaderCommits,
     followersCatchUp,
-    clientsServed(durationMs * CALM_AT),
+    clientsServed(durationMs * CALM_AT, dictionary),
     ...raftSightings,
   ],
   // Two runs in five end fewer than 250 operations ok: a share near the median would fail short sweeps by chance.

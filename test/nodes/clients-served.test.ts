@@ -6,6 +6,7 @@ import { shippedScenarios } from '../../runner/project/shipped-scenarios.ts'
 import { dhtKv } from '../../scenarios/dht-kv.ts'
 import { raftKv } from '../../scenarios/raft-kv.ts'
 import type { Fault } from '../../sim/faults/faults.ts'
+import { firstViolation, mishearing } from './support/altered.ts'
 
 const SERVED = 'clients are served in the calm'
 
@@ -41,6 +42,14 @@ describe('that clients are served in the calm', { timeout: 60_000 }, () => {
       expect(whereAllDie(scenario, 1, 500)).toMatch(/^clients were served in the calm, and then none of/)
     },
   )
+
+  test.each([
+    ['writes', ({ command }: any) => command !== undefined && command.action !== 'get'],
+    ['reads', ({ command }: any) => command?.action === 'get'],
+  ])('is violated by a Raft that answers no %s, and all else', (kind, isIgnored) => {
+    const ignoring = mishearing((message) => (isIgnored(message) ? undefined : message))
+    expect(firstViolation(raftKv, ignoring, 30)?.summary).toMatch(new RegExp(`none of the last \\d+ ${kind} has`))
+  })
 
   test('is violated by a leader of Raft that hears nobody and goes on, which only clients notice', () => {
     const plan = planRun(raftKv, 24, { ...raftKv.defaults, bug: 'R24' }, { strategy: 'default' })

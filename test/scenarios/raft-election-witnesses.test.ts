@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { dictionary } from '../../nodes/dictionary/dictionary.ts'
 import { clientsServed } from '../../nodes/raft/properties/liveness.ts'
 import type { Fault } from '../../sim/faults/faults.ts'
 import { HandCluster, ofType } from './support/hand-cluster.ts'
@@ -76,7 +77,7 @@ describe('each planted bug of elections shows in its script, and the right machi
 
   test('R24: a leader that hears nobody leads for good, and nobody is served', () => {
     const missing = ({ stage }: { stage: Stage }) =>
-      clientsServed(400).check(stage.view, stage.world.history.operations, undefined)
+      clientsServed(400, dictionary).check(stage.view, stage.world.history.operations, undefined)
     const stuck = heardAndDeaf('R24')
     expect(stuck.goesOn).toBe(true)
     expect(stuck.stage.answers).toEqual(['info', 'info', 'info'])

@@ -1,6 +1,7 @@
 import { type ClusterView, eventually, type EventuallyProperty } from '../../../checks/property.ts'
 import { clientsServedIn } from '../../clients-served.ts'
 import { isClusterChange } from '../messages/cluster-change.ts'
+import type { Command, StateMachine } from '../messages/state-machine.ts'
 import { serverState } from './server-state.ts'
 import type { RaftState } from '../state/state.ts'
 
@@ -75,12 +76,13 @@ const ROUNDS_IN_TOUCH = 5
 const GRACE_MS = 1_500
 
 /** Whoever asks the state machine in the calm is served. */
-export function clientsServed(calmAtMs: number): EventuallyProperty {
+export function clientsServed(calmAtMs: number, { readOnly }: Pick<StateMachine, 'readOnly'>): EventuallyProperty {
   return clientsServedIn({
     calmAtMs,
     settlesWithinMs: GRACE_MS,
     answersWithinMs: GRACE_MS,
     isAsked: (input) => !isClusterChange(input as object),
+    kindOf: (input) => (readOnly(input as Command) ? 'reads' : 'writes'),
     word: 'operations',
   })
 }
