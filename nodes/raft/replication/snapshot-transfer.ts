@@ -32,7 +32,8 @@ function sendPiece(raft: Raft, leadership: Leadership, follower: Progress, trans
   const { state, ctx } = raft
   const { snapshot, offset } = transfer
   const { lastIndex, lastTerm, bytes } = snapshot
-  const length = ctx.buggify('raft: small pieces of a snapshot') ? SMALL_PIECE_BYTES : raft.options.maxBytesPerMessage
+  const usual = Math.min(raft.options.maxBytesPerMessage, raft.options.snapshotSliceBytes)
+  const length = ctx.buggify('raft: small pieces of a snapshot') ? SMALL_PIECE_BYTES : usual
   const end = Math.min(bytes.length, offset + length)
   transfer.sentMs = ctx.now
   ctx.send(follower.id, {

@@ -28,7 +28,7 @@ export interface RaftOptions {
   readonly snapshotAfterEntries: number
   /** So many entries that the snapshot covers stay in the log. */
   readonly snapshotTrailingEntries: number
-  /** Of a snapshot about so much is written at a time, and messages are heard between. */
+  /** Of a snapshot about so much is written at a time, and messages are heard between; no more is sent at a time. */
   readonly snapshotSliceBytes: number
   /** A session that no entry belonged to for so long, in the log's time, is dropped. Infinity: never, and none need be opened. */
   readonly sessionTtlMs: Millis

@@ -296,3 +296,12 @@ describe('figure 13, receiving a snapshot', () => {
     expect(restarted(server).state.term).toBe(7)
   })
 })
+
+test('no more of a snapshot is sent at a time than is written at a time', () => {
+  const server = compactedLeader()
+  const firstPiece = (sender: Server) => to(sender.fire('heartbeat'), 'n4')[0] as unknown as InstallSnapshot
+  const sliced = leader({ ...SMALL, snapshotSliceBytes: 40 })
+  Object.assign(sliced.state, { log: server.state.log, snapshot: server.state.snapshot })
+  expect(firstPiece(server).done).toBe(true)
+  expect(firstPiece(sliced)).toMatchObject({ done: false, bytes: { length: 40 } })
+})
