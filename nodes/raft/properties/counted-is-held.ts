@@ -1,6 +1,6 @@
-import { always, type AlwaysProperty } from '../../../checks/property.ts'
+import { always, type AlwaysProperty, type ClusterView, type NodeView } from '../../../checks/property.ts'
 import { lastIndex, termAt } from '../state/log.ts'
-import type { RaftState } from '../state/state.ts'
+import type { Leadership, RaftState } from '../state/state.ts'
 import { serverState } from './server-state.ts'
 
 /**
@@ -26,6 +26,49 @@ export const countedIsHeld: AlwaysProperty<Map<string, number>> = always(
   },
   () => new Map(),
 )
+
+/**
+ * More than half of the members hold what a leader commits. It is one of them only while it is a member, and only with
+ * what its disk has (dissertation, sections 4.2.2 and 10.2.1).
+ */
+export const heldByMajority: AlwaysProperty<{ index: number }> = always(
+  'a majority holds what is committed',
+  (view, committed: { index: number }, changed) => {
+    const state = serverState(changed)
+    if (state === undefined || state.commitIndex <= committed.index) return undefined
+    const { commitIndex: index, configuration, leadership } = state
+    committed.index = index
+    // A later configuration may have been appended since it counted.
+    if (!hasCommittedItself(changed, state) || configuration.index > index) return undefined
+    const { servers } = configuration
+    const holders =
+      leadership === null ? mayHold(view, state) : knownToHold(leadership, index, servers.includes(changed.id))
+    return 2 * holders > servers.length
+      ? undefined
+      : `${changed.id} committed entry ${index} when ${holders} of ${servers.length} members held it`
+  },
+  () => ({ index: 0 }),
+)
+
+/** It leads, or has stepped down in the very event that committed its removal. */
+function hasCommittedItself({ id }: NodeView, { log, term, commitIndex, votedFor, leaderId }: RaftState): boolean {
+  return votedFor === id && (leaderId ?? id) === id && termAt(log, commitIndex) === term
+}
+
+function knownToHold({ followers, durableIndex }: Leadership, index: number, isMember: boolean): number {
+  let holders = isMember && durableIndex >= index ? 1 : 0
+  for (let place = 0; place < followers.length; place++) if (followers[place]!.matchIndex >= index) holders++
+  return holders
+}
+
+/** What it knew of its followers is gone with its leadership, so their logs are asked. One that is down may hold anything. */
+function mayHold(view: ClusterView, { configuration, commitIndex, term }: RaftState): number {
+  return configuration.servers.filter((id) => {
+    const node = view.node(id)
+    const member = node === undefined ? undefined : serverState(node)
+    return member === undefined || member.journal.length === 0 || holds(member, commitIndex, term)
+  }).length
+}
 
 /** A term of 0 is unknown: a snapshot covers the entry. */
 function holds({ log }: RaftState, index: number, term: number): boolean {

@@ -5,9 +5,9 @@ import type { RaftState } from '../state/state.ts'
 
 /**
  * What a server answered outlives its crash (figure 2: "updated on stable storage before responding to RPCs"): it has
- * the entries that a leader counts on, and the vote that a candidate counts on. Asked of a server that was started
- * again, until it knows of something committed; one that is about to exit has read nothing. Others change meanwhile,
- * so it is asked after each of its events.
+ * the entries that a leader counts on, and the vote that a candidate or leader counts on. Asked of a server that was
+ * started again, until it knows of something committed; one that is about to exit has read nothing. Others change
+ * meanwhile, so it is asked after each of its events.
  */
 export const durability: AlwaysProperty = always('durability', (view, _memory, changed) => {
   const state = serverState(changed)
@@ -28,7 +28,8 @@ export function isRecovering({ incarnation }: NodeView, state: RaftState): boole
 /** What a server counts on in its present term that this one has not, though its term is no later. */
 function forgottenOf({ id }: NodeView, state: RaftState, by: string, other: RaftState): string | undefined {
   const earlier = state.term < other.term
-  if (other.role === 'candidate' && other.votes.includes(id) && (earlier || state.votedFor !== by)) {
+  // A leader keeps the votes that elected it; those of a pre-candidate are no promise.
+  if (other.role !== 'pre-candidate' && other.votes.includes(id) && (earlier || state.votedFor !== by)) {
     return `its vote for ${by} in term ${other.term}`
   }
   if (other.leadership === null) return undefined

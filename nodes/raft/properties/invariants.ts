@@ -1,15 +1,16 @@
 import { always, type AlwaysProperty, type ClusterView } from '../../../checks/property.ts'
-import { countedIsHeld } from './counted-is-held.ts'
+import { countedIsHeld, heldByMajority } from './counted-is-held.ts'
 import { durability } from './durability-invariant.ts'
 import { entryAt, lastIndex, termAt } from '../state/log.ts'
 import type { Entry } from '../messages/messages.ts'
-import { appliedKept, logFitsSnapshot, ownVoteKept } from './kept-word.ts'
+import { appliedKept, logFitsSnapshot, ownEntriesKept, ownVoteKept } from './kept-word.ts'
+import { latestConfiguration } from './latest-configuration.ts'
 import { leaderRules } from './leader-rules.ts'
 import { sameEntry } from './same-entry.ts'
 import { after, Changed } from './server-changed.ts'
 import { serverState } from './server-state.ts'
 import { snapshotSafety } from './snapshot-invariant.ts'
-import { voteKept, votesCounted } from './votes.ts'
+import { voteAskedFor, voteKept, votesCounted } from './votes.ts'
 import type { RaftState } from '../state/state.ts'
 
 /**
@@ -246,12 +247,13 @@ export const recoverability: AlwaysProperty = always('recoverability', (_view, _
 
 /** Causes stand before their consequences: the first that breaks is reported. */
 export const raftInvariants: readonly AlwaysProperty[] = [
-  ...after(Changed.standing, [ownVoteKept, voteKept, votesCounted, electionSafety, logFitsSnapshot]),
+  ...after(Changed.standing, [ownVoteKept, voteKept, voteAskedFor, votesCounted, electionSafety, logFitsSnapshot]),
   ...after(Changed.leadersLog | Changed.leadersCommit | Changed.leadersRounds, [leaderRules]),
-  ...after(Changed.leadersCommit, [countedIsHeld]),
+  ...after(Changed.leadersCommit, [countedIsHeld, ownEntriesKept]),
+  ...after(Changed.commit, [heldByMajority]),
   ...after(Changed.leadersLog, [leaderAppendOnly]),
   ...after(Changed.log | Changed.commit, [appliedKept]),
-  ...after(Changed.log, [logMatching]),
+  ...after(Changed.log, [logMatching, latestConfiguration]),
   ...after(Changed.leadersCommit, [leaderCompleteness]),
   ...after(Changed.commit, [stateMachineSafety]),
   ...after(Changed.standing, [snapshotSafety, termMonotonicity, recoverability]),

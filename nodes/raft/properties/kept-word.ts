@@ -1,6 +1,6 @@
 import { always, type AlwaysProperty } from '../../../checks/property.ts'
 import type { Entry } from '../messages/messages.ts'
-import { entryAt, termAt } from '../state/log.ts'
+import { entryAt, lastIndex, termAt } from '../state/log.ts'
 import { sameEntry } from './same-entry.ts'
 import { serverState } from './server-state.ts'
 
@@ -23,6 +23,34 @@ export const ownVoteKept: AlwaysProperty<Map<string, number>> = always(
     const term = led.get(changed.id)
     const isKept = term === undefined || state.term > term || (state.term === term && state.votedFor === changed.id)
     return isKept ? undefined : `${changed.id} led term ${term}, and has forgotten that it voted for itself in it`
+  },
+  () => new Map(),
+  { nodeByNode: true },
+)
+
+interface Counted {
+  readonly term: number
+  readonly commitIndex: number
+  /** How much of that it took for durable on its own disk when it committed it. */
+  readonly index: number
+}
+
+/** What a leader took for durable, and so counted itself for, it has after a crash; a later leader may remove it. */
+export const ownEntriesKept: AlwaysProperty<Map<string, Counted>> = always(
+  'a leader keeps the entries it counted itself for',
+  (_view, counted: Map<string, Counted>, changed) => {
+    const state = serverState(changed)
+    if (state === undefined || state.journal.length === 0) return undefined
+    const { term, leadership, commitIndex, log } = state
+    const before = counted.get(changed.id)
+    if (leadership !== null) {
+      if (before?.term !== term || before.commitIndex !== commitIndex)
+        counted.set(changed.id, { term, commitIndex, index: Math.min(leadership.durableIndex, commitIndex) })
+      return undefined
+    }
+    return before === undefined || term > before.term || lastIndex(log) >= before.index
+      ? undefined
+      : `${changed.id} counted itself for entry ${before.index} as leader of term ${before.term}, and has forgotten it`
   },
   () => new Map(),
   { nodeByNode: true },
@@ -67,11 +95,11 @@ export const logFitsSnapshot: AlwaysProperty = always(
   (_view, _memory, changed) => {
     const state = serverState(changed)
     if (state === undefined || state.snapshot === null) return undefined
-    const { lastIndex, lastTerm } = state.snapshot
-    const term = termAt(state.log, lastIndex)
+    const { lastIndex: index, lastTerm } = state.snapshot
+    const term = termAt(state.log, index)
     return term === lastTerm
       ? undefined
-      : `${changed.id} has entry ${lastIndex} of term ${lastTerm} in its snapshot, and of term ${term} in its log`
+      : `${changed.id} has entry ${index} of term ${lastTerm} in its snapshot, and of term ${term} in its log`
   },
   undefined,
   { nodeByNode: true },

@@ -7,10 +7,17 @@ import {
   logMatching,
   stateMachineSafety,
 } from '../../../../nodes/raft/properties/invariants.ts'
-import { countedIsHeld } from '../../../../nodes/raft/properties/counted-is-held.ts'
-import { appliedKept, logFitsSnapshot, ownVoteKept } from '../../../../nodes/raft/properties/kept-word.ts'
+import { countedIsHeld, heldByMajority } from '../../../../nodes/raft/properties/counted-is-held.ts'
+import {
+  appliedKept,
+  logFitsSnapshot,
+  ownEntriesKept,
+  ownVoteKept,
+} from '../../../../nodes/raft/properties/kept-word.ts'
+import { durability } from '../../../../nodes/raft/properties/durability-invariant.ts'
+import { latestConfiguration } from '../../../../nodes/raft/properties/latest-configuration.ts'
 import { leaderRules } from '../../../../nodes/raft/properties/leader-rules.ts'
-import { voteKept, votesCounted } from '../../../../nodes/raft/properties/votes.ts'
+import { voteAskedFor, voteKept, votesCounted } from '../../../../nodes/raft/properties/votes.ts'
 import { emptyLog } from '../../../../nodes/raft/state/log.ts'
 import type { Entry } from '../../../../nodes/raft/messages/messages.ts'
 import { emptyState, type RaftState } from '../../../../nodes/raft/state/state.ts'
@@ -194,6 +201,68 @@ describe('what one server has done binds it', () => {
     // What one that has gone on to a later term holds is no matter of this leader's any more.
     watched.becomes('n2', { journal, term: 4, log: [a] })
     expect(watched.becomes('n1', leads(3, 5))).toBeUndefined()
+  })
+
+  /** It has committed its no-op, which n2 holds and n3 does not. */
+  const committing = (durableIndex: number, servers = ['n1', 'n2', 'n3']): Shape => {
+    const followers = [
+      { id: 'n2', matchIndex: 3 },
+      { id: 'n3', matchIndex: 0 },
+    ]
+    const leadership = { durableIndex, followers } as unknown as RaftState['leadership']
+    return leader({ journal, votedFor: 'n1', commitIndex: 3, configuration: { index: 0, servers }, leadership })
+  }
+
+  test('a leader counts itself only with what its disk has, and only as a member', () => {
+    const commits = (shape: Shape) => new Watched(heldByMajority).becomes('n1', shape)
+    expect(commits(committing(3))).toBeUndefined()
+    expect(commits(committing(2))).toBe('n1 committed entry 3 when 1 of 3 members held it')
+    expect(commits(committing(3, ['n2', 'n3']))).toBe('n1 committed entry 3 when 1 of 2 members held it')
+  })
+
+  test('nor where it steps down at once, having committed its own removal', () => {
+    const retires = (logOfThird: readonly Entry[]) => {
+      const watched = new Watched(heldByMajority)
+      watched.becomes('n2', { journal, log: [a, b, entry(3, 3)] })
+      watched.becomes('n3', { journal, log: logOfThird })
+      return watched.becomes('n1', { ...committing(3, ['n2', 'n3']), role: 'follower', leadership: null })
+    }
+    expect(retires([a, b, entry(3, 3)])).toBeUndefined()
+    expect(retires([a, b])).toContain('1 of 2 members')
+  })
+
+  test('a leader has after a crash the entries that it counted itself for, and need not have others', () => {
+    const restarts = (durableIndex: number, term: number) => {
+      const watched = new Watched(ownEntriesKept)
+      watched.becomes('n1', committing(durableIndex))
+      return watched.becomes('n1', { journal, term, log: [a, b] }, 2)
+    }
+    expect([restarts(2, 3), restarts(3, 4)]).toEqual([undefined, undefined])
+    expect(restarts(3, 3)).toBe('n1 counted itself for entry 3 as leader of term 3, and has forgotten it')
+  })
+
+  test('a voter still knows after a crash that it has elected the leader', () => {
+    const watched = new Watched(durability)
+    watched.becomes('n1', leader({ journal, votes: ['n1', 'n2'] }))
+    expect(watched.becomes('n2', { journal, term: 3, votedFor: 'n1' }, 2)).toBeUndefined()
+    expect(watched.becomes('n2', { journal, term: 3 }, 3)).toBe('n2 has forgotten its vote for n1 in term 3')
+  })
+
+  test('a vote goes to nobody who has not stood in its term', () => {
+    const watched = new Watched(voteAskedFor)
+    watched.becomes('n1', { journal, role: 'candidate', term: 2, votedFor: 'n1' })
+    expect(watched.becomes('n2', { journal, term: 2, votedFor: 'n1' })).toBeUndefined()
+    expect(watched.becomes('n3', { journal, term: 3, votedFor: 'n1' })).toContain('has only come to term 2')
+  })
+
+  test('a server goes by a configuration as soon as it holds it, and no longer once it is overwritten', () => {
+    const change = { ...entry(1, 2), servers: ['n1', 'n2'] }
+    const watched = new Watched(latestConfiguration)
+    expect(watched.becomes('n1', { log: [a] })).toBeUndefined()
+    expect(watched.becomes('n1', { log: [a, change] })).toContain('its latest is that of entry 2')
+    expect(watched.becomes('n1', { log: [a, change, entry(1, 3)], ...changedAt(2) })).toBeUndefined()
+    expect(watched.becomes('n1', { log: [a, c], ...changedAt(2) })).toContain('its latest is that of entry 0')
+    expect(watched.becomes('n1', { log: [a, c] })).toBeUndefined()
   })
 })
 
