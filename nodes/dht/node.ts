@@ -33,7 +33,7 @@ import { unavailable } from './messages/requests.ts'
 import { ringsToAsk } from './requests/quorum.ts'
 import { quorumsOf } from './messages/quorums.ts'
 import { repairWithAnother, sendRoots } from './replicas/repair.ts'
-import { noticeSettled } from './membership/settle.ts'
+import { noticeSettled, putInForce } from './membership/settle.ts'
 import { type Change, type DhtContext, type DhtState, type DhtTimer, emptyTally, noValueFiles } from './state/state.ts'
 import { checkNextFile, compareWithDisk, removeUnused } from './state/long-values.ts'
 import { isIntact } from './state/value-file.ts'
@@ -125,6 +125,7 @@ function start(setup: DhtSetup, ctx: DhtContext): DhtState {
     ctx.exit(`it is a member that is reached at ${elsewhere}: start it there, or let it leave there first`)
     return state
   }
+  putInForce(dht)
   recordStart(state, ctx.disk, recovered?.undone ?? [])
   introduceOthers(dht)
   setStanding(dht)

@@ -36,16 +36,24 @@ export function reportSynced(dht: Dht): void {
   const { view } = state.history
   state.synced = view
   recordSynced(state, ctx.disk)
-  // One that has only joined knows no ring that is in force, until everyone has come to one that it is in.
-  if (state.inForce.length > 0 && !state.inForce.some((ring) => ring.view === view)) {
-    const ring = presentRing(state)
-    state.inForce = [...state.inForce, ring]
-    recordRing(state, ctx.disk, 'in force', ring)
-  }
+  putInForce(dht)
   makeDurable(dht)
   ctx.note('has fetched what it keeps', { view: view.slice(0, 8) })
   tellOfSelf(state)
   noticeSettled(dht)
+}
+
+/**
+ * The ring that this node has come to is in force here. Also asked at a start: these are two records, and a crash between
+ * them leaves the first alone.
+ */
+export function putInForce({ state, ctx }: Dht): void {
+  const { inForce, synced, history } = state
+  // One that has only joined knows no ring that is in force, until everyone has come to one that it is in.
+  if (synced !== history.view || inForce.length === 0 || inForce.some(({ view }) => view === synced)) return
+  const ring = presentRing(state)
+  state.inForce = [...inForce, ring]
+  recordRing(state, ctx.disk, 'in force', ring)
 }
 
 /** The ring as this node knows it now. */
