@@ -32,6 +32,10 @@ test('nodes of the table come and go as processes, and are looked into in the en
     'no request goes round for ever',
     'a node forgets no membership event',
     'the same events are applied in the same order',
+    'what a node has told others outlives its crash',
+    'a ring that a node has come to is in force there',
+    'a node has fetched what it says it has',
+    'a copy is dropped only once its owners have it',
   ])
 }, 90_000)
 

@@ -34,7 +34,7 @@ export const literatureBugs: readonly DhtBug[] = [
   {
     id: 'D06',
     about: 'who moves keys gives those behind the highest token to its owner, where the ring goes round to the lowest',
-    violates: 'no acknowledged write is lost, all replicas are equal',
+    violates: 'a node has fetched what it says it has; no acknowledged write is lost',
     rarity: 'common',
     rules: { ownersToMoveTo: withoutWrap },
   },

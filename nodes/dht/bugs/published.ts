@@ -22,7 +22,7 @@ export const publishedHoles: readonly DhtBug[] = [
     id: 'as-published-migration',
     about:
       'whoever is asked answers by the ring as it sees it: a write lands where the key has just been moved away from',
-    violates: 'an answer holds every acknowledged write',
+    violates: 'a node has fetched what it says it has; an answer holds every acknowledged write',
     rarity: 'common',
     rules: { ringsToAsk: (state) => [presentRing(state)], isSameView: () => true },
   },

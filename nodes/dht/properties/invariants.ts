@@ -2,7 +2,9 @@ import { always, type AlwaysProperty } from '../../../checks/property.ts'
 import { crc32 } from '../../../sim/encoding/checksum.ts'
 import { isFiled, type KeptValue } from '../state/kept-value.ts'
 import { dhtState } from './dht-state.ts'
+import { ringStaysInForce, wordOutlivesCrash } from './kept-word.ts'
 import { eventsStay, sameOrder } from './membership-invariants.ts'
+import { droppedSafely, fetchedAll } from './migration.ts'
 import type { DhtState, StoredItem } from '../state/state.ts'
 
 /**
@@ -69,4 +71,13 @@ export const requestsArrive: AlwaysProperty = always('no request goes round for 
   return undefined
 })
 
-export const dhtInvariants: readonly AlwaysProperty[] = [dotsAreUnique, requestsArrive, eventsStay, sameOrder]
+export const dhtInvariants: readonly AlwaysProperty[] = [
+  dotsAreUnique,
+  requestsArrive,
+  eventsStay,
+  sameOrder,
+  wordOutlivesCrash,
+  ringStaysInForce,
+  fetchedAll,
+  droppedSafely,
+]
