@@ -31,19 +31,22 @@ export const voteKept: AlwaysProperty<Map<string, Vote>> = always(
 )
 
 /** A request of an earlier term gets no vote: it tells of a log that its candidate may no longer have (figure 2). */
-export const voteAskedFor: AlwaysProperty = always(
+export const voteAskedFor: AlwaysProperty<Map<string, number>> = always(
   'a vote goes to a candidate of its term',
-  (view, _memory, changed) => {
+  (view, stood: Map<string, number>, changed) => {
     const state = serverState(changed)
     if (state === undefined || state.votedFor === null) return undefined
     const { term, votedFor } = state
+    if (votedFor === changed.id) stood.set(votedFor, Math.max(term, stood.get(votedFor) ?? 0))
+    // It may have forgotten in a crash that it stood, for which the voter is not to blame.
+    if ((stood.get(votedFor) ?? 0) >= term) return undefined
     const node = view.node(votedFor)
-    // One that has crashed may have forgotten that it stood, for which the voter is not to blame.
-    const candidate = node?.incarnation === 1 ? serverState(node) : undefined
+    const candidate = node === undefined || node.diskHarmed === true ? undefined : serverState(node)
     return candidate === undefined || candidate.journal.length === 0 || candidate.term >= term
       ? undefined
       : `${changed.id} voted in term ${term} for ${votedFor}, which has only come to term ${candidate.term}`
   },
+  () => new Map(),
 )
 
 /** A leader has counted only votes that it was given in this term, and each of them once. Asked as it takes over. */

@@ -253,6 +253,9 @@ describe('what one server has done binds it', () => {
     watched.becomes('n1', { journal, role: 'candidate', term: 2, votedFor: 'n1' })
     expect(watched.becomes('n2', { journal, term: 2, votedFor: 'n1' })).toBeUndefined()
     expect(watched.becomes('n3', { journal, term: 3, votedFor: 'n1' })).toContain('has only come to term 2')
+    watched.becomes('n1', { journal, term: 1 }, 2)
+    expect(watched.becomes('n4', { journal, term: 2, votedFor: 'n1' })).toBeUndefined()
+    expect(watched.becomes('n5', { journal, term: 3, votedFor: 'n1' })).toContain('has only come to term 1')
   })
 
   test('a server goes by a configuration as soon as it holds it, and no longer once it is overwritten', () => {
