@@ -27,27 +27,36 @@ export const countedIsHeld: AlwaysProperty<Map<string, number>> = always(
   () => new Map(),
 )
 
+interface Committed {
+  index: number
+  /** A server has taken fewer for a majority in its election: it would here too, and election safety tells what comes of it. */
+  hasMinorityElected: boolean
+}
+
 /**
  * More than half of the members hold what a leader commits. It is one of them only while it is a member, and only with
  * what its disk has (dissertation, sections 4.2.2 and 10.2.1).
  */
-export const heldByMajority: AlwaysProperty<{ index: number }> = always(
+export const heldByMajority: AlwaysProperty<Committed> = always(
   'a majority holds what is committed',
-  (view, committed: { index: number }, changed) => {
+  (view, committed: Committed, changed) => {
     const state = serverState(changed)
     if (state === undefined || state.commitIndex <= committed.index) return undefined
-    const { commitIndex: index, configuration, leadership } = state
-    committed.index = index
-    // A later configuration may have been appended since it counted.
-    if (!hasCommittedItself(changed, state) || configuration.index > index) return undefined
+    const { commitIndex: index, configuration, leadership, votes } = state
     const { servers } = configuration
+    committed.index = index
+    if (leadership !== null && configuration.index < leadership.noOpIndex)
+      committed.hasMinorityElected ||= 2 * votes.length <= servers.length
+    // A later configuration may have been appended since it counted.
+    if (committed.hasMinorityElected || !hasCommittedItself(changed, state) || configuration.index > index)
+      return undefined
     const holders =
       leadership === null ? mayHold(view, state) : knownToHold(leadership, index, servers.includes(changed.id))
     return 2 * holders > servers.length
       ? undefined
       : `${changed.id} committed entry ${index} when ${holders} of ${servers.length} members held it`
   },
-  () => ({ index: 0 }),
+  (): Committed => ({ index: 0, hasMinorityElected: false }),
 )
 
 /** It leads, or has stepped down in the very event that committed its removal. */

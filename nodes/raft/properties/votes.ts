@@ -31,22 +31,19 @@ export const voteKept: AlwaysProperty<Map<string, Vote>> = always(
 )
 
 /** A request of an earlier term gets no vote: it tells of a log that its candidate may no longer have (figure 2). */
-export const voteAskedFor: AlwaysProperty<Map<string, number>> = always(
+export const voteAskedFor: AlwaysProperty = always(
   'a vote goes to a candidate of its term',
-  (view, stood: Map<string, number>, changed) => {
+  (view, _memory, changed) => {
     const state = serverState(changed)
     if (state === undefined || state.votedFor === null) return undefined
     const { term, votedFor } = state
-    if (votedFor === changed.id) stood.set(votedFor, Math.max(term, stood.get(votedFor) ?? 0))
-    // It may have forgotten in a crash that it stood, for which the voter is not to blame.
-    if ((stood.get(votedFor) ?? 0) >= term) return undefined
     const node = view.node(votedFor)
     const candidate = node === undefined || node.diskHarmed === true ? undefined : serverState(node)
-    return candidate === undefined || candidate.journal.length === 0 || candidate.term >= term
-      ? undefined
-      : `${changed.id} voted in term ${term} for ${votedFor}, which has only come to term ${candidate.term}`
+    // One that stands no longer may have forgotten in a crash that it stood, for which the voter is not to blame.
+    return candidate?.role === 'candidate' && candidate.term < term
+      ? `${changed.id} voted in term ${term} for ${votedFor}, which stands in term ${candidate.term}`
+      : undefined
   },
-  () => new Map(),
 )
 
 /** A leader has counted only votes that it was given in this term, and each of them once. Asked as it takes over. */

@@ -10,12 +10,12 @@ import {
 import { countedIsHeld, heldByMajority } from '../../../../nodes/raft/properties/counted-is-held.ts'
 import {
   appliedKept,
+  latestConfiguration,
   logFitsSnapshot,
   ownEntriesKept,
   ownVoteKept,
 } from '../../../../nodes/raft/properties/kept-word.ts'
 import { durability } from '../../../../nodes/raft/properties/durability-invariant.ts'
-import { latestConfiguration } from '../../../../nodes/raft/properties/latest-configuration.ts'
 import { leaderRules } from '../../../../nodes/raft/properties/leader-rules.ts'
 import { voteAskedFor, voteKept, votesCounted } from '../../../../nodes/raft/properties/votes.ts'
 import { emptyLog } from '../../../../nodes/raft/state/log.ts'
@@ -209,8 +209,15 @@ describe('what one server has done binds it', () => {
       { id: 'n2', matchIndex: 3 },
       { id: 'n3', matchIndex: 0 },
     ]
-    const leadership = { durableIndex, followers } as unknown as RaftState['leadership']
-    return leader({ journal, votedFor: 'n1', commitIndex: 3, configuration: { index: 0, servers }, leadership })
+    const leadership = { noOpIndex: 3, durableIndex, followers } as unknown as RaftState['leadership']
+    return leader({
+      journal,
+      votedFor: 'n1',
+      votes: [...servers],
+      commitIndex: 3,
+      configuration: { index: 0, servers },
+      leadership,
+    })
   }
 
   test('a leader counts itself only with what its disk has, and only as a member', () => {
@@ -218,6 +225,8 @@ describe('what one server has done binds it', () => {
     expect(commits(committing(3))).toBeUndefined()
     expect(commits(committing(2))).toBe('n1 committed entry 3 when 1 of 3 members held it')
     expect(commits(committing(3, ['n2', 'n3']))).toBe('n1 committed entry 3 when 1 of 2 members held it')
+    // That it takes one of three for a majority is told by the two leaders that come of it.
+    expect(commits({ ...committing(2), votes: ['n1'] })).toBeUndefined()
   })
 
   test('nor where it steps down at once, having committed its own removal', () => {
@@ -252,10 +261,9 @@ describe('what one server has done binds it', () => {
     const watched = new Watched(voteAskedFor)
     watched.becomes('n1', { journal, role: 'candidate', term: 2, votedFor: 'n1' })
     expect(watched.becomes('n2', { journal, term: 2, votedFor: 'n1' })).toBeUndefined()
-    expect(watched.becomes('n3', { journal, term: 3, votedFor: 'n1' })).toContain('has only come to term 2')
+    expect(watched.becomes('n3', { journal, term: 3, votedFor: 'n1' })).toContain('which stands in term 2')
     watched.becomes('n1', { journal, term: 1 }, 2)
     expect(watched.becomes('n4', { journal, term: 2, votedFor: 'n1' })).toBeUndefined()
-    expect(watched.becomes('n5', { journal, term: 3, votedFor: 'n1' })).toContain('has only come to term 1')
   })
 
   test('a server goes by a configuration as soon as it holds it, and no longer once it is overwritten', () => {
