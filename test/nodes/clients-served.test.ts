@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { planRun, topologyOf } from '../../explore/plan/plan-run.ts'
 import { executeRun } from '../../explore/run/run.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
+import type { RaftMessage } from '../../nodes/raft/messages/messages.ts'
 import { shippedScenarios } from '../../runner/project/shipped-scenarios.ts'
 import { dhtKv } from '../../scenarios/dht-kv.ts'
 import { raftKv } from '../../scenarios/raft-kv.ts'
@@ -43,11 +44,12 @@ describe('that clients are served in the calm', { timeout: 60_000 }, () => {
     },
   )
 
-  test.each([
-    ['writes', ({ command }: any) => command !== undefined && command.action !== 'get'],
-    ['reads', ({ command }: any) => command?.action === 'get'],
-  ])('is violated by a Raft that answers no %s, and all else', (kind, isIgnored) => {
-    const ignoring = mishearing((message) => (isIgnored(message) ? undefined : message))
+  test.each(['reads', 'writes'])('is violated by a Raft that answers no %s, and all else', (kind) => {
+    const ignoring = mishearing((message: RaftMessage) =>
+      message.type === 'ClientRequest' && (message.command['action'] === 'get') === (kind === 'reads')
+        ? undefined
+        : message,
+    )
     expect(firstViolation(raftKv, ignoring, 30)?.summary).toMatch(new RegExp(`none of the last \\d+ ${kind} has`))
   })
 

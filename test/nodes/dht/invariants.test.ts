@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import type { DhtMessage } from '../../../nodes/dht/messages/messages.ts'
 import { byLogicalClock, historyOf } from '../../../nodes/dht/state/history.ts'
 import type { DhtState } from '../../../nodes/dht/state/state.ts'
 import { dhtKv } from '../../../scenarios/dht-kv.ts'
@@ -14,7 +15,7 @@ test(
   'a node that fetches nothing for a new ring is found, though handovers cover up for it',
   { timeout: 60_000 },
   () => {
-    const wantingNothing = mishearing((message) =>
+    const wantingNothing = mishearing((message: DhtMessage) =>
       message.type === 'Offer' ? { ...message, digests: [], isLast: true } : message,
     )
     expect(firstViolation(dhtKv, wantingNothing)?.property).toBe('a node has fetched what it says it has')

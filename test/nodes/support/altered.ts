@@ -7,23 +7,23 @@ import type { AnyMachine } from '../../../sim/machine/machine.ts'
 export type Alteration = (machine: AnyMachine) => AnyMachine
 
 /** A server that hears something else than it was told; undefined: nothing. */
-export function mishearing(heard: (message: any) => object | undefined): Alteration {
+export function mishearing<Message>(heard: (message: Message) => Message | undefined): Alteration {
   return (machine) => ({
     ...machine,
     onMessage: (state, ctx, from, message) => {
-      const instead = heard(message)
+      const instead = heard(message as Message)
       if (instead !== undefined) machine.onMessage(state, ctx, from, instead as never)
     },
   })
 }
 
 /** A server whose state is changed whenever it has started. */
-export function misremembering(change: (state: any) => void): Alteration {
+export function misremembering<State>(change: (state: State) => void): Alteration {
   return (machine) => ({
     ...machine,
     start: (ctx) => {
       const state = machine.start(ctx)
-      change(state)
+      change(state as State)
       return state
     },
   })
