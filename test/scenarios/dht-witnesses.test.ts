@@ -33,6 +33,15 @@ describe('planted bugs of the table', () => {
     })
   }
 
+  test.each([
+    ['D06', 4, 'all replicas are equal'],
+    ['as-published-migration', 40, 'an answer holds every acknowledged write'],
+  ])('%s, which an invariant names first, does harm where the run goes on', (bug, seed, property) => {
+    const plan = planRun(dhtKv, seed, { ...dhtKv.defaults, bug }, { strategy: 'mixed' })
+    const { violations } = executeRun(dhtKv, plan, { keepGoing: true })
+    expect(violations.map((violation) => violation.property)).toContain(property)
+  })
+
   test('are listed with what they violate', () => {
     expect(dhtKv.bugs!.map(({ id }) => id).join(' ')).toBe(
       'D01 D04 D05 D06 D08 as-published-clock as-published-forwarding as-published-ghost as-published-leave as-published-migration as-published-missing as-published-neighbours as-published-one-copy',
