@@ -7,7 +7,8 @@ import { dhtState } from './dht-state.ts'
 
 /**
  * A key gets to its new owners in three ways: they fetch it, it is handed over, and replicas compare what they hold. Each
- * covers for the others, so that clients hardly ever notice that one of them does nothing. Here each answers for itself.
+ * covers for the others, so that clients hardly ever notice that one of them does nothing.
+ * Here the first two answer for themselves.
  */
 
 /** What a node held when it came to its view; nothing where it was started in it. */
