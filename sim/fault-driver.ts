@@ -2,7 +2,7 @@ import type { Fault } from './faults/faults.ts'
 import type { Millis, NodeId } from './machine/machine.ts'
 import type { EventQueue } from './events/event-queue.ts'
 import { draw, mix } from './random/mix.ts'
-import { type Link, linksBetween, linksOf, partitionName } from './node/links.ts'
+import { type Cut, type Link, linksCutBy, linksOf, partitionName } from './node/links.ts'
 import { cameAbout, Moments } from './faults/moments.ts'
 import type { Network } from './network/network.ts'
 import type { RestartPolicy, SimulatedNode, NodeSpec } from './node/node.ts'
@@ -60,7 +60,7 @@ export class FaultDriver {
   private readonly calmAtMs: Millis
   private readonly active = new Set<Fault>()
   /** The links that each partition under way has closed: only those does its end open. */
-  private readonly cuts = new Map<Fault, readonly Link[]>()
+  private readonly cuts = new Map<Cut, readonly Link[]>()
   private readonly moments: Moments
   /** The faults that waited for a moment and met it, as they came about. */
   readonly cameAbout: Fault[] = []
@@ -150,9 +150,18 @@ export class FaultDriver {
     this.apply(fault, node!, false)
   }
 
+  /** A partition under way holds also for a node that it names and that was not there when it began. */
+  cameUp(node: SimulatedNode): void {
+    for (const [fault, closed] of this.cuts) {
+      const own = linksCutBy(fault, this.host.nodes).filter(({ from, to }) => from === node || to === node)
+      for (const { from, to } of own) this.host.network.close(from.index, to.index, 1)
+      this.cuts.set(fault, [...closed, ...own])
+    }
+  }
+
   /** All partitions end. */
   mendLinks(): void {
-    for (const fault of this.active) if (this.cuts.has(fault)) this.end(fault)
+    for (const fault of this.cuts.keys()) this.end(fault)
   }
 
   /** The storm is over: what is not for good is healed, and nodes that are not lost for good come back. */
@@ -311,15 +320,15 @@ export class FaultDriver {
     else this.host.queue.pushResume(this.host.nowUs, node)
   }
 
-  private cut(fault: Of<'partition' | 'one-way-partition'>): void {
+  private cut(fault: Cut): void {
     const { nodes } = this.host
-    const cuts = fault.kind === 'partition' ? linksBetween(nodes, fault.groups) : linksOf(nodes, fault)
+    const cuts = linksCutBy(fault, nodes)
     for (const { from, to } of cuts) this.host.network.close(from.index, to.index, 1)
     this.cuts.set(fault, cuts)
     if (cuts.length > 0) this.host.count(fault.kind === 'partition' ? partitionName(nodes, fault.groups) : fault.kind)
   }
 
-  private mend(fault: Fault): void {
+  private mend(fault: Cut): void {
     for (const { from, to } of this.cuts.get(fault) ?? []) this.host.network.close(from.index, to.index, -1)
     this.cuts.delete(fault)
   }

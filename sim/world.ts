@@ -181,6 +181,7 @@ export class World implements ContextHost {
     this.byId.set(spec.id, node)
     node.recorder = this.history.recorderFor(node)
     this.processes.provision(node)
+    this.faultDriver.cameUp(node)
     this.queue.pushStart(this.nowUs, node, this.hash.events)
     return node
   }

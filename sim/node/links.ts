@@ -1,3 +1,4 @@
+import type { Fault } from '../faults/faults.ts'
 import type { NodeId } from '../machine/machine.ts'
 import type { SimulatedNode } from './node.ts'
 
@@ -23,8 +24,14 @@ function among(nodes: readonly SimulatedNode[], ids: readonly NodeId[] | undefin
   return ids === undefined ? nodes : nodes.filter(({ id }) => ids.includes(id))
 }
 
+export type Cut = Extract<Fault, { readonly kind: 'partition' | 'one-way-partition' }>
+
+export function linksCutBy(fault: Cut, nodes: readonly SimulatedNode[]): readonly Link[] {
+  return fault.kind === 'partition' ? linksBetween(nodes, fault.groups) : linksOf(nodes, fault)
+}
+
 /** The links that a partition cuts: of nodes that are each in a group, and in none together. */
-export function linksBetween(nodes: readonly SimulatedNode[], groups: Groups): readonly Link[] {
+function linksBetween(nodes: readonly SimulatedNode[], groups: Groups): readonly Link[] {
   const links: Link[] = []
   const groupsOf = nodes.map(({ id }) => groupsWith(id, groups))
   for (const from of nodes) {

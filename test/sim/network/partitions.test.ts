@@ -105,6 +105,20 @@ describe('a partition', () => {
     expect(closedLinks(world)).toEqual(['n1>n5'])
   })
 
+  test('holds for a node that it names and that is spawned while it lasts, and lets it go at its end', () => {
+    const world = worldOf(gossips().slice(0, 4), {
+      spawn: () => gossips()[4]!,
+      faults: [
+        { id: 1, atMs: 0, kind: 'partition', groups: [['n1'], ['n2', 'n5']], forMs: 50 },
+        { id: 2, atMs: 5, kind: 'spawn', index: 0 },
+      ],
+    })
+    world.run(21)
+    expect(closedLinks(world)).toEqual(both(['n1'], ['n2', 'n5']))
+    world.run(61)
+    expect(closedLinks(world)).toEqual([])
+  })
+
   test('closes a link as long as any of the partitions that overlap does, in whatever order they heal', () => {
     const partition = fc.record({
       atMs: fc.integer({ min: 1, max: 60 }),
