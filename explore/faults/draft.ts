@@ -1,11 +1,13 @@
 import type { Delay, Fault, FaultKind } from '../../sim/faults/faults.ts'
 import type { Millis, NodeId, Random } from '../../sim/machine/machine.ts'
-import type { FaultMenu } from '../scenario/scenario.ts'
+import type { FaultMenu, Topology } from '../scenario/scenario.ts'
 
 /** What a plan is drawn for. */
 export interface PlanSubject {
   readonly nodes: readonly { readonly id: NodeId; readonly role: string; readonly upgraded?: unknown }[]
   readonly menu: FaultMenu
+  /** Tells who comes up with a change of members. */
+  readonly changeMembers?: Topology['changeMembers']
   /** The storm lasts from the start to here. */
   readonly calmAtMs: Millis
   /** Only these kinds, where given: `--nemesis`. */

@@ -62,14 +62,14 @@ function calmAt(scenario: Scenario, settings: Settings): number {
 }
 
 function freshRecipe(scenario: Scenario, seed: number, settings: Settings, choice: PlanChoice): Recipe {
-  const { nodes, menu } = subjectOf(scenario, seed, settings)
+  const { nodes, menu, changeMembers } = subjectOf(scenario, seed, settings)
   const random = independentStream(seed, 'network')
   // Who wants no faults at all gets a network that loses nothing of its own, either.
   const share = choice.nemesis?.length === 0 ? 0 : 1
   const loss = share * scenario.network.loss * random.pick([0, 1, 1, 3])
   const duplication = share * scenario.network.duplication * random.pick([0, 1, 1, 3])
   const scale = random.pick(LATENCY_SCALES)
-  const subject = { nodes, menu, calmAtMs: calmAt(scenario, settings), nemesis: choice.nemesis }
+  const subject = { nodes, menu, changeMembers, calmAtMs: calmAt(scenario, settings), nemesis: choice.nemesis }
   const { faults, anyOrder } = drawFaults(seed, subject, choice.strategy)
   const network = extended(farther(scenario.network, scale), { loss, duplication })
   return {

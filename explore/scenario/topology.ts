@@ -58,7 +58,11 @@ export function subjectOf(
   scenario: Scenario,
   seed: number,
   settings: Settings,
-): { readonly nodes: readonly NodeSpec[]; readonly menu: FaultMenu } {
-  const { nodes, faults } = topologyOf(scenario, seed, settings, [])
-  return { nodes, menu: extended(scenario.faults, faults ?? {}) }
+): {
+  readonly nodes: readonly NodeSpec[]
+  readonly menu: FaultMenu
+  readonly changeMembers: Topology['changeMembers']
+} {
+  const { nodes, faults, changeMembers } = topologyOf(scenario, seed, settings, [])
+  return { nodes, menu: extended(scenario.faults, faults ?? {}), changeMembers }
 }

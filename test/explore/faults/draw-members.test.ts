@@ -4,6 +4,7 @@ import { planRun } from '../../../explore/plan/plan-run.ts'
 import { executeRun } from '../../../explore/run/run.ts'
 import { raftKv } from '../../../scenarios/raft-kv.ts'
 import type { Fault } from '../../../sim/faults/faults.ts'
+import { node } from '../../sim/support/world.ts'
 
 const subject: PlanSubject = {
   nodes: ['n1', 'n2', 'n3', 'n4', 'n5'].map((id) => ({ id, role: 'server' })),
@@ -11,6 +12,7 @@ const subject: PlanSubject = {
   calmAtMs: 6_500,
 }
 const SEEDS = Array.from({ length: 400 }, (_, seed) => seed)
+const NEMESIS = ['members', 'kill', 'power-loss', 'partition'] as const
 
 const isMembers = (fault: Fault): fault is Extract<Fault, { readonly kind: 'members' }> => fault.kind === 'members'
 
@@ -41,6 +43,18 @@ describe('changes of the members of a cluster', () => {
     expect(plans.some(removes)).toBe(true)
     expect(plans.some(loses)).toBe(true)
     expect(plans.filter((plan) => removes(plan) && loses(plan))).toEqual([])
+  })
+
+  test('keep a server that joins with the majority, where others are cut off or lost for good', () => {
+    const menu = { ...subject.menu, leads: 'became leader', partialCutsForGood: true }
+    const joins: PlanSubject = { ...subject, menu, changeMembers: () => [node('n6')] }
+    const faults = SEEDS.flatMap((seed) => drawFaults(seed, { ...joins, nemesis: NEMESIS }, 'default').faults)
+    const lasting = faults.filter(({ forGood }) => forGood === true)
+    const cuts = lasting.flatMap((fault) => (fault.kind === 'partition' ? [fault.groups] : []))
+    const spared = lasting.flatMap(({ when }) => (when?.spares === undefined ? [] : [when.spares]))
+    expect(Math.min(cuts.length, spared.length)).toBeGreaterThan(0)
+    for (const groups of cuts) expect(groups.filter((group) => group.includes('n6'))).toEqual([groups.at(-1)])
+    for (const spares of spared) expect(spares).toContain('n6')
   })
 
   test('come about in a simulated cluster of Raft: new servers hold the log and lead, and nothing is lost', () => {
