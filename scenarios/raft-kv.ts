@@ -126,6 +126,7 @@ function topology({ settings, operations, choose, timeless = false, timeoutFacto
   const plain = !changes && choose('leader checks', ['both', 'none']) === 'none'
   const configuration: RaftServerConfiguration<Dictionary> = {
     servers: changes ? servers.slice(0, choose('first members', [3, 4])) : servers,
+    known: servers,
     minServers: FEWEST_MEMBERS,
     stateMachine: dictionary,
     bug: settings.bug,
@@ -153,8 +154,9 @@ function topology({ settings, operations, choose, timeless = false, timeoutFacto
     ],
     // Of three members one may be lost, whichever three they are by then.
     ...(changes ? { faults: { lostForGood: 1 } } : {}),
-    // There a server that was removed and never hears of it holds elections for ever, and all must heed them.
-    ...(plain ? { faults: { partialCutsForGood: false, memberChanges: ['add', 'transfer'] } } : {}),
+    // There a server that never hears of its removal, or that its addition was undone, holds elections for ever, and all
+    // must heed them.
+    ...(plain ? { faults: { partialCutsForGood: false, memberChanges: ['transfer'] } } : {}),
     changeMembers: ({ index, change, node }) => {
       const added = `n${settings.nodes + 1 + index}`
       const operator = raftOperator({

@@ -50,7 +50,7 @@ import { onPreVote, onPreVoteReply, requestPreVotes, startPreVote } from './elec
 import { checkQuorum, hasQuorum, majority } from './state/quorum.ts'
 import { optionsOf, type Raft, type RaftOptions, type RaftSetup, type Rules } from './state/raft.ts'
 import { onRead, onReadIndex, onReadIndexReply, readIndex, readRound } from './replication/read-index.ts'
-import { refuseAsFollower, refuseForGood } from './state/replies.ts'
+import { refer, refuseForGood } from './state/replies.ts'
 import { broadcastAppendEntries, setNextIndex } from './replication/replication.ts'
 import { armElection } from './state/roles.ts'
 import { isAnswerFor, isRepeat, sessionClockMs } from './clients/sessions.ts'
@@ -279,25 +279,25 @@ function onClientRequest(raft: Raft, client: NodeId, message: ClientRequest): vo
   if (refusal !== undefined) refuseForGood(ctx, request, refusal)
   else if (raft.stateMachine.readOnly(message.command)) onRead(raft, request, message.command)
   else if (state.leadership !== null) propose(raft, state.leadership, client, message)
-  else refuseAsFollower(ctx, request, state.leaderId, state)
+  else refer(raft, request)
 }
 
 function onClusterRequest(raft: Raft, client: NodeId, message: ClusterRequest): void {
-  const { state, ctx } = raft
+  const { state } = raft
   const { session, serial, change } = message
   const waiter = { client, session, serial, term: state.term }
   const { leadership } = state
-  if (leadership === null) refuseAsFollower(ctx, waiter, state.leaderId, state)
+  if (leadership === null) refer(raft, waiter)
   else if (change.action === 'add server') addServer(raft, leadership, change, waiter)
   else if (change.action === 'remove server') removeServer(raft, leadership, change.server, waiter)
   else transferLeadership(raft, leadership, change.server, waiter)
 }
 
 function onOpenSession(raft: Raft, client: NodeId, message: OpenSession): void {
-  const { state, ctx } = raft
+  const { state } = raft
   const { session, serial } = message
   if (state.leadership !== null) proposeSession(raft, state.leadership, client, message)
-  else refuseAsFollower(ctx, { client, session, serial }, state.leaderId, state)
+  else refer(raft, { client, session, serial })
 }
 
 /** What this server wrote itself counts from now on: the candidate's vote, the leader's entries. */

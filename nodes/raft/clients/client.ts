@@ -263,11 +263,11 @@ function onRedirect(
   { leader, address }: Extract<ClientReply, { readonly status: 'not leader' }>,
 ): void {
   if (from !== state.server) return
+  if (leader !== null) learn(client, state, ctx, leader, address)
   if (leader === null || leader === from || state.redirected) {
     ctx.setTimer('retry', client.pauseMs)
     return
   }
-  if (address !== undefined) learn(client, state, ctx, leader, address)
   state.leader = leader
   state.redirected = true
   ask(client, state, ctx, leader)
@@ -279,10 +279,10 @@ export function learn(
   { added }: RaftClientState,
   ctx: Pick<Ctx, 'introduce'>,
   server: NodeId,
-  address: Address,
+  address: Address | undefined,
 ): void {
   if (servers.includes(server)) return
-  ctx.introduce(server, address)
+  if (address !== undefined) ctx.introduce(server, address)
   if (!added.includes(server)) added.push(server)
 }
 

@@ -180,7 +180,7 @@ interface Reply {
 
 export type ClientReply =
   | (Reply & Outcome)
-  /** Ask the leader, if this server knows one. */
+  /** Ask the leader, if this server knows one. One that was removed and knows none names a member in its place. */
   | (Reply & { readonly status: 'not leader'; readonly leader: NodeId | null; readonly address?: Address })
   /** Too much is under way here; ask again later. */
   | (Reply & { readonly status: 'busy' })

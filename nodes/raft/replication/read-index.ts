@@ -3,7 +3,7 @@ import type { NodeId } from '../../../sim/machine/machine.ts'
 import type { ReadIndex, ReadIndexReply } from '../messages/messages.ts'
 import { confirmedRound } from '../state/quorum.ts'
 import type { Raft } from '../state/raft.ts'
-import { refuseAsBusy, refuseAsFollower, type RequestName } from '../state/replies.ts'
+import { refer, refuseAsBusy, type RequestName } from '../state/replies.ts'
 import { broadcastAppendEntries } from './replication.ts'
 import { serveWhenApplied } from './reads.ts'
 import type { Leadership, RaftState, Read } from '../state/state.ts'
@@ -42,7 +42,7 @@ export function onRead(raft: Raft, request: RequestName, command: Command): void
   } else if (raft.options.followerReads && state.leaderId !== null && state.role === 'follower') {
     forward(raft, state.leaderId, { client, server: ctx.self, session, serial, command })
   } else {
-    refuseAsFollower(ctx, request, state.leaderId, state)
+    refer(raft, request)
   }
 }
 

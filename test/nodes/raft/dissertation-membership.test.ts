@@ -327,6 +327,18 @@ describe('a leader that is removed (section 4.2.2)', () => {
     expect(wished.map(({ to: id }) => id)).toEqual(['n2'])
   })
 
+  test('once gone, sends clients to a member that they may never have heard of', () => {
+    const server = newServer({ ...TIMES, known: ['n1', 'n2', 'n3', 'n4'] })
+    elected(server)
+    durable(server)
+    for (const id of ['n2', 'n3']) server.receive(id, success(1, 1))
+    server.receive('admin', ask('remove server', 'n1'))
+    for (const id of ['n2', 'n3', 'n4']) server.receive(id, success(1, 2))
+    for (const request of [set(1), get(2)]) {
+      expect(to(server.receive('c1', request), 'c1')).toMatchObject([{ status: 'not leader', leader: 'n5' }])
+    }
+  })
+
   test('begins no election when it is out for good, but may while that is not known', () => {
     const server = newServer()
     server.receive('n2', appendEntries(1, 0, 0, [configuration(1, WITHOUT_N1)]))

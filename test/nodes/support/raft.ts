@@ -11,6 +11,7 @@ export const SERVERS = ['n1', 'n2', 'n3', 'n4', 'n5']
 interface Given extends Partial<RaftOptions> {
   readonly bug?: string
   readonly servers?: readonly string[]
+  readonly known?: readonly string[]
 }
 
 export type Server = HandDriven<RaftState<Map<string, string>>>

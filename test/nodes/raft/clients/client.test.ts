@@ -96,6 +96,14 @@ describe('a client (RK-10)', () => {
     expect(one.ctx.timers.get('retry')).toBe(30)
   })
 
+  test('remembers each new server that is named to it, also one that it does not turn to at once', () => {
+    const one = client()
+    reply(one, { status: 'not leader', leader: 'n6' })
+    expect(reply(one, { status: 'not leader', leader: 'n7' })).toEqual([])
+    const asked = new Set(Array.from({ length: 60 }, () => one.fire('retry')[0]!.to))
+    expect([...asked].sort()).toEqual(['n1', 'n2', 'n3', 'n6', 'n7'])
+  })
+
   test('asks another server when one does not answer in time', () => {
     const one = client()
     const asked = one.state.server!
