@@ -6,8 +6,11 @@ import type { ClientRequest, OpenSession } from '../messages/messages.ts'
 import type { Raft } from '../state/raft.ts'
 import { answer, refuseAsBusy } from '../state/replies.ts'
 import { armElection } from '../state/roles.ts'
-import type { Leadership, Waiter } from '../state/state.ts'
+import type { Leadership, RaftState, Waiter } from '../state/state.ts'
 import type { Command } from '../messages/state-machine.ts'
+
+/** With so many entries uncommitted, a leader looks whether a request is among them before it appends one more. */
+const BACKLOG_ENTRIES = 10
 
 /**
  * The winner of an election begins its term with an entry of its own, a no-op: only with it can it commit what its
@@ -54,7 +57,7 @@ export function propose(raft: Raft, leadership: Leadership, client: NodeId, requ
   appendFor(raft, leadership, waiter, command)
 }
 
-/** A client's wish for a session, at the leader. Each copy of it opens one; those that nobody uses expire. */
+/** A client's wish for a session, at the leader. Each copy in the log opens one; those that nobody uses expire. */
 export function proposeSession(
   raft: Raft,
   leadership: Leadership,
@@ -67,8 +70,9 @@ export function proposeSession(
 
 function appendFor(raft: Raft, leadership: Leadership, waiter: Waiter, command: Command | null): void {
   const { state, ctx } = raft
-  const isFull = lastIndex(state.log) - state.commitIndex >= raft.options.maxUncommittedEntries
-  if (isFull || leadership.transfer !== null) {
+  const uncommitted = lastIndex(state.log) - state.commitIndex
+  if (uncommitted >= BACKLOG_ENTRIES && isWaiting(state, waiter)) return
+  if (uncommitted >= raft.options.maxUncommittedEntries || leadership.transfer !== null) {
     refuseAsBusy(ctx, waiter)
     return
   }
@@ -76,4 +80,16 @@ function appendFor(raft: Raft, leadership: Leadership, waiter: Waiter, command: 
   const stampMs = stampNow(ctx, leadership)
   state.waiting.set(lastIndex(state.log) + 1, waiter)
   append(raft, leadership, { term, session, serial, command, servers: null, stampMs })
+}
+
+/**
+ * Clients of a slow cluster ask again, and were each copy appended, the backlog that made them wait would feed itself.
+ * This only saves work: it is the sessions that keep a command from being executed twice.
+ */
+function isWaiting({ waiting }: RaftState, { client, session, serial, term }: Waiter): boolean {
+  for (const other of waiting.values()) {
+    const isSameRequest = other.serial === serial && other.session === session
+    if (isSameRequest && other.client === client && other.term === term) return true
+  }
+  return false
 }

@@ -10,6 +10,8 @@ import type { RaftState, SnapshotUnderWay } from '../state/state.ts'
 
 /** Even a server that never gets on top of its load takes one snapshot in so many, or its log would grow without end. */
 const MOST_PUT_OFF = 30
+/** A server has a backlog where this share of the entries between two snapshots waits to be committed, and more than one. */
+const BACKLOG_SHARE = 0.3
 
 /**
  * Takes a snapshot where enough entries were applied since the last; beside a large one the log must have grown as large,
@@ -34,12 +36,12 @@ export function takeSnapshotWhenDue(raft: Raft): void {
 /**
  * The syncs of a snapshot hold up all that a server says. Were each one taken that a backlog makes due, a leader would be
  * silent until it is deposed, and its successor would find a larger backlog. So of those that are committed only the last
- * is taken, and none while enough for another still waits to be committed.
+ * is taken, and none while a backlog still waits to be committed.
  */
 function isPutOff({ log, commitIndex, lastApplied }: RaftState, before: number, every: number): boolean {
   const due = Math.floor((lastApplied - before) / every)
   if (Math.floor((commitIndex - before) / every) > due) return true
-  return lastIndexOf(log) - commitIndex >= every && due < MOST_PUT_OFF
+  return lastIndexOf(log) - commitIndex >= Math.max(2, every * BACKLOG_SHARE) && due < MOST_PUT_OFF
 }
 
 /**

@@ -56,6 +56,24 @@ describe('sessions (RK-11)', () => {
     expect(server.state.data.get('x')).toBe('b')
   })
 
+  test('under a backlog a command that already waits is not appended again, and is answered once', () => {
+    const server = leader()
+    for (let other = 0; other < 10; other++) server.receive('c2', set(1, 'a', `s${other}`))
+    server.receive('c1', set(1))
+    expect(server.receive('c1', set(1))).toEqual([])
+    expect(server.state.log.entries).toHaveLength(12)
+    const answers = ['n2', 'n3', 'n4'].flatMap((id) => to(server.receive(id, success(1, 12)), 'c1'))
+    expect(answers).toMatchObject([{ status: 'ok', serial: 1 }])
+  })
+
+  test('under a backlog a command that comes again by another way is answered there too', () => {
+    const server = leader()
+    for (let other = 0; other < 10; other++) server.receive('c2', set(1, 'a', `s${other}`))
+    server.receive('c3', set(1))
+    server.receive('c1', set(1))
+    expect(commitAll(server)).toMatchObject([{ status: 'ok', serial: 1 }])
+  })
+
   test('R19: a command twice in the log is executed twice', () => {
     const server = leader({ bug: 'R19' })
     server.receive('c1', set(1, 'a'))

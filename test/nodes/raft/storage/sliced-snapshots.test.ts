@@ -177,3 +177,13 @@ test('a server that is always a snapshot behind with its commits takes one in th
   }
   expect([2, 59, 60, 68, 70].map(snapshotAt)).toEqual([undefined, undefined, 60, 60, 70])
 })
+
+test('a snapshot that is due waits while three tenths of another are not yet committed', () => {
+  const snapshotWith = (uncommitted: number) => {
+    const server = newServer({ snapshotAfterEntries: 10 })
+    const entries = Array.from({ length: 10 + uncommitted }, (_, place) => entry(1, place + 1))
+    server.receive('n2', appendEntries(1, 0, 0, entries, 10))
+    return server.state.snapshot?.lastIndex
+  }
+  expect([2, 3].map(snapshotWith)).toEqual([10, undefined])
+})
