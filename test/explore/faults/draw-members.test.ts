@@ -4,7 +4,7 @@ import { planRun } from '../../../explore/plan/plan-run.ts'
 import { executeRun } from '../../../explore/run/run.ts'
 import { raftKv } from '../../../scenarios/raft-kv.ts'
 import type { Fault } from '../../../sim/faults/faults.ts'
-import { node } from '../../sim/support/world.ts'
+import { node as server } from '../../sim/support/world.ts'
 
 const subject: PlanSubject = {
   nodes: ['n1', 'n2', 'n3', 'n4', 'n5'].map((id) => ({ id, role: 'server' })),
@@ -47,7 +47,7 @@ describe('changes of the members of a cluster', () => {
 
   test('keep a server that joins with the majority, where others are cut off or lost for good', () => {
     const menu = { ...subject.menu, leads: 'became leader', partialCutsForGood: true }
-    const joins: PlanSubject = { ...subject, menu, changeMembers: () => [node('n6')] }
+    const joins: PlanSubject = { ...subject, menu, changeMembers: () => [server('n6')] }
     const faults = SEEDS.flatMap((seed) => drawFaults(seed, { ...joins, nemesis: NEMESIS }, 'default').faults)
     const lasting = faults.filter(({ forGood }) => forGood === true)
     const cuts = lasting.flatMap((fault) => (fault.kind === 'partition' ? [fault.groups] : []))
