@@ -13,7 +13,7 @@ interface Looked {
 }
 
 /**
- * What a leader must heed by itself (sections 5.4.2 and 4.1 of paper and dissertation). The harm of a breach shows only where
+ * What a leader must heed by itself (paper, 5.4.2; dissertation, 4.1 and 4.2.2). The harm of a breach shows only where
  * several leaders follow, each cut off at the right moment: once in many thousand runs. The breach shows whenever there is
  * an occasion for it.
  */
@@ -30,7 +30,7 @@ export const leaderRules: AlwaysProperty<Map<string, Looked>> = always(
       memory.set(id, looked)
     }
     const isSameLeadership = looked.term === term && looked.incarnation === incarnation
-    const broken = isSameLeadership ? brokenRule(looked, state, state.leadership) : undefined
+    const broken = isSameLeadership ? brokenRule(id, looked, state, state.leadership) : undefined
     looked.term = term
     looked.incarnation = incarnation
     looked.commitIndex = commitIndex
@@ -49,6 +49,7 @@ export function answeredAhead({ followers, round }: Leadership): Progress | unde
 }
 
 function brokenRule(
+  id: string,
   before: Looked,
   { log, commitIndex, configuration }: RaftState,
   leadership: Leadership,
@@ -58,6 +59,8 @@ function brokenRule(
   if (ahead !== undefined) return `took an answer of ${ahead.id} to something that it has not asked in this term`
   if (commitIndex > before.commitIndex && commitIndex < noOpIndex)
     return `counted who holds entry ${commitIndex} of term ${termAt(log, commitIndex)}, and committed it without one of its own`
+  const hasCommittedMembers = before.commitIndex < configuration.index && configuration.index <= commitIndex
+  if (hasCommittedMembers && !configuration.servers.includes(id)) return 'committed its own removal, and leads on'
   if (configuration.index === before.configurationIndex || configuration.index <= noOpIndex) return undefined
   if (commitIndex < noOpIndex) return 'changed the cluster before it had committed anything'
   return commitIndex < before.configurationIndex

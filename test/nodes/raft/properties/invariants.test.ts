@@ -187,6 +187,14 @@ describe('what one server has done binds it', () => {
     expect(twice.becomes('n1', leader({ commitIndex: 3, ...changedAt(5) }))).toContain('before the last change')
   })
 
+  test('a leader that is removed leads until that is committed, and no longer', () => {
+    const watched = new Watched(leaderRules)
+    const configuration = { index: 4, servers: ['n2', 'n3', 'n4'] }
+    expect(watched.becomes('n1', leader({ commitIndex: 3 }))).toBeUndefined()
+    expect(watched.becomes('n1', leader({ commitIndex: 3, configuration }))).toBeUndefined()
+    expect(watched.becomes('n1', leader({ commitIndex: 4, configuration }))).toContain('its own removal, and leads on')
+  })
+
   test('a leader counts on no entry that a follower of its term does not hold', () => {
     const leads = (matchIndex: number, commitIndex: number): Shape =>
       leader({
