@@ -18,6 +18,11 @@ const LONGEST_NOTICE = 100_000
 const ABANDONED_MS = 3_600_000
 /** Keys whose own time to live means something: BullMQ looks for dead workers again when the first is gone. */
 const OWN_EXPIRY = new Set(['stalled-check', 'limiter'])
+/**
+ * BullMQ pauses a queue and then takes it away, with the mark of the pause. It says this where somebody else did so
+ * between the two steps: all is gone then, as was asked.
+ */
+const TAKEN_AWAY = 'Cannot obliterate non-paused queue'
 
 const noticeSchema = z.object({
   schema: z.literal(1),
@@ -82,6 +87,8 @@ export async function remove(link: Link, id: string): Promise<void> {
   })
   try {
     await queue.obliterate({ force: true })
+  } catch (error) {
+    if ((error as Error).message !== TAKEN_AWAY) throw error
   } finally {
     await queue.close()
   }

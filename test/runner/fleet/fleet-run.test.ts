@@ -175,6 +175,18 @@ describe.skipIf(!hasRedis)('the board of runs', () => {
     expect(await keysOf(redis, notice.id)).toEqual([])
   })
 
+  test('lets several remove a run at the same time, as its workers do when it ends', async () => {
+    const opened = await link()
+    const { redis, bullmq } = opened
+    await announce(opened, notice)
+    const queue = new bullmq.Queue(queueName(notice.id), { connection: redis, prefix: 'petrel' })
+    await queue.add('task', 'work')
+    await queue.close()
+    // On one connection they keep step: both pause the queue before the first takes it away.
+    await Promise.all([remove(opened, notice.id), remove(opened, notice.id)])
+    expect(await keysOf(redis, notice.id)).toEqual([])
+  })
+
   test('expires where nobody looks at it any more', async () => {
     const opened = await link()
     onTestFinished(() => remove(opened, notice.id))
