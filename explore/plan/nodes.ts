@@ -8,14 +8,19 @@ import type { PlannedOperation, Scenario, Settings } from '../scenario/scenario.
 export interface Cast {
   readonly servers: readonly NodeId[]
   readonly others: readonly NodeId[]
+  /** Those that come up with its changes of members. */
+  readonly joining: readonly NodeId[]
 }
 
 export function castOf(scenario: Scenario, plan: RunPlan, settings: Settings = plan.settings): Cast {
-  const { nodes } = topologyOf(scenario, plan.seed, settings, plan.operations)
+  const { nodes, changeMembers } = topologyOf(scenario, plan.seed, settings, plan.operations)
   const role = scenario.faults.quorumRole ?? nodes[0]?.role
   return {
     servers: nodes.filter((node) => node.role === role).map(({ id }) => id),
     others: nodes.filter((node) => node.role !== role).map(({ id }) => id),
+    joining: plan.faults
+      .flatMap((fault) => (fault.kind === 'members' ? (changeMembers?.(fault) ?? []) : []))
+      .map(({ id }) => id),
   }
 }
 

@@ -5,7 +5,7 @@ import type { Violation } from '../../checks/verdict.ts'
 import type { RunPlan, RunResult } from '../result.ts'
 import type { PlannedOperation, Scenario } from '../scenario/scenario.ts'
 import { coveringFault } from './covering.ts'
-import { castOf, renameInOperations, renameNodes } from '../plan/nodes.ts'
+import { type Cast, castOf, renameInOperations, renameNodes } from '../plan/nodes.ts'
 import type { Offer } from './offer.ts'
 import { endOf, isTimed, retimed, toMicros } from './retime.ts'
 import { isChance } from './weight.ts'
@@ -137,6 +137,7 @@ export const fewerServers: Move = (plan, { scenario, random }) => {
   const names = new Map([
     ...kept.map((id, place): [NodeId, NodeId] => [id, after.servers[place]!]),
     ...before.others.map((id, place): [NodeId, NodeId] => [id, after.others[place] ?? id]),
+    ...joiningNames(before, after),
   ])
   const operations = renameInOperations(plan.operations, before.servers, names)
   return { ...plan, settings, operations, faults: renameNodes(plan.faults, names) }
@@ -151,13 +152,18 @@ const fewerClients: Move = (plan, { scenario, random }) => {
   const settings = { ...plan.settings, clients: used.length }
   const [before, after] = [castOf(scenario, plan), castOf(scenario, plan, settings)]
   const place = (client: number): number => Math.max(0, used.indexOf(client))
-  const names = new Map(before.servers.map((id): [NodeId, NodeId] => [id, id]))
+  const names = new Map([...before.servers.map((id): [NodeId, NodeId] => [id, id]), ...joiningNames(before, after)])
   for (const [index, client] of used.entries()) {
     const [from, to] = [before.others[client], after.others[index]]
     if (from !== undefined && to !== undefined) names.set(from, to)
   }
   const operations = plan.operations.map((operation) => ({ ...operation, client: place(operation.client) }))
   return { ...plan, settings, operations, faults: renameNodes(plan.faults, names) }
+}
+
+/** A server that joins keeps its side of a partition: in no group it would be a bridge, which asks more than the plan did. */
+function joiningNames(before: Cast, after: Cast): readonly [NodeId, NodeId][] {
+  return before.joining.map((id, place) => [id, after.joining[place] ?? id])
 }
 
 /** Everything earlier, so that the first fault or operation comes soon after the start. */
