@@ -39,6 +39,8 @@ interface ClientState {
   /** True while the last attempt may take effect yet. */
   isOpen: boolean
   server: NodeId
+  /** Who was asked in this operation, and has said nothing since. */
+  silent: readonly NodeId[]
   /** What the current operation uploads. */
   upload: { readonly content: FileContent; readonly pieces: readonly Uint8Array[] } | null
   file: FileVersion | null
@@ -62,7 +64,8 @@ export function searchClient(
 ): ClientMachine<ClientState, SearchNodeMessage, ClientTimer> {
   return {
     start: (ctx) => start(client, ctx),
-    onMessage: (state, ctx, _from, message) => {
+    onMessage: (state, ctx, from, message) => {
+      state.silent = state.silent.filter((server) => server !== from)
       if (message.type === 'Answer') hear(client, state, ctx, message.id, message.answer)
       else if (message.type === 'storage/Answer') {
         const { id, answer } = message.message as { id: number; answer: { status: FileAnswer['status'] } }
@@ -97,6 +100,7 @@ function start(client: SearchClientConfiguration, ctx: Ctx): ClientState {
     attempts: 0,
     isOpen: false,
     server: '',
+    silent: [],
     upload: null,
     file: null,
     pieces: [],
@@ -117,7 +121,7 @@ function begin(client: SearchClientConfiguration, state: ClientState, ctx: Ctx):
     state.next++
   const operation = operations[state.next++]
   if (operation === undefined) return
-  Object.assign(state, { current: operation, step: 0, attempts: 0, upload: null, file: null, missing: '' })
+  Object.assign(state, { current: operation, step: 0, attempts: 0, silent: [], upload: null, file: null, missing: '' })
   if (operation.input.action === 'upload') {
     const pieces = piecesOf(operation.id)
     state.upload = { content: contentOf(operation.id, pieces), pieces }
@@ -138,6 +142,7 @@ function ask(client: SearchClientConfiguration, state: ClientState, ctx: Ctx, op
   const { input } = operation
   const id = (operation.id * STEPS + state.step) * ATTEMPTS + Math.min(state.attempts, ATTEMPTS - 1)
   state.server = serverFor(client, state, ctx, operation)
+  if (!state.silent.includes(state.server)) state.silent = [...state.silent, state.server]
   state.attempts++
   state.isOpen = true
   if ('node' in input) {
@@ -149,16 +154,23 @@ function ask(client: SearchClientConfiguration, state: ClientState, ctx: Ctx, op
   ctx.setTimer('retry', client.serverTimeoutMs)
 }
 
-/** Each operation has luck of its own, so that taking another one away changes nothing here. */
+/**
+ * Each operation has luck of its own, so that taking another one away changes nothing here. It has no time to wait for
+ * a node that is gone at one step after the other.
+ */
 function serverFor(
   { servers }: SearchClientConfiguration,
-  { server, attempts }: ClientState,
+  { server, attempts, silent }: ClientState,
   ctx: Ctx,
   { id, input }: SearchOperation,
 ): NodeId {
   if ('node' in input) return input.node
   const others = servers.filter((other) => attempts === 0 || other !== server)
-  return ctx.random.named(`operation ${id}`).pick(others.length === 0 ? servers : others)
+  const random = ctx.random.named(`operation ${id}`)
+  const drawn = random.pick(others.length === 0 ? servers : others)
+  if (!silent.includes(drawn)) return drawn
+  const hopeful = others.filter((other) => !silent.includes(other))
+  return hopeful.length === 0 ? drawn : random.pick(hopeful)
 }
 
 type FileInput = Exclude<SearchInput, { readonly node: NodeId }>

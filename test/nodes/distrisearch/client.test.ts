@@ -37,3 +37,20 @@ describe('a client whose versions the node numbers', () => {
 test('a client that numbers its versions sends them again', () => {
   expect(repeatedAfter(PIECES, { action: 'upload', file: FILE, isNumbered: true })).toEqual(['STORE FILE'])
 })
+
+test('a client waits for a node that is gone once in an operation, not at each of its steps', () => {
+  const input = { action: 'upload', file: FILE, isNumbered: true } as const
+  const waits = Array.from({ length: 40 }, (_, id) => {
+    const operations = [{ id, atMs: 0, input }]
+    const machine = searchClient({ servers: ['gone', 'n2'], operations, serverTimeoutMs: 400, timeToRetryMs: 2_500 })
+    const client = new HandDriven(machine as AnyMachine, 'c1')
+    let waited = 0
+    for (let [sent] = client.fire('next'); sent !== undefined;) {
+      if (sent.to === 'gone') waited++
+      const answer = { type: 'Answer', id: sent.message['id'], answer: { status: 200 } }
+      sent = (sent.to === 'gone' ? client.fire('retry') : client.receive(sent.to, answer))[0]
+    }
+    return waited
+  })
+  expect(Math.max(...waits)).toBe(1)
+})

@@ -7,7 +7,7 @@ import { distriSearch } from '../../../scenarios/distrisearch.ts'
 const WITNESSES = [
   ['as-published-clock', 4, 'a search finds the files as they are'],
   ['as-published-content', 1, 'a download gives the file as it is, and whole'],
-  ['as-published-events', 4, 'a search finds the files as they are'],
+  ['as-published-events', 63, 'a search finds the files as they are'],
   ['files-named-again', 12, 'all replicas are equal'],
   ['forgotten-token', 1, 'nobody heeds a coordinator that was replaced'],
   ['unfenced', 106, 'nobody heeds a coordinator that was replaced'],
