@@ -155,8 +155,8 @@ function ask(client: SearchClientConfiguration, state: ClientState, ctx: Ctx, op
 }
 
 /**
- * Each operation has luck of its own, so that taking another one away changes nothing here. It has no time to wait for
- * a node that is gone at one step after the other.
+ * Each operation has luck of its own, so that taking another one away changes nothing here. Silent nodes are passed
+ * over: to wait for one at several steps would use up the operation's time.
  */
 function serverFor(
   { servers }: SearchClientConfiguration,
