@@ -75,8 +75,9 @@ export class World implements ContextHost {
     this.options = completed(options)
     this.seed = seedKey(options.seed)
     this.network = new Network(this.seed, options.protocol, networkOf(options))
-    this.network.onEffect = (effect) => this.count(effect)
-    if (options.recordFates === true) this.network.onFate = (record) => this.fates.push(record)
+    // No function literals: V8 takes one that is assigned to a field for long-lived, and it would keep this world alive.
+    this.network.onEffect = this.count.bind(this)
+    if (options.recordFates === true) this.network.onFate = this.fates.push.bind(this.fates)
     this.hash = new TraceHash(options.verify === true)
     this.recorder = options.trace === true ? new TraceRecorder() : undefined
     this.history = new HistoryBook(this, options.history ?? [])

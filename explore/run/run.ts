@@ -17,6 +17,7 @@ import { messageFaults } from './message-faults.ts'
 import type { Onlooker, RunMode } from './mode.ts'
 import { Savepoint } from './savepoint.ts'
 import { Watch } from './watch.ts'
+import { WorldView } from './world-view.ts'
 
 export type { Onlooker, RunMode } from './mode.ts'
 
@@ -131,7 +132,7 @@ class Run {
       observe: (node) => this.observe(node),
       ...(features === undefined ? {} : { noted: (node, note) => features.noted(this.view, node, note) }),
     })
-    this.view = viewOf(this.world, absentNode(scenario, plan, this.world.nodes))
+    this.view = new WorldView(this.world, absentNode(scenario, plan, this.world.nodes))
     this.watch = new Watch(this.properties, this.view)
     onlooker?.begins(this.world)
   }
@@ -376,16 +377,6 @@ class Run {
 
 function seconds(atMs: number): string {
   return (atMs / 1000).toFixed(3)
-}
-
-function viewOf(world: World, absent: (id: NodeId) => undefined): ClusterView {
-  return {
-    get nowMs() {
-      return world.nowMs
-    },
-    nodes: world.nodes,
-    node: (id) => world.find(id) ?? absent(id),
-  }
 }
 
 /** How often nodes were started that are ordinary programs. */
