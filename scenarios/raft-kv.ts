@@ -1,4 +1,5 @@
 import { raftAbstraction } from '../nodes/raft/properties/abstraction.ts'
+import { tabulate } from '../sim/machine/lists.ts'
 import { extended } from '../sim/machine/records.ts'
 import type { MembersChange } from '../sim/faults/faults.ts'
 import type { NodeId, PlainData, Random } from '../sim/machine/machine.ts'
@@ -171,7 +172,7 @@ function topology({ settings, operations, choose, timeless = false, timeoutFacto
         { id: `operator${index + 1}`, role: 'operator', machine: () => operator },
       ]
     },
-    spawn: (index) => client(settings.clients + index, lateOperations(settings.operations + settings.clients, index)),
+    spawn: (index) => client(settings.clients + index, lateOperations(settings, index)),
   }
 }
 
@@ -197,12 +198,13 @@ function timesOf(timeoutFactor: number): Pick<RaftOptions, 'electionTimeoutMs' |
 
 /** A server; the one of a rolling upgrade sends less in a message and beats faster, which no other need know. */
 function server(id: string, configuration: RaftServerConfiguration<Dictionary>): NodeSpec {
+  // Not times 0.8: V8 keeps that product as a fraction, and at the first upgrade would compile all of Raft anew.
+  const heartbeatMs = (4 * configuration.heartbeatMs!) / 5
   return {
     id,
     role: 'server',
     machine: () => raftServer(configuration),
-    upgraded: () =>
-      raftServer(extended(configuration, { maxEntriesPerMessage: 8, heartbeatMs: 0.8 * configuration.heartbeatMs! })),
+    upgraded: () => raftServer(extended(configuration, { maxEntriesPerMessage: 8, heartbeatMs })),
     disk: formatServer(id),
   }
 }
@@ -212,9 +214,10 @@ function operationsOf(operations: readonly PlannedOperation[], client: number): 
 }
 
 /** A client that joins late is in no plan: its operations have numbers behind all that are. */
-function lateOperations(firstId: number, index: number): readonly ClientOperation[] {
-  return Array.from({ length: LATE_OPERATIONS }, (_, place) => ({
-    id: firstId + index * LATE_OPERATIONS + place,
+function lateOperations({ operations, clients }: Settings, index: number): readonly ClientOperation[] {
+  return tabulate(LATE_OPERATIONS, (place) => ({
+    id: operations + clients + index * LATE_OPERATIONS + place,
+    client: clients + index,
     atMs: place * LATE_EVERY_MS,
     input: command(
       place % 2 === 0 ? 'set' : 'get',

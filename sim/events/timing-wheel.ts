@@ -17,10 +17,14 @@ const MOST_PASSED = 16
 export class TimingWheel {
   first: QueuedEvent | undefined
   private count = 0
-  private bucketBits = FIRST_BUCKET_BITS
-  private buckets = new Array<QueuedEvent | undefined>(1 << (ROUND_BITS - FIRST_BUCKET_BITS))
+  private bucketBits = 0
+  private buckets: (QueuedEvent | undefined)[] = []
   /** A bit for each bucket that holds something. */
-  private occupied = new Int32Array(this.buckets.length >> 5)
+  private occupied = new Int32Array(0)
+
+  constructor() {
+    this.layOut(FIRST_BUCKET_BITS)
+  }
 
   get events(): QueuedEvent[] {
     const all: QueuedEvent[] = []
@@ -70,11 +74,16 @@ export class TimingWheel {
     return true
   }
 
+  /** Also the first buckets: V8 would take fields that never changed for constant, and compile all anew once they do. */
+  private layOut(bucketBits: number): void {
+    this.bucketBits = bucketBits
+    this.buckets = new Array<QueuedEvent | undefined>(1 << (ROUND_BITS - bucketBits))
+    this.occupied = new Int32Array(this.buckets.length >> 5)
+  }
+
   private halveBuckets(): void {
     const { events } = this
-    this.bucketBits--
-    this.buckets = new Array<QueuedEvent | undefined>(2 * this.buckets.length)
-    this.occupied = new Int32Array(this.buckets.length >> 5)
+    this.layOut(this.bucketBits - 1)
     for (const event of events.reverse()) {
       const bucket = (event.atUs >> this.bucketBits) & (this.buckets.length - 1)
       event.next = this.buckets[bucket]

@@ -31,7 +31,7 @@ const NOTHING = new Uint8Array(0)
  * to the first.
  */
 export class SimulatedDisk implements Disk {
-  private files = new Map<string, File>()
+  private readonly files = new Map<string, File>()
   /** Writes that are not durable yet, in order. */
   private writes: Write[] = []
   /** How many of them are carried out; the rest is only said. */
@@ -250,8 +250,8 @@ export class SimulatedDisk implements Disk {
 
   /** The node comes back with the disk as it was at its last start. */
   restoreOld(): void {
-    this.files = copyOf(this.image)
-    this.forgetWrites()
+    this.wipe()
+    for (const [path, file] of this.image) this.files.set(path, file.copy())
   }
 
   wipe(): void {

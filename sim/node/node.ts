@@ -119,11 +119,11 @@ export class SimulatedNode implements Endpoint {
   diskCount = 0
   buggifyCount = 0
 
-  paused = false
+  paused: boolean
   /** Events that came while it was paused. */
   held: QueuedEvent[] = []
-  slowByUs = 0
-  slowSyncByUs = 0
+  slowByUs: number
+  slowSyncByUs: number
   diskErrorRate: number
   diskFull = false
   /** Its disk once broke a promise: what it had said was durable was lost, changed, or put back to an older state. */
@@ -144,7 +144,10 @@ export class SimulatedNode implements Endpoint {
     this.id = spec.id
     this.role = spec.role
     this.key = mixText(0, spec.id)
-    // Not where it is declared: its first fraction would have V8 compile all anew that looks at a node.
+    // Not where they are declared: the first fault that changes one would have V8 compile all anew that looks at it.
+    this.paused = false
+    this.slowByUs = 0
+    this.slowSyncByUs = 0
     this.diskErrorRate = 0
   }
 }
