@@ -2,8 +2,11 @@ import { totalmem } from 'node:os'
 import type { ResourceLimits } from 'node:worker_threads'
 
 const MEBIBYTE = 2 ** 20
-/** Kept small: a run's garbage is short-lived, and what V8 would reserve for it grows with every worker. */
-const YOUNG_MIB = 16
+/**
+ * Each minor collection copies the world that is under way, and the second that a run meets promotes it. With a third of
+ * this a sweep of Raft takes 7 % longer; with more it is no faster, and what V8 reserves grows with every worker.
+ */
+const YOUNG_MIB = 48
 const LEAST_OLD_MIB = 512
 /**
  * Under a lower limit V8 takes the machine for a small one: it collects the old generation sooner, and does not put its
