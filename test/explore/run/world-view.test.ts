@@ -1,0 +1,24 @@
+import { describe, expect, test } from 'vitest'
+import { WorldView } from '../../../explore/run/world-view.ts'
+import { World } from '../../../sim/world.ts'
+
+function worldAndView() {
+  const machine = () => ({ start: () => ({}), onMessage: () => {} })
+  const world = new World({ seed: 1, protocol: {}, nodes: [{ id: 'n1', role: 'server', machine }] })
+  return { world, view: new WorldView(world, () => undefined) }
+}
+
+describe('the view of a world', () => {
+  test('tells the time of its own world, as that goes on', () => {
+    const [one, other] = [worldAndView(), worldAndView()]
+    one.world.run(25)
+    expect([one.view.nowMs, other.view.nowMs]).toEqual([25, 0])
+  })
+
+  test('may be spread, and its `node` called by itself', () => {
+    const { world, view } = worldAndView()
+    world.run(25)
+    const { nowMs, node, ...rest } = Object.assign({}, view)
+    expect([nowMs, node('n1')?.up, node('n2'), rest]).toEqual([25, true, undefined, { nodes: world.nodes }])
+  })
+})

@@ -1,0 +1,42 @@
+import { execFileSync } from 'node:child_process'
+import { describe, expect, test } from 'vitest'
+
+const BALLAST_BYTES = 16_000_000
+const built = (path: string) => JSON.stringify(new URL(`../../../dist/${path}`, import.meta.url).href)
+
+/** What two minor collections leave of a run whose plan carries ballast, as a share of that. `check` is a property's. */
+function shareLeft(check: string): number {
+  const program = `
+    import { always } from ${built('checks/property.js')}
+    import { planRun } from ${built('explore/plan/plan-run.js')}
+    import { executeRun } from ${built('explore/run/run.js')}
+    import { raftKv } from ${built('scenarios/raft-kv.js')}
+
+    const properties = (settings) => [...raftKv.properties(settings), always('it looks', ${check})]
+    const scenario = { ...raftKv, properties }
+    const settings = { ...raftKv.defaults, operations: 30, durationMs: 2000 }
+    function run(ballast) {
+      executeRun(scenario, { ...planRun(scenario, 1, settings), ballast: new Array(ballast / 8) }, { recordFates: true })
+    }
+    // What V8 remembers of the first calls of a function is no matter here.
+    for (let warmUp = 0; warmUp < 20; warmUp++) run(0)
+    gc()
+    const before = process.memoryUsage().heapUsed
+    run(${BALLAST_BYTES})
+    gc({ type: 'minor' })
+    gc({ type: 'minor' })
+    console.log(process.memoryUsage().heapUsed - before)`
+  // A compiler at work holds on to what it has seen.
+  const flags = ['--expose-gc', '--no-opt', '--no-maglev', '--min-semi-space-size=64', '--input-type=module']
+  return Number(execFileSync(process.execPath, [...flags, '--eval', program], { encoding: 'utf8' })) / BALLAST_BYTES
+}
+
+describe('a run that is over', () => {
+  test('is gone with the next minor collection, so that a sweep does not copy every world to the old generation', () => {
+    expect(shareLeft('() => {}')).toBeLessThan(0.5)
+  })
+
+  test('stays where a property holds on to its view', () => {
+    expect(shareLeft('(view) => void (globalThis.kept = view)')).toBeGreaterThan(0.5)
+  })
+})
