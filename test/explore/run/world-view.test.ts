@@ -15,6 +15,13 @@ describe('the view of a world', () => {
     expect([one.view.nowMs, other.view.nowMs]).toEqual([25, 0])
   })
 
+  test('tells the time through whatever wraps it', () => {
+    const { world, view } = worldAndView()
+    const wrapped = [new Proxy(view, {}), Object.create(view) as WorldView]
+    world.run(25)
+    expect(wrapped.map(({ nowMs }) => nowMs)).toEqual([25, 25])
+  })
+
   test('may be spread, and its `node` called by itself', () => {
     const { world, view } = worldAndView()
     world.run(25)
