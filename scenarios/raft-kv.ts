@@ -217,6 +217,7 @@ function operationsOf(operations: readonly PlannedOperation[], client: number): 
 function lateOperations({ operations, clients }: Settings, index: number): readonly ClientOperation[] {
   return tabulate(LATE_OPERATIONS, (place) => ({
     id: operations + clients + index * LATE_OPERATIONS + place,
+    // Nobody reads it: with it these have the shape of planned operations, for which the client was compiled.
     client: clients + index,
     atMs: place * LATE_EVERY_MS,
     input: command(
