@@ -10,6 +10,7 @@ import { dhtBugs } from '../nodes/dht/bugs/index.ts'
 import { dhtClient, type DhtOperation, type Wish } from '../nodes/dht/client.ts'
 import type { DhtOptions } from '../nodes/dht/state/dht.ts'
 import { foundedDisks } from '../nodes/dht/membership/founding.ts'
+import { countedIsHeld } from '../nodes/dht/properties/acknowledged.ts'
 import { dhtInvariants } from '../nodes/dht/properties/invariants.ts'
 import { clientsServed, noGhosts, replicasEqual, ringsAgree, ringSettles } from '../nodes/dht/properties/liveness.ts'
 import { dhtMoments } from '../nodes/dht/properties/moments.ts'
@@ -188,6 +189,7 @@ export const dhtKv: Scenario = {
   },
   properties: ({ durationMs }) => [
     ...dhtInvariants,
+    countedIsHeld,
     seesWrites,
     readsAreTrue,
     nothingLost,

@@ -36,6 +36,11 @@ test('nodes of the table come and go as processes, and are looked into in the en
     'a ring that a node has come to is in force there',
     'a node has fetched what it says it has',
     'a copy is dropped only once its owners have it',
+    'a member says that it has left only once it holds nothing',
+    'a ring is settled only once every member has come to it',
+    'a deletion is forgotten only once nobody has what it deleted',
+    'a write is acknowledged only with a quorum in each ring in force',
+    'an owner holds what others count on',
   ])
 }, 90_000)
 

@@ -1,10 +1,12 @@
 import { always, type AlwaysProperty } from '../../../checks/property.ts'
 import { crc32 } from '../../../sim/encoding/checksum.ts'
 import { isFiled, type KeptValue } from '../state/kept-value.ts'
+import { writtenByQuorums } from './acknowledged.ts'
+import { forgottenByAll, settledByAll } from './agreed.ts'
 import { dhtState } from './dht-state.ts'
 import { ringStaysInForce, wordOutlivesCrash } from './kept-word.ts'
 import { eventsStay, sameOrder } from './membership-invariants.ts'
-import { droppedSafely, fetchedAll } from './migration.ts'
+import { droppedSafely, fetchedAll, leavesEmpty } from './migration.ts'
 import type { DhtState, StoredItem } from '../state/state.ts'
 
 /**
@@ -80,4 +82,8 @@ export const dhtInvariants: readonly AlwaysProperty[] = [
   ringStaysInForce,
   fetchedAll,
   droppedSafely,
+  leavesEmpty,
+  settledByAll,
+  forgottenByAll,
+  writtenByQuorums,
 ]

@@ -1,9 +1,10 @@
 import { always, type AlwaysProperty, type ClusterView, type NodeView } from '../../../checks/property.ts'
 import { ownersAt, type Position } from '../../ring/ring.ts'
-import { isEqual, isTombstone, merge } from '../../versions/siblings.ts'
-import { isOwn, siblingsAt } from '../state/contents.ts'
+import { isTombstone } from '../../versions/siblings.ts'
+import { isOwn } from '../state/contents.ts'
 import type { DhtState, StoredItem } from '../state/state.ts'
 import { dhtState } from './dht-state.ts'
+import { lacksAny, stateInView } from './held.ts'
 
 /**
  * A key gets to its new owners in three ways: they fetch it, it is handed over, and replicas compare what they hold. Each
@@ -86,6 +87,29 @@ export const droppedSafely: AlwaysProperty<Strays> = always(
   () => ({ byNode: new Map(), hasDeletionGone: false }),
 )
 
+/** Nobody fetches from a member that is gone, and the ring settles without what it still holds. */
+export const leavesEmpty: AlwaysProperty<Set<string>> = always(
+  'a member says that it has left only once it holds nothing',
+  (_view, leaving: Set<string>, changed) => {
+    const state = dhtState(changed)
+    if (state?.standing === 'leaving') {
+      leaving.add(changed.id)
+      return undefined
+    }
+    if (!leaving.delete(changed.id) || state?.standing !== 'removed' || changed.diskHarmed === true) return undefined
+    const { id } = state.identity
+    const hasSaidSo = state.history.events.some(
+      ({ type, author, member }) => type === 'REMOVE' && author === id && member.id === id,
+    )
+    const [held] = state.items.values()
+    // Others may give it up for dead at any time.
+    return hasSaidSo && held !== undefined
+      ? `${changed.id} says that it has left, and still holds ${held.key}`
+      : undefined
+  },
+  () => new Set(),
+)
+
 function straysOf({ strays, items }: DhtState): ReadonlyMap<Position, StoredItem> {
   const copies = new Map<Position, StoredItem>()
   for (const position of strays.keys()) copies.set(position, items.get(position)!)
@@ -100,14 +124,13 @@ function ownerWithout(view: ClusterView, state: DhtState, position: Position, it
   })
 }
 
-/** The state of another node that is up and knows the same events. One that knows more may have passed a key on. */
+/** The state of another node that knows the same events. */
 function inViewOf(state: DhtState, node: NodeView): DhtState | undefined {
-  const other = dhtState(node)
-  return other !== state && other?.history.view === state.history.view && node.diskHarmed !== true ? other : undefined
+  const other = stateInView(node, state.history.view)
+  return other === state ? undefined : other
 }
 
 /** What is lost is owed to nobody. */
 function lacks(state: DhtState, position: Position, { siblings, isLost }: StoredItem): boolean {
-  const known = siblingsAt(state, position)
-  return !isLost && !isEqual(merge(known, siblings), known)
+  return !isLost && lacksAny(state, position, siblings)
 }

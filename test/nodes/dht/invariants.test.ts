@@ -1,9 +1,12 @@
 import { describe, expect, test } from 'vitest'
+import { presentRing } from '../../../nodes/dht/membership/settle.ts'
+import { leavesEmpty } from '../../../nodes/dht/properties/migration.ts'
+import { NOTHING } from '../../../nodes/versions/siblings.ts'
 import type { DhtMessage } from '../../../nodes/dht/messages/messages.ts'
 import { byLogicalClock, historyOf } from '../../../nodes/dht/state/history.ts'
 import type { DhtState } from '../../../nodes/dht/state/state.ts'
 import { dhtKv } from '../../../scenarios/dht-kv.ts'
-import { firstViolation, mishearing, misremembering } from '../support/altered.ts'
+import { firstViolation, mishearing, misjudging, misremembering } from '../support/altered.ts'
 
 function forgetEvents(state: DhtState, isForgotten: (author: string) => boolean): void {
   if (state.generation === 1) return
@@ -42,4 +45,52 @@ describe('a node that breaks its word in a crash is named as it starts', { timeo
   ])('%s', (words, change) => {
     expect(firstViolation(dhtKv, misremembering(change))?.summary).toContain(words)
   })
+})
+
+describe('a node that counts on what is not so is named at once', { timeout: 60_000 }, () => {
+  test('as it takes a write for kept that a replica has only answered', () => {
+    const keepingNothing = mishearing((message: DhtMessage) =>
+      message.type === 'Store' ? { ...message, item: { ...message.item, siblings: NOTHING } } : message,
+    )
+    expect(firstViolation(dhtKv, keepingNothing)?.property).toBe('an owner holds what others count on')
+  })
+
+  test('as it takes a ring for settled without a word of the others', () => {
+    const settlingAlone = misjudging((state: DhtState) => {
+      if (state.standing === 'member') state.inForce = [presentRing(state)]
+    })
+    expect(firstViolation(dhtKv, settlingAlone)?.property).toBe(
+      'a ring is settled only once every member has come to it',
+    )
+  })
+
+  test('as it forgets a deletion that a member has missed', () => {
+    const askingNobody = misjudging((state: DhtState) => {
+      for (const [position, deletion] of state.deletions)
+        state.deletions.set(position, {
+          ...deletion,
+          sinceMs: -Infinity,
+          agreed: new Set(state.history.members.keys()),
+        })
+    })
+    expect(firstViolation(dhtKv, askingNobody, 100)?.property).toBe(
+      'a deletion is forgotten only once nobody has what it deleted',
+    )
+  })
+})
+
+test('a member that says too early that it has left is named, though it hands all over afterwards', () => {
+  const leaving = leavesEmpty.memory()
+  const member = { id: 'a', uri: 'n1' }
+  const look = (standing: string, keys: readonly string[]) => {
+    const history = { events: standing === 'removed' ? [{ type: 'REMOVE', author: 'a', member }] : [] }
+    const state = { standing, history, identity: member, items: new Map(keys.map((key) => [key, { key }])) }
+    const changed = { id: 'n1', role: 'server', up: true, incarnation: 1, state }
+    return leavesEmpty.check({ nowMs: 0, nodes: [changed], node: () => changed }, leaving, changed)
+  }
+  expect([look('leaving', ['x']), look('removed', [])]).toEqual([undefined, undefined])
+  expect([look('leaving', ['x']), look('removed', ['x'])]).toEqual([
+    undefined,
+    'n1 says that it has left, and still holds x',
+  ])
 })

@@ -29,6 +29,17 @@ export function misremembering<State>(change: (state: State) => void): Alteratio
   })
 }
 
+/** A server whose state is changed before each of its timers. */
+export function misjudging<State>(change: (state: State) => void): Alteration {
+  return (machine) => ({
+    ...machine,
+    onTimer: (state, ctx, timer) => {
+      change(state as State)
+      machine.onTimer?.(state, ctx, timer)
+    },
+  })
+}
+
 /** What is reported first in the first seeds, where all servers are altered so. */
 export function firstViolation(scenario: Scenario, alter: Alteration, seeds = 10): Violation | undefined {
   const altered: Scenario = {

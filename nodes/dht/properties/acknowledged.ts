@@ -1,0 +1,125 @@
+import { always, type AlwaysProperty, type ClusterView, type NodeView } from '../../../checks/property.ts'
+import { ownersAt, type Position, type Ring } from '../../ring/ring.ts'
+import { isOwn } from '../state/contents.ts'
+import type { KeptSiblings } from '../state/kept-value.ts'
+import type { DhtState, WriteOperation } from '../state/state.ts'
+import { dhtState } from './dht-state.ts'
+import { lacksAny, stateInView } from './held.ts'
+
+/**
+ * What an acknowledgement promises. With one copy too few a write is lost only where the others fail as well, and is missed
+ * only by a read that asks just those who lack it. Here the missing copy shows by itself.
+ */
+
+/** Asked of the writes that were open before this event: the answer that completes one may also end it. */
+export const writtenByQuorums: AlwaysProperty<Map<string, readonly WriteOperation[]>> = always(
+  'a write is acknowledged only with a quorum in each ring in force',
+  (_view, open: Map<string, readonly WriteOperation[]>, changed) => {
+    const state = dhtState(changed)
+    const before = open.get(changed.id) ?? []
+    open.set(changed.id, state === undefined ? [] : writesOf(state).filter(({ isAnswered }) => !isAnswered))
+    if (state === undefined) return undefined
+    for (const write of before) {
+      if (!write.isAnswered) continue
+      const rings = [...state.inForce, state.history].map(({ ring }) => ring)
+      if (!rings.every((ring) => hasQuorum(state, write, ring)))
+        return `${changed.id} has acknowledged a write of ${write.key} that too few keep in a ring that is in force`
+    }
+    return undefined
+  },
+  () => new Map(),
+)
+
+function writesOf({ operations }: DhtState): readonly WriteOperation[] {
+  const writes: WriteOperation[] = []
+  for (const operation of operations.values()) if (operation.kind === 'write') writes.push(operation)
+  return writes
+}
+
+/** The least that the options promise, not counted by the node's own code. */
+function hasQuorum({ quorums }: DhtState, { position, kept }: WriteOperation, ring: Ring): boolean {
+  const owners = ownersAt(ring, position, quorums.replicas)
+  const needed = Math.min(quorums.writeQuorum, owners.length)
+  return kept.size >= needed && owners.filter((id) => kept.has(id)).length >= Math.min(quorums.ownWrites, needed)
+}
+
+/** A node counts on others to hold this of a key: for a write, or for a copy that it hands over. */
+interface Count {
+  readonly by: string
+  readonly view: string
+  readonly key: string
+  readonly position: Position
+  readonly siblings: KeptSiblings
+  /** The node's own set, which grows as they answer. */
+  readonly holders: ReadonlySet<string>
+}
+
+interface Counts {
+  /** What each node counted on before its next event. */
+  readonly open: Map<string, readonly Count[]>
+  /** By the id of a member: the last that it was counted on for, of each key. */
+  readonly owed: Map<string, Map<Position, Count>>
+  readonly incarnations: Map<string, number>
+  /** Keys whose deletion may be forgotten, and all before it. */
+  readonly collected: Set<Position>
+}
+
+/**
+ * An owner holds what it is counted on for: at once, and after a crash. Only for nodes without a group commit, where a write
+ * tells the others all that its operation has.
+ */
+export const countedIsHeld: AlwaysProperty<Counts> = always(
+  'an owner holds what others count on',
+  (view, counts: Counts, changed) => {
+    const state = dhtState(changed)
+    const before = counts.open.get(changed.id) ?? []
+    counts.open.set(changed.id, state === undefined ? [] : countsOf(changed.id, state))
+    if (state === undefined) return undefined
+    for (const [position, { agreed }] of state.deletions) if (agreed.size > 0) counts.collected.add(position)
+    if (counts.incarnations.get(changed.id) === changed.incarnation) return newlyOwed(view, counts, before, state)
+    counts.incarnations.set(changed.id, changed.incarnation)
+    const owed = [...(counts.owed.get(state.identity.id)?.values() ?? [])]
+    const lost = owed.find((count) => lacks(changed, counts, count))
+    return lost === undefined ? undefined : `${changed.id} has forgotten of ${lost.key} what ${lost.by} counted on`
+  },
+  () => ({ open: new Map(), owed: new Map(), incarnations: new Map(), collected: new Set() }),
+)
+
+function countsOf(by: string, state: DhtState): readonly Count[] {
+  const counts: Count[] = []
+  for (const { view, key, position, siblings, kept } of writesOf(state))
+    counts.push({ by, view, key, position, siblings, holders: kept })
+  for (const [position, holders] of state.strays) {
+    const { key, siblings } = state.items.get(position)!
+    counts.push({ by, view: state.history.view, key, position, siblings, holders })
+  }
+  return counts
+}
+
+function newlyOwed(view: ClusterView, counts: Counts, open: readonly Count[], state: DhtState): string | undefined {
+  for (const count of open) {
+    for (const id of count.holders) {
+      if (id === state.identity.id || !owe(counts, id, count)) continue
+      const holder = view.nodes.find((node) => dhtState(node)?.identity.id === id)
+      if (holder !== undefined && lacks(holder, counts, count))
+        return `${count.by} counts on ${holder.id} for what that one lacks of ${count.key}`
+    }
+  }
+  return undefined
+}
+
+/** False where it was noted before. */
+function owe({ owed }: Counts, id: string, count: Count): boolean {
+  const own = owed.get(id) ?? new Map<Position, Count>()
+  const last = own.get(count.position)
+  if (last?.siblings === count.siblings && last.view === count.view) return false
+  owed.set(id, own.set(count.position, count))
+  return true
+}
+
+/** A stand-in may have handed it over by now. */
+function lacks(node: NodeView, { collected }: Counts, { view, position, siblings }: Count): boolean {
+  const state = stateInView(node, view)
+  if (state === undefined || collected.has(position)) return false
+  return isOwn(state, position) && lacksAny(state, position, siblings)
+}
