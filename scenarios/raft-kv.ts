@@ -20,7 +20,13 @@ import { CLUSTER_ACTIONS, type ClusterChange, isClusterChange } from '../nodes/r
 import { type ClientOperation, raftClient } from '../nodes/raft/clients/client.ts'
 import { raftOperator } from '../nodes/raft/clients/operator.ts'
 import { raftInvariants } from '../nodes/raft/properties/invariants.ts'
-import { clientsServed, followersCatchUp, leaderCommits, leaderKnown } from '../nodes/raft/properties/liveness.ts'
+import {
+  clientsServed,
+  followersCatchUp,
+  joiningEnds,
+  leaderCommits,
+  leaderKnown,
+} from '../nodes/raft/properties/liveness.ts'
 import { formatServer } from '../nodes/raft/storage/persistence.ts'
 import { raftProtocol } from '../nodes/raft/messages/protocol.ts'
 import { raftSchemas } from '../nodes/raft/messages/schemas.ts'
@@ -263,6 +269,7 @@ export const raftKv: Scenario = {
     leaderKnown,
     leaderCommits,
     followersCatchUp,
+    joiningEnds,
     clientsServed(durationMs * CALM_AT, dictionary),
     ...raftSightings,
   ],

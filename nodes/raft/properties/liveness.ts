@@ -72,6 +72,19 @@ export const followersCatchUp: EventuallyProperty<Map<string, number>> = eventua
 /** A follower that has answered none of so many rounds is out of touch. */
 const ROUNDS_IN_TOUCH = 5
 
+/** While it waits for one that never answers, a leader refuses every other change of the cluster (dissertation, 4.2.1). */
+export const joiningEnds: EventuallyProperty = eventually(
+  'a new server is added or given up',
+  (view) => {
+    for (const node of view.nodes) {
+      const awaited = serverState(node)?.leadership?.joining?.progress.id
+      if (awaited !== undefined) return `${node.id} still waits for ${awaited} to catch up`
+    }
+    return undefined
+  },
+  { atEnd: true },
+)
+
 /** How long an election may take once all is well, and how long a request is given then. */
 const GRACE_MS = 1_500
 

@@ -1,7 +1,9 @@
 import { describe, expect, test } from 'vitest'
 import type { ClusterView, NodeView } from '../../../../checks/property.ts'
 import { followersCatchUp } from '../../../../nodes/raft/properties/liveness.ts'
-import { emptyState } from '../../../../nodes/raft/state/state.ts'
+import { emptyState, type RaftState } from '../../../../nodes/raft/state/state.ts'
+import { raftKv } from '../../../../scenarios/raft-kv.ts'
+import { firstViolation, misjudging } from '../../support/altered.ts'
 
 /** A leader and a follower that answers it, as they are at one moment. */
 function moment(committed: { readonly leader: number; readonly follower: number }): ClusterView {
@@ -38,4 +40,11 @@ describe('followers catch up', () => {
       'n2 has come to entry 9 of 10 that are committed',
     )
   })
+})
+
+test('a leader that waits for ever for a new server is found, though clients are served', { timeout: 60_000 }, () => {
+  const neverGivingUp = misjudging(({ leadership }: RaftState) => {
+    if (leadership?.joining) leadership.joining.checkedRound = -1
+  })
+  expect(firstViolation(raftKv, neverGivingUp, 500)?.property).toBe('a new server is added or given up')
 })
