@@ -29,7 +29,6 @@ export interface FaultHost {
     crash(node: SimulatedNode, power: boolean, reason: string, fault: number | undefined): boolean
     startIn(node: SimulatedNode, afterMs: Millis, request: StartRequest): void
     restartLater(node: SimulatedNode, cause: number, how: RestartPolicy): void
-    resume(node: SimulatedNode): void
   }
   find(id: NodeId): SimulatedNode | undefined
   spawn(spec: NodeSpec): SimulatedNode
@@ -228,7 +227,7 @@ export class FaultDriver {
         this.crashInRecovery(fault, node)
         break
       case 'pause':
-        this.pause(node, on)
+        this.pause(fault, node, on)
         break
       case 'slow-process':
         node.slowByUs = Math.max(0, node.slowByUs + sign * Math.round(fault.byMs * 1000))
@@ -313,11 +312,11 @@ export class FaultDriver {
     this.host.processes.crash(node, fault.power, fault.power ? 'power loss' : 'killed', fault.id)
   }
 
-  private pause(node: SimulatedNode, on: boolean): void {
+  private pause(fault: Of<'pause'>, node: SimulatedNode, on: boolean): void {
     node.paused = this.ruling('pause', node) !== undefined
     this.host.streams.linksChanged()
     if (on) this.host.count('pause')
-    else this.host.queue.pushResume(this.host.nowUs, node)
+    else this.host.queue.pushResume(this.host.nowUs, node, fault.timersLast === true)
   }
 
   private cut(fault: Cut): void {

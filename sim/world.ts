@@ -163,7 +163,7 @@ export class World implements ContextHost {
         this.faultDriver.calmDown()
         break
       case EventKind.resume:
-        this.processes.resume(node!)
+        this.processes.resume(node!, body as boolean)
         break
       case EventKind.connection:
       case EventKind.fileSynced:

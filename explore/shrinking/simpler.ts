@@ -4,6 +4,7 @@ import type { Fault } from '../../sim/faults/faults.ts'
 export function* simplerFaults(fault: Fault): Generator<Fault> {
   if ('upgrade' in fault && fault.upgrade === true) yield without(fault, 'upgrade')
   if ('disk' in fault && fault.disk !== undefined) yield without(fault, 'disk')
+  if (fault.kind === 'pause' && fault.timersLast === true) yield without(fault, 'timersLast')
   if (fault.kind === 'crash-in-recovery')
     yield {
       id: fault.id,
@@ -45,6 +46,6 @@ function* fewerMembers(fault: Extract<Fault, { readonly kind: 'partition' }>): G
   }
 }
 
-function without(fault: Fault, field: 'upgrade' | 'disk'): Fault {
+function without(fault: Fault, field: 'upgrade' | 'disk' | 'timersLast'): Fault {
   return Object.fromEntries(Object.entries(fault).filter(([name]) => name !== field)) as unknown as Fault
 }

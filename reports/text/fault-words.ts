@@ -4,7 +4,7 @@ import { duration, percent, plural, significant } from './words.ts'
 /** One sentence for each kind of fault, without its time of beginning: `power loss of n3, back after 210 ms`. */
 export function faultWords(fault: Fault, arrow = '->'): string {
   const sentence = SENTENCES[fault.kind] as (fault: Fault, arrow: string) => string
-  const words = sentence(fault, arrow) + lasting(fault)
+  const words = sentence(fault, arrow) + lasting(fault) + waking(fault)
   if (fault.when === undefined) return words
   const { note, occurrence } = fault.when
   const which = occurrence === undefined ? `the last note "${note}"` : `note ${occurrence} of "${note}"`
@@ -68,6 +68,10 @@ const SENTENCES: { readonly [Kind in FaultKind]: (fault: Of<Kind>, arrow: string
 function lasting(fault: Fault): string {
   const length = 'forMs' in fault && Number.isFinite(fault.forMs) ? ` for ${duration(fault.forMs)}` : ''
   return fault.forGood === true ? ', for good' : length
+}
+
+function waking(fault: Fault): string {
+  return fault.kind === 'pause' && fault.timersLast === true ? ', then messages before timers' : ''
 }
 
 function links({ from, to }: Links, arrow: string): string {

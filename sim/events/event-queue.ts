@@ -109,8 +109,8 @@ export class EventQueue {
   }
 
   /** A node that was paused goes on. */
-  pushResume(atUs: number, { index }: Incarnation): void {
-    this.push(atUs, EventKind.resume, index, 0, 0, 0, 0, undefined)
+  pushResume(atUs: number, { index }: Incarnation, timersLast: boolean): void {
+    this.push(atUs, EventKind.resume, index, 0, 0, 0, 0, timersLast)
   }
 
   pushFault(atUs: number, fault: Fault): void {

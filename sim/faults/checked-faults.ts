@@ -47,7 +47,7 @@ const SHAPES: { readonly [Kind in FaultKind]: Shape } = {
   'crash-in-output': { required: { node: aText }, optional: { power: aFlag, writing: aFlag, ...restartPolicy } },
   'crash-in-recovery': { required: { node: aText, times: aCount }, optional: { power: aFlag, ...restartPolicy } },
   // Without an end of their own these would never begin: the one that began last rules as long as it lasts.
-  pause: { required: { node: aText, forMs: aTime } },
+  pause: { required: { node: aText, forMs: aTime }, optional: { timersLast: aFlag } },
   'slow-process': { required: { node: aText, byMs: aTime }, optional: { forMs: aTime } },
   spawn: { required: { index: aCount } },
   members: { required: { index: aCount, change: oneOf(['add', 'remove', 'replace', 'transfer']), node: aText } },

@@ -83,7 +83,12 @@ export type ProcessFault =
       readonly power: boolean
       readonly times: number
     } & Restart)
-  | ({ readonly kind: 'pause'; readonly node: NodeId } & Lasting)
+  | ({
+      readonly kind: 'pause'
+      readonly node: NodeId
+      /** It reads what has come before it notices that timers are overdue, as an event loop that was stopped before its poll. */
+      readonly timersLast?: boolean
+    } & Lasting)
   /** Each event takes this much longer to be handled. */
   | ({ readonly kind: 'slow-process'; readonly node: NodeId; readonly byMs: Millis } & Lasting)
   /** A node that was not there before; the scenario says what it is. */

@@ -193,14 +193,16 @@ export class Processes {
     this.host.observe?.(node)
   }
 
-  /** Event of kind `resume`: what came during the pause is handled now, in order. */
-  resume(node: SimulatedNode): void {
+  /** Event of kind `resume`: what came during the pause is handled now, in order, or with the timers behind all else. */
+  resume(node: SimulatedNode, timersLast: boolean): void {
     if (node.paused) return
     const { held } = node
     node.held = []
     // What it catches up with is no sign that time stands still.
     this.host.eventsNow -= held.length
-    for (const event of held) this.host.queue.pushAt(this.host.nowUs, event)
+    const isLast = ({ kind }: QueuedEvent): boolean => timersLast && kind === EventKind.timer
+    for (const event of [...held.filter((one) => !isLast(one)), ...held.filter(isLast)])
+      this.host.queue.pushAt(this.host.nowUs, event)
   }
 
   /** True where a paused node keeps the event for later, or a slow one has not come to it yet. */

@@ -86,6 +86,12 @@ describe('the words for a fault', () => {
     expect(FAULT_KINDS.filter((kind) => !(kind in SENTENCES))).toEqual([])
   })
 
+  test('say how a process wakes, where it is not in order', () => {
+    expect(faultWords({ id: 1, kind: 'pause', node: 'n3', atMs: 0, forMs: 300, timersLast: true })).toBe(
+      'pause of n3 for 300 ms, then messages before timers',
+    )
+  })
+
   test('say where the calm does not heal it', () => {
     expect(faultWords({ id: 1, kind: 'pause', node: 'n3', atMs: 0, forMs: 300, forGood: true })).toBe(
       'pause of n3, for good',

@@ -98,6 +98,17 @@ describe('a process that stands still', () => {
     expect(heard(world, 'n1').map(at)).toEqual(Array.from({ length: 24 }, (_, index) => index + 1))
   })
 
+  test.each([
+    [false, ['timer say', 'datagram 1 from n2', 'datagram 2 from n2']],
+    [true, ['datagram 1 from n2', 'datagram 2 from n2', 'timer say']],
+  ])('with timersLast %s, an overdue timer and later messages come as %j', (timersLast, order) => {
+    const world = worldOf([node('n1', { start: (ctx) => ctx.setTimer('say', 1) }), chatter])
+    world.run(0.5)
+    world.inject({ kind: 'pause', node: 'n1', forMs: 3, timersLast })
+    world.run(3.75)
+    expect(heard(world, 'n1')).toEqual(order)
+  })
+
   test('stands still until the last of several pauses is over', () => {
     const world = worldOf([node('n1'), chatter])
     world.run(2.5)
