@@ -1,4 +1,5 @@
 import type { Fault } from '../../sim/faults/faults.ts'
+import { extended } from '../../sim/machine/records.ts'
 import { independentStream } from '../../sim/random/random.ts'
 import type { Millis, Random } from '../../sim/machine/machine.ts'
 import { type PlanSubject, toMicros, type Unnumbered } from '../faults/draft.ts'
@@ -37,7 +38,14 @@ function drawOthers(seed: number, subject: PlanSubject, chosen: Strategy): reado
   const drawn = chosen.faults(independentStream(seed, 'faults'), subject)
   const lasting =
     chosen.keepsTime === true ? drawn : stretched(drawn, subject.calmAtMs, independentStream(seed, 'outages'))
-  return onTheMenu(lasting, subject)
+  return wakingEitherWay(onTheMenu(lasting, subject), independentStream(seed, 'wakings'))
+}
+
+/** Who counts on a timer to tell it that its time is over is wrong only where a message is handled first. */
+function wakingEitherWay(entries: readonly Unnumbered[], random: Random): readonly Unnumbered[] {
+  return entries.map((entry) =>
+    entry.kind === 'pause' && random.chance(0.5) ? extended(entry, { timersLast: true }) : entry,
+  )
 }
 
 /** An outage as it is drawn lasts at most so long, and in a long storm may last up to this share of it. */

@@ -18,6 +18,8 @@ export interface Pair {
 }
 
 const BACK_AFTER_MS = [2, 10, 60] as const
+/** Time for a message and its answer. */
+const UNDER_WAY_MS = 30
 
 export const PAIRS: readonly Pair[] = [
   { needs: ['clog'], faults: heldApart },
@@ -50,10 +52,17 @@ function cutOffWithSlowClock(episode: Episode): readonly Unnumbered[] {
   return [cut(episode, []), { kind: 'clock-drift', node, rate: 0.5, atMs, forMs }]
 }
 
-/** It wakes, not knowing that it slept, and nobody can tell it. */
+/**
+ * It falls asleep with all in order, as the answers under way still reach it. Mostly it sleeps until another has taken
+ * over. It wakes to the requests of clients, not knowing that it slept, and nobody can tell it.
+ */
 function cutOffAsleep(episode: Episode): readonly Unnumbered[] {
   const { random, node, atMs, forMs } = episode
-  return [cut(episode, []), { kind: 'pause', node, atMs, forMs: toMicros(forMs * (0.4 + 0.4 * random.float())) }]
+  const asleepMs = toMicros(forMs * (0.6 + 1.4 * random.float()))
+  return [
+    cut({ ...episode, atMs: toMicros(atMs + UNDER_WAY_MS), forMs: toMicros(asleepMs + 0.4 * forMs) }, []),
+    { kind: 'pause', node, atMs, forMs: asleepMs, timersLast: true },
+  ]
 }
 
 /** A minority goes its own way with some of the clients. */

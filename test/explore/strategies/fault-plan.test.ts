@@ -33,6 +33,11 @@ function cutAt(plan: readonly Fault[], atMs: number): boolean {
 }
 
 describe('a drawn plan', () => {
+  test('lets about half of its paused nodes wake to messages before timers', () => {
+    const pauses = [...plans.values()].flat().filter((fault) => fault.kind === 'pause')
+    expect(pauses.filter(({ timersLast }) => timersLast === true).length / pauses.length).toBeCloseTo(0.5, 1)
+  })
+
   test('is the same for the same seed, and different for another', () => {
     expect(drawSwarm(42, subject)).toEqual(plans.get(42))
     expect(new Set([...plans.values()].map((plan) => JSON.stringify(plan))).size).toBeGreaterThan(2800)

@@ -50,6 +50,20 @@ describe('the strategy of pairs', () => {
     expect(runs).toBeGreaterThan(5)
   })
 
+  test('cuts a server off only once it sleeps, and until it has woken to its clients', () => {
+    const runs = runsWith(
+      (pause, cut) =>
+        pause.kind === 'pause' &&
+        pause.timersLast === true &&
+        cut.kind === 'partition' &&
+        `${cut.groups[0]}` === pause.node &&
+        cut.atMs > pause.atMs &&
+        cut.atMs < pause.atMs + 50 &&
+        cut.atMs + cut.forMs > pause.atMs + pause.forMs,
+    )
+    expect(runs).toBeGreaterThan(5)
+  })
+
   test('stays within what the system claims to survive', () => {
     expect(plans.filter((plan) => !isSurvivable(raftKv, plan))).toEqual([])
   })
