@@ -54,7 +54,7 @@ describe('that clients are served in the calm', { timeout: 60_000 }, () => {
   })
 
   test('is violated by a leader of Raft that hears nobody and goes on, which only clients notice', () => {
-    const plan = planRun(raftKv, 24, { ...raftKv.defaults, bug: 'R24' }, { strategy: 'default' })
+    const plan = planRun(raftKv, 27, { ...raftKv.defaults, bug: 'R24' }, { strategy: 'default' })
     expect(executeRun(raftKv, plan).violations.map(({ property }) => property)).toEqual([SERVED])
   })
 
