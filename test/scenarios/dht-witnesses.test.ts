@@ -8,7 +8,7 @@ import { dhtKv } from '../../scenarios/dht-kv.ts'
  * right machine breaks nothing. Step by step the bugs are told in test/nodes/dht/transcripts.
  */
 const WITNESSES = [
-  ['D01', 14, 'an answer holds every acknowledged write'],
+  ['D01', 14, 'a write is acknowledged only with a quorum in each ring in force'],
   ['D04', 357, 'a node forgets no membership event'],
   ['D05', 193, 'the same events are applied in the same order'],
   ['D06', 4, 'a node has fetched what it says it has'],
@@ -34,6 +34,7 @@ describe('planted bugs of the table', () => {
   }
 
   test.each([
+    ['D01', 14, 'an answer holds every acknowledged write'],
     ['D06', 4, 'all replicas are equal'],
     ['as-published-migration', 40, 'an answer holds every acknowledged write'],
   ])('%s, which an invariant names first, does harm where the run goes on', (bug, seed, property) => {

@@ -13,7 +13,8 @@ export const literatureBugs: readonly DhtBug[] = [
   {
     id: 'D01',
     about: 'the ring is switched at once when a member joins, and new owners answer before they have the keys',
-    violates: 'an answer holds every acknowledged write',
+    violates:
+      'a write is acknowledged only with a quorum in each ring in force; an answer holds every acknowledged write',
     rarity: 'common',
     rules: { ringsToAsk: (state) => [presentRing(state)] },
   },

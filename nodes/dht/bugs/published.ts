@@ -22,7 +22,8 @@ export const publishedHoles: readonly DhtBug[] = [
     id: 'as-published-migration',
     about:
       'whoever is asked answers by the ring as it sees it: a write lands where the key has just been moved away from',
-    violates: 'a node has fetched what it says it has; an answer holds every acknowledged write',
+    violates:
+      'a write is acknowledged only with a quorum in each ring in force; a node has fetched what it says it has; an answer holds every acknowledged write',
     rarity: 'common',
     rules: { ringsToAsk: (state) => [presentRing(state)], isSameView: () => true },
   },
@@ -30,7 +31,8 @@ export const publishedHoles: readonly DhtBug[] = [
     id: 'as-published-missing',
     about:
       'whoever a key has come to answers for it at once, also before it has it: there is no such key; with one copy',
-    violates: 'an answer holds every acknowledged write',
+    violates:
+      'a write is acknowledged only with a quorum in each ring in force; an answer holds every acknowledged write',
     rarity: 'common',
     rules: { ringsToAsk: (state) => [presentRing(state)] },
     options: ONE_COPY,
