@@ -97,18 +97,19 @@ export const leavesEmpty: AlwaysProperty<Set<string>> = always(
       return undefined
     }
     if (!leaving.delete(changed.id) || state?.standing !== 'removed' || changed.diskHarmed === true) return undefined
-    const { id } = state.identity
-    const hasSaidSo = state.history.events.some(
-      ({ type, author, member }) => type === 'REMOVE' && author === id && member.id === id,
-    )
     const [held] = state.items.values()
-    // Others may give it up for dead at any time.
-    return hasSaidSo && held !== undefined
+    return hasSaidSo(state) && held !== undefined
       ? `${changed.id} says that it has left, and still holds ${held.key}`
       : undefined
   },
   () => new Set(),
 )
+
+/** Others may give it up for dead at any time; and it may have left once before, and come back. */
+function hasSaidSo({ history, identity: { id } }: DhtState): boolean {
+  const ofItself = history.events.filter(({ author, member }) => author === id && member.id === id)
+  return ofItself.pop()?.type === 'REMOVE'
+}
 
 function straysOf({ strays, items }: DhtState): ReadonlyMap<Position, StoredItem> {
   const copies = new Map<Position, StoredItem>()
