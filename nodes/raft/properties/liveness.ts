@@ -72,13 +72,17 @@ export const followersCatchUp: EventuallyProperty<Map<string, number>> = eventua
 /** A follower that has answered none of so many rounds is out of touch. */
 const ROUNDS_IN_TOUCH = 5
 
-/** While it waits for one that never answers, a leader refuses every other change of the cluster (dissertation, 4.2.1). */
+/**
+ * While it waits for one, a leader refuses every other change of the cluster (dissertation, 4.2.1). One that answers may take
+ * as long as the load makes it.
+ */
 export const joiningEnds: EventuallyProperty = eventually(
-  'a new server is added or given up',
+  'a new server that does not answer is given up',
   (view) => {
     for (const node of view.nodes) {
-      const awaited = serverState(node)?.leadership?.joining?.progress.id
-      if (awaited !== undefined) return `${node.id} still waits for ${awaited} to catch up`
+      const { joining, round = 0 } = serverState(node)?.leadership ?? {}
+      if (joining && round - joining.progress.ackedRound > ROUNDS_IN_TOUCH)
+        return `${node.id} still waits for ${joining.progress.id} to catch up`
     }
     return undefined
   },

@@ -46,5 +46,5 @@ test('a leader that waits for ever for a new server is found, though clients are
   const neverGivingUp = misjudging(({ leadership }: RaftState) => {
     if (leadership?.joining) leadership.joining.checkedRound = -1
   })
-  expect(firstViolation(raftKv, neverGivingUp, 500)?.property).toBe('a new server is added or given up')
+  expect(firstViolation(raftKv, neverGivingUp, 500)?.property).toBe('a new server that does not answer is given up')
 })
