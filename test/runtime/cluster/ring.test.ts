@@ -36,8 +36,9 @@ describe('petrel up dht-kv', { timeout: 120_000 }, () => {
       const status = async (): Promise<number> =>
         (await fetchOnce(url(place), { method: 'POST', body: JSON.stringify(body) }).catch(() => ({ status: 503 })))
           .status
-      await expect.poll(status, { timeout: 20_000 }).not.toBe(503)
-      expect(await status()).toBe(200)
+      let last = 503
+      await expect.poll(async () => (last = await status()), { timeout: 20_000 }).not.toBe(503)
+      expect(last).toBe(200)
     }
     const events = async (): Promise<readonly Shown[]> =>
       (await (await fetchOnce(`${url(0)}/events`)).json()) as readonly Shown[]
