@@ -3,7 +3,7 @@ import { followsModel } from '../../node-model.ts'
 import { ownersAt, type Position } from '../../ring/ring.ts'
 import { valuesOf } from '../../versions/siblings.ts'
 import { type FileVersion, isFileKey, isLater, latestOf } from '../files/version.ts'
-import { wasSkipped } from '../search/catch-up.ts'
+import { hasHandedOver, wasSkipped } from '../search/catch-up.ts'
 import type { SearchNodeState } from '../state/state.ts'
 import { searchState } from './search-state.ts'
 
@@ -23,9 +23,8 @@ export const catchesUpFirst: AlwaysProperty = followsModel('a restarted node cat
     if (missed.size === 0 || state.catchUp?.isDone === false) return undefined
     restart.missed = new Map()
     if (restart.circumstances !== circumstancesOf(state, view)) return undefined
-    // The node marks its answers for skipped arcs as incomplete.
     const stale = [...missed].find(
-      ([position, version]) => isBehind(state, position, version) && !wasSkipped(state, position),
+      ([position, version]) => isBehind(state, position, version) && !answersAsIncomplete(state, position),
     )
     return stale && `${id} answers searches without revision ${stale[1].revision} of ${stale[1].path}`
   },
@@ -38,6 +37,12 @@ export const catchUpEnds: EventuallyProperty = eventually('every node that reach
   })
   return waiting && `${waiting.id} is still catching up`
 })
+
+function answersAsIncomplete(state: SearchNodeState, position: Position): boolean {
+  // A prefix sorts just before the position, so this is a minimal arc around it.
+  const arcs = [[position.slice(0, -1), position]] as const
+  return wasSkipped(state, arcs) || hasHandedOver(state, arcs)
+}
 
 /** A ring change moves files, and a replica that restarts may lose writes that it had not synced. */
 function circumstancesOf(state: SearchNodeState, view: ClusterView): string {

@@ -3,7 +3,7 @@ import type { Offer, Pulled } from '../../dht/messages/messages.ts'
 import type { Member } from '../../dht/messages/member.ts'
 import type { Arc } from '../messages/messages.ts'
 import type { CatchUpSource, SearchNodeState } from '../state/state.ts'
-import { isSettled } from '../../dht/membership/settle.ts'
+import { isEveryoneAt, isSettled } from '../../dht/membership/settle.ts'
 import { ownersAt, type Position } from '../../ring/ring.ts'
 import { positionOf } from '../../dht/state/items.ts'
 import { isDoubtful } from '../../dht/membership/doubt.ts'
@@ -19,20 +19,27 @@ import { coverOf } from './choose-members.ts'
 
 export function isUpToDate(node: SearchNode, arcs: readonly Arc[]): boolean {
   const { catchUp } = node.state
-  return catchUp === undefined || (catchUp.isDone && !wasAway(node) && !skippedAny(node, arcs)) || areEnough(node, [])
+  if (catchUp === undefined) return true
+  return (catchUp.isDone && !wasAway(node) && !wasSkipped(node.state, arcs)) || areEnough(node, [])
 }
 
 /** Replicas offer only what a node stores in the newest ring, so it cannot answer for an arc that it is handing over. */
-export function wasSkipped({ catchUp, storage }: SearchNodeState, position: Position): boolean {
-  const { history, quorums, identity } = storage
-  return (
-    catchUp?.endedDuringChange === true && !ownersAt(history.ring, position, quorums.replicas).includes(identity.id)
-  )
+export function wasSkipped(state: SearchNodeState, arcs: readonly Arc[]): boolean {
+  return state.catchUp?.endedDuringChange === true && !ownsAll(state, arcs)
 }
 
-function skippedAny({ state, dht }: SearchNode, arcs: readonly Arc[]): boolean {
-  if (state.catchUp!.endedDuringChange !== true) return false
-  return sectionsOf(dht).some(({ arc: [, end] }) => arcs.some((arc) => isWithin(end, arc)) && wasSkipped(state, end))
+/** A delayed search can reach the previous owner of an arc after it has deleted its copies. */
+export function hasHandedOver(state: SearchNodeState, arcs: readonly Arc[]): boolean {
+  const { catchUp, storage } = state
+  return catchUp !== undefined && (isSettled(storage) || isEveryoneAt(storage)) && !ownsAll(state, arcs)
+}
+
+function ownsAll(state: SearchNodeState, arcs: readonly Arc[]): boolean {
+  const { history, quorums, identity } = state.storage
+  const owns = (position: Position): boolean => ownersAt(history.ring, position, quorums.replicas).includes(identity.id)
+  return arcs.every(
+    (arc) => owns(arc[1]) && history.ring.every(({ position }) => !isWithin(position, arc) || owns(position)),
+  )
 }
 
 /** Runs periodically: notices an absence, and starts or repeats requests. */

@@ -12,7 +12,7 @@ import type { IndexedVersion } from '../state/state.ts'
 import { isWithin } from './sections.ts'
 import { readItem } from '../../dht/state/long-values.ts'
 import { valuesOf, NOTHING } from '../../versions/siblings.ts'
-import { isUpToDate } from './catch-up.ts'
+import { hasHandedOver, isUpToDate } from './catch-up.ts'
 
 /** Another asks what is found here. In another view nobody can say what this node should have. */
 export function onLook(node: SearchNode, from: NodeId, { id, part, view, to, arcs, search }: Look): void {
@@ -35,6 +35,7 @@ export function onLook(node: SearchNode, from: NodeId, { id, part, view, to, arc
 
 /** False while this node has not taken in all that it holds: it may know of files, and can't say that there are no others. */
 export function knowsAll(node: SearchNode, arcs: readonly Arc[], { uploads, isThorough }: Search): boolean {
+  if (hasHandedOver(node.state, arcs)) return false
   // A thorough search asks a quorum, which tolerates a replica that is behind.
   if (isThorough !== true && !isUpToDate(node, arcs)) return false
   return isIndexed(node) && !(uploads !== undefined && hasLostFile(node))

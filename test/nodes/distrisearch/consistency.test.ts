@@ -69,6 +69,24 @@ test.each([4, 5])('a node that catches up during a handover does not answer for 
   expect(new Set(complete.map(({ hits }) => hits!.length))).toEqual(new Set([30]))
 })
 
+test.each([false, true])('a search that a handover overtakes is incomplete (quorum search: %s)', (isThorough) => {
+  const writes = Array.from({ length: 30 }, (_, index) => [500, 'n1', store(`file${index}`)] as const)
+  const searches = [4_900, 20_000].map((atMs) => [atMs, 'n1', { ...SEARCH, limit: 50, isThorough }] as const)
+  const options = { replicas: 1, readQuorum: 1, writeQuorum: 1, tokens: 8, gossipEveryMs: 100 }
+  const requests = [...searches, ...writes, [1_000, 'n2', { type: 'SHUTDOWN' }] as const]
+  const cluster = new SearchCluster(3, requests, options, 1, Infinity, { catchesUp: true, lookAgainMs: 10_000 })
+  // n3 answers before it gets its files, and n2 after deleting them. n2 stays up until n1 confirms its own share.
+  cluster.world.rule(({ from, to, atMs, message: { type } }) => {
+    if (type === 'Look' && to === 'n2') return { delayMs: 5_000 }
+    if (type === 'storage/HandedOver' && from === 'n1' && atMs < 12_000) return 'drop'
+    return ['storage/Pulled', 'storage/Handover'].includes(type) && to === 'n3' && atMs < 5_000 ? 'drop' : 'pass'
+  })
+  const [overtaken, later] = cluster.answers(21_000)
+  expect(overtaken!.hits!.length).toBeLessThan(30)
+  expect(overtaken!.isWhole).toBe(false)
+  expect([later!.hits!.length, later!.isWhole]).toEqual([30, true])
+})
+
 test.each([
   [[], [200, 200, 200], true],
   [['n3'], [503, 200, 200], false],
