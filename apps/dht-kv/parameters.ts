@@ -89,5 +89,7 @@ export function optionsOf(parameters: DhtParameters): Partial<DhtOptions> {
     maxItemBytes: SIBLINGS_TIMES * parameters.MAX_BYTES,
     collectAfterMs: parameters.COLLECT_AFTER,
     maxCollectedKeys: parameters.MAX_COLLECTED_KEYS ?? 0,
+    // Only recordings of earlier releases lack that parameter, and they must replay with the rules of their time.
+    confirmsReads: parameters.MAX_COLLECTED_KEYS !== undefined,
   }
 }

@@ -123,7 +123,7 @@ function server(
       repairEveryMs: REPAIR_EVERY_MS,
       choresEveryMs: CHORES_EVERY_MS,
       collectAfterMs: parameters.COLLECT_AFTER,
-      ...(revision === undefined ? { maxCollectedKeys: 0 } : {}),
+      ...(revision === undefined ? { maxCollectedKeys: 0, confirmsReads: false } : {}),
     },
     control: {
       voters,

@@ -40,6 +40,7 @@ export function beginAnew(dht: Dht): void {
       operation.kept.add(identity.id)
     } else {
       operation.found.clear()
+      operation.answeredEarlier?.clear()
       findHere(dht, operation)
     }
     goOn(dht, operation)

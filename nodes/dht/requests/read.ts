@@ -132,9 +132,48 @@ export function onFound(dht: Dht, { id, view, by, siblings }: Found): void {
 function concludeRead(dht: Dht, operation: ReadOperation): void {
   const { state } = dht
   const { homes, found } = operation
-  if (!operation.isAnswered && isRead(state.quorums, homes, found)) answer(dht, operation)
+  if (!operation.isAnswered && isRead(state.quorums, homes, found)) {
+    if (mayBeOvertaken(dht, operation)) {
+      askPrimariesAgain(dht, operation)
+      return
+    }
+    answer(dht, operation)
+  }
   if (everyHome(homes).some(({ id }) => !found.has(id))) return
   endOperation(dht, operation)
+}
+
+/**
+ * A fallback or a previous owner deletes its copy once every primary has it. If it answers after that, and the primaries
+ * answered before, no answer contains the write. True if the read looks complete only because of such a member.
+ */
+function mayBeOvertaken({ state, options }: Dht, { homes, found, answeredEarlier }: ReadOperation): boolean {
+  if (options.confirmsReads === false) return false
+  const primaries = homes.at(-1)!.members
+  const isReliable = (id: string): boolean =>
+    id === state.identity.id || answeredEarlier?.has(id) === true || primaries.some((member) => member.id === id)
+  return (
+    !seesEverything(state.quorums, homes, { has: (id) => found.has(id) && isReliable(id) }) &&
+    seesEverything(state.quorums, homes, found)
+  )
+}
+
+/** The read takes a new id, so that delayed answers to the first round do not count. */
+function askPrimariesAgain(dht: Dht, operation: ReadOperation): void {
+  const { state, ctx, options } = dht
+  endOperation(dht, operation)
+  for (const { id } of operation.homes.at(-1)!.members) operation.found.delete(id)
+  const answeredEarlier = new Set(operation.found.keys())
+  const again: ReadOperation = {
+    ...operation,
+    id: state.nextId++,
+    beganMs: ctx.now,
+    waitMs: options.retryMs,
+    answeredEarlier,
+  }
+  findHere(dht, again)
+  state.operations.set(again.id, again)
+  goOnReading(dht, again)
 }
 
 /**

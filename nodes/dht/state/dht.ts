@@ -49,6 +49,8 @@ export interface DhtOptions extends Quorums {
   readonly maxCollectedKeys: number
   /** True where a read rather fails than gives a value that an acknowledged write may have replaced. */
   readonly completesReads: boolean
+  /** Ask the primaries again if a handover may have overtaken a read. Default: true. Older recordings need false. */
+  readonly confirmsReads?: boolean
   /** True where the machine around this one wants to hear what is held here: it empties `changed` in the state. */
   readonly tellsOfItems: boolean
 }

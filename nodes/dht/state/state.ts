@@ -92,6 +92,8 @@ export interface ReadOperation extends Operation {
   /** True where it is asked who has what: then everybody's answer is waited for, for a moment, and nothing is mended. */
   readonly showsCopies: boolean
   readonly found: Map<string, Siblings>
+  /** The members that had already answered when the primaries were last asked. */
+  readonly answeredEarlier?: Set<string>
 }
 
 export interface Forwarding {

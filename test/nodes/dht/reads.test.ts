@@ -16,3 +16,23 @@ test('reads of one key all go to its owner, or are shared by those that keep it'
   expect(readsAnswered('the owner')).toEqual([3, 0, 0])
   expect(readsAnswered('any replica')).toEqual([1, 1, 1])
 })
+
+test('a read finds a value that moves from the fallbacks to the primaries while it waits', () => {
+  const read = (confirmsReads: boolean) => {
+    const nodes = [...FOUNDERS, 'n5']
+    const options = { confirmsReads, readsAt: 'any replica', requestTimeoutMs: 20_000, gossipEveryMs: 100 } as const
+    const table = new Table({ nodes, founders: nodes, options })
+    table.runFor(500)
+    const [writer, reader, third] = table.owners('n1', 'kate') as string[]
+    // Two primaries get the value only after 2 s. The fallbacks get the read after that, and the writer never does.
+    table.world.rule(({ to, atMs, message: { type } }) => {
+      const isBehind = to === reader || to === third
+      if (type === 'Read') return isBehind || (to !== writer && atMs > 6_000) ? 'pass' : 'drop'
+      return isBehind && atMs < 2_000 && ['Store', 'Handover', 'Pulled'].includes(type) ? 'drop' : 'pass'
+    })
+    expect(table.put(writer!, 'kate', 'here').status).toBe(200)
+    return table.get(reader!, 'kate', 20_000)
+  }
+  expect(read(false).status).toBe(404)
+  expect(read(true)).toMatchObject({ status: 200, values: ['here'], isComplete: true })
+})
