@@ -5,6 +5,7 @@ import webStreams from 'node:stream/web'
 import timersModule from 'node:timers'
 import type tls from 'node:tls'
 import type zlib from 'node:zlib'
+import { refusal } from '../host/errors.ts'
 import type { Program } from '../host/program.ts'
 import { adopt, adoptResults } from '../host/realm/adopt.ts'
 import { forms } from '../host/running.ts'
@@ -162,7 +163,11 @@ export class Builtins {
       dns: () => dnsOf(addresses, later),
       os: () => osOf(program, addresses),
       perf_hooks: () => perfHooksOf(performance),
-      module: () => loader().Module,
+      module: () =>
+        Object.assign(loader().Module, {
+          register: () => refuseHooks('register'),
+          registerHooks: () => refuseHooks('registerHooks'),
+        }),
     }
     this.globals = {
       ...clocks,
@@ -224,6 +229,14 @@ export class Builtins {
         : Object.fromEntries(names.map((key) => [key, () => {}]))
     return simulated(name, real, {}, [], REFUSED[name])
   }
+}
+
+/** Ignoring a hook would test different code from what runs in production. */
+function refuseHooks(name: string): never {
+  throw refusal(
+    `module.${name}`,
+    'Loader hooks are not supported. Skip this call in tests, for example by disabling OpenTelemetry setup with an environment variable.',
+  )
 }
 
 /** Each line is a note in the trace, at the event in which it was written. */
