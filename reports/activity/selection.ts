@@ -15,6 +15,9 @@ const MIN_ROWS_TO_FOLD = 20
 const MIN_REPEATS = 4
 /** Identical requests that are closer together are concurrent, not periodic. */
 const MIN_PERIOD_US = 20_000
+/** Two executions may be an attempt and its retry. */
+const MIN_BACKGROUND_REPEATS = 3
+const SQL_WRITE = /(?:^|[();/] ?)(?:INSERT|UPDATE|DELETE|MERGE|TRUNCATE) /i
 
 /** The steps up to the violation, ranked by how much they are likely to explain it. */
 export function rankedRows(steps: readonly Step[], violation: Violation | undefined): readonly Row[] {
@@ -41,16 +44,26 @@ export function rankedRows(steps: readonly Step[], violation: Violation | undefi
   const anchors = new Set([...inConflict, ...troubledRows(rows, groups)])
   const live = rows.filter(({ rank }) => rank === 0)
   let distance = 0
-  for (const row of [...live].reverse()) row.rank = distance = anchors.has(row) ? 0 : distance + 1
+  for (const row of [...live].reverse())
+    row.rank = distance = anchors.has(row) ? 0 : distance + Number(row.kind !== 'log')
   distance = Infinity
   for (const row of live) {
-    distance = anchors.has(row) ? 0 : distance + 1
-    row.rank = inConflict.has(row) ? -1 : Math.min(row.rank, distance) + (row.kind === 'log' ? 20 : 0)
+    distance = anchors.has(row) ? 0 : distance + Number(row.kind !== 'log')
+    row.rank = inConflict.has(row) ? -1 : Math.min(row.rank, distance)
   }
+  const background = backgroundRows(rows, groups)
   // Many statements from one line are the internals of a library, such as a job queue.
   const statements = live.filter((row) => row.kind === 'statement' && !anchors.has(row))
-  for (const alike of groupsOf(statements, ({ source }) => `${source?.file}:${source?.line}`))
+  for (const alike of groupsOf(statements, (row) => `${row.source?.file}:${row.source?.line} ${background.has(row)}`))
     if (alike.length > MIN_REPEATS) for (const row of alike) row.rank = 3 * row.rank + alike.length
+  // A heartbeat is also a write, so it ranks between the other writes and the polls.
+  demote(live, (row) => background.has(row), isWrite)
+  demote(live, (row) => background.has(row) && !isWrite(row), isWrite)
+  demote(
+    live,
+    ({ kind }) => kind === 'log',
+    ({ kind }) => kind !== 'log',
+  )
   for (const group of groups) {
     const rank = Math.min(...group.map((row) => row.rank))
     for (const row of group) row.rank = rank
@@ -81,6 +94,46 @@ function groupsOf<Item>(items: readonly Item[], keyOf: (item: Item) => unknown):
   return [...groups.values()]
 }
 
+/** Ranks the rows that yield behind all other rows that are preferred, keeping their order. */
+function demote(rows: readonly Row[], yields: (row: Row) => boolean, isPreferred: (row: Row) => boolean): void {
+  const offset = rows.reduce((max, row) => (isPreferred(row) && !yields(row) ? Math.max(max, row.rank + 1) : max), 0)
+  for (const row of rows) if (yields(row)) row.rank += offset
+}
+
+function hasProblem({ problem }: Row): boolean {
+  return problem !== undefined && problem !== IN_FLIGHT
+}
+
+function isWrite({ kind, title, result }: Row): boolean {
+  return kind === 'statement' && result !== '0 rows' && SQL_WRITE.test(title)
+}
+
+/**
+ * Statements that a service repeats, apart from their values, even when it is not handling a request. Whole transactions
+ * are compared, because a poll has the same BEGIN and COMMIT as any other transaction.
+ */
+function backgroundRows(rows: readonly Row[], groups: readonly (readonly Row[])[]): ReadonlySet<Row> {
+  const requests = groups.filter(([row]) => row!.kind === 'request')
+  const isIdle = ({ node, order }: Row): boolean =>
+    !requests.some((group) => group[0]!.to === node && group[0]!.order < order && order < group.at(-1)!.order)
+  const open = new Map<string | undefined, Row | undefined>()
+  const statements = rows.filter(({ kind, lane }) => kind === 'statement' && lane !== undefined)
+  const transactions = groupsOf(statements, (row) => {
+    const first = open.get(row.lane) ?? row
+    open.set(row.lane, row.inTransaction === true ? first : undefined)
+    return first
+  })
+  const shape = ({ node, title, result }: Row): string =>
+    `${node} ${title} ${result}`.replace(/'[^']*'|: "[^"]*"|\b(?!0 rows)\d+/g, '')
+  return new Set(
+    groupsOf(transactions, (transaction) => transaction.map(shape).join())
+      .filter((alike) => alike.filter(([row]) => isIdle(row!)).length >= MIN_BACKGROUND_REPEATS)
+      .flat()
+      .filter((transaction) => !transaction.some(hasProblem))
+      .flat(),
+  )
+}
+
 /** The conflicting operations, with what their clients sent meanwhile. */
 function rowsOfOperations(rows: readonly Row[], operations: readonly number[]): ReadonlySet<Row> {
   const busy = new Set<string | undefined>()
@@ -96,7 +149,6 @@ function rowsOfOperations(rows: readonly Row[], operations: readonly number[]): 
 
 /** Faults and their victims, and other attempts at the same thing: a retry, or the write that a power loss discarded. */
 function troubledRows(rows: readonly Row[], groups: readonly (readonly Row[])[]): readonly Row[] {
-  const hasProblem = ({ problem }: Row): boolean => problem !== undefined && problem !== IN_FLIGHT
   const attempt = ({ title, preview }: Row): string => `${title} ${preview}`
   const failed = new Set(
     groups

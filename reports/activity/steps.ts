@@ -47,7 +47,7 @@ export function stepsOf({ events }: Trace, secrets: Secrets): readonly Step[] {
           kind: 'log',
           node,
           title: 'log:',
-          preview: text,
+          preview: messageFirst(text),
           details: [['Output', text]],
           isRoutine: isBoot && started.get(node)!.has(note.event),
         })
@@ -64,6 +64,19 @@ export function stepsOf({ events }: Trace, secrets: Secrets): readonly Step[] {
     discarded = []
   }
   return [...steps, ...networkSteps(connections.all, secrets)].sort((a, b) => a.order - b.order)
+}
+
+/** JSON loggers put the message last, where it is cut off. The line is not serialized again, which would round large IDs. */
+function messageFirst(line: string): string {
+  if (!line.startsWith('{')) return line
+  try {
+    const { msg, message } = JSON.parse(line) as Record<string, unknown>
+    const text = msg ?? message
+    return typeof text === 'string' ? `${text} ${line}` : line
+  } catch {
+    // Other output may also start with a brace.
+    return line
+  }
 }
 
 /** A query of the test body, which does not use the simulated network. */

@@ -114,6 +114,31 @@ describe('the steps of programs', () => {
     expect(report.split('GET /health').length).toBeLessThanOrEqual(2)
   })
 
+  test.each([
+    ['{"level":30,"id":9007199254740993,"msg":"paid"}', 'paid {"level":30,"id":9007199254740993,"msg":"paid"}'],
+    ['{"message":"paid"}', 'paid {"message":"paid"}'],
+    ['{"token":"abcdefgh","msg":"saw abcdefgh"}', 'saw [secret-1] {"token":"[secret-1]","msg":"saw [secret-1]"}'],
+    ['{"msg":{"message":"nested"}}', '{"msg":{"message":"nested"}}'],
+    ['{"msg":"cut', '{"msg":"cut'],
+  ])('show the log line %s as %s', async (line, preview) => {
+    const { trace } = await run({ n1: `${SERVER}; console.log('${line}')`, n2: `await fetch('http://n1')` })
+    expect(activityOf(trace)!.steps.find(({ kind }) => kind === 'log')!.preview).toBe(preview)
+  })
+
+  test('give log lines only the rows that requests leave', async () => {
+    const world = await run({
+      n1: SERVER,
+      n2: `for (let item = 0; item < 10; item++) {
+          await (await fetch('http://n1/' + item)).text()
+          for (let part = 0; part < 9; part++)
+            console.log(JSON.stringify({ level: 30, time: Date.now(), pid: 1, hostname: 'x'.repeat(500), msg: 'got ' + item + part }))
+        }`,
+    })
+    const report = activityLines(activityOf(world.trace)!.steps, VIOLATION, PLAIN).join('\n')
+    expect(report.match(/GET \/\d|200 OK/g)).toHaveLength(20)
+    expect(report).toContain('log: got 98')
+  })
+
   test('of an inline client have source lines, although the client may not read files', async () => {
     const [traced, plain] = [await runInline(refusedCall, true), await runInline(refusedCall)]
     expect([traced.traceHash, traced.violations]).toEqual([plain.traceHash, []])

@@ -1,18 +1,24 @@
 import { join } from 'node:path'
 import { createRequire } from 'node:module'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { postgres, redis, simulation } from '../../../runner/testing/index.ts'
+import { postgres, redis, type Simulation, simulation } from '../../../runner/testing/index.ts'
 import { project } from '../../programs/support/programs.ts'
 import { POSTGRES_BINS, REDIS_BIN } from '../../support/databases.ts'
 
 const pathOf = (name: string): string => JSON.stringify(createRequire(import.meta.url).resolve(name))
 
-/** The trace of a test that runs `source`, queries the database and fails. Times and padding are removed. */
-async function traceOf(db: ReturnType<typeof postgres | typeof redis>, source: string, query: string): Promise<string> {
+/** The trace of a test that runs `source` and `act`, queries the database and fails. Times and padding are removed. */
+async function traceOf(
+  db: ReturnType<typeof postgres | typeof redis>,
+  source: string,
+  query: string,
+  act?: (sim: Simulation) => Promise<void>,
+): Promise<string> {
   const folder = project({ 'app.js': `${source}\nimport net from 'node:net'; net.createServer().listen(80)` })
   vi.stubEnv('PETREL_REPORT_DIR', folder).stubEnv('LC_ALL', 'C.UTF-8').stubEnv('TERM', 'xterm')
   onTestFinished(() => void vi.unstubAllEnvs())
   const message = await simulation({ services: { db, app: { run: join(folder, 'app.js') } }, runs: 1 }, async (sim) => {
+    await act?.(sim)
     expect(await sim.service('db').query(query)).toBeUndefined()
   }).then(String, (error: Error) => error.message)
   return message.replace(/^ +[\d.]+ +/gm, '').replace(/ +/g, ' ')
@@ -40,6 +46,34 @@ app ─► db#1 └ COMMIT → OK app.js:6
 app ─► db#2 · UPDATE t SET n = n + 1 RETURNING n → {n: 6} app.js:7
 app ─► db#2 · SELECT 1 / 0 <== ERROR 22012: division by zero app.js:8
 test ─► db SELECT n FROM t → [ { n: 6 } ]`)
+})
+
+test.skipIf(POSTGRES_BINS.length === 0).each([
+  ['reads', `await query('SELECT * FROM jobs WHERE n = ' + -++tick)`],
+  ['transactions', `for (const sql of ['BEGIN', 'DELETE FROM jobs WHERE n < 0', 'COMMIT']) await query(sql)`],
+  ['heartbeats', `await query('UPDATE jobs SET n = $1', [++tick])`],
+])('a report keeps both writes of a retried request among background %s', async (_name, poll) => {
+  const trace = await traceOf(
+    postgres({ binaries: POSTGRES_BINS[0]!, schema: 'CREATE TABLE t (n int); CREATE TABLE jobs AS SELECT 0 AS n' }),
+    `import pg from ${pathOf('pg')}
+    import { createServer } from 'node:http'
+    const [web, cron] = [1, 2].map(() => new pg.Pool({ host: 'db', user: 'postgres', max: 1 }))
+    const query = (sql, values, pool = cron) => pool.query(sql, values)
+    createServer(async (request, response) => {
+      for (const sql of ['BEGIN', 'INSERT INTO t VALUES (7)', 'COMMIT']) await query(sql, [], web)
+      response.end()
+    }).listen(81)
+    let tick = 0
+    setInterval(async () => { ${poll} }, 100)`,
+    'SELECT n FROM t',
+    async (sim) => {
+      for (const waitMs of [3000, 500]) {
+        await fetch('http://app:81/orders', { method: 'POST' })
+        await sim.sleep(waitMs)
+      }
+    },
+  )
+  expect(trace.match(/INSERT INTO t/g)).toHaveLength(2)
 })
 
 test.skipIf(REDIS_BIN === '')('a report shows Redis commands without the handshake', async () => {
