@@ -29,6 +29,8 @@ test(
     expect(readFileSync(join(folder, 'copy.txt'), 'utf8')).toBe('a gull')
     expect(client('get', place, 'copy.txt')).toEqual([64, expect.stringContaining('copy.txt already exists')])
 
+    // Two nodes are enough for the steps above, so the third may not have been announced yet.
+    await expect.poll(() => processesIn(up.text()).size, { timeout: 20_000 }).toBe(3)
     const processes = processesIn(up.text())
     process.kill(processes.get('n3')!, 'SIGKILL')
     await up.says(/^n3 +was killed/m)
