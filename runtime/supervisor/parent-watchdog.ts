@@ -4,10 +4,13 @@
  */
 export function endWithSupervisor(end: () => void, withinMs = 2_000): void {
   if (process.channel === undefined) return
-  process.once('disconnect', () => {
+  const onDisconnect = (): void => {
     setTimeout(() => process.exit(), withinMs).unref()
     end()
-  })
+  }
+  // The supervisor may have exited while this process was starting.
+  if (process.connected) process.once('disconnect', onDisconnect)
+  else setImmediate(onDisconnect)
   // The channel alone must not keep a process running that has nothing left to do.
-  process.channel.unref()
+  process.channel?.unref()
 }

@@ -145,7 +145,10 @@ const nodes: Work = async (client) => {
 /** What browsers and other programs are to trust, so that they know the nodes. */
 const authority: Work = async ({ keyFile }) => {
   const key = keyFile === undefined ? undefined : readKey(keyFile)
-  if (key === undefined) throw new NotDone('the cluster key was not found; run this command on the host and in the folder where you set up the cluster')
+  if (key === undefined)
+    throw new NotDone(
+      'the cluster key was not found; run this command on the host and in the folder where you set up the cluster',
+    )
   const certificate = (await authorityOf(key)).certificate.trim()
   return { outcome: 'yes', text: certificate, document: { certificate } }
 }

@@ -1,4 +1,5 @@
 import { rmSync } from 'node:fs'
+import { createInterface } from 'node:readline'
 import { setTimeout as pause } from 'node:timers/promises'
 
 /**
@@ -38,7 +39,6 @@ async function clearUp(): Promise<void> {
   process.exit()
 }
 
-process.on('message', (message: Guarded) => {
-  guarded = message
-})
-process.once('disconnect', () => void clearUp())
+// Unlike IPC events, standard input is not lost if the command is killed while this module is still loading.
+for await (const line of createInterface({ input: process.stdin })) guarded = JSON.parse(line) as Guarded
+await clearUp()

@@ -11,24 +11,24 @@ export class Guard {
 
   constructor() {
     // In a group of its own, so that what ends the command does not end it as well.
-    this.child = spawn(process.execPath, [ENTRY], { detached: true, stdio: ['ignore', 'ignore', 'ignore', 'ipc'] })
+    this.child = spawn(process.execPath, [ENTRY], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] })
     this.child.unref()
-    this.child.channel?.unref()
     // Without it there is no harm as long as nobody is killed.
     this.child.on('error', () => undefined)
+    this.child.stdin?.on('error', () => undefined)
   }
 
   watch(guarded: Guarded): void {
-    if (this.child.connected) this.child.send(guarded, () => undefined)
+    if (this.child.stdin?.writable === true) this.child.stdin.write(`${JSON.stringify(guarded)}\n`)
   }
 
   /** There is nothing left to clear up. */
   async close(): Promise<void> {
-    if (!this.child.connected) return
+    if (this.child.stdin?.writable !== true) return
     const ended = once(this.child, 'exit')
     this.watch({ pids: [], folder: null })
     this.child.ref()
-    this.child.disconnect()
+    this.child.stdin.end()
     await ended
   }
 }

@@ -1,7 +1,8 @@
-import { mkdirSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { endedBy, petrel } from '../../../cli/support/petrel.ts'
+import { spawnSync } from '../../../support/child-process.ts'
 import { temporaryFolder } from '../../../support/temp-folder.ts'
 
 /** Of nodes, and of what clears up after them: what was started with these temporary files. */
@@ -69,3 +70,13 @@ test('what only simulated machines can do is refused in a sentence', () => {
     expect([status, stderr]).toEqual([64, expect.stringContaining(sentence)])
   }
 })
+
+test('data is removed even if the command is killed before its guard has started', async () => {
+  const folder = folderWithPlace().place.TMPDIR
+  const guard = new URL('../../../../dist/apps/distrisearch/chaos/nodes/guard.js', import.meta.url)
+  const script = `import { Guard } from ${JSON.stringify(guard)}
+    new Guard().watch(${JSON.stringify({ pids: [], folder })})
+    process.kill(process.pid, 'SIGKILL')`
+  spawnSync(process.execPath, ['--input-type=module', '--eval', script])
+  await expect.poll(() => existsSync(folder), { timeout: 20_000 }).toBe(false)
+}, 30_000)
