@@ -33,6 +33,9 @@ const SLOW = [
   'test/runner/sweep/*.test.ts',
 ]
 
+/** Left to `.ci/extended`. */
+const EXTENDED = ['test/**/*.extended.test.ts']
+
 /** Tiers run one after another, in the order of `groupOrder`. See CONTRIBUTING.md. */
 function tier(name: string, groupOrder: number, options: object) {
   return {
@@ -56,9 +59,10 @@ export default defineConfig({
     maxWorkers: availableParallelism(),
     globalSetup: ['test/build.ts'],
     projects: [
-      tier('unit', 1, { include: ['test/**/*.test.ts'], exclude: [...SLOW, ...SYSTEM], isolate: false }),
-      tier('slow', 2, { include: SLOW, exclude: SYSTEM }),
-      tier('system', 3, { include: SYSTEM, maxWorkers: 1 }),
+      tier('unit', 1, { include: ['test/**/*.test.ts'], exclude: [...SLOW, ...SYSTEM, ...EXTENDED], isolate: false }),
+      tier('slow', 2, { include: SLOW, exclude: [...SYSTEM, ...EXTENDED] }),
+      tier('system', 3, { include: SYSTEM, exclude: EXTENDED, maxWorkers: 1 }),
+      tier('extended', 4, { include: EXTENDED, maxWorkers: 1 }),
     ],
   },
 })

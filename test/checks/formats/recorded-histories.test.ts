@@ -6,13 +6,12 @@ import { check } from '../../../checks/linearizability/linearizable.ts'
 import type { Model } from '../../../checks/model.ts'
 import { casRegister } from '../../../checks/models/cas-register.ts'
 import { kv } from '../../../checks/models/kv.ts'
-import { optIn } from '../../support/services.ts'
 
 /**
  * A folder with histories that others recorded, and with their verdicts in `expected.tsv`: a line each, the file and
  * `Ok` or `Illegal`. Those below `etcd` are of a compare-and-set register, the others of a map.
  */
-const folder = optIn('PETREL_HISTORIES')
+const folder = process.env['PETREL_HISTORIES'] ?? ''
 
 describe.skipIf(folder === '')('recorded histories', () => {
   test('have the verdicts that are known of them', { timeout: 120_000 }, () => {

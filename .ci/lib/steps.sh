@@ -1,0 +1,82 @@
+# Steps, totals and clean-up for .ci/run and .ci/extended. A failed step does not end the run, so that one log shows
+# every failure. The last line is "N passed, N failed", where each step and each test counts once.
+set -euo pipefail
+
+root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
+# Under root, database servers run as nobody, who must be able to reach their binaries whatever TMPDIR is.
+work=$(mktemp -d /tmp/petrel-ci-XXXXXX)
+chmod a+rx "$work"
+cd "$root"
+export CI=true NO_COLOR=1 npm_config_audit=false npm_config_fund=false npm_config_update_notifier=false
+
+passed=0
+failed=0
+failures=()
+skipped=()
+process_groups=()
+
+clean_up() {
+  local group
+  for group in "${process_groups[@]}"; do kill -KILL -- "-$group" 2>/dev/null || true; done
+  rm -rf "$work" || true
+}
+trap clean_up EXIT
+
+record() { # record NAME STATUS
+  if [ "$2" -eq 0 ]; then
+    passed=$((passed + 1))
+    echo "--- passed: $1"
+  else
+    failed=$((failed + 1))
+    failures+=("$1")
+    echo "--- FAILED: $1 (status $2)"
+  fi
+}
+
+skip() { # skip WHAT_AND_WHY
+  skipped+=("$1")
+  echo "--- skipped: $1"
+}
+
+step() { # step NAME TIMEOUT_SECONDS COMMAND…: returns the command's status, so follow it with `|| true` or `|| return 0`
+  local name=$1 seconds=$2 status=0 began=$SECONDS
+  shift 2
+  echo "=== $name: $*"
+  timeout --kill-after=10 "$seconds" "$@" </dev/null || status=$?
+  record "$name, $((SECONDS - began)) s" "$status"
+  return "$status"
+}
+
+tests() { # tests NAME VITEST_ARGUMENT…: adds each test to the totals
+  local name=$1 report="$work/report.json" status=0 began=$SECONDS counts good bad
+  shift
+  echo "=== $name: vitest run $*"
+  rm -f "$report"
+  timeout --kill-after=10 3600 node "$root/node_modules/vitest/vitest.mjs" run --root "$root" "$@" \
+    --reporter=default --reporter=json --outputFile.json="$report" </dev/null || status=$?
+  counts=$(node -e '
+    const report = JSON.parse(require("node:fs").readFileSync(process.argv[1], "utf8"))
+    console.log(report.numPassedTests, report.numFailedTests)' "$report" 2>/dev/null) || counts='0 0'
+  read -r good bad <<<"$counts"
+  echo "tests: $good passed, $bad failed"
+  passed=$((passed + good))
+  failed=$((failed + bad))
+  if [ "$bad" -gt 0 ]; then failures+=("$bad of the $name"); fi
+  # A file that does not load fails the run without a failed test, and a run without tests proves nothing.
+  if [ "$good" -eq 0 ] && [ "$status" -eq 0 ]; then status=1; fi
+  if [ "$bad" -eq 0 ]; then record "$name, $((SECONDS - began)) s" "$status"; fi
+}
+
+pack() { # packs the current build once, and sets $tarball
+  [ -z "${tarball:-}" ] || return 0
+  step 'pack' 300 npm pack --silent --ignore-scripts --pack-destination "$work" "$root" || return
+  tarball=$(echo "$work"/petrel-*.tgz)
+}
+
+finish() {
+  if [ "${#skipped[@]}" -gt 0 ]; then printf 'skipped: %s\n' "${skipped[@]}"; fi
+  if [ "$failed" -gt 0 ]; then printf 'failed: %s\n' "${failures[@]}"; fi
+  echo "took $((SECONDS / 60)) min $((SECONDS % 60)) s"
+  echo "$passed passed, $failed failed"
+  [ "$failed" -eq 0 ]
+}
