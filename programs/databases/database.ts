@@ -2,7 +2,7 @@ import type { ClusterView, NodeView } from '../../checks/property.ts'
 import type { AnyMachine } from '../../sim/machine/machine.ts'
 import { aFactor, aFlag, aText, type Fields, fits } from '../../sim/validation/checked.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
-import type { QueryContext, RequestLabel } from '../script/service-provider.ts'
+import type { QueryContext, ServiceProvider } from '../script/service-provider.ts'
 import { cleanUpAtExit } from './engine/directories.ts'
 import type { Driver } from './engine/driver.ts'
 import { type DatabaseContext, DatabaseNode, machineOver } from './engine/node.ts'
@@ -47,7 +47,7 @@ export function rejectReservedSettings(
 export function databaseOf<Result>(
   driver: Driver,
   { faults = true }: DatabaseOptions,
-  describeRequest: (bytes: Uint8Array) => RequestLabel | undefined,
+  protocol: Pick<ServiceProvider, 'describeRequest' | 'steps' | 'state'>,
 ): Database<Result> {
   cleanUpAtExit()
   // Keyed by each machine, and by the node's disk, which is the one object that lasts for exactly one run.
@@ -86,7 +86,7 @@ export function databaseOf<Result>(
     node.afterQuery()
     return resultOf(started, source)
   }
-  return { faults, machine, describeRequest, query: query as Database<Result>['query'] }
+  return { faults, machine, ...protocol, query: query as Database<Result>['query'] }
 }
 
 function firstStart(driver: Driver, ctx: DatabaseContext): DatabaseNode {

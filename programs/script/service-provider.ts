@@ -1,4 +1,5 @@
 import type { AnyMachine } from '../../sim/machine/machine.ts'
+import type { StepReader } from '../../sim/protocols/steps.ts'
 
 /** A service that is not a Node.js program, such as a database. It is ready once its machine listens on a port. */
 export interface ServiceProvider {
@@ -8,7 +9,11 @@ export interface ServiceProvider {
   machine(name: string): AnyMachine
   /** Set to false to spare its process. Its connections can still fail. */
   readonly faults?: boolean | undefined
-  /** Names a request to the service, such as `COMMIT`, and says how much it attracts faults. Must be pure. */
+  /** Creates the reader that names the steps of one connection. */
+  steps?(): StepReader
+  /** Gives `checkOperations` access to the stored data. Called once for each run. */
+  state?(query: StoreQuery, context: QueryContext): StoreState
+  /** Names a request if there is no `steps` method, and in version 3 tokens. Must be pure. */
   describeRequest?(bytes: Uint8Array): RequestLabel | undefined
   /** Implements `sim.service(name).query()`. It runs in the test's process, on virtual time. */
   query?(context: QueryContext, statement: string, parameters?: readonly unknown[]): unknown
@@ -28,4 +33,35 @@ export interface QueryContext {
   readonly machine: AnyMachine
   /** Resolves after the first event that makes the condition true. */
   readonly until: (condition: () => boolean) => Promise<void>
+}
+
+/** Calls the provider's own `query` method. */
+export type StoreQuery = <Result>(statement: string, parameters?: readonly unknown[]) => Promise<Result>
+
+/** JSON values by column name. */
+export type StoredRow = Readonly<Record<string, unknown>>
+
+/** A table, collection, queue or group of keys. The order of its rows is not compared. */
+export interface StoredTable {
+  readonly rows: readonly StoredRow[]
+  /** The columns that identify a row. */
+  readonly key?: readonly string[]
+  /** True if all its rows expire, like those of a cache. */
+  readonly expires?: boolean
+}
+
+/** The committed data of a service at one instant. */
+export interface StoreSnapshot {
+  readonly tables: Readonly<Record<string, StoredTable>>
+  /** The number of connections that have been idle for a second while holding a transaction or a lock. */
+  readonly held?: number
+}
+
+/** Reads and resets the data of a service during one run. */
+export interface StoreState {
+  snapshot(): Promise<StoreSnapshot>
+  /** Returns a function that brings back the current data. Without this method, every trial starts a new world. */
+  save?(): Promise<() => Promise<void>>
+  /** Moves the nth id counter to `firstId + spacing * (n % ranges)`, so that a new id is recognisable in any column. */
+  spreadIds?(firstId: number, spacing: number, ranges: number): Promise<void>
 }

@@ -133,6 +133,11 @@ export class Decoder<Message extends object> {
     return this.push(from, new Uint8Array(0))
   }
 
+  /** The offset of the first message that is not complete. */
+  startOfNext(from: Side): number {
+    return this.directions[from].start
+  }
+
   /** The part of an unfinished message that has been read, such as the start of a streamed response. */
   partial(from: Side): Decoded<Message> | undefined {
     const { input, start } = this.directions[from]

@@ -11,6 +11,8 @@ import { postgresCodec } from './codec.ts'
 import { FIXED_SETTINGS, PORT, startPostgres } from './server.ts'
 import { migrationSources, setUp } from './set-up.ts'
 import { describePostgresRequest, PostgresConversation } from './statements.ts'
+import { PostgresState } from './state.ts'
+import { postgresSteps } from './steps.ts'
 
 /** The options of {@link postgres}. */
 export interface PostgresOptions extends DatabaseOptions {
@@ -103,7 +105,11 @@ export function postgres(options: PostgresOptions = {}): Database<Record<string,
         ) as ReturnType<Driver['probe']>[]
       )[0]!,
   }
-  return databaseOf(driver, options, describePostgresRequest)
+  return databaseOf(driver, options, {
+    describeRequest: describePostgresRequest,
+    steps: postgresSteps,
+    state: (query) => new PostgresState(query),
+  })
 }
 
 function isPath(value: unknown): value is string | FileUrl {

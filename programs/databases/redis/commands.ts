@@ -5,9 +5,9 @@ import type { RequestLabel } from '../../script/service-provider.ts'
 import type { Conversation, QueryCodec, Statement } from '../engine/driver.ts'
 
 // These patterns only aim faults, so a wrong guess cannot change a result.
-const HANDSHAKE = /^(?:HELLO|AUTH|CLIENT|INFO|SELECT|PING|QUIT|COMMAND|CONFIG|SCRIPT)$/
-const ATOMIC = /^(?:EXEC|EVAL|EVALSHA|FCALL)$/
-const WRITE =
+export const HANDSHAKE = /^(?:HELLO|AUTH|CLIENT|INFO|SELECT|PING|QUIT|COMMAND|CONFIG|SCRIPT)$/
+export const ATOMIC = /^(?:EXEC|EVAL|EVALSHA|FCALL)$/
+export const WRITE =
   /SET|INCR|DECR|PUSH|POP|ADD|REM|DEL|MOVE|EXPIRE|APPEND|INSERT|TRIM|STORE|UNLINK|RENAME|PUBLISH|XACK|CLAIM|GROUP/
 const TAKES_LOCK = /^(?:SET .* NX\b|(?:H?SETNX|WATCH|EVAL|EVALSHA|FCALL|B?LMOVE|B?RPOPLPUSH|B?[LR]POP|XREADGROUP) )/is
 const MAX_ARGUMENTS = 8

@@ -7,6 +7,8 @@ import { digestOf, findInstallation, type Installation, type Product } from '../
 import type { Database, DatabaseOptions, RedisPersistence } from '../types.ts'
 import { describeRedisRequest, redisCodec, RedisConversation } from './commands.ts'
 import { FIXED_SETTINGS, RedisServer, SOCKET_NAME } from './server.ts'
+import { redisState } from './state.ts'
+import { redisSteps } from './steps.ts'
 
 /** The options of {@link redis}. */
 export interface RedisOptions extends DatabaseOptions {
@@ -69,7 +71,7 @@ export function redis(options: RedisOptions = {}): Database {
       random: query('ACL GENPASS') as string,
     }),
   }
-  return databaseOf(driver, options, describeRedisRequest)
+  return databaseOf(driver, options, { describeRequest: describeRedisRequest, steps: redisSteps, state: redisState })
 }
 
 /** The option is a shorthand for Redis's own settings. */

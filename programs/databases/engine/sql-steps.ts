@@ -1,0 +1,73 @@
+import { shortKey, type StepRequest } from '../../../sim/protocols/steps.ts'
+
+const TOKEN =
+  /"[^"]*"|`[^`]*`|--.*|\/\*[^]*?\*\/|\$(\w*)\$[^]*?\$\1\$|'[^']*(?:''[^']*)*'?|\$\d+|-?\b\d[\d.]*\b|\b(?:true|false)\b/gi
+const WRITE =
+  /\b(?:insert|(?<!for |key )update|delete|merge|truncate|(?:pg_)?notify|\w+_lock|\w+_unlock)\b|^(?:call|do|execute|replace|create|alter|drop|copy|lock|refresh)\b/i
+/** A function that is selected may write too. */
+const CALL =
+  /^(?:call|do|execute)\b|^select (?:\* from )?(?!(?:count|sum|max|min|avg|now|exists|coalesce|distinct|version|current_\w+|\w*json\w*)\()[\w.]+\(/i
+const TABLE = /\b(?:from|join|into|(?<!for |key |do )update|table|truncate) (?:only )?(?:\w+\.)?(\w+)/gi
+const MAX_EXAMINED_LENGTH = 65_536
+const MAX_CACHED = 2000
+
+interface ParsedSql extends Omit<StepRequest, 'effect'> {
+  readonly writes: boolean
+  readonly boundary: 'begin' | 'commit' | 'rollback' | undefined
+}
+
+/** Every run sends the same statements, and those of an ORM are long. */
+const cache = new Map<string, ParsedSql>()
+
+function parse(sql: string): ParsedSql {
+  const text = sql
+    .replaceAll(TOKEN, (token) => (/^["`]/.test(token) ? token.slice(1, -1) : /^(?:--|\/\*)/.test(token) ? ' ' : '?'))
+    .replaceAll(/\s+/g, ' ')
+    .replace(/ ?; ?$/, '')
+    .trim()
+  const key = text
+    .replace(/^(select) (?:(?! from ).){30,}(?= from )/i, '$1 …')
+    .replace(/^(insert into [\w.]+) ?(?:\([^)]*\) ?)?values\b.*/i, '$1')
+    .replace(/(savepoint) \S+/i, '$1')
+    .replaceAll(/\?(?:, ?\?)+/g, '?')
+  const isCall = CALL.test(text)
+  return {
+    label: sql.replaceAll(/\s+/g, ' ').trim(),
+    key: shortKey(key),
+    tables: isCall ? undefined : [...new Set(Array.from(text.matchAll(TABLE), ([, name]) => name!.toLowerCase()))],
+    writes: isCall || WRITE.test(text),
+    boundary: boundaryOf(text),
+  }
+}
+
+function boundaryOf(text: string): ParsedSql['boundary'] {
+  if (/(?:^|; ?)(?:commit|end)\b/i.test(text)) return 'commit'
+  if (/(?:^|; ?)(?:begin|start transaction)\b/i.test(text)) return 'begin'
+  return /^(?:rollback|abort)\b(?!.* to )/i.test(text) ? 'rollback' : undefined
+}
+
+/** Returns a function that names the SQL statements of one connection, which it must be given in order. */
+export function sqlSteps(): (sql: string) => StepRequest {
+  /** The writes of the open transaction. */
+  let open: ParsedSql[] | undefined
+  return (whole) => {
+    const sql = whole.slice(0, MAX_EXAMINED_LENGTH)
+    if (cache.size > MAX_CACHED) cache.clear()
+    const parsed = cache.get(sql) ?? parse(sql)
+    cache.set(sql, parsed)
+    const { writes, boundary, ...step } = parsed
+    const written = open ?? []
+    if (boundary !== undefined) open = boundary === 'begin' ? [] : undefined
+    if (writes) open?.push(parsed)
+    if (writes) return { ...step, effect: open === undefined ? 'commit' : 'write' }
+    if (boundary !== 'commit' || written.length === 0) return { ...step, effect: 'read' }
+    // The first write tells this commit from those of other transactions.
+    const key = `COMMIT (${written[0]!.key.split(/ (?:set|where|select) |\(/i)[0]!.trim()})`
+    return {
+      label: 'COMMIT',
+      key,
+      effect: 'commit',
+      tables: [...new Set(written.flatMap(({ tables }) => tables ?? []))],
+    }
+  }
+}

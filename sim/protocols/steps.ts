@@ -1,0 +1,58 @@
+/**
+ * How a protocol names its steps for the fault search. Tokens store the `key` of a step, so changing how keys are
+ * derived detaches saved regressions.
+ */
+
+/**
+ * What a request does, from the least to the most significant.
+ * - `routine`: a handshake or keep-alive.
+ * - `read`: changes nothing.
+ * - `write`: changes something inside a transaction.
+ * - `commit`: makes a change visible to others, as does a write outside a transaction.
+ */
+export const STEP_EFFECTS = ['routine', 'read', 'write', 'commit'] as const
+
+/** A request, statement or command. */
+export interface StepRequest {
+  /** As it was sent, such as `POST /orders/17`. */
+  readonly label: string
+  /** The same for all parameter values, such as `POST /orders/:id`. */
+  readonly key: string
+  readonly effect: (typeof STEP_EFFECTS)[number]
+  /** The tables, collections or key patterns that it mentions. Undefined if they are not known. */
+  readonly tables?: readonly string[] | undefined
+  /** The lifetime of a lock or key that it sets. */
+  readonly expiresMs?: number | undefined
+}
+
+/** The response to a request. `status` is an HTTP status, or its equivalent. */
+export interface StepResponse {
+  readonly request: StepRequest
+  readonly status?: number | undefined
+}
+
+/** Follows one connection, and is given every write of both ends. It must not throw on invalid input. */
+export interface StepReader {
+  /** Returns the requests that these bytes make known. */
+  request(bytes: Uint8Array): readonly StepRequest[]
+  /**
+   * Returns the responses in these bytes, each with the object that `request` returned. For a message that the server
+   * pushes, make up a request. Without this method, a response belongs to the latest request.
+   */
+  response?(bytes: Uint8Array): readonly StepResponse[]
+}
+
+const MAX_KEY_LENGTH = 100
+/** Anything with a digit or an escape, an email address, or a long word with many capitals. */
+const VALUE = /^(?!v\d{1,2}$).*[\d%@]|^(?=.{10})(?:[^A-Z]*[A-Z]){2}[A-Z].*[a-z]|^(?=.*[a-z])(?:[^A-Z]*[A-Z]){6}/
+
+/** Replaces the parts of a path or key that look like ids. */
+export function withoutIds(name: string, placeholder = '*'): string {
+  return shortKey(
+    name.slice(0, 10 * MAX_KEY_LENGTH).replace(/[^/:]+/g, (part) => (VALUE.test(part) ? placeholder : part)),
+  )
+}
+
+export function shortKey(key: string): string {
+  return key.length > MAX_KEY_LENGTH ? `${key.slice(0, MAX_KEY_LENGTH)}…` : key
+}
