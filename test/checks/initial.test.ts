@@ -18,8 +18,10 @@ import { diceOf, playedHistory, wildHistory } from './support/dice.ts'
 import type { Play } from './support/dice.ts'
 import * as plays from './support/repeated-plays.ts'
 
-/** One after the other. */
-function inTurn(...calls: readonly (readonly [input: object, output: unknown, outcome?: 'fail'])[]): History {
+/** Builds a history of non-overlapping operations. */
+function sequentialHistory(
+  ...calls: readonly (readonly [input: object, output: unknown, outcome?: 'fail'])[]
+): History {
   return calls.map(([input, output, outcome = 'ok' as const], id): Operation => ({
     id,
     process: 'c',
@@ -31,36 +33,36 @@ function inTurn(...calls: readonly (readonly [input: object, output: unknown, ou
   }))
 }
 
-const judged = (model: string, history: History, initial?: unknown) =>
+const checkAs = (model: string, history: History, initial?: unknown) =>
   subjects.find(({ name }) => name === model)!.judge(history, { initial })
 
 const read = { action: 'read' }
 const write = (value: unknown) => ({ action: 'write', value })
 
-describe('what registers of transactions held before the history began', () => {
+describe('the initial value of transactional registers', () => {
   const transaction = (...found: readonly (readonly [string, string, unknown])[]) => [found, found] as [object, unknown]
-  const counters = inTurn(
+  const counters = sequentialHistory(
     transaction(['r', 'x', 0], ['r', 'y', 0]),
     transaction(['r', 'x', 0], ['w', 'x', 1]),
     transaction(['r', 'x', 1], ['r', 'y', 0]),
   )
 
-  test('is known by who saw them first, or is said', () => {
-    expect(judged('rw-register', counters)).toMatchObject({ verdict: 'ok', initial: 0 })
-    expect(judged('rw-register', counters, 0).verdict).toBe('ok')
-    expect(judged('rw-register', counters, 7).verdict).toBe('violated')
+  test('is inferred from the first reads or given explicitly', () => {
+    expect(checkAs('rw-register', counters)).toMatchObject({ verdict: 'ok', initial: 0 })
+    expect(checkAs('rw-register', counters, 0).verdict).toBe('ok')
+    expect(checkAs('rw-register', counters, 7).verdict).toBe('violated')
   })
 
   test.each([
-    ['one odd value of one register', transaction(['r', 'x', 6]), transaction(['w', 'x', 5])],
-    ['one for some and another for others', transaction(['r', 'x', 0], ['r', 'y', 1]), transaction(['w', 'x', 5])],
-    ['what appeared later', transaction(['w', 'x', 5]), transaction(['r', 'x', 0])],
-  ])('is not %s', (_, ...transactions) => {
-    expect(judged('rw-register', inTurn(...transactions)).verdict).toBe('violated')
+    ['one unexplained value in a single register', transaction(['r', 'x', 6]), transaction(['w', 'x', 5])],
+    ['different values in different registers', transaction(['r', 'x', 0], ['r', 'y', 1]), transaction(['w', 'x', 5])],
+    ['a value first read after a write', transaction(['w', 'x', 5]), transaction(['r', 'x', 0])],
+  ])('is not inferred from %s', (_, ...transactions) => {
+    expect(checkAs('rw-register', sequentialHistory(...transactions)).verdict).toBe('violated')
   })
 })
 
-describe('what the object held before the history began', () => {
+describe('the initial state', () => {
   test.each([
     ['register', 0, [read, 0], [write(5), null], [read, 5]],
     ['cas-register', '', [{ action: 'cas', expected: '', next: '19' }, true], [read, '19']],
@@ -72,76 +74,85 @@ describe('what the object held before the history began', () => {
     ['stack', [9, 8], [{ action: 'pop' }, 8], [{ action: 'pop' }, 9], [{ action: 'pop' }, null]],
     ['lock', 'c1', [{ action: 'release', owner: 'c1' }, true], [{ action: 'acquire', owner: 'c2' }, true]],
   ] as [string, unknown, ...[object, unknown][]][])(
-    'of a %s is known by who saw it first',
+    'of a %s is inferred from the first observation',
     (model, initial, ...calls) => {
-      expect(judged(model, inTurn(...calls))).toMatchObject({ verdict: 'ok', initial })
-      expect(judged(model, inTurn(...calls), initial).verdict).toBe('ok')
+      expect(checkAs(model, sequentialHistory(...calls))).toMatchObject({ verdict: 'ok', initial })
+      expect(checkAs(model, sequentialHistory(...calls), initial).verdict).toBe('ok')
     },
   )
 
   test.each([
-    ['a value that somebody else found to be another', 'register', [read, 1], [read, 2]],
-    ['one that appeared later', 'register', [write(1), null], [read, 9]],
-    ['what the additions should have made', 'counter', [{ action: 'increment' }, null], [read, 2]],
-    ['a member that was not there before', 'set', [{ action: 'add', value: 1 }, null], [read, [1, 99]]],
-    ['a message in place of another', 'queue', [{ action: 'enqueue', value: 1 }, null], [{ action: 'dequeue' }, 99]],
+    ['two reads that disagree', 'register', [read, 1], [read, 2]],
+    ['a value first read after a write', 'register', [write(1), null], [read, 9]],
+    ['a wrong count after an increment', 'counter', [{ action: 'increment' }, null], [read, 2]],
+    ['an extra set member first read after an add', 'set', [{ action: 'add', value: 1 }, null], [read, [1, 99]]],
     [
-      'a text with a piece twice',
+      'a dequeued value that replaces the enqueued one',
+      'queue',
+      [{ action: 'enqueue', value: 1 }, null],
+      [{ action: 'dequeue' }, 99],
+    ],
+    [
+      'a duplicated append',
       'kv',
       [{ action: 'append', key: 'x', value: 'a' }, null],
       [{ action: 'get', key: 'x' }, 'aa'],
     ],
-  ] as [string, string, ...[object, unknown][]][])('is not %s', (_, model, ...calls) => {
-    expect(judged(model, inTurn(...calls)).verdict).toBe('violated')
+  ] as [string, string, ...[object, unknown][]][])('is not inferred from %s', (_, model, ...calls) => {
+    expect(checkAs(model, sequentialHistory(...calls)).verdict).toBe('violated')
   })
 
-  test('is not what a write that failed may have left behind: that is said', () => {
-    const verdict = judged('register', inTurn([write(42), null, 'fail'], [read, 42]))
+  test('is not inferred from the value of a failed write, which is reported instead', () => {
+    const verdict = checkAs('register', sequentialHistory([write(42), null, 'fail'], [read, 42]))
     const [violation] = verdict.verdict === 'violated' ? verdict.violations : []
     expect(violation).toMatchObject({ operations: [0, 1], summary: expect.stringContaining('recorded as failed') })
   })
 
-  test.each(['put', 'append'])('leaves texts to their specialists, where clients %s', (action) => {
+  test.each(['put', 'append'])('does not disable the specialized string checkers for %s operations', (action) => {
     const get = { action: 'get', key: 'x' }
     const writes = Array.from({ length: 20 }, (_, at) => [{ action, key: 'x', value: `${at};` }, null] as const)
-    const history = inTurn([get, '0'], ...writes)
-    // A search needs a step for each write.
+    const history = sequentialHistory([get, '0'], ...writes)
+    // The general search needs one step per write, so it would exceed this budget.
     const { judge } = subjects.find(({ name }) => name === 'kv')!
     expect(judge(history, { budgetSteps: 5 })).toMatchObject({ verdict: 'ok', initial: '0' })
     expect(judge(history, { budgetSteps: 5, initial: '0' }).verdict).toBe('ok')
   })
 
-  test('is the one among several that explains every key', () => {
+  test('is the candidate that explains every key', () => {
     const get = (key: string, found: string) => [{ action: 'get', key }, found] as const
-    const [put, ...rest] = inTurn([{ action: 'put', key: 'x', value: 'new' }, null], get('x', 'new'), get('y', 'old'))
+    const [put, ...rest] = sequentialHistory(
+      [{ action: 'put', key: 'x', value: 'new' }, null],
+      get('x', 'new'),
+      get('y', 'old'),
+    )
     const history = [{ ...put!, process: 'd', returnedAtMs: 99 }, ...rest]
-    expect(judged('kv', history)).toMatchObject({ verdict: 'ok', initial: 'old' })
-    expect(judged('kv', inTurn(get('x', 'new'), get('y', 'old'))).verdict).toBe('violated')
+    expect(checkAs('kv', history)).toMatchObject({ verdict: 'ok', initial: 'old' })
+    expect(checkAs('kv', sequentialHistory(get('x', 'new'), get('y', 'old'))).verdict).toBe('violated')
   })
 
-  describe('where the budget is spent on another beginning', () => {
+  describe('when the budget runs out on an inferred state', () => {
     const enqueue = (value: number) => [{ action: 'enqueue', value }, null] as const
     const dequeue = (value: number | null) => [{ action: 'dequeue' }, value] as const
     const rest = Array.from({ length: 100 }, (_, at) => [enqueue(100 + at), dequeue(100 + at)]).flat()
     const withFewSteps = (history: History) =>
       subjects.find(({ name }) => name === 'queue')!.judge(history, { budgetSteps: 50 })
 
-    test('nothing is condemned that this beginning would explain', () => {
-      expect(withFewSteps(inTurn(dequeue(8), ...rest))).toMatchObject({
+    test('the verdict is unknown if that state could explain the history', () => {
+      expect(withFewSteps(sequentialHistory(dequeue(8), ...rest))).toMatchObject({
         verdict: 'unknown',
         reason: expect.stringContaining('could not be checked from [8]'),
       })
     })
 
-    test('what it would not explain stays a violation', () => {
-      const history = inTurn(enqueue(8), dequeue(8), ...rest, enqueue(1), enqueue(2), dequeue(2))
+    test('a violation that the state cannot explain is still reported', () => {
+      const history = sequentialHistory(enqueue(8), dequeue(8), ...rest, enqueue(1), enqueue(2), dequeue(2))
       const early = history.map((operation) => (operation.id === 1 ? { ...operation, invokedAtMs: 1 } : operation))
       expect(withFewSteps(early).verdict).toBe('violated')
     })
   })
 
-  test('may be said, and is then held against', () => {
-    expect(judged('register', inTurn([read, 0]), 1).verdict).toBe('violated')
+  test('is enforced when given explicitly', () => {
+    expect(checkAs('register', sequentialHistory([read, 0]), 1).verdict).toBe('violated')
   })
 })
 
@@ -163,12 +174,12 @@ const accessing: Play<MultiRegisterInput, { readonly [register: string]: unknown
   swaps: () => false,
 }
 
-/** Longer runs by hand: `PETREL_HISTORY_COUNT=100000`. */
+/** Set `PETREL_HISTORY_COUNT=100000` for a longer run. */
 const COUNT = Number(process.env['PETREL_HISTORY_COUNT'] ?? 400)
 
 test.each([
   ['registers', plays.registerOfFew, casRegister, [null, 1]],
-  ['texts', plays.scribbling, kv, ['', 'a', 'ab']],
+  ['strings', plays.scribbling, kv, ['', 'a', 'ab']],
   ['counters', plays.counting, counter, [0, 2]],
   ['queues', plays.queueOfFew, queue, [[], [1, 2]]],
   ['stacks', plays.stackOfFew, stack, [[], [1, 2]]],
@@ -176,7 +187,7 @@ test.each([
   ['locks', plays.locking, lock, [null, 'a']],
   ['several registers', accessing, multiRegister, [{}, { x: 1 }]],
 ] as [string, Play<unknown>, Model, unknown[]][])(
-  'small histories of %s that begin with something get the verdict of trying out every order',
+  'agrees with brute force on small histories of %s with an initial state',
   (_, play, model, states) => {
     const tally = { ok: 0, violated: 0, unknown: 0 }
     for (let number = 0; number < COUNT; number++) {
@@ -184,7 +195,7 @@ test.each([
       const beginning = startingAs(model, states[dice(states.length)])
       const make = dice(3) === 0 ? wildHistory : playedHistory
       const made = make({ ...play, model: beginning }, dice, 1 + dice(7))
-      // Some failed, and had no effect.
+      // Mark some operations as failed, which means that they had no effect.
       const history = made.map((operation) =>
         dice(12) === 0 ? { ...operation, outcome: 'fail' as const, output: undefined } : operation,
       )

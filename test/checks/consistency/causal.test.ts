@@ -14,7 +14,7 @@ import { sessionHistory } from '../support/random-sessions.ts'
 const verdictsOf = (history: ReturnType<typeof historyOf>): readonly string[] =>
   (['causal', 'memory', 'convergent'] as const).map((level) => judgeCausal(history, dictionary, { level }).verdict)
 
-/** Reads and writes by process, one after the other, as the literature draws them. */
+/** Builds a history from each process's sequence of reads and writes, the notation used in the literature. */
 function drawn(processes: Readonly<Record<string, readonly object[]>>): ReturnType<typeof historyOf> {
   const lines = Object.entries(processes).flatMap(([process, calls]) =>
     calls.map((call, place) => ({ process, call, place })),
@@ -32,9 +32,9 @@ function drawn(processes: Readonly<Record<string, readonly object[]>>): ReturnTy
 const w = (key: string, value: unknown) => ({ input: set(value, key), output: null })
 const r = (key: string, value: unknown) => ({ input: get(key), output: value })
 
-/** The examples of figure 3 of the paper, by what they are. */
-describe('the examples that tell the levels apart', () => {
-  test('two processes that see two writes in different orders: causal memory, but they never agree', () => {
+/** The examples from figure 3 of the paper cited in checks/consistency/causal.ts. */
+describe('examples that distinguish the causal consistency levels', () => {
+  test('two processes that see two writes in different orders satisfy causal memory but not convergence', () => {
     const history = drawn({
       a: [w('x', 1), r('x', 2)],
       b: [w('x', 2), r('x', 1)],
@@ -51,7 +51,7 @@ describe('the examples that tell the levels apart', () => {
     })
   })
 
-  test('a process that agrees with all, but not with what it read itself: convergent, and no causal memory', () => {
+  test('a process that contradicts its own earlier read can satisfy convergence but not causal memory', () => {
     const history = drawn({
       a: [w('z', 1), w('x', 1), w('y', 1)],
       b: [w('x', 2), r('z', null), r('y', 1), r('x', 2)],
@@ -59,7 +59,7 @@ describe('the examples that tell the levels apart', () => {
     expect(verdictsOf(history)).toEqual(['ok', 'violated', 'ok'])
   })
 
-  test('a stale read of what a process knew to be overwritten: not even causal', () => {
+  test('reading a value that is known to be overwritten violates every level', () => {
     const history = drawn({
       a: [w('x', 1), w('y', 1)],
       b: [r('y', 1), w('x', 2)],
@@ -70,7 +70,7 @@ describe('the examples that tell the levels apart', () => {
   })
 })
 
-test('an answer that is seen before its question', () => {
+test('rejects a history in which an effect is visible before its cause', () => {
   const history = drawn({
     a: [w('x', 'question')],
     b: [r('x', 'question'), w('y', 'answer')],
@@ -85,17 +85,17 @@ test('an answer that is seen before its question', () => {
   ])
 })
 
-test('reads that go in a circle', () => {
+test('rejects a cycle of read dependencies', () => {
   const history = drawn({ a: [r('x', 1), w('y', 1)], b: [r('y', 1), w('x', 1)] })
   expect(shapesIn(judgeCausal(history, dictionary))).toEqual(['reads in a circle'])
 })
 
-test('a value that several wrote leaves it open', () => {
+test('returns unknown when a value has several writers', () => {
   const history = drawn({ a: [w('x', 1)], b: [w('x', 1), r('x', 1)] })
   expect(judgeCausal(history, dictionary).verdict).toBe('unknown')
 })
 
-describe('it agrees with the definitions, by trying all orders', () => {
+describe('agrees with a brute-force check of the definition', () => {
   test.each<CausalLevel>(['causal', 'memory', 'convergent'])('%s', (level) => {
     fc.assert(
       fc.property(sessionHistory({ unique: true, maxLength: 7, updates: false }), (history) => {
@@ -106,7 +106,7 @@ describe('it agrees with the definitions, by trying all orders', () => {
   })
 })
 
-test('what is sequentially consistent is causal at every level', () => {
+test('a sequentially consistent history is causal at every level', () => {
   fc.assert(
     fc.property(sessionHistory({ unique: true, maxLength: 8 }), (history) => {
       fc.pre(judgeSequential(history, casRegister).verdict === 'ok')

@@ -6,20 +6,20 @@ import { historyOf } from '../support/histories.ts'
 const write = (value: number) => ({ action: 'write', value })
 const read = { action: 'read' }
 
-test('consistencies are found by their names', () => {
+test('looks up consistency models by name', () => {
   expect(consistencyNamed('causal')?.about).toMatch(/overwritten/)
   expect(consistencyNamed('no such consistency')).toBeUndefined()
 })
 
-describe('the names that a history fails', () => {
+describe('violated consistency models', () => {
   const failed = (history: ReturnType<typeof historyOf>): readonly string[] =>
     CONSISTENCIES.filter(({ judge }) => judge(history, register).verdict === 'violated').map(({ name }) => name)
 
-  test('none, where reads are stale in order', () => {
+  test('a stale read by another process violates none', () => {
     expect(failed(historyOf(['a', write(1), null, 0, 10], ['b', read, null, 20, 30]))).toEqual([])
   })
 
-  test('all that promise it, where a process does not read its own write', () => {
+  test('missing your own write violates every model that guarantees read-your-writes', () => {
     expect(failed(historyOf(['a', write(1), null, 0, 10], ['a', read, null, 20, 30]))).toEqual([
       'sequential',
       'causal-convergent',
@@ -30,7 +30,7 @@ describe('the names that a history fails', () => {
     ])
   })
 
-  test('the strict ones, where two processes disagree about two writes', () => {
+  test('disagreeing on the order of two writes violates the models that need a single order', () => {
     const history = historyOf(
       ['a', write(1), null, 0, 10],
       ['b', write(2), null, 0, 10],

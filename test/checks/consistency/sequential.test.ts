@@ -13,7 +13,7 @@ import { hasInterleaving, replays } from '../support/interleavings.ts'
 import { sessionHistory } from '../support/random-sessions.ts'
 
 describe('a history is sequentially consistent', () => {
-  test('where stale reads are in the order of their process', () => {
+  test('when stale reads respect process order', () => {
     const history = historyOf(
       ['w', set(1), null, 0, 10],
       ['w', set(2), null, 20, 30],
@@ -25,7 +25,7 @@ describe('a history is sequentially consistent', () => {
     expect(judgement).toMatchObject({ verdict: 'ok', orders: [{ key: undefined, order: [2, 0, 3, 1, 4] }] })
   })
 
-  test('where a write without an answer took effect, or not, or after what its process did next', () => {
+  test('when an indeterminate write takes effect late or never', () => {
     const history = historyOf(
       ['a', set(1), null, 0],
       ['a', set(2), null, 10, 20],
@@ -36,7 +36,7 @@ describe('a history is sequentially consistent', () => {
     expect(judgeSequential(history, dictionary).verdict).toBe('ok')
   })
 
-  test('of any model', () => {
+  test('for models other than registers', () => {
     const enqueue = (value: number) => ({ action: 'enqueue', value })
     const history = historyOf<object>(
       ['a', enqueue(1), null, 0, 10],
@@ -48,7 +48,7 @@ describe('a history is sequentially consistent', () => {
 })
 
 describe('a history is not sequentially consistent', () => {
-  test('where two processes both miss what the other wrote before, of different keys', () => {
+  test("when two processes each miss the other's write to a different key", () => {
     const history = historyOf(
       ['a', set(1, 'x'), null, 0, 10],
       ['b', set(2, 'y'), null, 0, 10],
@@ -71,7 +71,7 @@ describe('a history is not sequentially consistent', () => {
     })
   })
 
-  test('where two readers see two writes in different orders', () => {
+  test('when two readers see two writes in different orders', () => {
     const history = historyOf(
       ['a', set(1), null, 0, 10],
       ['b', set(2), null, 0, 10],
@@ -83,7 +83,7 @@ describe('a history is not sequentially consistent', () => {
     expect(violationIn(judgeSequential(history, dictionary)).shape).toBe('contradictory order of writes')
   })
 
-  test('where both of two updates found the same', () => {
+  test('when two compare-and-sets both replace the same value', () => {
     const history = historyOf(
       ['a', write(1), null, 0, 10],
       ['b', cas(1, 2), true, 20, 30],
@@ -100,11 +100,11 @@ describe('a history is not sequentially consistent', () => {
     })
   })
 
-  test('where a value was read that nobody wrote', () => {
+  test('when a read returns a value that was never written', () => {
     expect(violationIn(judgeSequential(historyOf(['a', get(), 7, 0, 10]), dictionary)).shape).toBe('value nobody wrote')
   })
 
-  test('where values are not unique: how far an order goes, and what cannot follow', () => {
+  test('with repeated values, where the report gives the longest valid order and the blocked operation', () => {
     const history = historyOf(
       ['a', write(1), null, 0, 10],
       ['b', write(1), null, 0, 10],
@@ -124,7 +124,7 @@ describe('a history is not sequentially consistent', () => {
   })
 })
 
-test('it is unknown where the budget is spent', () => {
+test('returns unknown when the step budget runs out', () => {
   const history = historyOf(['a', write(1), null, 0, 10], ['b', write(1), null, 0, 10], ['c', read, 1, 20, 30])
   expect(judgeSequential(history, casRegister, { budgetSteps: 1 })).toMatchObject({
     verdict: 'unknown',
@@ -133,7 +133,7 @@ test('it is unknown where the budget is spent', () => {
   })
 })
 
-describe('it agrees with trying all interleavings', () => {
+describe('agrees with a brute-force search of all interleavings', () => {
   const agrees = (history: History, model: Model): void => {
     const judgement = judgeSequential(history, model)
     expect(judgement.verdict).toBe(hasInterleaving(history, model) ? 'ok' : 'violated')
@@ -142,7 +142,7 @@ describe('it agrees with trying all interleavings', () => {
 
   test.each([
     ['unique values', true],
-    ['values written again', false],
+    ['repeated values', false],
   ])('with %s', (_what, unique) => {
     fc.assert(
       fc.property(sessionHistory({ unique, maxLength: 6 }), (history) => agrees(history, casRegister)),

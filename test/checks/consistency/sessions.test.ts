@@ -12,8 +12,8 @@ import { get, historyOf, set, withOutcome } from '../support/histories.ts'
 import { shapesIn, violationIn } from '../support/judgements.ts'
 import { sessionHistory } from '../support/random-sessions.ts'
 
-describe('each guarantee by itself', () => {
-  test('read your writes: own writes are seen', () => {
+describe('session guarantees', () => {
+  test('read your writes: a process must see its own write', () => {
     const history = historyOf(['a', set(1), null, 0, 10], ['a', get(), null, 20, 30])
     expect(violationIn(judgeSessions(history, dictionary))).toEqual({
       property: 'sessions',
@@ -29,7 +29,7 @@ describe('each guarantee by itself', () => {
     })
   })
 
-  test('read your writes: what was read instead of it is newer for all', () => {
+  test("read your writes: two processes cannot each see the other's write as newer", () => {
     const history = historyOf(
       ['a', set(1), null, 0, 10],
       ['b', set(2), null, 0, 10],
@@ -44,7 +44,7 @@ describe('each guarantee by itself', () => {
     )
   })
 
-  test('monotonic reads: no version comes back', () => {
+  test('monotonic reads: an older version must not reappear', () => {
     const history = historyOf(
       ['w', set(1), null, 0, 10],
       ['w', set(2), null, 0, 10],
@@ -61,7 +61,7 @@ describe('each guarantee by itself', () => {
     })
   })
 
-  test('monotonic writes: seen in the order in which they were done', () => {
+  test('monotonic writes: the writes of one process are seen in order', () => {
     const history = historyOf(
       ['w', set(1), null, 0, 10],
       ['w', set(2), null, 20, 30],
@@ -72,7 +72,7 @@ describe('each guarantee by itself', () => {
     expect(judgeSessions(history, dictionary, { guarantees: ['monotonic writes'] }).verdict).toBe('ok')
   })
 
-  test('writes follow reads: an answer is not seen before the question', () => {
+  test('writes follow reads: a write is ordered after the values that its process has read', () => {
     const history = historyOf(
       ['a', set('question'), null, 0, 10],
       ['b', get(), 'question', 20, 30],
@@ -87,17 +87,17 @@ describe('each guarantee by itself', () => {
   })
 })
 
-test('nothing follows from a write without an answer for what its process did next', () => {
+test('an indeterminate write does not constrain later operations of its process', () => {
   const history = historyOf(['a', set(1), null, 0], ['a', get(), null, 20, 30], ['b', get(), 1, 40, 50])
   expect(judgeSessions(history, dictionary).verdict).toBe('ok')
 })
 
-test('other keys have versions of their own', () => {
+test('tracks versions per key', () => {
   const history = historyOf(['a', set(1, 'x'), null, 0, 10], ['a', get('y'), null, 20, 30])
   expect(judgeSessions(history, dictionary).verdict).toBe('ok')
 })
 
-test('a value of a failed write is named', () => {
+test('reports a read of a value whose write failed', () => {
   const history = withOutcome(historyOf(['a', set(1), null, 0, 10], ['b', get(), 1, 20, 30]), 0, 'fail')
   expect(violationIn(judgeSessions(history, dictionary))).toMatchObject({
     shape: 'value of a failed write',
@@ -105,7 +105,7 @@ test('a value of a failed write is named', () => {
   })
 })
 
-test('a value that two may have written leaves it open', () => {
+test('returns unknown when a value has two possible writers', () => {
   const history = historyOf(['a', set(1), null, 0, 10], ['b', set(1), null, 0, 10], ['b', get(), 1, 20, 30])
   expect(judgeSessions(history, dictionary)).toMatchObject({
     verdict: 'unknown',
@@ -113,11 +113,11 @@ test('a value that two may have written leaves it open', () => {
   })
 })
 
-test('a model that is no register is refused', () => {
+test('rejects a model that is not a register', () => {
   expect(() => judgeSessions([], queue)).toThrow('sessions requires a register model, but queue is not one')
 })
 
-test('they hold if and only if versions can be put in an order, as trying all orders shows', () => {
+test('agrees with a brute-force search of all version orders', () => {
   const guarantees = fc.subarray<Guarantee>(
     ['read your writes', 'monotonic reads', 'monotonic writes', 'writes follow reads'],
     { minLength: 1 },
@@ -136,7 +136,7 @@ function orders<Item>(items: readonly Item[]): readonly (readonly Item[])[] {
   return items.flatMap((item) => orders(items.filter((other) => other !== item)).map((rest) => [item, ...rest]))
 }
 
-/** By the definition, for each key: some order of what was read and written satisfies every pair of a process. */
+/** Brute force: for each key, some version order must satisfy every pair of operations from the same process. */
 function hasOrderOfVersions(history: History<CasRegisterInput>, guarantees: readonly Guarantee[]): boolean {
   return ['x', 'y'].every((key) => {
     const concerned = history.filter(({ input }) => input.key === key)
@@ -147,7 +147,7 @@ function hasOrderOfVersions(history: History<CasRegisterInput>, guarantees: read
           if (earlier.process !== later.process || earlier.id >= later.id || earlier.outcome === 'info') return true
           if (later.outcome === 'info' && later.input.action === 'read') return true
           if (!guarantees.includes(guaranteeOf(earlier, later))) return true
-          // A write that nobody answered and nobody read may never have been.
+          // An indeterminate write that was never read may not have taken effect.
           if (later.outcome === 'info' && !concerned.some(({ output }) => output === valueOf(later))) return true
           return order.indexOf(valueOf(earlier)) <= order.indexOf(valueOf(later))
         }),

@@ -6,7 +6,7 @@ import { casRegister } from '../../../checks/models/cas-register.ts'
 
 const log = (...lines: string[]) => lines.map((line) => `INFO  jepsen.util - ${line}`).join('\n')
 
-test('reads, writes and compare and sets, with what happened to them', () => {
+test('parses reads, writes and compare-and-sets with their outcomes', () => {
   const history = readHistory(
     log(
       '0\t:invoke\t:read\tnil',
@@ -40,7 +40,7 @@ test('reads, writes and compare and sets, with what happened to them', () => {
   expect(check(history, casRegister).verdict).toBe('ok')
 })
 
-test('the next operation of a process may follow one that timed out', () => {
+test('a process may start another operation after a timeout', () => {
   const history = readHistory(
     log('0\t:invoke\t:write\t1', '0\t:info\t:write\t:timed-out', '0\t:invoke\t:read\tnil', '0\t:ok\t:read\t1'),
     'cas-register',
@@ -48,7 +48,7 @@ test('the next operation of a process may follow one that timed out', () => {
   expect(history).toHaveLength(2)
 })
 
-test('what the nemesis did is passed over', () => {
+test('skips nemesis events', () => {
   const history = readHistory(
     log(
       ':nemesis\t:info\t:start\tnil',
@@ -61,7 +61,7 @@ test('what the nemesis did is passed over', () => {
   expect(history).toHaveLength(1)
 })
 
-test('a compare and set that failed saw another value, and may condemn a history', () => {
+test('a failed compare-and-set implies a different value, which can violate linearizability', () => {
   const history = readHistory(
     log('0\t:invoke\t:write\t1', '0\t:ok\t:write\t1', '1\t:invoke\t:cas\t[1 2]', '1\t:fail\t:cas\t[1 2]'),
     'cas-register',
@@ -78,7 +78,7 @@ test.each([
     log('0\t:invoke\t:read\tnil', '0\t:invoke\t:read\tnil'),
     'line 2: process 0 still has a pending operation from line 1. Record concurrent operations under different processes',
   ],
-])('%j is refused with the number of the line', (text, message) => {
+])('rejects %j and reports the line number', (text, message) => {
   expect(() => readHistory(text, 'cas-register')).toThrow(
     new FormatError(Number(/\d+/.exec(message)![0]), message.replace(/^line \d+: /, '')),
   )

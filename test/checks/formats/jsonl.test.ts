@@ -4,8 +4,8 @@ import { readHistory } from '../../../checks/formats/read-history.ts'
 
 const lines = (...records: readonly object[]) => records.map((record) => `${JSON.stringify(record)}\n`).join('')
 
-describe('a line for each end of an operation', () => {
-  test('gives operations in the words of the file', () => {
+describe('separate lines for invocation and completion', () => {
+  test('parses Jepsen-style f, key and value fields', () => {
     const text = lines(
       { type: 'invoke', process: 'c1', f: 'put', key: 'x', value: 'a', time: 1.5 },
       { type: 'invoke', process: 2, f: 'get', key: 'x', time: 1.75 },
@@ -19,7 +19,7 @@ describe('a line for each end of an operation', () => {
     ])
   })
 
-  test('may have inputs and outputs as the models know them', () => {
+  test('accepts input and output fields in the format of the model', () => {
     const text = lines(
       { type: 'invoke', process: 'c1', input: { action: 'cas', expected: 1, next: 2 } },
       { type: 'fail', process: 'c1', observed: true, output: false, error: 'found 3' },
@@ -33,7 +33,7 @@ describe('a line for each end of an operation', () => {
   })
 })
 
-test('a line for each operation, in any order: times count', () => {
+test('sorts one-line operations by their timestamps', () => {
   const text = lines(
     { type: 'ok', process: 'c2', f: 'read', output: 7, invoked: 20, returned: 21 },
     { type: 'info', process: 'c1', f: 'write', value: 7, invoked: 10, returned: null },
@@ -47,8 +47,8 @@ test('a line for each operation, in any order: times count', () => {
 const INVOKE = '{"type":"invoke","process":1,"f":"read"}'
 
 test.each([
-  ['no JSON', 'hello', /^line 1: invalid JSON: hello/],
-  ['a line that is cut off', `${INVOKE}\n{"type":"ok","proc`, /^line 2: the line ends in the middle/],
+  ['invalid JSON', 'hello', /^line 1: invalid JSON: hello/],
+  ['a truncated line', `${INVOKE}\n{"type":"ok","proc`, /^line 2: the line ends in the middle/],
   ['a list', '[1]', /^line 1: expected a JSON object/],
   [
     'an unknown field',
@@ -56,32 +56,32 @@ test.each([
     /^line 2: unknown field "vlaue"; did you mean "value"\?/,
   ],
   ['a field of the wrong type', '{"type":"done","process":1}', /^line 1: "type" must be "invoke", .* not "done"/],
-  ['a time that is no number', '{"type":"ok","process":1,"time":"now"}', /^line 1: "time" must be a number of milli/],
+  ['a non-numeric time', '{"type":"ok","process":1,"time":"now"}', /^line 1: "time" must be a number of milli/],
   ['a line without a process', '{"type":"ok"}', /^line 1: the field "process" is missing/],
-  ['a call of nothing', '{"type":"invoke","process":1}', /^line 1: the operation has no name/],
+  ['a call without an operation name', '{"type":"invoke","process":1}', /^line 1: the operation has no name/],
   ['a return without a call', '{"type":"ok","process":1}', /^line 1: process 1 has no pending operation/],
   [
-    'two calls of one process',
+    'overlapping calls from one process',
     `${INVOKE}\n\n${INVOKE}`,
     /^line 3: process 1 still has a pending operation from line 1/,
   ],
   [
-    'time that goes back',
+    'a decreasing timestamp',
     `{"type":"invoke","process":1,"f":"read","time":5}\n{"type":"ok","process":1,"time":4}`,
     /^line 2: the time 4 is earlier than 5.* Sort the lines/,
   ],
   [
-    'a number that JSON makes another of',
+    'a number that would lose precision',
     '{"type":"invoke","process":1,"f":"write","value":12345678901234567890}',
     /^line 1: the number 12345678901234567890 is too large/,
   ],
   [
-    'a value that is nested without end',
+    'excessive nesting',
     `${INVOKE}\n{"type":"ok","process":1,"value":${'[{"a":'.repeat(100_000)}1${'}]'.repeat(100_000)}}`,
     /^line 2: values are nested more than 256 deep$/,
   ],
   [
-    'two forms in one file',
+    'a mix of both line formats',
     `${INVOKE}\n{"type":"ok","process":2,"f":"read","invoked":1,"returned":2}`,
     /^line 2: this line has "invoked", unlike/,
   ],
@@ -91,20 +91,20 @@ test.each([
     /^line 1: the operation returned at 2, before/,
   ],
   [
-    'an answer without a return',
+    'an ok operation without a return time',
     '{"type":"ok","process":2,"f":"read","invoked":3}',
     /^line 1: an "ok" operation requires "returned"/,
   ],
   [
-    'operations of one process that overlap',
+    'overlapping one-line operations of one process',
     '{"type":"ok","process":2,"f":"read","invoked":1,"returned":9}\n{"type":"ok","process":2,"f":"read","invoked":3,"returned":5}',
     /^line 2: process 2 still has a pending operation from line 1/,
   ],
-])('%s is refused with the number of the line', (_, text, message) => {
+])('rejects %s and reports the line number', (_, text, message) => {
   expect(() => parseRecording(text, 'jsonl')).toThrow(message)
 })
 
-test('a long string beside a long number is looked through like any other', () => {
+test('detects an oversized number next to a very long string', () => {
   const value = 'x\\\\"'.repeat(3_000_000)
   const text = JSON.stringify({ type: 'invoke', process: 1, f: 'write', value: { value, digits: '1234567890123456' } })
   expect(parseRecording(text).operations[0]!.input.value).toMatchObject({ value })
@@ -112,43 +112,43 @@ test('a long string beside a long number is looked through like any other', () =
   expect(() => parseRecording(inexact)).toThrow('the number 12345678901234567890 is too large')
 })
 
-test('long numbers in strings are no numbers', () => {
+test('accepts long digit sequences inside strings', () => {
   const text = `{"type":"invoke","process":1,"f":"write","value":"12345678901234567890"}`
   expect(parseRecording(text).operations[0]!.input.value).toBe('12345678901234567890')
 })
 
-test('many brackets side by side are not deep', () => {
+test('does not count sibling brackets as nesting', () => {
   const value = Array.from({ length: 1000 }, (_, number) => [number, { number }])
   const text = JSON.stringify({ type: 'invoke', process: 1, f: 'write', value })
   expect(parseRecording(text).operations[0]!.input.value).toEqual(value)
 })
 
-describe('objects as people and programs save them', () => {
+describe('other JSON layouts', () => {
   const write = { type: 'invoke', process: 0, f: 'write', value: ['[{"', 1] }
   const events = [write, { ...write, type: 'ok', node: 'n1', latency: 3 }]
   const expected = parseRecording(events.map((event) => JSON.stringify(event)).join('\n')).operations
 
   test.each([
     ['an array on one line', JSON.stringify(events)],
-    ['an array over many lines', JSON.stringify(events, undefined, 2)],
-    ['objects over many lines', events.map((event) => JSON.stringify(event, undefined, 2)).join('\r\n')],
+    ['a pretty-printed array', JSON.stringify(events, undefined, 2)],
+    ['pretty-printed objects', events.map((event) => JSON.stringify(event, undefined, 2)).join('\r\n')],
     ['a byte-order mark', `\uFEFF${JSON.stringify(events)}`],
-  ])('%s', (_, text) => {
+  ])('accepts %s', (_, text) => {
     const [operation] = parseRecording(text).operations
     expect(operation).toMatchObject({ outcome: 'ok', input: expected[0]!.input, output: expected[0]!.output })
   })
 
-  test('cut anywhere', () => {
+  test('accepts input one character at a time', () => {
     const parser = historyParser('jsonl')
     for (const character of JSON.stringify(events, undefined, 1)) parser.push(character)
     expect(parser.end().operations).toHaveLength(1)
   })
 
   test.each([
-    ['cut off', JSON.stringify(events).slice(0, -1), /line 1: the text ends in the middle of an array/],
-    ['nested without end', `[{"a":${'['.repeat(100_000)}`, /nested more than 256 deep/],
-    ['followed by something', `${JSON.stringify(events)}\n{}`, /line 2: unexpected text after the array/],
-  ])('an array that is %s is refused', (_, text, sentence) => {
+    ['truncated', JSON.stringify(events).slice(0, -1), /line 1: the text ends in the middle of an array/],
+    ['nested too deeply', `[{"a":${'['.repeat(100_000)}`, /nested more than 256 deep/],
+    ['followed by more text', `${JSON.stringify(events)}\n{}`, /line 2: unexpected text after the array/],
+  ])('rejects an array that is %s', (_, text, sentence) => {
     expect(() => parseRecording(text)).toThrow(sentence)
   })
 })

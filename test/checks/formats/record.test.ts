@@ -16,7 +16,7 @@ function recorded(now?: () => number) {
   return recorder
 }
 
-test('what a program did is a history at once, and after the way through a file the same', () => {
+test('a recorded history can be checked directly and round-trips through JSONL', () => {
   let timeMs = 0
   const recorder = recorded(() => (timeMs += 0.5))
   expect(check(recorder.history, casRegister).verdict).toBe('ok')
@@ -31,11 +31,11 @@ test('what a program did is a history at once, and after the way through a file 
   )
 })
 
-test('without a clock the order of the calls is their time', () => {
+test('uses the event order as time when no clock is given', () => {
   expect(recorded().history[1]).toMatchObject({ invokedAtMs: 3, returnedAtMs: 6 })
 })
 
-test('lines are told as soon as they are known', () => {
+test('calls onLine as soon as each event is recorded', () => {
   const lines: string[] = []
   const recorder = recordHistory({ onLine: (line) => lines.push(line) })
   const call = recorder.invoke('a', { action: 'read' })
@@ -45,7 +45,7 @@ test('lines are told as soon as they are known', () => {
   expect(recorder.jsonl()).toBe(`${lines.join('\n')}\n`)
 })
 
-test('a process has one operation at a time, which ends once', () => {
+test('rejects overlapping operations of one process and a second completion', () => {
   const recorder = recordHistory()
   const call = recorder.invoke('a', 1)
   expect(() => recorder.invoke('a', 2)).toThrow('Process a already has a pending operation')
@@ -53,7 +53,7 @@ test('a process has one operation at a time, which ends once', () => {
   expect(() => call.info()).toThrow('The operation of process a has already completed')
 })
 
-test('a clock that is put back condemns nobody, and its file is read again', () => {
+test('a clock that goes backwards causes neither a false violation nor an unreadable file', () => {
   const timesMs = [100, 110, 50, 60, 55, 70]
   const recorder = recordHistory<CasRegisterInput, unknown>({ now: () => timesMs.shift()! })
   recorder.invoke('a', { action: 'write', value: 1 }).ok()

@@ -8,13 +8,13 @@ import { casRegister } from '../../../checks/models/cas-register.ts'
 import { kv } from '../../../checks/models/kv.ts'
 
 /**
- * A folder with histories that others recorded, and with their verdicts in `expected.tsv`: a line each, the file and
- * `Ok` or `Illegal`. Those below `etcd` are of a compare-and-set register, the others of a map.
+ * A folder of third-party histories. Each line of its `expected.tsv` holds a file name and `Ok` or `Illegal`. Histories
+ * under `etcd` use a compare-and-set register; the others use a key-value map.
  */
 const folder = process.env['PETREL_HISTORIES'] ?? ''
 
 describe.skipIf(folder === '')('recorded histories', () => {
-  test('have the verdicts that are known of them', { timeout: 120_000 }, () => {
+  test('get their expected verdicts', { timeout: 120_000 }, () => {
     const [, ...rows] = readFileSync(join(folder, 'expected.tsv'), 'utf8').trim().split('\n')
     const expected = rows.map((row) => row.split('\t') as [string, string])
     const found = expected.map(([file]) => {

@@ -17,7 +17,7 @@ test.each<[string, object, (value: number) => object]>([
   ['set-full', { f: 'add', value: 1 }, (value) => ({ f: 'read', value: [value] })],
   ['multi-register', { f: 'txn', value: [['w', 'x', 1]] }, (value) => ({ f: 'txn', value: [['r', 'x', value]] })],
   ['list-append', { f: 'txn', value: [['append', 'x', 1]] }, (value) => ({ f: 'txn', value: [['r', 'x', [value]]] })],
-])('%s checks a result that a whole operation has in "value"', (model, write, read) => {
+])('%s checks the result in the "value" field of a one-line operation', (model, write, read) => {
   expect([1, 2].map((value) => verdictOf(model, inTurn(write, read(value))))).toEqual(['ok', 'violated'])
 })
 

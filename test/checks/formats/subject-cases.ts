@@ -1,7 +1,7 @@
-/** A call of EDN, that is its end as well unless it has another: `[process, f, asked, answer, type]`. */
+/** An operation to write as two EDN events. By default it completes as `ok` with the value that it was invoked with. */
 export type Call = readonly [process: number, f: string, asked: string, answer?: string, type?: string]
 
-/** Of each model a history in Jepsen's words that is as it should be, and the same with one answer that is not. */
+/** For each model, a valid and an invalid history in Jepsen's vocabulary. */
 export const CASES: readonly (readonly [model: string, good: readonly Call[], bad: readonly Call[]])[] = [
   [
     'register',

@@ -20,9 +20,9 @@ function verdictOf(model: string, text: string, consistency?: string): string {
 }
 
 test.each([
-  ['told by a keyword', ':drain, :type :ok, :value :exhausted'],
-  ['told by a failure', ':drain, :type :fail, :value :exhausted'],
-])('a drain may have its dequeues noted within it: %s that the queue is exhausted', (_, end) => {
+  ['a keyword', ':drain, :type :ok, :value :exhausted'],
+  ['a failure', ':drain, :type :fail, :value :exhausted'],
+])('accepts dequeues nested in a drain that signals exhaustion with %s', (_, end) => {
   const within = edn([
     [1, 'dequeue', 'nil', '5'],
     [1, 'dequeue', 'nil', ':exhausted', 'fail'],
@@ -32,22 +32,22 @@ test.each([
   expect(verdictOf('total-queue', edn([[0, 'enqueue', '6']]) + drain)).toBe('violated')
 })
 
-test('every model is tried', () => {
+test('the cases cover every model', () => {
   expect(CASES.map(([model]) => model).sort()).toEqual(subjects.map(({ name }) => name).sort())
 })
 
-test.each(CASES)('%s: what is right is ok, and what is wrong is not', (model, good, bad) => {
+test.each(CASES)('%s accepts the valid history and rejects the invalid one', (model, good, bad) => {
   expect(verdictOf(model, edn(good))).toBe('ok')
   expect(verdictOf(model, edn(bad))).toBe('violated')
 })
 
-test.each(['queue', 'stack', 'total-queue'])('%s: null cannot go in, as it is the answer of an empty one', (model) => {
+test.each(['queue', 'stack', 'total-queue'])('%s rejects adding null, which stands for empty', (model) => {
   expect(() => verdictOf(model, edn([[0, model === 'stack' ? 'push' : 'enqueue', 'nil']]))).toThrow(
     /^line 1: "\w+" needs a value that is not null$/,
   )
 })
 
-describe('records that are sent', () => {
+describe('sent records', () => {
   const line = (fields: object) => `${JSON.stringify(fields)}\n`
   const passage = (sent: unknown, received: unknown) =>
     line({ type: 'invoke', process: 'a', f: 'send', value: sent }) +
@@ -55,14 +55,14 @@ describe('records that are sent', () => {
     line({ type: 'invoke', process: 'b', f: 'receive' }) +
     line({ type: 'ok', process: 'b', value: received })
 
-  test('may be written as they are received', () => {
+  test('can use the same format as received records', () => {
     const record = { id: 1, key: 'k', value: 'x' }
     expect(verdictOf('exactly-once', passage(record, record))).toBe('ok')
     expect(verdictOf('exactly-once', passage(record, { ...record, value: 'y' }))).toBe('violated')
     expect(verdictOf('exactly-once', passage(record, [record, record]))).toBe('violated')
   })
 
-  test('of EDN are the same maps on both sides', () => {
+  test('can be EDN maps, which are compared by value', () => {
     const passed = (received: string) =>
       edn([
         [0, 'send', '{:order 1}'],
@@ -73,21 +73,21 @@ describe('records that are sent', () => {
   })
 })
 
-describe('what fails', () => {
+describe('a failed operation', () => {
   const failing = (reason: string) => `${edn([[0, 'write', '1']])}
 {:process 1, :type :invoke, :f :cas, :value [1 2]}
 {:process 1, :type :fail, :f :cas, :value [1 2]${reason}}`
 
-  test('was not done, and tells nothing', () => {
+  test('has no effect and implies nothing by default', () => {
     expect(verdictOf('cas-register', failing(''))).toBe('ok')
     expect(verdictOf('cas-register', failing(', :error :connection-refused'))).toBe('ok')
   })
 
-  test('tells that another value was there, where its error says so', () => {
+  test('implies a different value when its error is :value-mismatch', () => {
     expect(verdictOf('cas-register', failing(', :error :value-mismatch'))).toBe('violated')
   })
 
-  test('of a stack does not tell that it was empty, where it says what it found', () => {
+  test('does not imply an empty stack when it reports an observed value', () => {
     const told = (answer: object) =>
       [
         '{"type":"invoke","process":0,"f":"push","value":7}',
@@ -101,7 +101,7 @@ describe('what fails', () => {
     expect(verdictOf('stack', told({ observed: true, value: 7 }))).toBe('ok')
   })
 
-  test('of a queue tells that it was empty, where its error says so', () => {
+  test('implies an empty queue when its error is :empty', () => {
     const empty = (error: string) => `${edn([[0, 'enqueue', '1']])}
 {:process 1, :type :invoke, :f :dequeue, :value nil}
 {:process 1, :type :fail, :f :dequeue, :value nil, :error ${error}}`
@@ -110,7 +110,7 @@ describe('what fails', () => {
   })
 })
 
-test('objects of different keys are judged apart, also by judges that know no keys', () => {
+test('checks each key separately, even with checkers that have no notion of keys', () => {
   const text = edn([
     [0, 'generate', '[:a nil]', '[:a 1]'],
     [0, 'generate', '[:b nil]', '[:b 1]'],
@@ -123,7 +123,7 @@ test('objects of different keys are judged apart, also by judges that know no ke
   })
 })
 
-test('less can be asked for than linearizability, and less than strict serializability', () => {
+test('supports levels weaker than linearizability and strict serializability', () => {
   const stale: readonly Call[] = [
     [0, 'write', '1'],
     [1, 'read', 'nil', 'nil'],
@@ -156,11 +156,11 @@ test.each([
     /^line 3: "add" needs a whole number, not "x"$/,
   ],
   ['list-append', edn([[0, 'txn', '5']]), /^line 1: expected a transaction, such as .* found 5$/],
-])('%s: %j is refused with the number of the line', (model, text, message) => {
+])('%s rejects %j and reports the line number', (model, text, message) => {
   expect(() => readHistory(text, model)).toThrow(message)
 })
 
-test('a model that there is not is answered with those there are', () => {
+test('lists the available models when the model is unknown', () => {
   expect(() => readHistory('', 'registre')).toThrow(
     /Unknown model "registre"\. Available models: register, cas-register/,
   )

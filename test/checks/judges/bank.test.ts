@@ -7,8 +7,8 @@ const read = { action: 'read' }
 const transfer = (from: string, to: string, amount: number) => ({ action: 'transfer', from, to, amount })
 const balances = (...amounts: number[]) => new Map(amounts.map((amount, place) => [place, amount]))
 
-describe('a bank is good', () => {
-  test('where all reads find the same total, in any notation', () => {
+describe('the bank checker accepts', () => {
+  test('reads with the same total, given as objects, maps or pairs', () => {
     const history = historyOf(
       ['a', read, { x: 10, y: 0 }, 0, 10],
       ['a', transfer('x', 'y', 4), null, 5, 20],
@@ -19,13 +19,13 @@ describe('a bank is good', () => {
     expect(judgeBank(history, { total: 10, accounts: ['x', 'y'] }).verdict).toBe('ok')
   })
 
-  test('with a balance below zero, where that is allowed', () => {
+  test('a negative balance with allowNegative', () => {
     expect(judgeBank(historyOf(['a', read, balances(12, -2), 0, 10]), { allowNegative: true }).verdict).toBe('ok')
   })
 })
 
-describe('a bank is broken', () => {
-  test('where a read finds another total than the first one', () => {
+describe('the bank checker rejects', () => {
+  test('a total that differs from the first read', () => {
     const history = historyOf(['a', read, balances(10, 0), 0, 10], ['b', read, balances(6, 0), 20, 30])
     expect(violationIn(judgeBank(history))).toMatchObject({
       shape: 'wrong total',
@@ -35,21 +35,21 @@ describe('a bank is broken', () => {
     })
   })
 
-  test('where a read finds another total than the given one', () => {
+  test('a total that differs from the configured one', () => {
     expect(violationIn(judgeBank(historyOf(['a', read, balances(10, 1), 0, 10]), { total: 10 })).because).toEqual([
       'All accounts together hold 10 at any time',
       'However T1 found 11: a contradiction',
     ])
   })
 
-  test('where a balance is below zero', () => {
+  test('a negative balance', () => {
     expect(violationIn(judgeBank(historyOf(['a', read, balances(12, -2), 0, 10])))).toMatchObject({
       shape: 'negative balance',
       because: ['T1 found -2 on the account 1, which may not fall below zero: a contradiction'],
     })
   })
 
-  test('where an account is missing, or one appears', () => {
+  test('a missing or unknown account', () => {
     const history = historyOf(['a', read, { x: 5, y: 5 }, 0, 10], ['b', read, { x: 5, z: 5 }, 20, 30])
     expect(violationIn(judgeBank(history))).toMatchObject({
       shape: 'other accounts',
@@ -57,7 +57,7 @@ describe('a bank is broken', () => {
     })
   })
 
-  test('where a read does not answer balances', () => {
+  test('a read that does not return balances', () => {
     expect(shapesIn(judgeBank(historyOf(['a', read, { x: null }, 0, 10], ['a', read, null, 20, 30])))).toEqual([
       'no balances',
     ])

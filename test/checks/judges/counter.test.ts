@@ -8,7 +8,7 @@ const read = { action: 'read' }
 const add = (amount: number) => ({ action: 'add', amount })
 
 describe('a read is within its bounds', () => {
-  test('where it has what was added before, with or without what is being added', () => {
+  test('when it includes completed adds, with or without concurrent ones', () => {
     const history = historyOf(
       ['a', add(2), null, 0, 10],
       ['b', add(5), null, 15, 50],
@@ -19,24 +19,24 @@ describe('a read is within its bounds', () => {
     expect(judgeCounterBounds(history).verdict).toBe('ok')
   })
 
-  test('with or without what nobody knows about, also long after', () => {
+  test('with or without an indeterminate add, however old', () => {
     const history = historyOf(['a', add(1), null, 0], ['b', read, 0, 10, 20], ['b', read, 1, 30, 40])
     expect(judgeCounterBounds(history).verdict).toBe('ok')
   })
 
-  test('where something may have been taken away', () => {
+  test('when an indeterminate decrement explains it', () => {
     const history = historyOf(['a', add(3), null, 0, 5], ['b', add(-2), null, 10], ['c', read, 1, 20, 30])
     expect(judgeCounterBounds(history).verdict).toBe('ok')
   })
 
-  test('where something was taken away while it was under way', () => {
+  test('when a concurrent decrement explains it', () => {
     const history = historyOf(['c', read, -2, 0, 30], ['b', add(-2), null, 10, 20])
     expect(judgeCounterBounds(history).verdict).toBe('ok')
   })
 })
 
 describe('a read is out of bounds', () => {
-  test('below what had been added for certain', () => {
+  test('below the sum of acknowledged adds', () => {
     const history = historyOf(['a', add(2), null, 0, 10], ['b', add(1), null, 12], ['c', read, 1, 20, 30])
     expect(violationIn(judgeCounterBounds(history))).toMatchObject({
       shape: 'count too low',
@@ -50,7 +50,7 @@ describe('a read is out of bounds', () => {
     })
   })
 
-  test('above all that can have been added', () => {
+  test('above the sum of all possible adds', () => {
     const history = historyOf(['a', add(2), null, 0, 10], ['c', read, 3, 20, 30], ['a', add(1), null, 40, 50])
     expect(violationIn(judgeCounterBounds(history))).toMatchObject({
       shape: 'count too high',
@@ -61,23 +61,23 @@ describe('a read is out of bounds', () => {
     })
   })
 
-  test('where what failed counts all the same', () => {
+  test('when it includes a failed add', () => {
     const history = withOutcome(historyOf(['a', add(2), null, 0, 10], ['c', read, 2, 20, 30]), 0, 'fail')
     expect(shapesIn(judgeCounterBounds(history))).toEqual(['count too high'])
   })
 
-  test('where it still has what was taken away', () => {
+  test('when it misses an acknowledged decrement', () => {
     const history = historyOf(['a', add(2), null, 0, 10], ['a', add(-2), null, 20, 30], ['c', read, 2, 40, 50])
     expect(shapesIn(judgeCounterBounds(history))).toEqual(['count too high'])
   })
 
-  test('where it is no number', () => {
+  test('when it is not a number', () => {
     const history = historyOf(['c', read, 'many', 40, 50])
     expect(shapesIn(judgeCounterBounds(history))).toEqual(['no number'])
   })
 })
 
-test('an add without an amount is no history of a counter', () => {
+test('throws HistoryError for an add without an amount', () => {
   const history = historyOf(['a', { action: 'add', value: 1 }, null, 0, 10])
   expect(() => judgeCounterBounds(history)).toThrow(HistoryError)
   expect(() => judgeCounterBounds(history)).toThrow('operation 0 of a: its input needs a number as amount')

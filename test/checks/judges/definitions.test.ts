@@ -12,19 +12,19 @@ import { lock } from '../../../checks/models/lock.ts'
 import { hasOrder } from '../support/brute-force.ts'
 import { figureIn, shapesIn } from '../support/judgements.ts'
 
-/** Each judge against its definition, written down as plainly as it can be: every pair, every read, every order. */
+/** Compares each checker with a naive implementation of its definition. */
 
-interface Asked {
+interface Call {
   readonly input: { readonly action: string; readonly [field: string]: unknown }
   readonly output: unknown
 }
 
-type Judged = Operation<Asked['input'], unknown>
+type CheckedOperation = Operation<Call['input'], unknown>
 
-/** A few processes, one operation after the other in each; after one without an answer, a process is another. */
-function histories(asked: fc.Arbitrary<Asked>, maxLength = 8): fc.Arbitrary<readonly Judged[]> {
+/** Histories of three sequential processes. A process gets a new name after an indeterminate operation. */
+function histories(anyCall: fc.Arbitrary<Call>, maxLength = 8): fc.Arbitrary<readonly CheckedOperation[]> {
   const drawn = fc.record({
-    asked,
+    asked: anyCall,
     process: fc.nat(2),
     waitMs: fc.nat(4),
     lastsMs: fc.nat(6),
@@ -34,7 +34,7 @@ function histories(asked: fc.Arbitrary<Asked>, maxLength = 8): fc.Arbitrary<read
     const freeAtMs = [0, 0, 0]
     const names = ['a', 'b', 'c']
     return calls
-      .map(({ asked: { input, output }, process, waitMs, lastsMs, fate }, id): Judged => {
+      .map(({ asked: { input, output }, process, waitMs, lastsMs, fate }, id): CheckedOperation => {
         const invokedAtMs = freeAtMs[process]! + 10 * waitMs + process + 1
         const returnedAtMs = invokedAtMs + 10 * lastsMs + 3
         freeAtMs[process] = returnedAtMs
@@ -49,18 +49,18 @@ function histories(asked: fc.Arbitrary<Asked>, maxLength = 8): fc.Arbitrary<read
 
 const isOk = ({ outcome }: Operation): boolean => outcome === 'ok'
 const mayHaveBeen = ({ outcome }: Operation): boolean => outcome !== 'fail'
-const asks = (history: readonly Judged[], action: string): readonly Judged[] =>
+const withAction = (history: readonly CheckedOperation[], action: string): readonly CheckedOperation[] =>
   history.filter(({ input }) => input.action === action)
 
 function expectAgreement(
-  asked: fc.Arbitrary<Asked>,
+  anyCall: fc.Arbitrary<Call>,
   judge: (history: History) => { readonly verdict: string },
-  isGood: (history: readonly Judged[]) => boolean,
+  isGood: (history: readonly CheckedOperation[]) => boolean,
   numRuns = 600,
 ): void {
   const seen = new Set<string>()
   fc.assert(
-    fc.property(histories(asked), (history) => {
+    fc.property(histories(anyCall), (history) => {
       const { verdict } = judge(history)
       seen.add(verdict)
       expect(verdict).toBe(isGood(history) ? 'ok' : 'violated')
@@ -72,22 +72,22 @@ function expectAgreement(
 
 const values = fc.integer({ min: 1, max: 3 })
 
-test('a counter is within the sums of what was added for certain and of what may have been', () => {
-  const asked = fc.oneof(
-    fc.integer({ min: -1, max: 2 }).map((amount): Asked => ({ input: { action: 'add', amount }, output: null })),
-    fc.integer({ min: -1, max: 4 }).map((output): Asked => ({ input: { action: 'read' }, output })),
+test('counter: every read lies between the certain and the possible sum', () => {
+  const anyCall = fc.oneof(
+    fc.integer({ min: -1, max: 2 }).map((amount): Call => ({ input: { action: 'add', amount }, output: null })),
+    fc.integer({ min: -1, max: 4 }).map((output): Call => ({ input: { action: 'read' }, output })),
   )
-  expectAgreement(asked, judgeCounterBounds, (history) =>
-    asks(history, 'read')
+  expectAgreement(anyCall, judgeCounterBounds, (history) =>
+    withAction(history, 'read')
       .filter(isOk)
       .every((read) => {
-        const sum = (isCounted: (add: Judged, amount: number) => boolean): number =>
-          asks(history, 'add').reduce((total, add) => {
+        const sum = (isCounted: (add: CheckedOperation, amount: number) => boolean): number =>
+          withAction(history, 'add').reduce((total, add) => {
             const amount = add.input['amount'] as number
             return isCounted(add, amount) ? total + amount : total
           }, 0)
-        const isCertain = (add: Judged): boolean => isOk(add) && add.returnedAtMs < read.invokedAtMs
-        const isPossible = (add: Judged): boolean => mayHaveBeen(add) && add.invokedAtMs <= read.returnedAtMs
+        const isCertain = (add: CheckedOperation): boolean => isOk(add) && add.returnedAtMs < read.invokedAtMs
+        const isPossible = (add: CheckedOperation): boolean => mayHaveBeen(add) && add.invokedAtMs <= read.returnedAtMs
         const least = sum((add, amount) => (amount > 0 ? isCertain(add) : isPossible(add)))
         const most = sum((add, amount) => (amount > 0 ? isPossible(add) : isCertain(add)))
         return least <= (read.output as number) && (read.output as number) <= most
@@ -95,22 +95,22 @@ test('a counter is within the sums of what was added for certain and of what may
   )
 })
 
-test('a value is lost that was known, and is in no read that was invoked after one without it', () => {
-  const asked = fc.oneof(
-    values.map((value): Asked => ({ input: { action: 'add', value }, output: null })),
-    fc.subarray([1, 2, 3]).map((output): Asked => ({ input: { action: 'read' }, output })),
+test('set: a known value is lost if a read misses it and no later read has it', () => {
+  const anyCall = fc.oneof(
+    values.map((value): Call => ({ input: { action: 'add', value }, output: null })),
+    fc.subarray([1, 2, 3]).map((output): Call => ({ input: { action: 'read' }, output })),
   )
   expectAgreement(
-    asked,
+    anyCall,
     (history) => {
       const judgement = judgeSetFull(history)
       return judgement.verdict === 'unknown' ? { verdict: 'ok' } : judgement
     },
     (history) =>
       [1, 2, 3].every((value) => {
-        const adds = asks(history, 'add').filter((add) => mayHaveBeen(add) && add.input['value'] === value)
-        const reads = asks(history, 'read').filter(isOk)
-        const has = (read: Judged): boolean => (read.output as number[]).includes(value)
+        const adds = withAction(history, 'add').filter((add) => mayHaveBeen(add) && add.input['value'] === value)
+        const reads = withAction(history, 'read').filter(isOk)
+        const has = (read: CheckedOperation): boolean => (read.output as number[]).includes(value)
         const seen = reads.filter(has)
         if (adds.length === 0) return seen.length === 0
         const added = Math.min(...adds.map(({ invokedAtMs }) => invokedAtMs))
@@ -122,9 +122,9 @@ test('a value is lost that was known, and is in no read that was invoked after o
   )
 })
 
-test('a lock is held by one at a time where a lock can be that takes one operation after the other', () => {
-  const asked = fc.constantFrom('acquire', 'release').map((action): Asked => ({ input: { action }, output: null }))
-  expectAgreement(asked, judgeMutex, (history) =>
+test('mutex: the history is linearizable against a lock model', () => {
+  const anyCall = fc.constantFrom('acquire', 'release').map((action): Call => ({ input: { action }, output: null }))
+  expectAgreement(anyCall, judgeMutex, (history) =>
     hasOrder(
       entriesOf(
         history.map((operation) => ({ ...operation, input: { ...operation.input, owner: operation.process } })),
@@ -134,17 +134,17 @@ test('a lock is held by one at a time where a lock can be that takes one operati
   )
 })
 
-test('tokens rise with every grant, and resources refuse those below what they have seen', () => {
-  const asked = fc.oneof(
-    values.map((token): Asked => ({ input: { action: 'acquire' }, output: { token, leaseMs: 0 } })),
-    values.map((token): Asked => ({ input: { action: 'write', token }, output: null })),
+test('fencing: tokens increase with every grant, and stale tokens are rejected', () => {
+  const anyCall = fc.oneof(
+    values.map((token): Call => ({ input: { action: 'acquire' }, output: { token, leaseMs: 0 } })),
+    values.map((token): Call => ({ input: { action: 'write', token }, output: null })),
   )
-  expectAgreement(asked, judgeMutex, (history) => {
-    const grants = asks(history, 'acquire').filter(isOk)
-    const accepted = asks(history, 'write').filter(isOk)
-    const tokenOf = ({ output }: Judged): number => (output as { readonly token: number }).token
-    const isBefore = (left: Judged, right: Judged): boolean => left.returnedAtMs < right.invokedAtMs
-    const isKnown = ({ input }: Judged): boolean => grants.some((grant) => tokenOf(grant) === input['token'])
+  expectAgreement(anyCall, judgeMutex, (history) => {
+    const grants = withAction(history, 'acquire').filter(isOk)
+    const accepted = withAction(history, 'write').filter(isOk)
+    const tokenOf = ({ output }: CheckedOperation): number => (output as { readonly token: number }).token
+    const isBefore = (left: CheckedOperation, right: CheckedOperation): boolean => left.returnedAtMs < right.invokedAtMs
+    const isKnown = ({ input }: CheckedOperation): boolean => grants.some((grant) => tokenOf(grant) === input['token'])
     return (
       grants.every((left) => grants.every((right) => left === right || tokenOf(left) !== tokenOf(right))) &&
       grants.every((left) => grants.every((right) => !isBefore(left, right) || tokenOf(left) < tokenOf(right))) &&
@@ -154,20 +154,20 @@ test('tokens rise with every grant, and resources refuse those below what they h
         ),
       ) &&
       (grants.length === 0 ||
-        asks(history, 'acquire').some(({ outcome }) => outcome === 'info') ||
+        withAction(history, 'acquire').some(({ outcome }) => outcome === 'info') ||
         accepted.every(isKnown))
     )
   })
 })
 
-test('a queue gives out what was put in, as often as it was, but for what may have been taken unseen', () => {
-  const asked = fc.oneof(
-    values.map((value): Asked => ({ input: { action: 'enqueue', value }, output: null })),
-    fc.option(values).map((output): Asked => ({ input: { action: 'dequeue' }, output })),
-    fc.array(values, { maxLength: 2 }).map((output): Asked => ({ input: { action: 'drain' }, output })),
+test('queue: dequeues match enqueues, allowing for indeterminate operations', () => {
+  const anyCall = fc.oneof(
+    values.map((value): Call => ({ input: { action: 'enqueue', value }, output: null })),
+    fc.option(values).map((output): Call => ({ input: { action: 'dequeue' }, output })),
+    fc.array(values, { maxLength: 2 }).map((output): Call => ({ input: { action: 'drain' }, output })),
   )
   expectAgreement(
-    asked,
+    anyCall,
     (history) => judgeTotalQueue(history, { allowDuplicates: false }),
     (history) => {
       const taken = history
@@ -175,7 +175,8 @@ test('a queue gives out what was put in, as often as it was, but for what may ha
         .flatMap(({ input, output }) => (input.action === 'enqueue' ? [] : [output].flat()))
       const count = (value: number): number => taken.filter((one) => one === value).length
       const put = (value: number, isCounted: (operation: Operation) => boolean): number =>
-        asks(history, 'enqueue').filter((enqueue) => isCounted(enqueue) && enqueue.input['value'] === value).length
+        withAction(history, 'enqueue').filter((enqueue) => isCounted(enqueue) && enqueue.input['value'] === value)
+          .length
       const unseen = history.filter(({ input, outcome }) => input.action !== 'enqueue' && outcome === 'info')
       const excused = unseen.some(({ input }) => input.action === 'drain') ? Infinity : unseen.length
       const missing = [1, 2, 3].reduce((total, value) => total + Math.max(0, put(value, isOk) - count(value)), 0)
@@ -184,13 +185,13 @@ test('a queue gives out what was put in, as often as it was, but for what may ha
   )
 })
 
-test('reads never go back where no pair of them does', () => {
-  const asked = fc
+test('monotonic reads: no read returns less than an earlier one', () => {
+  const anyCall = fc
     .record({ key: fc.constantFrom('x', 'y'), output: values })
-    .map(({ key, output }): Asked => ({ input: { action: 'read', key }, output }))
+    .map(({ key, output }): Call => ({ input: { action: 'read', key }, output }))
   for (const among of ['everyone', 'process'] as const) {
     expectAgreement(
-      asked,
+      anyCall,
       (history) => judgeMonotonic(history, { among }),
       (history) => {
         const reads = history.filter(isOk)
@@ -208,25 +209,25 @@ test('reads never go back where no pair of them does', () => {
   }
 })
 
-test('records come out as often as they were sent, and in order where that is certain', () => {
+test('exactly-once: each record is received as often as it was sent', () => {
   const record = fc.record({ key: fc.constantFrom('x', 'y'), value: values })
-  const asked = fc.oneof(
-    record.map((delivery): Asked => ({ input: { action: 'send', ...delivery }, output: null })),
-    record.map((output): Asked => ({ input: { action: 'receive' }, output })),
+  const anyCall = fc.oneof(
+    record.map((delivery): Call => ({ input: { action: 'send', ...delivery }, output: null })),
+    record.map((output): Call => ({ input: { action: 'receive' }, output })),
   )
   expectAgreement(
-    asked,
+    anyCall,
     (history) => judgeExactlyOnce(history, { order: 'none' }),
     (history) => {
-      const unseen = asks(history, 'receive').filter(({ outcome }) => outcome === 'info').length
+      const unseen = withAction(history, 'receive').filter(({ outcome }) => outcome === 'info').length
       const kinds = ['x', 'y'].flatMap((key) => [1, 2, 3].map((value) => ({ key, value })))
       const counts = kinds.map(({ key, value }) => {
         const isAlike = (fields: unknown): boolean => {
           const delivery = fields as (typeof kinds)[number]
           return delivery.key === key && delivery.value === value
         }
-        const sent = asks(history, 'send').filter(({ input }) => isAlike(input))
-        const received = asks(history, 'receive')
+        const sent = withAction(history, 'send').filter(({ input }) => isAlike(input))
+        const received = withAction(history, 'receive')
           .filter(isOk)
           .filter(({ output }) => isAlike(output))
         return { certain: sent.filter(isOk).length, most: sent.filter(mayHaveBeen).length, received: received.length }
@@ -237,30 +238,33 @@ test('records come out as often as they were sent, and in order where that is ce
   )
 })
 
-test('records overtake each other where some pair of them does', () => {
-  // The n-th record, and each receive takes another: so that only the order can be wrong.
-  const asked = fc
+test('exactly-once: records are out of order if any pair is inverted', () => {
+  // Records are identified by number, so that their send order and receive order can be compared.
+  const anyCall = fc
     .record({ at: fc.nat(9), isSend: fc.boolean() })
-    .map(({ at, isSend }): Asked =>
+    .map(({ at, isSend }): Call =>
       isSend
         ? { input: { action: 'send', key: 'k', value: at }, output: null }
         : { input: { action: 'receive' }, output: at },
     )
   fc.assert(
-    fc.property(histories(asked, 10), (history) => {
+    fc.property(histories(anyCall, 10), (history) => {
       const sent = new Map(
-        asks(history, 'send')
+        withAction(history, 'send')
           .filter(isOk)
           .map((send) => [send.input['value'], send]),
       )
       const received = new Map(
-        asks(history, 'receive')
+        withAction(history, 'receive')
           .filter(isOk)
           .map((receive) => [receive.output, receive]),
       )
-      fc.pre(sent.size === asks(history, 'send').length && received.size === asks(history, 'receive').length)
+      fc.pre(
+        sent.size === withAction(history, 'send').length && received.size === withAction(history, 'receive').length,
+      )
       const passed = [...received.keys()].filter((value) => sent.has(value))
-      const isBefore = (left: Judged, right: Judged): boolean => left.returnedAtMs < right.invokedAtMs
+      const isBefore = (left: CheckedOperation, right: CheckedOperation): boolean =>
+        left.returnedAtMs < right.invokedAtMs
       const overtakes = passed.some((left) =>
         passed.some(
           (right) => isBefore(sent.get(left)!, sent.get(right)!) && isBefore(received.get(right)!, received.get(left)!),
@@ -272,7 +276,7 @@ test('records overtake each other where some pair of them does', () => {
   )
 })
 
-describe('a stream that was tampered with', () => {
+describe('a corrupted stream', () => {
   const tampered = fc.record({
     length: fc.integer({ min: 2, max: 30 }),
     keys: fc.integer({ min: 1, max: 4 }),
@@ -281,7 +285,7 @@ describe('a stream that was tampered with', () => {
     altered: fc.uniqueArray(fc.nat(29), { maxLength: 3 }),
   })
 
-  test('is found out in every count', () => {
+  test('gets exact counts of lost, duplicated and altered records', () => {
     fc.assert(
       fc.property(tampered, ({ length, keys, lost, doubled, altered }) => {
         const judge = new DeliveryJudge()
@@ -303,7 +307,7 @@ describe('a stream that was tampered with', () => {
     )
   })
 
-  test('is out of order where two neighbours of a key changed places', () => {
+  test('is out of order when two adjacent records of a key are swapped', () => {
     fc.assert(
       fc.property(fc.integer({ min: 2, max: 30 }), fc.nat(28), (length, place) => {
         fc.pre(place + 1 < length)

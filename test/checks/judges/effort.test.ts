@@ -9,18 +9,18 @@ import type { Verdict } from '../../../checks/verdict.ts'
 
 type Call = readonly [process: string, input: object, output: unknown]
 
-/** One operation after the other. */
-function inTurn(length: number, call: (place: number) => Call): History {
+/** Builds a history of non-overlapping operations. */
+function sequentialHistory(length: number, call: (place: number) => Call): History {
   return Array.from({ length }, (_, id): Operation => {
     const [process, input, output] = call(id)
     return { id, process, input, output, invokedAtMs: 10 * id, returnedAtMs: 10 * id + 5, outcome: 'ok' }
   })
 }
 
-/** Ten processes in turn write a key of a few, and read what was written last. */
+/** Ten processes take turns writing one of seven keys and reading its latest value. */
 function registers(length: number): History {
   const last = new Map<string, number>()
-  return inTurn(length, (place) => {
+  return sequentialHistory(length, (place) => {
     const [process, key] = [`p${place % 10}`, `k${Math.floor(place / 2) % 7}`]
     if (place % 2 === 1) return [process, { action: 'read', key }, last.get(key)]
     last.set(key, place)
@@ -30,21 +30,21 @@ function registers(length: number): History {
 
 const LENGTH = 2_000
 
-/** Four times the history may take eight times the steps: that is less than quadratic, and no clock is asked. */
+/** A history four times as long must take under eight times the steps. Counting steps keeps host speed out of it. */
 test.each<[string, (history: History) => Verdict]>([
   ['sequential order', (history) => judgeSequential(history, register)],
   ['causal order', (history) => judgeCausal(history, register, { level: 'convergent' })],
   ['causal memory', (history) => judgeCausal(history, register, { level: 'memory' })],
   ['sessions', (history) => judgeSessions(history, register)],
-])('the work for %s grows with the history', (_what, judge) => {
+])('the cost of checking %s is subquadratic', (_what, judge) => {
   const [small, large] = [judge(registers(LENGTH)), judge(registers(4 * LENGTH))]
   expect([small.verdict, large.verdict]).toEqual(['ok', 'ok'])
   expect(large.steps).toBeLessThan(8 * small.steps)
 })
 
-test('the work for sets grows with what was read', () => {
+test('the cost of checking a set is linear in the number of values read', () => {
   const sets = (reads: number): History =>
-    inTurn(2 * reads, (place) =>
+    sequentialHistory(2 * reads, (place) =>
       place % 2 === 0
         ? ['p', { action: 'add', value: place }, null]
         : ['p', { action: 'read' }, Array.from({ length: (place + 1) / 2 }, (_, at) => 2 * at)],

@@ -9,7 +9,7 @@ const receive = { action: 'receive' }
 const of = (value: unknown, key?: string, id?: number) => ({ value, key, id })
 
 describe('a history of sends and receives', () => {
-  test('is good where each record comes out once, and those of a key in order', () => {
+  test('passes when each record is received once and in order per key', () => {
     const history = historyOf(
       ['a', send(1, 'x'), null, 0, 10],
       ['a', send(2, 'x'), null, 20, 30],
@@ -22,18 +22,18 @@ describe('a history of sends and receives', () => {
     expect(shapesIn(judgeExactlyOnce(history, { order: 'all' }))).toEqual(['out of order'])
   })
 
-  test('a record that nobody knows to be sent may come out or not', () => {
+  test('allows an indeterminate send to be delivered or lost', () => {
     const history = historyOf(['a', send(1), null, 0], ['b', send(2), null, 0], ['c', receive, 2, 10, 20])
     expect(judgeExactlyOnce(history).verdict).toBe('ok')
   })
 
-  test('of two sends that are alike, one of them perhaps, it is enough if one came out', () => {
+  test('needs only one delivery for two identical sends if one is indeterminate', () => {
     const history = historyOf(['a', send(1), null, 0], ['c', receive, 1, 10, 20], ['b', send(1), null, 30, 40])
     expect(judgeExactlyOnce(history).verdict).toBe('ok')
     expect(shapesIn(judgeExactlyOnce([...history.slice(0, 1), ...history.slice(2)]))).toEqual(['lost record'])
   })
 
-  test('of records that are alike, either may be the one that came out late', () => {
+  test('matches a late delivery to either of two identical sends', () => {
     const history = historyOf(
       ['a', send(1, 'x'), null, 0, 10],
       ['a', send(2, 'x'), null, 20, 30],
@@ -44,13 +44,13 @@ describe('a history of sends and receives', () => {
     expect(judgeExactlyOnce(history).verdict).toBe('ok')
   })
 
-  test('a record may have come out in a receive without an answer', () => {
+  test('allows an indeterminate receive to account for a missing record', () => {
     const history = historyOf(['a', send(1), null, 0, 5], ['b', receive, null, 10])
     expect(judgeExactlyOnce(history).verdict).toBe('ok')
     expect(shapesIn(judgeExactlyOnce(history.slice(0, 1)))).toEqual(['lost record'])
   })
 
-  test('names what was lost, and what came out twice', () => {
+  test('reports lost and duplicated records', () => {
     const history = historyOf(
       ['a', send('p'), null, 0, 10],
       ['a', send('q'), null, 20, 30],
@@ -77,7 +77,7 @@ describe('a history of sends and receives', () => {
     expect(shapesIn(judgeExactlyOnce(history, { mode: 'at-most-once' }))).toEqual(['doubled record'])
   })
 
-  test('names what was altered, by its id', () => {
+  test('reports an altered record by its id', () => {
     const history = historyOf(['a', send(1, 'x', 7), null, 0, 10], ['b', receive, of(2, 'x', 7), 40, 50])
     expect(violationIn(judgeExactlyOnce(history))).toMatchObject({
       shape: 'altered record',
@@ -85,14 +85,14 @@ describe('a history of sends and receives', () => {
     })
   })
 
-  test('takes a stranger of the same key for what became of a missing record', () => {
+  test('treats an unexpected record as altered if one with the same key is missing', () => {
     const history = historyOf(['a', send(1, 'x'), null, 0, 10], ['b', receive, of(2, 'x'), 40, 50])
     expect(shapesIn(judgeExactlyOnce(history))).toEqual(['altered record'])
     const strange = historyOf(['a', send(1, 'x'), null, 0, 10], ['b', receive, of(2, 'y'), 40, 50])
     expect(shapesIn(judgeExactlyOnce(strange))).toEqual(['lost record', 'record nobody sent'])
   })
 
-  test('names what was never sent, and what had failed to be', () => {
+  test('reports records that were never sent or whose send failed', () => {
     const history = withOutcome(
       historyOf(['a', send(1), null, 0, 10], ['b', receive, 1, 40, 50], ['b', receive, 5, 60, 70]),
       0,
@@ -105,7 +105,7 @@ describe('a history of sends and receives', () => {
     })
   })
 
-  test('the order counts where it is certain at both ends', () => {
+  test('checks order only when neither the sends nor the receives overlap', () => {
     const passing = (sentMs: number, receivedMs: number) =>
       historyOf(
         ['a', send(1, 'x'), null, 0, 10],
@@ -125,7 +125,7 @@ describe('a history of sends and receives', () => {
     expect(judgeExactlyOnce(passing(20, 60), { order: 'none' }).verdict).toBe('ok')
   })
 
-  test('a send that gave up at some time may have come through at any later one', () => {
+  test('allows a timed-out send to take effect at any later time', () => {
     const history = historyOf(
       ['a', send(1, 'x'), null, 0, 10],
       ['b', send(2, 'x'), null, 20, 30],
@@ -136,7 +136,7 @@ describe('a history of sends and receives', () => {
     expect(judgeExactlyOnce(withOutcome(history, 0, 'info')).verdict).toBe('ok')
   })
 
-  test('values that come out without their keys are in the order of these all the same', () => {
+  test('checks per-key order even when values are received without keys', () => {
     const history = historyOf(
       ['a', send(1, 'x'), null, 0, 10],
       ['a', send(2, 'x'), null, 20, 30],
@@ -146,7 +146,7 @@ describe('a history of sends and receives', () => {
     expect(violationIn(judgeExactlyOnce(history))).toMatchObject({ shape: 'out of order', operations: [0, 1, 3] })
   })
 
-  test('what one receive answers is in order too', () => {
+  test('checks order within a received batch', () => {
     const history = historyOf(
       ['a', send(1, 'x'), null, 0, 10],
       ['a', send(2, 'x'), null, 20, 30],
@@ -156,7 +156,7 @@ describe('a history of sends and receives', () => {
   })
 })
 
-describe('a stream', () => {
+describe('DeliveryJudge', () => {
   function judged(expected: readonly unknown[], received: readonly unknown[], options: ExactlyOnceOptions = {}) {
     const judge = new DeliveryJudge(options)
     for (const value of expected) judge.expect({ value, key: 'k' })
@@ -165,21 +165,21 @@ describe('a stream', () => {
   }
 
   test.each([
-    ['is good', [1, 2, 3], [1, 2, 3], []],
-    ['is good where records are alike', [1, 1, 2], [1, 1, 2], []],
-    ['lost one', [1, 2, 3], [1, 3], ['lost record']],
-    ['doubled one', [1, 2], [1, 2, 2], ['doubled record']],
-    ['doubled one of those alike', [1, 1], [1, 1, 1], ['doubled record']],
-    ['altered one', [1, 2, 3], [1, 9, 3], ['altered record']],
-    ['has one too many', [1], [1, 9], ['record nobody sent']],
-    ['is out of order', [1, 2, 3], [2, 1, 3], ['out of order']],
-    ['is out of order where records are alike', [1, 2, 1], [2, 1, 1], ['out of order']],
-    ['lost one of those alike, which may be the first', [1, 2, 1], [2, 1], ['lost record']],
+    ['accepts a correct stream', [1, 2, 3], [1, 2, 3], []],
+    ['accepts identical records', [1, 1, 2], [1, 1, 2], []],
+    ['detects a lost record', [1, 2, 3], [1, 3], ['lost record']],
+    ['detects a duplicate', [1, 2], [1, 2, 2], ['doubled record']],
+    ['detects a duplicate among identical records', [1, 1], [1, 1, 1], ['doubled record']],
+    ['detects an altered record', [1, 2, 3], [1, 9, 3], ['altered record']],
+    ['detects a record that was never sent', [1], [1, 9], ['record nobody sent']],
+    ['detects reordering', [1, 2, 3], [2, 1, 3], ['out of order']],
+    ['detects reordering among identical records', [1, 2, 1], [2, 1, 1], ['out of order']],
+    ['does not mistake the loss of an identical record for reordering', [1, 2, 1], [2, 1], ['lost record']],
   ])('%s', (_what, expected, received, shapes) => {
     expect(shapesIn(judged(expected, received))).toEqual(shapes)
   })
 
-  test('names the sources', () => {
+  test('reports the source of each record', () => {
     const judge = new DeliveryJudge({ name: 'orders' })
     judge.receive({ value: 'p' })
     judge.expect({ value: 'p', source: 'orders.csv:17' })
@@ -195,12 +195,12 @@ describe('a stream', () => {
     })
   })
 
-  test('of at-least-once may come again, and is in order where first copies are', () => {
+  test('allows duplicates in at-least-once mode and orders by first delivery', () => {
     expect(judged([1, 2, 3], [1, 2, 1, 2, 3], { mode: 'at-least-once' }).verdict).toBe('ok')
     expect(shapesIn(judged([1, 2, 3], [1, 3, 2, 3], { mode: 'at-least-once' }))).toEqual(['out of order'])
   })
 
-  test('of two hundred thousand records is judged as it comes', () => {
+  test('checks 200,000 records incrementally', () => {
     const judge = new DeliveryJudge()
     for (let id = 0; id < 200_000; id++) {
       judge.expect({ id, key: id % 100, value: 2 * id })

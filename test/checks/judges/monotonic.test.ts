@@ -5,12 +5,12 @@ import { shapesIn, violationIn } from '../support/judgements.ts'
 
 const read = (key?: string) => ({ action: 'read', key })
 
-test('reads that overlap may find anything, and keys have nothing to do with each other', () => {
+test('does not compare overlapping reads or reads of different keys', () => {
   const history = historyOf(['a', read('x'), 5, 0, 10], ['b', read('x'), 4, 5, 15], ['b', read('y'), 1, 20, 30])
   expect(judgeMonotonic(history).verdict).toBe('ok')
 })
 
-test('a read may not find less than one that had returned before', () => {
+test('rejects a read that returns less than an earlier read', () => {
   const history = historyOf(['a', read(), 3, 0, 5], ['a', read(), 5, 6, 10], ['b', read(), 4, 12, 15])
   expect(violationIn(judgeMonotonic(history))).toMatchObject({
     shape: 'went back',
@@ -19,13 +19,13 @@ test('a read may not find less than one that had returned before', () => {
   })
 })
 
-test('among the reads of one process only, another may be behind', () => {
+test('allows another process to lag when checking per process', () => {
   const history = historyOf(['a', read(), 5, 0, 10], ['b', read(), 4, 12, 15])
   expect(judgeMonotonic(history, { among: 'process' }).verdict).toBe('ok')
   const behind = historyOf(['a', read(), 5, 0, 10], ['b', read(), 4, 12, 15], ['a', read(), 4, 20, 30])
   expect(violationIn(judgeMonotonic(behind, { among: 'process' })).operations).toEqual([0, 2])
 })
 
-test('what is no number is a breach', () => {
+test('rejects a non-numeric result', () => {
   expect(shapesIn(judgeMonotonic(historyOf(['a', read(), 'x', 0, 10])))).toEqual(['no number'])
 })

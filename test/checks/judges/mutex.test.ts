@@ -7,8 +7,8 @@ const acquire = { action: 'acquire' }
 const release = { action: 'release' }
 const write = (token: number) => ({ action: 'write', token })
 
-describe('a lock is good', () => {
-  test('where it is passed on', () => {
+describe('the mutex checker accepts', () => {
+  test('a lock handed from one holder to the next', () => {
     const history = historyOf(
       ['a', acquire, 1, 0, 10],
       ['b', acquire, 2, 5, 40],
@@ -19,7 +19,7 @@ describe('a lock is good', () => {
     expect(judgeMutex(history).verdict).toBe('ok')
   })
 
-  test('where whoever got no answer never had it, and whoever asked for release without an answer has it no more', () => {
+  test('a new holder after an indeterminate acquire or release', () => {
     const history = historyOf(
       ['a', acquire, null, 0],
       ['b', acquire, null, 5, 10],
@@ -29,7 +29,7 @@ describe('a lock is good', () => {
     expect(judgeMutex(history).verdict).toBe('ok')
   })
 
-  test('where the lease of a crashed holder has run out', () => {
+  test('a new holder after the previous lease has expired', () => {
     const history = historyOf(['a', acquire, { leaseMs: 100 }, 0, 10], ['b', acquire, { leaseMs: 100 }, 20, 101])
     expect(judgeMutex(history).verdict).toBe('ok')
     expect(
@@ -37,19 +37,19 @@ describe('a lock is good', () => {
     ).toBe('ok')
   })
 
-  test('where a holder prolongs the lease', () => {
+  test('a lease renewal', () => {
     const history = historyOf(['a', acquire, { leaseMs: 50 }, 0, 10], ['a', acquire, { leaseMs: 50 }, 20, 30])
     expect(judgeMutex(history).verdict).toBe('ok')
   })
 
-  test('where two locks have a holder each', () => {
+  test('different holders of different locks', () => {
     const history = historyOf(['a', { ...acquire, lock: 1 }, 1, 0, 10], ['b', { ...acquire, lock: 2 }, 1, 0, 10])
     expect(judgeMutex(history).verdict).toBe('ok')
   })
 })
 
-describe('a lock is broken', () => {
-  test('where two hold it', () => {
+describe('the mutex checker reports', () => {
+  test('two simultaneous holders', () => {
     const history = historyOf(
       ['a', acquire, null, 0, 10],
       ['b', acquire, null, 12, 20],
@@ -67,7 +67,7 @@ describe('a lock is broken', () => {
     })
   })
 
-  test('each time that somebody got it while another held it on', () => {
+  test('how often the lock was granted while held', () => {
     const history = historyOf(
       ['a', acquire, null, 0, 10],
       ['b', acquire, null, 12, 20],
@@ -77,7 +77,7 @@ describe('a lock is broken', () => {
     expect(violationIn(judgeMutex(history)).summary).toBe('2 times somebody got the lock while another held it')
   })
 
-  test('where it passes from one who never released it', () => {
+  test('a new holder when the previous one never released', () => {
     const history = historyOf(['a', acquire, null, 0, 10], ['b', acquire, null, 12, 20])
     expect(violationIn(judgeMutex(history)).because).toEqual([
       'a held it from the return of T1 at 0.010 on, and never released it',
@@ -85,28 +85,28 @@ describe('a lock is broken', () => {
     ])
   })
 
-  test('where a release failed, and another got it', () => {
+  test('a new holder after a failed release', () => {
     const history = historyOf(['a', acquire, null, 0, 10], ['a', release, null, 12, 20], ['b', acquire, null, 30, 40])
     expect(shapesIn(judgeMutex(withOutcome(history, 1, 'fail')))).toEqual(['two holders'])
   })
 
-  test('where a lease cannot have run out', () => {
+  test('a new holder before the lease can have expired', () => {
     const history = historyOf(['a', acquire, { leaseMs: 100 }, 0, 10], ['b', acquire, { leaseMs: 100 }, 20, 99])
     expect(violationIn(judgeMutex(history)).because[0]).toBe(
       'a held it from the return of T1 at 0.010 until its lease ran out, not before 0.100',
     )
   })
 
-  test('where somebody releases what they never had', () => {
+  test('a release by a process that never held the lock', () => {
     expect(shapesIn(judgeMutex(historyOf(['a', release, null, 0, 10])))).toEqual(['release by who did not hold'])
   })
 })
 
-describe('fencing is broken', () => {
+describe('the fencing check reports', () => {
   test.each([
     ['token went back', 33],
     ['token given twice', 34],
-  ])('where a %s', (shape, token) => {
+  ])('"%s"', (shape, token) => {
     const history = historyOf(
       ['a', acquire, 34, 0, 10],
       ['a', release, null, 12, 14],
@@ -121,7 +121,7 @@ describe('fencing is broken', () => {
     })
   })
 
-  test('where a resource that has seen a token takes a lower one', () => {
+  test('a resource that accepts a lower token than it has seen', () => {
     const history = historyOf(
       ['a', acquire, { token: 33, leaseMs: 5 }, 0, 10],
       ['b', acquire, { token: 34, leaseMs: 5 }, 20, 30],
@@ -139,7 +139,7 @@ describe('fencing is broken', () => {
     expect(judgeMutex(withOutcome(history, 3, 'fail')).verdict).toBe('ok')
   })
 
-  test('where a write has a token that nobody was granted', () => {
+  test('a write with a token that was never granted', () => {
     const history = historyOf(['a', acquire, 1, 0, 10], ['b', write(9), null, 20, 30])
     expect(shapesIn(judgeMutex(history))).toEqual(['token nobody was granted'])
   })

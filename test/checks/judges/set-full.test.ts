@@ -6,8 +6,8 @@ import { figureIn, shapesIn, violationIn } from '../support/judgements.ts'
 const read = { action: 'read' }
 const add = (value: unknown) => ({ action: 'add', value })
 
-describe('a set is good', () => {
-  test('where the last reads have all that was added', () => {
+describe('the set checker accepts', () => {
+  test('a final read that contains every added value', () => {
     const history = historyOf(
       ['a', add(1), null, 0, 10],
       ['b', add(2), null, 5, 40],
@@ -19,7 +19,7 @@ describe('a set is good', () => {
     expect(figureIn(judgement, 'stable')).toBe(2)
   })
 
-  test('where a value that nobody knows about comes, or never comes', () => {
+  test('an indeterminate add that appears late or never', () => {
     const history = historyOf(
       ['a', add(1), null, 0],
       ['b', add(2), null, 0],
@@ -31,7 +31,7 @@ describe('a set is good', () => {
     expect([figureIn(judgement, 'stable'), figureIn(judgement, 'never read')]).toEqual([1, 1])
   })
 
-  test('where a read missed a value that a later one has, unless reads must be fresh', () => {
+  test('a stale read, unless fresh reads are required', () => {
     const history = historyOf(['a', add(1), null, 0, 10], ['c', read, [], 35, 40], ['c', read, [1], 50, 60])
     const judgement = judgeSetFull(history)
     expect(judgement.verdict).toBe('ok')
@@ -45,14 +45,14 @@ describe('a set is good', () => {
     })
   })
 
-  test('where two reads that overlap see a new value or not', () => {
+  test('overlapping reads that disagree about a new value', () => {
     const history = historyOf(['a', add(1), null, 0], ['b', read, [1], 10, 40], ['c', read, [], 20, 30])
     expect(judgeSetFull(history).verdict).toBe('ok')
   })
 })
 
-describe('a set is broken', () => {
-  test('where a value is lost that was added', () => {
+describe('the set checker rejects', () => {
+  test('the loss of an acknowledged value', () => {
     const history = historyOf(
       ['a', add(1), null, 0, 10],
       ['a', add(2), null, 20, 30],
@@ -71,7 +71,7 @@ describe('a set is broken', () => {
     })
   })
 
-  test('where a value is lost that only a read made known', () => {
+  test('the loss of an unacknowledged value that a read has seen', () => {
     const history = historyOf(['a', add(1), null, 0], ['b', read, [1], 10, 20], ['c', read, null, 30, 40])
     expect(violationIn(judgeSetFull(history)).because).toEqual([
       'T2 read 1, which T1 added, and returned at 0.020',
@@ -79,7 +79,7 @@ describe('a set is broken', () => {
     ])
   })
 
-  test('where it has a value that nobody added', () => {
+  test('a value that was never added', () => {
     const history = historyOf(['a', add(1), null, 0, 10], ['b', read, [1, 7], 20, 30])
     expect(violationIn(judgeSetFull(history))).toMatchObject({
       shape: 'value nobody added',
@@ -87,7 +87,7 @@ describe('a set is broken', () => {
     })
   })
 
-  test('where it has the value of an add that failed', () => {
+  test('the value of a failed add', () => {
     const history = withOutcome(historyOf(['a', add(1), null, 0, 10], ['b', read, [1], 20, 30]), 0, 'fail')
     expect(violationIn(judgeSetFull(history))).toMatchObject({
       shape: 'value of a failed add',
@@ -95,22 +95,22 @@ describe('a set is broken', () => {
     })
   })
 
-  test('where it had a value before it was added', () => {
+  test('a value read before it was added', () => {
     const history = historyOf(['b', read, [1], 0, 10], ['a', add(1), null, 20, 30], ['b', read, [1], 40, 50])
     expect(violationIn(judgeSetFull(history))).toMatchObject({ shape: 'value from the future', operations: [0, 1] })
   })
 
-  test('where it has a value twice', () => {
+  test('a duplicate value', () => {
     const history = historyOf(['a', add(1), null, 0, 10], ['b', read, [1, 1], 20, 30])
     expect(violationIn(judgeSetFull(history))).toMatchObject({ shape: 'value twice in a set' })
   })
 
-  test('where it is none', () => {
+  test('a result that is not a set', () => {
     expect(shapesIn(judgeSetFull(historyOf(['b', read, 'abc', 20, 30])))).toEqual(['no set'])
   })
 })
 
-test('nothing is known of a set that was never read', () => {
+test('returns unknown when no read of the set succeeded', () => {
   const history = historyOf(['a', add(1), null, 0, 10], ['b', read, null, 20])
   expect(judgeSetFull(history)).toMatchObject({
     verdict: 'unknown',

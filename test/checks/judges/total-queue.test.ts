@@ -7,8 +7,8 @@ const enqueue = (value: unknown) => ({ action: 'enqueue', value })
 const dequeue = { action: 'dequeue' }
 const drain = { action: 'drain' }
 
-describe('a queue is good', () => {
-  test('where all that went in came out, in any order', () => {
+describe('the total-queue checker accepts', () => {
+  test('all values dequeued in any order', () => {
     const history = historyOf(
       ['a', enqueue(1), null, 0, 10],
       ['a', enqueue(2), null, 20, 30],
@@ -20,19 +20,19 @@ describe('a queue is good', () => {
     expect(judgeTotalQueue(history, { allowDuplicates: false }).verdict).toBe('ok')
   })
 
-  test('where what nobody knew to be in came out', () => {
+  test('the value of an indeterminate enqueue', () => {
     const judgement = judgeTotalQueue(historyOf(['a', enqueue(1), null, 0], ['b', dequeue, 1, 60, 70]))
     expect(judgement.verdict).toBe('ok')
     expect(figureIn(judgement, 'recovered')).toBe(1)
   })
 
-  test('where what is missing may have come out without an answer', () => {
+  test('a missing value that an indeterminate dequeue may have taken', () => {
     const judgement = judgeTotalQueue(historyOf(['a', enqueue(1), null, 0, 10], ['b', dequeue, null, 20]))
     expect(judgement.verdict).toBe('ok')
     expect(figureIn(judgement, 'lost')).toBe(1)
   })
 
-  test('where a value came out twice, if that is allowed', () => {
+  test('a duplicate, unless allowDuplicates is false', () => {
     const history = historyOf(['a', enqueue(1), null, 0, 10], ['b', dequeue, 1, 20, 30], ['c', dequeue, 1, 40, 50])
     expect(judgeTotalQueue(history).verdict).toBe('ok')
     expect(violationIn(judgeTotalQueue(history, { allowDuplicates: false }))).toMatchObject({
@@ -42,8 +42,8 @@ describe('a queue is good', () => {
   })
 })
 
-describe('a queue is broken', () => {
-  test('where a value never came out', () => {
+describe('the total-queue checker rejects', () => {
+  test('a value that is never dequeued', () => {
     const history = historyOf(
       ['a', enqueue(1), null, 0, 10],
       ['a', enqueue(2), null, 20, 30],
@@ -57,7 +57,7 @@ describe('a queue is broken', () => {
     })
   })
 
-  test('where more is missing than can have come out without an answer', () => {
+  test('more missing values than indeterminate dequeues', () => {
     const history = historyOf(['a', enqueue(1), null, 0, 10], ['a', enqueue(2), null, 20, 30], ['b', dequeue, null, 60])
     expect(violationIn(judgeTotalQueue(history)).because).toEqual([
       'T1 enqueued 1, and returned at 0.010',
@@ -66,14 +66,14 @@ describe('a queue is broken', () => {
     ])
   })
 
-  test('where something came out that nobody had put in', () => {
+  test('a value that was never enqueued', () => {
     expect(violationIn(judgeTotalQueue(historyOf(['b', drain, [5], 60, 70])))).toMatchObject({
       shape: 'value nobody enqueued',
       because: ['T1 took 5, which nobody enqueued: a contradiction'],
     })
   })
 
-  test('where something came out that had failed to go in', () => {
+  test('the value of a failed enqueue', () => {
     const history = withOutcome(historyOf(['a', enqueue(1), null, 0, 10], ['b', dequeue, 1, 60, 70]), 0, 'fail')
     expect(shapesIn(judgeTotalQueue(history))).toEqual(['value of a failed enqueue'])
   })

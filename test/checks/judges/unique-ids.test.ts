@@ -5,7 +5,7 @@ import { figureIn, violationIn } from '../support/judgements.ts'
 
 const generate = { action: 'generate' }
 
-test('ids that are all different are good, whatever they are', () => {
+test('accepts distinct ids of any type', () => {
   const history = historyOf(
     ['a', generate, 1, 0, 10],
     ['b', generate, '1', 0, 10],
@@ -19,7 +19,7 @@ test('ids that are all different are good, whatever they are', () => {
   expect([figureIn(judgement, 'attempted'), figureIn(judgement, 'acknowledged')]).toEqual([6, 4])
 })
 
-test('an id that was given twice is a breach that names both', () => {
+test('reports a duplicate id with both operations', () => {
   const history = historyOf(
     ['a', generate, 6, 0, 10],
     ['a', generate, { node: 1, count: 2 }, 20, 30],
@@ -39,12 +39,12 @@ test('an id that was given twice is a breach that names both', () => {
   })
 })
 
-test('who failed was given nothing', () => {
+test('ignores the output of failed operations', () => {
   const history = withOutcome(historyOf(['a', generate, 6, 0, 10], ['b', generate, 6, 20, 30]), 1, 'fail')
   expect(judgeUniqueIds(history).verdict).toBe('ok')
 })
 
-test('as a property of a scenario it has a name of its own', () => {
+test('accepts a custom property name', () => {
   const property = uniqueIds({ name: 'order numbers' })
   const view = { nowMs: 0, nodes: [], node: () => undefined }
   const history = historyOf(['a', generate, 6, 0, 10], ['b', generate, 6, 20, 30])

@@ -22,7 +22,9 @@ import {
 
 const STEPS = 1_000_000
 
-/** A search as if it were a specialist, so that its orders and its cores are held against brute force as well. */
+/**
+ * Wraps the general search as a `Specialist`, so that its orders and minimal cores are also compared with brute force.
+ */
 function searchBy(strategy: Strategy): Specialist {
   return (entries, model) => {
     const calls = callsOf(model)
@@ -49,14 +51,14 @@ const plays = [
   ['sets', setOfFew],
   ['counters', counting],
   ['locks', locking],
-  ['texts', textWriting],
-  ['texts of two letters', scribbling],
-  ['bags, which choose what they give', bagging],
+  ['strings', textWriting],
+  ['strings over a two-letter alphabet', scribbling],
+  ['nondeterministic bags', bagging],
 ] as [string, Play<unknown>][]
 
 describe.each(plays)('small histories of %s', (_, play) => {
   test.each(['depth first', 'just in time', 'with foresight'] as const)(
-    'are judged %s as every order tells',
+    'get the brute-force verdict with the "%s" strategy',
     (strategy) => {
       const tally = holdAgainstBruteForce(searchBy(strategy), play, { seed: 1, count: 400, length: 8 })
       expect(tally.left).toBe(0)
@@ -64,7 +66,7 @@ describe.each(plays)('small histories of %s', (_, play) => {
     },
   )
 
-  test('are condemned by the search that prepares nothing exactly where no order holds', () => {
+  test('fail the lightweight search exactly when no valid order exists', () => {
     const bad = holdAgainstBruteForce(small, play, { seed: 2, count: 400, length: 7 })
     const all = holdAgainstBruteForce(searchBy('depth first'), play, { seed: 2, count: 400, length: 7 })
     expect(bad.violated).toBe(all.violated)

@@ -32,7 +32,7 @@ test.each([
   ['found-dictionary', foundDictionary, foundDictionaryCall],
   ['kv', kv, kvCall],
 ] as [string, Model, fc.Arbitrary<{ input: unknown; output: unknown }>][])(
-  'numbered calls lead from state to state as the model %s says, answered or not',
+  'numbered calls make the same transitions as the %s model, with or without an output',
   (_, model, call) => {
     let refused = 0
     fc.assert(
@@ -56,7 +56,7 @@ test.each([
   },
 )
 
-test('equal calls of a register have one number, and those that differ in what they found, wrote or were told have not', () => {
+test('register calls share a number only when they are equivalent', () => {
   const calls = callsOf(foundDictionary)
   const set = (value: string) => ({ action: 'set', key: 'x', value }) as const
   const asked = [
@@ -76,6 +76,6 @@ test('equal calls of a register have one number, and those that differ in what t
     returned: 2 * id + 1,
   }))
   const numbers = entries.map((entry) => calls.numberOf(entry))
-  // A compare and set that found what it expected does what a set does that found it.
+  // A successful compare-and-set is equivalent to a set that saw the same previous value.
   expect(numbers).toEqual([0, 0, 1, 2, 0, 3, 4])
 })

@@ -21,15 +21,15 @@ const IN_VECTORS = TABBED.split('\n')
   .join('\n')
 
 describe.each([
-  ['fields with tabs between them', TABBED],
-  ['a vector a line', IN_VECTORS],
-])('history.txt of Jepsen, %s', (_, text) => {
-  test('is known by its beginning', () => {
+  ['tab-separated fields', TABBED],
+  ['one vector per line', IN_VECTORS],
+])('Jepsen history.txt with %s', (_, text) => {
+  test('is detected from its first line', () => {
     expect(detectFormat(text)).toBe('text')
     expect(detectFormat(`\n:nemesis\t:info\t:start\tnil\n${text}`)).toBe('text')
   })
 
-  test('has processes, values in EDN, errors, and no times; the nemesis is passed over', () => {
+  test('parses processes, EDN values and errors, and skips nemesis events', () => {
     const { operations, timed, lines } = parseRecording(text)
     expect(timed).toBe(false)
     expect(lines).toEqual([1, 2, 6, 8])
@@ -41,7 +41,7 @@ describe.each([
     ])
   })
 
-  test('is judged', () => {
+  test('can be checked for linearizability', () => {
     expect(check(readHistory(text, 'cas-register'), casRegister).verdict).toBe('ok')
     const lost = readHistory(text.replace('3 4]\n', '3 5]\n').replaceAll('[3 4]', '[3 5]'), 'cas-register')
     expect(check(lost, casRegister).verdict).toBe('violated')
@@ -49,15 +49,11 @@ describe.each([
 })
 
 test.each([
-  [
-    'a line that is cut off',
-    '0\t:invoke\t:write\t3\n0\t:o',
-    /^line 2: expected "PROCESS :TYPE :FUNCTION VALUE", found/,
-  ],
-  ['a value that is cut off', '\n0\t:invoke\t:cas\t[3', /^line 2: the text ends in the middle of an EDN value/],
-  ['a bracket too many', '0\t:invoke\t:cas\t]', /^line 1: /],
+  ['a truncated line', '0\t:invoke\t:write\t3\n0\t:o', /^line 2: expected "PROCESS :TYPE :FUNCTION VALUE", found/],
+  ['a truncated value', '\n0\t:invoke\t:cas\t[3', /^line 2: the text ends in the middle of an EDN value/],
+  ['an unmatched bracket', '0\t:invoke\t:cas\t]', /^line 1: /],
   ['a return without a call', '\n0\t:ok\t:write\t3', /^line 2: process 0 has no pending operation/],
-  ['another line', '0\t:invoke\t:write\t3\nhello', /^line 2: expected .* found "hello"/],
-])('%s is refused with the number of the line', (_, text, message) => {
+  ['a line that is not an event', '0\t:invoke\t:write\t3\nhello', /^line 2: expected .* found "hello"/],
+])('rejects %s and reports the line number', (_, text, message) => {
   expect(() => parseRecording(text, 'text')).toThrow(message)
 })

@@ -17,8 +17,8 @@ const REGISTER = `; recorded yesterday
 {:index 6, :time 6000000, :type :info, :process 0, :f :cas, :value [1 2], :error :timeout}
 `
 
-describe('a map a line', () => {
-  test('gives operations with their times, and nothing of the nemesis', () => {
+describe('EDN history with one map per line', () => {
+  test('parses operations with their times and skips nemesis events', () => {
     const history = readHistory(REGISTER, 'cas-register')
     expect(
       history.map(({ process, input, outcome, output, reason }) => [process, input, outcome, output, reason]),
@@ -40,14 +40,14 @@ describe('a map a line', () => {
     expect(check(history, casRegister).verdict).toBe('ok')
   })
 
-  test('or all in a vector, as records with a tag, on one line: the same operations', () => {
+  test('is equivalent to a single vector of tagged records', () => {
     const vector = `[${REGISTER.replaceAll(/^;.*$/gm, '').replaceAll('{', '#jepsen.history.Op{').replaceAll('\n', ' ')}]`
     const calls = (text: string) =>
       parseRecording(text).operations.map(({ process, input, output }) => [process, input, output])
     expect(calls(vector)).toEqual(calls(REGISTER))
   })
 
-  test('means the same wherever the text is cut into pieces', () => {
+  test('parses the same however the text is split into chunks', () => {
     const whole = parseRecording(REGISTER)
     fc.assert(
       fc.property(fc.array(fc.nat(REGISTER.length), { maxLength: 12 }), (cuts) => {
@@ -61,7 +61,7 @@ describe('a map a line', () => {
     )
   })
 
-  test('counts lines as time where there are no times, and has the order of the lines where clocks went back', () => {
+  test('falls back to line order when timestamps are missing or go backwards', () => {
     const untimed = parseRecording(REGISTER.replaceAll(/:time \d+,/g, ''))
     expect(untimed.timed).toBe(false)
     expect(untimed.operations[0]).toMatchObject({ invokedAtMs: 2, returnedAtMs: 4 })
@@ -71,7 +71,7 @@ describe('a map a line', () => {
 })
 
 describe('keys', () => {
-  test('may be a field of their own', () => {
+  test('can be given in a :key field', () => {
     const text = `
 {:process 0, :type :invoke, :f :append, :key "0", :value "x 0 \\"y\\""}
 {:process 1, :type :invoke, :f :get, :key "0", :value nil}
@@ -86,9 +86,9 @@ describe('keys', () => {
   })
 
   test.each([
-    ['of pairs that look like vectors', ''],
-    ['of tuples with a tag', '#jepsen.independent.Tuple '],
-  ])('may be independent ones, %s', (_, tag) => {
+    ['plain vectors', ''],
+    ['tagged tuples', '#jepsen.independent.Tuple '],
+  ])('can be jepsen.independent pairs written as %s', (_, tag) => {
     const text = `
 {:process 0, :type :invoke, :f :write, :value ${tag}[:a 1]}
 {:process 0, :type :ok, :f :write, :value ${tag}[:a 1]}
@@ -103,7 +103,7 @@ describe('keys', () => {
     ])
   })
 
-  test('are none where a vector is the value', () => {
+  test('are not inferred when the value itself is a vector', () => {
     const text = `
 {:process 0, :type :invoke, :f :write, :value [1 2]}
 {:process 0, :type :ok, :f :write, :value [1 2]}
@@ -116,7 +116,7 @@ describe('keys', () => {
   })
 })
 
-test('where no event names a process, all are of one client', () => {
+test('assigns all events to one client when none names a process', () => {
   const text = `
 {:index 0 :type :invoke :value [[:append 1 2]]}
 {:index 1 :type :ok :value [[:append 1 2]]}
@@ -133,32 +133,36 @@ const event = (fields: string) => `{:process 0, ${fields}}`
 const INVOKE = event(':type :invoke, :f :read, :value nil')
 
 test.each([
-  [
-    'a line that is cut off',
-    `${INVOKE}\n{:process 0, :type :o`,
-    /^line 2: the text ends in the middle of an EDN value/,
-  ],
-  ['a string that is cut off', `${INVOKE}\n{:process 0, :error "no\n`, /^line 2: unterminated string/],
-  ['a vector that is cut off', `[${INVOKE}\n`, /^line 2: the vector of events is not closed/],
+  ['a truncated line', `${INVOKE}\n{:process 0, :type :o`, /^line 2: the text ends in the middle of an EDN value/],
+  ['an unterminated string', `${INVOKE}\n{:process 0, :error "no\n`, /^line 2: unterminated string/],
+  ['an unclosed vector', `[${INVOKE}\n`, /^line 2: the vector of events is not closed/],
   ['a return without a call', `\n${event(':type :ok, :f :read')}`, /^line 2: process 0 has no pending operation/],
-  ['two calls of one process', `${INVOKE}\n${INVOKE}`, /^line 2: process 0 still has a pending operation from line 1/],
   [
-    'an end of another call',
+    'overlapping calls from one process',
+    `${INVOKE}\n${INVOKE}`,
+    /^line 2: process 0 still has a pending operation from line 1/,
+  ],
+  [
+    'a completion that does not match its call',
     `${INVOKE}\n${event(':type :ok, :f :write')}`,
     /^line 2: process 0 invoked "read" on line 1, but this line completes "write"/,
   ],
   [
-    'a type that is none',
+    'an unknown :type',
     event(':type :done, :f :read'),
     /^line 1: :type must be :invoke, :ok, :fail or :info, not :done/,
   ],
-  ['a map without a process among others', `${INVOKE}\n{:type :ok}`, /^line 2: .* no :process/],
-  ['two calls at once of nobody', '{:type :invoke}\n{:type :invoke}', /^line 2: process client still has .* line 1/],
-  ['something else', '{:process 0} 12', /^line 1: /],
-  ['what follows the vector', `[${INVOKE}]\n${INVOKE}`, /^line 2: unexpected text/],
-  ['an escape that is none', event(':value "\\q"'), /^line 1: invalid escape sequence "\\q"/],
-  ['a bracket too many', `${INVOKE}\n}`, /^line 2: expected a map/],
-  ['forms nested without end', event(`:value ${'['.repeat(1e5)}`), /^line 1: forms are nested more than 256 deep/],
-])('%s is refused with the number of the line', (_, text, message) => {
+  ['a missing :process when other events have one', `${INVOKE}\n{:type :ok}`, /^line 2: .* no :process/],
+  [
+    'overlapping calls without a :process',
+    '{:type :invoke}\n{:type :invoke}',
+    /^line 2: process client still has .* line 1/,
+  ],
+  ['a form that is not an event', '{:process 0} 12', /^line 1: /],
+  ['text after the vector', `[${INVOKE}]\n${INVOKE}`, /^line 2: unexpected text/],
+  ['an invalid escape sequence', event(':value "\\q"'), /^line 1: invalid escape sequence "\\q"/],
+  ['an unmatched bracket', `${INVOKE}\n}`, /^line 2: expected a map/],
+  ['excessive nesting', event(`:value ${'['.repeat(1e5)}`), /^line 1: forms are nested more than 256 deep/],
+])('rejects %s and reports the line number', (_, text, message) => {
   expect(() => parseRecording(text, 'edn')).toThrow(message)
 })

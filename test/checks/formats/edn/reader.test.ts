@@ -46,7 +46,7 @@ test.each<readonly [string, unknown]>([
   ['[1 #_ 2 #_{:a [1]} 3] ; the end', [1, 3]],
   ['^{:doc "x"} [1]', [1]],
   ['; a comment\n 5', 5],
-])('%s', (text, value) => {
+])('parses %s', (text, value) => {
   expect(read(text)).toEqual(value)
 })
 
@@ -55,6 +55,6 @@ test.each([
   ['{:a}', /a map has a key without a value/],
   [')', /unmatched "\)"/],
   ['"abc', /unterminated string/],
-])('%s is no form', (text, message) => {
+])('rejects the malformed EDN %s', (text, message) => {
   expect(() => read(text)).toThrow(message)
 })
