@@ -1,14 +1,9 @@
 import type { SourceLine } from '../../sim/machine/kernel.ts'
-import type { Decoded, Decoder, Side } from '../../sim/protocols/decoder.ts'
-import { httpDecoder } from '../../sim/protocols/http.ts'
-import { postgresDecoder } from '../../sim/protocols/postgres.ts'
-import { redisDecoder } from '../../sim/protocols/redis.ts'
+import type { Side } from '../../sim/protocols/decoder.ts'
 import { duration } from '../text/words.ts'
-import { type Chunk, type Connection, reaching } from './connections.ts'
-import { type Exchange, type Part, payloadText } from './exchange.ts'
-import { httpExchanges } from './http.ts'
-import { postgresExchanges } from './postgres.ts'
-import { redisExchanges } from './redis.ts'
+import { type Connection, reaching } from './connections.ts'
+import type { Exchange, Part } from './exchange.ts'
+import { exchangesOf } from './protocols.ts'
 import type { Secrets } from './secrets.ts'
 import type { Position, Step } from './step.ts'
 
@@ -56,39 +51,6 @@ export function networkSteps(connections: readonly Connection[], secrets: Secret
 
 function isSameLine(one: SourceLine, other: SourceLine | undefined): boolean {
   return other?.isIndirect !== true && one.file === other?.file && one.line === other.line
-}
-
-/** Recognizes the protocol by its bytes, because any port may be used. What no decoder accepts is shown as it is. */
-function exchangesOf({ client, server }: Connection, secrets: Secrets): readonly Exchange[] {
-  const chunks = [...client.sent, ...server.sent].sort((a, b) => a.at.order - b.at.order)
-  function attempt<Message extends object>(
-    decoder: Decoder<Message>,
-    describe: (messages: readonly Decoded<Message>[], secrets: Secrets) => readonly Exchange[],
-  ): readonly Exchange[] | undefined {
-    const messages = chunks.flatMap(({ from, bytes }) => decoder.push(from, bytes))
-    for (const partial of [decoder.partial('client'), decoder.partial('server')])
-      if (partial !== undefined) messages.push(partial)
-    // A server may respond before the request is complete.
-    const began = ({ from, start }: Decoded<Message>) => reaching({ client, server }[from].sent, start + 1)!.at.order
-    messages.sort((a, b) => began(a) - began(b))
-    if (messages[0]?.from !== 'client') return undefined
-    const ends: Record<Side, number> = { client: 0, server: 0 }
-    for (const { from, end } of messages) ends[from] = end
-    const rest = decoder.isBroken ? chunks.filter(({ from, end }) => end > ends[from]) : []
-    return [...describe(messages, secrets), ...rest.flatMap(rawExchange)]
-  }
-  return (
-    attempt(postgresDecoder(), postgresExchanges) ??
-    attempt(redisDecoder(), redisExchanges) ??
-    attempt(httpDecoder(), httpExchanges) ??
-    chunks.flatMap(rawExchange)
-  )
-}
-
-function rawExchange({ from, bytes, end }: Chunk): readonly Exchange[] {
-  const preview = payloadText(bytes)
-  const request: Part = { from, start: end - bytes.length, end, title: 'TCP', preview, details: [['Data', preview]] }
-  return bytes.length === 0 ? [] : [{ kind: 'message', request }]
 }
 
 function transferOf(connection: Connection, { from, start, end }: Part, noun: string): Transfer {

@@ -1,0 +1,58 @@
+import type { Decoded, Decoder, Side } from '../../sim/protocols/decoder.ts'
+import { httpDecoder } from '../../sim/protocols/http.ts'
+import { postgresDecoder } from '../../sim/protocols/postgres.ts'
+import { redisDecoder } from '../../sim/protocols/redis.ts'
+import { type Chunk, type Connection, reaching } from './connections.ts'
+import { type Exchange, type Part, payloadText } from './exchange.ts'
+import { httpExchanges } from './http.ts'
+import { postgresExchanges } from './postgres.ts'
+import { redisExchanges } from './redis.ts'
+import type { Secrets } from './secrets.ts'
+
+/** Returns undefined if the connection speaks another protocol. */
+type Protocol = (connection: Connection, chunks: readonly Chunk[], secrets: Secrets) => readonly Exchange[] | undefined
+
+/** Tried in order. A protocol is recognized by its bytes, because any port may be used. */
+const PROTOCOLS: readonly Protocol[] = [
+  protocol(postgresDecoder, postgresExchanges),
+  protocol(redisDecoder, redisExchanges),
+  protocol(httpDecoder, httpExchanges),
+]
+
+/** The requests and responses of a connection. What no decoder accepts is shown as it is. */
+export function exchangesOf(connection: Connection, secrets: Secrets): readonly Exchange[] {
+  const chunks = [...connection.client.sent, ...connection.server.sent].sort((a, b) => a.at.order - b.at.order)
+  for (const decode of PROTOCOLS) {
+    const exchanges = decode(connection, chunks, secrets)
+    if (exchanges !== undefined) return exchanges
+  }
+  return chunks.flatMap(rawExchange)
+}
+
+/** `opener` is the side that sends the first message. */
+function protocol<Message extends object>(
+  createDecoder: () => Decoder<Message>,
+  describe: (messages: readonly Decoded<Message>[], secrets: Secrets) => readonly Exchange[],
+  opener: Side | 'either' = 'client',
+): Protocol {
+  return (connection, chunks, secrets) => {
+    const decoder = createDecoder()
+    const messages = chunks.flatMap(({ from, bytes }) => decoder.push(from, bytes))
+    for (const partial of [decoder.partial('client'), decoder.partial('server')])
+      if (partial !== undefined) messages.push(partial)
+    // A server may respond before the request is complete.
+    const began = ({ from, start }: Decoded<Message>) => reaching(connection[from].sent, start + 1)!.at.order
+    messages.sort((a, b) => began(a) - began(b))
+    if (messages.length === 0 || (opener !== 'either' && messages[0]!.from !== opener)) return undefined
+    const ends: Record<Side, number> = { client: 0, server: 0 }
+    for (const { from, end } of messages) ends[from] = Math.max(ends[from], end)
+    const rest = decoder.isBroken ? chunks.filter(({ from, end }) => end > ends[from]) : []
+    return [...describe(messages, secrets), ...rest.flatMap(rawExchange)]
+  }
+}
+
+function rawExchange({ from, bytes, end }: Chunk): readonly Exchange[] {
+  const preview = payloadText(bytes)
+  const request: Part = { from, start: end - bytes.length, end, title: 'TCP', preview, details: [['Data', preview]] }
+  return bytes.length === 0 ? [] : [{ kind: 'message', request }]
+}
