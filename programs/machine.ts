@@ -51,6 +51,7 @@ export function machineOf(spec: ProgramSpec, main: Main = (load) => load()): Any
         place,
         evaluate: (script) => ownRealm().evaluate(script),
         builtin: (name) => builtins.get(name),
+        addon: (name, path) => builtins.addon(name, path),
         step: (weight) => program.step(weight),
         adopt,
         unsupported: (error) => program.unsupported(error),

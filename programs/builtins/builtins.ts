@@ -43,6 +43,8 @@ import { dgramOf } from './sockets/dgram.ts'
 import { tlsOf } from './sockets/tls.ts'
 import { threadStreamOf } from './thread-stream.ts'
 import { zlibOf } from './compression/zlib.ts'
+import type { AddonHost } from './addons/adapter.ts'
+import { ADAPTERS } from './addons/adapters.ts'
 
 const nodeRequire = createRequire(import.meta.url)
 
@@ -108,6 +110,7 @@ export class Builtins {
   private readonly made = new Map<string, unknown>()
   private readonly makers: Readonly<Record<string, () => unknown>>
   private readonly network: Network
+  private readonly host: AddonHost
 
   constructor(program: Program, place: Place, loader: () => Loader, sandbox: Sandbox) {
     const timers = new ProgramTimers(program)
@@ -121,6 +124,7 @@ export class Builtins {
     const addresses = new Addresses(program)
     const network = networkOf(program, timers, addresses, () => this.get('dns') as { lookup: Lookup })
     this.network = network
+    this.host = { program, later, builtin: (name) => this.get(name) }
     const performance = performanceOf(now, program.ctx.wallClock)
     const process = processOf(program, place.seen(program.spec.file), outputs, (name) => this.get(name))
     const getActiveResourcesInfo = (): string[] => adopt([...network.handles.values(), ...timers.activeResources()])
@@ -209,6 +213,12 @@ export class Builtins {
       this.made.set(name, made)
     }
     return this.made.get(name)
+  }
+
+  /** The exports of a native addon, by its path or package name. Undefined if it has no adapter. */
+  addon(name: string, hostPath: string): unknown {
+    const adapter = ADAPTERS.find((one) => (name.startsWith('/') ? one.matches.test(name) : one.binaryPackage === name))
+    return adapter?.create(this.host, hostPath)
   }
 
   /** Its program is dead. */

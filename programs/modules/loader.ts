@@ -19,6 +19,8 @@ export interface LoaderHost {
   evaluate(script: Script): unknown
   /** One of Node's own modules, without `node:`. */
   builtin(name: string): unknown
+  /** The exports of a native addon, or undefined if it has no adapter. */
+  addon(name: string, hostPath: string): unknown
   /** The program has done so much more without waiting. */
   step(weight: number): void
   /** Moves new data into the program's realm. */
@@ -265,7 +267,7 @@ export class Loader {
     this.isLoadingPackage = parent !== null && isInPackage(path)
     try {
       if (path.endsWith('.json')) module.exports = (this.host.evaluate(compileJson(path, seen)) as () => unknown)()
-      else if (path.endsWith('.node')) this.refuse(nativeAddon(seen))
+      else if (path.endsWith('.node')) module.exports = this.host.addon(seen, path) ?? this.refuse(nativeAddon(seen))
       else this.run(path, module, this.compile(path))
       const isEsm = this.isEsm(path) && module.exports === this.namespaces.get(path)!.object
       // Imports keep the first instance of a module that is deleted from `require.cache` and loaded again.

@@ -47,6 +47,8 @@ export interface Kernel {
   close(socket: number, abruptly?: boolean): void
   /** The process ends by itself: with an error that nobody caught, which is a finding, or with a reason. */
   fail(failure: ProcessFailure): void
+  /** Adds a sentence to the summary of the test. It does not affect the run. */
+  notice(sentence: string): void
   /** Registers a function that returns the line being executed. Returns false, and ignores it, if the run is not traced. */
   traceSources(locate: () => SourceLine | undefined): boolean
 }

@@ -138,6 +138,8 @@ export class SimulatedNode implements Endpoint {
   dnsFails = false
   /** The lines that its program has printed, across restarts. */
   readonly output: string[] = []
+  /** Sentences for the summary of a test, about how the simulation differed from production. */
+  readonly notices = new Set<string>()
 
   paused: boolean
   /** Events that came while it was paused. */

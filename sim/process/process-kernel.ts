@@ -163,6 +163,10 @@ export class ProcessKernel implements Kernel {
     this.ask({ call: 'fail', failure })
   }
 
+  notice(sentence: string): void {
+    this.node.notices.add(sentence)
+  }
+
   traceSources(locate: () => SourceLine | undefined): boolean {
     this.host.io?.locators.set(this.node.id, locate)
     return this.host.io !== undefined
