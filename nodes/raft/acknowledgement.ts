@@ -11,7 +11,7 @@ import { becomeFollower } from './state/roles.ts'
 import { sendNextPiece } from './replication/snapshot-transfer.ts'
 import type { Leadership, Progress } from './state/state.ts'
 
-/** The leader's own writes are durable up to the index. */
+/** Records that the leader's own log is durable up to `index`, which may commit entries. */
 export function onLeaderDurable(raft: Raft, leadership: Leadership, index: number): void {
   leadership.durableIndex = Math.max(leadership.durableIndex, index)
   commitAndApply(raft, leadership)
@@ -30,11 +30,11 @@ export function onAppendEntriesReply(raft: Raft, from: NodeId, reply: AppendEntr
     return
   }
   const leadership = state.leadership
-  // A reply to an earlier leadership of this server says nothing about this one.
+  // Ignore replies to requests that this server sent in an earlier term.
   if (leadership === null || !raft.rules.isReplyToTerm(reply.requestTerm, state.term)) return
   const follower = progressOf(leadership, from)
   if (follower === undefined) return
-  // Also who refuses the entries acknowledges the leader.
+  // A follower that rejects the entries still confirms that this server is the leader.
   if (reply.round > follower.ackedRound) follower.ackedRound = reply.round
   if (reply.success) onSuccess(raft, leadership, follower, reply.matchIndex)
   else onConflict(raft, leadership, follower, reply)
@@ -42,14 +42,13 @@ export function onAppendEntriesReply(raft: Raft, from: NodeId, reply: AppendEntr
 }
 
 function progressOf({ followers, joining }: Leadership, id: NodeId): Progress | undefined {
-  for (let place = 0; place < followers.length; place++) if (followers[place]!.id === id) return followers[place]
+  for (let i = 0; i < followers.length; i++) if (followers[i]!.id === id) return followers[i]
   return joining?.progress.id === id ? joining.progress : undefined
 }
 
 /**
- * Only a reply that tells of progress brings more entries at once. One that says nothing new must not: where messages
- * are doubled on both ways, each answer to an answer would be twice as many, without end. What is lost is sent again
- * with a later round.
+ * Handles a successful reply. Only a reply that advances `matchIndex` triggers more entries: otherwise duplicated
+ * requests and replies would multiply without bound. Lost entries are resent in a later round.
  */
 function onSuccess(raft: Raft, leadership: Leadership, follower: Progress, matchIndex: number): void {
   const { state, ctx } = raft
@@ -69,7 +68,7 @@ function onSuccess(raft: Raft, leadership: Leadership, follower: Progress, match
   sendAppendEntries(raft, leadership, follower)
 }
 
-/** Acknowledges a piece of a snapshot: the next one goes out, or, after the last, the entries behind it. */
+/** Handles the acknowledgement of a snapshot chunk by sending the next chunk, or the entries after the snapshot. */
 export function onInstallSnapshotReply(raft: Raft, from: NodeId, reply: InstallSnapshotReply): void {
   const { state } = raft
   if (reply.term > state.term) {
@@ -90,14 +89,14 @@ export function onInstallSnapshotReply(raft: Raft, from: NodeId, reply: InstallS
 }
 
 /**
- * A message was refused: the guess was wrong, or one before it is lost or was overtaken. From there on it is one
- * message at a time until the logs agree. A refusal of an earlier guess, or of what the follower has by now, is late
- * and says nothing new.
+ * Handles a rejection: `nextIndex` was too high, or an earlier message was lost or reordered. The leader probes with
+ * one message at a time until the logs agree. Rejections of an earlier probe, or of entries that the follower has since
+ * acknowledged, are stale and ignored.
  */
 function onConflict(raft: Raft, leadership: Leadership, follower: Progress, reply: AppendEntriesReply): void {
   const { nextIndex, mode, matchIndex } = follower
-  const isLate = mode === 'replicate' ? reply.prevLogIndex >= nextIndex : reply.prevLogIndex !== nextIndex - 1
-  if (isLate || reply.prevLogIndex <= matchIndex) return
+  const isStale = mode === 'replicate' ? reply.prevLogIndex >= nextIndex : reply.prevLogIndex !== nextIndex - 1
+  if (isStale || reply.prevLogIndex <= matchIndex) return
   backOff(raft, follower, reply)
   follower.mode = 'probe'
   follower.inFlight.length = 0
@@ -108,7 +107,7 @@ export function isReplyToTerm(requestTerm: number, term: number): boolean {
   return requestTerm === term
 }
 
-/** Replies overtake each other: a late one tells of less. */
-export function matchIndexAfter(knownIndex: number, toldIndex: number): number {
-  return Math.max(knownIndex, toldIndex)
+/** `matchIndex` never decreases: replies can be reordered, so a lower value is stale. */
+export function matchIndexAfter(knownIndex: number, reportedIndex: number): number {
+  return Math.max(knownIndex, reportedIndex)
 }

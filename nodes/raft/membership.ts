@@ -12,24 +12,23 @@ import type { Joining, Leadership, Progress, RaftContext, RaftState, Waiter } fr
 import { sendTimeoutNow } from './election/leadership-transfer.ts'
 
 /**
- * Servers are added and removed one at a time: then any majority of the servers before shares a server with any
- * majority of those after, so that the cluster may go from the one to the other server by server (dissertation,
- * chapter 4).
+ * Servers are added and removed one at a time. Every majority of the old configuration then overlaps every majority of
+ * the new one, so servers can safely switch at different times (dissertation, chapter 4).
  */
 
-/** A server that has not caught up after so many rounds is slower than the log grows (section 4.2.1). */
-const MOST_ROUNDS = 10
+/** A server that needs more catch-up rounds than this cannot keep up with the log (dissertation, section 4.2.1). */
+const MAX_CATCH_UP_ROUNDS = 10
 
 /**
- * No change before the last one is committed, and none before the leader has committed an entry of its own term: until
- * then a predecessor's change, unknown here, may still be on its way, and two changes at once may leave two majorities
- * that share nobody (D. Ongaro, "bug in single-server membership changes", raft-dev, 2015).
+ * A change must wait until the previous change and an entry of the leader's own term are committed. Until then, an
+ * unknown change by an earlier leader could still take effect, and two concurrent changes can produce disjoint
+ * majorities (D. Ongaro, "bug in single-server membership changes", raft-dev, 2015).
  */
 export function mayChangeConfiguration({ commitIndex, configuration }: RaftState, { noOpIndex }: Leadership): boolean {
   return commitIndex >= noOpIndex && commitIndex >= configuration.index
 }
 
-/** The new server first receives the log without a vote, as with one that lags the cluster might stand still. */
+/** Adds a server. It first catches up as a non-voter, because a lagging voter could stall commits. */
 export function addServer(
   raft: Raft,
   leadership: Leadership,
@@ -65,12 +64,12 @@ export function removeServer(raft: Raft, leadership: Leadership, server: NodeId,
     refuseAsBusy(ctx, waiter)
   } else {
     const others = servers.filter((id) => id !== server)
-    const left = { servers: others, ...withAddresses(addressesWithout(addresses, server)) }
-    appendConfiguration(raft, leadership, left, waiter)
+    const remaining = { servers: others, ...withAddresses(addressesWithout(addresses, server)) }
+    appendConfiguration(raft, leadership, remaining, waiter)
   }
 }
 
-/** The configuration is as asked: known for good once committed. */
+/** Replies once the current configuration, which already satisfies the request, is committed. */
 function awaitConfiguration({ state, ctx }: Raft, waiter: Waiter): void {
   const { configuration, commitIndex, waiting } = state
   if (configuration.index <= commitIndex) answer(ctx, waiter, { status: 'ok', answer: null })
@@ -78,8 +77,9 @@ function awaitConfiguration({ state, ctx }: Raft, waiter: Waiter): void {
 }
 
 /**
- * A round brings the new server all that was in the log when the round began. Once one takes less than an election
- * timeout, what is still missing will not keep the cluster waiting for longer than an election might (section 4.2.1).
+ * Each catch-up round replicates the entries that existed when it began. The server is admitted once a round takes less
+ * than an election timeout, so the remaining entries cannot stall the cluster for longer than an election would
+ * (dissertation, section 4.2.1).
  */
 export function catchUp(raft: Raft, leadership: Leadership, joining: Joining): void {
   const { state, ctx } = raft
@@ -89,7 +89,7 @@ export function catchUp(raft: Raft, leadership: Leadership, joining: Joining): v
       admit(raft, leadership, joining)
       return
     }
-    if (joining.round === MOST_ROUNDS) {
+    if (joining.round === MAX_CATCH_UP_ROUNDS) {
       abandon(ctx, leadership, joining, 'is slower than the log grows')
       return
     }
@@ -107,7 +107,7 @@ function admit(raft: Raft, leadership: Leadership, joining: Joining): void {
   appendConfiguration(raft, leadership, { servers, ...withAddresses(addresses) }, joining.waiter)
 }
 
-/** Once an election timeout: a new server that has not been heard of since the last time is given up. */
+/** Runs once per election timeout. Gives up on a joining server that has not replied since the last check. */
 export function checkJoining(ctx: RaftContext, leadership: Leadership): void {
   const { joining } = leadership
   if (joining === null) return
@@ -115,14 +115,14 @@ export function checkJoining(ctx: RaftContext, leadership: Leadership): void {
   else joining.checkedRound = joining.progress.ackedRound
 }
 
-function abandon(ctx: RaftContext, leadership: Leadership, joining: Joining, why: string): void {
+function abandon(ctx: RaftContext, leadership: Leadership, joining: Joining, reason: string): void {
   const { progress, waiter } = joining
   ctx.note('server does not join', { server: progress.id })
   leadership.joining = null
-  refuseForGood(ctx, waiter, `${progress.id} ${why}`)
+  refuseForGood(ctx, waiter, `${progress.id} ${reason}`)
 }
 
-/** A leader that is no member leads until the configuration without it is committed, and not for longer (section 4.2.2). */
+/** A leader that removes itself steps down as soon as the removal is committed (dissertation, section 4.2.2). */
 export function retireWhenRemoved(raft: Raft, leadership: Leadership): void {
   const { state, ctx } = raft
   if (leadership.isMember || state.configuration.index > state.commitIndex) return

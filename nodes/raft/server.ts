@@ -113,25 +113,25 @@ export function raftServer<Data extends object>(
     options: optionsOf(configuration),
     rules: overrides === undefined ? correctRules : { ...correctRules, ...overrides },
   }
-  // All handlers of an incarnation are given the same, so the last one's is kept for the next.
+  // `state` and `ctx` stay the same until a restart, so cache the object instead of allocating one per event.
   let last: Raft | undefined
   const raftOf = (state: RaftState, ctx: RaftContext): Raft =>
-    last?.state === state && last.ctx === ctx ? last : (last = handling(setup, state, ctx))
+    last?.state === state && last.ctx === ctx ? last : (last = createRaft(setup, state, ctx))
   return {
     start: (ctx) => start(setup, ctx),
     onMessage: (state, ctx, from, message) => {
-      if (!staysAway(state)) onMessage(raftOf(state, ctx), from, message)
+      if (!hasFailedRecovery(state)) onMessage(raftOf(state, ctx), from, message)
     },
     onTimer: (state, ctx, timer) => onTimer(raftOf(state, ctx), timer),
   }
 }
 
-/** Its exit waits until all that other parts of its node said before is carried out; it takes part in nothing by then. */
-function staysAway({ journal }: RaftState): boolean {
+/** Whether recovery failed. The exit waits for the node's pending output, and messages are ignored until then. */
+function hasFailedRecovery({ journal }: RaftState): boolean {
   return journal.path === ''
 }
 
-function handling(
+function createRaft(
   { servers, known, stateMachine, options, rules }: RaftSetup,
   state: RaftState,
   ctx: RaftContext,
@@ -139,7 +139,7 @@ function handling(
   return { servers, known, stateMachine, options, rules, state, ctx }
 }
 
-/** Every incarnation begins as a follower; only term, vote and log outlive the last (section 5.1, figure 2). */
+/** Recovers the term, vote, log and snapshot from disk, and starts as a follower (section 5.1, figure 2). */
 function start(setup: RaftSetup, ctx: RaftContext): RaftState {
   const { servers, stateMachine, rules } = setup
   const recovered = recoverServer(rules, ctx.disk, ctx.self)
@@ -150,7 +150,7 @@ function start(setup: RaftSetup, ctx: RaftContext): RaftState {
   }
   const { term, votedFor, log, journal, snapshot, contents } = recovered
   const state = emptyState(journal, data, servers, log)
-  const raft = handling(setup, state, ctx)
+  const raft = createRaft(setup, state, ctx)
   armElection(raft)
   state.term = term
   state.votedFor = votedFor
@@ -179,7 +179,7 @@ function onTimer(raft: Raft, timer: RaftTimer): void {
   }
 }
 
-/** Once an election timeout a leader looks whether what it waits for still comes. */
+/** Once per election timeout, the leader checks for a stalled transfer, a stalled join and a lost quorum. */
 function onLeaderTimeout(raft: Raft, leadership: Leadership): void {
   const { ctx } = raft
   armElection(raft)
@@ -190,14 +190,14 @@ function onLeaderTimeout(raft: Raft, leadership: Leadership): void {
 
 function onHeartbeat(raft: Raft, leadership: Leadership): void {
   broadcastAppendEntries(raft, leadership)
-  // The last wish may have got lost.
+  // The previous TimeoutNow may have been lost.
   for (const follower of leadership.followers) sendTimeoutNowIfCaughtUp(raft, leadership, follower)
 }
 
 function onMessage(raft: Raft, from: NodeId, message: RaftMessage): void {
   const { state } = raft
   switch (message.type) {
-    // The most frequent come first. Also from who is no member, as below.
+    // The most frequent types come first. Non-members are accepted here too (see the default case).
     case 'AppendEntries':
       onAppendEntries(raft, from, message)
       break
@@ -227,7 +227,7 @@ function onMessage(raft: Raft, from: NodeId, message: RaftMessage): void {
     case 'ClusterRequest':
       onClusterRequest(raft, from, message)
       break
-    // Also from who is no member: the configuration here may be behind, or ahead (dissertation, section 4.1).
+    // Accept non-members, because this server's configuration may be behind or ahead (dissertation, section 4.1).
     default:
       onServerMessage(raft, from, message)
   }
@@ -269,7 +269,7 @@ function onServerMessage(
   }
 }
 
-/** Any server may be asked; only the leader takes commands, and names itself to who asks elsewhere (section 8). */
+/** Handles a client request. Only the leader accepts writes; other servers redirect to it (section 8). */
 function onClientRequest(raft: Raft, client: NodeId, message: ClientRequest): void {
   const { state, ctx } = raft
   const request = { client, session: message.session, serial: message.serial }
@@ -298,7 +298,7 @@ function onOpenSession(raft: Raft, client: NodeId, message: OpenSession): void {
   else refer(raft, { client, session, serial })
 }
 
-/** What this server wrote itself counts from now on: the candidate's vote, the leader's entries. */
+/** A sync has completed, so the candidate's own vote or the leader's own entries now count toward a majority. */
 function onDurable(raft: Raft, message: Durable): void {
   const { state, ctx } = raft
   if (message.term !== state.term) return

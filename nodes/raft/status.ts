@@ -4,7 +4,7 @@ import { lastIndex } from './state/log.ts'
 import type { Status } from './messages/asking.ts'
 import type { Raft } from './state/raft.ts'
 
-/** Any server tells how it is, whatever its role: people ask when things are not well. */
+/** Replies to a status query in any role, so that a cluster without a leader can be diagnosed. */
 export function answerStatus({ state, ctx }: Raft, from: NodeId, { serial }: Status): void {
   const { role, term, leaderId, log, commitIndex, lastApplied, snapshot, configuration } = state
   ctx.send(from, {

@@ -1,6 +1,6 @@
 import type { RaftBug } from './bug.ts'
 
-/** What clients are told, and how often their commands are executed. */
+/** Planted bugs in client replies, reads and command deduplication. */
 export const clientBugs: readonly RaftBug[] = [
   {
     id: 'R19',

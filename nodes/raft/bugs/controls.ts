@@ -5,11 +5,11 @@ import type { Rules } from '../state/raft.ts'
 import { becomeProbe } from '../replication/replication.ts'
 import { electionBugs } from './elections.ts'
 
-/** A variant that looks like a bug and is none. */
+/** A variant that looks like a bug but is safe. No property should fail on it. */
 export interface RaftControl {
   readonly id: string
   readonly about: string
-  /** How many servers it is harmless in; in any number where it is left out. */
+  /** The cluster size at which the variant is safe. Default: any size. */
   readonly nodes?: number
   readonly rules: Partial<Rules>
 }
@@ -32,13 +32,13 @@ export const raftControls: readonly RaftControl[] = [
     id: 'C2',
     about: "A late reply lowers a follower's match index; harmless because the commit index never decreases",
     rules: {
-      matchIndexAfter: (knownIndex, toldIndex, follower) => {
-        // Else the follower would wait for ever to be told what is committed of what it has.
-        if (toldIndex < knownIndex) {
-          follower.nextIndex = toldIndex + 1
+      matchIndexAfter: (knownIndex, reportedIndex, follower) => {
+        // Without a resend, the follower would never learn that its remaining entries are committed.
+        if (reportedIndex < knownIndex) {
+          follower.nextIndex = reportedIndex + 1
           becomeProbe(follower)
         }
-        return toldIndex
+        return reportedIndex
       },
     },
   },

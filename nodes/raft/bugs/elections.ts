@@ -3,7 +3,7 @@ import { lastIndex } from '../state/log.ts'
 import { recordTerm } from '../storage/persistence.ts'
 import type { RaftBug } from './bug.ts'
 
-/** Who may lead, and who decides that. */
+/** Planted bugs in leader election. */
 export const electionBugs: readonly RaftBug[] = [
   {
     id: 'R01',

@@ -12,7 +12,7 @@ import { raftServer, type RaftServerConfiguration } from '../server.ts'
 export type { RaftBug } from './bug.ts'
 export { raftControls } from './controls.ts'
 
-/** In the order of their ids. */
+/** All planted Raft bugs, sorted by id. */
 export const raftBugs: readonly RaftBug[] = [
   ...electionBugs,
   ...replicationBugs,
@@ -22,7 +22,7 @@ export const raftBugs: readonly RaftBug[] = [
   ...storageBugs,
 ].sort((one, other) => (one.id < other.id ? -1 : 1))
 
-/** `bug` may also name a control. */
+/** Creates a server with a planted bug. `bug` may also be the id of one of `raftControls`. */
 export function raftServerWithBug<Data extends object>({
   bug,
   ...configuration

@@ -1,6 +1,6 @@
 import type { RaftBug } from './bug.ts'
 
-/** Which servers make up the cluster. */
+/** Planted bugs in membership changes. */
 export const membershipBugs: readonly RaftBug[] = [
   {
     id: 'R31',

@@ -3,7 +3,7 @@ import { lastIndex, termAt } from '../state/log.ts'
 import { recordTerm } from '../storage/persistence.ts'
 import type { RaftBug } from './bug.ts'
 
-/** What a follower holds, and what the leader may conclude from that. */
+/** Planted bugs in log replication and commitment. */
 export const replicationBugs: readonly RaftBug[] = [
   {
     id: 'R06',

@@ -1,7 +1,7 @@
 import { lastIndex } from '../state/log.ts'
 import type { RaftBug } from './bug.ts'
 
-/** What a snapshot holds, what becomes of it where it is installed, and which sessions are dropped. */
+/** Planted bugs in snapshots and session expiry. */
 export const snapshotBugs: readonly RaftBug[] = [
   {
     id: 'R17',

@@ -4,7 +4,7 @@ import { truncateFrom } from '../state/log.ts'
 import { formatServer, recordEntries } from '../storage/persistence.ts'
 import type { RaftBug } from './bug.ts'
 
-/** What is on the disk after a crash, and what is made of it. */
+/** Planted bugs in persistence and crash recovery. */
 export const storageBugs: readonly RaftBug[] = [
   {
     id: 'S01',

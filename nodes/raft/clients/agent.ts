@@ -14,11 +14,11 @@ import type { Command } from '../messages/state-machine.ts'
 import { ToldContext } from './told-context.ts'
 
 export interface RaftAgentConfiguration extends Omit<RaftClientConfiguration, 'operations'> {
-  /** So many questions may wait; one more is refused. */
+  /** The maximum number of queued requests. Further requests are rejected. */
   readonly maxWaiting?: number
 }
 
-/** How the servers are, as far as they have said. */
+/** A pending status query to all servers, with the replies received so far. */
 interface Poll {
   readonly serial: number
   readonly asker: NodeId
@@ -27,7 +27,7 @@ interface Poll {
   readonly heard: Map<NodeId, ServerStatus>
 }
 
-interface Question {
+interface QueuedRequest {
   readonly asker: NodeId
   readonly id: number
   readonly command: Command | ClusterChange
@@ -42,11 +42,11 @@ export type AgentTimer = ClientTimer | PollTimer
 
 export interface AgentState {
   readonly client: RaftClientState
-  /** Numbers the operations, and apart from them the polls. */
+  /** Counters that assign ids to operations and to polls. */
   operations: number
   polls: number
-  current: Question | null
-  readonly waiting: Question[]
+  current: QueuedRequest | null
+  readonly waiting: QueuedRequest[]
   readonly polling: Map<number, Poll>
 }
 
@@ -55,26 +55,26 @@ type Ctx = Context<RaftMessage, AgentTimer>
 const MAX_WAITING = 256
 
 /**
- * A client that does what others ask it: a person at a terminal, a script, a page. It has a client's rules: one command
- * at a time, another server where one does not answer, the same number with each repeat, a session of its own. How the
- * servers are it asks all of them at once, whatever else is under way.
+ * A Raft client that runs requests on behalf of the CLI, a script or a web page. Like `raftClient`, it has its own
+ * session, runs one command at a time, and retries on another server with the same serial number. Status queries bypass
+ * the queue and go to all servers at once.
  */
 export function raftAgent(configuration: RaftAgentConfiguration): Machine<AgentState, RaftMessage, AgentTimer> {
   const { maxWaiting = MAX_WAITING, ...rest } = configuration
   const rules: RaftClientConfiguration = { ...rest, operations: [] }
   const client = raftClient(rules)
-  const inside = (state: AgentState, ctx: Ctx): ToldContext =>
-    new ToldContext(ctx, (result) => tell(state, ctx, result))
-  const goOn = (state: AgentState, ctx: Ctx): void => {
+  const clientContext = (state: AgentState, ctx: Ctx): ToldContext =>
+    new ToldContext(ctx, (result) => finishCurrent(state, ctx, result))
+  const startNext = (state: AgentState, ctx: Ctx): void => {
     if (state.current !== null) return
     const next = state.waiting.shift()
     if (next === undefined) return
     state.current = next
-    perform(rules, state.client, inside(state, ctx), { id: state.operations++, atMs: 0, input: next.command })
+    perform(rules, state.client, clientContext(state, ctx), { id: state.operations++, atMs: 0, input: next.command })
   }
   return {
     start: (ctx) => ({
-      // Nothing is begun at the start, so there is no history to tell of.
+      // The cast is safe: a client without a workload does not use `ctx.history` at startup.
       client: client.start(ctx as unknown as ClientContext<RaftMessage, ClientTimer>),
       operations: 0,
       polls: 0,
@@ -85,17 +85,17 @@ export function raftAgent(configuration: RaftAgentConfiguration): Machine<AgentS
     onMessage: (state, ctx, from, message) => {
       if (message.type === 'Ask') onAsk(rules, maxWaiting, state, ctx, from, message)
       else if (message.type === 'StatusReply') onStatusReply(rules, state, ctx, from, message)
-      else client.onMessage(state.client, inside(state, ctx), from, message)
-      goOn(state, ctx)
+      else client.onMessage(state.client, clientContext(state, ctx), from, message)
+      startNext(state, ctx)
     },
     onTimer: (state, ctx, timer) => {
-      if (typeof timer === 'string') client.onTimer(state.client, inside(state, ctx), timer)
+      if (typeof timer === 'string') client.onTimer(state.client, clientContext(state, ctx), timer)
       else endPoll(state, ctx, timer.serial)
-      goOn(state, ctx)
+      startNext(state, ctx)
     },
     onPeer: (state, ctx, peer, status) => {
-      client.onPeer!(state.client, inside(state, ctx), peer, status)
-      goOn(state, ctx)
+      client.onPeer!(state.client, clientContext(state, ctx), peer, status)
+      startNext(state, ctx)
     },
   }
 }
@@ -113,8 +113,8 @@ function onAsk(
   else answer(ctx, asker, id, { outcome: 'failed', reason: 'too much is asked at once' })
 }
 
-/** What came of the question under way. */
-function tell(state: AgentState, ctx: Ctx, result: AskedOutcome): void {
+/** Sends the result of the current request to its caller. */
+function finishCurrent(state: AgentState, ctx: Ctx, result: AskedOutcome): void {
   const { current } = state
   if (current === null) return
   state.current = null
@@ -166,7 +166,7 @@ function endPoll(state: AgentState, ctx: Ctx, serial: number): void {
   answer(ctx, polled.asker, polled.id, { outcome: 'status', servers })
 }
 
-/** Who the servers are is for the latest leader to say; without one, all that were asked. */
+/** Returns the members according to the leader with the highest term, or all queried servers if none leads. */
 function membersOf({ asked, heard }: Poll): readonly NodeId[] {
   let latest: ServerStatus['status'] = null
   for (const { status } of heard.values()) {

@@ -5,9 +5,9 @@ import type { Command, StateMachine } from '../messages/state-machine.ts'
 
 /** One operation of a client's workload. */
 export interface ClientOperation {
-  /** Rises along the workload. */
+  /** Increases through the workload. */
   readonly id: number
-  /** Not before this time of the workload. */
+  /** The earliest start time, relative to the start of the workload. */
   readonly atMs: Millis
   readonly input: Command | ClusterChange
 }
@@ -16,42 +16,42 @@ export interface RaftClientConfiguration {
   readonly servers: readonly NodeId[]
   readonly operations: readonly ClientOperation[]
   readonly stateMachine: StateMachine
-  /** SERVER_TIMEOUT: how long one server may take. */
+  /** How long to wait for one server before trying another. */
   readonly serverTimeoutMs?: Millis
-  /** TIME_TO_RETRY: how long the whole request may take, whoever answers. */
+  /** The timeout of the whole request, including retries. */
   readonly timeToRetryMs?: Millis
-  /** How long to wait before asking again where no leader is known. */
+  /** The delay before a retry when no leader is known or the server is busy. */
   readonly pauseMs?: Millis
-  /** Whom reads are sent to: the leader, once known; or any server, which asks the leader itself. */
+  /** Where to send reads: to the leader once it is known, or to any server, which gets a read index from the leader. */
   readonly readsFrom?: 'leader' | 'any server'
-  /** As the servers have it: where finite, commands need a session that was opened, and an idle one is not trusted. */
+  /** Must match the servers' setting. If finite, the client opens a session first and replaces it after idling. */
   readonly sessionTtlMs?: Millis
-  /** True where operations never end. A random stream is kept for good, so then they all draw from one. */
+  /** Set for long-lived clients. Named random streams are never freed, so all operations then share one stream. */
   readonly isEndless?: boolean
 }
 
-/** `next`: the next operation is due. `retry`: ask again. `give up`: the request took too long. */
+/** `next`: the next operation is due. `retry`: resend the request. `give up`: the request has timed out. */
 export type ClientTimer = 'next' | 'retry' | 'give up'
 
 export interface RaftClientState {
-  /** Names this incarnation of the client. */
+  /** A unique name for this incarnation of the client. */
   readonly name: string
-  /** The session of its commands: its own name where sessions need not be opened; null where none is open. */
+  /** The session for commands, or null if none is open. Equals `name` if sessions never expire. */
   session: string | null
   /** When a server last answered in the session, on this client's clock. */
   usedMs: Millis
-  /** Of the request under way, or the last: the operation's number, so that it stays the same when others are taken away. */
+  /** The serial number of the latest request. Derived from the operation id, so shrinking does not change it. */
   serial: number
-  /** Place of the next operation in the workload. */
+  /** The index of the next operation in the workload. */
   next: number
-  /** What is added to a workload's time to make it a time of this incarnation. */
+  /** The offset from workload time to this incarnation's clock. */
   readonly shiftMs: Millis
   current: ClientOperation | null
-  /** Who was asked last, and whether a server had named it. */
+  /** The server that was contacted last, and whether a redirect led to it. */
   server: NodeId | null
   redirected: boolean
   leader: NodeId | null
-  /** Servers that joined since it was configured, as far as it was sent to them. */
+  /** Servers missing from the configuration that the client has since discovered. */
   readonly added: NodeId[]
 }
 
@@ -66,7 +66,7 @@ type Ctx = ClientContext<RaftMessage, ClientTimer>
 export function raftClient(
   configuration: RaftClientConfiguration,
 ): ClientMachine<RaftClientState, RaftMessage, ClientTimer> {
-  const client = complete(configuration)
+  const client = withDefaults(configuration)
   return {
     start: (ctx) => start(client, ctx),
     onMessage: (state, ctx, from, message) => {
@@ -74,12 +74,12 @@ export function raftClient(
     },
     onTimer: (state, ctx, timer) => onTimer(client, state, ctx, timer),
     onPeer: (state, ctx, peer, status) => {
-      if (status === 'down' && state.current !== null && state.server === peer) askAnother(client, state, ctx)
+      if (status === 'down' && state.current !== null && state.server === peer) tryAnotherServer(client, state, ctx)
     },
   }
 }
 
-function complete(configuration: RaftClientConfiguration): Configuration {
+function withDefaults(configuration: RaftClientConfiguration): Configuration {
   return {
     serverTimeoutMs: 150,
     timeToRetryMs: 2_000,
@@ -91,29 +91,29 @@ function complete(configuration: RaftClientConfiguration): Configuration {
   }
 }
 
-/** Does an operation that is in no workload, now. The one before must be over. */
+/** Starts an operation that is not part of the workload. The previous operation must have finished. */
 export function perform(
   configuration: RaftClientConfiguration,
   state: RaftClientState,
   ctx: Ctx,
   operation: ClientOperation,
 ): void {
-  begin(complete(configuration), state, ctx, operation)
+  begin(withDefaults(configuration), state, ctx, operation)
 }
 
 function start(client: Configuration, ctx: Ctx): RaftClientState {
   const { operations } = client
   const next = operations.findIndex(({ id }) => !ctx.history.begun(id))
-  const left = operations.slice(next < 0 ? operations.length : next)
-  // This clock began anew: what is left is spaced as planned, from now on.
-  const shiftMs = next > 0 ? -left[0]!.atMs : 0
+  const remaining = operations.slice(next < 0 ? operations.length : next)
+  // A restart resets the clock. Start the remaining operations now, keeping their planned spacing.
+  const shiftMs = next > 0 ? -remaining[0]!.atMs : 0
   const name = `${ctx.self}.${ctx.random.integer(0, 0x7fffffff).toString(36)}${ctx.random.integer(0, 0x7fffffff).toString(36)}`
   const state: RaftClientState = {
     name,
     session: client.sessionTtlMs < Infinity ? null : name,
     usedMs: 0,
     serial: 0,
-    next: operations.length - left.length,
+    next: operations.length - remaining.length,
     shiftMs,
     current: null,
     server: null,
@@ -131,7 +131,7 @@ function onTimer(client: Configuration, state: RaftClientState, ctx: Ctx, timer:
       beginNext(client, state, ctx)
       break
     case 'retry':
-      if (state.current !== null) askAnother(client, state, ctx)
+      if (state.current !== null) tryAnotherServer(client, state, ctx)
       break
     case 'give up':
       giveUp(client, state, ctx)
@@ -157,11 +157,11 @@ function begin(client: Configuration, state: RaftClientState, ctx: Ctx, operatio
   state.serial = operation.id + 1
   ctx.history.invoke(operation.id, operation.input as PlainData)
   ctx.setTimer('give up', client.timeToRetryMs)
-  // A session that may have expired is given up while nothing depends on it.
+  // Drop a session that may have expired now, before a command depends on it.
   if (client.sessionTtlMs < Infinity && ctx.now - state.usedMs > client.sessionTtlMs / 2) state.session = null
   const anywhere = client.readsFrom === 'any server' && isRead(client, operation)
   state.redirected = false
-  ask(
+  sendRequest(
     client,
     state,
     ctx,
@@ -169,7 +169,7 @@ function begin(client: Configuration, state: RaftClientState, ctx: Ctx, operatio
   )
 }
 
-function ask(client: Configuration, state: RaftClientState, ctx: Ctx, server: NodeId): void {
+function sendRequest(client: Configuration, state: RaftClientState, ctx: Ctx, server: NodeId): void {
   const { current, serial } = state
   if (current === null) return
   const session = sessionFor(client, state)
@@ -182,8 +182,8 @@ function ask(client: Configuration, state: RaftClientState, ctx: Ctx, server: No
 }
 
 /**
- * What may be asked twice without harm needs no session: the client's name only pairs the answer with the request.
- * Null: none is open.
+ * Returns the session for the current request, or null if one must be opened. Idempotent requests need no session: they
+ * use the client's name, only to match the reply to the request.
  */
 function sessionFor(client: Configuration, { current, name, session }: RaftClientState): string | null {
   return current !== null && (isRead(client, current) || isClusterChange(current.input)) ? name : session
@@ -193,19 +193,19 @@ function isRead(client: Configuration, { input }: ClientOperation): boolean {
   return !isClusterChange(input) && client.stateMachine.readOnly(input)
 }
 
-/** Each operation of a workload has luck of its own, so that taking another one away changes nothing here. */
+/** Picks a server. Each operation has its own random stream, so removing one does not affect the others. */
 function pick({ isEndless }: Configuration, ctx: Ctx, { id }: ClientOperation, servers: readonly NodeId[]): NodeId {
   return ctx.random.named(isEndless ? 'servers' : `operation ${id}`).pick(servers)
 }
 
-/** Nobody answered in time, or nobody knew a leader: another server, at random. */
-function askAnother(client: Configuration, state: RaftClientState, ctx: Ctx): void {
+/** Retries on another random server, after a timeout or when no leader is known. */
+function tryAnotherServer(client: Configuration, state: RaftClientState, ctx: Ctx): void {
   const others = (state.added.length === 0 ? client.servers : [...client.servers, ...state.added]).filter(
     (id) => id !== state.server,
   )
   state.leader = null
   state.redirected = false
-  ask(
+  sendRequest(
     client,
     state,
     ctx,
@@ -228,10 +228,10 @@ function onReply(client: Configuration, state: RaftClientState, ctx: Ctx, from: 
       if (sessionFor(client, state) !== null) break
       state.session = reply.opened
       state.usedMs = ctx.now
-      ask(client, state, ctx, from)
+      sendRequest(client, state, ctx, from)
       break
     case 'session expired':
-      // An earlier copy may have been executed while the session was there.
+      // An earlier attempt may have been executed before the session expired.
       state.session = null
       ctx.history.info(current.id, 'the session expired')
       finish(client, state, ctx)
@@ -253,7 +253,7 @@ function onBusy(client: Configuration, state: RaftClientState, ctx: Ctx, from: N
   if (from === state.server) ctx.setTimer('retry', client.pauseMs)
 }
 
-/** Goes to the named leader at once, but only once in a row: two servers that name each other must not keep it running. */
+/** Follows a redirect immediately, but not twice in a row: two servers that name each other would cause a loop. */
 function onRedirect(
   client: Configuration,
   state: RaftClientState,
@@ -269,10 +269,10 @@ function onRedirect(
   }
   state.leader = leader
   state.redirected = true
-  ask(client, state, ctx, leader)
+  sendRequest(client, state, ctx, leader)
 }
 
-/** A server that was added is asked like any other from now on. */
+/** Remembers a server that joined the cluster, so that retries can use it. */
 export function learn(
   { servers }: Pick<RaftClientConfiguration, 'servers'>,
   { added }: RaftClientState,
@@ -285,7 +285,10 @@ export function learn(
   if (!added.includes(server)) added.push(server)
 }
 
-/** A read that was never answered told nothing to anyone, and without a session no command was sent; any other may still be executed. */
+/**
+ * Ends an operation that timed out. A read, or a command that never got a session, had no effect and fails. Any other
+ * command may still be executed, so its outcome is unknown.
+ */
 function giveUp(client: Configuration, state: RaftClientState, ctx: Ctx): void {
   const { current } = state
   if (current === null) return

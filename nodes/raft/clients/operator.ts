@@ -6,50 +6,50 @@ import type { RaftMessage } from '../messages/messages.ts'
 import { ToldContext } from './told-context.ts'
 
 export interface RaftOperatorConfiguration extends Omit<RaftClientConfiguration, 'operations'> {
-  /** Each once the one before has come about. */
+  /** The changes to make, in order. Each starts after the previous one has succeeded. */
   readonly changes: readonly ClusterChange[]
 }
 
 export interface OperatorState {
   readonly client: RaftClientState
-  /** The change under way. */
+  /** The index of the current change. */
   place: number
   attempts: number
 }
 
 type OperatorTimer = ClientTimer | 'again'
 
-const AGAIN_MS: Millis = 100
-/** What is refused so often is not to be had: a server that never starts, one too few that would be left. */
-const MOST_ATTEMPTS = 100
+const RETRY_DELAY_MS: Millis = 100
+/** Limits the total attempts, since a change may be impossible, such as adding a server that never starts. */
+const MAX_ATTEMPTS = 100
 
-/** Who looks after a cluster and changes its servers: asks for each change until it has come about. */
+/** A simulated administrator that requests membership changes and retries each until it succeeds. */
 export function raftOperator(
   configuration: RaftOperatorConfiguration,
 ): Machine<OperatorState, RaftMessage, OperatorTimer> {
   const { changes, ...rest } = configuration
   const rules: RaftClientConfiguration = { ...rest, operations: [] }
   const client = raftClient(rules)
-  const inside = (state: OperatorState, ctx: Context<RaftMessage, OperatorTimer>): ToldContext =>
+  const clientContext = (state: OperatorState, ctx: Context<RaftMessage, OperatorTimer>): ToldContext =>
     new ToldContext(ctx, ({ outcome }: AskedOutcome) => {
       if (outcome === 'ok') state.place++
-      ctx.setTimer('again', AGAIN_MS)
+      ctx.setTimer('again', RETRY_DELAY_MS)
     })
   return {
     start: (ctx) => {
       ctx.setTimer('again', 0)
       return { client: client.start(new ToldContext(ctx, () => undefined)), place: 0, attempts: 0 }
     },
-    onMessage: (state, ctx, from, message) => client.onMessage(state.client, inside(state, ctx), from, message),
+    onMessage: (state, ctx, from, message) => client.onMessage(state.client, clientContext(state, ctx), from, message),
     onTimer: (state, ctx, timer) => {
       if (timer !== 'again') {
-        client.onTimer(state.client, inside(state, ctx), timer)
+        client.onTimer(state.client, clientContext(state, ctx), timer)
         return
       }
       const input = changes[state.place]
-      if (input === undefined || state.attempts === MOST_ATTEMPTS) return
-      perform(rules, state.client, inside(state, ctx), { id: state.attempts++, atMs: 0, input })
+      if (input === undefined || state.attempts === MAX_ATTEMPTS) return
+      perform(rules, state.client, clientContext(state, ctx), { id: state.attempts++, atMs: 0, input })
     },
-    onPeer: (state, ctx, peer, status) => client.onPeer!(state.client, inside(state, ctx), peer, status),
+    onPeer: (state, ctx, peer, status) => client.onPeer!(state.client, clientContext(state, ctx), peer, status),
   }
 }

@@ -4,15 +4,13 @@ import type { Raft } from '../state/raft.ts'
 import type { RaftState, Session, Waiter } from '../state/state.ts'
 
 /**
- * A command may come into the log several times, as clients repeat what was not answered: by the same leader, or by
- * the next one that found the first copy in its log. So the table of sessions is looked at when an entry is applied,
- * where every server sees the same table at the same index, and not only when it is proposed (section 8; dissertation,
- * section 6.3).
+ * Clients retry unanswered commands, so a command can be appended more than once, by the same leader or by its
+ * successor. Duplicates must therefore be detected when an entry is applied, not only when it is proposed. At that
+ * point every server has the same session table (section 8; dissertation, section 6.3).
  *
- * Sessions that are never dropped need no registration: an unknown one is a new one. Where they expire, an unknown one
- * may be one that was dropped, whose command was executed long ago; so a session is opened by an entry of its own, is
- * named after the index of that entry, and no command of an unknown one is executed. When one expires is decided by
- * the log's time, so that every server drops it at the same index.
+ * If sessions never expire, an unknown session is simply a new one. If they do, it may be an expired one whose command
+ * was already executed. So a session is opened by its own log entry and named after that entry's index, and commands of
+ * unknown sessions are rejected. Expiry uses log time, so every server drops a session at the same index.
  */
 export function isRepeat(session: Session | undefined, serial: number): boolean {
   return session !== undefined && serial <= session.serial
@@ -20,7 +18,7 @@ export function isRepeat(session: Session | undefined, serial: number): boolean 
 
 const EXPIRED: Outcome = { status: 'session expired' }
 
-/** Does what the entry at the index says, as far as it may be done; what its client is told, if anything. */
+/** Applies a committed entry and returns the reply for its client, if any. */
 export function applyEntry(raft: Raft, index: number, entry: Entry): Outcome | undefined {
   const { state, ctx } = raft
   const nowMs = raft.rules.sessionClockMs(entry, ctx)
@@ -34,12 +32,12 @@ export function applyEntry(raft: Raft, index: number, entry: Entry): Outcome | u
   return execute(raft, index, entry, nowMs)
 }
 
-/** The log's time: the same on every server. */
+/** Sessions expire by log time, which is the same on every server. */
 export function sessionClockMs(entry: Entry): Millis {
   return entry.stampMs
 }
 
-/** Sessions stand in the order of their last use, so that the first that is young enough ends the search. */
+/** Sessions are ordered by last use, so the scan stops at the first one that has not expired. */
 function dropExpired(raft: Raft, nowMs: Millis): void {
   const { state, ctx } = raft
   for (const [name, { usedMs }] of state.sessions) {
@@ -50,27 +48,30 @@ function dropExpired(raft: Raft, nowMs: Millis): void {
   }
 }
 
-/** The name is never given again, so that an entry which comes late cannot open a session that has expired. */
+/** The index makes the name unique, so a delayed duplicate cannot reopen an expired session. */
 function openSession(state: RaftState, index: number, { session }: Entry, usedMs: Millis): Outcome {
   const opened = `${session}.${index}`
   state.sessions.set(opened, { serial: 0, answer: null, usedMs })
   return { status: 'session opened', opened }
 }
 
-/** True where the name is one that an entry before this one gave: a client's own ends in other letters, or in too many digits. */
+/**
+ * Whether `name` came from `openSession` at an earlier index. A client's own name ends in a random suffix, which
+ * contains letters or is too large to be an index.
+ */
 function wasOpened(name: string, index: number): boolean {
   const [, opening] = /\.(\d+)$/.exec(name) ?? []
   return opening !== undefined && Number(opening) < index
 }
 
-/** In the order of their last use, in which versions that dropped none did not keep them. */
+/** Sorts sessions by last use. Snapshots from releases without session expiry are not in that order. */
 export function inOrderOfUse(sessions: RaftState['sessions']): RaftState['sessions'] {
   return new Map([...sessions].sort(([, one], [, other]) => one.usedMs - other.usedMs))
 }
 
 /**
- * Executes the entry's command unless it was executed before; a repeat of the last is answered as it was then. A
- * number below the last is never executed: its client has gone on, and nobody waits.
+ * Executes a command at most once. A duplicate of the session's latest command gets the saved result. An older serial
+ * number gets no reply, because its client has moved on.
  */
 function execute(
   raft: Raft,
@@ -93,8 +94,8 @@ function execute(
 }
 
 /**
- * An index and a term name one entry for good (section 5.3): with another term, the entry the client waits for was
- * overwritten by another leader's, whose answer is not for this client.
+ * An index and a term identify an entry (section 5.3). If the term differs, another leader overwrote the entry that the
+ * client was waiting for, and the result belongs to a different request.
  */
 export function isAnswerFor(waiter: Waiter, term: number): boolean {
   return waiter.term === term

@@ -5,21 +5,21 @@ import type { ClientTimer } from './client.ts'
 import type { RaftMessage } from '../messages/messages.ts'
 import type { Answer } from '../messages/state-machine.ts'
 
-/** The context of a client inside another machine: what it would record of an operation, `tell` hears. */
+/** The context of a client embedded in another machine. Outcomes go to a callback instead of the history. */
 export class ToldContext
   extends ForwardingContext<RaftMessage, any>
   implements ClientContext<RaftMessage, ClientTimer>
 {
   readonly history: HistoryRecorder
 
-  constructor(outer: Context<RaftMessage, any>, tell: (result: AskedOutcome) => void) {
+  constructor(outer: Context<RaftMessage, any>, onOutcome: (result: AskedOutcome) => void) {
     super(outer)
     this.history = {
       begun: () => false,
       invoke: () => undefined,
-      ok: (_operation, output) => tell({ outcome: 'ok', answer: output as Answer }),
-      fail: (_operation, reason = 'it was not done') => tell({ outcome: 'failed', reason }),
-      info: (_operation, reason = 'no answer') => tell({ outcome: 'unknown', reason }),
+      ok: (_operation, output) => onOutcome({ outcome: 'ok', answer: output as Answer }),
+      fail: (_operation, reason = 'it was not done') => onOutcome({ outcome: 'failed', reason }),
+      info: (_operation, reason = 'no answer') => onOutcome({ outcome: 'unknown', reason }),
     }
   }
 }

@@ -7,13 +7,13 @@ import { persistThenSend, recordTerm } from '../storage/persistence.ts'
 import type { Raft } from '../state/raft.ts'
 import { armElection, becomeCandidate, becomeFollower, hearsLeader, standBack } from '../state/roles.ts'
 
-/** No leader was heard of for an election timeout, or no candidate has won: a new term, a new election (section 5.2). */
+/** Starts an election in a new term (section 5.2). `isSuccessor` is set during a leadership transfer. */
 export function startElection(raft: Raft, isSuccessor: boolean): void {
   becomeCandidate(raft, isSuccessor)
   raft.rules.campaign(raft)
 }
 
-/** What a candidate promises itself must be durable before anyone hears of it: it votes for nobody else in this term. */
+/** Persists the candidate's own vote before requesting others, so it cannot vote again in this term after a crash. */
 export function campaign(raft: Raft): void {
   makeOwnVoteDurable(raft)
   requestVotes(raft)
@@ -25,7 +25,7 @@ export function makeOwnVoteDurable({ state, ctx }: Raft): void {
   ctx.send(ctx.self, { type: 'Durable', term: state.term, index: lastIndex(state.log) })
 }
 
-/** Asks all who have not granted their vote; again and again while the election lasts, as messages get lost. */
+/** Requests a vote from each server that has not granted one. Repeats on a timer, since messages can be lost. */
 export function requestVotes(raft: Raft): void {
   const { state, ctx } = raft
   const message: RequestVote = {
@@ -40,10 +40,12 @@ export function requestVotes(raft: Raft): void {
 }
 
 /**
- * One vote a term, first come first served, and only for a log at least as up to date as one's own (sections 5.2 and
- * 5.4.1). Who asks again gets the same answer. Only a granted vote puts off one's own candidacy: a candidate that
- * cannot win must not keep others from trying. And who hears a leader heeds no candidate at all, not even its term:
- * with that leader well, there is nothing to elect (dissertation, sections 4.2.3 and 6.2).
+ * Grants at most one vote per term, first come first served, and only to a candidate whose log is at least as up to
+ * date as this server's (sections 5.2 and 5.4.1). A repeated request gets the same reply.
+ *
+ * The election timer is reset for a granted vote, not for every request, so a candidate that cannot win does not block
+ * the others. With `checkQuorum`, a server that has a live leader ignores the request and its term (dissertation,
+ * sections 4.2.3 and 6.2).
  */
 export function onRequestVote(raft: Raft, from: NodeId, message: RequestVote): void {
   const { state, ctx } = raft
@@ -66,19 +68,19 @@ export function onRequestVote(raft: Raft, from: NodeId, message: RequestVote): v
   armElection(raft)
 }
 
-/** A second candidate asks in a term whose vote is given, and that has no leader as far as is known here. */
+/** Whether the vote may be split: this server has already voted in the request's term and knows of no leader. */
 function isSplit({ state }: Raft, { term }: RequestVote): boolean {
   return term === state.term && state.votedFor !== null && state.leaderId === null
 }
 
-/** Of the candidates of a term one is ahead of all others: by its log, and where logs end alike by its name. */
+/** Breaks a tie between candidates: the more up-to-date log wins, then the smaller server id. */
 function outranks({ state, ctx }: Raft, rival: NodeId, { lastLogTerm, lastLogIndex }: RequestVote): boolean {
   if (state.role !== 'candidate') return false
   const lead = lastTerm(state.log) - lastLogTerm || lastIndex(state.log) - lastLogIndex
   return lead === 0 ? ctx.self < rival : lead > 0
 }
 
-/** A vote that the candidate will count on must outlive a crash: a voter that forgot it could vote twice in a term. */
+/** Persists the vote before replying. A server that forgot its vote in a crash could vote twice in one term. */
 export function answerVote(raft: Raft, to: NodeId, reply: RequestVoteReply): void {
   const { state } = raft
   state.votedFor = to
@@ -100,7 +102,7 @@ export function countVote(raft: Raft, voter: NodeId): void {
   }
 }
 
-/** How many servers have voted: a vote that comes twice is one vote, and one of a server that is no member is none. */
+/** Counts votes, ignoring duplicates and votes from non-members. */
 export function tally(votes: readonly NodeId[], servers: readonly NodeId[]): number {
   let count = 0
   for (const id of servers) if (votes.includes(id)) count++

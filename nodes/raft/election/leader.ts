@@ -9,21 +9,21 @@ import { armElection } from '../state/roles.ts'
 import type { Leadership, RaftState, Waiter } from '../state/state.ts'
 import type { Command } from '../messages/state-machine.ts'
 
-/** With so many entries uncommitted, a leader looks whether a request is among them before it appends one more. */
+/** With at least this many uncommitted entries, the leader checks for a pending duplicate before it appends. */
 const BACKLOG_ENTRIES = 10
 
 /**
- * The winner of an election begins its term with an entry of its own, a no-op: only with it can it commit what its
- * predecessors left, and learn how far they had committed (section 8).
+ * Takes over as leader and appends a no-op. Only by committing an entry of its own term can a leader commit the entries
+ * of earlier terms and learn which of them were already committed (section 8).
  */
 export function becomeLeader(raft: Raft): void {
   const { state, ctx } = raft
   const last = lastIndex(state.log)
   state.role = 'leader'
   state.leaderId = ctx.self
-  // Who elected it is kept for those who watch; in which order would only give an exhaustive search more states.
+  // Properties inspect the votes. Sort them so that arrival order does not add states to an exhaustive search.
   state.votes.sort()
-  // The log up to here was synced with the candidate's own vote, before the first vote could come in.
+  // The existing log is durable: it was synced with the candidate's own vote, before any vote could arrive.
   const leadership: Leadership = {
     followers: [],
     isMember: false,
@@ -44,7 +44,7 @@ export function becomeLeader(raft: Raft): void {
   append(raft, leadership, ownEntry(state, leadership.beganStampMs, null))
 }
 
-/** A client's command, at the leader: into the log, unless it was executed before. */
+/** Appends a client's command to the leader's log, unless it was already executed. */
 export function propose(raft: Raft, leadership: Leadership, client: NodeId, request: ClientRequest): void {
   const { state, ctx } = raft
   const { session, serial, command } = request
@@ -57,7 +57,7 @@ export function propose(raft: Raft, leadership: Leadership, client: NodeId, requ
   appendFor(raft, leadership, waiter, command)
 }
 
-/** A client's wish for a session, at the leader. Each copy in the log opens one; those that nobody uses expire. */
+/** Appends an entry that opens a session. Each duplicate opens another session, and the unused ones expire. */
 export function proposeSession(
   raft: Raft,
   leadership: Leadership,
@@ -83,8 +83,8 @@ function appendFor(raft: Raft, leadership: Leadership, waiter: Waiter, command: 
 }
 
 /**
- * Clients of a slow cluster ask again, and were each copy appended, the backlog that made them wait would feed itself.
- * This only saves work: it is the sessions that keep a command from being executed twice.
+ * Whether the same request is already pending. Clients of a slow cluster retry, and appending every retry would make
+ * the backlog worse. This is only an optimization: sessions are what prevents double execution.
  */
 function isWaiting({ waiting }: RaftState, { client, session, serial, term }: Waiter): boolean {
   for (const other of waiting.values()) {

@@ -9,8 +9,8 @@ import { sendAnew } from '../replication/replication.ts'
 import type { Leadership, Progress, Waiter } from '../state/state.ts'
 
 /**
- * A leader hands over to a server of one's choice: it takes no more commands, brings that server's log up to its own,
- * and tells it to hold an election at once, which it then wins in all likelihood (dissertation, section 3.10).
+ * Transfers leadership to `target`. The leader stops accepting commands, brings the target's log up to date, and tells
+ * it to start an election immediately, which it will very likely win (dissertation, section 3.10).
  */
 export function transferLeadership(raft: Raft, leadership: Leadership, target: NodeId, waiter: Waiter): void {
   const { ctx } = raft
@@ -26,7 +26,7 @@ export function transferLeadership(raft: Raft, leadership: Leadership, target: N
   }
 }
 
-/** Tells the target to hold an election, if its log is as long as the leader's. True where it was told. */
+/** Sends TimeoutNow if the follower is the transfer target and has the whole log. Returns whether it was sent. */
 export function sendTimeoutNowIfCaughtUp(raft: Raft, { transfer }: Leadership, follower: Progress): boolean {
   const { state } = raft
   if (transfer?.target !== follower.id || follower.matchIndex < lastIndex(state.log)) return false
@@ -38,7 +38,7 @@ export function sendTimeoutNow({ state, ctx }: Raft, { id }: Progress): void {
   ctx.send(id, { type: 'TimeoutNow', term: state.term })
 }
 
-/** A target that has not taken over within an election timeout may be down: the leader takes commands again. */
+/** Aborts a transfer that has lasted an election timeout, since the target may be down. Commands then resume. */
 export function checkTransfer(raft: Raft, leadership: Leadership): void {
   const { ctx } = raft
   const { transfer } = leadership
@@ -48,7 +48,7 @@ export function checkTransfer(raft: Raft, leadership: Leadership): void {
   refuseForGood(ctx, transfer.waiter, `${transfer.target} did not take over in time`)
 }
 
-/** As if the election timeout had come, and without asking first: the leader itself wishes it. */
+/** Starts an election immediately. The pre-vote is skipped because the leader requested the election. */
 export function onTimeoutNow(raft: Raft, message: TimeoutNow): void {
   const { state, ctx } = raft
   if (message.term !== state.term || state.role !== 'follower' || !mayCampaign(state, ctx.self)) return

@@ -8,9 +8,9 @@ import type { Raft } from '../state/raft.ts'
 import { armElection, becomeFollower, hearsLeader } from '../state/roles.ts'
 
 /**
- * A server asks whether it could win an election before it begins one, as each election deposes whoever leads: one
- * that was cut off for a while, or hears its leader no more while others do, would only disturb (dissertation, section
- * 9.6). Nothing is promised here, so nothing is written down.
+ * Checks whether this server could win an election before starting one. Every election deposes the current leader, so a
+ * server that was partitioned from it would otherwise disrupt a healthy cluster (dissertation, section 9.6). Pre-votes
+ * are not binding, so they are not persisted.
  */
 export function startPreVote(raft: Raft): void {
   const { state, ctx } = raft
@@ -24,8 +24,9 @@ export function startPreVote(raft: Raft): void {
 }
 
 /**
- * Asks all who have not agreed; again and again while it lasts, as messages get lost. A server that was removed may
- * never hear that this is committed: it asks now and then.
+ * Requests a pre-vote from each server that has not granted one. Members repeat this every heartbeat, since messages
+ * can be lost. A removed server may never learn that its removal is committed, so it retries only once per election
+ * timeout.
  */
 export function requestPreVotes(raft: Raft): void {
   const { state, ctx } = raft
@@ -40,7 +41,7 @@ export function requestPreVotes(raft: Raft): void {
   if (servers.includes(ctx.self)) ctx.setTimer('heartbeat', raft.options.heartbeatMs)
 }
 
-/** Agrees where it would vote so in that term, and knows of no leader itself. Its own term stays as it is. */
+/** Grants a pre-vote if this server would vote for the sender and has no live leader. Its term does not change. */
 export function onPreVote(raft: Raft, from: NodeId, message: PreVote): void {
   const { state, ctx } = raft
   const granted =
@@ -52,12 +53,12 @@ export function onPreVote(raft: Raft, from: NodeId, message: PreVote): void {
   const term = granted ? message.term : state.term
   let reply: PreVoteReply = { type: 'PreVoteReply', term, granted }
   if (addresses !== undefined) reply = extended(reply, { addresses })
-  // A release that does not know the field drops the message. So members never get it: they need the answer.
+  // Older releases drop messages with a `leader` field. Members depend on the reply, so only non-members get it.
   if (!servers.includes(from) && hearsLeader(raft)) reply = extended(reply, { leader: state.leaderId! })
   ctx.send(from, reply)
 }
 
-/** A refusal may tell of a later term, which is taken over, so that the next attempt is for one that can be won. */
+/** Counts a pre-vote. Adopts a higher term from a rejection, so that the next attempt uses a term that can be won. */
 export function onPreVoteReply(raft: Raft, from: NodeId, reply: PreVoteReply): void {
   const { state } = raft
   introduceUnknown(raft, reply.addresses)

@@ -1,13 +1,13 @@
 import type { Address, NodeId } from '../../../sim/machine/machine.ts'
 
 /**
- * Where servers are reached that were added while the cluster ran: it is said in the log, beside who the servers are,
- * so that whoever has the log finds them. Null: the server was removed since; its name is never given to another. The
- * servers that the cluster began with are known from configuration, as are all where names are enough.
+ * The addresses of servers added at runtime. They are stored in configuration entries, so any server with the log can
+ * reach them. Null marks a server that was later removed; its name is never reused. Initial members, and servers
+ * reachable by name alone, are not listed.
  */
 export type Addresses = Readonly<Record<NodeId, Address | null>>
 
-/** A field that is only there where there is something to say. */
+/** Returns an object to spread, which omits `addresses` if it is undefined. */
 export function withAddresses(addresses: Addresses | undefined): { readonly addresses?: Addresses } {
   return addresses === undefined ? {} : { addresses }
 }

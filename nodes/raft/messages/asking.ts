@@ -3,20 +3,17 @@ import type { Addresses } from './addresses.ts'
 import type { ClusterChange } from './cluster-change.ts'
 import type { Answer, Command } from './state-machine.ts'
 
-/**
- * A person, a script or a page asks the client that acts for it: to have a command done, or the cluster changed, or (null)
- * how the servers are.
- */
+/** A request to a `raftAgent`: a command, a cluster change, or null to query the status of all servers. */
 export interface Ask {
   readonly type: 'Ask'
-  /** Comes back with the answer; the asker's own. */
+  /** Chosen by the caller and echoed in the reply. */
   readonly id: number
   readonly command: Command | ClusterChange | null
 }
 
 /**
- * `ok`: done, with this answer. `failed`: certainly not done. `unknown`: perhaps done, or yet to be. `status`: of each
- * server, null where it did not say in time.
+ * The result of an `Ask`. `ok`: executed. `failed`: definitely not executed. `unknown`: may have been executed, or may
+ * be later. `status`: each server's status, or null if it did not reply in time.
  */
 export type AskedOutcome =
   | { readonly outcome: 'ok'; readonly answer: Answer }
@@ -35,13 +32,13 @@ export interface Answered {
   readonly result: AskedOutcome
 }
 
-/** Anyone asks a server how it is. The number only pairs the reply with the request. */
+/** Queries a server's status. `serial` only matches the reply to the request. */
 export interface Status {
   readonly type: 'Status'
   readonly serial: number
 }
 
-/** How a server sees itself and the cluster, which need not be how things are. */
+/** One server's view of itself and the cluster, which may be stale. */
 export interface StatusReply {
   readonly type: 'StatusReply'
   readonly serial: number
@@ -53,6 +50,6 @@ export interface StatusReply {
   readonly lastApplied: number
   readonly snapshotIndex: number
   readonly servers: readonly NodeId[]
-  /** Where those of them are reached that were added; null: removed since. */
+  /** The addresses of servers added at runtime. Null marks one that was later removed. */
   readonly addresses?: Addresses
 }

@@ -5,43 +5,43 @@ import type { ClusterChange } from './cluster-change.ts'
 import type { Answer, Command } from './state-machine.ts'
 
 /**
- * What servers and clients say to each other. Every request may be lost, doubled, late and repeated, so each reply
- * carries what it answers, and no handler relies on a request coming once. No message is changed after it was sent.
+ * Raft's messages. Any message can be lost, duplicated or delayed, so each reply identifies its request and every
+ * handler tolerates duplicates. Messages are immutable once sent.
  */
 
-/** One place in the log; its index is its place, counted from 1. Without a command it opens a session, or is a leader's no-op. */
+/** A log entry. Indices start at 1. An entry without a command is a no-op, a new session or a membership change. */
 export interface Entry {
   readonly term: number
-  /** The client's session and the number of the command in it (section 8; empty and 0 for a no-op). */
+  /** The client's session and the command's serial number (section 8). Empty and 0 for a no-op. */
   readonly session: string
   readonly serial: number
   readonly command: Command | null
-  /** The servers of the cluster from this entry on, where it changes them (dissertation, chapter 4). */
+  /** The new members, if this entry changes the configuration (dissertation, chapter 4). */
   readonly servers: readonly NodeId[] | null
-  /** With them, where those are reached that were added. */
+  /** In a configuration entry, the addresses of servers added at runtime. */
   readonly addresses?: Addresses
-  /** The log's own time, in milliseconds: the leader's clock as it appended the entry, never less than in the entry before. */
+  /** The log time at which the entry was appended. It advances with the leader's clock and never decreases. */
   readonly stampMs: number
 }
 
-/** Section 5.2 and 5.4.1. */
+/** A candidate's request for a vote (sections 5.2 and 5.4.1). */
 export interface RequestVote {
   readonly type: 'RequestVote'
   readonly term: number
   readonly lastLogIndex: number
   readonly lastLogTerm: number
-  /** True where the leader itself asked for this election: then it is heeded even by who hears that leader. */
+  /** Whether the leader requested this election. If so, even servers with a live leader vote. */
   readonly leadershipTransfer: boolean
 }
 
 export interface RequestVoteReply {
   readonly type: 'RequestVoteReply'
-  /** The voter's term; where the vote is granted, the term it is granted for. */
+  /** The voter's current term. A granted vote is valid only for this term. */
   readonly term: number
   readonly granted: boolean
 }
 
-/** Would you vote for me in that term, the one after mine? (dissertation, section 9.6) */
+/** Asks whether the receiver would vote for the sender in `term`, its next term (dissertation, section 9.6). */
 export interface PreVote {
   readonly type: 'PreVote'
   readonly term: number
@@ -51,20 +51,20 @@ export interface PreVote {
 
 export interface PreVoteReply {
   readonly type: 'PreVoteReply'
-  /** Where it is granted, the term it is granted for; otherwise the present term of who refuses. */
+  /** The requested term if granted, otherwise the voter's current term. */
   readonly term: number
   readonly granted: boolean
-  /** Who asks may have been away when the present leader was added, and heed nobody it does not know. */
+  /** The requester may have missed the addition of the current leader, and cannot talk to an unknown server. */
   readonly addresses?: Addresses
-  /** Told to who is no member any more, and hears no leader: clients may still ask it. */
+  /** Sent only to a removed server, which gets no heartbeats but may still need to redirect clients. */
   readonly leader?: NodeId
 }
 
-/** Section 5.3; without entries it is a heartbeat. */
+/** Replicates log entries (section 5.3). With no entries, it is a heartbeat. */
 export interface AppendEntries {
   readonly type: 'AppendEntries'
   readonly term: number
-  /** Counts the leader's broadcasts; a read is confirmed by replies to a later round than it came in (section 8). */
+  /** Numbers the leader's broadcasts. A read is confirmed by a round that began after it arrived (section 8). */
   readonly round: number
   readonly prevLogIndex: number
   readonly prevLogTerm: number
@@ -80,29 +80,32 @@ export interface AppendEntriesReply {
   readonly round: number
   readonly prevLogIndex: number
   readonly success: boolean
-  /** Up to where the follower's log equals the leader's and is durable; 0 where it refuses. */
+  /** The last index at which the follower's log is durable and known to match the leader's. 0 in a rejection. */
   readonly matchIndex: number
-  /** Where it refuses: the term of its own entry at `prevLogIndex`, 0 for none, and the first index it has of that term. */
+  /**
+   * In a rejection, the term of the follower's entry at `prevLogIndex` and the first index of that term. If it has no
+   * such entry, 0 and the index after its last entry.
+   */
   readonly conflictTerm: number
   readonly conflictIndex: number
 }
 
 /**
- * A piece of a snapshot, for a follower that needs entries which the leader's log no longer has (section 7, figure 13).
- * A leader sends one piece at a time and repeats it until it is acknowledged.
+ * A snapshot chunk, for a follower that needs entries the leader has compacted (section 7, figure 13). The leader sends
+ * one chunk at a time and repeats it until it is acknowledged.
  */
 export interface InstallSnapshot {
   readonly type: 'InstallSnapshot'
   readonly term: number
-  /** As that of AppendEntries: who answers has acknowledged the leader. */
+  /** As in AppendEntries: a reply confirms that the sender was still the leader in this round. */
   readonly round: number
-  /** The snapshot replaces all entries up to and with this one. */
+  /** The snapshot replaces all entries up to and including this index. */
   readonly lastIndex: number
   readonly lastTerm: number
-  /** Where the piece begins, in bytes. */
+  /** The byte offset of this chunk. */
   readonly offset: number
   readonly bytes: Uint8Array
-  /** True in the last piece. */
+  /** Whether this is the last chunk. */
   readonly done: boolean
 }
 
@@ -114,19 +117,19 @@ export interface InstallSnapshotReply {
   readonly round: number
   readonly lastIndex: number
   readonly offset: number
-  /** How many bytes of this snapshot the follower has: where the next piece is to begin. */
+  /** The number of bytes received so far, which is the offset of the next chunk. */
   readonly receivedBytes: number
-  /** True where the follower durably holds all that the snapshot covers. */
+  /** Whether the follower durably holds everything that the snapshot covers. */
   readonly installed: boolean
 }
 
-/** The leader of that term wishes the receiver to hold an election at once (dissertation, section 3.10). */
+/** Sent by the leader to make the receiver start an election immediately (dissertation, section 3.10). */
 export interface TimeoutNow {
   readonly type: 'TimeoutNow'
   readonly term: number
 }
 
-/** A follower asks the leader from which index on it may serve a read (Ongaro's dissertation, section 6.4). */
+/** Asks the leader which index a follower must apply before it serves a read (dissertation, section 6.4). */
 export interface ReadIndex {
   readonly type: 'ReadIndex'
   readonly session: string
@@ -143,20 +146,20 @@ export interface ReadIndexReply {
 export interface ClientRequest {
   readonly type: 'ClientRequest'
   readonly session: string
-  /** Rises with every request of the session; a repeat has the same. For a read it only pairs the reply with the request. */
+  /** Increases with each request of the session; a retry keeps it. For reads it only matches reply to request. */
   readonly serial: number
   readonly command: Command
 }
 
-/** A client asks for a session, where sessions expire: its commands are only executed in one (dissertation, section 6.3). */
+/** Opens a session. Required before the first command if sessions expire (dissertation, section 6.3). */
 export interface OpenSession {
   readonly type: 'OpenSession'
-  /** The client's own name; the session's begins with it. */
+  /** The client's name, used as the prefix of the session name. */
   readonly session: string
   readonly serial: number
 }
 
-/** Of the cluster itself. A repeat has the same serial, which only pairs the reply with the request. */
+/** Requests a cluster change. `serial` only matches the reply to the request, and a retry keeps it. */
 export interface ClusterRequest {
   readonly type: 'ClusterRequest'
   /** The client's own name. */
@@ -165,11 +168,11 @@ export interface ClusterRequest {
   readonly change: ClusterChange
 }
 
-/** What came of an entry. */
+/** The result of applying an entry. */
 export type Outcome =
   | { readonly status: 'ok'; readonly answer: Answer }
   | { readonly status: 'session opened'; readonly opened: string }
-  /** Not executed by this entry, as its session is unknown; whether by an earlier one with the same number, nobody knows. */
+  /** The session is unknown, so this entry was not executed. An earlier attempt may have been. */
   | { readonly status: 'session expired' }
 
 interface Reply {
@@ -180,21 +183,21 @@ interface Reply {
 
 export type ClientReply =
   | (Reply & Outcome)
-  /** Ask the leader, if this server knows one. One that was removed and knows none names a member in its place. */
+  /** Redirects to the leader, if known. A removed server that knows no leader names a member instead. */
   | (Reply & { readonly status: 'not leader'; readonly leader: NodeId | null; readonly address?: Address })
-  /** Too much is under way here; ask again later. */
+  /** The server has too much pending work. Retry later. */
   | (Reply & { readonly status: 'busy' })
-  /** Not done, and not to be done by asking again, and why; a command is then never executed by any server. */
+  /** Rejected, and the client should not retry. No server ever executes a refused command. */
   | (Reply & { readonly status: 'refused'; readonly reason: string })
 
-/** To oneself, after a sync: all that was written up to this index is durable, and so is the vote for oneself. */
+/** Sent to self after a sync: the log up to `index` and the server's own vote are now durable. */
 export interface Durable {
   readonly type: 'Durable'
   readonly term: number
   readonly index: number
 }
 
-/** To oneself: what was written of the snapshot up to this entry is durable, and it is time for more. */
+/** Sent to self after a sync: the previous slice of the snapshot is durable, so the next can be written. */
 export interface NextSlice {
   readonly type: 'NextSlice'
   readonly lastIndex: number

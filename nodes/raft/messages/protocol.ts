@@ -51,8 +51,8 @@ export function raftProtocol(
         mix(mix(term, prevLogIndex), entries.length === 0 ? -round : entries.length),
       sizeBytes: ({ entries }) => {
         let bytes = 100
-        for (let place = 0; place < entries.length; place++) {
-          const { command } = entries[place]!
+        for (let i = 0; i < entries.length; i++) {
+          const { command } = entries[i]!
           bytes += 56 + (command === null ? 0 : stateMachine.sizeBytes(command))
         }
         return bytes
@@ -113,10 +113,7 @@ export function raftProtocol(
   })
 }
 
-/**
- * What only those who look after a cluster say, and what a server tells itself while it writes a snapshot. They come
- * last, so that the numbers of the others stay.
- */
+/** Administrative messages and NextSlice. They come last so that the other types keep their wire numbers. */
 function laterTypes(
   transport: Transport,
   schemas: RaftSchemas,

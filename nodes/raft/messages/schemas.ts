@@ -3,28 +3,28 @@ import type { Schema } from '../../../sim/machine/protocol.ts'
 import { CLUSTER_ACTIONS } from './cluster-change.ts'
 import type { RaftMessage } from './messages.ts'
 
-/** How a message must look that comes from outside, with hard limits, so that no peer can make a server swell. */
+/** Schemas for messages from the network. Their size limits stop a peer from exhausting a server's memory. */
 export type RaftSchemas = {
   readonly [Type in RaftMessage['type']]: Schema<Extract<RaftMessage, { readonly type: Type }>>
 }
 
 const MAX_SERVERS = 64
 const MAX_ENTRIES = 1_024
-const MAX_PIECE_BYTES = 1 << 20
+const MAX_CHUNK_BYTES = 1 << 20
 const count = z.int().nonnegative()
 const index = count
 const term = count
 const nodeId = z.string().max(64)
 const session = z.string().max(128)
 const address = z.strictObject({ host: z.string().min(1).max(255), port: z.int().min(1).max(65_535) })
-/** Of all that were ever added. */
+/** Lists every server ever added, so `MAX_SERVERS` does not apply. */
 const addresses = z.record(nodeId, address.nullable()).optional()
 
 const REFUSED: Schema<never> = {
   safeParse: () => ({ success: false, error: { message: 'nobody says this to another process' } }),
 }
 
-const asking = {
+const adminSchemas = {
   Status: z.strictObject({ type: z.literal('Status'), serial: count }),
   StatusReply: z.strictObject({
     type: z.literal('StatusReply'),
@@ -39,7 +39,7 @@ const asking = {
     servers: z.array(nodeId).max(MAX_SERVERS),
     addresses,
   }),
-  // Both are only ever said within a process.
+  // These two are only sent within a process.
   Ask: REFUSED,
   Answered: REFUSED,
 }
@@ -105,7 +105,7 @@ export function raftSchemas(command: z.ZodType, answer: z.ZodType): RaftSchemas 
       lastIndex: index,
       lastTerm: term,
       offset: count,
-      bytes: z.custom<Uint8Array>((bytes) => bytes instanceof Uint8Array && bytes.length <= MAX_PIECE_BYTES),
+      bytes: z.custom<Uint8Array>((bytes) => bytes instanceof Uint8Array && bytes.length <= MAX_CHUNK_BYTES),
       done: z.boolean(),
     }),
     InstallSnapshotReply: z.strictObject({
@@ -142,7 +142,7 @@ export function raftSchemas(command: z.ZodType, answer: z.ZodType): RaftSchemas 
       z.strictObject({ ...reply, status: z.literal('refused'), reason: z.string().max(1_024) }),
     ]),
     Durable: z.strictObject({ type: z.literal('Durable'), term, index }),
-    ...asking,
+    ...adminSchemas,
     NextSlice: REFUSED,
   }
   return schemas as unknown as RaftSchemas

@@ -1,6 +1,6 @@
 type Scalar = string | number | boolean | null | undefined | Uint8Array
 
-/** What a state machine is told to do, and what it answers: flat records, into which Raft never looks. */
+/** A state machine command. Commands and results are flat records that are opaque to Raft. */
 export type Command = { readonly [field: string]: Scalar }
 export type Answer = Scalar | Command
 

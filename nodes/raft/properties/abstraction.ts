@@ -4,13 +4,13 @@ import { serverState } from './server-state.ts'
 import { lastIndex, lastTerm } from '../state/log.ts'
 import type { RaftState } from '../state/state.ts'
 
-/** More entries than this apart is far. */
+/** Two indices count as near if they differ by at most this much. */
 const NEAR = 3
 
 /**
- * What of a cluster's state tells one situation from another, seen from one server: how it stands to each of the
- * others, by role, term, log and what is committed; and how many there are of which role. Names and absolute numbers
- * are left out, so that the same situation is the same in every run and under every renaming.
+ * Hashes the cluster state for coverage-guided search: how one server compares with each other server in role, term,
+ * log and commit index, and how many servers have each role. Names and absolute numbers are omitted, so equivalent
+ * situations hash equally across runs.
  */
 export function raftAbstraction(view: ClusterView, node: NodeView): readonly number[] {
   const own = serverState(node)
@@ -40,7 +40,7 @@ function relation(one: RaftState, other: RaftState): number {
   return mix(hash, distance(one.commitIndex, lastIndex(other.log)))
 }
 
-/** −2, −1, 0, 1, 2: far behind, behind, equal, before, far before. */
+/** Returns −2, −1, 0, 1 or 2 for far behind, behind, equal, ahead or far ahead. */
 function distance(one: number, other: number): number {
   const gap = one - other
   return Math.sign(gap) * (Math.abs(gap) > NEAR ? 2 : 1)

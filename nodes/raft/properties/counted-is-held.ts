@@ -4,8 +4,8 @@ import type { Leadership, RaftState } from '../state/state.ts'
 import { serverState } from './server-state.ts'
 
 /**
- * A leader commits what it believes a majority to hold. Asked whenever it commits something: within its term no follower's
- * log gets shorter, so what it believed then is still true.
+ * Each follower really holds the entry at the leader's `matchIndex` for it. Checked whenever the leader commits. A
+ * follower never loses acknowledged entries within a term, so an old acknowledgement must still be true.
  */
 export const countedIsHeld: AlwaysProperty<Map<string, number>> = always(
   'followers hold what a leader counts on',
@@ -17,7 +17,7 @@ export const countedIsHeld: AlwaysProperty<Map<string, number>> = always(
     for (const { id, matchIndex } of state.leadership.followers) {
       const node = matchIndex === 0 ? undefined : view.node(id)
       const follower = node === undefined ? undefined : serverState(node)
-      // One that is about to exit has read nothing.
+      // An empty journal means that recovery failed and the server is about to exit.
       if (follower === undefined || follower.term !== state.term || follower.journal.length === 0) continue
       if (!holds(follower, matchIndex, termAt(state.log, matchIndex)))
         return `${changed.id}, leader of term ${state.term}, counts on ${id} for entry ${matchIndex}, which ${id} does not hold`
@@ -30,13 +30,13 @@ export const countedIsHeld: AlwaysProperty<Map<string, number>> = always(
 
 interface Committed {
   index: number
-  /** A server has taken fewer for a majority in its election: it would here too, and election safety tells what comes of it. */
+  /** A leader was elected by a minority. It would miscount here too, so election safety is left to report the bug. */
   hasMinorityElected: boolean
 }
 
 /**
- * More than half of the members hold what a leader commits. It is one of them only while it is a member, and only with
- * what its disk has (dissertation, sections 4.2.2 and 10.2.1).
+ * A majority of the members holds each committed entry. The leader counts only while it is a member, and only for
+ * entries on its disk (dissertation, sections 4.2.2 and 10.2.1).
  */
 export const heldByMajority: AlwaysProperty<Committed> = always(
   'a majority holds what is committed',
@@ -48,7 +48,7 @@ export const heldByMajority: AlwaysProperty<Committed> = always(
     committed.index = index
     if (leadership !== null && configuration.index < leadership.noOpIndex)
       committed.hasMinorityElected ||= 2 * votes.length <= servers.length
-    // A later configuration may have been appended since it counted.
+    // A newer configuration may have been appended since the leader counted the replicas.
     if (committed.hasMinorityElected || !hasCommittedItself(changed, state) || configuration.index > index)
       return undefined
     const holders =
@@ -60,18 +60,18 @@ export const heldByMajority: AlwaysProperty<Committed> = always(
   (): Committed => ({ index: 0, hasMinorityElected: false }),
 )
 
-/** It leads, or has stepped down in the very event that committed its removal. */
+/** Whether this server made the commit: it is the leader, or just stepped down on committing its own removal. */
 function hasCommittedItself({ id }: NodeView, { log, term, commitIndex, votedFor, leaderId }: RaftState): boolean {
   return votedFor === id && (leaderId ?? id) === id && termAt(log, commitIndex) === term
 }
 
 function knownToHold({ followers, durableIndex }: Leadership, index: number, isMember: boolean): number {
   let holders = isMember && durableIndex >= index ? 1 : 0
-  for (let place = 0; place < followers.length; place++) if (followers[place]!.matchIndex >= index) holders++
+  for (let i = 0; i < followers.length; i++) if (followers[i]!.matchIndex >= index) holders++
   return holders
 }
 
-/** What it knew of its followers is gone with its leadership, so their logs are asked. One that is down may hold anything. */
+/** Counts replicas from the members' logs, since a former leader has no `matchIndex`. Servers that are down count. */
 function mayHold(view: ClusterView, { configuration, commitIndex, term }: RaftState): number {
   return configuration.servers.filter((id) => {
     const node = view.node(id)
@@ -80,7 +80,7 @@ function mayHold(view: ClusterView, { configuration, commitIndex, term }: RaftSt
   }).length
 }
 
-/** A term of 0 is unknown: a snapshot covers the entry. */
+/** Whether the server has the entry. A term of 0 means that the entry was compacted, and matches any term. */
 function holds({ log }: RaftState, index: number, term: number): boolean {
   const own = termAt(log, index)
   return lastIndex(log) >= index && (own === term || own === 0 || term === 0)

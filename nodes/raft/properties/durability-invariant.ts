@@ -4,10 +4,9 @@ import { serverState } from './server-state.ts'
 import type { RaftState } from '../state/state.ts'
 
 /**
- * What a server answered outlives its crash (figure 2: "updated on stable storage before responding to RPCs"): it has
- * the entries that a leader counts on, and the vote that a candidate or leader counts on. Asked of a server that was
- * started again, until it knows of something committed; one that is about to exit has read nothing. Others change
- * meanwhile, so it is asked after each of its events.
+ * A restarted server still has the entries that it acknowledged and the vote that it granted (figure 2: "updated on
+ * stable storage before responding to RPCs"). Other servers' state changes meanwhile, so this is checked after each of
+ * its events until its commit index advances. Servers whose recovery failed are skipped.
  */
 export const durability: AlwaysProperty = always('durability', (view, _memory, changed) => {
   const state = serverState(changed)
@@ -25,10 +24,10 @@ export function isRecovering({ incarnation }: NodeView, state: RaftState): boole
   return incarnation !== 1 && state.commitIndex <= state.restoredIndex
 }
 
-/** What a server counts on in its present term that this one has not, though its term is no later. */
+/** Describes a vote or entry that `other` relies on in its current term but that this server has lost. */
 function forgottenOf({ id }: NodeView, state: RaftState, by: string, other: RaftState): string | undefined {
   const earlier = state.term < other.term
-  // A leader keeps the votes that elected it; those of a pre-candidate are no promise.
+  // A leader keeps the votes that elected it. A pre-candidate's votes are not binding.
   if (other.role !== 'pre-candidate' && other.votes.includes(id) && (earlier || state.votedFor !== by)) {
     return `its vote for ${by} in term ${other.term}`
   }

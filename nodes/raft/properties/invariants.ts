@@ -13,8 +13,8 @@ import { voteAskedFor, voteKept, votesCounted } from './votes.ts'
 import type { RaftState } from '../state/state.ts'
 
 /**
- * The five properties that Raft guarantees at all times (section 5, figure 3), watched from outside over the whole
- * cluster. They are asked after every event, so each first compares what could have changed with what it remembers.
+ * Raft's five safety properties (section 5, figure 3), checked across the whole cluster. They can run after every
+ * event, so each remembers what it has seen and checks only what changed.
  */
 
 /** At most one leader is elected in a term. */
@@ -32,7 +32,7 @@ export const electionSafety: AlwaysProperty<Map<number, string>> = always(
   () => new Map(),
 )
 
-/** How far a node's log was looked at. */
+/** The end of a server's log at the last check. */
 interface Seen {
   incarnation: number
   term: number
@@ -56,8 +56,8 @@ function remember(seen: Seen, state: RaftState, incarnation: number): void {
   seen.last = entryAt(state.log, seen.length)
 }
 
-/** True where the log begins as it did when it was last looked at, as far as it was not compacted since. */
-function stillBegins(seen: Seen, { log }: RaftState): boolean {
+/** Whether the log seen at the last check is still a prefix of the current log, ignoring compacted entries. */
+function isStillPrefix(seen: Seen, { log }: RaftState): boolean {
   return lastIndex(log) >= seen.length && (seen.length <= log.baseIndex || entryAt(log, seen.length) === seen.last)
 }
 
@@ -69,7 +69,7 @@ export const leaderAppendOnly: AlwaysProperty<Map<string, Seen>> = always(
     if (state === undefined || state.role !== 'leader') return undefined
     const seen = remembered(memory, changed.id)
     const sameLeadership = seen.term === state.term && seen.incarnation === changed.incarnation
-    if (sameLeadership && !stillBegins(seen, state)) {
+    if (sameLeadership && !isStillPrefix(seen, state)) {
       return `${changed.id} changed entry ${seen.length} of its log while it led term ${state.term}`
     }
     if (!sameLeadership || lastIndex(state.log) !== seen.length) remember(seen, state, changed.incarnation)
@@ -79,7 +79,7 @@ export const leaderAppendOnly: AlwaysProperty<Map<string, Seen>> = always(
   { nodeByNode: true },
 )
 
-/** What all logs must hold at one index in one term: this entry, behind one of that term. */
+/** The first entry seen with a given index and term, and its predecessor's term. All logs must agree with it. */
 interface Known {
   readonly entry: Entry
   readonly previousTerm: number
@@ -88,13 +88,13 @@ interface Known {
 
 interface LogMatchingMemory {
   readonly seen: Map<string, Seen>
-  /** By index, and there by term. */
+  /** For each log index, one item per term. */
   readonly known: (Known[] | undefined)[]
 }
 
 /**
- * Two logs that have an entry with the same index and term are the same up to it. By induction over the index it is
- * enough that both have there the same command, and before it the same term.
+ * If two logs have an entry with the same index and term, they are identical up to that entry. By induction, it is
+ * enough to compare that entry and the term of the one before it.
  */
 export const logMatching: AlwaysProperty<LogMatchingMemory> = always(
   'log matching',
@@ -103,13 +103,13 @@ export const logMatching: AlwaysProperty<LogMatchingMemory> = always(
     if (state === undefined) return undefined
     const seen = remembered(memory.seen, changed.id)
     const length = lastIndex(state.log)
-    const begins = stillBegins(seen, state)
-    if (begins && length === seen.length) return undefined
-    // Where the log was rewritten, all of it is looked at anew.
-    const from = Math.max(begins ? seen.length : 0, state.log.baseIndex)
+    const isPrefix = isStillPrefix(seen, state)
+    if (isPrefix && length === seen.length) return undefined
+    // If the log was truncated or overwritten, check all of it again.
+    const from = Math.max(isPrefix ? seen.length : 0, state.log.baseIndex)
     for (let index = from + 1; index <= length; index++) {
-      const wrong = matchEntry(memory.known, changed.id, state, index)
-      if (wrong !== undefined) return wrong
+      const violation = matchEntry(memory.known, changed.id, state, index)
+      if (violation !== undefined) return violation
     }
     remember(seen, state, changed.incarnation)
     return undefined
@@ -125,12 +125,12 @@ function matchEntry(
 ): string | undefined {
   const entry = entryAt(state.log, index)!
   const previousTerm = termAt(state.log, index - 1)
-  const there = known[index]
-  const same = there?.find(({ entry: { term } }) => term === entry.term)
+  const atIndex = known[index]
+  const same = atIndex?.find(({ entry: { term } }) => term === entry.term)
   if (same === undefined) {
     const first = { entry, previousTerm, holder: id }
-    if (there === undefined) known[index] = [first]
-    else there.push(first)
+    if (atIndex === undefined) known[index] = [first]
+    else atIndex.push(first)
     return undefined
   }
   return same.previousTerm === previousTerm && sameEntry(same.entry, entry)
@@ -139,9 +139,9 @@ function matchEntry(
 }
 
 interface CompletenessMemory {
-  /** By index less one: the term of the committed entry, 0 where unknown, and of the leader that committed it. */
+  /** At `index - 1`: the term of the committed entry (0 if unknown) and of the leader that committed it. */
   readonly committed: { readonly term: number; readonly byTerm: number }[]
-  /** The last term in which each server was looked at as a leader. */
+  /** The last term in which each server was checked as leader. */
   readonly ledTerm: Map<string, number>
 }
 
@@ -167,7 +167,7 @@ export const leaderCompleteness: AlwaysProperty<CompletenessMemory> = always(
   () => ({ committed: [], ledTerm: new Map() }),
 )
 
-/** The first committed entry that a leader must have and has not; 0 where it has all. It has what its snapshot covers. */
+/** Returns the first committed index missing from a leader's log, or 0. Compacted entries count as present. */
 function missingIn({ log, term: ledTerm }: RaftState, { committed }: CompletenessMemory, from: number): number {
   for (let index = Math.max(from, log.baseIndex, 1); index <= committed.length; index++) {
     const { term, byTerm } = committed[index - 1]!
@@ -176,7 +176,7 @@ function missingIn({ log, term: ledTerm }: RaftState, { committed }: Completenes
   return 0
 }
 
-/** An old leader may commit when a later one is already at work. */
+/** Checks all current leaders, because an old leader can still commit after a newer one was elected. */
 function laterLeaderWithout(view: ClusterView, memory: CompletenessMemory, from: number): string | undefined {
   for (const node of view.nodes) {
     const state = serverState(node)
@@ -188,7 +188,7 @@ function laterLeaderWithout(view: ClusterView, memory: CompletenessMemory, from:
 }
 
 interface AppliedMemory {
-  /** By index: the entry, and who applied it first; nothing where it was compacted before anyone looked. */
+  /** By index, the entry and the first server to apply it. Undefined if it was compacted before it was checked. */
   readonly applied: ({ readonly entry: Entry; readonly by: string } | undefined)[]
   readonly upTo: Map<string, { incarnation: number; index: number }>
 }
@@ -218,7 +218,7 @@ export const stateMachineSafety: AlwaysProperty<AppliedMemory> = always(
   () => ({ applied: [], upTo: new Map() }),
 )
 
-/** Within one incarnation a server's term never goes back (section 5.1). */
+/** A server's term never decreases between restarts (section 5.1). */
 export const termMonotonicity: AlwaysProperty<Map<string, { incarnation: number; term: number }>> = always(
   'term monotonicity',
   (_view, terms: Map<string, { incarnation: number; term: number }>, changed) => {
@@ -237,14 +237,14 @@ export const termMonotonicity: AlwaysProperty<Map<string, { incarnation: number;
   { nodeByNode: true, implementationRule: true },
 )
 
-/** Whatever crashes leave of a server's files, it starts again from them, where the disk kept its promises. */
+/** A server can restart after any crash, unless a disk fault damaged its synced data. */
 export const recoverability: AlwaysProperty = always('recoverability', (_view, _memory, changed) =>
   changed.role === 'server' && changed.exitReason !== undefined && changed.diskHarmed !== true
     ? `${changed.id} stays away, though its disk kept every promise: ${changed.exitReason}`
     : undefined,
 )
 
-/** Causes stand before their consequences: the first that breaks is reported. */
+/** All Raft invariants. The first violation is the one reported, so causes are listed before their consequences. */
 export const raftInvariants: readonly AlwaysProperty[] = [
   ...after(Changed.standing, [ownVoteKept, voteKept, voteAskedFor, votesCounted, electionSafety, logFitsSnapshot]),
   ...after(Changed.leadersLog | Changed.leadersCommit | Changed.leadersRounds, [leaderRules]),

@@ -5,16 +5,16 @@ import { sameEntry } from './same-entry.ts'
 import { serverState } from './server-state.ts'
 
 /**
- * What one server has done binds it, whatever the others do. A breach shows at once, and at the server that is to blame:
- * until two leaders are in one term, or two servers have applied different entries, much more must go wrong.
+ * Invariants of a single server. They fail immediately and at the faulty server, whereas much more has to go wrong
+ * before a term has two leaders or two servers apply different entries.
  */
 
-/** Who led has voted for itself, and the others counted on that: it still knows after a crash (section 5.2). */
+/** A former leader still remembers its vote for itself after a crash (section 5.2). */
 export const ownVoteKept: AlwaysProperty<Map<string, number>> = always(
   'a leader keeps its own vote',
   (_view, led: Map<string, number>, changed) => {
     const state = serverState(changed)
-    // One that is about to exit has read nothing.
+    // An empty journal means that recovery failed and the server is about to exit.
     if (state === undefined || state.journal.length === 0) return undefined
     if (state.role === 'leader') {
       led.set(changed.id, state.term)
@@ -31,11 +31,11 @@ export const ownVoteKept: AlwaysProperty<Map<string, number>> = always(
 interface Counted {
   readonly term: number
   readonly commitIndex: number
-  /** How much of that it took for durable on its own disk when it committed it. */
+  /** The last committed index that the leader considered durable on its own disk. */
   readonly index: number
 }
 
-/** What a leader took for durable, and so counted itself for, it has after a crash; a later leader may remove it. */
+/** Entries that a leader counted as durable on its own disk survive a crash. Only a later leader may remove them. */
 export const ownEntriesKept: AlwaysProperty<Map<string, Counted>> = always(
   'a leader keeps the entries it counted itself for',
   (_view, counted: Map<string, Counted>, changed) => {
@@ -59,7 +59,7 @@ export const ownEntriesKept: AlwaysProperty<Map<string, Counted>> = always(
 interface Applied {
   incarnation: number
   index: number
-  /** Nothing where the log begins behind it. */
+  /** Undefined if the entry was compacted. */
   entry: Entry | undefined
 }
 
@@ -89,7 +89,7 @@ export const appliedKept: AlwaysProperty<Map<string, Applied>> = always(
   { nodeByNode: true, implementationRule: true },
 )
 
-/** A snapshot and the log behind it tell one history: they agree on the entry at which they meet (section 7). */
+/** The snapshot and the log agree on the term of the snapshot's last entry (section 7). */
 export const logFitsSnapshot: AlwaysProperty = always(
   'a log goes on from its snapshot',
   (_view, _memory, changed) => {
@@ -105,26 +105,26 @@ export const logFitsSnapshot: AlwaysProperty = always(
   { nodeByNode: true, implementationRule: true },
 )
 
-/** Where a log ended when it was last looked at, and the index of its latest configuration by then; 0: it had none. */
-interface Looked {
+/** The end of a log at the last check, and the index of its latest configuration entry (0 if none). */
+interface LogScan {
   length: number
   last: Entry | undefined
   index: number
 }
 
 /**
- * A server goes by the latest configuration that it holds, committed or not: also after a start, a snapshot or a conflict
- * (dissertation, section 4.1). One that goes by another counts majorities that need not overlap with those of the rest.
+ * A server uses the latest configuration that it holds, committed or not, including after a restart, a snapshot or a
+ * log conflict (dissertation, section 4.1). Otherwise its majorities might not overlap those of other servers.
  */
-export const latestConfiguration: AlwaysProperty<Map<string, Looked>> = always(
+export const latestConfiguration: AlwaysProperty<Map<string, LogScan>> = always(
   'a server goes by its latest configuration',
-  (_view, memory: Map<string, Looked>, changed) => {
+  (_view, memory: Map<string, LogScan>, changed) => {
     const state = serverState(changed)
     if (state === undefined) return undefined
-    let looked = memory.get(changed.id)
-    if (looked === undefined) memory.set(changed.id, (looked = { length: 0, last: undefined, index: 0 }))
-    lookAgain(looked, state.log)
-    const latest = Math.max(looked.index, state.snapshot?.configuration.index ?? 0)
+    let scan = memory.get(changed.id)
+    if (scan === undefined) memory.set(changed.id, (scan = { length: 0, last: undefined, index: 0 }))
+    updateScan(scan, state.log)
+    const latest = Math.max(scan.index, state.snapshot?.configuration.index ?? 0)
     const { index } = state.configuration
     return index === latest
       ? undefined
@@ -134,14 +134,14 @@ export const latestConfiguration: AlwaysProperty<Map<string, Looked>> = always(
   { nodeByNode: true, implementationRule: true },
 )
 
-function lookAgain(looked: Looked, log: Log): void {
-  const hasOnlyGrown = looked.last !== undefined && entryAt(log, looked.length) === looked.last
-  if (!hasOnlyGrown) looked.index = 0
+function updateScan(scan: LogScan, log: Log): void {
+  const hasOnlyGrown = scan.last !== undefined && entryAt(log, scan.length) === scan.last
+  if (!hasOnlyGrown) scan.index = 0
   const length = lastIndex(log)
-  for (let index = (hasOnlyGrown ? looked.length : log.baseIndex) + 1; index <= length; index++)
-    if (entryAt(log, index)!.servers !== null) looked.index = index
-  // The snapshot answers for what the log no longer has.
-  if (looked.index <= log.baseIndex) looked.index = 0
-  looked.length = length
-  looked.last = entryAt(log, length)
+  for (let index = (hasOnlyGrown ? scan.length : log.baseIndex) + 1; index <= length; index++)
+    if (entryAt(log, index)!.servers !== null) scan.index = index
+  // A compacted configuration is taken from the snapshot instead.
+  if (scan.index <= log.baseIndex) scan.index = 0
+  scan.length = length
+  scan.last = entryAt(log, length)
 }

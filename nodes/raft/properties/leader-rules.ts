@@ -3,54 +3,53 @@ import { termAt } from '../state/log.ts'
 import type { Leadership, Progress, RaftState } from '../state/state.ts'
 import { serverState } from './server-state.ts'
 
-/** How far a leader was when it was last looked at. */
-interface Looked {
+/** A leader's progress at the last check. */
+interface LastSeen {
   term: number
   incarnation: number
   commitIndex: number
-  /** Of the entry that holds its configuration. */
+  /** The index of its latest configuration entry. */
   configurationIndex: number
 }
 
 /**
- * What a leader must heed by itself (paper, 5.4.2; dissertation, 4.1 and 4.2.2). The harm of a breach shows only where
- * several leaders follow, each cut off at the right moment: once in many thousand runs. The breach shows whenever there is
- * an occasion for it.
+ * The leader's rules for commits and membership changes (section 5.4.2; dissertation, sections 4.1 and 4.2.2). Breaking
+ * them causes visible harm only if several successive leaders are partitioned at just the right time, once in many
+ * thousands of runs. Checking the rules directly finds the bug much sooner.
  */
-export const leaderRules: AlwaysProperty<Map<string, Looked>> = always(
+export const leaderRules: AlwaysProperty<Map<string, LastSeen>> = always(
   'a leader keeps to its rules',
-  (_view, memory: Map<string, Looked>, changed) => {
+  (_view, memory: Map<string, LastSeen>, changed) => {
     const state = serverState(changed)
     if (state === undefined || state.leadership === null) return undefined
     const { id, incarnation } = changed
     const { term, commitIndex } = state
-    let looked = memory.get(id)
-    if (looked === undefined) {
-      looked = { term: 0, incarnation: 0, commitIndex: 0, configurationIndex: 0 }
-      memory.set(id, looked)
+    let seen = memory.get(id)
+    if (seen === undefined) {
+      seen = { term: 0, incarnation: 0, commitIndex: 0, configurationIndex: 0 }
+      memory.set(id, seen)
     }
-    const isSameLeadership = looked.term === term && looked.incarnation === incarnation
-    const broken = isSameLeadership ? brokenRule(id, looked, state, state.leadership) : undefined
-    looked.term = term
-    looked.incarnation = incarnation
-    looked.commitIndex = commitIndex
-    looked.configurationIndex = state.configuration.index
+    const isSameLeadership = seen.term === term && seen.incarnation === incarnation
+    const broken = isSameLeadership ? brokenRule(id, seen, state, state.leadership) : undefined
+    seen.term = term
+    seen.incarnation = incarnation
+    seen.commitIndex = commitIndex
+    seen.configurationIndex = state.configuration.index
     return broken === undefined ? undefined : `${id}, leader of term ${term}, ${broken}`
   },
   () => new Map(),
   { nodeByNode: true, implementationRule: true },
 )
 
-/** A follower that the leader believes to have answered a round which it has not even begun. */
+/** Finds a follower whose acknowledged round has not started yet, which means that a stale reply was accepted. */
 export function answeredAhead({ followers, round }: Leadership): Progress | undefined {
-  for (let place = 0; place < followers.length; place++)
-    if (followers[place]!.ackedRound > round) return followers[place]
+  for (let i = 0; i < followers.length; i++) if (followers[i]!.ackedRound > round) return followers[i]
   return undefined
 }
 
 function brokenRule(
   id: string,
-  before: Looked,
+  before: LastSeen,
   { log, commitIndex, configuration }: RaftState,
   leadership: Leadership,
 ): string | undefined {

@@ -5,7 +5,7 @@ import type { Command, StateMachine } from '../messages/state-machine.ts'
 import { serverState } from './server-state.ts'
 import type { RaftState } from '../state/state.ts'
 
-/** A server leads, and more than half of the cluster's servers, as it knows them, know it. */
+/** There is a leader, and a majority of its configuration recognizes it. */
 export const leaderKnown: EventuallyProperty = eventually('a leader is known to a majority', (view) => {
   let missing = 'no server leads'
   for (const node of view.nodes) {
@@ -28,7 +28,7 @@ function serverOf(view: ClusterView, id: string): RaftState | undefined {
   return node === undefined ? undefined : serverState(node)
 }
 
-/** A leader has committed an entry of its own term, and so all that its predecessors left (section 5.4.2). */
+/** A leader has committed an entry of its own term, and therefore all earlier entries (section 5.4.2). */
 export const leaderCommits: EventuallyProperty = eventually('a leader commits in its term', (view) => {
   let missing = 'no server leads'
   for (const node of view.nodes) {
@@ -42,8 +42,8 @@ export const leaderCommits: EventuallyProperty = eventually('a leader commits in
 })
 
 /**
- * Who answers the leader comes to hold what was committed when it was first looked at, by entries or by a snapshot. Not
- * all that is committed at one moment: while clients go on asking, some follower is always an entry behind.
+ * Each responsive follower reaches the commit index that the leader had when the follower was first checked. The goal
+ * is fixed because, while clients keep writing, some follower is always an entry behind.
  */
 export const followersCatchUp: EventuallyProperty<Map<string, number>> = eventually(
   'followers catch up',
@@ -58,7 +58,7 @@ export const followersCatchUp: EventuallyProperty<Map<string, number>> = eventua
     let missing: string | undefined
     for (const { id, ackedRound } of followers) {
       const state = serverOf(view, id)
-      if (state === undefined || round - ackedRound > ROUNDS_IN_TOUCH) continue
+      if (state === undefined || round - ackedRound > MAX_MISSED_ROUNDS) continue
       const goal = goals.get(id) ?? leader.commitIndex
       goals.set(id, goal)
       if (state.commitIndex < goal)
@@ -69,19 +69,19 @@ export const followersCatchUp: EventuallyProperty<Map<string, number>> = eventua
   { memory: () => new Map() },
 )
 
-/** A follower that has answered none of so many rounds is out of touch. */
-const ROUNDS_IN_TOUCH = 5
+/** A follower that is more than this many rounds behind counts as unresponsive. */
+const MAX_MISSED_ROUNDS = 5
 
 /**
- * While it waits for one, a leader refuses every other change of the cluster (dissertation, 4.2.1). One that answers may take
- * as long as the load makes it.
+ * The leader gives up on an unresponsive joining server, which blocks all other membership changes (dissertation,
+ * section 4.2.1). A responsive one may take as long as it needs.
  */
 export const joiningEnds: EventuallyProperty = eventually(
   'a new server that does not answer is given up',
   (view) => {
     for (const node of view.nodes) {
       const { joining, round = 0 } = serverState(node)?.leadership ?? {}
-      if (joining && round - joining.progress.ackedRound > ROUNDS_IN_TOUCH)
+      if (joining && round - joining.progress.ackedRound > MAX_MISSED_ROUNDS)
         return `${node.id} still waits for ${joining.progress.id} to catch up`
     }
     return undefined
@@ -89,10 +89,10 @@ export const joiningEnds: EventuallyProperty = eventually(
   { atEnd: true },
 )
 
-/** How long an election may take once all is well, and how long a request is given then. */
+/** The time allowed for an election after the faults end, and then for each request. */
 const GRACE_MS = 1_500
 
-/** Whoever asks the state machine in the calm is served. */
+/** Clients' reads and writes succeed once the faults have ended. */
 export function clientsServed(calmAtMs: number, { readOnly }: Pick<StateMachine, 'readOnly'>): EventuallyProperty {
   return clientsServedIn({
     calmAtMs,

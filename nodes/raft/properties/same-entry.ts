@@ -1,7 +1,7 @@
 import { samePlain } from '../../../checks/plain.ts'
 import type { Entry } from '../messages/messages.ts'
 
-/** In one process an entry is one object; one that comes from a disk or a wire is compared by content. */
+/** Compares entries by identity first, then by content, since entries from disk or the network are copies. */
 export function sameEntry(one: Entry, other: Entry): boolean {
   return (
     one === other ||

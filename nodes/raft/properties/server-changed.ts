@@ -7,33 +7,33 @@ import { serverState } from './server-state.ts'
 import type { RaftState } from '../state/state.ts'
 import { hasFooting, hasOffice, type Standing, standingOf } from './standing.ts'
 
-/** What of a server may have changed. A start, and a snapshot, count as a change of all. */
+/** Bit flags for the parts of a server's state that an event changed. A restart or a snapshot sets all of them. */
 export const Changed = {
-  /** Its role, its term or its vote. */
+  /** Role, term or vote. */
   standing: 1,
   log: 2,
-  /** What it knows to be committed, or has applied. */
+  /** `commitIndex` or `lastApplied`. */
   commit: 4,
-  /** How many clients wait at one that does not lead. */
+  /** The number of clients waiting at a server that is not the leader. */
   waiting: 8,
   leadersLog: 16,
   leadersCommit: 32,
-  /** A leader believes that a round was answered which it has not begun. */
+  /** A leader has recorded an acknowledgement for a round that it has not started. */
   leadersRounds: 64,
-  /** It was started again and knows of nothing committed since: what others count on may have changed. */
+  /** The server restarted and its commit index has not advanced since, so durability must be checked again. */
   recovery: 128,
-  /** What it counts for people. */
+  /** This flag and the next two track the statistics counters of the same names. */
   followerReads: 256,
   expiredSessions: 512,
   preVotesRefused: 1024,
-  /** It knows of more to be committed, and its latest configuration was not among that before. */
+  /** The commit index advanced while the latest configuration was uncommitted. */
   configurationsCommit: 2048,
 } as const
 
-const ALL_OF_A_LEADER = Changed.leadersLog | Changed.leadersCommit | Changed.leadersRounds
+const LEADER_FLAGS = Changed.leadersLog | Changed.leadersCommit | Changed.leadersRounds
 
-/** All of a server that its invariants and sightings look at. */
-interface Look {
+/** The parts of a server's state that invariants and coverage properties depend on. */
+interface Observation {
   standing: Standing
   length: number
   last: Entry | undefined
@@ -46,39 +46,39 @@ interface Look {
 }
 
 /**
- * Tells what of a server has changed. A heartbeat and its answer change nothing of it, and they are most of what happens.
- * A property that looks at more than its aspects must not stand behind this gate.
+ * Computes the `Changed` flags for an event. Most events are heartbeats and their replies, which set none. A gated
+ * property must list every part of the state that it reads.
  */
-const serverChanged: Gate<Map<string, Look>, boolean | number> = {
+const serverChanged: Gate<Map<string, Observation>, boolean | number> = {
   memory: () => new Map(),
-  opens: (looks, changed) => {
+  opens: (observations, changed) => {
     if (changed.role !== 'server') return false
     const state = serverState(changed)
-    // Down: some properties look at how it ended.
+    // The server is down. Some properties check why it exited.
     if (state === undefined) return true
-    const look = looks.get(changed.id)
-    if (look === undefined || !hasFooting(look.standing, changed, state)) {
-      looks.set(changed.id, lookAt(standingOf(changed, state), state))
+    const seen = observations.get(changed.id)
+    if (seen === undefined || !hasFooting(seen.standing, changed, state)) {
+      observations.set(changed.id, observe(standingOf(changed, state), state))
       return true
     }
-    const aspects = lookAgain(look, state) | (isRecovering(changed, state) ? Changed.recovery : 0)
-    if (hasOffice(look.standing, state)) return aspects
-    look.standing = standingOf(changed, state)
-    return aspects | Changed.standing | (state.role === 'leader' ? ALL_OF_A_LEADER : 0)
+    const aspects = updateObservation(seen, state) | (isRecovering(changed, state) ? Changed.recovery : 0)
+    if (hasOffice(seen.standing, state)) return aspects
+    seen.standing = standingOf(changed, state)
+    return aspects | Changed.standing | (state.role === 'leader' ? LEADER_FLAGS : 0)
   },
 }
 
-/** The same properties, asked only after events that changed one of these aspects of a server. */
+/** Gates properties so that they run only after events that set one of the given `Changed` flags. */
 export function after(aspects: number, properties: readonly AlwaysProperty[]): readonly AlwaysProperty[]
 export function after(aspects: number, properties: readonly SometimesProperty[]): readonly SometimesProperty[]
-export function after(aspects: number, properties: readonly Asked[]): readonly Asked[] {
+export function after(aspects: number, properties: readonly GatedProperty[]): readonly GatedProperty[] {
   return behind(serverChanged, properties, aspects)
 }
 
-type Asked = AlwaysProperty | SometimesProperty
+type GatedProperty = AlwaysProperty | SometimesProperty
 
-function lookAt(standing: Standing, state: RaftState): Look {
-  const look = {
+function observe(standing: Standing, state: RaftState): Observation {
+  const seen = {
     standing,
     length: 0,
     last: undefined,
@@ -89,42 +89,42 @@ function lookAt(standing: Standing, state: RaftState): Look {
     preVotesRefused: 0,
     waiting: 0,
   }
-  lookAgain(look, state)
-  return look
+  updateObservation(seen, state)
+  return seen
 }
 
-/** Gives what has changed since the last look. */
-function lookAgain(look: Look, state: RaftState): number {
+/** Updates the observation and returns the flags for what changed. */
+function updateObservation(seen: Observation, state: RaftState): number {
   const { log, commitIndex, lastApplied, leadership } = state
   const leads = leadership !== null
   const length = lastIndex(log)
   const last = entryAt(log, length)
   let changed = leads && answeredAhead(leadership) !== undefined ? Changed.leadersRounds : 0
-  if (look.length !== length || look.last !== last) {
+  if (seen.length !== length || seen.last !== last) {
     changed |= leads ? Changed.log | Changed.leadersLog : Changed.log
-    look.length = length
-    look.last = last
+    seen.length = length
+    seen.last = last
   }
-  if (look.commitIndex !== commitIndex || look.lastApplied !== lastApplied) {
+  if (seen.commitIndex !== commitIndex || seen.lastApplied !== lastApplied) {
     changed |= leads ? Changed.commit | Changed.leadersCommit : Changed.commit
-    if (state.configuration.index > look.commitIndex) changed |= Changed.configurationsCommit
-    look.commitIndex = commitIndex
-    look.lastApplied = lastApplied
+    if (state.configuration.index > seen.commitIndex) changed |= Changed.configurationsCommit
+    seen.commitIndex = commitIndex
+    seen.lastApplied = lastApplied
   }
-  return changed | countAgain(look, state)
+  return changed | updateCounters(seen, state)
 }
 
-function countAgain(look: Look, state: RaftState): number {
+function updateCounters(seen: Observation, state: RaftState): number {
   const { followerReads, expiredSessions, preVotesRefused } = state
   const waiting = state.leadership === null ? state.waiting.size : 0
   const changed =
-    (look.waiting === waiting ? 0 : Changed.waiting) |
-    (look.followerReads === followerReads ? 0 : Changed.followerReads) |
-    (look.expiredSessions === expiredSessions ? 0 : Changed.expiredSessions) |
-    (look.preVotesRefused === preVotesRefused ? 0 : Changed.preVotesRefused)
-  look.waiting = waiting
-  look.followerReads = followerReads
-  look.expiredSessions = expiredSessions
-  look.preVotesRefused = preVotesRefused
+    (seen.waiting === waiting ? 0 : Changed.waiting) |
+    (seen.followerReads === followerReads ? 0 : Changed.followerReads) |
+    (seen.expiredSessions === expiredSessions ? 0 : Changed.expiredSessions) |
+    (seen.preVotesRefused === preVotesRefused ? 0 : Changed.preVotesRefused)
+  seen.waiting = waiting
+  seen.followerReads = followerReads
+  seen.expiredSessions = expiredSessions
+  seen.preVotesRefused = preVotesRefused
   return changed
 }

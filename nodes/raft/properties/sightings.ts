@@ -5,7 +5,9 @@ import { serverState } from './server-state.ts'
 import { entryAt, lastIndex } from '../state/log.ts'
 import type { Entry } from '../messages/messages.ts'
 
-/** What a sweep must have seen, or its silence on the invariants means little. Each counts once a happening. */
+/**
+ * Coverage properties. A passing sweep means little unless it reached these situations. Each occurrence counts once.
+ */
 
 const leaderChanged: SometimesProperty<{ term: number }> = sometimes(
   'leader changed',
@@ -80,7 +82,7 @@ const snapshotInstalled: SometimesProperty<Map<string, { incarnation: number; in
     const before = restored.get(id)
     if (before?.incarnation === incarnation && before.index === index) return false
     restored.set(id, { incarnation, index })
-    // What an incarnation has from its start it has from its own disk.
+    // A snapshot present at startup came from the server's own disk, not from the leader.
     return before?.incarnation === incarnation
   },
   () => new Map(),
@@ -88,7 +90,7 @@ const snapshotInstalled: SometimesProperty<Map<string, { incarnation: number; in
 
 const sessionExpired = risingCount('session expired', (node) => serverState(node)?.expiredSessions ?? 0)
 
-/** A change of the cluster's servers was committed, as a server that is up saw it. */
+/** A membership change was committed. */
 const membersChanged: SometimesProperty<{ index: number }> = sometimes(
   'members changed',
   (_view, last: { index: number }, changed) => {

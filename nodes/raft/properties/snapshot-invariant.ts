@@ -4,7 +4,7 @@ import { serverState } from './server-state.ts'
 import type { Snapshot } from '../state/state.ts'
 
 interface Known {
-  /** Of the data and the sessions. */
+  /** The hash of the data and the sessions. */
   readonly hash: number
   readonly by: string
 }
@@ -12,15 +12,15 @@ interface Known {
 interface SnapshotMemory {
   /** The snapshot that each server was last seen with, and in which incarnation. */
   readonly seen: Map<string, { incarnation: number; snapshot: Snapshot | null }>
-  /** By the index of a snapshot's last entry: what the state machine is there. */
+  /** The state machine's hash, by the snapshot's last index. */
   readonly known: Map<number, Known>
-  /** By the same: the snapshot. */
+  /** The hash of the snapshot's bytes, by its last index. */
   readonly taken: Map<number, { readonly bytesHash: number; readonly by: string }>
 }
 
 /**
- * State machine safety across snapshots (figure 3): a state that came out of a snapshot equals the one that applying the
- * entries gives, and all snapshots up to one index are the same. Looked at where a server has a new snapshot.
+ * State machine safety across snapshots (figure 3): restoring a snapshot gives the same state as applying its entries,
+ * and all snapshots at one index are identical. Checked whenever a server has a new snapshot.
  */
 export const snapshotSafety: AlwaysProperty<SnapshotMemory> = always(
   'snapshot safety',
@@ -38,7 +38,7 @@ export const snapshotSafety: AlwaysProperty<SnapshotMemory> = always(
     if (first === undefined) taken.set(lastIndex, { bytesHash, by: id })
     else if (first.bytesHash !== bytesHash)
       return `the snapshots of ${first.by} and ${id} up to entry ${lastIndex} differ`
-    // Where more was applied at once, the state is that of a later entry.
+    // If later entries are already applied, the state cannot be compared with the snapshot.
     if (state.lastApplied !== lastIndex) return undefined
     const hash = hashPlain([state.data, state.sessions], 0)
     const there = known.get(lastIndex)

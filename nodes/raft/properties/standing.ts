@@ -1,7 +1,7 @@
 import type { NodeView } from '../../../checks/property.ts'
 import type { RaftState, Snapshot } from '../state/state.ts'
 
-/** What of a server stays as it is while entries come in, are committed and applied: it changes rarely. */
+/** The rarely changing part of a server's state, which normal replication does not affect. */
 export interface Standing {
   readonly incarnation: number
   readonly role: RaftState['role']
@@ -12,12 +12,12 @@ export interface Standing {
   readonly snapshot: Snapshot | null
 }
 
-/** True where it has the same role, term and vote. */
+/** Whether the role, term and vote are unchanged. */
 export function hasOffice(standing: Standing, state: RaftState): boolean {
   return standing.term === state.term && standing.votedFor === state.votedFor && standing.role === state.role
 }
 
-/** True where it is the same incarnation, and its log goes on from the same snapshot. */
+/** Whether the incarnation, the snapshot and the start of the log are unchanged. */
 export function hasFooting(standing: Standing, { incarnation }: NodeView, state: RaftState): boolean {
   return (
     standing.incarnation === incarnation &&

@@ -2,7 +2,7 @@ import { always, type AlwaysProperty, type NodeView } from '../../../checks/prop
 import { majority } from '../state/quorum.ts'
 import { serverState } from './server-state.ts'
 
-/** Two leaders in a term come from a voter that gave too much, or a candidate that counted too much: these say which. */
+/** Two leaders in one term mean that a server voted twice or a candidate miscounted. These properties show which. */
 
 interface Vote {
   readonly incarnation: number
@@ -10,7 +10,7 @@ interface Vote {
   readonly votedFor: string | null
 }
 
-/** A server neither changes nor takes back its vote. What a crash leaves of it is a matter of durability. */
+/** A running server never changes or withdraws its vote within a term. `durability` covers crashes. */
 export const voteKept: AlwaysProperty<Map<string, Vote>> = always(
   'a vote holds for its term',
   (_view, votes: Map<string, Vote>, changed) => {
@@ -30,7 +30,7 @@ export const voteKept: AlwaysProperty<Map<string, Vote>> = always(
   { nodeByNode: true, implementationRule: true },
 )
 
-/** A request of an earlier term gets no vote: it tells of a log that its candidate may no longer have (figure 2). */
+/** A request from an earlier term gets no vote, since the candidate's log may have changed since (figure 2). */
 export const voteAskedFor: AlwaysProperty = always(
   'a vote goes to a candidate of its term',
   (view, _memory, changed) => {
@@ -39,7 +39,7 @@ export const voteAskedFor: AlwaysProperty = always(
     const { term, votedFor } = state
     const node = view.node(votedFor)
     const candidate = node === undefined || node.diskHarmed === true ? undefined : serverState(node)
-    // One that stands no longer may have forgotten in a crash that it stood, for which the voter is not to blame.
+    // Check only current candidates. Others may have lost their term in a crash, which is not the voter's fault.
     return candidate?.role === 'candidate' && candidate.term < term
       ? `${changed.id} voted in term ${term} for ${votedFor}, which stands in term ${candidate.term}`
       : undefined
@@ -48,7 +48,7 @@ export const voteAskedFor: AlwaysProperty = always(
   { implementationRule: true },
 )
 
-/** A leader has counted only votes that it was given in this term, and each of them once. Asked as it takes over. */
+/** A new leader counted only votes granted in this term, and each only once. */
 export const votesCounted: AlwaysProperty<Map<string, number>> = always(
   'a candidate counts each vote once',
   (view, led: Map<string, number>, changed) => {
@@ -57,9 +57,9 @@ export const votesCounted: AlwaysProperty<Map<string, number>> = always(
     const { id } = changed
     const { term, votes, configuration, leadership } = state
     led.set(id, term)
-    const stranger = votes.find((voter) => hasNotVoted(view.node(voter), id, term))
-    if (stranger !== undefined) return `${id} won term ${term} by a vote that ${stranger} has not given`
-    // One that goes on from a recording may have been elected by other members.
+    const falseVoter = votes.find((voter) => hasNotVoted(view.node(voter), id, term))
+    if (falseVoter !== undefined) return `${id} won term ${term} by a vote that ${falseVoter} has not given`
+    // A leader resumed from a recording may have been elected under an earlier configuration.
     if (leadership !== null && configuration.index > leadership.noOpIndex) return undefined
     const voters = new Set(votes).size
     return voters < votes.length && voters < majority(configuration.servers.length)
@@ -70,7 +70,7 @@ export const votesCounted: AlwaysProperty<Map<string, number>> = always(
   { implementationRule: true },
 )
 
-/** One that has crashed may have voted and forgotten it, for which the candidate is not to blame. */
+/** Skips restarted voters: they may have voted and forgotten it, which is not the candidate's fault. */
 function hasNotVoted(voter: NodeView | undefined, candidate: string, term: number): boolean {
   const state = voter?.incarnation === 1 ? serverState(voter) : undefined
   return state !== undefined && (state.term < term || (state.term === term && state.votedFor !== candidate))

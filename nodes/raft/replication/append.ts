@@ -8,7 +8,7 @@ import type { Raft } from '../state/raft.ts'
 import { broadcastAppendEntries } from './replication.ts'
 import type { Configuration, Leadership, RaftContext, RaftState, Waiter } from '../state/state.ts'
 
-/** From this entry on the cluster has these servers, also as to who must hold it for it to be committed. */
+/** Appends a configuration entry. It takes effect immediately, so the new majority is the one that commits it. */
 export function appendConfiguration(
   raft: Raft,
   leadership: Leadership,
@@ -21,22 +21,22 @@ export function appendConfiguration(
   append(raft, leadership, addresses === undefined ? entry : { ...entry, addresses })
 }
 
-/** An entry that no client's command caused. */
+/** Creates a no-op or a configuration entry. */
 export function ownEntry({ term }: RaftState, stampMs: Millis, servers: readonly NodeId[] | null): Entry {
   return { term, session: '', serial: 0, command: null, servers, stampMs }
 }
 
 /**
- * The log's time: it runs as the leader's clock does, from where the log's last entry had left it, so that it never
- * goes back along the log and clocks that differ between servers make it neither jump nor stand still.
+ * Returns the current log time: the last timestamp in the log when this leader was elected, plus the time elapsed
+ * since. It never decreases along the log, and clock offsets between servers cannot make it jump or stall.
  */
 export function stampNow(ctx: RaftContext, { beganMs, beganStampMs }: Leadership): number {
   return beganStampMs + Math.floor(ctx.now - beganMs)
 }
 
 /**
- * The leader writes an entry while it sends it, and counts itself among those that have it only when its own write is
- * durable (dissertation, section 10.2.1).
+ * Appends an entry and replicates it in parallel with the leader's own sync. The leader counts toward the majority only
+ * once its write is durable (dissertation, section 10.2.1).
  */
 export function append(raft: Raft, leadership: Leadership, entry: Entry): void {
   const { state, ctx } = raft
@@ -47,7 +47,7 @@ export function append(raft: Raft, leadership: Leadership, entry: Entry): void {
   ctx.send(ctx.self, { type: 'Durable', term: state.term, index })
 }
 
-/** An error of the disk ends the process here, before anyone has heard of the entry. */
+/** Writes before sending, so a write error crashes the process before any follower has seen the entry. */
 export function writeOwnEntry(state: RaftState, disk: Disk, index: number, entry: Entry, replicate: () => void): void {
   recordEntries(state, disk, index, [entry])
   replicate()

@@ -6,7 +6,7 @@ import { answer } from '../state/replies.ts'
 import { serveReads } from './reads.ts'
 import { applyEntry } from '../clients/sessions.ts'
 
-/** Committed entries are applied in the order of the log, each once in an incarnation (section 5.3); then answered. */
+/** Applies newly committed entries in log order (section 5.3) and replies to the waiting clients. */
 export function applyCommitted(raft: Raft): void {
   const { state } = raft
   while (state.lastApplied < state.commitIndex) {

@@ -8,10 +8,10 @@ import type { Raft } from '../state/raft.ts'
 import { becomeFollower, heardLeader } from '../state/roles.ts'
 import type { RaftState } from '../state/state.ts'
 
-/** The receiver's rules of figure 2, under "AppendEntries RPC". */
+/** Handles AppendEntries. The step numbers are those of the receiver implementation in figure 2. */
 export function onAppendEntries(raft: Raft, from: NodeId, message: AppendEntries): void {
   const { state } = raft
-  // 1. A leader of an earlier term is refused and so deposed.
+  // 1. Reject a leader from an earlier term. The term in the reply makes it step down.
   if (message.term < state.term) {
     raft.rules.acknowledge(raft, from, reply(state, message, false, 0))
     return
@@ -19,13 +19,13 @@ export function onAppendEntries(raft: Raft, from: NodeId, message: AppendEntries
   // A candidate recognises the leader of its own term (section 5.2).
   if (message.term > state.term || state.role !== 'follower') becomeFollower(raft, message.term, from)
   heardLeader(raft, from)
-  // 2. Without the entry before the new ones nothing is known of what lies before them.
+  // 2. Reject if the log has no entry that matches prevLogIndex and prevLogTerm.
   if (!holds(state.log, message.prevLogIndex, message.prevLogTerm)) {
     raft.rules.acknowledge(raft, from, conflict(state, message))
     return
   }
   appendNew(raft, message)
-  // 5. Only what this message proves to be the leader's may be taken for committed, not whatever else lies behind it.
+  // 5. Commit no further than this message reaches. Later entries in this log may be from another leader.
   const matchIndex = message.prevLogIndex + message.entries.length
   state.commitIndex = Math.max(state.commitIndex, Math.min(message.leaderCommit, matchIndex))
   applyCommitted(raft)
@@ -33,21 +33,21 @@ export function onAppendEntries(raft: Raft, from: NodeId, message: AppendEntries
 }
 
 /**
- * 3. and 4. Entries already there are left alone, as the message may be late and the log longer by now; only a
- * conflicting one is removed, with all behind it; what is new is appended.
+ * Steps 3 and 4: removes a conflicting entry and all that follow it, then appends the new entries. Matching entries
+ * never cause truncation, because the message may be delayed and the log may have grown since.
  */
 function appendNew(raft: Raft, { prevLogIndex, entries }: AppendEntries): void {
   const { state, ctx } = raft
-  for (let place = 0; place < entries.length; place++) {
-    const index = prevLogIndex + 1 + place
+  for (let i = 0; i < entries.length; i++) {
+    const index = prevLogIndex + 1 + i
     if (index <= lastIndex(state.log)) {
-      if (raft.rules.isInLog(state.log, index, entries[place]!.term)) continue
+      if (raft.rules.isInLog(state.log, index, entries[i]!.term)) continue
       ctx.note('log conflict', { index, removed: lastIndex(state.log) - index + 1 })
       truncateAndRollBack(raft, index)
       recordTruncation(state, ctx.disk, index)
     }
-    for (let next = place; next < entries.length; next++) appendAndAdopt(raft, entries[next]!)
-    recordEntries(state, ctx.disk, index, place === 0 ? entries : entries.slice(place))
+    for (let next = i; next < entries.length; next++) appendAndAdopt(raft, entries[next]!)
+    recordEntries(state, ctx.disk, index, i === 0 ? entries : entries.slice(i))
     return
   }
 }
@@ -73,7 +73,7 @@ function reply(
   }
 }
 
-/** Tells the leader where this log goes another way, so that it need not try entry by entry (end of section 5.3). */
+/** Builds a rejection that lets the leader skip a whole term instead of one entry (end of section 5.3). */
 function conflict(state: RaftState, message: AppendEntries): AppendEntriesReply {
   const last = lastIndex(state.log)
   if (message.prevLogIndex > last) return reply(state, message, false, 0, 0, last + 1)

@@ -10,38 +10,38 @@ import { allowForReading, becomeFollower, heardLeader } from '../state/roles.ts'
 import { contentsOf, restore, type SnapshotContents } from '../storage/snapshot.ts'
 import type { IncomingSnapshot, RaftState } from '../state/state.ts'
 
-/** The receiver's rules of figure 13, under "InstallSnapshot RPC" (section 7). */
+/** Handles InstallSnapshot. The step numbers are those of the receiver implementation in figure 13 (section 7). */
 export function onInstallSnapshot(raft: Raft, from: NodeId, message: InstallSnapshot): void {
   const { state, ctx } = raft
-  // 1. A leader of an earlier term is refused and so deposed.
+  // 1. Reject a leader from an earlier term. The term in the reply makes it step down.
   if (message.term < state.term) {
     persistThenSend(raft, from, reply(state, message, 0, false))
     return
   }
   if (message.term > state.term || state.role !== 'follower') becomeFollower(raft, message.term, from)
   heardLeader(raft, from)
-  // What is committed here is here for good: a snapshot of less brings nothing.
+  // Everything in the snapshot is already committed here, so there is nothing to install.
   if (message.lastIndex <= state.commitIndex) {
     persistThenSend(raft, from, reply(state, message, 0, true))
     return
   }
   const incoming = incomingFor(raft, message)
   if (incoming === undefined) return
-  // 2. to 4. Pieces are put together in their order; one that came before is only acknowledged.
+  // 2. to 4. Collect chunks in order. Any other chunk just gets a reply with the expected offset.
   if (message.offset === incoming.receivedBytes) {
     incoming.pieces.push(message.bytes)
     incoming.receivedBytes += message.bytes.length
     if (message.done) install(raft, message, incoming)
   }
   const installed = state.commitIndex >= message.lastIndex
-  // The files have their new names for good before anyone relies on them.
+  // Make the file renames durable before the leader relies on them.
   if (installed) ctx.disk.sync()
   persistThenSend(raft, from, reply(state, message, state.incoming?.receivedBytes ?? 0, installed))
 }
 
 /**
- * What has come of this snapshot so far. A leader's snapshots only grow, so that one behind the one under way is late;
- * another leader's is another one, even with the same index. Undefined: a late piece that needs no answer.
+ * Returns the partial snapshot that a chunk belongs to, starting a new one if needed. Chunks from different leaders are
+ * never mixed, even at the same index. Returns undefined for a stale chunk of the same leader's older snapshot.
  */
 function incomingFor({ state, ctx }: Raft, message: InstallSnapshot): IncomingSnapshot | undefined {
   const { term, lastIndex } = message
@@ -54,11 +54,11 @@ function incomingFor({ state, ctx }: Raft, message: InstallSnapshot): IncomingSn
   return (state.incoming = { leaderTerm: term, lastIndex, pieces: [], receivedBytes: 0 })
 }
 
-/** 5. to 8. The snapshot is whole: it takes the place of the state machine, and of the log unless that goes on behind it. */
+/** Steps 5 to 8: restores a complete snapshot. The log is discarded unless it has the snapshot's last entry. */
 function install(raft: Raft, { lastIndex, lastTerm }: InstallSnapshot, incoming: IncomingSnapshot): void {
   const { state, ctx } = raft
   state.incoming = null
-  const bytes = joined(incoming)
+  const bytes = concatChunks(incoming)
   const contents = readContents(bytes)
   if (contents === undefined) {
     ctx.note('snapshot damaged', { lastIndex })
@@ -68,12 +68,12 @@ function install(raft: Raft, { lastIndex, lastTerm }: InstallSnapshot, incoming:
   const keeps = raft.rules.goesOnBehind(log, lastIndex, lastTerm)
   if (keeps) compactTo(log, lastIndex - raft.options.snapshotTrailingEntries)
   else beginBehind(log, lastIndex, lastTerm, contents.stampMs)
-  // One of less that was being written would take this one's place.
+  // Cancel any local snapshot in progress. It is older and would overwrite this one.
   state.underWay = null
   const snapshot = { lastIndex, lastTerm, configuration: contents.configuration, bytes }
   restore(raft, snapshot, contents)
   state.term = raft.rules.termAfterInstall(state.term, lastTerm)
-  // Whoever waits for an entry that the snapshot covers will not learn from this server what came of it.
+  // This server will never apply the covered entries, so it cannot reply to clients waiting for them.
   for (const index of state.waiting.keys()) if (index <= lastIndex) state.waiting.delete(index)
   saveSnapshot(raft, snapshot)
   allowForReading(raft, bytes.length)
@@ -81,22 +81,22 @@ function install(raft: Raft, { lastIndex, lastTerm }: InstallSnapshot, incoming:
   if (state.reads.length > 0) serveReads(raft)
 }
 
-/** The log goes on behind the snapshot only where it has the snapshot's last entry, with the same term. */
+/** Whether the entries after a snapshot can be kept: the log must have its last entry, with the same term. */
 export function goesOnBehind(log: Log, lastIndex: number, lastTerm: number): boolean {
   return holds(log, lastIndex, lastTerm)
 }
 
-function joined({ pieces, receivedBytes }: IncomingSnapshot): Uint8Array {
+function concatChunks({ pieces, receivedBytes }: IncomingSnapshot): Uint8Array {
   const bytes = new Uint8Array(receivedBytes)
   let offset = 0
-  for (const piece of pieces) {
-    bytes.set(piece, offset)
-    offset += piece.length
+  for (const chunk of pieces) {
+    bytes.set(chunk, offset)
+    offset += chunk.length
   }
   return bytes
 }
 
-/** Undefined where the pieces do not make a whole snapshot. */
+/** Decodes a snapshot. Returns undefined if it is corrupt. */
 function readContents(bytes: Uint8Array): SnapshotContents | undefined {
   try {
     return contentsOf(bytes)

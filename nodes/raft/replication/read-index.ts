@@ -10,25 +10,25 @@ import type { Leadership, RaftState, Read } from '../state/state.ts'
 import type { Command } from '../messages/state-machine.ts'
 
 /**
- * Reads that are linearizable and write nothing to the log (section 8; dissertation, section 6.4): the leader notes
- * what it has committed, makes sure with a round of heartbeats that it still is the leader, and the read is served
- * wherever the state machine has come to that index. A follower asks the leader for the index.
+ * Linearizable reads that bypass the log (section 8; dissertation, section 6.4). The leader records its commit index as
+ * the read index and confirms with a round of heartbeats that it still leads. Any server can serve the read once it has
+ * applied that index. Followers get the index from the leader.
  */
 
 /**
- * What must be applied before the read is served: all that was committed when it came. A new leader does not know how
- * far its predecessors had committed, only that all of it lies before its own no-op, so it waits for that.
+ * A read must see everything that was committed when it arrived. A new leader does not know its predecessor's commit
+ * index, only that it is below its own no-op, so the read also waits for the no-op.
  */
 export function readIndex(state: RaftState, leadership: Leadership): number {
   return Math.max(state.commitIndex, leadership.noOpIndex)
 }
 
-/** A round that begins after the read came: replies to an earlier one prove nothing about now. */
+/** A read needs a round that starts after it arrived. Earlier rounds do not prove that this server still leads. */
 export function readRound(leadership: Leadership): number {
   return leadership.round + 1
 }
 
-/** A client's read, at any server. */
+/** Handles a client's read on any server. */
 export function onRead(raft: Raft, request: RequestName, command: Command): void {
   const { state, ctx } = raft
   const waiting = state.reads.length + (state.leadership?.reads.length ?? 0)
@@ -46,10 +46,7 @@ export function onRead(raft: Raft, request: RequestName, command: Command): void
   }
 }
 
-/**
- * Asks the leader. An answer may never come, and its client be gone by then: of too many that wait for one, the
- * oldest is forgotten.
- */
+/** Requests a read index from the leader. The reply may never come, so the oldest read is dropped at the limit. */
 function forward(raft: Raft, leader: NodeId, read: Omit<Read, 'index' | 'round'>): void {
   const { state, ctx } = raft
   const { forwarded } = state
@@ -60,7 +57,7 @@ function forward(raft: Raft, leader: NodeId, read: Omit<Read, 'index' | 'round'>
   ctx.send(leader, { type: 'ReadIndex', session, serial })
 }
 
-/** A follower's question. A server that is not the leader stays silent; the client will ask again elsewhere. */
+/** Handles a follower's request for a read index. A non-leader ignores it, and the client retries elsewhere. */
 export function onReadIndex(raft: Raft, from: NodeId, message: ReadIndex): void {
   const { state } = raft
   if (state.leadership === null || state.leadership.reads.length >= raft.options.maxWaitingReads) return
@@ -69,8 +66,8 @@ export function onReadIndex(raft: Raft, from: NodeId, message: ReadIndex): void 
 }
 
 /**
- * The leader's answer. It names the client's request, so that one to an earlier read, whose index may be too low for
- * this one, is not mistaken for it; an answer to the same request asked twice is as good as the other.
+ * Handles the leader's read index. The session and serial number must match, because the index for an earlier read may
+ * be too low for this one. A reply to any retry of the same read is valid.
  */
 export function onReadIndexReply(raft: Raft, message: ReadIndexReply): void {
   const { state } = raft
@@ -89,7 +86,7 @@ function startRead(raft: Raft, leadership: Leadership, read: Omit<Read, 'index' 
   confirmReads(raft, leadership)
 }
 
-/** Lets go the reads whose round a majority has answered; begins the next round where some wait for it and none is under way. */
+/** Releases reads whose round a majority has acknowledged. Starts a round if one is needed and none is in flight. */
 export function confirmReads(raft: Raft, leadership: Leadership): void {
   const { ctx } = raft
   const { reads } = leadership

@@ -2,14 +2,14 @@ import type { Raft } from '../state/raft.ts'
 import { answer } from '../state/replies.ts'
 import type { Read } from '../state/state.ts'
 
-/** A read whose index is confirmed: served at once where the state machine has come so far, otherwise when it has. */
+/** Serves a confirmed read now, or queues it until its index has been applied. */
 export function serveWhenApplied(raft: Raft, read: Read): void {
   const { state } = raft
   if (read.index <= state.lastApplied) serve(raft, read)
   else state.reads.push(read)
 }
 
-/** Serves the waiting reads to whose index the state machine has come. */
+/** Serves the queued reads whose index has been applied. */
 export function serveReads(raft: Raft): void {
   const { state } = raft
   let kept = 0

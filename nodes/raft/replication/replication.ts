@@ -7,9 +7,8 @@ import type { Leadership, Progress, RaftContext, RaftState } from '../state/stat
 const NO_ENTRIES: readonly Entry[] = []
 
 /**
- * Tells all followers that their leader is there, with what each has not been sent: in idle times heartbeats keep
- * followers from becoming candidates (section 5.2). Followers that need the same get the same message. Begins a new
- * round.
+ * Starts a new round: sends each follower its unsent entries, or a heartbeat so that it does not start an election
+ * (section 5.2). Followers that need the same entries share one message object.
  */
 export function broadcastAppendEntries(raft: Raft, leadership: Leadership): void {
   const { ctx } = raft
@@ -17,28 +16,27 @@ export function broadcastAppendEntries(raft: Raft, leadership: Leadership): void
   ctx.setTimer('heartbeat', raft.options.heartbeatMs)
   let message: AppendEntries | undefined
   const { followers } = leadership
-  for (let place = 0; place < followers.length; place++)
-    message = replicateTo(raft, leadership, followers[place]!, true, message)
+  for (let i = 0; i < followers.length; i++) message = replicateTo(raft, leadership, followers[i]!, true, message)
   if (leadership.joining !== null) replicateTo(raft, leadership, leadership.joining.progress, true, message)
 }
 
-/** Sends one follower what it has not been sent; nothing where there is nothing, or too much is on its way. */
+/** Sends a follower its unsent entries, if there are any and the in-flight limit allows it. */
 export function sendAppendEntries(raft: Raft, leadership: Leadership, follower: Progress): void {
   replicateTo(raft, leadership, follower, false, undefined)
 }
 
-/** Sends one follower all that it is not known to have, also what may still be on its way, and be it nothing. */
+/** Resends a follower's unacknowledged entries, including those in flight, or a heartbeat if there are none. */
 export function sendAnew(raft: Raft, leadership: Leadership, follower: Progress): void {
   becomeProbe(follower)
   replicateTo(raft, leadership, follower, true, undefined)
 }
 
 /**
- * Entries follow each other without waiting for replies, as most arrive (dissertation, section 10.2.1): up to so many
- * messages, and only one while it is not known where the logs agree. Returns the last message, which another follower
- * may need too.
+ * Pipelines entries without waiting for replies, since most messages arrive (dissertation, section 10.2.1). Up to
+ * `maxInFlightMessages` may be in flight, but only one while probing. Returns the last message, for reuse with the next
+ * follower.
  *
- * @param always also where there is no entry to send, so that the follower hears of this round
+ * @param always Send a heartbeat if there are no entries to send, so that the follower acknowledges this round.
  */
 function replicateTo(
   raft: Raft,
@@ -54,17 +52,17 @@ function replicateTo(
     sendSnapshot(raft, leadership, follower)
     return last
   }
-  const mostInFlight = follower.mode === 'replicate' ? raft.options.maxInFlightMessages : 1
+  const maxInFlight = follower.mode === 'replicate' ? raft.options.maxInFlightMessages : 1
   let message = last
-  let silent = always
-  while (follower.nextIndex <= lastIndex(state.log) && follower.inFlight.length < mostInFlight) {
+  let needsHeartbeat = always
+  while (follower.nextIndex <= lastIndex(state.log) && follower.inFlight.length < maxInFlight) {
     const first = firstToSend(raft, follower)
     const fits = message?.prevLogIndex === first - 1 && first + message.entries.length > follower.nextIndex
     if (!fits) message = entriesFor(raft, leadership, follower, first)
     sendEntries(ctx, leadership, follower, message!)
-    silent = false
+    needsHeartbeat = false
   }
-  if (!silent) return message
+  if (!needsHeartbeat) return message
   const prevLogIndex =
     follower.mode === 'replicate' ? Math.max(follower.matchIndex, state.log.baseIndex) : follower.nextIndex - 1
   if (message?.entries.length !== 0 || message.prevLogIndex !== prevLogIndex) {
@@ -75,8 +73,8 @@ function replicateTo(
 }
 
 /**
- * A few entries that are on their way go with the next ones again: where messages overtake each other or get lost, one
- * that begins with what the follower certainly has needs no other before it.
+ * Returns the first index to send. If only a few entries are in flight, they are repeated, so the follower can accept
+ * this message even if earlier ones were lost or reordered.
  */
 function firstToSend(raft: Raft, { nextIndex, matchIndex, mode }: Progress): number {
   const { log } = raft.state
@@ -86,7 +84,7 @@ function firstToSend(raft: Raft, { nextIndex, matchIndex, mode }: Progress): num
     : matchIndex + 1
 }
 
-/** With one at least that was not sent before. */
+/** Builds a message that starts at `first`, or at `nextIndex` if no unsent entry would otherwise fit. */
 function entriesFor(raft: Raft, leadership: Leadership, { nextIndex }: Progress, first: number): AppendEntries {
   const { state } = raft
   const last = lastToSend(raft, first)
@@ -107,8 +105,8 @@ function sendEntries(ctx: RaftContext, { round }: Leadership, follower: Progress
 }
 
 /**
- * What is on its way is taken for lost where the follower has answered a later round and not that, and not only because
- * the one has overtaken the other. A follower that answers nothing is slow or down: more would not help it.
+ * In-flight entries count as lost if the follower has acknowledged a later round and a heartbeat interval has passed,
+ * which makes mere reordering unlikely. A silent follower is slow or down, so resending would not help.
  */
 function isLost(raft: Raft, follower: Progress): boolean {
   const { ctx } = raft
@@ -119,7 +117,7 @@ function isLost(raft: Raft, follower: Progress): boolean {
   )
 }
 
-/** From its beginning, one message at a time. */
+/** Forgets the in-flight messages and switches to sending one message at a time. */
 export function becomeProbe(follower: Progress): void {
   if (follower.mode === 'replicate') follower.nextIndex = follower.matchIndex + 1
   follower.mode = 'probe'
@@ -165,9 +163,9 @@ function lastToSend(raft: Raft, nextIndex: number): number {
 }
 
 /**
- * Where to try next after a follower refused: behind the leader's last entry of the conflicting term, or at the
- * follower's first of it, so that each refusal costs a term and not an entry (end of section 5.3). Never behind what
- * the follower is known to have.
+ * Lowers `nextIndex` after a rejection, to just after the leader's last entry of the conflicting term, or else to the
+ * follower's first entry of that term. Each rejection thus skips a whole term (end of section 5.3). `nextIndex` always
+ * stays above `matchIndex`.
  */
 export function backOff(raft: Raft, follower: Progress, reply: AppendEntriesReply): void {
   const { state } = raft
@@ -176,7 +174,7 @@ export function backOff(raft: Raft, follower: Progress, reply: AppendEntriesRepl
   raft.rules.setNextIndex(follower, Math.max(follower.matchIndex + 1, Math.min(hint, reply.prevLogIndex)))
 }
 
-/** A guess at what to send, and no more: what the follower holds is only known once it says so. */
+/** `nextIndex` is only a guess, so `matchIndex` must not change until the follower confirms it. */
 export function setNextIndex(follower: Progress, nextIndex: number): void {
   follower.nextIndex = nextIndex
 }

@@ -7,9 +7,9 @@ import type { Raft } from './raft.ts'
 import type { Configuration, Leadership, Progress, RaftState } from './state.ts'
 
 /**
- * Which servers make up the cluster is said by the log itself: the latest configuration in it counts as soon as it is
- * there, committed or not, and no longer when it is overwritten (dissertation, section 4.1). Before the first such
- * entry it is what the snapshot says, or what the cluster began with.
+ * Returns the configuration in effect at index `last`. A configuration entry takes effect as soon as it is appended,
+ * committed or not, and is undone if it is overwritten (dissertation, section 4.1). If the log has none, the snapshot's
+ * configuration or the initial members apply.
  */
 export function configurationAt(raft: Raft, log: Log, snapshotted: Configuration | null, last: number): Configuration {
   for (let index = last; index > Math.max(log.baseIndex, snapshotted?.index ?? 0); index--) {
@@ -23,13 +23,13 @@ function configurationOf(index: number, servers: readonly NodeId[], { addresses 
   return { index, servers, ...withAddresses(addresses) }
 }
 
-/** Goes by this configuration from now on, and knows whom it names. */
+/** Switches to a configuration and registers the addresses of its new servers. */
 export function adopt({ state, ctx }: Raft, configuration: Configuration): void {
   if (configuration.addresses !== undefined) introduceAdded(ctx, configuration, state.configuration)
   state.configuration = configuration
 }
 
-/** A new entry of whichever kind: whoever appends it goes by what it says from now on. */
+/** Appends an entry. If it is a configuration entry, it takes effect immediately. */
 export function appendAndAdopt(raft: Raft, entry: Entry): void {
   const { state, ctx } = raft
   appendEntry(state.log, entry)
@@ -49,13 +49,13 @@ export function truncateAndRollBack(raft: Raft, index: number): void {
   ctx.note('configuration rolled back', { index: state.configuration.index, servers: state.configuration.servers })
 }
 
-/** The leader replicates to the members of its configuration, and knows whether it is one itself. */
+/** Updates the leader's `followers` and `isMember` to match the current configuration. */
 export function followMembers({ state, ctx }: Raft, leadership: Leadership): void {
   const { servers } = state.configuration
   const known = new Map([...leadership.followers, ...joinerOf(leadership)].map((follower) => [follower.id, follower]))
   if (leadership.joining !== null && servers.includes(leadership.joining.progress.id)) leadership.joining = null
   leadership.isMember = servers.includes(ctx.self)
-  // Filled one by one it is the same kind of array every time, for V8 as well: much of a leader's code goes through it.
+  // Building the array with push gives it a stable V8 elements kind, which keeps the leader's hot loops fast.
   const followers: Progress[] = []
   for (const id of servers) if (id !== ctx.self) followers.push(known.get(id) ?? newProgress(id, lastIndex(state.log)))
   leadership.followers = followers
@@ -65,7 +65,7 @@ function joinerOf({ joining }: Leadership): readonly Progress[] {
   return joining === null ? [] : [joining.progress]
 }
 
-/** Nothing is known of the follower yet; it is asked whether it has all up to the last entry. */
+/** Creates the progress for a new follower, optimistically assuming that it has the whole log. */
 export function newProgress(id: NodeId, lastIndexOfLog: number): Progress {
   return {
     id,
@@ -81,8 +81,8 @@ export function newProgress(id: NodeId, lastIndexOfLog: number): Progress {
 }
 
 /**
- * A server that is no member asks for no votes, for nobody needs it: unless the configuration without it may yet be
- * undone, as then the others may need it to be elected (dissertation, section 4.2.2). Its own vote does not count.
+ * Whether this server may start an election. A removed server may do so only while its removal is uncommitted, since it
+ * may be the only one that can win (dissertation, section 4.2.2). Its own vote does not count.
  */
 export function mayCampaign({ configuration, commitIndex }: RaftState, self: NodeId): boolean {
   return configuration.servers.includes(self) || configuration.index > commitIndex

@@ -2,20 +2,20 @@ import type { Log } from './log.ts'
 import type { AppendEntriesReply } from '../messages/messages.ts'
 import type { RaftState } from './state.ts'
 
-/** Places where only planted bugs do anything: a correct server goes on as if they were not there. */
+/** Hooks that exist only for planted bugs to override. Their defaults have no effect. */
 export interface BugHooks {
-  /** True where a leader steps down for the later term that a reply tells of, as whoever sees one does (section 5.1). */
+  /** Whether a leader steps down on seeing a higher term in a reply, as it always should (section 5.1). */
   readonly heedsTerm: (reply: AppendEntriesReply, log: Log) => boolean
   /**
-   * Up to where a follower says that it holds the leader's log, where a message proves it up to an index: no further, as
-   * what else lies behind it may be of another leader.
+   * The index that a follower acknowledges. It must not exceed what the message verified, because later entries may be
+   * from another leader.
    */
   readonly acknowledgedIndex: (log: Log, provenIndex: number) => number
-  /** What a snapshot holds of the sessions. */
+  /** The sessions to include in a snapshot. */
   readonly sessionsInSnapshot: (sessions: RaftState['sessions']) => RaftState['sessions']
-  /** The state machine's data once a snapshot with other data was restored. */
+  /** The state machine's data after a restore, given its current data and the snapshot's. */
   readonly restoredData: (own: object, found: object) => object
-  /** The term once a snapshot was installed whose last entry has a term of its own. */
+  /** The server's term after it installs a snapshot. */
   readonly termAfterInstall: (term: number, snapshotTerm: number) => number
 }
 

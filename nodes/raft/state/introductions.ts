@@ -2,16 +2,16 @@ import type { Addresses } from '../messages/addresses.ts'
 import type { Raft } from './raft.ts'
 import type { Configuration, RaftContext } from './state.ts'
 
-/** A configuration counts from now on; what its log tells of addresses, and did not before, is news. */
+/** Registers the addresses that are new or changed in a configuration. */
 export function introduceAdded(ctx: RaftContext, now: Configuration, before: Configuration): void {
   for (const [id, address] of Object.entries(now.addresses ?? {})) {
     const known = before.addresses?.[id]
-    const isNews = address !== null && (known?.host !== address.host || known.port !== address.port)
-    if (isNews && id !== ctx.self) ctx.introduce(id, address)
+    const hasChanged = address !== null && (known?.host !== address.host || known.port !== address.port)
+    if (hasChanged && id !== ctx.self) ctx.introduce(id, address)
   }
 }
 
-/** What people have written down of a server goes before what was heard of it some time. */
+/** Registers addresses, except for statically configured servers, whose configured address takes precedence. */
 export function introduceUnknown({ ctx, known }: Raft, addresses: Addresses | undefined): void {
   if (addresses === undefined) return
   for (const [id, address] of Object.entries(addresses)) {

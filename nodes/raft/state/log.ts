@@ -2,15 +2,14 @@ import { invariant } from '../../../sim/machine/machine.ts'
 import type { Entry } from '../messages/messages.ts'
 
 /**
- * The replicated log, its indices counted from 1. It may begin behind a snapshot: the entries up to `baseIndex` are
- * committed, applied and no longer there; of them only the term of the last is known (section 7). Only these functions
- * know where an entry lies.
+ * The replicated log. Indices start at 1. Entries up to `baseIndex` have been compacted into a snapshot, and only the
+ * term and timestamp of the last one remain (section 7). The functions in this file map log indices to array positions.
  */
 export interface Log {
   readonly entries: Entry[]
-  /** The last entry that is no longer there; 0 where none was taken away. */
+  /** The index of the last compacted entry, or 0. */
   baseIndex: number
-  /** Its term, and its time stamp. */
+  /** The term and timestamp of the entry at `baseIndex`. */
   baseTerm: number
   baseStampMs: number
 }
@@ -19,7 +18,7 @@ export function emptyLog(): Log {
   return { entries: [], baseIndex: 0, baseTerm: 0, baseStampMs: 0 }
 }
 
-/** 0 where no entry was ever appended. */
+/** Returns 0 if no entry was ever appended. */
 export function lastIndex(log: Log): number {
   return log.baseIndex + log.entries.length
 }
@@ -28,26 +27,26 @@ export function lastTerm(log: Log): number {
   return termAt(log, lastIndex(log))
 }
 
-/** The stamp of the last entry, in milliseconds of the log's own time; 0 where no entry was ever appended. */
+/** Returns the log time of the last entry, or 0 if no entry was ever appended. */
 export function lastStampMs(log: Log): number {
   return log.entries[log.entries.length - 1]?.stampMs ?? log.baseStampMs
 }
 
-/** 0 before the first entry, behind the last, and where the log no longer knows. */
+/** Returns 0 if the index is below `baseIndex` or past the end of the log. */
 export function termAt(log: Log, index: number): number {
   return index === log.baseIndex ? log.baseTerm : (entryAt(log, index)?.term ?? 0)
 }
 
-/** Undefined before the first entry, behind the last, and where the entry is no longer there. */
+/** Returns undefined if the index is out of range or the entry was compacted. */
 export function entryAt(log: Log, index: number): Entry | undefined {
-  const place = index - log.baseIndex - 1
-  // Outside an array its engine looks for a property of that name, which takes long.
-  return place >= 0 && place < log.entries.length ? log.entries[place] : undefined
+  const position = index - log.baseIndex - 1
+  // Check the bounds first, because out-of-bounds array reads are slow in V8.
+  return position >= 0 && position < log.entries.length ? log.entries[position] : undefined
 }
 
 /**
- * True where the log holds an entry with that index and term, and so everything before it too. What is no longer there
- * was committed, so that every leader has it: it needs no comparison.
+ * Whether the log has an entry with this index and term, which implies that all earlier entries match too. Compacted
+ * entries always match: they are committed, so every leader has them.
  */
 export function holds(log: Log, index: number, term: number): boolean {
   return index < log.baseIndex || (index <= lastIndex(log) && termAt(log, index) === term)
@@ -63,13 +62,13 @@ export function truncateFrom(log: Log, index: number): void {
   log.entries.length = index - log.baseIndex - 1
 }
 
-/** Behind what the log begins once the entries up to the index are taken away. */
+/** Returns the base that the log would have after compacting up to `index`. */
 export function baseAt(log: Log, index: number): Omit<Log, 'entries'> {
   const last = entryAt(log, index)
   return last === undefined ? log : { baseIndex: index, baseTerm: last.term, baseStampMs: last.stampMs }
 }
 
-/** Takes away the entries up to the index, which a snapshot covers; what was taken away before stays so. */
+/** Discards the entries up to `index`, which a snapshot must cover. Does nothing if they are already gone. */
 export function compactTo(log: Log, index: number): void {
   const { baseIndex, baseTerm, baseStampMs } = baseAt(log, index)
   if (baseIndex === log.baseIndex) return
@@ -79,7 +78,7 @@ export function compactTo(log: Log, index: number): void {
   log.baseStampMs = baseStampMs
 }
 
-/** Forgets every entry: the log now begins behind a snapshot whose last entry had this index, term and stamp. */
+/** Discards all entries and restarts the log after a snapshot with this last index, term and timestamp. */
 export function beginBehind(log: Log, index: number, term: number, stampMs: number): void {
   log.entries.length = 0
   log.baseIndex = index
@@ -87,12 +86,12 @@ export function beginBehind(log: Log, index: number, term: number, stampMs: numb
   log.baseStampMs = stampMs
 }
 
-/** Entries from one index to another, both included and both there. */
+/** Returns the entries from `first` to `last`, inclusive. Both must be in the log. */
 export function entriesBetween(log: Log, first: number, last: number): readonly Entry[] {
   return log.entries.slice(first - log.baseIndex - 1, last - log.baseIndex)
 }
 
-/** The first index of the run of entries, as far as they are there, that have the same term as the one at the index. */
+/** Returns the first uncompacted index with the same term as the entry at `index`. */
 export function firstIndexOfTermAt(log: Log, index: number): number {
   const term = termAt(log, index)
   let first = index
@@ -100,7 +99,7 @@ export function firstIndexOfTermAt(log: Log, index: number): number {
   return first
 }
 
-/** The last index at or before `from` whose entry has the term; 0 where none is known. Terms never fall along a log. */
+/** Returns the last index at or before `from` with this term, or 0. Terms never decrease along a log. */
 export function lastIndexOfTerm(log: Log, term: number, from: number): number {
   let index = Math.min(from, lastIndex(log))
   while (index > log.baseIndex && termAt(log, index) > term) index--
@@ -108,8 +107,8 @@ export function lastIndexOfTerm(log: Log, term: number, from: number): number {
 }
 
 /**
- * The election restriction (section 5.4.1): of two logs, that is the more up to date whose last entry has the later
- * term, and at the same term the longer one.
+ * The election restriction (section 5.4.1): the log whose last entry has the higher term is more up to date. If the
+ * terms are equal, the longer log is.
  */
 export function isUpToDate(lastLogTerm: number, lastLogIndex: number, log: Log): boolean {
   const ownTerm = lastTerm(log)

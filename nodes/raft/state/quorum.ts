@@ -14,8 +14,8 @@ export function heldIndex(raft: Raft, leadership: Leadership): number {
   const { followers, durableIndex, isMember } = leadership
   const needed = raft.rules.majority(state.configuration.servers.length)
   let held = isMember && holders(leadership, durableIndex) >= needed ? durableIndex : 0
-  for (let place = 0; place < followers.length; place++) {
-    const { matchIndex } = followers[place]!
+  for (let i = 0; i < followers.length; i++) {
+    const { matchIndex } = followers[i]!
     if (matchIndex > held && holders(leadership, matchIndex) >= needed) held = matchIndex
   }
   return Math.min(held, lastIndex(state.log))
@@ -28,7 +28,7 @@ function holders({ followers, durableIndex, isMember }: Leadership, index: numbe
   return count
 }
 
-/** The latest round that a majority has answered; a leader that is a member counts itself. */
+/** The latest round that a majority has acknowledged. The leader counts itself if it is a member. */
 export function confirmedRound(raft: Raft, leadership: Leadership): number {
   const { state } = raft
   const { followers, isMember, round } = leadership
@@ -36,8 +36,8 @@ export function confirmedRound(raft: Raft, leadership: Leadership): number {
   const needed = raft.rules.majority(state.configuration.servers.length)
   if (needed <= own) return round
   let latest = 0
-  for (let place = 0; place < followers.length; place++) {
-    const { ackedRound } = followers[place]!
+  for (let i = 0; i < followers.length; i++) {
+    const { ackedRound } = followers[i]!
     if (ackedRound <= latest) continue
     let count = own
     for (let other = 0; other < followers.length; other++) if (followers[other]!.ackedRound >= ackedRound) count++
@@ -46,16 +46,15 @@ export function confirmedRound(raft: Raft, leadership: Leadership): number {
   return latest
 }
 
-/** True where a majority has answered a round that began since the leader last looked, or the round under way. */
+/** Whether a majority has acknowledged the current round, or any round started since the last check. */
 export function hasQuorum(raft: Raft, leadership: Leadership): boolean {
   const confirmed = confirmedRound(raft, leadership)
   return confirmed > leadership.checkedRound || confirmed === leadership.round
 }
 
 /**
- * A leader that has reached no majority for an election timeout, on its own clock, steps down: its clients learn that
- * they must ask elsewhere, and followers that still hear it no longer keep others from being elected (dissertation,
- * section 6.2).
+ * Steps down if the leader has not reached a majority for an election timeout. Its clients then try other servers, and
+ * its remaining followers stop blocking elections (dissertation, section 6.2).
  */
 export function checkQuorum(raft: Raft, leadership: Leadership): void {
   const { state, ctx } = raft

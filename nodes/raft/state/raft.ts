@@ -72,63 +72,63 @@ export const defaultRaftOptions: RaftOptions = {
   minServers: 1,
 }
 
-/** Field by field: spreads give options many hidden classes, and every handler reads them. */
+/** Applies defaults field by field. Spreading would create many V8 hidden classes and slow every handler. */
 export function optionsOf(given: Partial<RaftOptions>): RaftOptions {
-  const usual = defaultRaftOptions
+  const defaults = defaultRaftOptions
   return {
-    electionTimeoutMs: given.electionTimeoutMs ?? usual.electionTimeoutMs,
-    heartbeatMs: given.heartbeatMs ?? usual.heartbeatMs,
-    preVote: given.preVote ?? usual.preVote,
-    checkQuorum: given.checkQuorum ?? usual.checkQuorum,
-    maxEntriesPerMessage: given.maxEntriesPerMessage ?? usual.maxEntriesPerMessage,
-    maxBytesPerMessage: given.maxBytesPerMessage ?? usual.maxBytesPerMessage,
-    maxInFlightMessages: given.maxInFlightMessages ?? usual.maxInFlightMessages,
-    maxRepeatedEntries: given.maxRepeatedEntries ?? usual.maxRepeatedEntries,
-    maxUncommittedEntries: given.maxUncommittedEntries ?? usual.maxUncommittedEntries,
-    maxWaitingReads: given.maxWaitingReads ?? usual.maxWaitingReads,
-    snapshotAfterEntries: given.snapshotAfterEntries ?? usual.snapshotAfterEntries,
-    snapshotTrailingEntries: given.snapshotTrailingEntries ?? usual.snapshotTrailingEntries,
-    snapshotSliceBytes: given.snapshotSliceBytes ?? usual.snapshotSliceBytes,
-    sessionTtlMs: given.sessionTtlMs ?? usual.sessionTtlMs,
-    unopenedSessions: given.unopenedSessions ?? usual.unopenedSessions,
-    followerReads: given.followerReads ?? usual.followerReads,
-    minServers: given.minServers ?? usual.minServers,
+    electionTimeoutMs: given.electionTimeoutMs ?? defaults.electionTimeoutMs,
+    heartbeatMs: given.heartbeatMs ?? defaults.heartbeatMs,
+    preVote: given.preVote ?? defaults.preVote,
+    checkQuorum: given.checkQuorum ?? defaults.checkQuorum,
+    maxEntriesPerMessage: given.maxEntriesPerMessage ?? defaults.maxEntriesPerMessage,
+    maxBytesPerMessage: given.maxBytesPerMessage ?? defaults.maxBytesPerMessage,
+    maxInFlightMessages: given.maxInFlightMessages ?? defaults.maxInFlightMessages,
+    maxRepeatedEntries: given.maxRepeatedEntries ?? defaults.maxRepeatedEntries,
+    maxUncommittedEntries: given.maxUncommittedEntries ?? defaults.maxUncommittedEntries,
+    maxWaitingReads: given.maxWaitingReads ?? defaults.maxWaitingReads,
+    snapshotAfterEntries: given.snapshotAfterEntries ?? defaults.snapshotAfterEntries,
+    snapshotTrailingEntries: given.snapshotTrailingEntries ?? defaults.snapshotTrailingEntries,
+    snapshotSliceBytes: given.snapshotSliceBytes ?? defaults.snapshotSliceBytes,
+    sessionTtlMs: given.sessionTtlMs ?? defaults.sessionTtlMs,
+    unopenedSessions: given.unopenedSessions ?? defaults.unopenedSessions,
+    followerReads: given.followerReads ?? defaults.followerReads,
+    minServers: given.minServers ?? defaults.minServers,
   }
 }
 
 /**
- * The rules on which safety hangs and which real systems got wrong, each by itself, so that a planted bug is one other
- * rule. The right ones stand beside the code that they govern.
+ * Safety-critical decisions that real implementations have got wrong. Each is a separate function, so a planted bug can
+ * replace exactly one. The correct versions are defined next to the code that uses them.
  */
 export interface Rules extends BugHooks {
   readonly majority: (servers: number) => number
-  /** How many votes a candidate has, of all the replies that granted one. */
+  /** Counts a candidate's votes. `votes` has one item per granting reply, including duplicates. */
   readonly tally: (votes: readonly NodeId[], servers: readonly NodeId[]) => number
   readonly isUpToDate: (lastLogTerm: number, lastLogIndex: number, log: Log) => boolean
   /** Makes the candidate's own vote durable and asks for the others. */
   readonly campaign: (raft: Raft) => void
   /** Makes the vote durable and tells the candidate. */
   readonly answerVote: (raft: Raft, to: NodeId, reply: RequestVoteReply) => void
-  /** True where a follower has this entry of the leader's already, as the index and the term say. */
+  /** Whether a follower already has the entry with this index and term. */
   readonly isInLog: (log: Log, index: number, term: number) => boolean
   /** Makes the entries durable and tells the leader. */
   readonly acknowledge: (raft: Raft, to: NodeId, reply: AppendEntriesReply) => void
-  /** Up to where a leader of that term has committed, where a majority holds its log up to the last index. */
+  /** Returns the leader's new commit index, given the last index that a majority holds. */
   readonly committedUpTo: (log: Log, term: number, commitIndex: number, heldByMajority: number) => number
-  /** What a leader takes for certain, where it knew one index and was told another. */
-  readonly matchIndexAfter: (knownIndex: number, toldIndex: number, follower: Progress) => number
-  /** Where the leader goes on with a follower that refused. */
+  /** Returns a follower's new `matchIndex` after a successful reply. */
+  readonly matchIndexAfter: (knownIndex: number, reportedIndex: number, follower: Progress) => number
+  /** Updates a follower's progress after a rejection. */
   readonly setNextIndex: (follower: Progress, nextIndex: number) => void
-  /** True where the reply to a request of that term says something about a leadership in this one. */
+  /** Whether a reply to a request sent in `requestTerm` is valid in the current term. */
   readonly isReplyToTerm: (requestTerm: number, term: number) => boolean
-  /** Whether the leader may go on. */
+  /** Whether the leader is still in contact with a majority. */
   readonly hasQuorum: (raft: Raft, leadership: Leadership) => boolean
-  /** Whether the leader may take the next change of the cluster's servers. */
+  /** Whether the leader may start a membership change. */
   readonly mayChangeConfiguration: (state: RaftState, leadership: Leadership) => boolean
-  /** True where a command was executed before, or must not be any more. */
+  /** Whether a command was already executed or superseded by a later one. */
   readonly isRepeat: (session: Session | undefined, serial: number) => boolean
   readonly isAnswerFor: (waiter: Waiter, term: number) => boolean
-  /** What a read must see, at the moment it reaches the leader. */
+  /** The index that must be applied before a newly arrived read is served. */
   readonly readIndex: (state: RaftState, leadership: Leadership) => number
   /** The round that must be answered by a majority before the read is served. */
   readonly readRound: (leadership: Leadership) => number
@@ -136,36 +136,36 @@ export interface Rules extends BugHooks {
   readonly writeOwnEntry: (state: RaftState, disk: Disk, index: number, entry: Entry, replicate: () => void) => void
   /** The time by which sessions expire. */
   readonly sessionClockMs: (entry: Entry, ctx: RaftContext) => Millis
-  /** True where the log goes on behind an installed snapshot, so that what lies behind it stays. */
+  /** Whether to keep the log entries that follow an installed snapshot. */
   readonly goesOnBehind: (log: Log, lastIndex: number, lastTerm: number) => boolean
-  /** Carries out both replacements so that a power loss leaves files that fit together. */
+  /** Replaces the snapshot and the journal in an order that keeps them consistent after a power loss. */
   readonly replaceFiles: (disk: Disk, replaceSnapshot: () => void, replaceJournal: () => void) => void
   readonly isWholeRecord: (bytes: Uint8Array, view: DataView, offset: number) => boolean
-  /** What a server does whose journal is missing: it has one again, or says why it stays away. */
+  /** Handles a missing journal. Returns the reason to exit, or undefined after creating a new journal. */
   readonly withoutJournal: (disk: Disk, id: NodeId) => string | undefined
 }
 
-/** What a server is made with: known before it starts, the same for all its life. */
+/** A server's immutable configuration. */
 export interface RaftSetup {
-  /** The servers that the cluster began with, whether or not they are up. */
+  /** The initial members. */
   readonly servers: readonly NodeId[]
-  /** Those whose place its host knows from configuration. */
+  /** The servers whose addresses are statically configured. */
   readonly known: readonly NodeId[]
   readonly stateMachine: StateMachine
   readonly options: RaftOptions
   readonly rules: Rules
 }
 
-/** A server that handles an event: what it is made with, what it has become, and its context. */
+/** Everything that an event handler needs: the configuration, the mutable state and the context. */
 export interface Raft extends RaftSetup {
   readonly state: RaftState
   readonly ctx: RaftContext
 }
 
-/** What an entry takes on the wire besides its command, about. */
+/** The approximate wire size of an entry, excluding its command. */
 const ENTRY_BYTES = 56
 
-/** What an entry takes on the wire, about. */
+/** Estimates the wire size of an entry. */
 export function entryBytes(raft: Raft, entry: Entry): number {
   return ENTRY_BYTES + (entry.command === null ? 0 : raft.stateMachine.sizeBytes(entry.command))
 }

@@ -3,7 +3,7 @@ import type { Outcome } from '../messages/messages.ts'
 import type { Raft } from './raft.ts'
 import type { RaftContext, RaftState } from './state.ts'
 
-/** Which request of which client a reply belongs to. */
+/** Identifies a client request. */
 export interface RequestName {
   readonly client: NodeId
   readonly session: string
@@ -11,13 +11,13 @@ export interface RequestName {
 }
 
 export function answer(ctx: RaftContext, { client, session, serial }: RequestName, outcome: Outcome): void {
-  // Nearly all are such, and a spread takes several times as long.
+  // Fast path for the common case. A spread is several times slower.
   if (outcome.status === 'ok')
     ctx.send(client, { type: 'ClientReply', session, serial, status: 'ok', answer: outcome.answer })
   else ctx.send(client, { type: 'ClientReply', session, serial, ...outcome })
 }
 
-/** A server that cannot serve names the latest leader it knows (section 8), and where one is that was added. */
+/** Replies `not leader` with the last known leader (section 8), and its address if it was added at runtime. */
 export function refuseAsFollower(
   ctx: RaftContext,
   { client, session, serial }: RequestName,
@@ -29,15 +29,15 @@ export function refuseAsFollower(
   ctx.send(client, address === undefined || address === null ? reply : { ...reply, address })
 }
 
-/** Sends a client on: to the leader, or where it may learn of one. */
+/** Redirects a client to the leader, or to a server that may know the leader. */
 export function refer(raft: Raft, request: RequestName): void {
   const { state, ctx } = raft
   refuseAsFollower(ctx, request, state.leaderId ?? memberToTry(raft), state)
 }
 
 /**
- * A leader that has removed itself never hears of another. Once all that a client was told of are removed, it finds the
- * cluster only if they name a server that has joined since.
+ * Picks a redirect target on a removed server, which may never learn of the next leader. If all the servers that a
+ * client knows have been removed, this is its only way to find the cluster.
  */
 function memberToTry({ state, ctx, known }: Raft): NodeId | null {
   const { servers } = state.configuration

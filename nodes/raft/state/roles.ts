@@ -4,8 +4,8 @@ import type { Raft } from './raft.ts'
 import { refuseAsFollower } from './replies.ts'
 
 /**
- * Whoever sees a later term takes it over and becomes a follower, whatever it was (section 5.1). The term is written
- * down with the next thing that is, at the latest before an answer.
+ * Becomes a follower, as any server does on seeing a higher term (section 5.1). The new term is persisted with the next
+ * journal write, at the latest before a reply is sent.
  */
 export function becomeFollower(raft: Raft, term: number, leader: NodeId | null): void {
   const { state, ctx } = raft
@@ -29,7 +29,7 @@ export function becomeFollower(raft: Raft, term: number, leader: NodeId | null):
   if (changes) ctx.note('became follower', { term })
 }
 
-/** Votes for itself in a term of its own (section 5.2). Its vote counts once it is durable. */
+/** Increments the term and votes for itself (section 5.2). The vote counts once it is durable. */
 export function becomeCandidate(raft: Raft, isSuccessor: boolean): void {
   const { state, ctx } = raft
   state.role = 'candidate'
@@ -42,7 +42,7 @@ export function becomeCandidate(raft: Raft, isSuccessor: boolean): void {
   ctx.note('became candidate', { term: state.term, lastIndex: lastIndex(state.log) })
 }
 
-/** The leader of this term has said something, whatever it was: no election for now. */
+/** Records a message from the current leader and resets the election timer. */
 export function heardLeader(raft: Raft, leader: NodeId): void {
   const { state, ctx } = raft
   state.leaderId = leader
@@ -51,8 +51,8 @@ export function heardLeader(raft: Raft, leader: NodeId): void {
 }
 
 /**
- * True where this server leads, or has heard of a leader within the shortest election timeout, so that nobody who
- * waited his time out can have missed that leader for the leader's own fault.
+ * Whether this server is the leader or has heard from it within the minimum election timeout. If so, the leader is
+ * alive and another server's timeout is no reason to replace it.
  */
 export function hearsLeader(raft: Raft): boolean {
   const { state, ctx } = raft
@@ -60,11 +60,11 @@ export function hearsLeader(raft: Raft): boolean {
   return state.leaderId !== null && ctx.now - state.leaderHeardMs < raft.options.electionTimeoutMs[0]
 }
 
-/** From this size on it takes a server noticeable time to read a snapshot, and about so much of it a millisecond, on a busy one. */
+/** The size at which decoding a snapshot takes noticeable time. `BYTES_PER_MS` estimates the rate on a busy host. */
 export const LARGE_BYTES = 1 << 20
 const BYTES_PER_MS = 10_000
 
-/** A server that installs a large snapshot hears nobody meanwhile: what it has not heard says nothing of its leader. */
+/** Extends the election timeout by the time needed to decode a large snapshot, when no heartbeats are handled. */
 export function allowForReading(raft: Raft, bytes: number): void {
   const { ctx } = raft
   if (bytes < LARGE_BYTES) return
@@ -73,16 +73,16 @@ export function allowForReading(raft: Raft, bytes: number): void {
   ctx.setTimer('election', [minMs + workMs, maxMs + workMs])
 }
 
-/** The timeout is drawn anew each time, so that votes are split rarely, and heal (section 5.2). */
+/** Resets the election timer. A new random timeout each time makes split votes rare and short-lived (section 5.2). */
 export function armElection(raft: Raft): void {
   const { ctx } = raft
   ctx.setTimer('election', raft.options.electionTimeoutMs)
 }
 
 /**
- * After a split vote: waits out the longest timeout of the first candidate, who so has the next election to itself.
- * Chance alone heals splits slowly where a candidate's sync takes a good part of the range of timeouts.
- * A timeout without a range is left alone: who sets one stages elections, and wants them when they said.
+ * After a split vote, waits longer than the maximum election timeout, so the best candidate runs unopposed. Randomness
+ * alone resolves splits slowly if a sync takes a large part of the timeout range. A fixed timeout is left unchanged,
+ * because scripted elections depend on it.
  */
 export function standBack(raft: Raft): void {
   const [minMs, maxMs] = raft.options.electionTimeoutMs

@@ -6,84 +6,85 @@ import type { RaftMessage } from '../messages/messages.ts'
 import { type Log, emptyLog } from './log.ts'
 import type { Answer, Command } from '../messages/state-machine.ts'
 
-/** A pre-candidate asks whether it could win an election; a candidate is in one. */
+/** A server's role. A pre-candidate checks whether it could win before it becomes a candidate. */
 export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader'
 
 /**
- * `election`: no leader was heard of for long enough; for a leader, time to see whether a majority still hears it.
- * `heartbeat`: time for the leader, or the candidate, to repeat itself.
+ * `election`: start an election or, on a leader, check the quorum. `heartbeat`: send heartbeats or, on a candidate,
+ * repeat the vote requests.
  */
 export type RaftTimer = 'election' | 'heartbeat'
 
 export type RaftContext = Context<RaftMessage, RaftTimer>
 
 /**
- * How a leader brings a follower up to date. `probe`: it looks for where their logs agree, one message at a time.
- * `replicate`: entries follow each other, without waiting for replies. `snapshot`: its log no longer has what the follower
- * needs next.
+ * How the leader replicates to a follower:
+ * - `probe`: sends one message at a time to find where the logs agree.
+ * - `replicate`: pipelines entries without waiting for replies.
+ * - `snapshot`: sends a snapshot, because the entries needed were compacted.
  */
 export type ProgressMode = 'probe' | 'replicate' | 'snapshot'
 
 /** What a leader knows of one follower (figure 2: volatile state on leaders). */
 export interface Progress {
   readonly id: NodeId
-  /** The next entry to send: a guess, and beyond what is on its way. */
+  /** The next index to send. It is a guess, and advances past in-flight entries when pipelining. */
   nextIndex: number
-  /** Up to where its log is known to equal the leader's, durably; a certainty. */
+  /** The last index known to be durably replicated on the follower. */
   matchIndex: number
   mode: ProgressMode
-  /** The last entry of each message that is on its way with entries, the oldest first. */
+  /** The last index of each unacknowledged message with entries, oldest first. */
   readonly inFlight: number[]
-  /** Since when, on the leader's clock and in its rounds, nothing of that was acknowledged. */
+  /** The time and round since which no in-flight entry has been acknowledged. */
   waitingSinceMs: Millis
   waitingSinceRound: number
-  /** The latest round it has answered. */
+  /** The latest round that the follower has acknowledged. */
   ackedRound: number
-  /** The snapshot that it needs before any entry; null where it needs none. */
+  /** The snapshot transfer in progress, if any. */
   transfer: Transfer | null
 }
 
 /**
- * What the state machine had become when it had applied the entry at `lastIndex`: it takes the place of the log up to
- * there (section 7; dissertation, chapter 5).
+ * The state machine after applying the entry at `lastIndex`. It replaces the log up to that entry (section 7;
+ * dissertation, chapter 5).
  */
 export interface Snapshot {
   readonly lastIndex: number
   readonly lastTerm: number
-  /** As of its last entry. */
+  /** The configuration in effect at `lastIndex`. */
   readonly configuration: Configuration
-  /** As on the disk and on the wire: a checksum, and its contents. */
+  /** The checksum and encoded contents, as stored on disk and sent to followers. */
   readonly bytes: Uint8Array
 }
 
-/** A snapshot that is being written, a slice an event, beside the files that are there. */
+/** A snapshot being written to temporary files, one slice per event. */
 export interface SnapshotUnderWay extends Omit<Snapshot, 'bytes'> {
   readonly image: SlicedImage<any>
-  /** The journal that is to begin behind it; null until the snapshot itself is written. */
+  /** The replacement journal. Null until the snapshot itself is written. */
   journal: JournalCopy | null
 }
 
 /** A journal with the newest entries of the log, written in slices until it has caught up with the log. */
 export interface JournalCopy {
   length: number
-  /** The last entry that it holds, and the last that was committed by then. */
+  /** The last index copied, and the commit index at that time. */
   lastIndex: number
   commitIndex: number
   sliceBytes: number
-  /** As the copy has them. */
+  /** The term and vote written to the copy. */
   recorded: RaftState['recorded']
 }
 
-/** A snapshot on its way to a follower: one piece at a time, each until it is acknowledged. */
+/** An outgoing snapshot. Each chunk is repeated until it is acknowledged. */
 export interface Transfer {
   readonly snapshot: Snapshot
-  /** Where the piece under way begins, in bytes. */
+  /** The byte offset of the current chunk. */
   offset: number
-  /** When it was last sent, on the leader's clock. */
+  /** When the current chunk was last sent. */
   sentMs: Millis
 }
 
-/** The pieces of a snapshot that have come so far, from one leader. */
+/** The snapshot chunks received so far from one leader. */
 export interface IncomingSnapshot {
   readonly leaderTerm: number
   readonly lastIndex: number
@@ -91,66 +92,66 @@ export interface IncomingSnapshot {
   receivedBytes: number
 }
 
-/** A read that waits: for its round to be confirmed, then for the state machine to come to its index. */
+/** A pending read. It waits for its round to be confirmed, then for its index to be applied. */
 export interface Read {
   readonly client: NodeId
-  /** The server that will serve it: the leader itself, or a follower that asked. */
+  /** The server that will serve the read: the leader, or the follower that requested the read index. */
   readonly server: NodeId
   readonly session: string
   readonly serial: number
-  /** Null where another server serves it. */
+  /** Null if another server serves the read. */
   readonly command: Command | null
-  /** What must be applied before it is served. */
+  /** The index that must be applied before the read is served. */
   readonly index: number
-  /** The round that a majority must answer. */
+  /** The round that a majority must acknowledge. */
   readonly round: number
 }
 
-/** The servers of the cluster, and the entry of the log that says so; index 0: nobody has changed them yet. */
+/** The cluster's members and the index of the entry that set them. Index 0 is the initial configuration. */
 export interface Configuration {
   readonly index: number
   readonly servers: readonly NodeId[]
   readonly addresses?: Addresses
 }
 
-/** A new server on its way into the cluster: it receives the log and has no vote (dissertation, section 4.2.1). */
+/** A new server that is catching up as a non-voter (dissertation, section 4.2.1). */
 export interface Joining {
   readonly progress: Progress
-  /** Where it is reached, if not known from configuration. */
+  /** The server's address, unless it is statically configured. */
   readonly address: Address | undefined
   waiter: Waiter
-  /** Rounds are counted from 1; each ends when the new server holds what the log held when the round began. */
+  /** The catch-up round, starting at 1. It ends when the server reaches `targetIndex`. */
   round: number
   targetIndex: number
   roundBeganMs: Millis
-  /** The latest of the leader's rounds that it had answered when that was last looked at. */
+  /** The server's `ackedRound` at the last check. */
   checkedRound: number
 }
 
-/** What only a leader has, made anew with each leadership. */
+/** Leader-only state, reinitialized after each election. */
 export interface Leadership {
   /** The other members of the configuration. */
   followers: readonly Progress[]
   /** False for a leader that is being removed. */
   isMember: boolean
   joining: Joining | null
-  /** Whom the leader hands over to, who asked for that, and since when, on the leader's clock. */
+  /** The leadership transfer in progress, if any. */
   transfer: { readonly target: NodeId; waiter: Waiter; readonly beganMs: Millis } | null
-  /** Where this leadership began: the index of its no-op. */
+  /** The index of the no-op that began this term. */
   readonly noOpIndex: number
-  /** The leader's clock and the log's time as this leadership began: from there on the log's time runs as the clock does. */
+  /** The local time and the log time at the election. `stampNow` derives timestamps from them. */
   readonly beganMs: Millis
   readonly beganStampMs: number
-  /** Up to where the leader's own log is durable. */
+  /** The last index synced to the leader's own disk. */
   durableIndex: number
   round: number
-  /** The round under way when the leader last saw that a majority heard it. */
+  /** The value of `round` at the last successful quorum check. */
   checkedRound: number
-  /** In the order of their rounds. */
+  /** Reads waiting for confirmation, ordered by round. */
   readonly reads: Read[]
 }
 
-/** Who is to be told what came of an entry. */
+/** A client waiting for the result of a log entry. */
 export interface Waiter {
   readonly client: NodeId
   readonly session: string
@@ -158,58 +159,58 @@ export interface Waiter {
   readonly term: number
 }
 
-/** What the state machine remembers of a client: the last command it executed for it, and the answer (section 8). */
+/** A client's last executed serial number and its result, kept to deduplicate retries (section 8). */
 export interface Session {
   readonly serial: number
   readonly answer: Answer
-  /** When an entry last belonged to it, in milliseconds of the log's own time. */
+  /** The log time of the session's last use. */
   readonly usedMs: Millis
 }
 
-/** The state of a server. Term, vote and log are also in the journal; all else begins anew with each incarnation. */
+/** A server's state. The term, vote, log and snapshot are persisted; everything else is rebuilt after a restart. */
 export interface RaftState<Data extends object = any> {
   role: Role
   term: number
   votedFor: NodeId | null
-  /** Term and vote as the journal has them. */
+  /** The term and vote last written to the journal. */
   recorded: { readonly term: number; readonly votedFor: NodeId | null }
   readonly log: Log
   readonly journal: Journal
-  /** The latest in the log. */
+  /** The latest configuration in the log, committed or not. */
   configuration: Configuration
   commitIndex: number
   lastApplied: number
-  /** Up to where a snapshot, and not entries one by one, brought the state machine in this incarnation. */
+  /** The last index of the most recently restored snapshot, or 0. */
   restoredIndex: number
-  /** The leader of this term, as far as known. */
+  /** The leader of the current term, if known. */
   leaderId: NodeId | null
-  /** When that leader was last heard of, on this server's clock. */
+  /** The local time of the last message from the leader. */
   leaderHeardMs: Millis
-  /** Who voted for this candidate or leader, or would, once for each reply; itself included once its vote is durable. */
+  /** The sender of each granted vote or pre-vote, with duplicates. The server's own vote is added once durable. */
   readonly votes: NodeId[]
-  /** True where the last leader asked this server to take over. */
+  /** Whether the previous leader asked this server to take over. */
   isSuccessor: boolean
   leadership: Leadership | null
   /** Clients that wait for an entry, by its index. Kept by a deposed leader, as the entry may yet be committed. */
   readonly waiting: Map<number, Waiter>
   /** Reads that wait for the leader's read index, by session. */
   readonly forwarded: Map<string, Omit<Read, 'index' | 'round'>>
-  /** Reads that only wait for the state machine. */
+  /** Confirmed reads waiting for their index to be applied. */
   readonly reads: Read[]
-  /** Reads served while not the leader, counted for people. */
+  /** Statistic: reads served while not the leader. */
   followerReads: number
-  /** Sessions dropped because nobody had used them for too long, counted for people. */
+  /** Statistic: sessions that expired. */
   expiredSessions: number
-  /** How often it gave up leading for want of a quorum, and refused a pre-vote; counted for people. */
+  /** Statistics: step-downs after losing the quorum, and pre-votes rejected. */
   stepDowns: number
   preVotesRefused: number
   /** Part of the replicated state, like the data: changed by applied entries only. */
   sessions: Map<string, Session>
   data: Data
-  /** The latest on the disk, or on its way there. */
+  /** The latest complete snapshot. Its rename may not be durable yet. */
   snapshot: Snapshot | null
   underWay: SnapshotUnderWay | null
-  /** A leader's snapshot that is coming in. */
+  /** The snapshot being received from the leader, if any. */
   incoming: IncomingSnapshot | null
 }
 

@@ -8,16 +8,15 @@ import { LARGE_BYTES } from '../state/roles.ts'
 import { cutSnapshot, SNAPSHOT_PATH } from './snapshot.ts'
 import type { RaftState, SnapshotUnderWay } from '../state/state.ts'
 
-/** Even a server that never gets on top of its load takes one snapshot in so many, or its log would grow without end. */
-const MOST_PUT_OFF = 30
-/** A server has a backlog where this share of the entries between two snapshots waits to be committed, and more than one. */
+/** The maximum number of snapshot intervals to skip under load. Without a limit, the log could grow forever. */
+const MAX_POSTPONED = 30
+/** Uncommitted entries count as a backlog from this fraction of the snapshot interval, with a minimum of two. */
 const BACKLOG_SHARE = 0.3
 
 /**
- * Takes a snapshot where enough entries were applied since the last; beside a large one the log must have grown as large,
- * or most of the work would be snapshots. Asked after each entry, so that servers that have
- * the same setting take theirs at about the same indices. A few entries before it stay in the log, so that a follower that
- * lags only a little needs no snapshot.
+ * Starts a snapshot once enough entries have been applied. After a large snapshot, it also waits until the journal is
+ * as large, so that snapshots do not dominate the work. Called after each entry, so servers with the same settings
+ * snapshot at about the same indices. Some trailing entries stay in the log for followers that lag only a little.
  */
 export function takeSnapshotWhenDue(raft: Raft): void {
   const { state } = raft
@@ -26,7 +25,7 @@ export function takeSnapshotWhenDue(raft: Raft): void {
   const every = raft.options.snapshotAfterEntries
   const before = state.snapshot?.lastIndex ?? 0
   if (lastIndex - before < every) return
-  if (isPutOff(state, before, every)) return
+  if (shouldPostpone(state, before, every)) return
   const lastBytes = state.snapshot?.bytes.length ?? 0
   if (lastBytes >= LARGE_BYTES && state.journal.length < lastBytes) return
   state.underWay = cutSnapshot(raft, lastIndex)
@@ -34,24 +33,24 @@ export function takeSnapshotWhenDue(raft: Raft): void {
 }
 
 /**
- * The syncs of a snapshot hold up all that a server says. Were each one taken that a backlog makes due, a leader would be
- * silent until it is deposed, and its successor would find a larger backlog. So of those that are committed only the last
- * is taken, and none while a backlog still waits to be committed.
+ * Whether to postpone a snapshot. Its syncs delay all outgoing messages, so taking every snapshot during a backlog
+ * would silence the leader until it is deposed, leaving its successor an even larger backlog. A snapshot is therefore
+ * skipped if the next one is already due or many entries are uncommitted.
  */
-function isPutOff({ log, commitIndex, lastApplied }: RaftState, before: number, every: number): boolean {
+function shouldPostpone({ log, commitIndex, lastApplied }: RaftState, before: number, every: number): boolean {
   const due = Math.floor((lastApplied - before) / every)
   if (Math.floor((commitIndex - before) / every) > due) return true
-  return lastIndexOf(log) - commitIndex >= Math.max(2, every * BACKLOG_SHARE) && due < MOST_PUT_OFF
+  return lastIndexOf(log) - commitIndex >= Math.max(2, every * BACKLOG_SHARE) && due < MAX_POSTPONED
 }
 
 /**
- * Does as much of the snapshot as fits between two messages: a small one is taken at once. The next slice waits until this
- * one is durable, so that nothing else waits for more than one. Until the last, the old snapshot and journal are untouched.
+ * Writes one slice of a snapshot; a small snapshot needs only one. The next slice starts after the sync, so other work
+ * waits for at most one slice. The old snapshot and journal stay intact until the last slice.
  */
 export function writeSlice(raft: Raft, underWay: SnapshotUnderWay): void {
   const { state, ctx } = raft
   recordTerm(state, ctx.disk)
-  if (isWritten(raft, underWay) && isLogCopied(raft, underWay)) {
+  if (writeImageSlice(raft, underWay) && copyLogSlice(raft, underWay)) {
     publish(raft, underWay)
     return
   }
@@ -59,19 +58,19 @@ export function writeSlice(raft: Raft, underWay: SnapshotUnderWay): void {
   ctx.send(ctx.self, { type: 'NextSlice', lastIndex: underWay.lastIndex })
 }
 
-/** Writes more of the snapshot. True once there is no more. */
-function isWritten({ options, ctx }: Raft, { image, journal }: SnapshotUnderWay): boolean {
+/** Encodes or writes the next slice. Returns true once the whole snapshot is written. */
+function writeImageSlice({ options, ctx }: Raft, { image, journal }: SnapshotUnderWay): boolean {
   const { disk } = ctx
   if (journal !== null) return true
   if (image.bytes === null && !encodeSlice(image, options.snapshotSliceBytes)) return false
-  const begins = image.bytes === null
+  const isFirst = image.bytes === null
   const bytes = joinSlice(image, options.snapshotSliceBytes)
-  if (begins) prepareFile(disk, SNAPSHOT_PATH, bytes)
+  if (isFirst) prepareFile(disk, SNAPSHOT_PATH, bytes)
   else extendFile(disk, SNAPSHOT_PATH, bytes)
   return image.joinedBytes === image.bytes!.length
 }
 
-function isLogCopied(raft: Raft, underWay: SnapshotUnderWay): boolean {
+function copyLogSlice(raft: Raft, underWay: SnapshotUnderWay): boolean {
   const { state } = raft
   const { snapshotTrailingEntries, snapshotSliceBytes } = raft.options
   underWay.journal ??= beginJournalCopy(state, underWay.lastIndex - snapshotTrailingEntries, snapshotSliceBytes)

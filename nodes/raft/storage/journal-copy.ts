@@ -6,7 +6,7 @@ import { entriesRecord, firstRecords, JOURNAL_PATH } from './persistence.ts'
 import { entryBytes, type Raft } from '../state/raft.ts'
 import type { JournalCopy, RaftState } from '../state/state.ts'
 
-/** A journal that is to begin behind the entry at the index, or where the log does; nothing of it is written yet. */
+/** Prepares a copy of the journal that starts after `index`, or after `baseIndex` if that is later. */
 export function beginJournalCopy(state: RaftState, index: number, sliceBytes: number): JournalCopy {
   const { log, commitIndex, term, votedFor } = state
   const { baseIndex } = baseAt(log, index)
@@ -14,8 +14,9 @@ export function beginJournalCopy(state: RaftState, index: number, sliceBytes: nu
 }
 
 /**
- * Copies the next entries of the log. True once the copy holds all that the state does: it must take the journal's place
- * at once. What is committed never changes and is copied in slices; the rest, which a leader keeps short, with the last.
+ * Copies the next slice of the log. Returns true once the copy is complete; it must then replace the journal in the
+ * same event. Committed entries never change, so they can be copied gradually. The short uncommitted tail goes in the
+ * last slice.
  */
 export function copySlice(raft: Raft, copy: JournalCopy): boolean {
   const { state, ctx } = raft
@@ -38,7 +39,7 @@ export function copySlice(raft: Raft, copy: JournalCopy): boolean {
   const bytes = journalImageForNow(records, copy.length)
   if (begins) prepareFile(disk, JOURNAL_PATH, bytes)
   else extendFile(disk, JOURNAL_PATH, bytes)
-  // Unless twice as much is copied as comes in meanwhile, the copy catches up late, or never.
+  // Copy at least twice as fast as entries are committed, or the copy might never catch up.
   if (2 * (commitIndex - copy.commitIndex) > last - copy.lastIndex) copy.sliceBytes *= 2
   copy.length += bytes.length
   copy.lastIndex = last

@@ -20,18 +20,18 @@ import type { RaftState, Snapshot } from '../state/state.ts'
 import type { Command } from '../messages/state-machine.ts'
 
 /**
- * Term, vote and log as records of one journal, so that whatever a handler changes shares one sync:
+ * The term, vote and log share one journal, so a handler needs only one sync. Its records are:
  *
- *     ['server', version, id]                              first of all: this disk belongs to that server
- *     ['begins', index, term, stamp]                       behind the entry with these, which a snapshot covers
+ *     ['server', version, id]           always first: the server that owns this disk
+ *     ['begins', index, term, stamp]    the last compacted entry
  *     ['term', term, votedFor]
- *     ['entries', index, term, session, serial, command, servers, stamp, term, …]   from this index on
- *     ['truncate', index]                                  this entry and all that follow are gone
+ *     ['entries', index, term, session, serial, command, servers, stamp, term, …]   entries starting at index
+ *     ['truncate', index]               removes this entry and all that follow
  *
- * Where servers were added with an address, `servers` is a record of both.
+ * If servers were added with an address, `servers` is `{ servers, addresses }`.
  *
- * With each snapshot the journal is replaced by one that begins at or before the snapshot's last entry. A crash may
- * leave the new snapshot and the old journal, never an old snapshot and a journal that begins behind it.
+ * Each snapshot replaces the journal with one that starts at or before the snapshot's last entry. A crash can leave the
+ * new snapshot with the old journal, but never the old snapshot with the new journal.
  */
 export const JOURNAL_PATH = 'raft/journal'
 const VERSION = 2
@@ -45,7 +45,7 @@ export function formatServer(id: NodeId): ReadonlyMap<string, Uint8Array> {
   return new Map([[JOURNAL_PATH, journalImage([['server', VERSION, id]])]])
 }
 
-/** Writes down term and vote where they are not what was written last. */
+/** Appends the term and vote to the journal if they have changed. */
 export function recordTerm(state: RaftState, disk: Disk): void {
   const { term, votedFor, recorded } = state
   if (term === recorded.term && votedFor === recorded.votedFor) return
@@ -53,23 +53,23 @@ export function recordTerm(state: RaftState, disk: Disk): void {
   appendRecord(state.journal, disk, ['term', term, votedFor])
 }
 
-/** The term goes first: no entry may outlive the term in which it came. */
+/** Appends entries to the journal. The term is written first, so a crash cannot keep an entry but lose its term. */
 export function recordEntries(state: RaftState, disk: Disk, index: number, entries: readonly Entry[]): void {
   recordTerm(state, disk)
   if (entries.length === 1) appendEncoded(state.journal, disk, encodedEntry(index, entries[0]!))
   else appendRecord(state.journal, disk, entriesRecord(index, entries))
 }
 
-/** By the lowest bits of the index. */
-const lately = new Array<{ readonly index: number; readonly entry: Entry; readonly record: EncodedRecord }>(16)
+/** A cache of encoded entries, keyed by the low bits of the index. */
+const encodedCache = new Array<{ readonly index: number; readonly entry: Entry; readonly record: EncodedRecord }>(16)
 
-/** In simulation all servers write the very same entry, which never changes, one soon after the other. */
+/** Encodes an entry through the cache. Simulated servers all write the same immutable object in quick succession. */
 function encodedEntry(index: number, entry: Entry): EncodedRecord {
-  const place = index & (lately.length - 1)
-  const known = lately[place]
-  if (known !== undefined && known.entry === entry && known.index === index) return known.record
+  const slot = index & (encodedCache.length - 1)
+  const cached = encodedCache[slot]
+  if (cached !== undefined && cached.entry === entry && cached.index === index) return cached.record
   const record = encodeRecord(entriesRecord(index, [entry]))
-  lately[place] = { index, entry, record }
+  encodedCache[slot] = { index, entry, record }
   return record
 }
 
@@ -95,7 +95,7 @@ export function recordTruncation(state: RaftState, disk: Disk, index: number): v
   appendRecord(state.journal, disk, ['truncate', index])
 }
 
-/** What a message depends on is durable before it leaves (figure 2: "updated on stable storage before responding"). */
+/** Syncs the journal before sending a reply (figure 2: "updated on stable storage before responding"). */
 export function persistThenSend(
   { state, ctx }: Raft,
   to: NodeId,
@@ -107,9 +107,9 @@ export function persistThenSend(
 }
 
 /**
- * Puts a snapshot on the disk and a journal that begins as the log now does. The snapshot is there for good before the
- * journal is replaced; that the journal was, becomes durable with the next sync. What is answered before that may find
- * the old journal after a power loss, so that one must know the term of the answer as well.
+ * Writes a snapshot and a new journal for the current log. The snapshot is durable before the journal is replaced, but
+ * the journal's rename only becomes durable at the next sync. A power loss before then restores the old journal, so the
+ * current term is written to that one too.
  */
 export function saveSnapshot({ rules, state, ctx }: Raft, { bytes }: Snapshot): void {
   const { disk, self } = ctx
@@ -125,7 +125,7 @@ export function saveSnapshot({ rules, state, ctx }: Raft, { bytes }: Snapshot): 
   reopen(state, journal.length)
 }
 
-/** New files must be durable before they take their names, and the snapshot must have its name before the entries go. */
+/** Syncs the new files before renaming them, and the snapshot's rename before discarding the old journal. */
 export function replaceFiles(disk: Disk, replaceSnapshot: () => void, replaceJournal: () => void): void {
   disk.sync()
   replaceSnapshot()
@@ -133,7 +133,7 @@ export function replaceFiles(disk: Disk, replaceSnapshot: () => void, replaceJou
   replaceJournal()
 }
 
-/** A journal that holds what the state does. */
+/** Returns the journal records that reproduce the current term, vote and log. */
 function recordsOf(state: RaftState, id: NodeId): PlainData[] {
   const { log } = state
   const records = firstRecords(state, id, log)
@@ -141,7 +141,7 @@ function recordsOf(state: RaftState, id: NodeId): PlainData[] {
   return records
 }
 
-/** What a journal begins with whose entries begin behind that base. */
+/** Returns the header records of a journal whose entries start after the given base. */
 export function firstRecords(
   { term, votedFor }: RaftState,
   id: NodeId,
@@ -153,7 +153,7 @@ export function firstRecords(
   return records
 }
 
-/** The journal has been replaced by one of that length, all of it durable once the name is. */
+/** Updates the bookkeeping after the journal file was replaced by a synced file of this length. */
 export function reopen(state: RaftState, length: number): void {
   state.journal.length = length
   state.journal.syncedLength = length
@@ -167,14 +167,13 @@ export interface Recovered {
   readonly journal: Journal
   readonly snapshot: Snapshot | null
   readonly contents: SnapshotContents | null
-  /** True where the journal holds another log than this one, so that nothing may be added to it. */
+  /** Whether the snapshot superseded the journal's log. If so, the journal must be rewritten before any append. */
   readonly outdated: boolean
 }
 
 /**
- * Reads back what the last incarnation left, or says in a sentence why this server must not run. One that has
- * forgotten a vote or an entry it acknowledged could elect two leaders or lose a write: it stays away, and the others
- * go on without it.
+ * Recovers the persistent state, or returns an error message if the server must not start. A server that has lost a
+ * vote or an acknowledged entry could elect a second leader or lose a write, so the cluster continues without it.
  */
 export function recoverServer(rules: Rules, disk: Disk, id: NodeId): Recovered | string {
   try {
@@ -190,7 +189,7 @@ export function recoverServer(rules: Rules, disk: Disk, id: NodeId): Recovered |
   }
 }
 
-/** Whoever set this server up wrote a journal; it cannot know what it promised before that was lost. */
+/** Setup always writes a journal, so a missing one may mean lost votes and entries. The server must not start. */
 export function withoutJournal(_disk: Disk, _id: NodeId): string | undefined {
   return 'the journal is missing: this disk was never set up, or was lost'
 }
@@ -198,8 +197,8 @@ export function withoutJournal(_disk: Disk, _id: NodeId): string | undefined {
 type Replayed = Omit<Recovered, 'snapshot' | 'contents' | 'outdated'>
 
 /**
- * A crash may have come when the snapshot had been replaced and the journal not yet: then the log still holds all that
- * the snapshot covers; or it is one that the snapshot, from a leader, was to replace, and goes.
+ * Combines the replayed journal with the snapshot. A crash can leave a new snapshot with the old journal. The old log
+ * is kept if it has the snapshot's last entry; otherwise the snapshot came from a leader and replaces it.
  */
 function withSnapshot(disk: Disk, replayed: Replayed): Recovered | string {
   const { term, votedFor, log, journal } = replayed
@@ -215,7 +214,7 @@ function withSnapshot(disk: Disk, replayed: Replayed): Recovered | string {
   return { term, votedFor, log, journal, snapshot, contents, outdated }
 }
 
-/** Replaces the journal alone, which a start found outdated. */
+/** Replaces a journal that recovery found to be outdated. */
 export function rewriteJournal({ state, ctx }: Raft): void {
   const { disk, self } = ctx
   const journal = journalImage(recordsOf(state, self))
@@ -273,6 +272,6 @@ function entryOf(record: readonly PlainData[], field: number): Entry {
     servers: isMembers(members) ? members.servers : members,
     stampMs: record[field + 5] as number,
   }
-  // Without a spread it has the hidden class of a leader's entries, which keeps all that reads entries fast.
+  // Avoid the spread if possible, so that recovered entries share the V8 hidden class of new ones.
   return isMembers(members) ? { ...entry, addresses: members.addresses } : entry
 }

@@ -9,27 +9,27 @@ import type { Configuration, Session, Snapshot, SnapshotUnderWay } from '../stat
 
 export const SNAPSHOT_PATH = 'raft/snapshot'
 
-/** What the bytes of a {@link Snapshot} say. */
+/** The decoded bytes of a {@link Snapshot}. */
 export interface SnapshotContents {
   readonly lastIndex: number
   readonly lastTerm: number
-  /** The log's time at that entry, in milliseconds. */
+  /** The log time at `lastIndex`. */
   readonly stampMs: Millis
-  /** The latest at or before that entry. */
+  /** The configuration in effect at `lastIndex`. */
   readonly configuration: Configuration
-  /** Who was answered what belongs to the state: without it a repeated command would be executed again (section 8). */
+  /** Without the sessions, a retried command would be executed again after a restore (section 8). */
   readonly sessions: Map<string, Session>
   readonly data: object
 }
 
-/** Throws `FileDamaged` or a `DecodeError` where the bytes are not what {@link cutSnapshot} begins. */
+/** Decodes a snapshot. Throws `FileDamaged` or `DecodeError` if it is corrupt. */
 export function contentsOf(bytes: Uint8Array): SnapshotContents {
   return dataOf(bytes, SNAPSHOT_PATH) as unknown as SnapshotContents
 }
 
 /**
- * Of the state machine as it is, when it has applied the entry at the index and none behind it. It holds on to the keys
- * and values there are, so that entries may be applied while it is written.
+ * Starts a snapshot at `lastIndex`, which must be the last applied entry. It captures the current keys and values, so
+ * more entries can be applied while it is written.
  */
 export function cutSnapshot(raft: Raft, lastIndex: number): SnapshotUnderWay {
   const { state } = raft
@@ -48,7 +48,7 @@ export function cutSnapshot(raft: Raft, lastIndex: number): SnapshotUnderWay {
   return { lastIndex, lastTerm, configuration, image, journal: null }
 }
 
-/** The state machine becomes what the snapshot says, at a start or in place of entries that no longer come. */
+/** Resets the state machine to a snapshot, at startup or after InstallSnapshot. */
 export function restore(raft: Raft, snapshot: Snapshot, { sessions, data }: SnapshotContents): void {
   const { state } = raft
   const { lastIndex } = snapshot
