@@ -27,11 +27,11 @@ const zones: Check = (value) => {
 }
 const more: Fields = { zones, bytesPerSecond: aFactor, anyOrder: aFlag }
 
-/** How a network is, whole or only what is otherwise than usual. */
+/** Validates complete network options. `aPartOfANetwork` accepts any subset of them. */
 export const aNetwork = record({ required: network, optional: more })
 export const aPartOfANetwork = record({ optional: { ...network, ...more } })
 
-/** A node may bring along what its own tests want of it. */
+/** Unknown fields are allowed, because tests may attach their own data to a node. */
 const aNode = record({
   required: { id: aText, machine: aFunction },
   optional: {
@@ -45,7 +45,7 @@ const aNode = record({
   open: true,
 })
 
-/** A check for each option: the compiler misses one that is forgotten here. */
+/** The mapped type makes the compiler report an option that has no validator. */
 const worldFields: { readonly [Option in keyof WorldOptions]-?: Check } = {
   seed: aNumber,
   protocol: aRecord,

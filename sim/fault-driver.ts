@@ -12,7 +12,7 @@ import type { StartRequest } from './process/processes.ts'
 import { rejectUnknownNodes } from './faults/unknown-nodes.ts'
 import { Kind } from './events/trace.ts'
 
-/** What carrying out faults needs of the world. */
+/** The parts of the world that the fault driver uses. */
 export interface FaultHost {
   readonly nowUs: number
   readonly seed: number
@@ -53,24 +53,24 @@ export interface FaultHost {
 type Of<Kind extends Fault['kind']> = Extract<Fault, { readonly kind: Kind }>
 type Crash = Of<'kill' | 'power-loss' | 'crash-in-output' | 'crash-in-recovery'>
 
-/** How soon the calm brings back a node that is down, in milliseconds. */
+/** The delay before a node that is down restarts in the recovery phase. */
 const RESTART_IN_CALM_MS = 20
 
-/** Carries out the plan: begins and ends each fault in its time, and brings the calm. */
+/** Executes the fault plan: starts and ends each fault on schedule, and begins the recovery phase. */
 export class FaultDriver {
   private readonly host: FaultHost
   private readonly plan: readonly Fault[]
   private readonly calmAtMs: Millis
   private readonly active = new Set<Fault>()
-  /** The links that each partition under way has closed: only those does its end open. */
+  /** The links that each active partition has closed, so that healing it reopens exactly those. */
   private readonly cuts = new Map<Cut, readonly Link[]>()
   /** The database faults that have yet to strike, and how many statements each still lets pass. */
   private readonly waiting = new Map<Of<DatabaseFaultKind>, number>()
   private readonly moments: Moments
-  /** The faults that waited for a moment and met it, as they came about. */
+  /** The triggered faults that have fired, with their actual times and nodes. */
   readonly cameAbout: Fault[] = []
   private nextInjected = 1_000_000
-  /** Tells whether other runs have a node of this name: a fault that names it hits nobody here, which is no mistake. */
+  /** Whether other runs can have this node. A fault that names such a node is skipped rather than rejected. */
   private isElsewhere: (id: NodeId) => boolean = (id) => this.isSpawned(id)
 
   constructor(host: FaultHost, plan: readonly Fault[], calmAtMs: Millis | undefined) {
@@ -81,17 +81,17 @@ export class FaultDriver {
     for (const fault of plan) if ('message' in fault) host.network.target(fault)
   }
 
-  /** Refuses the plan where it names a node that is neither here nor in other runs of its kind. */
+  /** Throws if the plan names a node that exists neither in this run nor in other runs of the scenario. */
   rejectUnknownNodes(isElsewhere: (id: NodeId) => boolean): void {
     this.isElsewhere = isElsewhere
-    for (const fault of this.plan) this.mustKnow(fault)
+    for (const fault of this.plan) this.validateNodes(fault)
   }
 
-  private mustKnow(fault: Fault): void {
+  private validateNodes(fault: Fault): void {
     rejectUnknownNodes(fault, this.host.nodes, (id) => this.host.find(id) !== undefined || this.isElsewhere(id))
   }
 
-  /** True where the plan itself brings up a node of this name at some time. */
+  /** Whether a `spawn` fault in the plan creates this node. */
   private isSpawned(id: NodeId): boolean {
     const { spawn } = this.host.options
     return this.plan.some((fault) => fault.kind === 'spawn' && spawn?.(fault.index)?.id === id)
@@ -107,8 +107,8 @@ export class FaultDriver {
   }
 
   /**
-   * A node wrote a note. What that sets off happens after the handler that wrote it has been carried out, a
-   * microsecond later at the least, so that the same fault at that very time is the same run.
+   * Schedules the faults that a trace note triggers. They start at least a microsecond later, after the handler has
+   * finished, so that replacing the trigger with that fixed time reproduces the run.
    */
   noted(node: SimulatedNode, note: string): void {
     for (const fault of this.moments.noted(node.id, note)) {
@@ -124,11 +124,11 @@ export class FaultDriver {
     this.begin({ ...fault, id: this.nextInjected++, atMs: this.host.nowUs / 1000 } as Fault)
   }
 
-  /** Event of kind `fault`. */
+  /** Handles a `fault` event. */
   begin(planned: Fault): void {
-    const fault = planned.when === undefined ? planned : this.aimed(planned)
+    const fault = planned.when === undefined ? planned : this.resolveTarget(planned)
     if (fault === undefined) return
-    this.mustKnow(fault)
+    this.validateNodes(fault)
     const node = 'node' in fault ? this.host.find(fault.node) : undefined
     if ('node' in fault && node === undefined) return
     this.host.record(Kind.fault, node, undefined, fault.kind, 0, fault.id, 0, fault, { fault: fault.id })
@@ -139,7 +139,7 @@ export class FaultDriver {
     this.apply(fault, node!, true)
   }
 
-  private aimed(fault: Fault): Fault | undefined {
+  private resolveTarget(fault: Fault): Fault | undefined {
     const target = this.moments.target(fault)
     if (target === undefined) return undefined
     const plain = cameAbout(fault, target, this.host.nowUs / 1000)
@@ -147,7 +147,7 @@ export class FaultDriver {
     return plain
   }
 
-  /** Event of kind `heal`. */
+  /** Handles a `heal` event. */
   end(fault: Fault): void {
     if (!this.active.delete(fault)) return
     const node = 'node' in fault ? this.host.find(fault.node) : undefined
@@ -155,7 +155,7 @@ export class FaultDriver {
     this.apply(fault, node!, false)
   }
 
-  /** A partition under way holds also for a node that it names and that was not there when it began. */
+  /** Applies the active partitions to a node that was added after they began. */
   cameUp(node: SimulatedNode): void {
     for (const [fault, closed] of this.cuts) {
       const own = linksCutBy(fault, this.host.nodes).filter(({ from, to }) => from === node || to === node)
@@ -164,12 +164,12 @@ export class FaultDriver {
     }
   }
 
-  /** All partitions end. */
+  /** Ends all partitions. */
   mendLinks(): void {
     for (const fault of this.cuts.keys()) this.end(fault)
   }
 
-  /** The storm is over: what is not for good is healed, and nodes that are not lost for good come back. */
+  /** Begins the recovery phase: ends temporary faults and restarts the nodes that are not permanently lost. */
   calmDown(): void {
     this.host.calm = true
     this.host.record(Kind.calm, undefined, undefined, 'calm', 0, 0, 0)
@@ -210,7 +210,7 @@ export class FaultDriver {
       case 'partition':
       case 'one-way-partition':
         if (on) this.cut(fault)
-        else this.mend(fault)
+        else this.healPartition(fault)
         this.host.streams.linksChanged()
         break
       case 'stream-reset':
@@ -260,7 +260,7 @@ export class FaultDriver {
         }
         break
       case 'lost-sync':
-        node.losesSyncs = this.ruling('lost-sync', node) !== undefined
+        node.losesSyncs = this.latestActive('lost-sync', node) !== undefined
         break
       case 'misdirected-write':
         node.disk.misdirectNextWrite()
@@ -287,7 +287,7 @@ export class FaultDriver {
     on: boolean,
   ): void {
     if (fault.kind === 'deploy') this.host.processes.deploy(node, fault)
-    else if (fault.kind === 'dns-failure') node.dnsFails = this.ruling('dns-failure', node) !== undefined
+    else if (fault.kind === 'dns-failure') node.dnsFails = this.latestActive('dns-failure', node) !== undefined
     else if (fault.kind === 'choice') this.host.scheduler.list(fault)
     else if (fault.kind === 'idle-drop') {
       if (on) this.dropIdle(fault)
@@ -334,22 +334,22 @@ export class FaultDriver {
   private setClocks(fault: Of<'clock-skew' | 'clock-drift' | 'clock-jump'>, node: SimulatedNode, on: boolean): void {
     for (const { clock, busyUntilUs } of onHostOf(node, this.host.nodes)) {
       if (fault.kind !== 'clock-drift') clock.shiftWall((on ? 1 : -1) * Math.round(fault.byMs * 1000))
-      else clock.setRate(this.ruling('clock-drift', node)?.rate ?? 1, Math.max(this.host.nowUs, busyUntilUs))
+      else clock.setRate(this.latestActive('clock-drift', node)?.rate ?? 1, Math.max(this.host.nowUs, busyUntilUs))
     }
     this.countOnce(on, fault)
   }
 
-  /** Of several faults of a kind on one node the last begun rules; when it ends, the one before does. */
-  private ruling<Kind extends Fault['kind']>(kind: Kind, node: SimulatedNode): Of<Kind> | undefined {
-    let ruling: Of<Kind> | undefined
+  /** The active fault of this kind on the node. If several overlap, the most recently started one applies. */
+  private latestActive<Kind extends Fault['kind']>(kind: Kind, node: SimulatedNode): Of<Kind> | undefined {
+    let latest: Of<Kind> | undefined
     for (const fault of this.active) {
-      if (fault.kind === kind && 'node' in fault && fault.node === node.id) ruling = fault as Of<Kind>
+      if (fault.kind === kind && 'node' in fault && fault.node === node.id) latest = fault as Of<Kind>
     }
-    return ruling
+    return latest
   }
 
   private breakDisk(node: SimulatedNode): void {
-    const [error, full] = [this.ruling('disk-error', node), this.ruling('disk-full', node)]
+    const [error, full] = [this.latestActive('disk-error', node), this.latestActive('disk-full', node)]
     node.diskErrorRate = error?.probability ?? 0
     node.diskFull = full !== undefined
     node.restartAfterMs = error?.restartAfterMs ?? full?.restartAfterMs
@@ -372,7 +372,7 @@ export class FaultDriver {
   }
 
   private pause(fault: Of<'pause'>, node: SimulatedNode, on: boolean): void {
-    node.paused = this.ruling('pause', node) !== undefined
+    node.paused = this.latestActive('pause', node) !== undefined
     this.host.streams.linksChanged()
     if (on) this.host.count('pause')
     else this.host.queue.pushResume(this.host.nowUs, node, fault.timersLast === true)
@@ -386,7 +386,7 @@ export class FaultDriver {
     if (cuts.length > 0) this.host.count(fault.kind === 'partition' ? partitionName(nodes, fault.groups) : fault.kind)
   }
 
-  private mend(fault: Cut): void {
+  private healPartition(fault: Cut): void {
     for (const { from, to } of this.cuts.get(fault) ?? []) this.host.network.close(from.index, to.index, -1)
     this.cuts.delete(fault)
   }

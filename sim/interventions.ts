@@ -7,7 +7,7 @@ import type { SimulatedNode } from './node/node.ts'
 import type { Processes } from './process/processes.ts'
 import type { Timers } from './process/timers.ts'
 
-/** What interventions need of the world. */
+/** The parts of the world that interventions use. */
 export interface InterventionHost {
   readonly nowUs: number
   readonly queue: EventQueue
@@ -20,7 +20,7 @@ export interface InterventionHost {
   inject(fault: FaultNow): void
 }
 
-/** Does to a world what someone who looks on decided. What is not there any more is left as it is. */
+/** Applies a manual change. Does nothing if its message, timer or node no longer exists. */
 export function intervene(world: InterventionHost, intervention: WorldIntervention): void {
   switch (intervention.kind) {
     case 'deliver':
@@ -45,9 +45,9 @@ export function intervene(world: InterventionHost, intervention: WorldInterventi
   }
 }
 
-/** A message on a stream brings all before it. */
+/** Delivers a message next. On a stream, the messages ahead of it are delivered too. */
 function deliverNext({ queue, streams, nowUs }: InterventionHost, message: number): void {
-  // Of a message and its copy, the one that would have come first.
+  // If the message was duplicated, take the copy that is due first.
   const [event] = queue.waiting
     .filter(({ kind, number }) => kind === EventKind.deliver && number === message)
     .sort((one, other) => one.atUs - other.atUs)

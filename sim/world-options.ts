@@ -58,8 +58,9 @@ export function networkOf({ network = {} }: GivenWorldOptions): NetworkOptions {
 
 export function completed(given: GivenWorldOptions): WorldOptions {
   const { network } = given
-  const isWhole = network === undefined || ![network.latencyMs, network.loss, network.duplication].includes(undefined)
-  return isWhole ? (given as WorldOptions) : { ...given, network: networkOf(given) }
+  const isComplete =
+    network === undefined || ![network.latencyMs, network.loss, network.duplication].includes(undefined)
+  return isComplete ? (given as WorldOptions) : { ...given, network: networkOf(given) }
 }
 
 /** A violation that the simulator itself detected, such as an uncaught error or a message mutated after sending. */

@@ -15,7 +15,7 @@ import { hashPlain } from './encoding/hash.ts'
 import { IoCapture } from './process/io-capture.ts'
 import { Kernels } from './process/kernel.ts'
 import { intervene } from './interventions.ts'
-import { saidIn, type Write } from './node/write.ts'
+import { argumentsOf, type Write } from './node/write.ts'
 import { buggifies, syncLatencyUs } from './node/luck.ts'
 import { mixText, seedKey } from './random/mix.ts'
 import { Network, type FateRecord } from './network/network.ts'
@@ -83,7 +83,8 @@ export class World implements ContextHost {
     this.options = completed(options)
     this.seed = seedKey(options.seed)
     this.network = new Network(this.seed, options.protocol, networkOf(options))
-    // No function literals: V8 takes one that is assigned to a field for long-lived, and it would keep this world alive.
+    // Avoid function literals: V8 assumes that one assigned to a field is long-lived, which would keep this world
+    // alive.
     this.network.onEffect = this.count.bind(this)
     if (options.recordFates === true) this.network.onFate = this.fates.push.bind(this.fates)
     this.hash = new TraceHash(options.verify === true)
@@ -340,7 +341,7 @@ export class World implements ContextHost {
     this.handlers.run(node, handler, name)
   }
 
-  // ── Context's host ───────────────────────────────────────────────────────────────────────────────────────────
+  // ── ContextHost ──────────────────────────────────────────────────────────────────────────────────────────────
 
   send(node: SimulatedNode, to: NodeId, message: Tagged): void {
     this.mustHandle(node)
@@ -358,7 +359,7 @@ export class World implements ContextHost {
   emit(node: SimulatedNode, kind: number, body?: unknown): void {
     this.mustHandle(node)
     if (this.hash.contents !== undefined) {
-      const said = kind === OutputKind.write ? saidIn(body as Write) : (body ?? null)
+      const said = kind === OutputKind.write ? argumentsOf(body as Write) : (body ?? null)
       this.hash.addContent(hashPlain(said as PlainData, kind))
     }
     if (kind === OutputKind.write) this.io?.requestedWrite(node.id, body as Write)

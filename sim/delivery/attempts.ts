@@ -5,9 +5,9 @@ import type { Network } from '../network/network.ts'
 import { sidesOf, type Line } from '../network/pipe.ts'
 
 const HANDSHAKE_US = linkLimits.handshakeMs * 1000
-const [BACKOFF_FIRST_US, BACKOFF_MOST_US] = linkLimits.backoffMs.map((ms) => ms * 1000) as [number, number]
+const [BACKOFF_FIRST_US, BACKOFF_MAX_US] = linkLimits.backoffMs.map((ms) => ms * 1000) as [number, number]
 
-/** What attempts need of the world around them. */
+/** The parts of the world that connection attempts use. */
 export interface AttemptHost {
   readonly nowUs: number
   readonly queue: EventQueue
@@ -15,7 +15,7 @@ export interface AttemptHost {
   isPaused(node: number): boolean
 }
 
-/** Attempts to connect two nodes: with backoff, refused where nobody listens, without an answer across a closed link. */
+/** Connects pairs of nodes, with backoff. An attempt fails if a node is down, and times out across a blocked link. */
 export class Attempts {
   private readonly host: AttemptHost
   private readonly network: Network
@@ -27,20 +27,20 @@ export class Attempts {
     this.ended = ended
   }
 
-  /** Takes the place of the attempt that was under way. */
+  /** Starts a new attempt, superseding any that is in progress. */
   begin(line: Line): void {
     const { from, to } = sidesOf(line)
     const { failures } = line
     const { nowUs } = this.host
-    const luck = mix(mix(mix(this.network.seed, from.key ^ to.key), ++line.attempt), failures)
-    const backoffUs = failures === 0 ? 0 : Math.min(BACKOFF_MOST_US, BACKOFF_FIRST_US * (1 << Math.min(10, failures)))
-    const jitterUs = (draw(luck, 2) % (backoffUs + 1)) >> 1
+    const randomKey = mix(mix(mix(this.network.seed, from.key ^ to.key), ++line.attempt), failures)
+    const backoffUs = failures === 0 ? 0 : Math.min(BACKOFF_MAX_US, BACKOFF_FIRST_US * (1 << Math.min(10, failures)))
+    const jitterUs = (draw(randomKey, 2) % (backoffUs + 1)) >> 1
     line.attemptBeganUs = nowUs + backoffUs + jitterUs
     line.isBlocked = false
-    this.probeAt(line, line.attemptBeganUs + 2 * this.network.streamLatencyUs(from, to, luck, nowUs, 0))
+    this.probeAt(line, line.attemptBeganUs + 2 * this.network.streamLatencyUs(from, to, randomKey, nowUs, 0))
   }
 
-  /** An attempt has had its time: event of kind `probe`. */
+  /** Handles a `probe` event: completes the attempt or, if it is blocked, waits until the handshake times out. */
   probe(line: Line, attempt: number): void {
     if (line.attempt !== attempt) return
     const deadlineUs = line.attemptBeganUs + HANDSHAKE_US
@@ -51,17 +51,17 @@ export class Attempts {
     } else this.ended(line, !isBlocked && line.ends.every(({ node }) => this.host.isUp(node.index)))
   }
 
-  /** Links or processes have changed: what an attempt waited for may be there. */
+  /** Resumes a blocked attempt if a change to links or processes has unblocked it. */
   reconsider(line: Line): void {
     if (!line.isBlocked || this.blocks(line)) return
     line.isBlocked = false
     this.probeAt(
       line,
-      this.host.nowUs + sentAgainUs(this.network.seed, line.attempt, this.host.nowUs - line.attemptBeganUs),
+      this.host.nowUs + retransmitDelayUs(this.network.seed, line.attempt, this.host.nowUs - line.attemptBeganUs),
     )
   }
 
-  /** True where an attempt gets no answer, neither yes nor no. */
+  /** Whether an attempt would get no response, because the link is blocked or a process is paused. */
   private blocks(line: Line): boolean {
     const { from, to } = sidesOf(line)
     if (this.network.isBlocked(from, to) || this.network.isBlocked(to, from)) return true
@@ -75,9 +75,9 @@ export class Attempts {
 }
 
 /**
- * How long after a link has opened what it had held up comes through: who gets no answer sends again, after twice as
- * long each time, so at some moment within as long as it has been waiting.
+ * The delay until stalled data is retransmitted after a link reopens. The retransmission interval doubles each time, so
+ * the next one comes within the time already waited.
  */
-export function sentAgainUs(seed: number, key: number, waitedUs: number): number {
+export function retransmitDelayUs(seed: number, key: number, waitedUs: number): number {
   return draw(mix(seed, key), 4) % (Math.max(0, waitedUs) + 1)
 }

@@ -8,15 +8,15 @@ export interface HeldDatagram {
   readonly number: number
   readonly cause: number
   readonly body: unknown
-  /** When it would have arrived, and when it was said, in microseconds. */
+  /** When it would have arrived without the clog. `saidUs` is when it was sent. */
   readonly unhinderedUs: number
   readonly saidUs: number
   readonly name: MessageName
-  /** The extra copy of a doubled one. */
+  /** True for the second copy of a duplicated datagram. */
   readonly copy: boolean
 }
 
-/** What clogged links hold back, in the order it was said. */
+/** The datagrams that clogged links are holding, in sending order. */
 export class Clogs {
   private held: HeldDatagram[] = []
 
@@ -28,7 +28,7 @@ export class Clogs {
     return this.held
   }
 
-  /** Takes out what no clogged link holds any longer. */
+  /** Removes and returns the datagrams whose link is no longer clogged. */
   letGo(isClogged: (from: SimulatedNode, to: SimulatedNode) => boolean): readonly HeldDatagram[] {
     const { held } = this
     this.held = held.filter(({ from, to }) => isClogged(from, to))

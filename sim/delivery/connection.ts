@@ -4,32 +4,32 @@ import type { Interface, KernelEvent } from '../machine/kernel.ts'
 import type { Endpoint } from '../network/endpoint.ts'
 import type { MessageFate } from './forks.ts'
 
-/** What connections need of the world around them. */
+/** The parts of the world that TCP connections use. */
 export interface ConnectionHost {
   readonly nowUs: number
   readonly queue: EventQueue
   isUp(node: number): boolean
   choicesOf(node: Endpoint): Choices
-  /** The number of the next message. */
+  /** Allocates a message number. */
   nextMessage(): number
-  /** What a fork does to the message that is about to arrive, where there is one. */
+  /** The effect of a fork on the segment that is about to arrive, if any. */
   forkOfSegment(number: number): MessageFate | undefined
-  /** A process hears from its kernel what came from another node. */
+  /** Delivers a socket event from `peer` to the process on `node`. */
   heard(node: Endpoint, peer: Endpoint, event: KernelEvent, number: number, cause: number): void
 }
 
-/** One end of a connection, as its process has it. */
+/** One end of a TCP connection. */
 export interface Socket {
   readonly node: Endpoint
-  /** Chosen by the program that connects, above 0; by the kernel, below 0, where it is accepted. */
+  /** Positive and chosen by the program for an outgoing connection. Negative for an accepted one. */
   readonly id: number
-  /** On which the accepting end listens. */
+  /** The server's port. */
   readonly port: number
-  /** Of the end that connects. */
+  /** The client's port. */
   readonly fromPort: number
-  /** False once its process has let go of it, or is gone. */
+  /** False once the process has closed the socket or died. */
   isOpen: boolean
-  /** Both directions; missing until the other end has answered. */
+  /** Both directions. Undefined until the handshake reaches the server. */
   flows: { readonly out: Flow; readonly into: Flow } | undefined
   /** Its host lost power, so the other end was not told that it is closed. */
   lostPower?: true
@@ -42,7 +42,7 @@ export interface KeepAlive {
   unanswered: number
 }
 
-/** Who connects, and to which port. */
+/** The arguments of a `connect` call. */
 export interface ConnectCall {
   readonly socket: number
   readonly port: number
@@ -50,7 +50,7 @@ export interface ConnectCall {
   readonly by: Interface
 }
 
-/** What was written in one go, or a word about the connection itself. */
+/** The bytes of one write, or a control packet that opens, ends or resets the connection. */
 export interface Segment {
   readonly kind: 'open' | 'data' | 'end' | 'reset'
   bytes: Uint8Array
@@ -59,29 +59,29 @@ export interface Segment {
   readonly cause: number
 }
 
-/** One direction of a connection: what is under way or unread, in order. */
+/** One direction of a connection, with its in-flight and unread segments in order. */
 export interface Flow {
   readonly from: Socket
   readonly to: Socket
-  /** What the luck of its segments is drawn from. */
+  /** The random key from which the latencies of its segments are derived. */
   readonly key: number
   segments: Segment[]
-  /** How many there have been. */
+  /** The number of segments sent so far. */
   count: number
-  /** Of those that are unread. */
+  /** The total size of the unread segments. */
   bytes: number
   lastArrivalUs: number
   /** When a segment or a keep-alive probe last got through. */
   lastActiveUs: number
   /** Set once a middlebox has forgotten the connection: it discards packets until then, and rejects them afterwards. */
   droppedUntilUs: number | undefined
-  /** The event that waits for the next segment, by its number; 0 where none does. */
+  /** The number of the queued event that will deliver the next segment, or 0 if there is none. */
   awaited: number
-  /** Since when nothing gets through; −1 where it does. */
+  /** When the flow stalled on a blocked link, or −1 if it is not stalled. */
   stalledSinceUs: number
-  /** The receiver does not read for now. */
+  /** Whether the receiver has paused reading. */
   isPaused: boolean
-  /** Its sender waits for room. */
+  /** Whether the sender is waiting for buffer space. */
   isFull: boolean
   isEnded: boolean
 }
@@ -105,7 +105,7 @@ export function newFlow(from: Socket, to: Socket, key: number, nowUs: number): F
   }
 }
 
-/** An attempt to connect: the first packet of a handshake, which is sent again while nobody answers. */
+/** A connection attempt. Its SYN packet is retransmitted until it is answered or times out. */
 export interface Attempt {
   readonly socket: Socket
   readonly to: Endpoint
@@ -115,27 +115,27 @@ export interface Attempt {
   tries: number
 }
 
-/** What a kernel keeps for one process. */
+/** The kernel's socket table for one process. */
 export interface Table {
-  /** Those that it listens on, with the only interface on which it does; undefined means on all. */
+  /** The listening ports and the interface that each is bound to. Undefined means all interfaces. */
   readonly ports: Map<number, Interface | undefined>
   readonly sockets: Map<number, Socket>
-  /** Numbers of accepted sockets count down. */
+  /** The ids of accepted sockets count down from −1. */
   lastAccepted: number
 }
 
-/** What waits in the queue of events for a connection. */
+/** The payload of a queued `connection` event. */
 export type ConnectionTask =
   | { readonly task: 'handshake'; readonly attempt: Attempt }
   | { readonly task: 'arrive'; readonly flow: Flow }
   | { readonly task: 'probe'; readonly socket: Socket; readonly keepAlive: KeepAlive }
   | { readonly task: 'tell'; readonly socket: Socket; readonly peer: Endpoint; readonly event: KernelEvent }
 
-/** With so much unread a writer has to wait. */
+/** The socket buffer size: a writer has to wait once this many bytes are unread. */
 export const MOST_UNREAD_BYTES = 262_144
-/** As much as one read gives at most. */
+/** The maximum size of one read. */
 const READ_BYTES = 65_536
-/** What a packet carries on an Ethernet. */
+/** The TCP payload of one Ethernet packet. */
 const PACKET_BYTES = 1448
 /** Linux delivers writes up to this size in one piece on the loopback interface. */
 const LOOPBACK_PACKET_BYTES = 32_768

@@ -25,31 +25,30 @@ import type { Ending } from './streams.ts'
 type Host = ConnectionHost & { readonly director?: Director | undefined }
 
 const SECOND_US = 1_000_000
-/** A handshake is begun again after 1, 3, 7 … seconds, and given up with the seventh. */
+/** A SYN is retransmitted after 1, 3, 7, … seconds. The attempt times out after this many unanswered packets. */
 const HANDSHAKE_TRIES = 7
-/** A packet without an answer is sent again after this, and then after twice as long each time. */
-const SENT_AGAIN_US = 200_000
-/** When Linux gives a connection up that lets nothing through. */
-const GIVEN_UP_US = 924_600_000
+/** The initial retransmission timeout, which doubles with each retry. */
+const RETRANSMIT_US = 200_000
+/** How long Linux retransmits before it gives up on a connection. */
+const CONNECTION_TIMEOUT_US = 924_600_000
 /** Node has the kernel send this many keep-alive probes, one a second, before it gives up. */
 const KEEP_ALIVE_PROBES = 10
 const PACKET_HEAD_BYTES = 40
-/** How long something takes from a process to another of the same host. */
+/** The latency between two processes on the same host. */
 const LOOPBACK_US = 20
 const NO_BYTES = new Uint8Array(0)
 
 /**
- * TCP as the processes of ordinary programs know it: each connection by itself, refused, reset, ended and timed out told
- * apart. The kernel of a node outlives its process, and ends the connections of one that is gone; it does not outlive a
- * loss of power, of which the other end hears only when it writes.
+ * Simulates TCP for Node.js programs. Each connection can be refused, reset, closed or timed out independently. When a
+ * process dies, its kernel closes its connections. After a power loss, peers notice only when they send something.
  */
 export class Connections {
   private readonly host: Host
   private readonly network: Network
   private readonly tables = new Map<number, Table>()
   /** Nodes whose power failed and has not come back since. */
-  private readonly dark = new Set<number>()
-  /** How often each node has connected to each port of another: what tells one connection from the next. */
+  private readonly poweredOff = new Set<number>()
+  /** Counts connection attempts by source, destination and port, so that each gets its own random key. */
   private readonly attempts = new Map<number, number>()
   private wakes = 0
 
@@ -62,10 +61,10 @@ export class Connections {
     if (task.task === 'handshake') this.handshake(task.attempt, cause)
     else if (task.task === 'arrive') this.arrive(task.flow, number)
     else if (task.task === 'probe') this.probe(task.socket, task.keepAlive, cause)
-    else if (task.socket.isOpen) this.tell(task, number, cause)
+    else if (task.socket.isOpen) this.notify(task, number, cause)
   }
 
-  // ── What processes ask for ───────────────────────────────────────────────────────────────────────────────────
+  // ── System calls ─────────────────────────────────────────────────────────────────────────────────────────────
 
   listen(node: Endpoint, port: number, only: Interface | undefined): void {
     this.tableOf(node).ports.set(port, only)
@@ -92,10 +91,10 @@ export class Connections {
     const count = (this.attempts.get(pair) ?? 0) + 1
     this.attempts.set(pair, count)
     const attempt: Attempt = { socket, to, by, key: mix(pair, count), beganUs: this.host.nowUs, tries: 0 }
-    this.knock(attempt, this.host.nowUs, cause)
+    this.sendSyn(attempt, this.host.nowUs, cause)
   }
 
-  /** `waits`: its writer goes on once there is room. */
+  /** `waits` is true if the writer needs a `drained` event before it continues. */
   write(node: Endpoint, id: number, bytes: Uint8Array, waits: boolean, cause: number): void {
     const out = this.socketOf(node, id)?.flows?.out
     if (out === undefined || out.isEnded) return
@@ -118,7 +117,7 @@ export class Connections {
 
   close(node: Endpoint, id: number, abruptly: boolean, cause: number): void {
     const socket = this.socketOf(node, id)
-    if (socket !== undefined) this.letGo(socket, abruptly, cause)
+    if (socket !== undefined) this.closeSocket(socket, abruptly, cause)
   }
 
   /** Probes the peer whenever the connection has been idle for `idleMs`; 0 turns that off. */
@@ -136,18 +135,18 @@ export class Connections {
 
   // ── Connecting ───────────────────────────────────────────────────────────────────────────────────────────────
 
-  private knock(attempt: Attempt, atUs: number, cause: number): void {
+  private sendSyn(attempt: Attempt, atUs: number, cause: number): void {
     const arrivesUs = atUs + this.latencyUs(attempt.socket.node, attempt.to, mix(attempt.key, attempt.tries), 0)
     this.push(arrivesUs, attempt.socket.node, undefined, { task: 'handshake', attempt }, cause)
   }
 
-  /** The first packet has come to the other host, if it got through. */
+  /** Handles a SYN packet at the time when it is due to reach the server. */
   private handshake(attempt: Attempt, cause: number): void {
     const { socket, to, by, key, beganUs } = attempt
     if (!socket.isOpen) return
     if (this.isCut(socket.node, to) || this.network.isBlocked(to, socket.node)) {
       const nextUs = beganUs + ((1 << ++attempt.tries) - 1) * SECOND_US
-      if (attempt.tries < HANDSHAKE_TRIES) this.knock(attempt, nextUs, cause)
+      if (attempt.tries < HANDSHAKE_TRIES) this.sendSyn(attempt, nextUs, cause)
       else this.fail(socket, to, 'ETIMEDOUT', nextUs - this.host.nowUs, cause)
       return
     }
@@ -161,14 +160,14 @@ export class Connections {
     table.sockets.set(accepted.id, accepted)
     const out = newFlow(socket, accepted, mix(key, 1), this.host.nowUs)
     const into = newFlow(accepted, socket, mix(key, 2), this.host.nowUs)
-    // Nothing comes before the answer.
+    // The server's data must not overtake its handshake reply.
     into.lastArrivalUs += backUs
     socket.flows = { out, into }
     accepted.flows = { out: into, into: out }
-    this.tellLater(socket, to, { kind: 'connected', socket: socket.id }, backUs, cause)
+    this.notifyLater(socket, to, { kind: 'connected', socket: socket.id }, backUs, cause)
   }
 
-  // ── Under way ────────────────────────────────────────────────────────────────────────────────────────────────
+  // ── Data transfer ────────────────────────────────────────────────────────────────────────────────────────────
 
   private put(flow: Flow, kind: Segment['kind'], cause: number, bytes: Uint8Array = NO_BYTES): void {
     const { from, to } = flow
@@ -189,7 +188,7 @@ export class Connections {
     this.push(atUs, flow.from.node, flow.to.node, { task: 'arrive', flow }, cause, flow.awaited)
   }
 
-  /** The next segment's time has come. */
+  /** Delivers the flow's next segment, unless this event has been superseded. */
   private arrive(flow: Flow, event: number): void {
     if (flow.awaited !== event) return
     flow.awaited = 0
@@ -232,10 +231,10 @@ export class Connections {
     flow.isFull = false
     const { from, to } = flow
     const backUs = this.latencyUs(to.node, from.node, mix(flow.key, flow.count), 0)
-    this.tellLater(from, to.node, { kind: 'drained', socket: from.id }, backUs, cause)
+    this.notifyLater(from, to.node, { kind: 'drained', socket: from.id }, backUs, cause)
   }
 
-  /** Nobody has this socket any more: who writes to it is told so, and who only ends is not. */
+  /** Handles segments that arrive at a closed socket. Data triggers a reset, but a plain close does not. */
   private refuse(flow: Flow): void {
     const { from, to, segments } = flow
     const isWritten = segments.some(({ kind }) => kind === 'data' || kind === 'open')
@@ -245,7 +244,7 @@ export class Connections {
     this.fail(from, to.node, 'ECONNRESET', this.latencyUs(to.node, from.node, mix(flow.key, flow.count), 0), cause)
   }
 
-  /** True where nothing gets through: it is sent again, until the sender gives up. */
+  /** Returns true if the flow is blocked. The sender then retransmits until the connection fails. */
   private stalls(flow: Flow): boolean {
     const { from, to } = flow
     const { nowUs } = this.host
@@ -268,7 +267,7 @@ export class Connections {
       if (isClogged) this.network.onEffect('clog')
     }
     const stalledUs = nowUs - flow.stalledSinceUs
-    if (stalledUs < GIVEN_UP_US) this.wake(flow, nowUs + SENT_AGAIN_US + stalledUs, cause)
+    if (stalledUs < CONNECTION_TIMEOUT_US) this.wake(flow, nowUs + RETRANSMIT_US + stalledUs, cause)
     else {
       this.empty(flow)
       if (from.isOpen) this.fail(from, to.node, 'ETIMEDOUT', 0, cause)
@@ -276,7 +275,7 @@ export class Connections {
     return true
   }
 
-  /** True where a fork takes away what is about to arrive, and the connection with it, or holds it up. */
+  /** Returns true if a fork delays the next segment, or drops it and thereby breaks the connection. */
   private forked(flow: Flow): boolean {
     const laterByUs = this.host.forkOfSegment(flow.segments[0]!.number)?.laterByUs ?? 0
     if (laterByUs === Infinity) this.break(flow)
@@ -319,7 +318,7 @@ export class Connections {
     return dropped.length > 0
   }
 
-  // ── Ending ───────────────────────────────────────────────────────────────────────────────────────────────────
+  // ── Closing ──────────────────────────────────────────────────────────────────────────────────────────────────
 
   private end(flow: Flow, kind: 'end' | 'reset', cause: number): void {
     if (flow.isEnded) return
@@ -327,14 +326,14 @@ export class Connections {
     this.put(flow, kind, cause)
   }
 
-  /** As a kernel closes what a process held: unread bytes, or a connection that was never taken, make it a reset. */
-  private letGo(socket: Socket, abruptly: boolean, cause: number): void {
+  /** Closes a socket as Linux does: with a reset if it has unread data or was never accepted. */
+  private closeSocket(socket: Socket, abruptly: boolean, cause: number): void {
     const { flows } = socket
     this.forget(socket)
     if (flows === undefined) return
     const { out, into } = flows
     if (socket.id > 0 && out.count === 0) {
-      // It has not heard yet that it is connected, and the other end will not hear of it.
+      // The client has not completed the handshake, so the server process never sees this connection.
       this.forget(out.to)
       return
     }
@@ -352,7 +351,7 @@ export class Connections {
     return !wasAccepted || segments.some(({ kind, atUs }) => kind === 'data' && atUs <= this.host.nowUs)
   }
 
-  /** Breaks all connections between two nodes, as something on the way does. True if there were any. */
+  /** Resets all connections between two nodes, as a middlebox might. Returns true if there were any. */
   reset(from: Endpoint, to: Endpoint): boolean {
     const broken = [...this.tableOf(from).sockets.values()].flatMap(({ flows }) =>
       flows?.out.to.node.index === to.index && !(flows.out.isEnded && flows.into.isEnded) ? [flows.out] : [],
@@ -377,15 +376,15 @@ export class Connections {
     }
   }
 
-  /** The process of a node is gone: its kernel ends its connections, unless the power has failed. */
+  /** Closes the connections of a process that has died. After a power loss, its peers are not notified. */
   crash(node: Endpoint, ending: Ending): void {
-    if (ending === 'without power') this.dark.add(node.index)
-    else this.dark.delete(node.index)
+    if (ending === 'without power') this.poweredOff.add(node.index)
+    else this.poweredOff.delete(node.index)
     const table = this.tables.get(node.index)
     if (table === undefined) return
     table.ports.clear()
     for (const socket of table.sockets.values()) {
-      if (ending !== 'without power') this.letGo(socket, false, 0)
+      if (ending !== 'without power') this.closeSocket(socket, false, 0)
       else {
         socket.isOpen = false
         socket.lostPower = true
@@ -395,7 +394,7 @@ export class Connections {
     table.sockets.clear()
   }
 
-  /** What has left the host still arrives. */
+  /** Keeps a random prefix of the segments, which stands for those that had already left the host. */
   private loseUnsent(flow: Flow): void {
     const left = draw(mix(this.network.seed, flow.key), 5) % (flow.segments.length + 1)
     for (const { bytes } of flow.segments.splice(left)) flow.bytes -= bytes.length
@@ -413,34 +412,34 @@ export class Connections {
     this.tables.get(socket.node.index)?.sockets.delete(socket.id)
   }
 
-  // ── Telling processes ────────────────────────────────────────────────────────────────────────────────────────
+  // ── Socket events ────────────────────────────────────────────────────────────────────────────────────────────
 
   private fail(socket: Socket, peer: Endpoint, error: ConnectionError, delayUs: number, cause: number): void {
-    this.tellLater(socket, peer, { kind: 'failed', socket: socket.id, error }, delayUs, cause)
+    this.notifyLater(socket, peer, { kind: 'failed', socket: socket.id, error }, delayUs, cause)
   }
 
-  private tellLater(socket: Socket, peer: Endpoint, event: KernelEvent, delayUs: number, cause: number): void {
+  private notifyLater(socket: Socket, peer: Endpoint, event: KernelEvent, delayUs: number, cause: number): void {
     const task: ConnectionTask = { task: 'tell', socket, peer, event }
     this.push(this.host.nowUs + delayUs, peer, socket.node, task, cause, this.host.nextMessage())
   }
 
-  private tell(
+  private notify(
     { socket, peer, event }: Extract<ConnectionTask, { task: 'tell' }>,
     number: number,
     cause: number,
   ): void {
     if (event.kind === 'failed') this.forget(socket)
-    // Its answer tells the other end that the connection stands, before anything else is said on it.
+    // The final ACK of the handshake reaches the server before any data.
     if (event.kind === 'connected') this.put(socket.flows!.out, 'open', cause)
     this.host.heard(socket.node, peer, event, number, cause)
   }
 
   // ── Links and hosts ──────────────────────────────────────────────────────────────────────────────────────────
 
-  /** True where nothing from one host comes to the other, or nobody is there. */
+  /** Whether the link is blocked or the destination host has no power. */
   private isCut(from: Endpoint, to: Endpoint): boolean {
-    if (this.dark.has(to.index) && this.host.isUp(to.index)) this.dark.delete(to.index)
-    return this.dark.has(to.index) || this.network.isBlocked(from, to)
+    if (this.poweredOff.has(to.index) && this.host.isUp(to.index)) this.poweredOff.delete(to.index)
+    return this.poweredOff.has(to.index) || this.network.isBlocked(from, to)
   }
 
   private latencyUs(from: Endpoint, to: Endpoint, key: number, bytes: number): number {
@@ -459,7 +458,7 @@ export class Connections {
     return this.tables.get(node.index)?.sockets.get(id)
   }
 
-  /** An event of the process at `to`; of no process where that is missing. */
+  /** Queues a task for the process at `to`. Without `to`, the task runs even while processes are paused. */
   private push(
     atUs: number,
     from: Endpoint,

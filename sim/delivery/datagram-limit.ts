@@ -2,12 +2,12 @@ import type { Tagged } from '../machine/machine.ts'
 import { linkLimits } from '../network/link-limits.ts'
 import type { Endpoint, TypeInfo } from '../network/network.ts'
 
-/** The longest message of a datagram, whose header takes 18 bytes and its sender's name, and 4 for the length. */
-const mostBytesOf = (sender: string): number => linkLimits.datagramBytes - 22 - sender.length
+/** The maximum payload of a datagram. The header takes 18 bytes plus the sender's name, and the length takes 4. */
+const maxPayloadBytes = (sender: string): number => linkLimits.datagramBytes - 22 - sender.length
 
 /**
- * Whether messages fit into datagrams. Many a message goes to several nodes, or is passed on as it came: such a one is
- * looked at once.
+ * Checks that messages fit into a datagram. The last result is cached, because messages are often broadcast or
+ * forwarded unchanged.
  */
 export class DatagramLimit {
   /** The last message that fitted, and how long its sender's name was. */
@@ -16,14 +16,14 @@ export class DatagramLimit {
 
   holds({ id }: Endpoint, type: TypeInfo, message: Tagged): boolean {
     if (message === this.fitting && id.length <= this.nameLength) return true
-    if (type.sizes.exceeds(message, mostBytesOf(id))) return false
+    if (type.sizes.exceeds(message, maxPayloadBytes(id))) return false
     this.held(id, type, message)
     return true
   }
 
-  /** It came in a datagram from there. */
+  /** Records that the message fits into a datagram from this sender. */
   held(sender: string, type: TypeInfo, message: Tagged): void {
-    // To ask its type is cheaper than to remember it.
+    // Computing a declared size is cheaper than caching it.
     if (type.sizes.declared !== undefined) return
     this.fitting = message
     this.nameLength = sender.length

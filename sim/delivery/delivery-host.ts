@@ -5,7 +5,7 @@ import type { Network, TypeInfo } from '../network/network.ts'
 import type { SimulatedNode } from '../node/node.ts'
 import type { Forks } from './forks.ts'
 
-/** What delivery needs of the world. */
+/** The parts of the world that message delivery uses. */
 export interface DeliveryHost {
   readonly nowUs: number
   readonly nowMs: Millis

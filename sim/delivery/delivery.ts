@@ -19,9 +19,9 @@ import { Rules, type Packet } from './rules.ts'
 import { Streams, type StreamHost } from './streams.ts'
 import { Kind } from '../events/trace.ts'
 
-/** Messages on their way, from where they are said to where they are handled. */
+/** Carries messages from their sender to the receiver's handler. */
 export class Delivery implements StreamHost {
-  /** How many messages were said: the number of the last one. */
+  /** The number of messages sent, which is also the sequence number of the latest. */
   messages = 0
   readonly streams: Streams
   readonly rules = new Rules()
@@ -30,9 +30,9 @@ export class Delivery implements StreamHost {
   private readonly network: Network
   readonly queue: EventQueue
   readonly clogs = new Clogs()
-  /** Messages travel in parcels where they go as bytes, or with a hash of their content. */
+  /** Defined when messages may need to be encoded or checked for mutation. */
   private parcels: Parcels | undefined
-  /** True where every message does, not only one whose bytes are to be corrupted. */
+  /** Whether every message is wrapped in a parcel, rather than only those to be corrupted. */
   private readonly packsAll: boolean
   private readonly datagrams = new DatagramLimit()
 
@@ -50,12 +50,12 @@ export class Delivery implements StreamHost {
     return this.host.nowUs
   }
 
-  /** From now on messages may be corrupted: such a one goes through its codec. */
+  /** Prepares for corruption faults, which need to encode the affected messages. */
   expectCorruption(): void {
     this.parcels ??= new Parcels(this.protocol, false, false)
   }
 
-  /** Puts a message on its way; `cause` is the event in which it was said. */
+  /** Sends a message. `cause` is the number of the event that produced it. */
   dispatch(node: SimulatedNode, to: number, message: Tagged, cause: number): void {
     const target = this.host.nodes[to]!
     const name = message?.type
@@ -72,7 +72,7 @@ export class Delivery implements StreamHost {
       this.refuse(node, target, type, message, number, cause)
       return
     }
-    if (this.rules.length > 0 && this.ruled(node, target, type, message, number, cause)) return
+    if (this.rules.length > 0 && this.applyRules(node, target, type, message, number, cause)) return
     if (type.transport === 'stream') this.sendStream(node, target, type, message, number, cause, 0)
     else this.sendDatagram(node, target, type, message, number, cause)
   }
@@ -85,15 +85,15 @@ export class Delivery implements StreamHost {
   }
 
   private hashContent(node: SimulatedNode, type: TypeInfo, message: Tagged): void {
-    const hash = goThrough(node, message, () => hashPlain(message as unknown as PlainData, 0))
+    const hash = withNestingCheck(node, message, () => hashPlain(message as unknown as PlainData, 0))
     this.host.hash.addContent(finish(mix(type.key, hash)))
   }
 
   private pack(node: SimulatedNode, message: Tagged): Parcel {
-    return goThrough(node, message, () => this.parcels!.pack(message))
+    return withNestingCheck(node, message, () => this.parcels!.pack(message))
   }
 
-  /** No link takes this. A stream breaks with it, as a gap would go unheard. */
+  /** Drops an oversized message. A stream is also broken, since the receiver could not otherwise detect the gap. */
   private refuse(
     node: SimulatedNode,
     target: SimulatedNode,
@@ -108,7 +108,7 @@ export class Delivery implements StreamHost {
     this.dropped(node, target, message, number, cause, `too large for a ${type.transport}`)
   }
 
-  /** `delayUs`: what a rule adds to its latency. */
+  /** `delayUs` is extra latency added by a message rule. */
   private sendStream(
     node: SimulatedNode,
     target: SimulatedNode,
@@ -172,14 +172,14 @@ export class Delivery implements StreamHost {
     if (this.parcels !== undefined && network.corrupt)
       body = this.parcels.packCorrupted(message, draw(mix(this.host.seed, number), 7))
     else if (this.packsAll) body = this.pack(node, message)
-    this.setOut(node, target, body, number, cause, network.arrivalUs, false)
+    this.queueDatagram(node, target, body, number, cause, network.arrivalUs, false)
     if (network.copyAtUs < 0) return
     this.host.record(Kind.duplicate, target, node, message.type, type.number, number, cause, message)
-    this.setOut(node, target, body, number, cause, network.copyAtUs, true)
+    this.queueDatagram(node, target, body, number, cause, network.copyAtUs, true)
   }
 
-  /** What the network has decided about last arrives then, or once no clog holds it back. */
-  private setOut(
+  /** Queues the datagram of the latest `Network.decide` call for `atUs`, or holds it if its link is clogged. */
+  private queueDatagram(
     from: SimulatedNode,
     to: SimulatedNode,
     body: unknown,
@@ -193,7 +193,7 @@ export class Delivery implements StreamHost {
     else this.clogs.hold({ from, to, body, number, cause, unhinderedUs, saidUs: this.host.nowUs, name: name!, copy })
   }
 
-  /** A clog has ended: what no other clog holds goes on its way, in the order it was said. */
+  /** Called when a clog ends. Releases, in sending order, the datagrams that no other clog holds. */
   unclogged(): void {
     const { network } = this
     const released = this.clogs.letGo((sender, receiver) => network.isClogged(sender, receiver))
@@ -205,7 +205,7 @@ export class Delivery implements StreamHost {
     }
   }
 
-  /** The message of a body that arrived; undefined where its bytes are none. A message changed on the way is a finding. */
+  /** Unwraps a message, or drops it if it cannot be decoded. Reports a violation if it was mutated after sending. */
   private unpack(
     node: SimulatedNode,
     from: SimulatedNode,
@@ -227,8 +227,8 @@ export class Delivery implements StreamHost {
     return undefined
   }
 
-  /** True where a rule has decided about the message. */
-  private ruled(
+  /** Applies the message rules. Returns true if one dropped, delayed or held the message. */
+  private applyRules(
     node: SimulatedNode,
     target: SimulatedNode,
     type: TypeInfo,
@@ -267,7 +267,7 @@ export class Delivery implements StreamHost {
     this.queue.push(this.host.nowUs + delayUs, EventKind.deliver, to.index, 0, from.index, number, cause, body)
   }
 
-  /** A datagram, or a local message, has arrived: event of kind `deliver`. */
+  /** Handles a `deliver` event: the arrival of a datagram or a local message. */
   deliver(node: SimulatedNode, from: SimulatedNode, event: QueuedEvent): void {
     const { type, number, cause, body } = event
     const { forks, hash, handlers } = this.host
@@ -292,13 +292,13 @@ export class Delivery implements StreamHost {
     }
     const { forks, hash } = this.host
     if (hash.events >= forks.nextMessageAfter && type.transport !== 'local') {
-      if (this.forked(node, from, message, number, cause, body)) return
+      if (this.applyFork(node, from, message, number, cause, body)) return
     }
     if (type.transport === 'datagram') this.datagrams.held(from.id, type, message)
     this.receive(node, from, type, message, number, cause)
   }
 
-  /** Its receiver handles a message, if its code knows any of that type. */
+  /** Runs the receiver's handler, or drops the message if the receiver's protocol lacks its type. */
   private receive(
     node: SimulatedNode,
     from: SimulatedNode,
@@ -313,8 +313,8 @@ export class Delivery implements StreamHost {
     else this.dropped(from, node, message, number, cause, `a type that ${node.id} does not take`)
   }
 
-  /** What a fork does to a datagram that is about to be delivered; true where that is not for now. */
-  private forked(
+  /** Applies any fork that targets this datagram. Returns true if it was dropped or delayed. */
+  private applyFork(
     node: SimulatedNode,
     from: SimulatedNode,
     message: Tagged,
@@ -335,7 +335,7 @@ export class Delivery implements StreamHost {
     return laterByUs > 0
   }
 
-  // ── Streams' host ────────────────────────────────────────────────────────────────────────────────────────────
+  // ── StreamHost ───────────────────────────────────────────────────────────────────────────────────────────────
 
   isUp(node: number): boolean {
     return this.host.nodes[node]!.up
@@ -376,10 +376,10 @@ export class Delivery implements StreamHost {
   }
 }
 
-/** Does what looks at a whole message; a message nested too deep for that is its sender's mistake. */
-function goThrough<Found>(node: SimulatedNode, message: Tagged, look: () => Found): Found {
+/** Runs a traversal of a message. Excessive nesting is reported as a usage error that names the sender. */
+function withNestingCheck<Found>(node: SimulatedNode, message: Tagged, traverse: () => Found): Found {
   try {
-    return look()
+    return traverse()
   } catch (error) {
     throw orTooDeep(error, message, `${message.type} that ${node.id} sent`)
   }

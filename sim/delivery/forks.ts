@@ -3,26 +3,26 @@ import type { Fault, FaultNow } from '../faults/faults.ts'
 import { mix, seedKey } from '../random/mix.ts'
 import type { SimulatedNode } from '../node/node.ts'
 
-/** What is done to a run from outside at one of its events, so that it goes another way from there on. */
+/** An external change that makes a run diverge from a given event onwards. */
 export type Intervention =
-  /** All that is drawn from here on is drawn from another seed: an integer from 0 to 2^53 − 1. */
+  /** Reseeds all later random decisions. `luck` is an integer from 0 to 2^53 − 1. */
   | { readonly kind: 'new-luck'; readonly luck: number }
-  /** A message is lost as it arrives; a stream, which loses nothing, breaks. */
+  /** Drops a message on arrival. A stream cannot lose messages, so its connection breaks. */
   | ({ readonly kind: 'drop' } & ToMessage)
-  /** A datagram that arrives does so once more, this much later. */
+  /** Delivers a datagram a second time after `afterMs`. */
   | ({ readonly kind: 'duplicate'; readonly afterMs: Millis } & ToMessage)
-  /** A message arrives this much later; on a stream all behind it wait as well. */
+  /** Delays a message. On a stream, later messages wait too. */
   | ({ readonly kind: 'delay'; readonly byMs: Millis } & ToMessage)
   | {
       readonly kind: 'kill' | 'power-loss'
       readonly node: NodeId
-      /** When the event took place: between two events that can be told apart much may happen that none tells of. */
+      /** The time of the event. Its number is not enough, because unnumbered steps can precede it. */
       readonly atMs: Millis
       readonly restartAfterMs: Millis
     }
   | WorldIntervention
 
-/** Which message: by its number, or the next that would be delivered. */
+/** Selects a message by number. Default: the next one to be delivered. */
 interface ToMessage {
   readonly message?: number
 }
@@ -48,7 +48,7 @@ export type Fork = { readonly atEvent: number } & Intervention
 type Of<Kind extends Fork['kind']> = Extract<Fork, { readonly kind: Kind }>
 type MessageFork = Of<'drop' | 'duplicate' | 'delay'>
 
-/** What forking needs of the world. */
+/** The parts of the world that forks use. */
 export interface ForkHost {
   seed: number
   nowUs: number
@@ -60,15 +60,15 @@ export interface ForkHost {
   intervene(intervention: WorldIntervention): void
 }
 
-/** What becomes of a message that a fork touches, in microseconds: Infinity where it is lost. */
+/** A fork's effect on a message. `laterByUs` is Infinity if the message is dropped. */
 export interface MessageFate {
   readonly laterByUs: number
   readonly copyAfterUs: number | undefined
 }
 
-/** Carries out the forks of a run: as long as none is near they cost a comparison a step. */
+/** Applies the forks of a run. Until one is due, this costs one comparison per step. */
 export class Forks {
-  /** As soon as so many events have happened the next fork of the world is due; and the next one of a message. */
+  /** The event counts at which the next world fork and the next message fork are due. */
   nextAfter = Infinity
   nextMessageAfter = Infinity
   private readonly host: ForkHost
@@ -81,29 +81,29 @@ export class Forks {
       if (fork.kind === 'drop' || fork.kind === 'duplicate' || fork.kind === 'delay') this.ofMessages.push(fork)
       else this.ofWorld.push(fork)
     }
-    this.await()
+    this.updateDueEvents()
   }
 
   /**
-   * Carries out one fork in place of a step, once `nextAfter` events have happened, at the time of the event that comes
-   * next. False where none is due yet.
+   * Applies one fork instead of a step, at the time of the next event. Call it once `nextAfter` events have happened.
+   * Returns false if the fork's time has not been reached.
    */
   carryOut(): boolean {
     const { nextAtUs } = this.host.queue
     const fork = this.ofWorld[0]!
     if ('atMs' in fork && nextAtUs < Math.round(fork.atMs * 1000)) return false
-    // What is to come next comes before all that is due.
+    // A forced delivery or timer must precede all queued events, so it does not advance the clock.
     if (fork.kind !== 'deliver' && fork.kind !== 'fire-timer') this.host.nowUs = nextAtUs
     this.ofWorld.shift()
-    this.await()
-    if (fork.kind === 'new-luck') this.drawAnew(fork.luck)
+    this.updateDueEvents()
+    if (fork.kind === 'new-luck') this.reseed(fork.luck)
     else if ('atMs' in fork) {
       this.host.inject({ kind: fork.kind, node: fork.node, restartAfterMs: fork.restartAfterMs })
     } else this.host.intervene(fork)
     return true
   }
 
-  /** Asked for each message of another node that is about to be delivered, once `nextMessageAfter` events have happened. */
+  /** Called before each delivery from another node, once `nextMessageAfter` events have happened. */
   fateOf(onStream: boolean, number: number): MessageFate | undefined {
     const { events } = this.host.hash
     const place = this.ofMessages.findIndex(
@@ -112,26 +112,26 @@ export class Forks {
     const fork = this.ofMessages[place]
     if (fork === undefined || (onStream && fork.kind === 'duplicate')) return undefined
     this.ofMessages.splice(place, 1)
-    this.await()
+    this.updateDueEvents()
     return {
       laterByUs: fork.kind === 'drop' ? Infinity : fork.kind === 'delay' ? Math.round(fork.byMs * 1000) : 0,
       copyAfterUs: fork.kind === 'duplicate' ? Math.round(fork.afterMs * 1000) : undefined,
     }
   }
 
-  /** What was drawn before stays: messages under way arrive, armed timers fire and syncs end when they would have. */
-  private drawAnew(luck: number): void {
+  /** Earlier draws are unaffected: in-flight messages, active timers and pending syncs keep their times. */
+  private reseed(luck: number): void {
     const { host } = this
     host.seed = seedKey(luck)
     host.network.seed = host.seed
     for (const node of host.nodes) node.luck = mix(mix(host.seed, node.key), node.luck)
   }
 
-  private await(): void {
+  private updateDueEvents(): void {
     this.nextAfter = (this.ofWorld[0]?.atEvent ?? Infinity) - 1
     this.nextMessageAfter = (this.ofMessages[0]?.atEvent ?? Infinity) - 1
   }
 }
 
-/** The reason that a trace gives for a message that a fork took away. */
+/** The reason shown in traces for a message that a fork dropped. */
 export const TAKEN_AWAY = 'taken away'

@@ -3,11 +3,11 @@ import type { Protocol } from '../machine/protocol.ts'
 import { hashPlain } from '../encoding/hash.ts'
 import { decodeFrame, encodeFrame } from '../encoding/wire.ts'
 
-/** A message that goes through its codec, or whose content is watched. */
+/** A message together with its encoding, or with a hash that detects mutation. */
 export class Parcel {
   readonly message: Tagged
   readonly bytes: Uint8Array | undefined
-  /** The hash of the message as it was when it was said. */
+  /** The hash of the message when it was sent. */
   readonly content: number
 
   constructor(message: Tagged, bytes: Uint8Array | undefined, content: number) {
@@ -17,13 +17,13 @@ export class Parcel {
   }
 }
 
-/** Wraps messages up where they are said, and unwraps them where they arrive. */
+/** Wraps messages on sending and unwraps them on arrival. */
 export class Parcels {
   private readonly protocol: Protocol
   private readonly wire: boolean
   private readonly watched: boolean
 
-  /** `wire`: as bytes. `watched`: with a hash of the content, which tells whether someone changed it on the way. */
+  /** `wire` encodes each message. `watched` hashes it, to detect mutation in flight. */
   constructor(protocol: Protocol, wire: boolean, watched: boolean) {
     this.protocol = protocol
     this.wire = wire
@@ -35,7 +35,7 @@ export class Parcels {
     return new Parcel(message, this.wire ? encodeFrame(plain) : undefined, this.watched ? hashPlain(plain, 0) : 0)
   }
 
-  /** As bytes, whatever the others are, with the bit flipped that the draw points at. */
+  /** Encodes the message regardless of `wire`, and flips the bit that `drawn` selects. */
   packCorrupted(message: Tagged, drawn: number): Parcel {
     const plain = message as unknown as PlainData
     const bytes = encodeFrame(plain)
@@ -43,12 +43,12 @@ export class Parcels {
     return new Parcel(message, bytes, this.watched ? hashPlain(plain, 0) : 0)
   }
 
-  /** True where the message is no longer what it was when it was said. */
+  /** Whether the message was mutated after it was sent. */
   changed(parcel: Parcel): boolean {
     return this.watched && hashPlain(parcel.message as unknown as PlainData, 0) !== parcel.content
   }
 
-  /** The message; or, in words, why the bytes are none. */
+  /** Returns the message, or the reason why it could not be decoded. */
   open(parcel: Parcel): Tagged | string {
     if (parcel.bytes === undefined) return parcel.message
     const decoded = decodeFrame(parcel.bytes, (name) => this.protocol[name]?.schema)

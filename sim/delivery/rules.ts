@@ -15,7 +15,7 @@ export interface Packet<Message extends Tagged = Tagged> {
  */
 export type RuleVerdict = 'pass' | 'drop' | 'hold' | { readonly delayMs: Millis }
 
-/** Faults staged by rule, and what they hold. */
+/** User-defined message rules, and the messages that they are holding. */
 export class Rules {
   private readonly rules: ((packet: Packet) => RuleVerdict)[] = []
   private held: { readonly packet: Packet; readonly letGo: () => void }[] = []
@@ -40,7 +40,7 @@ export class Rules {
     this.held.push({ packet, letGo })
   }
 
-  /** Lets go what is held and chosen, in the order it was said. */
+  /** Releases the held messages that match, in sending order. */
   release(choose: (packet: Packet) => boolean): void {
     const chosen = new Set(this.held.filter(({ packet }) => choose(packet)))
     this.held = this.held.filter((one) => !chosen.has(one))

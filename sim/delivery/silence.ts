@@ -6,25 +6,25 @@ import type { Network } from '../network/network.ts'
 import type { Pipe } from '../network/pipe.ts'
 
 const KEEP_ALIVE_US = linkLimits.keepAliveMs * 1000
-/** How long the receiver of a pipe waits for a sign of life. */
+/** How long a receiver waits for a keep-alive before it closes the stream. */
 export const SILENCE_US = linkLimits.silenceMs * 1000
 
 /**
- * Who hears nothing on a stream, and gives it up. Signs of life are no events: only where none could come through, as
- * the link is blocked or the sender paused, is there anything to wait for.
+ * Times out silent streams. Keep-alives are not simulated as events: a timeout is scheduled only while none could
+ * arrive, because the link is blocked or the sender is paused.
  */
 export class Silence {
   private readonly host: AttemptHost
   private readonly network: Network
-  private readonly wasTooLong: (pipe: Pipe) => void
+  private readonly onTimeout: (pipe: Pipe) => void
 
-  constructor(host: AttemptHost, network: Network, wasTooLong: (pipe: Pipe) => void) {
+  constructor(host: AttemptHost, network: Network, onTimeout: (pipe: Pipe) => void) {
     this.host = host
     this.network = network
-    this.wasTooLong = wasTooLong
+    this.onTimeout = onTimeout
   }
 
-  /** Links or processes have changed: does the receiver of this pipe hear nothing from now on? */
+  /** Starts the timeout if a change to links or processes has silenced the pipe. */
   reconsider(pipe: Pipe): void {
     const heardUs = this.lastHeardUs(pipe)
     const wasQuiet = pipe.isQuiet
@@ -34,18 +34,18 @@ export class Silence {
     if (!pipe.isWatched) this.watch(pipe)
   }
 
-  /** Until a pipe went quiet there was a sign of life now and then. */
+  /** When the receiver last got any traffic, assuming regular keep-alives until the pipe went quiet. */
   lastHeardUs({ heardUs, isQuiet, key }: Pipe): number {
     if (isQuiet) return heardUs
     return Math.max(heardUs, this.host.nowUs - (draw(mix(this.network.seed, key), 3) % KEEP_ALIVE_US))
   }
 
-  /** The receiver may have heard nothing for too long: event of kind `silence`. */
+  /** Handles a `silence` event: times out the pipe if it has been quiet for long enough. */
   check(pipe: Pipe): void {
     pipe.isWatched = false
     if (pipe.isShut || !this.isQuiet(pipe)) return
     if (this.host.nowUs < pipe.heardUs + SILENCE_US) this.watch(pipe)
-    else this.wasTooLong(pipe)
+    else this.onTimeout(pipe)
   }
 
   private isQuiet({ from, to, isHere, stalledSinceUs }: Pipe): boolean {

@@ -1,4 +1,4 @@
-import { Attempts, sentAgainUs, type AttemptHost } from './attempts.ts'
+import { Attempts, retransmitDelayUs, type AttemptHost } from './attempts.ts'
 import { EventKind } from '../events/event-queue.ts'
 import type { MessageFate } from './forks.ts'
 import { linkLimits } from '../network/link-limits.ts'
@@ -7,12 +7,12 @@ import type { Endpoint, Network } from '../network/network.ts'
 import { SILENCE_US, Silence } from './silence.ts'
 import { endOf, newLine, newPipe, passAtOnce, type End, type Line, type Pipe, type Segment } from '../network/pipe.ts'
 
-/** How the process of a node ended, which decides what is left of its streams. */
+/** How a process ended, which determines how many of its in-flight messages still arrive. */
 export type Ending = 'in good order' | 'killed' | 'without power'
 
-/** What the streams need of the world around them. */
+/** The parts of the world that streams use. */
 export interface StreamHost extends AttemptHost {
-  /** What a fork does to the message that is about to arrive, where there is one. */
+  /** The effect of a fork on the message that is about to arrive, if any. */
   forkOfSegment(number: number): MessageFate | undefined
   dropped(from: Endpoint, to: Endpoint, body: unknown, number: number, cause: number, reason: string): void
   delivered(from: Endpoint, to: Endpoint, body: unknown, number: number, cause: number): void
@@ -20,9 +20,9 @@ export interface StreamHost extends AttemptHost {
 }
 
 /**
- * Streams between pairs of nodes: connected by the first message, in order, no loss; when a connection breaks both ends
- * hear it, what was in flight is gone, and whoever knew of it connects again with backoff. An end that hears nothing
- * for too long, not even a sign of life, gives up.
+ * Ordered, reliable streams between pairs of nodes. The first message opens the connection. When it breaks, in-flight
+ * messages are lost, both ends are notified, and they reconnect with backoff. An end also closes the connection if it
+ * receives nothing, not even a keep-alive, for too long.
  */
 export class Streams {
   private readonly host: StreamHost
@@ -31,7 +31,7 @@ export class Streams {
   private readonly silence: Silence
   private readonly lines = new Map<number, Line>()
   private pipeCount = 0
-  /** How many events have waited for a segment. */
+  /** Numbers the arrival events, so that superseded ones can be ignored. */
   private wakes = 0
 
   constructor(host: StreamHost, network: Network) {
@@ -42,22 +42,22 @@ export class Streams {
       else this.attemptFailed(line)
     })
     this.silence = new Silence(host, network, (pipe) => {
-      if (pipe.isEnding) this.hearEnd(pipe)
+      if (pipe.isEnding) this.notifyDown(pipe)
       else this.cut(pipe.line, pipe.to)
     })
   }
 
-  /** An event of a kind that is about streams. */
+  /** Dispatches a stream event. */
   carryOut(kind: number, number: number, body: unknown): void {
     if (kind === EventKind.stream) this.arrive(body as Pipe, number)
     else if (kind === EventKind.probe) this.attempts.probe(body as Line, number)
     else if (kind === EventKind.silence) this.silence.check(body as Pipe)
     else if (kind === EventKind.peerUp) this.listen(body as Pipe)
-    else if ('segments' in (body as Pipe | End)) this.hearEnd(body as Pipe)
-    else this.hearFailure(body as End)
+    else if ('segments' in (body as Pipe | End)) this.notifyDown(body as Pipe)
+    else this.notifyFailure(body as End)
   }
 
-  // ── Saying ───────────────────────────────────────────────────────────────────────────────────────────────────
+  // ── Sending ──────────────────────────────────────────────────────────────────────────────────────────────────
 
   send(from: Endpoint, to: Endpoint, segment: Segment): void {
     const line = this.lineOf(from, to)
@@ -65,33 +65,33 @@ export class Streams {
     const { kept, out } = end
     if (end.status === 'down') this.drop(from, to, segment, 'stream is down')
     else if (out === undefined) {
-      this.seek(line, end)
+      this.ensureConnecting(line, end)
       kept.push(segment)
       if (kept.length > linkLimits.outboxMessages) this.giveUp(from, to)
     } else {
       this.put(out, segment)
-      // Dropping one message would leave a gap that nobody hears of; a peer that cannot keep up is cut off.
+      // Disconnect a peer that cannot keep up. Dropping a single message would leave an undetectable gap.
       if (out.segments.length > linkLimits.outboxMessages || out.bytes > linkLimits.outboxBytes) this.giveUp(from, to)
     }
   }
 
-  /** A node cannot say what it wanted to: its stream breaks, or its attempt to connect ends. */
+  /** Breaks the stream, or fails the connection attempt, because a message could not be sent. */
   giveUp(from: Endpoint, to: Endpoint): void {
     const line = this.lineOf(from, to)
     const end = endOf(line, from)
-    this.seek(line, end)
+    this.ensureConnecting(line, end)
     if (end.status === 'up') this.cut(line, from)
     else if (end.status === 'connecting') this.attemptFailed(line)
   }
 
   /**
-   * For what is said now and sent later: calls back whether the stream it was said on has lasted until then. Undefined
-   * where that is down already.
+   * For a held message: returns a function that reports whether the current connection has survived. Returns undefined
+   * if the stream is already down.
    */
   hold(from: Endpoint, to: Endpoint): (() => boolean) | undefined {
     const line = this.lineOf(from, to)
     const end = endOf(line, from)
-    this.seek(line, end)
+    this.ensureConnecting(line, end)
     const { breaks } = end
     return end.status === 'down' ? undefined : () => end.breaks === breaks
   }
@@ -103,7 +103,7 @@ export class Streams {
     return (out?.segments ?? kept).length
   }
 
-  /** What is under way between each two nodes, and what waits for their connection. */
+  /** The stream state of every pair of nodes that has communicated. */
   get all(): Iterable<Line> {
     return this.lines.values()
   }
@@ -119,7 +119,7 @@ export class Streams {
     this.schedule(pipe)
   }
 
-  // ── Arriving ─────────────────────────────────────────────────────────────────────────────────────────────────
+  // ── Receiving ────────────────────────────────────────────────────────────────────────────────────────────────
 
   private schedule(pipe: Pipe): void {
     const next = pipe.segments[0]
@@ -131,15 +131,15 @@ export class Streams {
     this.push(atUs, EventKind.stream, pipe, cause, pipe.awaited)
   }
 
-  /** The time of a pipe's next segment has come, if the event is the one that is waited for. */
+  /** Delivers the pipe's next segment, unless this event has been superseded. */
   private arrive(pipe: Pipe, event: number): void {
     if (pipe.awaited !== event) return
     pipe.awaited = 0
     if (pipe.isShut || (!pipe.isHere && this.stalls(pipe))) return
     pipe.stalledSinceUs = -1
     pipe.heardUs = this.host.nowUs
-    // The receiver hears that the connection is up before anything else; hearing it may be its end.
-    if (!this.listen(pipe) || pipe.segments.length === 0 || this.forked(pipe)) return
+    // The receiver gets `up` before any message, and may crash while handling it.
+    if (!this.listen(pipe) || pipe.segments.length === 0 || this.applyFork(pipe)) return
     const segment = pipe.segments.shift()!
     pipe.bytes -= segment.bytes
     if (pipe.segments.length > 0) this.schedule(pipe)
@@ -147,7 +147,7 @@ export class Streams {
     this.host.delivered(pipe.from, pipe.to, segment.body, segment.number, segment.cause)
   }
 
-  /** True where the link lets nothing through: the segment waits until it does. */
+  /** Returns true if the link is blocked. The segment then waits until it reopens. */
   private stalls(pipe: Pipe): boolean {
     if (!this.network.isBlocked(pipe.from, pipe.to)) return false
     if (pipe.stalledSinceUs < 0) pipe.stalledSinceUs = this.host.nowUs
@@ -159,8 +159,8 @@ export class Streams {
     return true
   }
 
-  /** True where a fork takes the message away that is about to arrive, and the stream with it, or holds it up. */
-  private forked(pipe: Pipe): boolean {
+  /** Returns true if a fork delays the next message, or drops it and thereby breaks the stream. */
+  private applyFork(pipe: Pipe): boolean {
     const laterByUs = this.host.forkOfSegment(pipe.segments[0]!.number)?.laterByUs ?? 0
     if (laterByUs === Infinity) this.cut(pipe.line)
     else if (laterByUs > 0) {
@@ -170,37 +170,37 @@ export class Streams {
     return laterByUs > 0
   }
 
-  // ── Hearing of it ────────────────────────────────────────────────────────────────────────────────────────────
+  // ── Peer notifications ───────────────────────────────────────────────────────────────────────────────────────
 
-  /** True where the receiver listens to this pipe; if it did not before, it hears `up`. */
+  /** Reports `up` to the receiver if it has not seen this connection yet. Returns whether the pipe is still open. */
   private listen(pipe: Pipe): boolean {
     const end = endOf(pipe.line, pipe.to)
     if (pipe.isShut || end.heard === pipe) return !pipe.isShut
-    this.hearFailure(end)
-    // A new connection takes the place of one whose end has not been heard yet.
-    if (end.heard !== undefined) this.hearEnd(end.heard)
+    this.notifyFailure(end)
+    // Report the end of the previous connection first.
+    if (end.heard !== undefined) this.notifyDown(end.heard)
     if (pipe.isShut) return false
     end.heard = pipe
     this.host.peerChanged(pipe.to, pipe.from, 'up')
     return !pipe.isShut
   }
 
-  /** The receiver hears `down`. */
-  private hearEnd(pipe: Pipe): void {
+  /** Shuts the pipe and reports `down` to its receiver. */
+  private notifyDown(pipe: Pipe): void {
     if (!this.listen(pipe)) return
     this.shut(pipe)
     endOf(pipe.line, pipe.to).heard = undefined
     this.host.peerChanged(pipe.to, pipe.from, 'down')
   }
 
-  /** The same of an attempt to connect that failed. */
-  private hearFailure(end: End): void {
+  /** Reports `down` for a failed connection attempt, unless that has been done. */
+  private notifyFailure(end: End): void {
     if (!end.owesDown) return
     end.owesDown = false
     this.host.peerChanged(end.node, end.peer, 'down')
   }
 
-  /** Nobody listens to it any more. */
+  /** Removes the pipe and drops its remaining segments. */
   private shut(pipe: Pipe): void {
     const { from, to, line } = pipe
     pipe.isShut = true
@@ -208,9 +208,9 @@ export class Streams {
     for (const segment of pipe.segments.splice(0)) this.drop(from, to, segment, 'stream broke')
   }
 
-  // ── Links and processes change ───────────────────────────────────────────────────────────────────────────────
+  // ── Link and process changes ─────────────────────────────────────────────────────────────────────────────────
 
-  /** Links were closed or opened, processes paused or resumed: who hears nothing from now on, and who does again? */
+  /** Updates stalled pipes, timeouts and connection attempts after a link or a process has changed state. */
   linksChanged(): void {
     for (const line of this.lines.values()) {
       for (const pipe of line.pipes) {
@@ -221,18 +221,18 @@ export class Streams {
     }
   }
 
-  /** What waited for the link goes on its way. */
+  /** Resumes delivery if the pipe's link has recovered. */
   private reconsider(pipe: Pipe): void {
     const { nowUs } = this.host
     if (pipe.segments.some(({ narrowedUs }) => narrowedUs > 0)) this.hurry(pipe)
     if (pipe.stalledSinceUs >= 0 && pipe.awaited === 0 && !this.network.isBlocked(pipe.from, pipe.to)) {
-      // A clog lets go what it held when it ends; what a cut has swallowed must be sent again.
+      // A clog releases its data immediately, but data lost in a partition must be retransmitted.
       const waitedUs = pipe.segments[0]?.clogged === true ? 0 : nowUs - pipe.stalledSinceUs
-      this.wake(pipe, nowUs + sentAgainUs(this.network.seed, pipe.key, waitedUs), 0)
+      this.wake(pipe, nowUs + retransmitDelayUs(this.network.seed, pipe.key, waitedUs), 0)
     }
   }
 
-  /** Where the link is as wide as ever, what has queued on it passes at once. */
+  /** Once no bandwidth fault affects the link, its backlog passes immediately. */
   private hurry(pipe: Pipe): void {
     if (this.network.narrowest(pipe.from, pipe.to) < Infinity) return
     passAtOnce(pipe, this.host.nowUs + this.network.leastLatencyUs(pipe.from, pipe.to))
@@ -242,15 +242,15 @@ export class Streams {
 
   // ── Connecting ───────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** A node has something to say to another, and nobody has connected the two since it started. */
-  private seek(line: Line, end: End): void {
+  /** Starts connecting, unless this process has already connected or tried to. */
+  private ensureConnecting(line: Line, end: End): void {
     if (end.status !== 'new') return
     end.status = 'connecting'
     line.failures = 0
     this.attempts.begin(line)
   }
 
-  /** What was said for want of a connection is gone, and who said it hears so. */
+  /** Drops the messages that were waiting for the connection, notifies their senders and retries. */
   private attemptFailed(line: Line): void {
     for (const end of line.ends) {
       if (end.status !== 'connecting') continue
@@ -264,26 +264,26 @@ export class Streams {
 
   private connect(line: Line): void {
     line.attempt++
-    // What its receiver has not even heard the beginning of, it will not hear of any more.
+    // Discard earlier connections that their receiver never saw.
     for (const pipe of line.pipes) if (endOf(line, pipe.to).heard !== pipe) this.shut(pipe)
     for (const end of line.ends) {
       end.status = 'up'
       end.out = newPipe(line, end, ++this.pipeCount, this.host.nowUs)
       line.pipes.push(end.out)
-      // An event of its own, so that a paused node hears it when it goes on.
+      // A separate event, so that a paused node is notified when it resumes.
       this.push(this.host.nowUs, EventKind.peerUp, end.out, 0)
       for (const segment of end.kept.splice(0)) this.put(end.out, segment)
     }
   }
 
-  /** Whoever knew of a connection, or wants one, tries again. */
+  /** Reconnects if either end has lost a connection or is waiting for one. */
   private tryAgain(line: Line, failures: number): void {
     line.failures = failures
     if (line.ends.some(({ status }) => status === 'down' || status === 'connecting')) this.attempts.begin(line)
     else line.attempt++
   }
 
-  // ── Breaking ─────────────────────────────────────────────────────────────────────────────────────────────────
+  // ── Disconnecting ────────────────────────────────────────────────────────────────────────────────────────────
 
   /** Breaks the connection of two nodes, if it is up. True if it was. */
   reset(from: Endpoint, to: Endpoint): boolean {
@@ -293,22 +293,22 @@ export class Streams {
     return true
   }
 
-  /** The connection breaks; `by`: who has given it up, and knows so at once. */
+  /** Breaks the connection. `by` is the node that closed it, which is notified immediately. */
   private cut(line: Line, by?: Endpoint): void {
     for (const pipe of line.pipes.filter(({ isEnding }) => !isEnding)) {
-      // What has come as far as the host of a paused process is there when it goes on.
+      // Data that has reached the host of a paused process is still delivered when it resumes.
       const waits = this.host.isPaused(pipe.to.index) && pipe.stalledSinceUs < 0
       const left = waits ? pipe.segments.filter(({ atUs }) => atUs <= this.host.nowUs).length : 0
       pipe.isHere = left > 0
-      this.finish(pipe, left, pipe.to === by ? this.host.nowUs : this.wordArrivesUs(pipe))
+      this.finish(pipe, left, pipe.to === by ? this.host.nowUs : this.closeArrivalUs(pipe))
     }
     for (const end of line.ends) this.disconnect(end)
     this.tryAgain(line, 1)
   }
 
   /**
-   * A node's process ended: its streams are gone, and the other ends hear it; after a power loss, and across a closed
-   * link, only by the silence. What it said last still arrives where it ended in good order, and a part otherwise.
+   * Closes the streams of a process that has ended. After a power loss or across a blocked link, peers notice only by
+   * timeout. All in-flight messages arrive after a graceful exit, and a random prefix of them otherwise.
    */
   crash(node: Endpoint, ending: Ending): void {
     for (const line of this.lines.values()) {
@@ -329,18 +329,18 @@ export class Streams {
     const { length } = pipe.segments
     const isSilent = ending === 'without power'
     const some = isSilent && pipe.stalledSinceUs >= 0 ? 0 : draw(mix(this.network.seed, pipe.key), 5) % (length + 1)
-    const endsAtUs = isSilent ? this.silence.lastHeardUs(pipe) + SILENCE_US : this.wordArrivesUs(pipe)
+    const endsAtUs = isSilent ? this.silence.lastHeardUs(pipe) + SILENCE_US : this.closeArrivalUs(pipe)
     this.finish(pipe, ending === 'in good order' ? length : some, endsAtUs)
   }
 
-  /** When the receiver of a pipe hears that the other end has hung up: across a closed link, by the silence. */
-  private wordArrivesUs(pipe: Pipe): number {
+  /** When the receiver learns that the sender has disconnected. Across a blocked link, that takes a timeout. */
+  private closeArrivalUs(pipe: Pipe): number {
     const { nowUs } = this.host
     if (this.network.isBlocked(pipe.from, pipe.to)) return Math.max(nowUs, this.silence.lastHeardUs(pipe) + SILENCE_US)
     return nowUs + this.network.streamLatencyUs(pipe.from, pipe.to, mix(this.network.seed, pipe.key), nowUs, 0)
   }
 
-  /** Nothing more is put into a pipe, and of what is in it only the first so many are left. */
+  /** Closes the pipe for writing and keeps only its first `left` segments. */
   private finish(pipe: Pipe, left: number, endsAtUs: number): void {
     pipe.isEnding = true
     pipe.endsAtUs = endsAtUs
@@ -358,15 +358,15 @@ export class Streams {
     end.breaks++
   }
 
-  /** What a node said before there was a connection is gone. */
+  /** Drops the messages that were waiting for a connection. */
   private lose(end: End): void {
     for (const segment of end.kept.splice(0)) this.drop(end.node, end.peer, segment, 'stream broke')
     end.breaks++
   }
 
-  // ── Going on ─────────────────────────────────────────────────────────────────────────────────────────────────
+  // ── Resuming from saved state ────────────────────────────────────────────────────────────────────────────────
 
-  /** One end of a connection that has a past: it has heard that it is up, and is yet to hear where it has broken. */
+  /** Restores a connection that the node believes to be up. With `isBroken`, the node will later get `down`. */
   goOn(node: Endpoint, peer: Endpoint, isBroken: boolean): void {
     const line = this.lineOf(node, peer)
     if (line.attempt === 0) this.connect(line)
@@ -382,7 +382,7 @@ export class Streams {
     return line
   }
 
-  /** An event of the node that a pipe leads to. */
+  /** Queues an event for the pipe's receiver. */
   private push(atUs: number, kind: number, pipe: Pipe, cause: number, number = 0): void {
     this.host.queue.push(atUs, kind, pipe.to.index, 0, pipe.from.index, number, cause, pipe)
   }

@@ -6,18 +6,18 @@ import type { Clogs } from './clogs.ts'
 import { Parcel } from './parcel.ts'
 import type { Streams } from './streams.ts'
 
-/** A message that was said and has not arrived yet. */
+/** A message in flight. */
 export interface MessageUnderWay {
-  /** Counted in the order they were said. */
+  /** Its sequence number in sending order. */
   readonly number: number
-  /** The event in which it was said. */
+  /** The number of the event that sent it. */
   readonly cause: number
   readonly from: Endpoint
   readonly to: Endpoint
   readonly message: Tagged
 }
 
-/** What looking for messages needs of the world. */
+/** The parts of the world that can hold in-flight messages. */
 export interface MessageHost {
   readonly queue: EventQueue
   readonly nodes: readonly SimulatedNode[]
@@ -25,7 +25,7 @@ export interface MessageHost {
   readonly delivery: { readonly clogs: Clogs }
 }
 
-/** All messages under way, in the order they were said. What waits for its sender's disk has not been said yet. */
+/** All in-flight messages, in sending order. Messages that still wait for the sender's sync are not included. */
 export function messagesUnderWay({ queue, nodes, streams, delivery }: MessageHost): readonly MessageUnderWay[] {
   const found: MessageUnderWay[] = []
   const add = (
@@ -35,7 +35,7 @@ export function messagesUnderWay({ queue, nodes, streams, delivery }: MessageHos
     { number, cause }: { number: number; cause: number },
   ): void =>
     void found.push({ number, cause, from, to, message: body instanceof Parcel ? body.message : (body as Tagged) })
-  // What came to a paused node waits there.
+  // Paused nodes hold events outside the queue.
   for (const event of [...queue.waiting, ...nodes.flatMap(({ held }) => held)]) {
     if (event.kind === EventKind.deliver) add(nodes[event.peer]!, nodes[event.node]!, event.body, event)
   }

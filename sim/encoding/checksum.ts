@@ -1,4 +1,4 @@
-/** Of each byte, followed by so many zero bytes: eight tables of 256 entries, one behind the other. */
+/** Slicing-by-8 tables. Entry `256 * n + byte` is the CRC of `byte` followed by `n` zero bytes. */
 const TABLES = new Int32Array(8 * 256)
 for (let byte = 0; byte < 256; byte++) {
   let rest = byte
@@ -11,13 +11,13 @@ for (let place = 256; place < TABLES.length; place++) {
 }
 
 /**
- * CRC-32 (ISO-HDLC, as in Ethernet and zip) of a range of bytes, from 0 to 2^32 − 1. Where these follow others, `before`
- * is the checksum of those, and the result is that of all.
+ * The CRC-32 (ISO-HDLC, as in Ethernet and zip) of a range of bytes, from 0 to 2^32 − 1. To checksum incrementally,
+ * pass the result for the preceding bytes as `before`.
  */
 export function crc32(bytes: Uint8Array, from = 0, to = bytes.length, before = 0): number {
   let rest = ~before
   let index = from
-  // Eight bytes at a time take a third of the time.
+  // Processing eight bytes per iteration is three times as fast.
   for (; index + 8 <= to; index += 8) {
     rest ^= bytes[index]! | (bytes[index + 1]! << 8) | (bytes[index + 2]! << 16) | (bytes[index + 3]! << 24)
     rest =

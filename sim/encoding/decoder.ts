@@ -27,8 +27,8 @@ export class DecodeError extends Error {
   /** The byte offset of the error. */
   readonly offset: number
 
-  constructor(sentence: string, offset: number) {
-    super(`${sentence} at byte ${offset}`)
+  constructor(message: string, offset: number) {
+    super(`${message} at byte ${offset}`)
     this.offset = offset
   }
 }
@@ -38,7 +38,10 @@ export function decodePlain(bytes: Uint8Array): PlainData {
   return decodeBetween(bytes, 0, bytes.length)
 }
 
-/** The same of a part of the bytes, from whose start offsets count: a view of it would cost as much as a short record. */
+/**
+ * Decodes a byte range without creating a subarray, which would cost as much as decoding a short record. Error offsets
+ * are relative to `start`.
+ */
 export function decodeBetween(bytes: Uint8Array, start: number, end: number): PlainData {
   const reader = new Reader(bytes, start, Math.min(end, bytes.length))
   const value = reader.value(0)
@@ -49,11 +52,11 @@ export function decodeBetween(bytes: Uint8Array, start: number, end: number): Pl
 const MAX_KNOWN_LENGTH = 31
 const KNOWN_MASK = 2047
 
-/** Short texts met before, each at a place made of its characters. */
+/** A cache of short strings, indexed by a hash of their bytes. */
 const knownNames: string[] = Array.from({ length: KNOWN_MASK + 1 }, () => '')
 
-/** True where the bytes from the offset on are the characters of a name, all of which are ASCII. */
-function spells(bytes: Uint8Array, offset: number, name: string): boolean {
+/** Whether the bytes at `offset` match the ASCII string `name`. */
+function matchesAscii(bytes: Uint8Array, offset: number, name: string): boolean {
   for (let index = 0; index < name.length; index++) if (bytes[offset + index] !== name.charCodeAt(index)) return false
   return true
 }
@@ -76,7 +79,7 @@ class Reader {
     if (this.offset !== this.end) this.damaged('more bytes than the data needs')
   }
 
-  /** Most data needs none. */
+  /** Created lazily, because most data does not need it. */
   private get view(): DataView {
     return (this.numbers ??= new DataView(this.bytes.buffer, this.bytes.byteOffset, this.bytes.byteLength))
   }
@@ -147,14 +150,14 @@ class Reader {
     return tag === STRING ? this.longString() : this.damaged('no string where one must be')
   }
 
-  /** Few names, of fields, nodes and sessions, come again and again: one met before is looked up instead of built. */
+  /** Reads a string through the cache, because the same field, node and session names recur constantly. */
   private shortText(length: number): string {
     const { bytes, offset } = this
     if (length > MAX_KNOWN_LENGTH || offset + length > this.end) return this.text(length)
     let place = length
     for (let index = 0; index < length; index++) place = (place * 31 + bytes[offset + index]!) & KNOWN_MASK
     const known = knownNames[place]!
-    if (known.length === length && spells(bytes, offset, known)) {
+    if (known.length === length && matchesAscii(bytes, offset, known)) {
       this.offset += length
       return known
     }
@@ -236,10 +239,10 @@ class Reader {
     return elements
   }
 
-  /** How many items follow, each of at least so many bytes: never more than there are bytes for. */
-  private count(leastBytes: number): number {
+  /** Reads an item count, and checks that enough input remains for that many items of `minBytes` each. */
+  private count(minBytes: number): number {
     const count = this.varint()
-    this.need(count * leastBytes)
+    this.need(count * minBytes)
     return count
   }
 
@@ -267,8 +270,8 @@ class Reader {
     if (this.offset + length > this.end) this.damaged('bytes end too early')
   }
 
-  private damaged(sentence: string): never {
-    throw new DecodeError(sentence, this.offset - this.start)
+  private damaged(message: string): never {
+    throw new DecodeError(message, this.offset - this.start)
   }
 }
 

@@ -32,9 +32,7 @@ export function encodePlain(value: AnyPlainData, reserveBytes = 0): Uint8Array {
   return scratch.bytes.slice(0, scratch.length)
 }
 
-/**
- * The same, in bytes that hold only until something else is encoded: for whoever copies them at once, as a disk does.
- */
+/** Like `encodePlain`, but returns a view that the next encoding overwrites. The caller must copy it immediately. */
 export function encodeForNow(value: PlainData, reserveBytes = 0): Uint8Array {
   scratch.begin(reserveBytes)
   scratch.value(value, 0)
@@ -42,8 +40,8 @@ export function encodeForNow(value: PlainData, reserveBytes = 0): Uint8Array {
 }
 
 /**
- * What the encoding of an object or a map with so many entries begins with. Behind it comes each key before its value, in
- * their order: an object's fields by code unit.
+ * Encodes the header of an object or map with `size` entries. Alternating keys and values must follow it, with an
+ * object's keys sorted by code unit.
  */
 export function encodeHead(kind: 'object' | 'map', size: number): Uint8Array {
   scratch.begin(0)
@@ -52,8 +50,8 @@ export function encodeHead(kind: 'object' | 'map', size: number): Uint8Array {
 }
 
 /**
- * Keys and their values as they follow that beginning: one entry at least from the given one on, and more until they take
- * `enoughBytes`. `end` is the first that is not among them.
+ * Encodes entries to follow `encodeHead`, starting at index `from`: at least one, and more until they fill
+ * `enoughBytes`. `end` is the index of the first entry left out.
  */
 export function encodeEntries(
   keys: readonly PlainData[],
@@ -70,17 +68,17 @@ export function encodeEntries(
   return { bytes: slabCopy(scratch.view()), end }
 }
 
-/** The scratch buffer is kept up to this size: to grow a new one for each long message costs as much as to encode it. */
+/** The scratch buffer is kept up to this size. Regrowing it for each long message would double the encoding time. */
 const KEPT_BYTES = 4 * 1024 * 1024
 const FIRST_BYTES = 1_024
-/** Views of fewer bytes than this are kept. */
+/** Views shorter than this are cached. */
 const KEPT_VIEWS = 512
 
 class Writer {
   bytes = new Uint8Array(FIRST_BYTES)
   length = 0
   private numbers = new DataView(this.bytes.buffer)
-  /** Views of the first bytes, by how many these are: to make one costs as much as to encode a short record. */
+  /** Cached prefix views, indexed by length. Creating one costs as much as encoding a short record. */
   private views = new Array<Uint8Array | undefined>(KEPT_VIEWS)
 
   begin(reserveBytes: number): void {
@@ -91,7 +89,7 @@ class Writer {
     this.length = reserveBytes
   }
 
-  /** What was written, as long as nothing else is. */
+  /** The bytes written so far, valid until the next write. */
   view(): Uint8Array {
     if (this.length >= KEPT_VIEWS) return this.bytes.subarray(0, this.length)
     return (this.views[this.length] ??= this.bytes.subarray(0, this.length))
@@ -100,7 +98,7 @@ class Writer {
   value(value: unknown, depth: number): void {
     if (depth > MAX_DEPTH) throw new TypeError(`data nested more than ${MAX_DEPTH} deep cannot be encoded`)
     this.reserve(10)
-    // A switch would have V8 make the name of the type, and compare that.
+    // Faster than `switch (typeof value)`, for which V8 materializes and compares the type name.
     if (typeof value === 'number') this.number(value)
     else if (typeof value === 'string') this.string(value)
     else if (value === null) this.byte(NULL)
@@ -113,7 +111,7 @@ class Writer {
     } else throw new TypeError(`a ${typeof value} cannot be encoded`)
   }
 
-  /** Of an array, an object, a map or a set. */
+  /** Writes the tag and size of a collection or a long string. */
   head(tag: number, size: number): void {
     this.byte(tag)
     this.varint(size)
@@ -134,7 +132,7 @@ class Writer {
   }
 
   private string(text: string): void {
-    // Most likely short: the bytes are written first, and then the tag that says how many they are.
+    // The string is probably short, so write its bytes first and fill in the length tag afterwards.
     if (text.length < 64) {
       this.reserve(1 + 3 * text.length)
       const written = writeUtf8(text, this.bytes, this.length + 1) - this.length - 1
@@ -229,7 +227,7 @@ class Writer {
   }
 }
 
-/** One writer for all, as a buffer costs more than most data that is written into it. It holds nothing between two calls. */
+/** Shared by all calls, because allocating a buffer usually costs more than the encoding. Each call resets it. */
 const scratch = new Writer()
 
 interface FieldOrder {
@@ -237,12 +235,12 @@ interface FieldOrder {
   readonly sorted: readonly string[]
 }
 
-/** Sorting the same few names again and again costs more than looking them up: by the first name, orders met before. */
+/** Caches sorted field names, keyed by the first name. A lookup is cheaper than sorting the same names repeatedly. */
 const knownOrders = new Map<string, FieldOrder[]>()
 const MAX_FIRST_NAMES = 1_000
 const MAX_ORDERS_EACH = 16
 
-/** Names by code unit. */
+/** Sorts field names by code unit. */
 function inOrder(given: readonly string[]): readonly string[] {
   if (given.length < 2) return given
   const first = given[0]!

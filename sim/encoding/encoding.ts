@@ -1,8 +1,8 @@
 /**
- * Plain data as bytes and back. Canonical: equal data gives equal bytes (an object's fields are sorted by code unit; a
- * Map and a Set keep their order of insertion, which is part of what they are), and the decoder takes nothing else.
+ * A canonical binary encoding of plain data: equal data gives equal bytes, and the decoder rejects any other form.
+ * Object fields are sorted by code unit. Maps and Sets keep their insertion order, which is significant.
  *
- * A value is a tag of one byte and what belongs to it. Lengths are varints (LEB128), numbers big-endian.
+ * Each value is a one-byte tag followed by its payload. Lengths are varints (LEB128), and numbers are big-endian.
  */
 export { encodeEntries, encodeForNow, encodeHead, encodePlain } from './encoder.ts'
 export { decodeBetween, decodePlain, DecodeError } from './decoder.ts'

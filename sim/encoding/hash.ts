@@ -8,8 +8,8 @@ const float = new Float64Array(1)
 const words = new Uint32Array(float.buffer)
 
 /**
- * 32 bits out of plain data, an integer from 0 to 2^32 − 1: equal data gives an equal hash, whatever the order of an
- * object's fields. The order of a Map, a Set and an array counts. It copies nothing.
+ * Hashes plain data to an unsigned 32-bit integer without copying it. The order of object fields is ignored, but the
+ * order within a Map, Set or array matters.
  */
 export function hashPlain(value: PlainData | object, seed: number): number {
   return finish(fold(seed, value))
@@ -61,7 +61,7 @@ function foldItems(hash: number, items: Iterable<unknown> | ArrayLike<unknown>):
   return h
 }
 
-/** As {@link foldItems} does, without asking of each byte what it is. */
+/** Equivalent to {@link foldItems}, without a type check for each byte. */
 function foldBytes(hash: number, bytes: Uint8Array): number {
   let h = hash
   for (let index = 0; index < bytes.length; index++) h = mix(mix(h, 2), bytes[index]!)

@@ -1,10 +1,7 @@
 import { MAX_DEPTH } from './encoding-tags.ts'
 import { UsageError } from '../validation/usage-error.ts'
 
-/**
- * A sentence that names the field in which data is nested too deep to be gone through, or holds itself; undefined where
- * it is not.
- */
+/** Returns an error that names the field which is cyclic or nested too deeply, or undefined if there is none. */
 export function tooDeep(data: unknown, whose: string): UsageError | undefined {
   const field = deepField(data)
   if (field === undefined) return undefined
@@ -12,12 +9,12 @@ export function tooDeep(data: unknown, whose: string): UsageError | undefined {
   return new UsageError('nested-too-deep', `${whose} is nested too deeply in "${field}": ${advice}`)
 }
 
-/** What to throw where going through data has failed: that sentence if it is why, otherwise the error as it is. */
+/** Replaces an error from traversing `data` with a `tooDeep` error if nesting caused it. */
 export function orTooDeep(error: unknown, data: unknown, whose: string): unknown {
   return error instanceof RangeError || error instanceof TypeError ? (tooDeep(data, whose) ?? error) : error
 }
 
-/** The outermost field under which data is nested deeper than any encoding takes. Goes level by level, as deep as it may be. */
+/** Finds a top-level field nested beyond `MAX_DEPTH`. The search is breadth-first, so it cannot overflow the stack. */
 function deepField(data: unknown): string | undefined {
   if (typeof data !== 'object' || data === null) return undefined
   return Object.entries(data).find(([, value]) => isTooDeep(value))?.[0]

@@ -2,38 +2,37 @@ import { encodeForNow } from './encoding.ts'
 import { MAX_DEPTH } from './encoding-tags.ts'
 import type { PlainData, Tagged } from '../machine/machine.ts'
 
-/** What a message takes on a link that its type says nothing of: so much at the least, headers included. */
-const LEAST_BYTES = 200
-/** An outbox full of messages that are no longer than this has few bytes. */
-const FEW_BYTES = 1_024
-/** No number, and no tag with a length, is encoded in more. */
-const MOST_BYTES_OF_A_NUMBER = 10
-const MOST_BYTES_OF_A_UNIT = 3
+/** The minimum size, including headers, of a message whose type declares no size. */
+const MIN_BYTES = 200
+/** Messages up to this size cannot exceed an outbox's byte limit before they exceed its message limit. */
+const SMALL_MESSAGE_BYTES = 1_024
+/** An upper bound on the encoded size of a number, or of a tag with a length. */
+const MAX_NUMBER_BYTES = 10
+const MAX_CODE_UNIT_BYTES = 3
 
-/** How large the messages of one type are: as the type declares, or else as their encoding is long. */
+/** Measures messages of one type, using its `sizeBytes` function or else their encoded length. */
 export class Sizes {
   readonly declared: ((message: Tagged) => number) | undefined
 
-  /** `declared`: what the type says. */
   constructor(declared: ((message: Tagged) => number) | undefined) {
     this.declared = declared
   }
 
-  /** What a message takes on a link of limited bandwidth. */
+  /** The size of a message for bandwidth limits. */
   bytesOf(message: Tagged): number {
-    return this.declared?.(message) ?? Math.max(LEAST_BYTES, encodedBytes(message))
+    return this.declared?.(message) ?? Math.max(MIN_BYTES, encodedBytes(message))
   }
 
-  /** The same where no link is narrow, so that only many large messages matter: few are encoded for it. */
+  /** An estimate that avoids encoding small messages. It suffices when bandwidth is unlimited. */
   roughBytesOf(message: Tagged): number {
     if (this.declared !== undefined) return this.declared(message)
-    return mostBytesOfFields(message, 0) <= FEW_BYTES ? LEAST_BYTES : this.bytesOf(message)
+    return maxFieldBytes(message, 0) <= SMALL_MESSAGE_BYTES ? MIN_BYTES : this.bytesOf(message)
   }
 
-  /** True where a message takes more than so many bytes, a lot in any case. Few come near, so they are not encoded. */
+  /** Whether a message is larger than `bytes`. A cheap upper bound avoids encoding most messages. */
   exceeds(message: Tagged, bytes: number): boolean {
     if (this.declared !== undefined) return this.declared(message) > bytes
-    return mostBytesOfFields(message, 0) > bytes && encodedBytes(message) > bytes
+    return maxFieldBytes(message, 0) > bytes && encodedBytes(message) > bytes
   }
 }
 
@@ -41,39 +40,39 @@ function encodedBytes(message: Tagged): number {
   try {
     return encodeForNow(message as unknown as PlainData).length
   } catch (error) {
-    // It is no plain data, or nested too deep for any wire.
-    if (error instanceof TypeError) return mostBytes(message, 0)
+    // The message is not plain data, or is nested too deeply to encode.
+    if (error instanceof TypeError) return maxBytes(message, 0)
     throw error
   }
 }
 
-/** At least as many bytes as the encoding has. */
-function mostBytes(value: unknown, depth: number): number {
-  if (typeof value === 'string') return MOST_BYTES_OF_A_NUMBER + MOST_BYTES_OF_A_UNIT * value.length
-  if (typeof value === 'bigint') return MOST_BYTES_OF_A_NUMBER + value.toString(16).length
-  if (typeof value !== 'object' || value === null) return MOST_BYTES_OF_A_NUMBER
+/** An upper bound on the encoded size. */
+function maxBytes(value: unknown, depth: number): number {
+  if (typeof value === 'string') return MAX_NUMBER_BYTES + MAX_CODE_UNIT_BYTES * value.length
+  if (typeof value === 'bigint') return MAX_NUMBER_BYTES + value.toString(16).length
+  if (typeof value !== 'object' || value === null) return MAX_NUMBER_BYTES
   if (depth > MAX_DEPTH) return Infinity
-  if (ArrayBuffer.isView(value)) return 2 * MOST_BYTES_OF_A_NUMBER + value.byteLength
-  let bytes = MOST_BYTES_OF_A_NUMBER
+  if (ArrayBuffer.isView(value)) return 2 * MAX_NUMBER_BYTES + value.byteLength
+  let bytes = MAX_NUMBER_BYTES
   if (value instanceof Map) {
-    for (const [key, item] of value) bytes += mostBytes(key, depth + 1) + mostBytes(item, depth + 1)
+    for (const [key, item] of value) bytes += maxBytes(key, depth + 1) + maxBytes(item, depth + 1)
   } else if (Array.isArray(value) || value instanceof Set) {
-    for (const item of value) bytes += mostBytes(item, depth + 1)
+    for (const item of value) bytes += maxBytes(item, depth + 1)
   } else {
-    return mostBytesOfFields(value, depth)
+    return maxFieldBytes(value, depth)
   }
   return bytes
 }
 
-/** Nearly every datagram passes here, and most hold a few numbers: so these take no call. */
-function mostBytesOfFields(record: object, depth: number): number {
+/** Numeric fields are handled inline, because this runs for nearly every datagram and most fields are numbers. */
+function maxFieldBytes(record: object, depth: number): number {
   const fields = Object.keys(record)
-  let bytes = MOST_BYTES_OF_A_NUMBER
+  let bytes = MAX_NUMBER_BYTES
   for (let place = 0; place < fields.length; place++) {
     const field = fields[place]!
     const item = (record as Record<string, unknown>)[field]
-    bytes += 2 * MOST_BYTES_OF_A_NUMBER + MOST_BYTES_OF_A_UNIT * field.length
-    if (typeof item !== 'number') bytes += mostBytes(item, depth + 1)
+    bytes += 2 * MAX_NUMBER_BYTES + MAX_CODE_UNIT_BYTES * field.length
+    if (typeof item !== 'number') bytes += maxBytes(item, depth + 1)
   }
   return bytes
 }

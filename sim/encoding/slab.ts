@@ -1,14 +1,14 @@
 const SLAB_BYTES = 65_536
-const MOST_BYTES = SLAB_BYTES / 8
+const MAX_POOLED_BYTES = SLAB_BYTES / 8
 
 const slab = { buffer: new ArrayBuffer(SLAB_BYTES), usedBytes: 0 }
 
 /**
- * So many zeros. Few are cut from a buffer that they share with others, as one of their own costs more than most that is
- * done with them. Not for bytes that users get: they may take `buffer` for the same.
+ * Allocates zeroed bytes. Small arrays share a buffer, because allocating one each would dominate their cost. Do not
+ * pass the result to user code, which may assume that `buffer` holds nothing else.
  */
 export function slabBytes(length: number): Uint8Array {
-  if (length > MOST_BYTES) return new Uint8Array(length)
+  if (length > MAX_POOLED_BYTES) return new Uint8Array(length)
   if (slab.usedBytes + length > SLAB_BYTES) {
     slab.buffer = new ArrayBuffer(SLAB_BYTES)
     slab.usedBytes = 0

@@ -3,13 +3,13 @@ import { draw, mix, mixText, within } from '../random/mix.ts'
 
 const PLAIN = /^[\w .:-]*$/
 
-/** What tells a timer from others of its node: its name, or its record written out, whatever the order of its fields. */
+/** Identifies a timer within its node: by its name, or for an object by its JSON with sorted keys. */
 export function timerKey(timer: TimerName): string {
   return typeof timer === 'string' ? timer : recordKey(timer)
 }
 
 function recordKey(timer: TimerName): string {
-  // The same text as JSON.stringify of the sorted record, without making that record: requests arm and cancel many.
+  // Equivalent to JSON.stringify on a sorted copy, but avoids the copy, since requests set and cancel many timers.
   const fields = timer as unknown as Readonly<Record<string, unknown>>
   let text = ''
   for (const name of Object.keys(fields).sort()) {
@@ -24,14 +24,14 @@ function written(value: unknown): string | undefined {
   return Number.isSafeInteger(value) ? String(value) : JSON.stringify(value)
 }
 
-/** Names of fields and of kinds are mostly plain words, which need no escapes. */
+/** Quotes a string as JSON, with a fast path for plain words that need no escapes. */
 function quoted(text: string): string {
   return PLAIN.test(text) ? `"${text}"` : JSON.stringify(text)
 }
 
 /**
- * How long a timer waits, in microseconds. A range is drawn by the node's luck, the timer's key, and how often that
- * timer was drawn before, so that no other timer's draws move it.
+ * A timer's delay. A random delay depends only on the node's random key (`luck`), the timer's key and its number of
+ * earlier draws, so other timers cannot affect it.
  */
 export function timerDelayUs(
   after: Millis | readonly [min: Millis, max: Millis],
@@ -42,9 +42,9 @@ export function timerDelayUs(
   return typeof after === 'number' ? toUs(after) : drawnDelayUs(after, mixText(luck, key), draws)
 }
 
-/** The same for who has kept the timer's own luck: that of the node, mixed with its key. */
-export function drawnDelayUs(range: readonly [min: Millis, max: Millis], ownLuck: number, draws: number): number {
-  return within(draw(mix(ownLuck, draws), 0), toUs(range[0]), toUs(range[1]))
+/** Like `timerDelayUs`, for a caller that has cached `mixText(luck, key)`. */
+export function drawnDelayUs(range: readonly [min: Millis, max: Millis], randomKey: number, draws: number): number {
+  return within(draw(mix(randomKey, draws), 0), toUs(range[0]), toUs(range[1]))
 }
 
 export function toUs(ms: Millis): number {

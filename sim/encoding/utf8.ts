@@ -1,7 +1,6 @@
 /**
- * UTF-8 that round-trips every string. A surrogate that stands alone, which JavaScript
- * strings may hold and Unicode may not, becomes the three bytes its number would take (as in WTF-8, Sapin), so that
- * every string comes back as it was. Nothing else is taken: no overlong forms, no pairs in two halves.
+ * UTF-8 that round-trips every JavaScript string. A lone surrogate is encoded in three bytes, as in WTF-8 (Sapin).
+ * Overlong forms, and surrogate pairs encoded as two halves, are rejected.
  */
 
 // The standard fixes the result for well-formed text, so long texts can use the host's codec, which is much faster.
@@ -27,13 +26,13 @@ export function utf8Length(text: string): number {
     const unit = text.charCodeAt(index)
     if (unit < 0x80) continue
     length += unit < 0x800 ? 1 : 2
-    // A pair takes four bytes, of which two are counted with each half's unit and two here.
+    // A surrogate pair takes four bytes: one for each code unit, and the two just added.
     if (isHigh(unit) && isLow(text.charCodeAt(index + 1))) index++
   }
   return length
 }
 
-/** Writes the text at `offset`, where there must be room for it; returns the offset behind it. */
+/** Writes the text at `offset` and returns the end offset. The caller must ensure that it fits. */
 export function writeUtf8(text: string, bytes: Uint8Array, offset: number): number {
   if (text.length >= NATIVE_LENGTH && isWellFormed(text))
     return offset + encoder.encodeInto(text, bytes.subarray(offset)).written
@@ -63,8 +62,8 @@ export function writeUtf8(text: string, bytes: Uint8Array, offset: number): numb
   return at
 }
 
-/** So many characters at a time, where a text is long: put together from fewer it would be a heap of small objects. */
-const PIECE = 1_024
+/** Long strings are built in chunks of this many code units, to avoid allocating many small strings. */
+const CHUNK_LENGTH = 1_024
 
 /** The text between two offsets, or undefined where the bytes are not what {@link writeUtf8} writes. */
 export function readUtf8(bytes: Uint8Array, start: number, end: number): string | undefined {
@@ -95,14 +94,14 @@ function readAny(bytes: Uint8Array, start: number, end: number): string | undefi
     else units.push(0xd7c0 + (point >> 10), 0xdc00 + (point & 0x3ff))
     lastHigh = isHigh(point)
     at += length
-    if (units.length < PIECE) continue
+    if (units.length < CHUNK_LENGTH) continue
     text += String.fromCharCode.apply(null, units)
     units = []
   }
   return text + String.fromCharCode.apply(null, units)
 }
 
-/** As many characters from the start as are ASCII, a few at a time, as building a text one by one is slow. */
+/** Reads the longest ASCII prefix, four characters at a time because appending them singly is slow. */
 function readAscii(bytes: Uint8Array, start: number, end: number): string {
   let text = ''
   let at = start
@@ -117,7 +116,7 @@ function readAscii(bytes: Uint8Array, start: number, end: number): string {
   return text
 }
 
-/** A code point of two to four bytes; −1 where they are none, or not its shortest form. */
+/** Decodes a code point of two to four bytes. Returns −1 for an invalid or overlong sequence. */
 function decodePoint(bytes: Uint8Array, at: number, length: number): number {
   const first = bytes[at]!
   if (first < 0xc2 || first > 0xf4) return -1

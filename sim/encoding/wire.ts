@@ -5,7 +5,7 @@ import { DecodeError, decodePlain, encodePlain } from './encoding.ts'
 
 const CHECKSUM_BYTES = 4
 
-/** A message as it travels: a checksum of four bytes, then the encoded message. */
+/** Encodes a message for the wire: a four-byte checksum, followed by the encoded message. */
 export function encodeFrame(message: PlainData): Uint8Array {
   const body = encodePlain(message)
   const frame = new Uint8Array(CHECKSUM_BYTES + body.length)
@@ -16,7 +16,7 @@ export function encodeFrame(message: PlainData): Uint8Array {
 
 export type Decoded = { readonly ok: true; readonly message: Tagged } | { readonly ok: false; readonly reason: string }
 
-/** The message of a frame, validated by its type's schema; or, in words, why it is none. Never throws. */
+/** Decodes a frame and validates it against its type's schema. Returns a reason for invalid input, without throwing. */
 export function decodeFrame(frame: Uint8Array, schemaOf: (type: string) => Schema<any> | undefined): Decoded {
   if (frame.length < CHECKSUM_BYTES) return { ok: false, reason: 'too short for a frame' }
   const body = frame.subarray(CHECKSUM_BYTES)
@@ -25,7 +25,7 @@ export function decodeFrame(frame: Uint8Array, schemaOf: (type: string) => Schem
   return decodeMessage(body, schemaOf)
 }
 
-/** The same for the encoded message alone, whose bytes something else has vouched for. */
+/** Like `decodeFrame`, for a message without a checksum whose integrity has already been verified. */
 export function decodeMessage(body: Uint8Array, schemaOf: (type: string) => Schema<any> | undefined): Decoded {
   let value: unknown
   try {

@@ -1,6 +1,6 @@
 import { precedes, type QueuedEvent } from './queued-event.ts'
 
-/** Any number of events at any times: a binary heap. */
+/** A binary heap of events, with no limit on their number or time range. */
 export class EventHeap {
   first: QueuedEvent | undefined
   readonly events: QueuedEvent[] = []

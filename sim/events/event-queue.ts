@@ -5,7 +5,7 @@ import { EventHeap } from './event-heap.ts'
 import { precedes, type QueuedEvent } from './queued-event.ts'
 import { TimingWheel, WHEEL_SPAN_US } from './timing-wheel.ts'
 
-/** What an event is; the values are part of the trace hash. */
+/** The kinds of queued events. */
 export const EventKind = {
   deliver: 1,
   timer: 2,
@@ -26,10 +26,10 @@ export const EventKind = {
   graceOver: 17,
 } as const
 
-/** Of events that happen at no node. */
+/** The node index of events that belong to no node. */
 const NOWHERE = -1
 
-/** A node as it is now; 0 before its first start. */
+/** A node and its current incarnation, which is 0 before its first start. */
 interface Incarnation {
   readonly index: number
   readonly incarnation: number
@@ -40,7 +40,7 @@ interface Armed {
   readonly cause: number
 }
 
-/** Hurried events come before all others of their moment, in the order in which they were hurried. */
+/** Added to the sequence number in `hurry`, so that such events precede all others with the same time. */
 const HURRIED = -(1 << 30)
 
 /** Pending events in the order of (time, sequence): those that come soon in a timing wheel, all others in a heap. */
@@ -53,7 +53,7 @@ export class EventQueue {
   /** The latest time of an event that was popped. */
   private reachedUs = 0
 
-  /** All events to come, in no order. */
+  /** All pending events, in no particular order. */
   get waiting(): readonly QueuedEvent[] {
     return [...this.soon.events, ...this.later.events]
   }
@@ -63,7 +63,7 @@ export class EventQueue {
     return Math.min(this.soon.first?.atUs ?? Infinity, this.later.first?.atUs ?? Infinity)
   }
 
-  /** Whether an event comes at this moment or before. */
+  /** Whether any event is due at or before `untilUs`. */
   hasDue(untilUs: number): boolean {
     const soon = this.soon.first
     const later = this.later.first
@@ -95,22 +95,22 @@ export class EventQueue {
     this.pushAt(atUs, event)
   }
 
-  /** The node starts, unless another incarnation than this one has started by then. */
+  /** Schedules a start, which is ignored if the node has been started by then. */
   pushStart(atUs: number, { index, incarnation }: Incarnation, cause: number, request?: unknown): void {
     this.push(atUs, EventKind.start, index, incarnation, 0, 0, cause, request)
   }
 
-  /** The sync of this incarnation is over. */
+  /** Schedules the completion of a sync. */
   pushSynced(atUs: number, { index, incarnation }: Incarnation, cause: number): void {
     this.push(atUs, EventKind.synced, index, incarnation, 0, 0, cause, undefined)
   }
 
-  /** A timer of this incarnation fires, unless it was armed anew by then. */
+  /** Schedules a timer event, which is ignored if the timer's generation has changed by then. */
   pushTimer(atUs: number, { index, incarnation }: Incarnation, timer: Armed): void {
     this.push(atUs, EventKind.timer, index, incarnation, 0, timer.generation, timer.cause, timer)
   }
 
-  /** A node that was paused goes on. */
+  /** Schedules the end of a pause. */
   pushResume(atUs: number, { index }: Incarnation, timersLast: boolean): void {
     this.push(atUs, EventKind.resume, index, 0, 0, 0, 0, timersLast)
   }
@@ -119,7 +119,7 @@ export class EventQueue {
     this.push(atUs, EventKind.fault, NOWHERE, 0, 0, 0, 0, fault)
   }
 
-  /** The fault ends. */
+  /** Schedules the end of a fault. */
   pushHeal(atUs: number, fault: Fault): void {
     this.push(atUs, EventKind.heal, NOWHERE, 0, 0, 0, 0, fault)
   }
@@ -128,14 +128,14 @@ export class EventQueue {
     this.push(atUs, EventKind.calm, NOWHERE, 0, 0, 0, 0, undefined)
   }
 
-  /** Something happens at `to` that concerns its link from `from`. */
+  /** Schedules an event at `to` that concerns its link from `from`. */
   pushLinkEvent(atUs: number, kind: number, to: Endpoint, from: Endpoint, body: unknown, number = 0): void {
     this.push(atUs, kind, to.index, 0, from.index, number, 0, body)
   }
 
-  /** Also puts an event that was popped back, at another time. */
+  /** Schedules an event object. This can also requeue an event that was popped. */
   pushAt(atUs: number, event: QueuedEvent): void {
-    // The same number, but V8 keeps it in the event, and not in a box of its own.
+    // The value is unchanged, but V8 stores a small integer inline instead of boxing it.
     event.atUs = (atUs | 0) === atUs ? atUs | 0 : atUs
     event.sequence = this.nextSequence++
     this.length++
@@ -143,7 +143,7 @@ export class EventQueue {
     if (!(aheadUs >= 0 && aheadUs < WHEEL_SPAN_US && this.soon.add(event))) this.later.add(event)
   }
 
-  /** An event comes sooner than it would have: before all others, if nothing else is due by then. */
+  /** Moves a queued event to `atUs`, ahead of other events with that time. */
   hurry(event: QueuedEvent, atUs: number): void {
     const { waiting } = this
     event.atUs = atUs
@@ -167,7 +167,7 @@ export class EventQueue {
     return event
   }
 
-  /** An event that was popped is done with. */
+  /** Returns a popped event to the free list. */
   free(event: QueuedEvent): void {
     event.body = undefined
     event.next = this.firstFree

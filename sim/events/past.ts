@@ -36,7 +36,7 @@ export type PastOutput =
   | { readonly kind: 'sync' }
   | { readonly kind: 'exit'; readonly reason: string }
 
-/** @deprecated Its name is {@link PastOutput}. */
+/** @deprecated Use {@link PastOutput}. */
 export type PastSaying = PastOutput
 
 /** An operation from before the simulation started. */

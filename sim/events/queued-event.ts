@@ -3,19 +3,19 @@ import type { TypeInfo } from '../network/network.ts'
 /** A scheduled event. The queue reuses freed objects. */
 export interface QueuedEvent {
   atUs: number
-  /** Orders events of one moment. */
+  /** Breaks ties between events with the same time. */
   sequence: number
   /** See `EventKind`. */
   kind: number
-  /** Where it happens: the index of a node. */
+  /** The index of the node that handles it, or −1. */
   node: number
   /** The incarnation it is meant for; 0 for any. */
   incarnation: number
   /** Sender or peer. */
   peer: number
-  /** The number of the message, the generation of the timer, the number of the attempt to connect. */
+  /** Depending on the kind: a message number, a timer generation or the number of a connection attempt. */
   number: number
-  /** The event it comes from. */
+  /** The number of the event that caused it. */
   cause: number
   body: unknown
   /** Set for a datagram that is passed by reference and that no fault has affected. */
@@ -27,7 +27,7 @@ export interface QueuedEvent {
 }
 
 export function precedes(one: QueuedEvent, other: QueuedEvent): boolean {
-  // Both are always read: V8 throws its code away where it meets, in the first tie, what it has never seen.
+  // Always read the sequence numbers. Otherwise V8 deoptimizes this function at the first tie.
   const isOlder = one.sequence < other.sequence
   return one.atUs === other.atUs ? isOlder : one.atUs < other.atUs
 }

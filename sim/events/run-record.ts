@@ -15,7 +15,7 @@ export class TraceHash {
   private b = 0x85ebca6b | 0
   /** The first lane after each 64 events. */
   readonly checkpoints: number[] = []
-  /** A hash of what each event held and did, by event number less one; kept under verification only. */
+  /** A hash of each event's inputs and outputs, indexed by event number minus one. Kept only with `verify`. */
   readonly contents: number[] | undefined
 
   constructor(withContents: boolean) {
@@ -53,7 +53,7 @@ export function hex(value: number): string {
   return (value >>> 0).toString(16).padStart(8, '0')
 }
 
-/** Keeps the whole trace, for a run that someone will read. */
+/** Records the full trace when the `trace` option is set. */
 export class TraceRecorder {
   private readonly events: (Omit<TraceEvent, 'notes' | 'io'> & { notes: TraceNote[]; io?: IoRecord[] })[] = []
 
@@ -71,7 +71,7 @@ export class TraceRecorder {
     if (event !== undefined) (event.io ??= []).push(record)
   }
 
-  /** Keeps the latest event alone, which may still get notes. */
+  /** Drops all events but the latest, which may still get notes. */
   forget(): void {
     this.events.splice(0, this.events.length - 1)
   }
@@ -81,7 +81,7 @@ export class TraceRecorder {
   }
 }
 
-/** An operation of a client as the world records it: what `checks` calls an operation. */
+/** A recorded client operation, in the form that the history checkers accept. */
 export interface RecordedOperation {
   readonly id: number
   readonly process: string
@@ -95,7 +95,7 @@ export interface RecordedOperation {
   reason: string | undefined
 }
 
-/** What the history needs of the world: the true time, and events with numbers. */
+/** The parts of the world that the history uses: the global clock and event numbering. */
 export interface HistoryHost {
   readonly nowUs: number
   /** Records the event and returns its number. */
@@ -113,30 +113,30 @@ export interface NodeRecorder extends HistoryRecorder {
   crash(): void
 }
 
-/** What a recorder remembers of its node. */
+/** A recorder's state for one node. */
 interface Client {
   generation: number
-  /** Since its last crash. */
+  /** The operations invoked since the node's last crash. */
   readonly invoked: RecordedOperation[]
 }
 
-function isUnderWay({ returnedAtEvent, reason }: RecordedOperation): boolean {
+function isPending({ returnedAtEvent, reason }: RecordedOperation): boolean {
   return returnedAtEvent === undefined && reason === undefined
 }
 
 /**
- * The history of all clients, in true time. After an operation whose outcome nobody knows the client goes on under a
- * new process name, since a process has only one operation under way.
+ * The history of all clients, timed by the global clock. After an operation with an unknown outcome, a client continues
+ * under a new process name, because a process may have only one pending operation.
  */
 export class HistoryBook {
   readonly operations: RecordedOperation[] = []
-  /** By the number of the operation. */
+  /** Indexed by operation number. */
   private readonly begun: RecordedOperation[] = []
-  /** Here, and not in closures alone, so that a savepoint finds them. */
+  /** Stored in a field because savepoints cannot reach state that is held only by closures. */
   private readonly clients: Client[] = []
   private readonly host: HistoryHost
 
-  /** What was done before the world began comes first: each by a process of its own, under a number below 0. */
+  /** Operations from before the simulation come first. Each gets its own process and a negative id. */
   constructor(host: HistoryHost, past: readonly PastOperation[]) {
     this.host = host
     for (const [place, { input, outcome, output }] of past.entries()) {
@@ -160,7 +160,7 @@ export class HistoryBook {
     this.clients.push(client)
     const end = (operation: number, outcome: 'ok' | 'fail' | 'info', output: PlainData, reason?: string): void => {
       const record = this.begun[operation]
-      if (record === undefined || !isUnderWay(record))
+      if (record === undefined || !isPending(record))
         throw new Error(`operation ${operation} ended as ${outcome}, but it is not under way`)
       record.outcome = outcome
       record.output = output
@@ -195,7 +195,7 @@ export class HistoryBook {
       fail: (operation, reason) => end(operation, 'fail', undefined, reason),
       info: (operation, reason) => end(operation, 'info', undefined, reason),
       crash: () => {
-        const mine = client.invoked.splice(0).filter(isUnderWay)
+        const mine = client.invoked.splice(0).filter(isPending)
         for (const record of mine) record.reason = 'the client crashed'
         if (mine.length > 0) client.generation++
       },

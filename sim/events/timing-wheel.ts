@@ -1,18 +1,18 @@
 import type { QueuedEvent } from './queued-event.ts'
 
-/** Once round the wheel is 2^16 microseconds, and a bucket is at first 2^7 of them. */
+/** One revolution of the wheel covers 2^16 microseconds. A bucket initially covers 2^7. */
 const ROUND_BITS = 16
 const FIRST_BUCKET_BITS = 7
-/** Events that are less far apart never meet in a bucket by going round the wheel. */
+/** Events within this span of each other cannot wrap around into the same bucket. */
 export const WHEEL_SPAN_US = (1 << ROUND_BITS) - (1 << FIRST_BUCKET_BITS)
-/** Most events are in a small part of the wheel. */
-const BUCKETS_AN_EVENT = 8
-/** To pass more events than these takes longer than a heap does. */
-const MOST_PASSED = 16
+/** The target number of buckets per event. It is high because events cluster in a small part of the wheel. */
+const BUCKETS_PER_EVENT = 8
+/** Scanning more events than this in one bucket is slower than using the heap. */
+const MAX_SCANNED = 16
 
 /**
- * Events of the near future, as most messages and syncs are, sorted into buckets by their time: to add one and to take
- * the first cost the same however many there are. All must lie within {@link WHEEL_SPAN_US} of each other.
+ * Holds near-future events, such as most messages and syncs, in buckets by time. Insertion and removal take constant
+ * time. All events must lie within {@link WHEEL_SPAN_US} of each other.
  */
 export class TimingWheel {
   first: QueuedEvent | undefined
@@ -32,7 +32,7 @@ export class TimingWheel {
     return all
   }
 
-  /** Puts it behind all others of its moment. False where its bucket is too crowded for it. */
+  /** Inserts the event after others with the same time. Returns false if its bucket is too crowded. */
   add(event: QueuedEvent): boolean {
     const { atUs } = event
     const { buckets, first } = this
@@ -65,16 +65,18 @@ export class TimingWheel {
   private addBehind(head: QueuedEvent, event: QueuedEvent): boolean {
     let before = head
     for (let passed = 1; before.next !== undefined && before.next.atUs <= event.atUs; passed++) {
-      if (passed === MOST_PASSED) return false
+      if (passed === MAX_SCANNED) return false
       before = before.next
     }
     event.next = before.next
     before.next = event
-    if (++this.count * BUCKETS_AN_EVENT > this.buckets.length && this.bucketBits > 0) this.halveBuckets()
+    if (++this.count * BUCKETS_PER_EVENT > this.buckets.length && this.bucketBits > 0) this.halveBuckets()
     return true
   }
 
-  /** Also the first buckets: V8 would take fields that never changed for constant, and compile all anew once they do. */
+  /**
+   * The constructor calls this too. V8 treats fields assigned only once as constant, and deoptimizes if they change.
+   */
   private layOut(bucketBits: number): void {
     this.bucketBits = bucketBits
     this.buckets = new Array<QueuedEvent | undefined>(1 << (ROUND_BITS - bucketBits))

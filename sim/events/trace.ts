@@ -49,7 +49,7 @@ export const TRACE_KINDS: readonly TraceKind[] = [
   'return',
 ]
 
-/** The place of each kind in `TRACE_KINDS`: what goes into the hash. */
+/** The index of each kind in `TRACE_KINDS`. These values are part of the trace hash. */
 export const Kind = {
   start: 0,
   crash: 1,
@@ -88,9 +88,9 @@ export interface TraceEvent {
   readonly label: string
   /** The number of the event that sent the message, set the timer or started the sync. 0 if there is none. */
   readonly cause: number
-  /** The message, the timer, the fault, the operation's input or answer. */
+  /** The message, timer or fault, or the operation's input or output. */
   readonly body?: unknown
-  /** Why it was dropped, what crashed it, how an operation ended. */
+  /** The reason for a drop or a crash, or the outcome of an operation. */
   readonly reason?: string | undefined
   /** The id of the plan's fault that did it, for `fault`, `heal`, `drop`, `crash`. */
   readonly fault?: number | undefined

@@ -35,7 +35,7 @@ const atDatabase = (required: Fields, optional: Fields = {}): Shape => ({
   optional: { skip: aCount, clientRoles: names, ...optional },
 })
 
-/** What each kind has beside what all have. */
+/** The fields of each fault kind, in addition to the common ones. */
 const SHAPES: { readonly [Kind in FaultKind]: Shape } = {
   loss: { required: { probability: aProbability }, optional: link },
   duplication: { required: { probability: aProbability }, optional: link },
@@ -52,7 +52,7 @@ const SHAPES: { readonly [Kind in FaultKind]: Shape } = {
   'power-loss': { required: { node: aText }, optional: restartPolicy },
   'crash-in-output': { required: { node: aText }, optional: { power: aFlag, writing: aFlag, ...restartPolicy } },
   'crash-in-recovery': { required: { node: aText, times: aCount }, optional: { power: aFlag, ...restartPolicy } },
-  // Without an end of their own these would never begin: the one that began last rules as long as it lasts.
+  // `forMs` is required here, because only faults with a duration are tracked as active.
   pause: { required: { node: aText, forMs: aTime }, optional: { timersLast: aFlag } },
   'slow-process': { required: { node: aText, byMs: aTime }, optional: { forMs: aTime } },
   spawn: { required: { index: aCount } },
@@ -88,7 +88,7 @@ const WHEN = record({ required: { note: aText }, optional: { occurrence: aCount,
 const KINDS = Object.keys(SHAPES)
 const aKind = oneOf(KINDS)
 
-/** People may write beside a fault what it is there for, so foreign fields are let pass. */
+/** Unknown fields are allowed, so that users can annotate their faults. */
 const CHECKS = new Map<unknown, Check>(
   Object.entries(SHAPES).map(([kind, { required = {}, optional = {} }]) => [
     kind,
@@ -100,7 +100,7 @@ const CHECKS = new Map<unknown, Check>(
   ]),
 )
 
-/** A fault as it is brought about now. */
+/** Validates a fault to inject immediately, which needs no `atMs`. */
 export const aFault: Check = (value) => {
   const wrong = aRecord(value)
   if (wrong !== undefined) return wrong
@@ -109,7 +109,7 @@ export const aFault: Check = (value) => {
   return check === undefined ? withField('kind', aKind(kind)) : check(value)
 }
 
-/** A fault of a plan. */
+/** Validates a fault in a plan, which must have an `atMs`. */
 export const aPlannedFault: Check = (value) =>
   aFault(value) ?? withField('atMs', aMoment((value as { readonly atMs?: unknown }).atMs))
 

@@ -21,7 +21,7 @@ export function longTailed(drawn: number): number {
   return 1 / Math.sqrt((drawn + 1) * UNIT)
 }
 
-/** What a fault adds to a latency, in microseconds, by a 32-bit draw. */
+/** Samples a delay distribution with the 32-bit random number `drawn`. */
 export function delayUs(delay: Delay, drawn: number): number {
   switch (delay.shape) {
     case 'constant':

@@ -1,7 +1,7 @@
 import type { Fault, MessageName } from './faults.ts'
 import { mix, mixText } from '../random/mix.ts'
 
-/** What hits one chosen message. */
+/** The faults that target one message. */
 export interface MessageEffect {
   lost?: Fault
   slow?: Fault
@@ -9,7 +9,7 @@ export interface MessageEffect {
   corrupted?: Fault
 }
 
-/** What shall hit single messages, each by its name: by the key of its link, type and identity, and its occurrence. */
+/** Faults on individual messages, indexed by a hash of link, type and identity, and then by occurrence. */
 export class MessageEffects {
   isEmpty = true
   private readonly byKey = new Map<number, Map<number, MessageEffect>>()

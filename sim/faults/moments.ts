@@ -8,7 +8,7 @@ export function diskWriteBy(node: NodeId): string {
   return `${node} wrote to its disk`
 }
 
-/** Keeps account of the notes that faults of a plan wait for, or are aimed by. */
+/** Tracks the trace notes that trigger faults or select their targets. */
 export class Moments {
   private readonly waiting = new Map<string, Map<number, Fault[]>>()
   private readonly written = new Map<string, number>()
@@ -26,7 +26,7 @@ export class Moments {
     }
   }
 
-  /** A node wrote a note: the faults that waited for it. */
+  /** Counts a note and returns the faults that it triggers. */
   noted(node: NodeId, note: string): readonly Fault[] {
     if (!this.known.has(note)) return NONE
     const occurrence = (this.written.get(note) ?? 0) + 1
@@ -40,14 +40,14 @@ export class Moments {
     )
   }
 
-  /** Whom a fault hits whose time has come: the last writer of its note; undefined where there is none to hit. */
+  /** The node that last wrote the fault's note. Undefined if there is none, or if that node is exempt. */
   target({ when }: Fault): NodeId | undefined {
     const last = this.lastWriter.get(when!.note)
     return last === undefined || when!.spares?.includes(last) === true ? undefined : last
   }
 }
 
-/** The fault that waited for a moment as one with a time and a node of its own: the same data as any other. */
+/** Converts a triggered fault into a regular one, with a fixed time and with `NOTED` replaced by a node. */
 export function cameAbout(fault: Fault, noted: NodeId, atMs: Millis): Fault {
   const named = (id: NodeId): NodeId => (id === NOTED ? noted : id)
   const plain: Record<string, unknown> = {}
@@ -62,7 +62,7 @@ export function cameAbout(fault: Fault, noted: NodeId, atMs: Millis): Fault {
   return plain as unknown as Fault
 }
 
-/** Whoever wrote the note is where the plan wants it, and nowhere else. */
+/** Replaces `NOTED` with the node that wrote the note, and removes that node from the other groups. */
 function groupsWith(groups: readonly (readonly NodeId[])[], noted: NodeId): readonly (readonly NodeId[])[] {
   if (!groups.some((group) => group.includes(NOTED))) return groups
   return groups.map((group) => {

@@ -2,7 +2,7 @@ import { type Fault, NOTED } from './faults.ts'
 import type { NodeId } from '../machine/machine.ts'
 import { UsageError } from '../validation/usage-error.ts'
 
-/** All nodes that a fault names, as it stands in a plan. */
+/** All node ids that a fault mentions. */
 export function namedIn(fault: Fault): readonly NodeId[] {
   if ('node' in fault) return [fault.node]
   if ('message' in fault) return [fault.message.from, fault.message.to]
@@ -10,13 +10,13 @@ export function namedIn(fault: Fault): readonly NodeId[] {
   return fault.kind === 'spawn' ? [] : [...(fault.from ?? []), ...(fault.to ?? [])]
 }
 
-/** Says that nobody has this name, and who there is; `why` anyone asks comes first, where it does not show. */
+/** An error for an unknown node that lists the available ones. `why` is an optional prefix for context. */
 export function noSuchNode(id: NodeId, nodes: readonly { readonly id: NodeId }[], why?: string): UsageError {
   const there = nodes.length === 0 ? 'there is none' : `available nodes: ${nodes.map((node) => node.id).join(', ')}`
   return new UsageError('unknown-node', `${why === undefined ? '' : `${why}: `}there is no node "${id}"; ${there}`)
 }
 
-/** Refuses a fault that names a node which is neither there nor `isElsewhere`: it would hit nobody, and prove nothing. */
+/** Throws if a fault names an unknown node. Such a fault would have no effect, so a pass would be misleading. */
 export function rejectUnknownNodes(
   fault: Fault,
   nodes: readonly { readonly id: NodeId }[],

@@ -21,7 +21,7 @@ export type ComposedTimer<Any extends Parts> = {
 }[Name<Any>]
 
 /** The timer type that `onTimer` accepts. The handler exists even if no part has timers. */
-type HeardTimer<Any extends Parts> = [ComposedTimer<Any>] extends [never] ? TimerName : ComposedTimer<Any>
+type AcceptedTimer<Any extends Parts> = [ComposedTimer<Any>] extends [never] ? TimerName : ComposedTimer<Any>
 
 type ComposedContext<Any extends Parts> = Context<ComposedMessage<Any>, ComposedTimer<Any>>
 
@@ -34,7 +34,7 @@ export interface Composed<Any extends Parts> {
     from: NodeId,
     message: ComposedMessage<Any>,
   ) => void
-  readonly onTimer: (state: ComposedState<Any>, ctx: ComposedContext<Any>, timer: HeardTimer<Any>) => void
+  readonly onTimer: (state: ComposedState<Any>, ctx: ComposedContext<Any>, timer: AcceptedTimer<Any>) => void
   /** Notifies every part, because parts share the node's connections. */
   readonly onPeer: (state: ComposedState<Any>, ctx: ComposedContext<Any>, peer: NodeId, status: 'up' | 'down') => void
   /** A type guard for the messages of any part. */

@@ -71,7 +71,7 @@ export interface Embedded<Name extends string, Part extends AnyMachine> {
  */
 export function embed<Name extends string, Part extends AnyMachine>(name: Name, part: Part): Embedded<Name, Part> {
   const prefix = `${name}/`
-  // All handlers of an incarnation are given the same context, so the last one's is kept for the next.
+  // All handlers of an incarnation receive the same context, so its wrapper can be cached.
   let last: PartContext | undefined
   const inside = (ctx: ContextAround<Name, Part>): PartContext =>
     last?.isInside(ctx) === true ? last : (last = new PartContext(ctx as Context<unknown, unknown>, prefix))
@@ -99,7 +99,7 @@ export function embedProtocol<Name extends string, Message extends Tagged>(
   return types as unknown as Protocol<EmbeddedMessage<Name, Message>>
 }
 
-/** The files of a part's disk as the whole has them: for a disk that is set up before its node first runs. */
+/** Prefixes a part's file paths with its name, for use in a node's initial disk. */
 export function embedFiles(name: string, files: ReadonlyMap<string, Uint8Array>): ReadonlyMap<string, Uint8Array> {
   return new Map([...files].map(([path, bytes]) => [`${name}/${path}`, bytes]))
 }
@@ -132,7 +132,7 @@ function embedType<Message>(type: string, declared: MessageType<Message>): Messa
   }
 }
 
-/** A named timer stays a name, so that it keeps count of its draws as it would outside. */
+/** A string timer stays a string, because only those keep their count of random draws after firing. */
 function outerTimer(prefix: string, timer: TimerName): TimerName {
   if (typeof timer === 'string') return prefix + timer
   const wrapped: WrappedTimer = { type: prefix + timer.type, timer }
@@ -143,7 +143,7 @@ function partTimer(prefix: string, timer: TimerName): TimerName {
   return typeof timer === 'string' ? timer.slice(prefix.length) : (timer as WrappedTimer).timer
 }
 
-/** The context of a part: each call goes to the context of the whole with the part's name in front. */
+/** Forwards each call to the outer context, adding the part's prefix. */
 class PartContext implements Context<Tagged, TimerName> {
   readonly self: NodeId
   private readonly outer: Context<unknown, unknown>

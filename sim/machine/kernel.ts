@@ -2,50 +2,49 @@ import type { Choices } from './choices.ts'
 import type { NodeId } from './machine.ts'
 
 /**
- * What an operating system does for an ordinary program, beside what a machine may say: connections of their own, and
- * files that are made durable one by one. Only the simulated world has it. What is asked here is carried out in the
- * order of the program, as all that a handler says, and answered by a {@link KernelEvent}.
+ * Operating system services for simulated Node.js programs: TCP sockets and per-file syncs. They exist only in
+ * simulation. Like all handler output, calls take effect in program order. Results arrive as a {@link KernelEvent}.
  */
 export interface Kernel {
   readonly choices: Choices
   /** How often the node has started. */
   readonly incarnation: number
-  /** All nodes there are, in the order in which they came. */
+  /** All host names, in order of creation. */
   hosts(): readonly NodeId[]
-  /** Those of them on which an ordinary program has begun: a broadcast reaches no others. */
+  /** The nodes on which a Node.js program has started. Broadcasts reach only these. */
   programs(): readonly NodeId[]
   /**
-   * Makes a file durable, and what all names lead to; without a path only these. It holds back nothing: the program
-   * goes on, and hears `synced` with this number.
+   * Makes a file and the directory entries durable, or only the entries if no path is given. It does not block: the
+   * program later receives a `synced` event with this request number.
    */
   syncFile(request: number, path?: string, openFile?: object): void
   /** The same for a caller that blocks: its clock advances, and it handles no event meanwhile. False if the sync fails. */
   syncFileBlocking(path: string, openFile?: object): boolean
   /** Whether a DNS query would be answered now, answered with a failure, or get no answer. */
   nameServer(): 'up' | 'failing' | 'unreachable'
-  /** Connections to this port are taken from now on: from everywhere, or only those that come by one interface. */
+  /** Accepts connections on a port, on all interfaces unless `only` is given. */
   listen(port: number, only?: Interface): void
   stopListening(port: number): void
   isListening(host: NodeId, port: number): boolean
-  /** `socket`: a number that the program has not used, above 0; `ownPort`: what the other end sees of it. */
+  /** `socket` is a positive id that the program has not used. `ownPort` is the source port that the peer sees. */
   connect(socket: number, to: NodeId, port: number, ownPort: number, by?: Interface): void
   /**
-   * The bytes are the kernel's from now on. False where the other end has too much to read: the program hears `drained`
-   * once there is room again.
+   * Takes ownership of the bytes. Returns false if the buffer is full, in which case a `drained` event follows when
+   * there is room again.
    */
   write(socket: number, bytes: Uint8Array): boolean
   /** How many written bytes the other end has not read yet. */
   unreadBytes(socket: number): number
   /** Probes the other end whenever the connection has been idle for this long; 0 turns that off. */
   keepAlive(socket: number, idleMs: number): void
-  /** Says that nothing more will be written; the other direction stays open. */
+  /** Half-closes the connection. The other direction stays open. */
   endWriting(socket: number): void
-  /** The program does not read for now: what arrives waits, and in the end so does who writes it. */
+  /** Stops reading. Incoming data is buffered, and eventually the writer has to wait. */
   pauseReading(socket: number): void
   resumeReading(socket: number): void
-  /** Lets go of a connection: in good order, or, where something is unread or `abruptly`, by a reset. */
+  /** Closes a connection gracefully, or with a reset if data is unread or `abruptly` is set. */
   close(socket: number, abruptly?: boolean): void
-  /** The process ends by itself: with an error that nobody caught, which is a finding, or with a reason. */
+  /** Ends the process with a reason, or with an uncaught error, which is reported as a violation. */
   fail(failure: ProcessFailure): void
   /** Adds a sentence to the summary of the test. It does not affect the run. */
   notice(sentence: string): void
@@ -65,7 +64,7 @@ export interface SourceLine {
   readonly isIndirect?: boolean
 }
 
-/** How a host is reached: by itself alone, or by all. */
+/** A network interface. Only the host itself can reach `loopback`. */
 export type Interface = 'loopback' | 'network'
 
 /** What a program's disk guarantees in a power loss. */
@@ -76,7 +75,7 @@ export interface DiskProfile {
   readonly atomicSectors?: boolean
 }
 
-/** The program sets them, and they are lost only with their file. Times are milliseconds since the epoch. */
+/** File metadata that the program sets. It is lost only with the file. Times are milliseconds since the epoch. */
 export interface FileAttributes {
   /** No other file of the disk has this number. */
   readonly inode: number
@@ -100,14 +99,14 @@ export interface SignalEvent {
 
 export type ProcessFailure = { readonly error: unknown } | { readonly reason: string }
 
-/** Why a connection has ended, or never began, as Node's errors call it. */
+/** The Node.js error code for a connection that failed. */
 export type ConnectionError = 'ECONNREFUSED' | 'ECONNRESET' | 'ETIMEDOUT'
 
-/** What a program hears from its kernel. */
+/** An event that the kernel delivers to a program. */
 export type KernelEvent =
   | { readonly kind: 'synced'; readonly request: number; readonly failed: boolean }
   | { readonly kind: 'connected'; readonly socket: number }
-  /** Someone has connected to a port; the kernel gives the socket a number below 0. */
+  /** An incoming connection. Its socket id is negative. */
   | {
       readonly kind: 'accepted'
       readonly socket: number
@@ -116,8 +115,8 @@ export type KernelEvent =
       readonly fromPort: number
     }
   | { readonly kind: 'data'; readonly socket: number; readonly bytes: Uint8Array }
-  /** The other end writes no more. */
+  /** The peer has finished writing. */
   | { readonly kind: 'ended'; readonly socket: number }
-  /** There is room again, after a write that left none. */
+  /** The buffer has room again after a write filled it. */
   | { readonly kind: 'drained'; readonly socket: number }
   | { readonly kind: 'failed'; readonly socket: number; readonly error: ConnectionError }

@@ -1,6 +1,6 @@
 /**
- * The vocabulary: what a node is, and what it may say. This file imports nothing, so that a machine written
- * against it runs in the simulator and on real sockets alike.
+ * The state machine interface. This file imports nothing, so that a machine written against it runs both in the
+ * simulator and on real sockets.
  */
 
 /** A node's name, unique in its system: `n1`, `c2`. */
@@ -214,12 +214,12 @@ export interface AnyMachine {
   readonly dispose?: ((ending?: 'killed' | 'without power' | 'in good order') => void) | undefined
   /** Present on a real database server. `describe` gives its version and a hash of its schema, for tokens. */
   readonly database?: { readonly isSpared: boolean; readonly describe: () => string } | undefined
-  /** The same: the host whose disk it shares with other programs, and the profile of that disk. */
+  /** For a Node.js program: the host whose disk it shares with other programs, and the profile of that disk. */
   readonly mount?:
     | {
         readonly host?: string | undefined
         readonly profile: object
-        /** The files that it was given, for as long as it has not changed them. */
+        /** The program's initial files, which apply until it changes them. */
         readonly initial?: { readonly paths: readonly string[]; read(path: string): Uint8Array | undefined }
       }
     | undefined

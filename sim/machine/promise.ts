@@ -1,12 +1,12 @@
 import { UsageError } from '../validation/usage-error.ts'
 
-/** What a function of the user's gave at once. Throws where that is a promise: it would be taken for an empty answer. */
+/** Returns the result of a user callback. Throws for a promise, which would be mistaken for an empty result. */
 export function atOnce<Answer>(answer: Answer, who: string, such: string): Answer {
   if (isPromise(answer)) throw neverAsync(answer, who, such)
   return answer
 }
 
-/** Throws where a handler returned a promise: what comes after its first `await` would happen at no time of any world. */
+/** Throws if a handler returned a promise, because code after an `await` would run outside any event. */
 export function refusePromise(returned: unknown, handler: string, node: string): void {
   if (isPromise(returned)) throw neverAsync(returned, `${handler} of ${node}`, 'handlers')
 }
@@ -15,14 +15,14 @@ export function isPromise(value: unknown): value is PromiseLike<unknown> {
   return typeof value === 'object' && value !== null && 'then' in value && typeof value.then === 'function'
 }
 
-/** Says who gave a promise, and that such must not be async. */
+/** The error for a callback (`who`) that returned a promise. `such` names that kind of callback in the plural. */
 export function neverAsync(promise: PromiseLike<unknown>, who: string, such: string): UsageError {
-  // What it comes to is of no interest any more; unheard, a rejection would end the process before this is read.
+  // An unhandled rejection would end the process before this error is shown.
   promise.then(ignore, ignore)
   return new UsageError('async-code', `${who} returned a promise: ${such} must not be async`)
 }
 
-/** Says of what a machine has sent that it is no message. */
+/** The error for sending a value that is not a message. */
 export function noMessage(sent: unknown, node: string): UsageError {
   if (isPromise(sent)) return neverAsync(sent, `what makes a message of ${node}`, 'machines')
   return new UsageError(

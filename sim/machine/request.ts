@@ -23,7 +23,7 @@ export interface RequestTimer {
   readonly id: number
 }
 
-/** How many requests one incarnation may make before its ids meet those of another. */
+/** The number of requests that one incarnation can make before its ids may collide with another's. */
 const IDS_PER_INCARNATION = 1_048_576
 
 /**

@@ -1,15 +1,15 @@
 import type { Delay, Fault } from '../faults/faults.ts'
 import type { Endpoint } from './endpoint.ts'
 
-/** Of all faults of links those that hit single messages; a partition closes a link for all. */
+/** The link faults that are evaluated for each message. Partitions instead close the whole link. */
 export type DrawnLinkFault = Extract<
   Fault,
   { readonly kind: 'loss' | 'duplication' | 'delay' | 'reordering' | 'clog' | 'slow-link' | 'bandwidth' | 'corruption' }
 >
 
 /**
- * A fault of links that is in force, in one shape for all kinds, as every message asks it whether it is concerned, and
- * how. Faults themselves have a hidden class for each set of fields, and for each V8 would compile anew who reads them.
+ * An active link fault, normalized to one object shape because it is read for every message. The original faults have a
+ * hidden class for each set of fields, and each new one would make V8 deoptimize the reader.
  */
 export interface ActiveLinkFault {
   readonly fault: DrawnLinkFault
@@ -17,13 +17,13 @@ export interface ActiveLinkFault {
   readonly id: number
   readonly from: readonly string[] | undefined
   readonly to: readonly string[] | undefined
-  /** By the index of a node, as far as was asked: whether it is among the senders, and among the receivers. */
+  /** A lazily filled cache of `SENDS` and `RECEIVES` flags, by node index. */
   readonly ends: number[]
-  /** What it is counted as. */
+  /** The name under which its effects are counted. */
   readonly effect: string
-  /** Which messages it hits; 0 where that is not left to chance. */
+  /** The probability that it affects a message. 0 for kinds that are not probabilistic. */
   readonly probability: number
-  /** Each of these belongs to one kind; the others have what changes nothing. */
+  /** Each of the remaining fields applies to one kind, and has a neutral value for the others. */
   readonly delay: Delay
   readonly withinMs: number
   readonly factor: number
@@ -32,7 +32,7 @@ export interface ActiveLinkFault {
 
 const NO_DELAY: Delay = { shape: 'constant', ms: 0 }
 
-export function inForce(fault: DrawnLinkFault): ActiveLinkFault {
+export function toActiveFault(fault: DrawnLinkFault): ActiveLinkFault {
   const { kind, id, from, to } = fault
   return {
     fault,
@@ -50,7 +50,7 @@ export function inForce(fault: DrawnLinkFault): ActiveLinkFault {
   }
 }
 
-/** True where the fault concerns what goes from one node to the other. */
+/** Whether the fault applies to the link from `sender` to `receiver`. */
 export function touches(fault: ActiveLinkFault, sender: Endpoint, receiver: Endpoint): boolean {
   return (endsOf(fault, sender) & SENDS) !== 0 && (endsOf(fault, receiver) & RECEIVES) !== 0
 }

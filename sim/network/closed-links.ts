@@ -1,15 +1,15 @@
-/** How many entries of the plan close the link from one node to another, row by row. */
+/** A row-major matrix that counts the active partitions on each directed link. */
 export class ClosedLinks {
   private counts = new Int16Array(64)
   private stride = 8
   private total = 0
 
-  /** True where nothing passes from one node to the other. */
+  /** Whether any partition blocks the link. */
   has(from: number, to: number): boolean {
     return this.total > 0 && from < this.stride && to < this.stride && this.counts[from * this.stride + to]! > 0
   }
 
-  /** Closes a link (`by` 1) or takes one closure away (`by` −1). */
+  /** Adds (1) or removes (−1) one partition on the link. */
   close(from: number, to: number, by: 1 | -1): void {
     while (Math.max(from, to) >= this.stride) this.widen()
     this.counts[from * this.stride + to]! += by

@@ -2,6 +2,6 @@
 export interface Endpoint {
   readonly index: number
   readonly id: string
-  /** A hash of the id: the same whatever other nodes there are. */
+  /** A hash of the id. Unlike the index, it does not depend on which other nodes exist. */
   readonly key: number
 }

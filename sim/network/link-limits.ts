@@ -1,12 +1,12 @@
 import type { Millis } from '../machine/machine.ts'
 
-/** What links take, and how long they wait: the same in the simulated world and, as defaults, in a real process. */
+/** Size limits and timeouts of links. The simulator uses them, and real processes have them as defaults. */
 export const linkLimits = {
-  /** A datagram on the wire, header included: what UDP takes over IPv4. */
+  /** The maximum size of a datagram including its header, which is the UDP limit over IPv4. */
   datagramBytes: 65_507,
   /** The maximum size of a stream message. */
   frameBytes: 16 * 1024 * 1024,
-  /** What a stream holds of messages that have not gone out; at one more it breaks. */
+  /** The maximum number of unsent messages on a stream. Exceeding it breaks the connection. */
   outboxMessages: 4_096,
   outboxBytes: 64 * 1024 * 1024,
   /** The timeout for a new connection to identify itself. */
@@ -14,6 +14,6 @@ export const linkLimits = {
   /** The keep-alive interval of an idle stream. A stream that stays silent for too long is closed. */
   keepAliveMs: 500,
   silenceMs: 2_500,
-  /** From the first wait before connecting again to the longest, doubling. */
+  /** The initial and maximum reconnection delays. The delay doubles after each failure. */
   backoffMs: [20, 1_000] as readonly [first: Millis, longest: Millis],
 } as const

@@ -1,11 +1,11 @@
 import type { Endpoint } from './endpoint.ts'
 
-/** Links of limited bandwidth: what goes over one waits for what is in front of it, and for its own bytes to pass. */
+/** Models limited bandwidth: a message waits for earlier messages on its link, and then for its own transmission. */
 export class NarrowLinks {
-  /** When each link has done with all that was said. */
+  /** When each link will have transmitted its backlog. */
   private readonly freeAtUs = new Map<number, number>()
 
-  /** How long so many bytes take that are said now. */
+  /** Queues bytes on the link, and returns the microseconds until they have been transmitted. */
   pass(from: Endpoint, to: Endpoint, bytes: number, nowUs: number, bytesPerSecond: number): number {
     const link = from.index * 65536 + to.index
     const startUs = Math.max(nowUs, this.freeAtUs.get(link) ?? 0)
@@ -14,7 +14,6 @@ export class NarrowLinks {
     return freeUs - nowUs
   }
 
-  /** Nobody waits any more. */
   clear(): void {
     this.freeAtUs.clear()
   }

@@ -12,13 +12,13 @@ export interface NetworkOptions {
   readonly loss: number
   readonly duplication: number
   /**
-   * True where each message's latency is also multiplied by a factor of its own, from a tenth to tenfold: nearly
-   * every order of deliveries becomes likely (after partial order sampling: Yuan, Yang and Gu, CAV 2018).
+   * Multiplies each message's latency by a random factor from 0.1 to 10, so that nearly every order of deliveries
+   * becomes likely (based on partial order sampling: Yuan, Yang and Gu, CAV 2018).
    */
   readonly anyOrder?: boolean
 }
 
-/** A network that loses, doubles and reorders nothing by itself, as far and as wide as it was. */
+/** Turns off random loss, duplication and `anyOrder`, keeping latency and bandwidth. */
 export function withoutLuck({ latencyMs, zones, bytesPerSecond }: NetworkOptions): NetworkOptions {
   return {
     latencyMs,

@@ -1,4 +1,4 @@
-import { type ActiveLinkFault, type DrawnLinkFault, inForce, touches } from './active-link-fault.ts'
+import { type ActiveLinkFault, type DrawnLinkFault, toActiveFault, touches } from './active-link-fault.ts'
 import { ClosedLinks } from './closed-links.ts'
 import type { Endpoint } from './endpoint.ts'
 import type { NetworkOptions } from './network-options.ts'
@@ -27,15 +27,13 @@ export interface FateRecord {
 }
 
 /**
- * Decides the fate of each message: lost or not, when it arrives, whether a second copy does. Every decision is keyed
- * by what it decides (run, link, message type, identity, occurrence), never drawn in a row, so that taking one fault
- * away leaves all others as they were.
+ * Decides the loss, latency and duplication of each message. Each decision is a hash of the run, link, message type,
+ * identity and occurrence rather than a sequential draw, so removing one fault does not change the others.
  */
 export class Network {
-  /** The run's own key; a fork may change it. */
+  /** The run's random key. A fork may change it. */
   seed: number
   private readonly everywhere: Distance
-  /** Where there are zones. */
   private readonly zones: Zoning | undefined
   private readonly bytesPerSecond: number
   private readonly anyOrder: boolean
@@ -46,7 +44,7 @@ export class Network {
   private lastType: TypeInfo | undefined
   private readonly undeclared: MessageType<any>
   private readonly active: ActiveLinkFault[] = []
-  /** How many of them are clogs, and how many make links narrow. */
+  /** The numbers of active clog and bandwidth faults. */
   private clogs = 0
   private narrowings = 0
   private readonly ownWidth = new NarrowLinks()
@@ -54,22 +52,22 @@ export class Network {
   private readonly messageEffects = new MessageEffects()
   private readonly closed = new ClosedLinks()
 
-  /** The fate of the last message asked about. `copyAtUs` is −1 where there is no copy. */
+  /** These fields hold the result of the last `decide` call. `copyAtUs` is −1 if there is no duplicate. */
   lost = false
   arrivalUs = 0
   copyAtUs = -1
   corrupt = false
-  /** Held back until no clog touches the link; it would have arrived at `unhinderedUs`. */
+  /** Whether a clog holds the message. It would otherwise have arrived at `unhinderedUs`. */
   clogged = false
   unhinderedUs = 0
   private passedUs = 0
-  /** How much longer the segment asked about last takes, as a fault has made its link narrow. */
+  /** The delay that bandwidth faults added in the last `streamLatencyUs` call. */
   narrowedUs = 0
-  /** What tells it from all others; set where any fault may concern it. */
+  /** Identifies the message. Set only if a fault may affect it. */
   name: MessageName | undefined
-  /** The plan's entry that lost it, where it was one. */
+  /** The fault that dropped the message, if any. */
   lostBy: Fault | undefined
-  /** Called with what a fault did; and, where wanted, with each effect on a single message. */
+  /** `onEffect` counts fault effects. The optional `onFate` receives the effect on each individual message. */
   onEffect: (effect: string) => void = () => {}
   onFate: ((record: FateRecord) => void) | undefined
 
@@ -86,7 +84,7 @@ export class Network {
       this.declare(name, declared)
   }
 
-  /** A type that no protocol declares is a datagram told apart by its content, unless the protocol has a `*`. */
+  /** An undeclared type uses the protocol's `*` entry, or else is a datagram identified by its content. */
   typeOf(message: Tagged): TypeInfo {
     return this.typeNamed(message.type)
   }
@@ -97,7 +95,7 @@ export class Network {
     return (this.lastType = this.types.get(name) ?? this.declare(name, this.undeclared))
   }
 
-  /** How many messages were said, of each type that had any. */
+  /** The number of messages sent, by type. Unused types are omitted. */
   get saidByType(): Record<string, number> {
     const types = [...this.types.values()].filter(({ said }) => said > 0)
     return Object.fromEntries(types.map(({ name, said }) => [name, said]))
@@ -109,23 +107,25 @@ export class Network {
     return info
   }
 
-  /** The fate of a datagram, left in the fields above. True where it just arrives, once, as most do. */
+  /**
+   * Decides what happens to a datagram and stores the result in this object. Returns true if it arrives once, intact.
+   */
   decide(from: Endpoint, to: Endpoint, type: TypeInfo, message: Tagged, nowUs: number): boolean {
     const identity = type.identity(message)
     const key = mix(mix(mix(from.key, to.key), type.key), identity)
     const occurrence = this.occurrences.next(key)
-    const luck = mix(mix(this.seed, key), occurrence)
+    const randomKey = mix(mix(this.seed, key), occurrence)
     this.lostBy = undefined
     this.corrupt = false
     this.clogged = false
     this.copyAtUs = -1
-    this.lost = this.lossBelow > 0 && draw(luck, 0) < this.lossBelow
+    this.lost = this.lossBelow > 0 && draw(randomKey, 0) < this.lossBelow
     this.passedUs = this.bytesPerSecond === Infinity ? 0 : this.passUs(from, to, type.sizes.bytesOf(message), nowUs)
-    this.arrivalUs = nowUs + this.latencyUs(from, to, luck) + this.passedUs
-    const doubled = !this.lost && this.duplicationBelow > 0 && draw(luck, 2) < this.duplicationBelow
-    if (doubled) this.copyAtUs = this.arrivalUs + this.copyLaterUs(from, to, draw(luck, 3))
+    this.arrivalUs = nowUs + this.latencyUs(from, to, randomKey) + this.passedUs
+    const isDuplicated = !this.lost && this.duplicationBelow > 0 && draw(randomKey, 2) < this.duplicationBelow
+    if (isDuplicated) this.copyAtUs = this.arrivalUs + this.copyLaterUs(from, to, draw(randomKey, 3))
     this.unhinderedUs = this.arrivalUs
-    if (!this.lost && !doubled && this.active.length === 0 && this.messageEffects.isEmpty) return true
+    if (!this.lost && !isDuplicated && this.active.length === 0 && this.messageEffects.isEmpty) return true
     this.name =
       this.onFate === undefined && this.clogs === 0
         ? undefined
@@ -136,32 +136,39 @@ export class Network {
             identity: type.identity === hashOf ? identity : identity | 0,
             occurrence,
           }
-    this.meetTrouble(from, to, type, message, nowUs, luck)
+    this.applyFaults(from, to, type, message, nowUs, randomKey)
     if (!this.messageEffects.isEmpty) this.meetEffects(key, occurrence)
     return !this.lost && !this.corrupt && !this.clogged && this.copyAtUs < 0
   }
 
-  /** What goes wrong with a message, by the luck of the network or by faults that are in force. */
-  private meetTrouble(
+  /** Records background loss and duplication, and applies the active link faults. */
+  private applyFaults(
     from: Endpoint,
     to: Endpoint,
     type: TypeInfo,
     message: Tagged,
     nowUs: number,
-    luck: number,
+    randomKey: number,
   ): void {
     if (this.lost) this.record('loss', 'lost-message', 0, nowUs)
     if (this.copyAtUs >= 0) this.onEffect('duplication')
-    if (this.active.length > 0) this.meetFaults(from, to, type, message, nowUs, luck)
+    if (this.active.length > 0) this.applyLinkFaults(from, to, type, message, nowUs, randomKey)
     if (this.copyAtUs >= 0 && !this.lost && !this.clogged) this.recordCopy(this.copyAtUs, nowUs)
   }
 
-  private meetFaults(from: Endpoint, to: Endpoint, type: TypeInfo, message: Tagged, nowUs: number, luck: number): void {
+  private applyLinkFaults(
+    from: Endpoint,
+    to: Endpoint,
+    type: TypeInfo,
+    message: Tagged,
+    nowUs: number,
+    randomKey: number,
+  ): void {
     let isNarrow = false
     for (const active of this.active) {
       if (!touches(active, from, to)) continue
       const { kind, id, probability } = active
-      const own = mix(luck, id)
+      const own = mix(randomKey, id)
       const hit = draw(own, 0) * UNIT < probability
       switch (kind) {
         case 'loss':
@@ -239,29 +246,29 @@ export class Network {
     }
   }
 
-  /** True where it matters for its latency how long a message is. */
+  /** Whether any bandwidth limit is active, so that latency depends on message size. */
   get isNarrow(): boolean {
     return this.narrowings > 0 || this.bytesPerSecond < Infinity
   }
 
-  /** The key of all that is drawn about one message of a stream. */
+  /** The random key for one stream message. */
   streamLuck(from: Endpoint, to: Endpoint, type: TypeInfo, message: Tagged): number {
     const key = mix(mix(mix(from.key, to.key), type.key), type.identity(message) | 0)
     return mix(mix(this.seed, key), this.occurrences.next(key))
   }
 
   /**
-   * How long something said on a stream takes. A stream loses nothing: a segment that a probability loses is sent
-   * again. `bytes`: 0 for a handshake, which the counts of faults leave out. Several faults on one link multiply; a
-   * sender that hears nothing for long sends again, so that what was said while they lasted does not take long after.
+   * The latency of a stream segment. Loss appears as a retransmission delay. `bytes` is 0 for a handshake, which is not
+   * counted in fault statistics. Faults on one link compound, but their total delay is capped, because a real sender
+   * would retransmit soon after they end.
    */
-  streamLatencyUs(from: Endpoint, to: Endpoint, luck: number, nowUs: number, bytes: number): number {
-    const plainUs = this.latencyUs(from, to, luck)
+  streamLatencyUs(from: Endpoint, to: Endpoint, randomKey: number, nowUs: number, bytes: number): number {
+    const plainUs = this.latencyUs(from, to, randomKey)
     let latencyUs = plainUs
     for (const active of this.active) {
       if (!touches(active, from, to)) continue
       const { kind, delay, id, probability } = active
-      const own = mix(luck, id)
+      const own = mix(randomKey, id)
       const hit = draw(own, 0) * UNIT < probability
       const beforeUs = latencyUs
       if (kind === 'loss' && hit) latencyUs += RETRANSMISSION_US
@@ -269,7 +276,7 @@ export class Network {
       if (kind === 'slow-link') latencyUs = Math.round(latencyUs * active.factor)
       if (latencyUs > beforeUs && bytes > 0) this.onEffect(active.effect)
     }
-    const delayedUs = plainUs + Math.min(latencyUs - plainUs, STREAM_DELAY_MOST_US)
+    const delayedUs = plainUs + Math.min(latencyUs - plainUs, MAX_STREAM_DELAY_US)
     this.narrowedUs = 0
     if (bytes === 0) return delayedUs
     const passedUs = this.passUs(from, to, bytes, nowUs)
@@ -277,7 +284,7 @@ export class Network {
     return delayedUs + passedUs + this.narrowedUs
   }
 
-  /** How long a message takes to pass a link of the network's own bandwidth, behind what was said before. */
+  /** The queueing and transmission time at the network's configured bandwidth. */
   private passUs(from: Endpoint, to: Endpoint, bytes: number, nowUs: number): number {
     return this.bytesPerSecond === Infinity ? 0 : this.ownWidth.pass(from, to, bytes, nowUs, this.bytesPerSecond)
   }
@@ -286,7 +293,6 @@ export class Network {
     return this.zones === undefined ? this.everywhere : this.zones.distance(from, to)
   }
 
-  /** The least that a message takes. */
   leastLatencyUs(from: Endpoint, to: Endpoint): number {
     return this.distance(from, to).leastUs
   }
@@ -296,35 +302,34 @@ export class Network {
     return within(drawn, 0, leastUs + spanUs)
   }
 
-  private latencyUs(from: Endpoint, to: Endpoint, luck: number): number {
+  private latencyUs(from: Endpoint, to: Endpoint, randomKey: number): number {
     const { leastUs, spanUs } = this.distance(from, to)
-    const latencyUs = leastUs + Math.floor(draw(luck, 1) * UNIT * (spanUs + 1))
-    return this.anyOrder ? Math.ceil(latencyUs * ORDER_FACTORS[draw(luck, 4) >>> 29]!) : latencyUs
+    const latencyUs = leastUs + Math.floor(draw(randomKey, 1) * UNIT * (spanUs + 1))
+    return this.anyOrder ? Math.ceil(latencyUs * ORDER_FACTORS[draw(randomKey, 4) >>> 29]!) : latencyUs
   }
 
-  /** True where a clog holds back what goes from one node to the other. */
   isClogged(from: Endpoint, to: Endpoint): boolean {
     if (this.clogs === 0) return false
     return this.active.some((active) => active.kind === 'clog' && touches(active, from, to))
   }
 
-  /** True where nothing passes from one node to the other. */
+  /** Whether a partition blocks the link. */
   isClosed(from: number, to: number): boolean {
     return this.closed.has(from, to)
   }
 
-  /** True where what goes from one node to the other has to wait, whether it is held back or would be lost. */
+  /** Whether a partition or a clog blocks the link. */
   isBlocked(from: Endpoint, to: Endpoint): boolean {
     return this.isClosed(from.index, to.index) || this.isClogged(from, to)
   }
 
-  /** Closes a link (`by` 1) or takes one closure away (`by` −1). */
+  /** Adds (1) or removes (−1) one partition on the link. */
   close(from: number, to: number, by: 1 | -1): void {
     this.closed.close(from, to, by)
   }
 
   begin(fault: DrawnLinkFault): void {
-    this.active.push(inForce(fault))
+    this.active.push(toActiveFault(fault))
     if (fault.kind === 'clog') this.clogs++
     if (fault.kind === 'bandwidth') this.narrowings++
   }
@@ -337,12 +342,12 @@ export class Network {
     if (fault.kind === 'bandwidth' && --this.narrowings === 0) this.narrowed.clear()
   }
 
-  /** A fault of one message, in force from the start as it names its message exactly. */
+  /** Registers a fault on one message. It needs no start time, because it identifies the message exactly. */
   target(fault: Extract<Fault, { readonly message: MessageName }>): void {
     this.messageEffects.add(fault)
   }
 
-  /** How long a message waits for others, and for its own bytes to pass, where a fault has made the link narrow. */
+  /** The queueing and transmission time under bandwidth faults. */
   private passNarrowedUs(from: Endpoint, to: Endpoint, bytes: number, nowUs: number): number {
     const narrowest = this.narrowest(from, to)
     if (narrowest === Infinity) return 0
@@ -350,7 +355,7 @@ export class Network {
     return this.narrowed.pass(from, to, bytes, nowUs, narrowest)
   }
 
-  /** The least bandwidth, in bytes a second, that a fault leaves to a link; Infinity where none does. */
+  /** The lowest bandwidth that a fault imposes on the link, in bytes per second, or Infinity. */
   narrowest(from: Endpoint, to: Endpoint): number {
     let narrowest = Infinity
     for (const active of this.active) {
@@ -375,10 +380,10 @@ export class Network {
   }
 }
 
-/** Eight factors as a draw's three highest bits choose them. */
+/** Latency factors for `anyOrder`, indexed by the top three bits of a draw. */
 const ORDER_FACTORS = [0.1, 0.25, 0.5, 1, 1, 2, 4, 10] as const
 
 /** How long a stream takes to notice a lost segment and send it again. */
 const RETRANSMISSION_US = 200_000
-/** The most that a fault delays a segment: a retransmission gets through by then, and before the silence is too long. */
-const STREAM_DELAY_MOST_US = 2_000_000
+/** The maximum delay that faults add to a segment. A retransmission succeeds by then, before the stream times out. */
+const MAX_STREAM_DELAY_US = 2_000_000

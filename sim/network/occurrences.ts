@@ -1,22 +1,22 @@
-/** A table that would be longer takes more memory than a bit for every key there can be. */
+/** Growing a table beyond this length would take as much memory as a bitmap of all 32-bit keys. */
 const LONGEST_TABLE = 1 << 25
-/** Enough for the short runs of shrinking; those of a sweep make it grow once. */
+/** Large enough for the short runs of shrinking. A typical run of a sweep grows the table once. */
 const FIRST_TABLE = 1 << 11
-const MOST_LOAD = 0.625
+const MAX_LOAD = 0.625
 
 /**
- * Counts how often each 32-bit key was seen: which of several like messages on a link this one is. It is asked once for
- * every message, and memory is what it waits for. Most keys come once, so only those that come again get a count.
+ * Counts the occurrences of each 32-bit key, to number identical messages on a link. This runs for every message and is
+ * memory-bound. Most keys occur once, so only repeated keys get a counter.
  *
- * Both tables use open addressing. Once the keys are too many for a table, a bit for each possible one says which were seen.
+ * Both tables use open addressing. When the key table gets too large, a bitmap of all possible keys replaces it.
  */
 export class Occurrences {
-  /** 0 where a place is empty. */
+  /** 0 marks an empty slot. */
   private keys = new Int32Array(FIRST_TABLE)
-  private room = (FIRST_TABLE * MOST_LOAD) | 0
+  private room = (FIRST_TABLE * MAX_LOAD) | 0
   private sawZero = false
   private bits: Int32Array | undefined
-  /** At even places the keys; behind each how often it came again, 0 where the place is empty. */
+  /** Pairs of key and repeat count. A count of 0 marks an empty slot. */
   private repeats = new Int32Array(1024)
   private repeated = 0
   private readonly longestTable: number
@@ -25,7 +25,7 @@ export class Occurrences {
     this.longestTable = longestTable
   }
 
-  /** How often the key was seen before; counts this time. */
+  /** Records an occurrence of the key and returns the number of earlier ones. */
   next(key: number): number {
     if (key === 0 || this.bits !== undefined) return this.isNewBesideTable(key) ? 0 : this.again(key)
     if (!addKey(this.keys, key)) return this.again(key)
@@ -42,9 +42,9 @@ export class Occurrences {
 
   private again(key: number): number {
     const { repeats } = this
-    const place = placeOfCount(repeats, key)
-    repeats[place] = key
-    const count = ++repeats[place + 1]!
+    const slot = counterSlot(repeats, key)
+    repeats[slot] = key
+    const count = ++repeats[slot + 1]!
     if (count === 1 && ++this.repeated * 4 > repeats.length) this.repeats = grown(repeats)
     return count
   }
@@ -58,21 +58,21 @@ export class Occurrences {
       return
     }
     this.keys = new Int32Array(4 * keys.length)
-    this.room = (3 * keys.length * MOST_LOAD) | 0
-    for (let place = 0; place < keys.length; place++) if (keys[place] !== 0) addKey(this.keys, keys[place]!)
+    this.room = (3 * keys.length * MAX_LOAD) | 0
+    for (let slot = 0; slot < keys.length; slot++) if (keys[slot] !== 0) addKey(this.keys, keys[slot]!)
   }
 }
 
-/** True where it was not there. */
+/** Returns true if the key is new. */
 function addKey(keys: Int32Array, key: number): boolean {
   const mask = keys.length - 1
-  let place = (key ^ (key >> 15)) & mask
-  for (; keys[place] !== 0; place = (place + 1) & mask) if (keys[place] === key) return false
-  keys[place] = key
+  let slot = (key ^ (key >> 15)) & mask
+  for (; keys[slot] !== 0; slot = (slot + 1) & mask) if (keys[slot] === key) return false
+  keys[slot] = key
   return true
 }
 
-/** True where it was not set. */
+/** Returns true if the bit was not set before. */
 function addBit(bits: Int32Array, key: number): boolean {
   const word = bits[key >>> 5]!
   const bit = 1 << (key & 31)
@@ -80,20 +80,20 @@ function addBit(bits: Int32Array, key: number): boolean {
   return (word & bit) === 0
 }
 
-function placeOfCount(repeats: Int32Array, key: number): number {
+function counterSlot(repeats: Int32Array, key: number): number {
   const mask = repeats.length - 2
-  let place = ((key ^ (key >> 15)) << 1) & mask
-  while (repeats[place + 1] !== 0 && repeats[place] !== key) place = (place + 2) & mask
-  return place
+  let slot = ((key ^ (key >> 15)) << 1) & mask
+  while (repeats[slot + 1] !== 0 && repeats[slot] !== key) slot = (slot + 2) & mask
+  return slot
 }
 
 function grown(repeats: Int32Array): Int32Array<ArrayBuffer> {
   const larger = new Int32Array(4 * repeats.length)
   for (let from = 0; from < repeats.length; from += 2) {
     if (repeats[from + 1] === 0) continue
-    const place = placeOfCount(larger, repeats[from]!)
-    larger[place] = repeats[from]!
-    larger[place + 1] = repeats[from + 1]!
+    const slot = counterSlot(larger, repeats[from]!)
+    larger[slot] = repeats[from]!
+    larger[slot + 1] = repeats[from + 1]!
   }
   return larger
 }

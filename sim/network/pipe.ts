@@ -1,93 +1,93 @@
 import type { Endpoint } from './network.ts'
 
-/** Something said on a stream. */
+/** One message on a stream. */
 export interface Segment {
   /** The message, or its parcel. */
   readonly body: unknown
   readonly luck: number
   readonly bytes: number
-  /** What a rule adds to its latency. */
+  /** Extra latency added by a message rule. */
   readonly delayUs: number
   readonly number: number
   readonly cause: number
   /** When it arrives; known once the connection is up. */
   atUs: number
-  /** How much of that is due to a fault that has made the link narrow. */
+  /** The part of its latency that is due to bandwidth faults. */
   narrowedUs: number
   clogged: boolean
 }
 
-/** One direction of one connection: what is under way on it, in order. */
+/** One direction of a stream connection, with its in-flight segments in order. */
 export interface Pipe {
   readonly line: Line
   readonly from: Endpoint
   readonly to: Endpoint
-  /** Tells it from all others of its world. */
+  /** Unique within the world. */
   readonly key: number
   readonly segments: Segment[]
-  /** Of all segments. */
+  /** The total size of `segments`. */
   bytes: number
   lastArrivalUs: number
-  /** When its receiver last heard anything on it, a sign of life included. */
+  /** When the receiver last got a message or a keep-alive. */
   heardUs: number
-  /** The event that waits for the next segment's time, by its number; 0 where none does. */
+  /** The number of the queued event that will deliver the next segment, or 0 if there is none. */
   awaited: number
-  /** Since when the next segment has waited for the link to let it pass; −1 where it does not. */
+  /** When the pipe stalled on a blocked link, or −1 if it is not stalled. */
   stalledSinceUs: number
-  /** Nothing could come through when this was last looked at; an event waits for the silence to have been too long. */
+  /** Whether no traffic could arrive at the last check. `isWatched` means that a timeout event is queued. */
   isQuiet: boolean
   isWatched: boolean
-  /** Nothing more is put in; behind what is left the receiver hears `down`, at `endsAtUs` at the earliest. */
+  /** Closed for writing. The receiver gets `down` after the remaining segments, at `endsAtUs` or later. */
   isEnding: boolean
   endsAtUs: number
-  /** All that is left has reached the receiver's host, and waits for its process there. */
+  /** Whether the remaining segments have reached the receiver's host and only wait for its process. */
   isHere: boolean
-  /** Its receiver does not listen any more. */
+  /** Whether the receiving end is closed. */
   isShut: boolean
 }
 
-/** What the process of a node knows of its stream to another. */
+/** One process's view of its stream to a peer. */
 export interface End {
   readonly node: Endpoint
   readonly peer: Endpoint
   /**
-   * `new`: nothing was said, and nobody has connected. `connecting`: until the first attempt has ended what is said is
-   * kept. `down`: after a break, or that attempt, it is gone.
+   * `new` means that the stream has not been used. During the first attempt (`connecting`), messages are buffered in
+   * `kept`. After a failure (`down`), they are dropped.
    */
   status: 'new' | 'connecting' | 'up' | 'down'
   kept: Segment[]
-  /** What it says goes in here while it is up. */
+  /** The outgoing pipe, while the stream is up. */
   out: Pipe | undefined
-  /** The pipe that its machine listens to: it has heard `up`, and no `down` since. */
+  /** The incoming pipe for which the machine has received `up` but not yet `down`. */
   heard: Pipe | undefined
-  /** Its first attempt has failed, which its machine is yet to hear. */
+  /** Whether the machine has yet to be notified that its first attempt failed. */
   owesDown: boolean
-  /** How often what it had said and was under way was lost. */
+  /** Incremented whenever pending messages are lost, so that a held message can detect a reconnection. */
   breaks: number
 }
 
-/** All that there is between two nodes. */
+/** The stream state of one pair of nodes, across reconnections. */
 export interface Line {
-  /** One only where a node talks to itself. */
+  /** Two ends, or one if a node sends to itself. */
   readonly ends: readonly End[]
-  /** Of the present connection, and of earlier ones whose end is yet to be heard. */
+  /** The pipes of the current connection, and of earlier ones whose end has not been reported yet. */
   pipes: Pipe[]
   /** How often connecting has failed since the last connection. */
   failures: number
-  /** The number of the latest attempt: what belongs to an earlier one is void. */
+  /** The number of the latest connection attempt. Events of earlier attempts are ignored. */
   attempt: number
   attemptBeganUs: number
   /** The attempt waits for the link, or for a paused process. */
   isBlocked: boolean
 }
 
-/** From whom to whom its attempts to connect go, for what is drawn about them. */
+/** The direction used to draw the latency of connection attempts. */
 export function sidesOf(line: Line): { readonly from: Endpoint; readonly to: Endpoint } {
   const { node: from, peer: to } = line.ends[0]!
   return { from, to }
 }
 
-/** The pipe of a new connection that a node says things into. */
+/** Creates an end's outgoing pipe for a new connection. */
 export function newPipe(line: Line, { node, peer }: End, key: number, nowUs: number): Pipe {
   return {
     line,
@@ -127,13 +127,12 @@ function newEnd(node: Endpoint, peer: Endpoint): End {
   }
 }
 
-/** What a node knows of its stream to the other one. */
 export function endOf(line: Line, node: Endpoint): End {
   const { ends } = line
   return ends.length === 1 || ends[0]!.node.index === node.index ? ends[0]! : ends[1]!
 }
 
-/** What a fault of bandwidth has held up arrives from this moment on, in order, unless it is due earlier. */
+/** Removes the delays caused by bandwidth faults. Segments keep their order, and none is moved before `fromUs`. */
 export function passAtOnce(pipe: Pipe, fromUs: number): void {
   let atUs = 0
   for (const segment of pipe.segments) {

@@ -4,7 +4,7 @@ import type { Tagged } from '../machine/machine.ts'
 import type { MessageType, Transport } from '../machine/protocol.ts'
 import { mixText } from '../random/mix.ts'
 
-/** What a message type is to the network, looked up once a message. */
+/** The network's metadata for a message type, looked up once per message. */
 export interface TypeInfo {
   readonly name: string
   readonly number: number
@@ -12,7 +12,7 @@ export interface TypeInfo {
   readonly transport: Transport
   readonly identity: (message: Tagged) => number
   readonly sizes: Sizes
-  /** How many were said. */
+  /** The number of messages sent. */
   said: number
 }
 

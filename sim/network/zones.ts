@@ -11,7 +11,7 @@ export interface Zones {
   readonly latencyMs: readonly (readonly LatencyMs[])[]
 }
 
-/** What a message takes at the least, and how much more it may take, in microseconds. */
+/** A latency range, as its minimum and its width. */
 export interface Distance {
   readonly leastUs: number
   readonly spanUs: number
@@ -19,11 +19,11 @@ export interface Distance {
 
 /** Which nodes are in which zone, and how far these are from each other. */
 export class Zoning {
-  /** From those that are in no zone, and to them. */
+  /** The latency to and from nodes that are in no zone. */
   private readonly elsewhere: Distance
   private readonly matrix: readonly (readonly Distance[])[]
   private readonly zoneById = new Map<NodeId, number>()
-  /** By the node's index: its zone, −1 where it is in none. */
+  /** Caches each node's zone by node index, with −1 for none. */
   private readonly zoneByIndex: number[] = []
 
   constructor(zones: Zones, elsewhere: Distance) {
@@ -51,7 +51,7 @@ export function latencyMsBetween(
   return zones?.latencyMs[zoneOf(from)]?.[zoneOf(to)] ?? latencyMs
 }
 
-/** What is wrong with zones, in a sentence; undefined where nothing is. */
+/** Returns an error message if the zones are invalid. */
 export function problemOfZones({ nodes, latencyMs }: Zones): string | undefined {
   const count = nodes.length
   const placed = nodes.flat()

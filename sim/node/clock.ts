@@ -14,7 +14,7 @@ export class Clock {
   private bootLocalUs = 0
   private wallOffsetUs: number
 
-  /** Begun as whole numbers where they are declared, these would have V8 compile all anew at the first fault of a clock. */
+  /** Assigned here rather than at their declarations, where V8 would deoptimize at the first clock fault. */
   constructor() {
     this.rate = 1
     this.wallOffsetUs = 0
@@ -31,7 +31,7 @@ export class Clock {
     this.bootLocalUs = this.localUs(worldUs)
   }
 
-  /** An incarnation with a past: both clocks go on from what they show. */
+  /** Sets both clocks for a process that resumes from saved state. */
   goOn(worldUs: number, monotonicMs: Millis, wallMs: Millis): void {
     this.bootLocalUs = this.localUs(worldUs) - Math.round(monotonicMs * 1000)
     this.wallOffsetUs += Math.round((wallMs - this.wallMs(worldUs)) * 1000)
@@ -45,7 +45,7 @@ export class Clock {
     return EPOCH_MS + (this.localUs(worldUs) + this.wallOffsetUs) / 1000
   }
 
-  /** How long, in the world's microseconds, a local duration lasts at the present rate: no less, so that no timer is early. */
+  /** Converts a local duration to global time at the current rate, rounding up so that no timer fires early. */
   worldDurationUs(localUs: number): number {
     return this.rate === 1 ? localUs : Math.ceil(localUs / this.rate)
   }

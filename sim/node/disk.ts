@@ -5,17 +5,17 @@ import { removeFirst } from '../machine/lists.ts'
 import { DiskError, type Disk } from '../machine/machine.ts'
 import { holds, names, settledBy, type FileSync, type Write } from './write.ts'
 
-/** What an operation does: reads; needs room; or changes what is there without needing any. */
+/** Classifies a disk operation. Only `grow` needs free space. */
 export type DiskUse = 'read' | 'grow' | 'change'
 
-/** What a disk asks of the node it belongs to. */
+/** The callbacks from a disk to its node. */
 export interface DiskHost {
   /** Throws a {@link DiskError} where the disk is full or broken. */
   gate(use: DiskUse, path: string): void
-  /** Put the write, the sync, into the list of what the node says. */
+  /** `wrote` and `synced` append the operation to the current handler's output. */
   wrote(write: Write): void
   synced(): void
-  /** A write went to another place. */
+  /** Called when a fault misdirects a write. */
   misdirected(): void
 }
 
@@ -26,33 +26,33 @@ export type WriteFate =
   | { readonly tornAt: number }
   | { readonly keepsSector: (sector: number) => boolean }
 
-/** Is told when the program `by` changes a file or one of its names. */
+/** Called when the program `by` changes a file or one of its names. */
 export type DiskWatcher = (type: 'rename' | 'change', path: string, file: File, by: object) => void
 
 const NOTHING = new Uint8Array(0)
 
 /**
- * A disk with a page cache. A name leads to a file, and what is written goes to the file, whatever it is called by then.
- * Writes show at once; they are said, then carried out, then durable, always in the order
- * they were said. A killed process loses what was only said; a power loss loses what was not durable, each write by
- * a fate of its own: a name may outlive the data behind it, and data the name. Both work by undoing writes from the last
- * to the first.
+ * A disk with a page cache. Writes belong to a file rather than its name, so they follow renames. Reads see them
+ * immediately. Each write is first queued as handler output, then executed, then made durable, in program order.
+ *
+ * Killing the process loses the queued writes. A power loss can lose each non-durable write independently, so a name
+ * may survive without its data, or data without its name. Both work by undoing writes in reverse order.
  */
 export class SimulatedDisk implements Disk {
   /** Set on the disk of a program, which follows the rules of a Linux file system. */
   profile: DiskProfile | undefined
   readonly watchers = new Set<DiskWatcher>()
-  /** The paths that {@link seed} was called for. What a program was given there no longer shows through. */
+  /** The paths that {@link seed} was called for. They hide the program's initial files at those paths. */
   seeded: Map<string, File> | undefined
   private seededInImage: Map<string, File> | undefined
   private readonly files = new Map<string, File>()
   /** Writes that are not durable yet, in order. */
   private writes: Write[] = []
-  /** How many of them are carried out; the rest is only said. */
+  /** How many of `writes` have been executed. The rest are only queued. */
   private carriedOut = 0
-  /** The first write that was carried out ahead of its barrier; Infinity where none was. */
+  /** The index of the first write that was executed ahead of its sync barrier, or Infinity. */
   private aheadFrom = Infinity
-  /** How many of the carried out the sync under way covers. */
+  /** How many of `writes` the sync in progress covers. */
   private syncing = 0
   private readonly host: DiskHost
   private misdirectNext = false
@@ -85,7 +85,7 @@ export class SimulatedDisk implements Disk {
     return [...this.files.keys()]
   }
 
-  /** It can't fail: this is not on the platter. */
+  /** An in-memory lookup, which disk faults do not affect. */
   fileAt(path: string): File | undefined {
     return this.files.get(path)
   }
@@ -180,18 +180,18 @@ export class SimulatedDisk implements Disk {
     this.host.synced()
   }
 
-  /** Carries out the next write that was said. */
+  /** Executes the next queued write. */
   carryOut(): void {
     this.carriedOut++
   }
 
-  /** Carries it out ahead of its barrier, to share a sync: it is then never durable where an earlier write is not. */
+  /** Executes the next write ahead of its barrier, for group commit. It survives only if all earlier writes do. */
   carryOutAhead(): void {
     this.aheadFrom = Math.min(this.aheadFrom, this.carriedOut)
     this.carriedOut++
   }
 
-  /** The path that every write not yet durable appends to, where they are all appends to one file. */
+  /** If all executed, non-durable writes are appends to one file, its path. */
   get onlyAppendsTo(): string | undefined {
     const path = this.writes[0]?.path
     for (let index = 0; index < this.carriedOut; index++) {
@@ -200,12 +200,12 @@ export class SimulatedDisk implements Disk {
     return path
   }
 
-  /** The next write that was said and not carried out. */
+  /** The next queued write. */
   get nextWrite(): Write | undefined {
     return this.writes[this.carriedOut]
   }
 
-  /** True where something carried out is not durable. */
+  /** Whether any executed write is not durable yet. */
   get dirty(): boolean {
     return this.carriedOut > 0
   }
@@ -214,7 +214,7 @@ export class SimulatedDisk implements Disk {
     this.syncing = this.carriedOut
   }
 
-  /** What the sync covered is durable now; or, where the sync was lost, the node only believes so. */
+  /** Makes the covered writes durable, unless a `lost-sync` fault is active. */
   completeSync(lost: boolean): void {
     if (!lost) {
       this.settle()
@@ -225,7 +225,7 @@ export class SimulatedDisk implements Disk {
     this.syncing = 0
   }
 
-  /** Begins to make one file durable; without a path, only what the names lead to. Other syncs may be under way. */
+  /** Starts a sync of one file, or only of directory entries if there is no path. Several syncs may overlap. */
   beginFileSync(path: string | undefined, file = this.files.get(path ?? '')): FileSync {
     return { file, covered: new Set(coveredBy(this.writes, path, file, this.profile)) }
   }
@@ -241,7 +241,7 @@ export class SimulatedDisk implements Disk {
     this.completeFileSync({ file, covered: new Set(pending.filter((write) => covered.has(write))) })
   }
 
-  /** What it covered is durable now, while other files may still hold bytes that are not. */
+  /** Makes the covered writes durable. Other files may still have unsynced data. */
   completeFileSync(sync: FileSync): void {
     const durable = new Set(this.writes.slice(0, this.carriedOut).filter(settledBy(sync)))
     const isDurable = (write: Write): boolean => durable.has(write)
@@ -260,13 +260,13 @@ export class SimulatedDisk implements Disk {
     }
   }
 
-  /** The process died: what it only said is gone, the page cache stays. */
+  /** Undoes the queued writes of a process that has died. The page cache survives. */
   kill(): void {
     while (this.writes.length > this.carriedOut) this.undo(this.writes.pop()!)
     this.syncing = 0
   }
 
-  /** The power failed: each write that was not durable meets the fate that `fateOf` gives it. Returns how many were torn. */
+  /** Keeps, loses or tears each non-durable write as `fateOf` decides. Returns the number of torn writes. */
   losePower(
     fateOf: (write: Write, index: number, count: number) => WriteFate,
     observer?: { discarded(write: Write, isTorn: boolean): void },
@@ -301,8 +301,8 @@ export class SimulatedDisk implements Disk {
   }
 
   /**
-   * What a write put there, taken from the file before the write is undone: the caller's buffer may hold something
-   * else by now, and a copy of every write would cost more than all else that a disk does.
+   * Recovers a write's data from the file before it is undone. The caller may have reused its buffer, and copying every
+   * write up front would dominate the cost of the disk.
    */
   private keepBytes(write: Write): void {
     if (write.kind !== 'append' && write.kind !== 'write') return
@@ -321,7 +321,7 @@ export class SimulatedDisk implements Disk {
     this.seededInImage = this.seeded && new Map(this.seeded)
   }
 
-  /** The node comes back with the disk as it was at its last start. */
+  /** Rolls the disk back to the node's last start. */
   restoreOld(): void {
     this.wipe()
     this.seeded = this.seededInImage
@@ -388,7 +388,7 @@ export class SimulatedDisk implements Disk {
     }
   }
 
-  /** A directory takes everything in it along, in the same step. */
+  /** Renaming a directory moves all its entries atomically. */
   private moveEntries(from: string, to: string): void {
     if (this.profile === undefined || !from.endsWith('/')) return
     for (const [path, file] of [...this.files].filter(([name]) => name.startsWith(from))) {
@@ -444,8 +444,8 @@ export class SimulatedDisk implements Disk {
   }
 
   /**
-   * Does a write again, on files that may lack what earlier, lost writes had put there. A file whose making was lost
-   * has no name until a later write to it, or its renaming, brings one; where that name is taken by now, it has none.
+   * Reapplies a write that survived a power loss. If the file's creation was lost, a later write or rename restores its
+   * name. A write does not restore a name that another file has taken.
    */
   private redo(write: Write, fate: Exclude<WriteFate, 'lost'>, named: Set<File>): void {
     const { path } = write

@@ -1,7 +1,7 @@
 import { slabBytes, slabCopy } from '../encoding/slab.ts'
 import type { FileAttributes } from '../machine/kernel.ts'
 
-/** Memory that grows in many small steps costs more than some that is never filled. */
+/** The minimum capacity. Unused space is cheaper than many small reallocations. */
 const FIRST_GROWTH_BYTES = 256
 const NOTHING = new Uint8Array(0)
 
@@ -9,11 +9,11 @@ const NOTHING = new Uint8Array(0)
 export class File {
   bytes: Uint8Array = NOTHING
   length = 0
-  /** Where the last synced write began: what lies before it was durable when that was written. */
+  /** The offset of the last synced write. The bytes before it were already durable when it was made. */
   settledLength = 0
-  /** What the platter holds elsewhere than the cache believes: comes to light when the cache is lost. */
+  /** Ranges in which the disk differs from the page cache. They become visible after a power loss. */
   latent: { readonly offset: number; readonly bytes: Uint8Array }[] = []
-  /** Missing until an ordinary program asks for them. */
+  /** Created when a Node.js program first needs them. */
   attributes: FileAttributes | undefined
   /** What the disk holds in place of pages that a failed sync dropped, the oldest last. */
   unwritten: File['latent'] | undefined

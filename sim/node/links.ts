@@ -9,7 +9,7 @@ export interface Link {
 
 type Groups = readonly (readonly NodeId[])[]
 
-/** The links that a fault names: from everyone, and to everyone, unless it says otherwise. */
+/** The links that a fault affects. An omitted side means all nodes. */
 export function linksOf(
   nodes: readonly SimulatedNode[],
   named: { readonly from?: readonly NodeId[]; readonly to?: readonly NodeId[] },
@@ -30,7 +30,7 @@ export function linksCutBy(fault: Cut, nodes: readonly SimulatedNode[]): readonl
   return fault.kind === 'partition' ? linksBetween(nodes, fault.groups) : linksOf(nodes, fault)
 }
 
-/** The links that a partition cuts: of nodes that are each in a group, and in none together. */
+/** The links that a partition cuts: those between nodes that each belong to a group but share none. */
 function linksBetween(nodes: readonly SimulatedNode[], groups: Groups): readonly Link[] {
   const links: Link[] = []
   const groupsOf = nodes.map(({ id }) => groupsWith(id, groups))

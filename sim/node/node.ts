@@ -28,13 +28,13 @@ export interface NodeSpec {
   readonly past?: () => NodePast
 }
 
-/** @deprecated Its name is {@link NodeSpec}. */
+/** @deprecated Use {@link NodeSpec}. */
 export type WorldNode = NodeSpec
 
 /** A timer of a running process. At most one queued event refers to it, and checks its deadline when it fires. */
 export interface ArmedTimer {
   readonly key: string
-  /** What stands for the key in the trace hash. */
+  /** A hash of the key, for the trace hash. */
   readonly label: number
   timer: TimerName
   /** The deadline in virtual microseconds, or −1 if the timer is inactive. */
@@ -58,7 +58,7 @@ export interface Output {
   readonly cause: number
 }
 
-/** Sends, disk operations, the end of the process, calls of its kernel: what is carried out in program order. */
+/** The kinds of handler output, which all take effect in program order. */
 export const OutputKind = { send: 0, write: 1, sync: 2, exit: 3, done: 4, kernel: 5 } as const
 
 /** When a crashed node restarts: after a delay, in the recovery phase (the default), or never. */
@@ -166,7 +166,7 @@ export class SimulatedNode implements Endpoint {
     this.id = spec.id
     this.role = spec.role
     this.key = mixText(0, spec.id)
-    // Not where they are declared: the first fault that changes one would have V8 compile all anew that looks at it.
+    // Assigned here rather than at their declarations, where V8 would deoptimize when a fault first changes one.
     this.paused = false
     this.slowByUs = 0
     this.slowSyncByUs = 0

@@ -31,8 +31,8 @@ export type Write =
   /** Gives a name to a new file, or one more to an existing file. */
   | { readonly kind: 'link'; readonly path: string; readonly file: File }
 
-/** Of a write, what its node said: what is in the files already follows from the writes before it. */
-export function saidIn(write: Write): object {
+/** The arguments of a write, for hashing. Existing file contents are omitted, as earlier writes determine them. */
+export function argumentsOf(write: Write): object {
   switch (write.kind) {
     case 'append':
     case 'write':
@@ -57,19 +57,19 @@ export interface FileSync {
   readonly covered: ReadonlySet<Write>
 }
 
-/** True where a write decides what a name leads to. */
+/** Whether a write changes a directory entry. */
 export function names(write: Write): boolean {
   return 'bytes' in write ? write.created : write.kind !== 'truncate'
 }
 
-/** True where a write changes what this file holds. */
+/** Whether a write changes this file's contents. */
 export function holds(write: Write, file: File | undefined): boolean {
   return ('bytes' in write || write.kind === 'truncate') && write.file === file
 }
 
-/** Once a sync is over: tells which writes no loss of power undoes any more. */
+/** For a completed sync, returns a predicate for the writes that a power loss can no longer undo. */
 export function settledBy({ file, covered }: FileSync): (write: Write) => boolean {
-  // Nobody can read what has lost its name for good.
+  // A durably unlinked file can never be read again, so its writes need no tracking.
   const gone = new Set<File>()
   for (const write of covered) {
     if (write.kind === 'remove') gone.add(write.removed)

@@ -27,7 +27,7 @@ export interface ContextHost extends KernelCaller {
   exit(node: SimulatedNode, reason: string): void
 }
 
-/** The context of one incarnation: each call goes to the world with the node's name on it. */
+/** The context of one incarnation of a node. It forwards each call to the world. */
 export class NodeContext implements ClientContext<Tagged, TimerName> {
   readonly self: NodeId
   disk: Disk
@@ -53,7 +53,7 @@ export class NodeContext implements ClientContext<Tagged, TimerName> {
   }
 
   get random(): Random {
-    // A fork gives a node other luck.
+    // A fork can change the node's random key.
     if (this.ownRandom === undefined || this.luckOfRandom !== this.node.luck) {
       this.ownRandom = this.world.randomOf(this.node)
       this.luckOfRandom = this.node.luck
@@ -61,7 +61,7 @@ export class NodeContext implements ClientContext<Tagged, TimerName> {
     return this.ownRandom
   }
 
-  /** For ordinary programs; a machine can't tell that it is there. */
+  /** Used by Node.js programs. It is not part of the `Context` type that state machines see. */
   get kernel(): Kernel {
     return (this.ownKernel ??= new ProcessKernel(this.world, this.node))
   }

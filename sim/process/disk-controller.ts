@@ -10,7 +10,7 @@ interface ControllerHost {
   count(effect: string): void
 }
 
-/** Between a disk and its node: it fails as the node's faults have it, and lines writes up with all else that the node says. */
+/** Connects a disk to its node: injects disk errors, and orders writes with the node's other output. */
 export class DiskController implements DiskHost {
   private readonly host: ControllerHost
   private readonly owner: SimulatedNode

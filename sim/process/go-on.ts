@@ -8,8 +8,8 @@ import type { Streams } from '../delivery/streams.ts'
 import type { Timers } from './timers.ts'
 import { Kind } from '../events/trace.ts'
 
-/** What going on needs of the world. */
-export interface GoOnHost extends ContextHost {
+/** The parts of the world needed to resume a node from saved state. */
+export interface ResumeHost extends ContextHost {
   readonly seed: number
   readonly timers: Timers
   readonly streams: Streams
@@ -27,34 +27,37 @@ export interface GoOnHost extends ContextHost {
   handle(node: SimulatedNode, handler: Handler, name?: keyof AnyMachine): void
 }
 
-/** What its luck is drawn from, as others' is from the cause of their start. */
+/** Takes the place of the start's cause in the random key of a resumed node. */
 const PAST = 0x51000000
-/** A node that is down comes back after this long. */
-const BACK_AFTER_US = [50_000, 2_000_000] as const
+/** The range of restart delays for a node that was saved while down. */
+const RESTART_DELAY_US = [50_000, 2_000_000] as const
 
-/** A node goes on from its past: what it had said is carried out now, with new luck. `startIn` starts one that is down. */
+/**
+ * Resumes a node from saved state, and re-emits its pending output with new randomness. A node that was down is
+ * restarted through `startIn`.
+ */
 export function goOn(
-  host: GoOnHost,
+  host: ResumeHost,
   node: SimulatedNode,
   past: NodePast,
   startIn: (afterMs: Millis, cause: number) => void,
 ): void {
   node.incarnation = past.incarnation
   node.luck = mix(mix(host.seed, node.key), PAST)
-  if (past.running !== undefined) goOnRunning(host, node, past.running)
+  if (past.running !== undefined) resumeRunning(host, node, past.running)
   else if (past.exitReason === undefined) {
-    const afterUs = within(draw(node.luck, PAST), ...BACK_AFTER_US)
+    const afterUs = within(draw(node.luck, PAST), ...RESTART_DELAY_US)
     startIn(afterUs / 1000, PAST)
   } else {
     node.ended = true
     node.exitReason = past.exitReason
-    // Why is over and done with: whether its disk had kept every promise by then, nobody knows.
+    // It is unknown whether the disk was intact when the node exited, so assume that it was not.
     node.diskHarmed = true
     host.observe?.(node)
   }
 }
 
-function goOnRunning(host: GoOnHost, node: SimulatedNode, past: RunningPast): void {
+function resumeRunning(host: ResumeHost, node: SimulatedNode, past: RunningPast): void {
   node.disk.keepImage()
   node.up = true
   node.machine = node.spec.machine()

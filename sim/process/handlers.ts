@@ -7,7 +7,7 @@ import { refusePromise } from '../machine/promise.ts'
 import type { TraceHash } from '../events/run-record.ts'
 import { Kind } from '../events/trace.ts'
 
-/** What running handlers needs of the world. */
+/** The parts of the world needed to run handlers. */
 export interface HandlerHost {
   readonly hash: TraceHash
   readonly outputs: { carryOut(node: SimulatedNode): void; keepDiskOnly(node: SimulatedNode): void }
@@ -28,7 +28,7 @@ export interface HandlerHost {
 /** Calls one of a machine's handlers and returns its result. */
 export type Handler = (machine: AnyMachine, context: unknown) => unknown
 
-/** Runs the handlers of all nodes, one at a time, and has carried out what they said; a throw stops the node. */
+/** Runs handlers one at a time and executes their output. An uncaught error stops the node. */
 export class Handlers {
   /** The node whose handler runs now. */
   handling: SimulatedNode | undefined
@@ -56,7 +56,7 @@ export class Handlers {
     this.finish(node, threw, thrown)
   }
 
-  /** A message has arrived: its receiver handles it. */
+  /** Records a delivery and calls `onMessage`. */
   receive(
     node: SimulatedNode,
     from: SimulatedNode,
@@ -84,7 +84,7 @@ export class Handlers {
     this.finish(node, threw, thrown)
   }
 
-  /** A timer has come: its node handles it. */
+  /** Records a timer event and calls `onTimer`. */
   wake(node: SimulatedNode, { timer, key, label, cause }: ArmedTimer): void {
     this.host.record(Kind.timer, node, undefined, key, label, 0, cause, timer)
     this.handling = node

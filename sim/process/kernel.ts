@@ -19,7 +19,7 @@ import type { Handler } from './handlers.ts'
 import type { KernelCall } from './process-kernel.ts'
 import type { IoCapture } from './io-capture.ts'
 
-/** What kernels need of the world. */
+/** The parts of the world that kernels use. */
 export interface KernelHost {
   readonly nowUs: number
   readonly queue: EventQueue
@@ -52,12 +52,12 @@ export interface KernelHost {
 
 interface SyncTask {
   readonly request: number
-  /** Which sync of this incarnation it is: its luck is keyed by that. */
+  /** The sync's sequence number within the incarnation, which keys its randomness. */
   readonly count: number
   readonly sync: FileSync
 }
 
-/** The kernels of all nodes: they carry out what ordinary programs ask for, and tell them what came of it. */
+/** The kernels of all nodes. They execute the system calls of Node.js programs and deliver the results. */
 export class Kernels {
   readonly connections: Connections
   private readonly host: KernelHost
@@ -67,7 +67,7 @@ export class Kernels {
     this.connections = new Connections(this, host.network)
   }
 
-  /** A process says this, in its turn. */
+  /** Executes a system call when its turn in the handler's output comes. */
   perform(node: SimulatedNode, call: KernelCall, cause: number): void {
     const { connections, director } = this
     switch (call.call) {
@@ -107,7 +107,7 @@ export class Kernels {
     }
   }
 
-  /** Events of the kinds `connection` and `fileSynced`. */
+  /** Handles `connection` and `fileSynced` events. */
   carryOut(
     kind: number,
     node: SimulatedNode | undefined,
@@ -120,13 +120,13 @@ export class Kernels {
     else if (node?.up === true && node.incarnation === incarnation) this.synced(node, cause, body as SyncTask)
   }
 
-  /** A process is gone, and what its machine held with it. */
+  /** Releases the resources and sockets of a process that has died. */
   crash(node: SimulatedNode, ending: Ending): void {
     node.machine?.dispose?.(ending)
     this.connections.crash(node, ending)
   }
 
-  /** The run is over. */
+  /** Releases the resources of all running processes at the end of a run. */
   dispose(): void {
     for (const node of this.host.nodes) if (node.up) node.machine?.dispose?.()
   }
@@ -141,11 +141,11 @@ export class Kernels {
     this.host.queue.push(atUs, EventKind.fileSynced, node.index, node.incarnation, 0, 0, cause, task)
   }
 
-  /** A program hears of a sync that failed, and lives. */
+  /** Reports the result to the program. Unlike a state machine, it survives a failed sync. */
   private synced(node: SimulatedNode, cause: number, { request, count, sync }: SyncTask): void {
     const failed = syncFails(node, count)
     this.endSync(node, sync, failed, cause)
-    this.tell(node, { kind: 'synced', request, failed })
+    this.notify(node, { kind: 'synced', request, failed })
   }
 
   endSync(node: SimulatedNode, sync: FileSync, failed: boolean, cause: number): void {
@@ -161,7 +161,7 @@ export class Kernels {
     } else node.disk.completeFileSync(sync)
   }
 
-  // ── Connections' host ────────────────────────────────────────────────────────────────────────────────────────
+  // ── ConnectionHost ───────────────────────────────────────────────────────────────────────────────────────────
 
   get nowUs(): number {
     return this.host.nowUs
@@ -192,20 +192,20 @@ export class Kernels {
   }
 
   heard(node: SimulatedNode, peer: SimulatedNode, event: KernelEvent, number: number, cause: number): void {
-    const place = WORDS.findIndex(([kind]) => kind === event.kind)
-    this.host.record(Kind.deliver, node, peer, WORDS[place]![1], 4000 + place, number, cause, event)
+    const place = TRACE_LABELS.findIndex(([kind]) => kind === event.kind)
+    this.host.record(Kind.deliver, node, peer, TRACE_LABELS[place]![1], 4000 + place, number, cause, event)
     if (this.host.hash.contents !== undefined) this.host.hash.addContent(hashPlain(event, 0))
     if (event.kind === 'data') this.host.scheduler.happened(node, `TCP data from ${peer.id}`)
-    this.tell(node, event)
+    this.notify(node, event)
   }
 
-  private tell(node: SimulatedNode, event: KernelEvent): void {
+  private notify(node: SimulatedNode, event: KernelEvent): void {
     this.host.handle(node, (machine, context) => machine.onKernel?.(node.state, context, event), 'onKernel')
   }
 }
 
-/** What traces call that which a connection brings. */
-const WORDS: readonly (readonly [KernelEvent['kind'], string])[] = [
+/** The trace label of each socket event. */
+const TRACE_LABELS: readonly (readonly [KernelEvent['kind'], string])[] = [
   ['accepted', 'tcp connect'],
   ['connected', 'tcp accept'],
   ['data', 'tcp data'],

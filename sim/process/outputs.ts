@@ -11,7 +11,7 @@ import { Kind } from '../events/trace.ts'
 import type { KernelCall } from './process-kernel.ts'
 import type { IoCapture } from './io-capture.ts'
 
-/** What carrying out needs of the world. */
+/** The parts of the world needed to execute handler output. */
 export interface OutputHost {
   readonly nowUs: number
   readonly queue: EventQueue
@@ -45,8 +45,8 @@ export interface OutputHost {
 }
 
 /**
- * Carries out what a handler said, in program order. A sync is a barrier: what comes after it, messages and disk
- * operations both, waits in the node's backlog until everything written before is durable. A crash keeps a prefix.
+ * Executes a handler's output in program order. A sync is a barrier: later messages and disk operations wait in the
+ * node's backlog until everything written before is durable. A crash keeps a prefix.
  */
 export class Outputs {
   private readonly host: OutputHost
@@ -59,7 +59,7 @@ export class Outputs {
     this.host = host
   }
 
-  /** The running handler says something. */
+  /** Queues an output of the running handler. */
   emit(kind: number, to: number, body: unknown): void {
     const at = this.count++
     this.kinds[at] = kind
@@ -67,7 +67,7 @@ export class Outputs {
     this.bodies[at] = body
   }
 
-  /** The handler returned. */
+  /** Executes the queued output after the handler has returned. */
   carryOut(node: SimulatedNode): void {
     const { count } = this
     if (count === 0) return
@@ -88,8 +88,8 @@ export class Outputs {
   }
 
   /**
-   * The handler threw: what it wrote before its first sync is kept, the rest is forgotten. What lies behind a barrier
-   * may not reach the disk before what lies in front of it is durable, and the node does not live to see that.
+   * After a handler throws, keeps the writes before its first sync and discards all other output. Later writes must
+   * wait for that sync, which the node does not survive to complete.
    */
   keepDiskOnly(node: SimulatedNode): void {
     const { count } = this
@@ -100,7 +100,7 @@ export class Outputs {
     }
   }
 
-  /** The sync under way is over: event of kind `synced`. */
+  /** Handles a `synced` event: the sync in progress has finished. */
   synced(node: SimulatedNode, incarnation: number, cause: number): void {
     if (!node.up || node.incarnation !== incarnation) return
     node.syncing = false
@@ -126,7 +126,7 @@ export class Outputs {
     this.drain(node)
   }
 
-  /** Carries out what waited behind the barrier, up to the next one. */
+  /** Executes the backlog up to the next sync. */
   private drain(node: SimulatedNode): void {
     const { backlog } = node
     if (backlog.length === 0) return
@@ -144,9 +144,9 @@ export class Outputs {
   }
 
   /**
-   * Group commit: before a sync begins, appends that wait behind it are carried out too, so that they share it and a busy
-   * node does not pay a sync for each message, as long as everything not yet durable is appends to one file. Then all
-   * that the barrier promised to keep apart is the order of records in that file, which its checksums keep as well.
+   * Group commit: appends queued behind a sync join it, so that a busy node does not need one sync per message. This
+   * applies only while all non-durable writes are appends to one file. The barrier then only orders that file's
+   * records, which their checksums also enforce.
    */
   private shareSync(node: SimulatedNode, from: number): void {
     const path = node.disk.onlyAppendsTo
@@ -195,12 +195,12 @@ export class Outputs {
     this.host.queue.pushSynced(this.host.nowUs + latencyUs, node, cause)
   }
 
-  /** An armed crash may wait for a handler that writes, as few do: what is to be hit lies between a write and an answer. */
+  /** A crash can wait for one of the few handlers that write, in order to strike between a write and its reply. */
   private isDue(node: SimulatedNode, count: number): boolean {
     return !node.armedCrash!.writing || this.kinds.lastIndexOf(OutputKind.write, count - 1) >= 0
   }
 
-  /** How much of a list an armed crash lets through: nothing of it up to all of it, so that nothing comes after. */
+  /** How many outputs take effect before the pending crash, from none to all. */
   private prefixOf(node: SimulatedNode, count: number): number {
     return within(draw(mix(node.luck, node.armedCrash!.fault), 11), 0, count)
   }

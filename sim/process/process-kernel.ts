@@ -10,7 +10,7 @@ import { MOST_UNREAD_BYTES } from '../delivery/connection.ts'
 import { OutputKind, type SimulatedNode } from '../node/node.ts'
 import type { IoCapture } from './io-capture.ts'
 
-/** What a program asks of its kernel, as it stands in the list of what a handler says. */
+/** A system call, as stored in a handler's output. */
 export type KernelCall =
   | { readonly call: 'sync-file'; readonly request: number; readonly path: string | undefined }
   | { readonly call: 'listen'; readonly port: number; readonly only: Interface | undefined }
@@ -29,7 +29,7 @@ export type KernelCall =
   | { readonly call: 'close'; readonly socket: number; readonly abruptly: boolean }
   | { readonly call: 'fail'; readonly failure: ProcessFailure }
 
-/** What a kernel call needs of the world. */
+/** The parts of the world that system calls use. */
 export interface KernelCaller {
   readonly nowUs: number
   readonly network: Network
@@ -56,7 +56,7 @@ export class ProcessKernel implements Kernel {
   readonly choices: Choices
   private readonly host: KernelCaller
   private readonly node: SimulatedNode
-  /** What was written in the event under way, and is not under way itself yet. */
+  /** Bytes written to each socket during the current event, which have not been sent yet. */
   private readonly written = new Map<number, number>()
   private writtenAtEvent = 0
 
@@ -87,7 +87,7 @@ export class ProcessKernel implements Kernel {
     const sync = node.disk.beginFileSync(path, openFile as File | undefined)
     this.host.io?.requested(node.id, sync, { call: 'fsync', path })
     ;(node.fileSyncs ??= new Map()).set(request, sync)
-    this.ask({ call: 'sync-file', request, path })
+    this.enqueue({ call: 'sync-file', request, path })
   }
 
   syncFileBlocking(path: string, openFile?: object): boolean {
@@ -113,15 +113,15 @@ export class ProcessKernel implements Kernel {
   }
 
   listen(port: number, only?: Interface): void {
-    this.ask({ call: 'listen', port, only })
+    this.enqueue({ call: 'listen', port, only })
   }
 
   stopListening(port: number): void {
-    this.ask({ call: 'stop-listening', port })
+    this.enqueue({ call: 'stop-listening', port })
   }
 
   connect(socket: number, to: NodeId, port: number, ownPort: number, by: Interface = 'network'): void {
-    this.ask({ call: 'connect', socket, to, port, ownPort, by })
+    this.enqueue({ call: 'connect', socket, to, port, ownPort, by })
   }
 
   write(socket: number, bytes: Uint8Array): boolean {
@@ -131,7 +131,7 @@ export class ProcessKernel implements Kernel {
     const written = (this.written.get(socket) ?? 0) + bytes.length
     this.written.set(socket, written)
     const waits = written + this.unreadBytes(socket) > MOST_UNREAD_BYTES
-    this.ask({ call: 'write', socket, bytes, waits })
+    this.enqueue({ call: 'write', socket, bytes, waits })
     return !waits
   }
 
@@ -140,27 +140,27 @@ export class ProcessKernel implements Kernel {
   }
 
   keepAlive(socket: number, idleMs: number): void {
-    if (!this.choices.isLegacy) this.ask({ call: 'keep-alive', socket, idleMs })
+    if (!this.choices.isLegacy) this.enqueue({ call: 'keep-alive', socket, idleMs })
   }
 
   endWriting(socket: number): void {
-    this.ask({ call: 'end-writing', socket })
+    this.enqueue({ call: 'end-writing', socket })
   }
 
   pauseReading(socket: number): void {
-    this.ask({ call: 'pause-reading', socket })
+    this.enqueue({ call: 'pause-reading', socket })
   }
 
   resumeReading(socket: number): void {
-    this.ask({ call: 'resume-reading', socket })
+    this.enqueue({ call: 'resume-reading', socket })
   }
 
   close(socket: number, abruptly = false): void {
-    this.ask({ call: 'close', socket, abruptly })
+    this.enqueue({ call: 'close', socket, abruptly })
   }
 
   fail(failure: ProcessFailure): void {
-    this.ask({ call: 'fail', failure })
+    this.enqueue({ call: 'fail', failure })
   }
 
   notice(sentence: string): void {
@@ -182,7 +182,7 @@ export class ProcessKernel implements Kernel {
     this.host.timers.set(this.node, timer, 0)
   }
 
-  private ask(call: KernelCall): void {
+  private enqueue(call: KernelCall): void {
     const { io } = this.host
     if (call.call === 'write')
       io?.requested(this.node.id, call, { call: 'send', socket: call.socket, bytes: call.bytes })

@@ -10,7 +10,7 @@ import type { Scheduling } from '../machine/choices.ts'
 import type { SignalEvent } from '../machine/kernel.ts'
 import { SECTOR_BYTES } from '../node/durability.ts'
 import type { DiskOnRestart, Fault } from '../faults/faults.ts'
-import { goOn, type GoOnHost } from './go-on.ts'
+import { goOn, type ResumeHost } from './go-on.ts'
 import type { Handler } from './handlers.ts'
 import { draw, mix, UNIT, within } from '../random/mix.ts'
 import { onHostOf, type RestartPolicy, type SimulatedNode } from '../node/node.ts'
@@ -21,16 +21,16 @@ import { UsageError } from '../validation/usage-error.ts'
 import { userFrame } from './user-frame.ts'
 import type { IoCapture } from './io-capture.ts'
 
-/** How a node comes back. */
+/** The parameters of a restart. */
 export interface StartRequest {
-  /** What caused it: the id of a fault, or a number of the supervisor's. */
+  /** The id of the fault that caused it, or a number from `SUPERVISOR` upwards. */
   readonly cause: number
   readonly disk: DiskOnRestart
   readonly upgrade: boolean
 }
 
-/** What processes need of the world. */
-export interface ProcessHost extends GoOnHost {
+/** The parts of the world that process management uses. */
+export interface ProcessHost extends ResumeHost {
   readonly queue: EventQueue
   readonly io: IoCapture | undefined
   eventsNow: number
@@ -48,14 +48,14 @@ export interface ProcessHost extends GoOnHost {
     body?: unknown,
     more?: { reason?: string | undefined; fault?: number | undefined },
   ): number
-  readonly kernels: GoOnHost['kernels'] & { crash(node: SimulatedNode, ending: Ending): void }
+  readonly kernels: ResumeHost['kernels'] & { crash(node: SimulatedNode, ending: Ending): void }
   emit(node: SimulatedNode, kind: number, body?: unknown): void
   count(effect: string): void
   finding(property: string, summary: string, node: SimulatedNode, thrownAt?: string): void
 }
 
 const SUPERVISOR = 0x50000000
-/** A node that is to crash again while it recovers is started again this soon. */
+/** The restart policy for crashes during recovery. */
 const RECOVER_AGAIN: RestartPolicy = { restartAfterMs: 20 }
 
 /** The processes of all nodes: starting, crashing, stopping, pausing, and what a crash does to the disk. */
@@ -78,7 +78,7 @@ export class Processes {
     node.disk = new SimulatedDisk(node.spec.disk, new DiskController(this.host, node))
   }
 
-  /** Event of kind `start`: a first start has no request. A request is void once the node has been started since. */
+  /** Handles a `start` event, unless the node has started since it was queued. A first start has no request. */
   startIfDue(node: SimulatedNode, incarnation: number, request: unknown): void {
     if (node.up || node.ended || node.lost || node.incarnation !== incarnation) return
     // Its host is not known before its first start, and may be one that is stalled.
@@ -96,12 +96,11 @@ export class Processes {
     this.start(node, (request as StartRequest | undefined) ?? { cause: 0, disk: 'kept', upgrade: false })
   }
 
-  /** Starts a node in a while. */
   startIn(node: SimulatedNode, afterMs: Millis, request: StartRequest): void {
     this.host.queue.pushStart(this.host.nowUs + Math.round(afterMs * 1000), node, this.host.hash.events, request)
   }
 
-  /** Sees to it that a crashed node comes back the way its crash says. */
+  /** Applies the restart policy of a crash. */
   restartLater(node: SimulatedNode, cause: number, how: RestartPolicy): void {
     if (how.forGood === true) node.lost = true
     else if (how.restartAfterMs !== undefined) {
@@ -143,7 +142,7 @@ export class Processes {
     this.host.record(Kind.start, node, undefined, node.incarnation === 1 ? 'start' : 'restart', 0, node.incarnation, 0)
     const starting: Handler = (_machine, context) => {
       node.machine = (node.upgraded ? node.spec.upgraded! : node.spec.machine)()
-      // An async factory gives a promise of a machine, which is refused like one of a state.
+      // Return the promise from an async factory, so that it is rejected like one from an async `start`.
       if (isPromise(node.machine)) return node.machine
       if (node.machine?.mount !== undefined) this.mount(node, request.cause)
       return (node.state = node.machine.start(context))
@@ -206,7 +205,7 @@ export class Processes {
     this.restartLater(node, deploy.id, { restartAfterMs: 0, ...deploy })
   }
 
-  /** A process dies; with the power, what was not durable goes too. Returns false where it was down already. */
+  /** Kills a process. With `power`, unsynced writes can be lost too. Returns false if it was already down. */
   crash(node: SimulatedNode, power: boolean, reason: string, fault: number | undefined): boolean {
     if (power) {
       this.losePower(node, fault ?? 0)
@@ -223,7 +222,7 @@ export class Processes {
     return true
   }
 
-  /** The crash that was armed for the middle of what a handler says happens now. */
+  /** Executes the pending crash that interrupts a handler's output. */
   crashArmed(node: SimulatedNode): void {
     const { power, fault, restartPolicy, recovering } = node.armedCrash!
     this.crash(node, power, power ? 'power loss while answering' : 'killed while answering', fault)
@@ -232,20 +231,20 @@ export class Processes {
     this.restartLater(node, fault, restartPolicy)
   }
 
-  /** A throw escaped a handler: the node stops. Anything but an error of its disk is a finding, and not restarted. */
+  /** Stops a node after an uncaught error. Anything but a disk error is a violation, and the node is not restarted. */
   stopAfter(node: SimulatedNode, error: unknown): void {
-    // A mistake that no run could mend.
+    // A usage error is a mistake in the test rather than a failure of this run.
     if (error instanceof UsageError) throw error
-    const words = error instanceof Error ? `${error.name}: ${error.message}` : String(error)
+    const message = error instanceof Error ? `${error.name}: ${error.message}` : String(error)
     if (!(error instanceof DiskError)) {
       const property = error instanceof InvariantError ? 'invariant of the machine' : 'no machine throws'
-      this.host.finding(property, words, node, userFrame(error))
+      this.host.finding(property, message, node, userFrame(error))
       node.ended = true
     }
-    this.stop(node, words)
+    this.stop(node, message)
   }
 
-  /** A node stopped by itself, its page cache kept; the supervisor, where there is one, starts it again. */
+  /** Stops a node that failed on its own. Its page cache survives, and the supervisor, if any, restarts it. */
   stop(node: SimulatedNode, reason: string): void {
     if (node.deploy !== undefined && !node.ended) {
       this.replace(node, `${reason} after SIGTERM`)
@@ -267,7 +266,7 @@ export class Processes {
     return within(draw(mix(node.luck, SUPERVISOR), node.supervised), range[0] * 1000, range[1] * 1000) / 1000
   }
 
-  /** A node ended in good order, as it asked to. */
+  /** Handles a graceful exit. */
   end(node: SimulatedNode, reason: string): void {
     if (node.deploy !== undefined) {
       this.replace(node, `${reason} after SIGTERM`)
@@ -279,23 +278,23 @@ export class Processes {
       reason,
     })
     this.goDown(node, 'in good order')
-    // It may have waited behind a sync: no handler has run by which it would be seen.
+    // The exit may have waited for a sync, in which case no handler is running to notify the observer.
     this.host.observe?.(node)
   }
 
-  /** Event of kind `resume`: what came during the pause is handled now, in order, or with the timers behind all else. */
+  /** Requeues the events held during a pause, in order, or with timers last. */
   resume(node: SimulatedNode, timersLast: boolean): void {
     if (node.paused) return
     const { held } = node
     node.held = []
-    // What it catches up with is no sign that time stands still.
+    // The backlog must not count towards livelock detection.
     this.host.eventsNow -= held.length
     const isLast = ({ kind }: QueuedEvent): boolean => timersLast && kind === EventKind.timer
     for (const event of [...held.filter((one) => !isLast(one)), ...held.filter(isLast)])
       this.host.queue.pushAt(this.host.nowUs, event)
   }
 
-  /** True where a paused node keeps the event for later, or a slow one has not come to it yet. */
+  /** Defers an event for a paused, blocked or slow node. Returns false if it must be handled now. */
   putOff(node: SimulatedNode, event: QueuedEvent): boolean {
     const { queue } = this.host
     const { kind } = event
@@ -332,21 +331,21 @@ export class Processes {
   }
 
   /**
-   * What was not durable goes in one of five ways: all lost, all kept, a prefix kept, each write by itself, some of
-   * them torn; or names and lengths of files kept and what they hold lost, as file systems that write data late do
-   * (Pillai and others, "All File Systems Are Not Created Equal", OSDI 2014).
+   * Picks one of five outcomes for non-durable writes: all lost; all kept; a prefix kept; each kept, lost or torn
+   * independently; or metadata kept and data lost, as on file systems that delay data writes (Pillai et al., "All File
+   * Systems Are Not Created Equal", OSDI 2014).
    */
   private losePower(node: SimulatedNode, cause: number): void {
-    const luck = mix(mix(mix(this.host.seed, node.key), cause), node.incarnation)
-    const way = draw(luck, 0) % 5
-    const share = draw(luck, 1) * UNIT
+    const randomKey = mix(mix(mix(this.host.seed, node.key), cause), node.incarnation)
+    const way = draw(randomKey, 0) % 5
+    const share = draw(randomKey, 1) * UNIT
     const fateOf = (write: Write, index: number, count: number): WriteFate => {
       if (way === 0) return 'lost'
       if (way === 1) return 'kept'
-      if (node.disk.profile !== undefined && 'bytes' in write && way > 2 && draw(mix(luck, index), 3) % 2 === 0)
-        return { keepsSector: (sector) => way === 3 && draw(mix(luck, index), 4 + sector) % 2 === 0 }
+      if (node.disk.profile !== undefined && 'bytes' in write && way > 2 && draw(mix(randomKey, index), 3) % 2 === 0)
+        return { keepsSector: (sector) => way === 3 && draw(mix(randomKey, index), 4 + sector) % 2 === 0 }
       if (way === 4) return 'bytes' in write ? { tornAt: 0 } : 'kept'
-      const drawn = draw(mix(luck, index), 2)
+      const drawn = draw(mix(randomKey, index), 2)
       if (way === 2)
         return index < Math.floor(share * count)
           ? 'kept'
@@ -375,7 +374,7 @@ function stallsSharedHost(node: SimulatedNode): boolean {
   return node.blockedBy === node && node.machine?.mount?.host !== undefined
 }
 
-/** Only the first part of a write reached the platter, at a byte or at the edge of a sector. */
+/** Keeps a prefix of the write, ending at a random byte or at a sector boundary. */
 function tear(write: Write, drawn: number): WriteFate {
   if (!('bytes' in write) || write.bytes.length === 0) return 'lost'
   const byte = (drawn >>> 4) % write.bytes.length

@@ -4,7 +4,7 @@ import { mixText } from '../random/mix.ts'
 import type { ArmedTimer, SimulatedNode } from '../node/node.ts'
 import { drawnDelayUs, timerKey, toUs } from '../encoding/timer-key.ts'
 
-/** What timers need of the world. */
+/** The parts of the world that timers use. */
 export interface TimerHost {
   readonly nowUs: number
   readonly queue: EventQueue
@@ -12,7 +12,9 @@ export interface TimerHost {
   readonly handlers: { wake(node: SimulatedNode, armed: ArmedTimer): void }
 }
 
-/** The timers of all nodes. Arming one anew for later costs nothing: the event that waits for it finds the new time. */
+/**
+ * The timers of all nodes. Postponing a timer queues nothing: its existing event finds the new deadline when it fires.
+ */
 export class Timers {
   private readonly host: TimerHost
 
@@ -20,18 +22,19 @@ export class Timers {
     this.host = host
   }
 
-  /** Returns when it fires, in the world's microseconds. */
+  /** Returns the deadline in microseconds of global time. */
   set(node: SimulatedNode, timer: TimerName, after: Millis | readonly [Millis, Millis]): number {
     const armed = typeof timer === 'string' ? this.named(node, timer) : this.armedOf(node, timer)
-    const localUs = typeof after === 'number' ? toUs(after) : drawnDelayUs(after, luckOf(node, armed), armed.draws++)
+    const localUs =
+      typeof after === 'number' ? toUs(after) : drawnDelayUs(after, randomKeyOf(node, armed), armed.draws++)
     armed.timer = timer
     armed.deadlineUs = Math.max(this.host.nowUs, node.busyUntilUs) + node.clock.worldDurationUs(localUs)
     armed.cause = this.host.hash.events
-    if (armed.eventAtUs > armed.deadlineUs) this.await(node, armed)
+    if (armed.eventAtUs > armed.deadlineUs) this.schedule(node, armed)
     return armed.deadlineUs
   }
 
-  /** A timer that was armed or drawn before the world began. */
+  /** Restores a timer and its draw count from saved state. */
   goOn(
     node: SimulatedNode,
     past: { readonly timer: TimerName; readonly leftMs: Millis | undefined; readonly draws: number },
@@ -46,27 +49,27 @@ export class Timers {
     if (armed !== undefined) armed.deadlineUs = -1
   }
 
-  /** A timer that is armed fires next. */
+  /** Makes an active timer the next event. */
   fireNow(node: SimulatedNode, key: string): void {
     const armed = node.timers.get(key)
     if (armed === undefined || armed.deadlineUs < 0) return
     const { queue, nowUs } = this.host
     armed.deadlineUs = nowUs
-    this.await(node, armed)
+    this.schedule(node, armed)
     const event = queue.waiting.find(({ body, number }) => body === armed && number === armed.generation)
     queue.hurry(event!, nowUs)
   }
 
-  /** The event that waited for a timer has come; the timer may have been put off, armed anew or cancelled since. */
+  /** Handles a `timer` event. The timer may have been postponed, reset or cancelled since it was queued. */
   fire(node: SimulatedNode, incarnation: number, generation: number, body: unknown): void {
     const armed = body as ArmedTimer
     if (!node.up || node.incarnation !== incarnation || armed.generation !== generation) return
     armed.eventAtUs = Infinity
     if (armed.deadlineUs > this.host.nowUs) {
-      this.await(node, armed)
+      this.schedule(node, armed)
       return
     }
-    // A record is one of many and does not come back; a name keeps count of its draws.
+    // Object timers are numerous and rarely reused. String timers are kept for their count of random draws.
     if (typeof armed.timer !== 'string') node.timers.delete(armed.key)
     if (armed.deadlineUs < 0) return
     armed.deadlineUs = -1
@@ -78,7 +81,7 @@ export class Timers {
     return last?.timer === name ? last : (node.lastArmed = this.armedOf(node, name))
   }
 
-  /** Made where there is none yet. */
+  /** Returns the timer's entry, creating it if necessary. */
   private armedOf(node: SimulatedNode, timer: TimerName): ArmedTimer {
     const key = timerKey(timer)
     let armed = node.timers.get(key)
@@ -100,15 +103,15 @@ export class Timers {
     return armed
   }
 
-  private await(node: SimulatedNode, armed: ArmedTimer): void {
+  private schedule(node: SimulatedNode, armed: ArmedTimer): void {
     armed.eventAtUs = armed.deadlineUs
     armed.generation++
     this.host.queue.pushTimer(armed.deadlineUs, node, armed)
   }
 }
 
-/** A fork gives a node other luck. */
-function luckOf({ luck }: SimulatedNode, armed: ArmedTimer): number {
+/** The timer's random key, recomputed if a fork has changed the node's key. */
+function randomKeyOf({ luck }: SimulatedNode, armed: ArmedTimer): number {
   if (armed.nodeLuck !== luck) {
     armed.nodeLuck = luck
     armed.luck = mixText(luck, armed.key)

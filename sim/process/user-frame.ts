@@ -1,11 +1,11 @@
-/** A place in a file, as V8 writes it at the end of a line of a stack. */
+/** The source location at the end of a V8 stack frame. */
 const PLACE = /(?:\(|at (?:async )?)((?:file:\/\/)?(?:[A-Za-z]:)?[^():]+):(\d+):(\d+)\)?$/
-/** Petrel's own folders, seen from where it is installed. */
+/** Petrel's source directories, relative to its root. */
 const OWN = /^(?:sim|checks|explore|nodes|scenarios|runtime|commands|runner|programs|apps|reports|bench)\//
-/** Who calls a user's code: what lies below them in a stack is how the run was begun. */
+/** The modules that call user code. Frames below them only show how the run was started. */
 const CALLERS =
   /^(?:sim\/process\/(?:handlers|processes)|explore\/run\/(?:asked|watch|run)|explore\/exhaustive\/[\w/-]+)\.[jt]s$/
-/** Machines that come with Petrel are code under test as well, where no other is. */
+/** The bundled systems count as code under test if the stack has no user frame. */
 const MACHINES = /^(?:nodes|scenarios)\//
 
 /** Petrel's folder, as stacks name it. */
@@ -17,8 +17,8 @@ interface Place {
 }
 
 /**
- * Where a user's code was when this was thrown: file, line and column of the first frame that is neither Petrel's nor a
- * package's. Undefined where the stack does not tell.
+ * The file, line and column of the first stack frame outside Petrel and `node_modules`. Falls back to a frame in a
+ * package or a bundled system, and then to undefined.
  */
 export function userFrame(error: unknown): string | undefined {
   let other: string | undefined
@@ -40,7 +40,7 @@ function placesOf(error: unknown): readonly Place[] {
   })
 }
 
-/** Modules are named by address, with what an address can't hold written as percents. */
+/** ES modules appear in stacks as percent-encoded file URLs. */
 function pathOf(file: string): string {
   if (!file.startsWith('file://')) return file
   const path = file.slice('file://'.length).replace(/^\/([A-Za-z]:)/, '$1')

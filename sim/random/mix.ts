@@ -1,6 +1,6 @@
 /**
- * Counter-based random decisions: a number is mixed out of what is decided, so that nothing is drawn in a row and no
- * decision moves another. The steps are those of MurmurHash3's 32-bit variant (Appleby, 2011).
+ * Counter-based randomness: each number is a hash of the decision that it is for, so no decision affects another. The
+ * mixing steps are those of 32-bit MurmurHash3 (Appleby, 2011).
  */
 
 /** Folds a value, taken as 32 bits, into a running hash. */
@@ -17,12 +17,12 @@ export function finish(hash: number): number {
   return drawSigned(hash, -1) >>> 0
 }
 
-/** The next of several numbers drawn from one key. */
+/** The unsigned 32-bit random number at `index` in the sequence of `key`. */
 export function draw(key: number, index: number): number {
   return drawSigned(key, index) >>> 0
 }
 
-/** V8 allocates half of all unsigned numbers that a function returns, unless that is so short that it is always inlined. */
+/** Signed, because V8 boxes return values of 2^31 and above. The unsigned wrappers are short enough to be inlined. */
 const drawSigned = (key: number, index: number): number => {
   let h = (key + Math.imul(index + 1, 0x9e3779b9)) | 0
   h = Math.imul(h ^ (h >>> 16), 0x85ebca6b)
@@ -42,7 +42,7 @@ export function seedKey(seed: number): number {
   return finish(mix(mix(0x70657472, seed | 0), Math.floor(seed / 4294967296)))
 }
 
-/** A 32-bit number as a share of 1. */
+/** Scales an unsigned 32-bit number to [0, 1). */
 export const UNIT = 1 / 4294967296
 
 /** A 32-bit draw as an integer from `min` to `max`, both included. */

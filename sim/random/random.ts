@@ -21,9 +21,9 @@ export function randomStream(seed: number, ...words: Words): Random {
 }
 
 /**
- * `ctx.random` of a node. It can be rewound with a world. Its luck is a hash, which keeps it apart from other nodes.
+ * Creates a node's `ctx.random`, which savepoints can rewind. `luck` is a hash, so nodes get independent streams.
  *
- * @param isRelated its named streams are those that old tokens and recordings were made with
+ * @param isRelated use the correlated named streams of old tokens and recordings
  */
 export function nodeStream(seed: number, node: NodeId, luck: number, isRelated = false): Random {
   return streamOf(`${seed}/node/${node}/${luck}`, isRelated ? joinedNames : hashedNames, rewindable)
@@ -33,7 +33,7 @@ interface Generator {
   int32(): number
 }
 
-/** What changes is in its fields, where a savepoint finds it. */
+/** Mutable state is stored in fields, so that savepoints can reach it. */
 interface Stream extends Random {
   readonly generator: Generator
   streams: Map<string, Random> | undefined

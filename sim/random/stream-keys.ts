@@ -1,14 +1,14 @@
 import { finish, mixText } from './mix.ts'
 
-/** Gives the keys of the streams that have names within the stream with this key. */
+/** Derives the key of a named substream from the key of its parent. */
 export type Naming = (key: string) => (name: string) => string
 
-/** The generator has 128 bits of state: a key fills them with four hashes, which begin with these. */
+/** The initial values of the four hashes that fill the generator's 128 bits of state. */
 const LANES = [0x243f6a88, 0x13198a2e, 0x299f31d0, 0x082efa98] as const
 
 /**
- * The generator is linear: where two keys differ in one letter, their numbers differ in the same bits under every seed. Two
- * coins of such streams always agree, or never. A hash in between leaves nothing of that.
+ * Hashes names to decorrelate their streams. The generator is linear, so keys that differ in one letter would give
+ * numbers that differ in the same bits for every seed: coin flips would always agree, or always disagree.
  */
 export const hashedNames: Naming = (key) => {
   const lanes = LANES.map((first) => mixText(first, key))
@@ -21,5 +21,5 @@ export const hashedNames: Naming = (key) => {
   }
 }
 
-/** Gives related streams. Tokens of version 1 and recordings of version 3 were made with these. */
+/** Produces correlated streams, as used by version 1 tokens and version 3 recordings. */
 export const joinedNames: Naming = (key) => (name) => `${key}/${name}`

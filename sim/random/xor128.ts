@@ -1,9 +1,9 @@
-/** So many numbers are thrown away after the key was taken in. */
+/** The number of outputs discarded after seeding. */
 const DISCARDED = 64
 
 /**
- * Marsaglia's xorshift generator, with the numbers that `xor128` of seedrandom gives for the same key. That one hides its
- * state in a closure.
+ * Marsaglia's xorshift generator, with the same output as seedrandom's `xor128`. That one hides its state in a closure,
+ * where savepoints cannot reach it.
  */
 export class Xor128 {
   private readonly words: Words

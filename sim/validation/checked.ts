@@ -2,26 +2,25 @@ import { nearest } from './nearest.ts'
 import { UsageError } from './usage-error.ts'
 
 /**
- * What people declare (options, scenarios, plans of faults), checked where it is taken in: JavaScript, and TypeScript
- * that nobody compiles with types, bring whatever was written. Undefined where all is well, which costs little, as each
- * run is checked.
+ * Validates user input such as options, scenarios and fault plans, which may never have been type-checked. Returns
+ * undefined for a valid value. That case must be cheap, because every run is validated.
  */
 export type Check = (value: unknown) => Mistake | undefined
 
 export interface Mistake {
   /** The field it is in, as in `faults.kinds[0]`; empty where the value itself is wrong. */
   readonly at: string
-  /** What is there, and what may be. */
+  /** Describes the actual and the expected value. */
   readonly words: string
 }
 
-/** What fits, and what is allowed in words. */
+/** Creates a validator from a predicate and a description of the allowed values. */
 export function fits(allowed: string, test: (value: unknown) => boolean): Check {
   return (value) => (test(value) ? undefined : { at: '', words: `is ${shown(value)}; it must be ${allowed}` })
 }
 
 export const aFunction = fits('a function', (value) => typeof value === 'function')
-/** What is only shown may say nothing. */
+/** Also accepts an empty string, for text that is only displayed. */
 export const anyText = fits('a string', (value) => typeof value === 'string')
 export const aText = fits('a non-empty string', (value) => typeof value === 'string' && value !== '')
 export const aFlag = fits('true or false', (value) => typeof value === 'boolean')
@@ -77,7 +76,7 @@ function question(meant: string | undefined): string {
   return meant === undefined ? '' : ` (did you mean ${meant}?)`
 }
 
-/** The fields of an object. */
+/** A validator for each field of an object. */
 export interface Fields {
   readonly [field: string]: Check
 }
@@ -85,10 +84,7 @@ export interface Fields {
 export interface Shape {
   readonly required?: Fields
   readonly optional?: Fields
-  /**
-   * Where an object may carry what is no business of Petrel's, a field that it does not know is refused only if it is
-   * nearly one that it does know.
-   */
+  /** Allows unknown fields, unless they look like a misspelling of a known one. */
   readonly open?: boolean
 }
 
@@ -96,7 +92,7 @@ export interface Shape {
 export function record({ required = {}, optional = {}, open = false }: Shape): Check {
   const checks = new Map(Object.entries({ ...optional, ...required }))
   const names = [...checks.keys()]
-  const stranger = (name: string, given: Readonly<Record<string, unknown>>): Mistake | undefined => {
+  const checkUnknownField = (name: string, given: Readonly<Record<string, unknown>>): Mistake | undefined => {
     const free = names.filter((known) => given[known] === undefined)
     const meant = open ? nearest(name, free, 1) : nearest(name, names)
     if (open && meant === undefined) return undefined
@@ -110,7 +106,11 @@ export function record({ required = {}, optional = {}, open = false }: Shape): C
     for (const name of Object.keys(given)) {
       const check = checks.get(name)
       const mistake =
-        check === undefined ? stranger(name, given) : given[name] === undefined ? undefined : check(given[name])
+        check === undefined
+          ? checkUnknownField(name, given)
+          : given[name] === undefined
+            ? undefined
+            : check(given[name])
       if (mistake !== undefined) return check === undefined ? mistake : inside(name, mistake)
     }
     for (const name of Object.keys(required)) {
@@ -123,7 +123,7 @@ export function record({ required = {}, optional = {}, open = false }: Shape): C
   }
 }
 
-/** A value in a few words: people look for what they wrote. */
+/** Formats a value briefly, so that users can recognize what they wrote. */
 function shown(value: unknown): string {
   if (value === undefined) return 'missing'
   if (typeof value === 'string') return `"${value}"`
@@ -132,7 +132,7 @@ function shown(value: unknown): string {
   return typeof value === 'object' && value !== null ? 'an object' : String(value)
 }
 
-/** Throws what a check has to say; `owner` is whose value it is: `the scenario store`. */
+/** Throws a `UsageError` if the value is invalid. `owner` names it in the message, as in `the scenario store`. */
 export function mustPass(check: Check, value: unknown, code: string, owner: string): void {
   const mistake = check(value)
   if (mistake === undefined) return

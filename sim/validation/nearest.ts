@@ -1,14 +1,14 @@
-/** The candidate that was probably meant; undefined where none is as near as `mostEdits`, or as a third of the word. */
+/** The closest candidate, for "did you mean" hints. Undefined if none is within `maxEdits`. */
 export function nearest(
   word: string,
   candidates: readonly string[],
-  mostEdits = Math.max(2, Math.floor(word.length / 3)),
+  maxEdits = Math.max(2, Math.floor(word.length / 3)),
 ): string | undefined {
-  const typed = inSmallLetters(word)
+  const typed = asciiLowerCase(word)
   let best: string | undefined
-  let least = mostEdits + 1
+  let least = maxEdits + 1
   for (const candidate of candidates) {
-    const known = inSmallLetters(candidate)
+    const known = asciiLowerCase(candidate)
     const begun = known.startsWith(typed) && typed !== '' && known !== typed
     const distance = begun ? 1 : editDistance(typed, known)
     if (distance < least) {
@@ -19,8 +19,8 @@ export function nearest(
   return best
 }
 
-/** Of English letters only: what others become depends on the tables of the platform. */
-function inSmallLetters(word: string): string {
+/** Changes only ASCII letters, because other case mappings depend on the platform's Unicode tables. */
+function asciiLowerCase(word: string): string {
   return word.replace(/[A-Z]/g, (letter) => String.fromCharCode(letter.charCodeAt(0) + 32))
 }
 

@@ -6,8 +6,8 @@ export class UsageError extends Error {
   override readonly name = 'UsageError'
   readonly code: string
 
-  constructor(code: string, sentence: string, options?: { readonly cause?: unknown }) {
-    super(sentence, options)
+  constructor(code: string, message: string, options?: { readonly cause?: unknown }) {
+    super(message, options)
     this.code = code
   }
 }
