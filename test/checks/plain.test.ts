@@ -45,7 +45,7 @@ test.each([
   expect(canonical(left)).not.toBe(canonical(right))
 })
 
-test('a long value is cut for people', () => {
+test('truncates long values for display', () => {
   expect(inWords('short')).toBe('"short"')
   expect(inWords('x'.repeat(100))).toBe(`"${'x'.repeat(38)}…`)
 })

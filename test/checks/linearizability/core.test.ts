@@ -32,8 +32,8 @@ const models = [
   ['kv', kv, anyHistory(kvCall, 6)],
 ] as [string, Model, fc.Arbitrary<History>][]
 
-describe.each(models)('of random histories of the model %s', (_, model, histories) => {
-  test('leaving out an operation never condemns a history that has an order', () => {
+describe.each(models)('random %s histories', (_, model, histories) => {
+  test('removing an operation never makes a linearizable history fail', () => {
     fc.assert(
       fc.property(histories, (history) => {
         const entries = entriesOf(history)
@@ -50,7 +50,7 @@ describe.each(models)('of random histories of the model %s', (_, model, historie
     )
   })
 
-  test('a core has no order, and its operations are in conflict in the whole history too', () => {
+  test('neither the core nor the reported operations are linearizable', () => {
     fc.assert(
       fc.property(histories, (history) => {
         const entries = entriesOf(history)
@@ -70,7 +70,7 @@ describe.each(models)('of random histories of the model %s', (_, model, historie
     )
   })
 
-  test('a core ends at the first return at which the history was condemned', () => {
+  test('the core ends at the first return that makes the history non-linearizable', () => {
     fc.assert(
       fc.property(histories, (history) => {
         const entries = entriesOf(history)
@@ -87,8 +87,8 @@ describe.each(models)('of random histories of the model %s', (_, model, historie
   })
 })
 
-describe('what is left of a large history', () => {
-  test('two operations of forty, where a write is lost among others', () => {
+describe('the minimal core of a large history', () => {
+  test('has only the three operations involved in a stale read', () => {
     const busy = Array.from(
       { length: 18 },
       (_, number) =>
@@ -106,29 +106,32 @@ describe('what is left of a large history', () => {
     })
   })
 
-  test('the writer of a stale value stays, so that it does not look like a value nobody wrote', () => {
+  test('keeps the writer of a stale value, so that the value does not appear unwritten', () => {
     const history = historyOf(['c1', set(1), null, 0, 10], ['c1', set(2), null, 20, 30], ['c2', get(), 1, 40, 50])
     const verdict = check(history, dictionary)
     expect(verdict.verdict === 'violated' && verdict.violations[0]!.operations).toEqual([0, 1, 2])
   })
 
-  test.each([undefined, 'k'])('the last changes of a value of a set that came and went many times', (key) => {
-    const call = (action: 'add' | 'remove' | 'contains', value = 1): SetInput => ({ action, value, key })
-    const busy = Array.from(
-      { length: 10 },
-      (_, number) =>
-        [
-          ['c1', call('add'), true, 100 * number, 100 * number + 10],
-          ['c2', call('contains'), true, 100 * number + 20, 100 * number + 30],
-          ['c2', call('add', 2), number === 0, 100 * number + 20, 100 * number + 30],
-          ['c1', call('remove'), true, 100 * number + 40, 100 * number + 50],
-        ] as const,
-    ).flat()
-    const history = historyOf<SetInput>(...busy, ['c2', call('contains'), true, 5000, 5010])
-    const verdict = check(history, setModel)
-    expect(verdict.verdict === 'violated' && verdict.violations[0]).toMatchObject({
-      operations: [36, 39, 40],
-      because: ['The longest order that holds is T1 < T2', expect.stringContaining('T3 (contains')],
-    })
-  })
+  test.each([undefined, 'k'])(
+    'has only the last changes to a set member that was added and removed many times',
+    (key) => {
+      const call = (action: 'add' | 'remove' | 'contains', value = 1): SetInput => ({ action, value, key })
+      const busy = Array.from(
+        { length: 10 },
+        (_, number) =>
+          [
+            ['c1', call('add'), true, 100 * number, 100 * number + 10],
+            ['c2', call('contains'), true, 100 * number + 20, 100 * number + 30],
+            ['c2', call('add', 2), number === 0, 100 * number + 20, 100 * number + 30],
+            ['c1', call('remove'), true, 100 * number + 40, 100 * number + 50],
+          ] as const,
+      ).flat()
+      const history = historyOf<SetInput>(...busy, ['c2', call('contains'), true, 5000, 5010])
+      const verdict = check(history, setModel)
+      expect(verdict.verdict === 'violated' && verdict.violations[0]).toMatchObject({
+        operations: [36, 39, 40],
+        because: ['The longest order that holds is T1 < T2', expect.stringContaining('T3 (contains')],
+      })
+    },
+  )
 })

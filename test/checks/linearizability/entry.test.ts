@@ -9,7 +9,7 @@ test('an operation precedes another only if it returned before the other was inv
   expect([precedes(first!, second!), precedes(first!, third!), precedes(second!, third!)]).toEqual([false, true, false])
 })
 
-test('at the same time operations count as concurrent, unless the events of the trace tell them apart', () => {
+test('operations with equal timestamps are concurrent unless event numbers order them', () => {
   const history = historyOf(['a', set(1), null, 0, 10], ['b', get(), 1, 10, 20])
   const [first, second] = entriesOf(history)
   expect(precedes(first!, second!)).toBe(false)
@@ -22,7 +22,7 @@ test('at the same time operations count as concurrent, unless the events of the 
   expect(precedes(earlier!, later!)).toBe(true)
 })
 
-test('a client that is answered and asks again in one event has returned first', () => {
+test("a return precedes the client's next invocation in the same event", () => {
   const [first, second] = entriesOf([
     { ...historyOf(['a', set(1), null, 0, 10])[0]!, invokedAtEvent: 1, returnedAtEvent: 7 },
     { ...historyOf(['a', get(), 1, 10, 20])[0]!, id: 1, invokedAtEvent: 7, returnedAtEvent: 9 },
@@ -30,7 +30,7 @@ test('a client that is answered and asks again in one event has returned first',
   expect(precedes(first!, second!)).toBe(true)
 })
 
-test('failed operations are left out, and those that nobody knows about stay open', () => {
+test('failed operations are dropped and indeterminate ones stay pending', () => {
   const history = historyOf(['a', set(1), null, 0, 10], ['b', set(2), null, 5, 15], ['c', set(3), undefined, 6])
   const entries = entriesOf(withOutcome(withOutcome(history, 0, 'fail'), 1, 'info'))
   expect(entries.map(({ operation, returned }) => [operation.id, returned])).toEqual([
@@ -39,14 +39,14 @@ test('failed operations are left out, and those that nobody knows about stay ope
   ])
 })
 
-test('an operation that failed by what it found has returned, and its answer counts', () => {
+test('a failed operation with an observed value keeps its output', () => {
   const [mismatch] = entriesOf(
     historyOf(['a', cas(1, 2), false, 0, 10]).map((operation) => ({ ...operation, outcome: 'fail', observed: true })),
   )
   expect(mismatch).toMatchObject({ output: false, invoked: 0, returned: 1 })
 })
 
-test('a beginning knows nothing of answers that came later', () => {
+test('a history prefix hides the outputs of operations that return later', () => {
   const entries = entriesOf(historyOf(['a', get(), 1, 0, 50], ['b', set(1), null, 10, 20], ['b', get(), 1, 30, 40]))
   const [open, done, ...rest] = entriesUpTo(entries, entries[1]!.returned)
   expect(open).toMatchObject({ output: undefined, returned: Infinity })
@@ -59,7 +59,7 @@ test.each([
   [{ invokedAtMs: Number.NaN }, 'it needs the times of its invocation and of its return in milliseconds'],
   [{ returnedAtMs: Number.NaN }, 'it needs the times of its invocation and of its return in milliseconds'],
   [{ outcome: 'done' as 'ok' }, 'its outcome must be "ok", "fail" or "info", not "done"'],
-])('%j is no operation, and a sentence says so', (fault, sentence) => {
+])('rejects an operation with %j', (fault, message) => {
   const [good] = historyOf(['a', set(1), null, 0, 10])
-  expect(() => entriesOf([{ ...good!, ...fault }])).toThrow(`operation 0 of a: ${sentence}`)
+  expect(() => entriesOf([{ ...good!, ...fault }])).toThrow(`operation 0 of a: ${message}`)
 })

@@ -10,7 +10,7 @@ import { brokenHistory, diceOf, playedHistory } from '../support/dice.ts'
 import { cas, get, historyOf, read, set, write } from '../support/histories.ts'
 import { counting, locking, queueOfFew, registerOfFew, setOfFew, stackOfFew } from '../support/repeated-plays.ts'
 
-describe('a good verdict brings orders', () => {
+describe('the orders in a passing verdict', () => {
   const history = historyOf(
     ['c1', set(1), null, 0, 100],
     ['c2', get(), 1, 10, 20],
@@ -18,7 +18,7 @@ describe('a good verdict brings orders', () => {
     ['c2', get('y'), 7, 40, 50],
   )
 
-  test('one for each key, in which what crashed comes where it took effect', () => {
+  test('cover each key and place indeterminate operations where they took effect', () => {
     const verdict = check(history, dictionary)
     expect(verdict.verdict === 'ok' && verdict.orders).toEqual([
       { key: 'x', order: [0, 1] },
@@ -26,30 +26,30 @@ describe('a good verdict brings orders', () => {
     ])
   })
 
-  test('that cost nothing where nobody wants them', () => {
+  test('are omitted with orders: false', () => {
     expect(check(history, dictionary, { orders: false })).not.toHaveProperty('orders')
   })
 
   test.each([
-    ['lacks an operation', [[0], [2, 3]], 'operation 1 is missing from the orders'],
+    ['a missing operation', [[0], [2, 3]], 'operation 1 is missing from the orders'],
     [
-      'has one twice',
+      'a repeated operation',
       [
         [0, 1, 1],
         [2, 3],
       ],
       'operation 1 appears twice or cannot take effect',
     ],
-    ['has one of another key', [[0, 1, 3], [2]], 'operation 3 does not belong to the key x'],
+    ['an operation on another key', [[0, 1, 3], [2]], 'operation 3 does not belong to the key x'],
     [
-      'has an answer that could not be',
+      'an output that the model rejects',
       [
         [1, 0],
         [2, 3],
       ],
       'the model does not accept operation 1 at its position',
     ],
-  ])('and a replay notices one that %s', (_, [x, y], finding) => {
+  ])('fail validation with %s', (_, [x, y], finding) => {
     const orders = [
       { key: 'x', order: x! },
       { key: 'y', order: y! },
@@ -57,7 +57,7 @@ describe('a good verdict brings orders', () => {
     expect(validate(history, dictionary, orders)).toBe(finding)
   })
 
-  test('and a replay notices one that goes back in time', () => {
+  test('fail validation when they contradict real time', () => {
     const later = historyOf(['c1', write(1), null, 0, 10], ['c1', write(2), null, 20, 30])
     expect(validate(later, casRegister, [{ key: undefined, order: [1, 0] }])).toBe(
       'operation 0 is ordered after an operation that began after it returned',
@@ -65,8 +65,8 @@ describe('a good verdict brings orders', () => {
   })
 })
 
-describe('a bad verdict', () => {
-  test('names the first answer that no order gets past, and how far orders came', () => {
+describe('a failing verdict', () => {
+  test('reports the blocked operation and the longest valid order', () => {
     const adding = (amount: number): CounterInput => ({ action: 'add', amount })
     const history = historyOf<CounterInput>(
       ['c1', adding(1), null, 0, 100],
@@ -83,7 +83,7 @@ describe('a bad verdict', () => {
     })
   })
 
-  test('counts what failed by what it found', () => {
+  test('takes the observed values of failed operations into account', () => {
     const history = historyOf(['c1', write(1), null, 0, 10], ['c2', cas(1, 2), false, 20, 30], ['c2', read, 1, 40, 50])
     const failed = history.map((operation) =>
       operation.id === 1 ? { ...operation, outcome: 'fail' as const, observed: true } : operation,
@@ -97,7 +97,7 @@ describe('a bad verdict', () => {
 describe('long histories with few values', () => {
   const plays = Object.entries({ registerOfFew, counting, locking, setOfFew }) as [string, Play<unknown>][]
 
-  test.each(plays)('are judged in few steps, good or broken, with orders that hold: %s', (_, play) => {
+  test.each(plays)('are decided in few steps and yield valid orders: %s', (_, play) => {
     for (let seed = 0; seed < 6; seed++) {
       const dice = diceOf(seed)
       const good = playedHistory(play, dice, 400)
@@ -112,7 +112,7 @@ describe('long histories with few values', () => {
 
   const lines = Object.entries({ queueOfFew, stackOfFew }) as unknown as [string, Play<unknown>][]
 
-  test.each(lines)('where order is all, shorter ones are: %s', (_, play) => {
+  test.each(lines)('yield valid orders for 60 operations on an ordered collection: %s', (_, play) => {
     const history = playedHistory(play, diceOf(1), 60, 100)
     const verdict = check(history, play.model)
     expect(verdict.verdict === 'ok' && validate(history, play.model, verdict.orders!)).toBe(undefined)

@@ -20,7 +20,7 @@ function violationOf<Input>(history: History<Input, unknown>, model: Model): Vio
   return verdict.violations[0]!
 }
 
-describe('the contradiction in words', () => {
+describe('explanation of a violation', () => {
   test('a stale read of the initial value', () => {
     const history = historyOf(['c1', set(1), null, 1870, 2105], ['c2', get(), null, 2290, 2310])
     expect(violationOf(history, dictionary)).toEqual({
@@ -51,7 +51,7 @@ describe('the contradiction in words', () => {
     })
   })
 
-  test('a value that was read and lost again', () => {
+  test('a value that is read and then disappears', () => {
     const history = historyOf(['c1', set(1), null, 0, 100], ['c2', get(), 1, 10, 20], ['c3', get(), null, 30, 40])
     expect(violationOf(history, dictionary)).toMatchObject({
       shape: 'value read and lost again',
@@ -64,7 +64,7 @@ describe('the contradiction in words', () => {
     })
   })
 
-  test('a value that nobody wrote', () => {
+  test('a value that was never written', () => {
     const history = historyOf(['c1', set(1), null, 0, 10], ['c2', get(), 7, 20, 30])
     expect(violationOf(history, dictionary)).toMatchObject({
       shape: 'value nobody wrote',
@@ -74,7 +74,7 @@ describe('the contradiction in words', () => {
     })
   })
 
-  test('a value from the future, at the return of its reader', () => {
+  test('a value read before it is written is reported when the read returns', () => {
     const history = historyOf(['c1', get(), 7, 0, 10], ['c2', set(7), null, 20, 30])
     expect(violationOf(history, dictionary)).toMatchObject({
       shape: 'value from the future',
@@ -116,7 +116,7 @@ describe('the contradiction in words', () => {
     expect(violationOf(history, dictionary)).toMatchObject({ shape: 'value read and lost again' })
   })
 
-  test('a value with two writers, of which one is struck out first', () => {
+  test('a value with two writers, one of which is ruled out', () => {
     const history = historyOf(
       ['c1', set(1), null, 0, 10],
       ['c2', get(), 1, 15, 18],
@@ -128,7 +128,7 @@ describe('the contradiction in words', () => {
     expect(violationOf(history, dictionary)).toMatchObject({ shape: 'value read and lost again', atMs: 40 })
   })
 
-  test('times that are the same to the millisecond get more digits, and the same time is said to be', () => {
+  test('prints close timestamps with more digits and equal ones only once', () => {
     const close = historyOf(['c1', set(1), null, 0, 10.001], ['c2', get(), null, 10.002, 20])
     expect(violationOf(close, dictionary).because[0]).toBe(
       'T1 < T2, because T1 returned at 0.010001 and T2 was invoked at 0.010002',
@@ -144,7 +144,7 @@ describe('the contradiction in words', () => {
   })
 })
 
-test('without times, the numbers of events tell what came before what', () => {
+test('explanations use event numbers when the history has no timestamps', () => {
   const lines = [
     { type: 'invoke', process: 1, f: 'write', value: 1 },
     { type: 'ok', process: 1 },
@@ -161,11 +161,11 @@ test('without times, the numbers of events tell what came before what', () => {
   )
 })
 
-describe('where no short proof is found', () => {
+describe('without a short proof', () => {
   const append = (value: string): KvInput => ({ action: 'append', key: 'x', value })
   const getX: KvInput = { action: 'get', key: 'x' }
 
-  test('a small core says how far an order goes', () => {
+  test('a small core is explained by its longest valid order', () => {
     const history = historyOf(
       ['c1', append('a'), null, 0, 10],
       ['c1', append('b'), null, 20, 30],
@@ -181,7 +181,7 @@ describe('where no short proof is found', () => {
     })
   })
 
-  test('a large one does not say that all of it cannot be ordered', () => {
+  test('the summary of a large core counts the operations that can be ordered', () => {
     const appends = Array.from(
       { length: 9 },
       (_, number) => ['c1', append(String(number)), null, 20 * number, 20 * number + 10] as const,
@@ -190,7 +190,7 @@ describe('where no short proof is found', () => {
     expect(violationOf(history, kv).summary).toBe('9 of 10 operations can be ordered, and then no more')
   })
 
-  test('a single answer that nothing explains', () => {
+  test('a single impossible result is reported as a value that was never written', () => {
     expect(violationOf(historyOf(['c1', read, 5, 0, 10]), casRegister)).toMatchObject({ shape: 'value nobody wrote' })
     expect(violationOf(historyOf(['c2', getX, 'zz', 0, 10]), kv)).toMatchObject({
       shape: 'value nobody wrote',
@@ -203,7 +203,7 @@ describe('where no short proof is found', () => {
     })
   })
 
-  test('a long order is told by its end', () => {
+  test('a long order is abbreviated to its last operations', () => {
     const adds = Array.from(
       { length: 20 },
       (_, number) => ['c1', { action: 'increment' }, null, 20 * number, 20 * number + 10] as const,
@@ -218,7 +218,7 @@ describe('where no short proof is found', () => {
     })
   })
 
-  test('an answer that came later is said to be left open, as the order does not fit it', () => {
+  test('the explanation mentions that it ignores the output of a pending operation', () => {
     const history = historyOf<CounterInput>(
       ['c1', { action: 'increment' }, null, 0, 30],
       ['c2', { action: 'read' }, 5, 5, 10],

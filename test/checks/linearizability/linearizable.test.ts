@@ -40,13 +40,13 @@ describe('histories that are linearizable', () => {
     expect(verdictOf(historyOf(crashed, before, ['c2', get(), 1, 900, 910]))).toBe('ok')
   })
 
-  test('an operation that failed took no effect and tells nothing', () => {
+  test('a failed operation has no effect and its output is ignored', () => {
     const history = historyOf(['c1', set(1), null, 0, 10], ['c2', get(), null, 20, 30])
     expect(verdictOf(withOutcome(history, 0, 'fail'))).toBe('ok')
     expect(verdictOf(withOutcome(history, 1, 'fail'))).toBe('ok')
   })
 
-  test('an answer of undefined is the answer null', () => {
+  test('an undefined output is treated as null', () => {
     expect(verdictOf(historyOf(['c1', get(), undefined, 0, 10]))).toBe('ok')
     expect(verdictOf(historyOf(['c1', set(1), null, 0, 10], ['c1', get(), undefined, 20, 30]))).toBe('violated')
   })
@@ -57,17 +57,17 @@ describe('histories that are linearizable', () => {
   })
 })
 
-describe('histories that are not', () => {
+describe('histories that are not linearizable', () => {
   test('a stale read', () => {
     expect(verdictOf(historyOf(['c1', set(1), null, 0, 10], ['c2', get(), null, 20, 30]))).toBe('violated')
   })
 
-  test('a value that is read and then lost, though its write is still under way', () => {
+  test('a value that is read and then disappears while its write is pending', () => {
     const history = historyOf(['c1', set(1), null, 0, 100], ['c2', get(), 1, 10, 20], ['c3', get(), null, 30, 40])
     expect(verdictOf(history)).toBe('violated')
   })
 
-  test('a write that is executed again after a later one (RK-11)', () => {
+  test('a write that is executed again after a later one', () => {
     const history = historyOf(
       ['c1', set(1), null, 0, 10],
       ['c2', set(2), null, 20, 30],
@@ -77,7 +77,7 @@ describe('histories that are not', () => {
     expect(verdictOf(history)).toBe('violated')
   })
 
-  test('a crashed write takes effect once at most', () => {
+  test('a crashed write that takes effect twice', () => {
     const history = historyOf(
       ['c1', set(1), undefined, 0],
       ['c2', get(), 1, 10, 20],
@@ -87,7 +87,7 @@ describe('histories that are not', () => {
     expect(verdictOf(history)).toBe('violated')
   })
 
-  test('a value from the future', () => {
+  test('a value read before it is written', () => {
     expect(verdictOf(historyOf(['c1', get(), 1, 0, 10], ['c2', set(1), null, 20, 30]))).toBe('violated')
   })
 
@@ -100,20 +100,20 @@ describe('histories that are not', () => {
     expect(check(history, casRegister).verdict).toBe('violated')
   })
 
-  test('a compare and set that failed is an observation', () => {
+  test('a compare-and-set that returns false although the value matches', () => {
     const history = historyOf(['c1', write(1), null, 0, 10], ['c2', cas(1, 2), false, 20, 30])
     expect(check(history, casRegister).verdict).toBe('violated')
   })
 })
 
-describe('against brute force', () => {
+describe('agrees with brute force', () => {
   const models = [
     ['dictionary', dictionary, anyHistory(registerCall, 7)],
     ['cas-register', casRegister, anyHistory(casCall, 7)],
     ['kv', kv, anyHistory(kvCall, 6)],
   ] as [string, Model, fc.Arbitrary<History>][]
 
-  test.each(models)('random histories of the model %s', (_, model, histories) => {
+  test.each(models)('on random %s histories', (_, model, histories) => {
     fc.assert(
       fc.property(histories, (history) => {
         expect(check(history, model).verdict).toBe(hasOrder(entriesOf(history), model) ? 'ok' : 'violated')
@@ -122,7 +122,7 @@ describe('against brute force', () => {
     )
   })
 
-  test('both verdicts are common among them, so agreeing means something', () => {
+  test('on a sample that has plenty of both verdicts', () => {
     const verdicts = fc
       .sample(anyHistory(casCall, 7), { numRuns: 1000, seed: 2 })
       .map((history) => check(history, casRegister).verdict)
@@ -131,7 +131,7 @@ describe('against brute force', () => {
   })
 })
 
-describe('histories made from an order are never condemned', () => {
+describe('accepts histories generated from a valid order', () => {
   const small = fc.integer({ min: 0, max: 3 })
 
   test('sixty operations on a register, twenty at a time', () => {
@@ -176,7 +176,7 @@ describe('keys and violations', () => {
       ['c2', get(key), null, atMs + 20, atMs + 30],
     ] as const
 
-  test('keys are judged apart, and the earliest violation comes first', () => {
+  test('keys are checked separately and the earliest violation comes first', () => {
     const history = historyOf(...stale('z', 0), ...stale('a', 1000), ['c1', set(1, 'good'), null, 2000, 2010])
     const verdict = check(history, dictionary)
     expect(verdict.verdict === 'violated' && verdict.violations.map(({ property, atMs }) => [property, atMs])).toEqual([
@@ -185,7 +185,7 @@ describe('keys and violations', () => {
     ])
   })
 
-  test('a violation names the event at which it was certain', () => {
+  test('a violation has the number of the event that made it certain', () => {
     const history = historyOf(...stale('x', 0)).map((operation, index) => ({
       ...operation,
       invokedAtEvent: 10 * index,
@@ -195,7 +195,7 @@ describe('keys and violations', () => {
     expect(verdict.verdict === 'violated' && verdict.violations[0]!.atEvent).toBe(15)
   })
 
-  test('the property can have a name of its own', () => {
+  test('the property accepts a custom name', () => {
     const property = linearizable(dictionary, { name: 'reads are fresh' })
     expect(property).toMatchObject({ kind: 'history', name: 'reads are fresh' })
     const verdict = property.check(historyOf(...stale('x', 0)), { nowMs: 0, nodes: [], node: () => undefined })
@@ -203,18 +203,18 @@ describe('keys and violations', () => {
   })
 })
 
-describe('the budget', () => {
-  /** A register of which nobody is told that it is one, so that no specialist knows what to do. */
-  const { name, init, step, readOnly, describe: inWords } = casRegister
-  const unknownKind: Model = { name, init, step, readOnly: readOnly!, describe: inWords }
-  /** Many writes at once and a value that none of them wrote: each order must be tried. */
+describe('the step budget', () => {
+  /** A register model without its register hints, so that no specialized checker applies. */
+  const { name, init, step, readOnly, describe: describeCall } = casRegister
+  const unknownKind: Model = { name, init, step, readOnly: readOnly!, describe: describeCall }
+  /** Many concurrent writes and a read of a value that none of them wrote, which forces an exhaustive search. */
   const writes = Array.from(
     { length: 12 },
     (_, number) => [`c${number}`, cas(number % 4, (number + 1) % 4), undefined, number] as const,
   )
   const hard = historyOf(...writes, ['r', write(0), null, 50, 60], ['r', read, 3, 70, 80], ['r', read, 9, 90, 100])
 
-  test('spent before an answer gives unknown, never ok', () => {
+  test('running out gives unknown, never ok', () => {
     expect(check(hard, unknownKind)).toMatchObject({ verdict: 'violated' })
     const verdict = check(hard, unknownKind, { budgetSteps: 20 })
     expect(verdict).toMatchObject({
@@ -224,7 +224,7 @@ describe('the budget', () => {
     })
   })
 
-  test('a hard key does not hide the violation of an easy one', () => {
+  test('an expensive key does not hide a violation on a cheap one', () => {
     const model: Model = {
       ...unknownKind,
       key: ({ key }) => key,
@@ -245,31 +245,31 @@ describe('the budget', () => {
     ])
   })
 
-  test('the same history takes the same steps each time', () => {
+  test('the step count is deterministic', () => {
     expect(check(hard, unknownKind).steps).toBe(check(hard, unknownKind).steps)
   })
 })
 
-describe('evidence is found when it is first looked at', () => {
+describe('lazy evidence', () => {
   const stale = historyOf(['c1', set(1), null, 0, 10], ['c2', get(), null, 20, 30])
 
-  test('a verdict has looked at each operation once, its violations at some again, and only the first time', () => {
-    let looks = 0
+  test('is computed on first access and then cached', () => {
+    let calls = 0
     const register: typeof dictionary.register = (input, output) => {
-      looks += 1
+      calls += 1
       return dictionary.register!(input, output)
     }
     const verdict = check(stale, { ...dictionary, register })
     if (verdict.verdict !== 'violated') throw new Error('a stale read was taken for good')
-    expect(looks).toBe(2)
+    expect(calls).toBe(2)
     const { violations } = verdict
-    const looksForEvidence = looks
-    expect(looksForEvidence).toBeGreaterThan(2)
+    const callsWithEvidence = calls
+    expect(callsWithEvidence).toBeGreaterThan(2)
     expect(verdict.violations).toBe(violations)
-    expect(looks).toBe(looksForEvidence)
+    expect(calls).toBe(callsWithEvidence)
   })
 
-  test('copies of a verdict have it: JSON, another thread, a spread', () => {
+  test('survives JSON, structuredClone and spreading', () => {
     const whole = { violations: [{ shape: 'stale read', operations: [0, 1] }] }
     expect(JSON.parse(JSON.stringify(check(stale, dictionary)))).toMatchObject(whole)
     expect(structuredClone(check(stale, dictionary))).toMatchObject(whole)
@@ -279,7 +279,7 @@ describe('evidence is found when it is first looked at', () => {
   })
 })
 
-test('what failed took no effect, whatever it was told: an enqueue that found the queue full is no enqueue', () => {
+test('a failed enqueue has no effect even when it reports an observed value', () => {
   const recorder = recordHistory<QueueInput, unknown>()
   recorder.invoke('a', { action: 'enqueue', value: 1 }).fail('full', { observed: 'full' })
   recorder.invoke('b', { action: 'dequeue' }).fail('empty', { observed: null })
@@ -296,11 +296,11 @@ test.each([
   ['register', 'but received "register"'],
   [check, 'but received the function check'],
   [undefined, 'but received undefined'],
-])('a property of something that is no model is refused when it is made', (model, sentence) => {
-  expect(() => linearizable(model as never)).toThrow(sentence)
+])('linearizable() throws immediately when its argument is not a model', (model, message) => {
+  expect(() => linearizable(model as never)).toThrow(message)
 })
 
-test('what failed and tells what it found leaves it there', () => {
+test('a failed pop that observes a value does not remove it', () => {
   const pops = (...answers: readonly unknown[]) => {
     const recorder = recordHistory<StackInput, unknown>()
     recorder.invoke('a', { action: 'push', value: 7 }).ok()

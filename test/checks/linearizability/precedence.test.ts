@@ -14,8 +14,8 @@ const models = [
   ['cas-register', casRegister, anyHistory(casCall, 6)],
 ] as [string, Model, fc.Arbitrary<History>][]
 
-describe.each(models)('for random histories of the model %s', (_, model, histories) => {
-  test('every edge and every exclusion holds in every order there is', () => {
+describe.each(models)('the precedence graph of random %s histories', (_, model, histories) => {
+  test('has only edges that hold in every valid order', () => {
     fc.assert(
       fc.property(histories, (history) => {
         const entries = entriesOf(history)
@@ -36,18 +36,18 @@ describe.each(models)('for random histories of the model %s', (_, model, histori
     )
   })
 
-  test('a cycle, or a value nobody wrote, is found only where there is no order, and mostly there', () => {
+  test('refutes most non-linearizable histories and no linearizable ones', () => {
     const outcomes = fc.sample(histories, { numRuns: 800, seed: 22 }).map((history) => {
       const entries = entriesOf(history)
       const { cycle, unwritten } = precedenceOf(entries, model.register!, model.init())
       return { proven: cycle !== undefined || unwritten !== undefined, ordered: hasOrder(entries, model) }
     })
     expect(outcomes.filter(({ proven, ordered }) => proven && ordered)).toEqual([])
-    const condemned = outcomes.filter(({ ordered }) => !ordered)
-    expect(condemned.filter(({ proven }) => proven).length).toBeGreaterThan(0.6 * condemned.length)
+    const nonLinearizable = outcomes.filter(({ ordered }) => !ordered)
+    expect(nonLinearizable.filter(({ proven }) => proven).length).toBeGreaterThan(0.6 * nonLinearizable.length)
   })
 
-  test('each step follows from earlier ones, and a cycle closes', () => {
+  test('derives each step from earlier steps and reports closed cycles', () => {
     for (const history of fc.sample(histories, { numRuns: 300, seed: 23 })) {
       const { steps, cycle } = precedenceOf(entriesOf(history), model.register!, model.init())
       steps.forEach(({ premises }, number) => expect(premises.every((premise) => premise < number)).toBe(true))

@@ -41,11 +41,11 @@ const plays = [
   ['sets', setOfFew],
   ['counters', counting],
   ['locks', locking],
-  ['texts', scribbling],
+  ['strings', scribbling],
   ['bags', bagging],
 ] as [string, Play<unknown>][]
 
-test.each(plays)('of small histories of %s only those without an order are condemned', (_, play) => {
+test.each(plays)('refuters never reject a small linearizable history of %s', (_, play) => {
   const tally = holdAgainstBruteForce(anyRefuter, play, { seed: 3, count: 1000, length: 7 })
   expect(tally.ok).toBe(0)
   expect(tally.violated + tally.left).toBe(1000)
@@ -53,7 +53,7 @@ test.each(plays)('of small histories of %s only those without an order are conde
 
 const CLIENTS = 24
 
-/** All at once; of those that compare and set nobody knows the answer; the last is what is asked about. */
+/** Fully concurrent operations. Compare-and-sets are indeterminate, and the operation `last` returns `output`. */
 function allAtOnce<Input>(inputs: readonly object[], last: object, output: unknown): History<Input, unknown> {
   const call = (input: object, id: number): Operation => {
     const started = { id, process: `c${id}`, input, invokedAtMs: id / 100 }
@@ -71,17 +71,17 @@ const owned = many((number) => ({ action: number % 2 ? 'acquire' : 'release', ow
 const doubled = (action: string) => many((number) => ({ action, value: number >> 1 }))
 const swaps = many((number) => ({ action: 'cas', expected: number % 5, next: (number * 3 + 1) % 5 }))
 
-describe('an answer that nothing explains is found among many clients, before all orders are tried', () => {
+describe('finds an impossible result among many clients without trying every order', () => {
   test.each([
-    ['a value that nobody wrote', casRegister, swaps, { action: 'read' }, 99],
-    ['a text that nobody put together', kv, appends, { action: 'get', key: 'x' }, 'v1z'],
-    ['a text with a piece twice that was appended once', kv, appends, { action: 'get', key: 'x' }, 'v1v1'],
-    ['a value that nobody added', set, changes, { action: 'read' }, [99]],
-    ['a value that nobody enqueued', queue, doubled('enqueue'), { action: 'dequeue' }, 99],
-    ['a value that nobody pushed', stack, doubled('push'), { action: 'pop' }, 99],
-    ['more than all additions make', counter, additions, { action: 'read' }, 2 ** CLIENTS],
-    ['less than nothing', counter, additions, { action: 'add-and-get', amount: 1 }, -1],
-    ['a lock that was given back by who never had it', lock, owned, { action: 'release', owner: 'z' }, true],
+    ['a value that was never written', casRegister, swaps, { action: 'read' }, 99],
+    ['a string that the appends cannot produce', kv, appends, { action: 'get', key: 'x' }, 'v1z'],
+    ['a string that contains one append twice', kv, appends, { action: 'get', key: 'x' }, 'v1v1'],
+    ['a value that was never added', set, changes, { action: 'read' }, [99]],
+    ['a value that was never enqueued', queue, doubled('enqueue'), { action: 'dequeue' }, 99],
+    ['a value that was never pushed', stack, doubled('push'), { action: 'pop' }, 99],
+    ['a count above the sum of all adds', counter, additions, { action: 'read' }, 2 ** CLIENTS],
+    ['a negative count', counter, additions, { action: 'add-and-get', amount: 1 }, -1],
+    ['a release by a client that never held the lock', lock, owned, { action: 'release', owner: 'z' }, true],
   ] as [string, Model, object[], object, unknown][])('%s', (_, model, inputs, last, output) => {
     const verdict = check(allAtOnce(inputs, last, output), model)
     expect(verdict.verdict).toBe('violated')
@@ -96,7 +96,7 @@ describe('an answer that nothing explains is found among many clients, before al
     })
   })
 
-  test('a value that only those write who found another that nobody wrote', () => {
+  test('a value written only by a compare-and-set that cannot succeed', () => {
     const history = allAtOnce<CasRegisterInput>(
       [...swaps, { action: 'cas', expected: 98, next: 99 }],
       { action: 'read' },
@@ -107,14 +107,14 @@ describe('an answer that nothing explains is found among many clients, before al
 })
 
 describe('20 clients that compare and set', () => {
-  test.each([5, 100, 1000])('get a verdict where one answer among 400 is wrong: %i values', (values) => {
+  test.each([5, 100, 1000])('get a definite verdict when one of 400 results is flipped: %i values', (values) => {
     const verdicts = [0, 1, 2, 3].map((seed) => check(swapping(diceOf(seed), values), casRegister).verdict)
     expect(verdicts).not.toContain('unknown')
     if (values === 1000) expect(verdicts).toEqual(['violated', 'violated', 'violated', 'violated'])
   })
 })
 
-/** Clients that read, write, and compare what often is there; one of them is told the opposite of what happened. */
+/** A history of reads, writes and often successful compare-and-sets, with one result flipped. */
 function swapping(dice: Dice, values: number): History<CasRegisterInput, unknown> {
   const clients = Array.from({ length: 20 }, (_, number) => ({ number, freeAtMs: dice(100) + number / 100 }))
   const calls = Array.from({ length: 400 }, (_, id) => {

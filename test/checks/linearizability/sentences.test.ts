@@ -7,13 +7,13 @@ import { precedenceOf } from '../../../checks/linearizability/evidence/precedenc
 import { contradictionInWords, seconds } from '../../../checks/linearizability/evidence/sentences.ts'
 import { get, historyOf, set } from '../support/histories.ts'
 
-function sentencesOf(history: History<DictionaryInput, unknown>): string[] {
+function explanationOf(history: History<DictionaryInput, unknown>): string[] {
   const entries = entriesOf(history)
   const precedence = precedenceOf(entries, dictionary.register!, dictionary.init())
   return contradictionInWords(precedence, entries, precedence.cycle!)
 }
 
-test('of two writers of a value, the one that was overwritten is struck out first', () => {
+test('the explanation rules out a possible writer whose value was overwritten', () => {
   const history = historyOf(
     ['a', set(1), null, 0, 10],
     ['a', set(2), null, 20, 30],
@@ -21,7 +21,7 @@ test('of two writers of a value, the one that was overwritten is struck out firs
     ['c', get(), 1, 40, 50],
     ['c', get(), 2, 60, 70],
   )
-  expect(sentencesOf(history)).toEqual([
+  expect(explanationOf(history)).toEqual([
     'T1 < T2, because T1 returned at 0.010 and T2 was invoked at 0.020',
     'T2 < T3, because T2 returned at 0.030 and T3 was invoked at 0.035',
     'T2 < T4, because T2 returned at 0.030 and T4 was invoked at 0.040',
@@ -32,14 +32,14 @@ test('of two writers of a value, the one that was overwritten is struck out firs
   ])
 })
 
-test('of two writers of a value, the one that came after the reader is struck out first', () => {
+test('the explanation rules out a possible writer that started after the read', () => {
   const history = historyOf(
     ['a', set(1), null, 0, 100],
     ['c', get(), 1, 10, 20],
     ['c', get(), null, 30, 40],
     ['b', set(1), null, 50, 60],
   )
-  expect(sentencesOf(history)).toEqual([
+  expect(explanationOf(history)).toEqual([
     'T2 < T3, because T2 returned at 0.020 and T3 was invoked at 0.030',
     'T2 < T4, because T2 returned at 0.020 and T4 was invoked at 0.050',
     'T2 cannot have read the 1 of T4, because T4 came later',
@@ -48,14 +48,14 @@ test('of two writers of a value, the one that came after the reader is struck ou
   ])
 })
 
-test('a write that the reader no longer found came before the one that it found', () => {
+test('the explanation orders an overwritten write before the write that was read', () => {
   const history = historyOf(
     ['a', set(1), null, 0, 100],
     ['b', set(2), null, 10, 20],
     ['c', get(), 1, 30, 40],
     ['c', get(), 2, 50, 60],
   )
-  expect(sentencesOf(history)).toEqual([
+  expect(explanationOf(history)).toEqual([
     'T2 < T3, because T2 returned at 0.020 and T3 was invoked at 0.030',
     'T3 < T4, because T3 returned at 0.040 and T4 was invoked at 0.050',
     'T1 < T3, because T3 read 1, which T1 wrote',

@@ -18,15 +18,15 @@ import type { SetInput } from '../../../checks/models/set.ts'
 import { cas, get, historyOf, read, set, write } from '../support/histories.ts'
 
 describe('dictionary', () => {
-  test('a key holds null until it is set (RK-1)', () => {
+  test('a key holds null until it is set', () => {
     expect(dictionary.step(dictionary.init(), get(), null)).toBe(null)
     expect(dictionary.step(dictionary.init(), get(), 1)).toBe(undefined)
     expect(dictionary.step(null, set(1), 'whatever')).toBe(1)
   })
 
-  test('an answer that nobody knows fits every state', () => expect(dictionary.step(5, get(), undefined)).toBe(5))
+  test('an unknown output is valid in every state', () => expect(dictionary.step(5, get(), undefined)).toBe(5))
 
-  test('operations in words', () => {
+  test('describes operations', () => {
     expect(dictionary.describe(set(1), null)).toBe('write x=1')
     expect(dictionary.describe(get(), 0)).toBe('read x -> 0')
     expect(dictionary.describe(get(), undefined)).toBe('read x')
@@ -34,7 +34,7 @@ describe('dictionary', () => {
 })
 
 describe('cas-register', () => {
-  test('compare and set writes only where it finds what it expects', () => {
+  test('compare-and-set writes only when the value matches', () => {
     expect(casRegister.step(1, cas(1, 2), true)).toBe(2)
     expect(casRegister.step(3, cas(1, 2), false)).toBe(3)
     expect(casRegister.step(1, cas(1, 2), false)).toBe(undefined)
@@ -42,7 +42,7 @@ describe('cas-register', () => {
     expect([casRegister.step(1, cas(1, 2), undefined), casRegister.step(3, cas(1, 2), undefined)]).toEqual([2, 3])
   })
 
-  test('any answer to a compare and set but false says that it did, to the step as to the search', () => {
+  test('any compare-and-set output other than false means success', () => {
     expect([casRegister.step(1, cas(1, 2), null), casRegister.step(3, cas(1, 2), null)]).toEqual([2, undefined])
     expect(casRegister.describe(cas(1, 2), null)).toBe('compare and set 1 to 2 -> set')
     const history = historyOf(['a', write(1), null, 0, 1], ['a', cas(1, 2), undefined, 2, 3], ['a', read, 2, 4, 5])
@@ -50,7 +50,7 @@ describe('cas-register', () => {
     expect(verdict.verdict === 'ok' && validate(history, casRegister, verdict.orders!)).toBe(undefined)
   })
 
-  test('operations in words', () => {
+  test('describes operations', () => {
     expect(casRegister.describe(cas(1, 2), true)).toBe('compare and set 1 to 2 -> set')
     expect(casRegister.describe(cas(1, 2), false)).toBe('compare and set 1 to 2 -> not set')
     expect(casRegister.describe(cas(1, 2), undefined)).toBe('compare and set 1 to 2')
@@ -67,12 +67,12 @@ describe('kv', () => {
     expect(kv.step('a', { action: 'get', key: 'k' }, '')).toBe(undefined)
   })
 
-  test('a deleted key is as it was at first, and answers "" or null', () => {
+  test('a deleted key reads as "" or null', () => {
     expect(kv.step('a', { action: 'delete', key: 'k' }, null)).toBe('')
     expect(kv.step('', { action: 'get', key: 'k' }, null)).toBe('')
   })
 
-  test('an answer that is no string is none of it', () => {
+  test('rejects a read that does not return a string', () => {
     const history = historyOf<KvInput>(
       ['a', { action: 'append', key: 'k', value: '1' }, null, 0, 1],
       ['a', { action: 'append', key: 'k', value: '2' }, null, 2, 3],
@@ -85,7 +85,7 @@ describe('kv', () => {
 describe('register', () => {
   const look = { action: 'read' } as const
 
-  test('a read answers what was written last, and null at first', () => {
+  test('a read returns the last value written, initially null', () => {
     expect([register.step(null, look, null), register.step(7, look, 7), register.step(7, look, 8)]).toEqual([
       null,
       7,
@@ -94,14 +94,14 @@ describe('register', () => {
     expect(register.step(7, { action: 'write', value: 8 }, undefined)).toBe(8)
   })
 
-  test('many may be in one history, each by its key', () => {
+  test('supports several registers by key', () => {
     expect(register.key!({ action: 'read', key: 'x' })).toBe('x')
     expect(register.describe({ action: 'read', key: 'x' }, 1)).toBe('read x -> 1')
   })
 })
 
 describe('counter', () => {
-  test('adds up, and tells what it made where it is asked', () => {
+  test('sums the adds and validates the results of read and add-and-get', () => {
     expect(counter.step(1, { action: 'add', amount: 2 }, 'whatever')).toBe(3)
     expect(counter.step(1, { action: 'increment' }, undefined)).toBe(2)
     expect(counter.step(1, { action: 'add-and-get', amount: -2 }, -1)).toBe(-1)
@@ -115,13 +115,13 @@ describe('queue and stack', () => {
   const dequeue = { action: 'dequeue' } as const
   const pop = { action: 'pop' } as const
 
-  test('a queue gives the first, a stack the last', () => {
+  test('a queue is FIFO and a stack is LIFO', () => {
     expect(queue.step([1], { action: 'enqueue', value: 2 }, null)).toEqual([1, 2])
     expect([queue.step([1, 2], dequeue, 1), queue.step([1, 2], dequeue, 2)]).toEqual([[2], undefined])
     expect([stack.step([1, 2], pop, 2), stack.step([1, 2], pop, 1)]).toEqual([[1], undefined])
   })
 
-  test('null says that there was none, and an unknown answer takes what there is', () => {
+  test('null means empty, and a dequeue with an unknown output removes the next value', () => {
     expect([queue.step([], dequeue, null), queue.step([1], dequeue, null)]).toEqual([[], undefined])
     expect([queue.step([], dequeue, undefined), queue.step([1], dequeue, undefined)]).toEqual([[], []])
     expect(queue.describe(dequeue, null)).toBe('dequeue -> empty')
@@ -129,7 +129,7 @@ describe('queue and stack', () => {
 })
 
 describe('lock', () => {
-  test('only who holds it can give it back', () => {
+  test('only the owner can release it', () => {
     const acquire = { action: 'acquire', owner: 'a' } as const
     expect([lock.step(null, acquire, null), lock.step('b', acquire, null)]).toEqual(['a', undefined])
     expect(lock.step('b', acquire, false)).toBe('b')
@@ -138,7 +138,7 @@ describe('lock', () => {
     expect(lock.step('a', { action: 'release', owner: 'b' }, undefined)).toBe('a')
   })
 
-  test('without owners, whoever comes gives back what was acquired', () => {
+  test('anyone can release it when no owners are given', () => {
     expect(lock.step(null, { action: 'acquire' }, null)).toBe(true)
     expect(lock.step(true, { action: 'release' }, null)).toBe(null)
     expect(lock.step(null, { action: 'release' }, null)).toBe(undefined)
@@ -146,20 +146,20 @@ describe('lock', () => {
 })
 
 describe('set', () => {
-  test('answers count where they say whether something changed', () => {
+  test('validates boolean results', () => {
     expect(setModel.step([], { action: 'add', value: 1 }, null)).toEqual([1])
     expect(setModel.step([1], { action: 'add', value: 1 }, true)).toBe(undefined)
     expect(setModel.step([1, 2], { action: 'remove', value: 1 }, true)).toEqual([2])
     expect(setModel.step([1], { action: 'contains', value: 2 }, true)).toBe(undefined)
   })
 
-  test('a read of all answers every value, in any order', () => {
+  test('a read returns all members in any order', () => {
     expect(setModel.step([1, 2], { action: 'read' }, [2, 1])).toEqual([1, 2])
     expect(setModel.step([1, 2], { action: 'read' }, [2])).toBe(undefined)
     expect(setModel.identity!([1, 2])).toBe(setModel.identity!([2, 1]))
   })
 
-  test('null is a read of nothing, and no other answer but a list is one', () => {
+  test('a read of null means empty, and other non-collections are rejected', () => {
     const look = { action: 'read' } as const
     expect([setModel.step([], look, null), setModel.step([1], look, null)]).toEqual([[], undefined])
     const verdicts = [null, undefined, new Set(), {}, true, ''].map(
@@ -169,21 +169,18 @@ describe('set', () => {
   })
 })
 
-test.each(models.map((model) => [model.name, model] as const))(
-  '%s refuses an action that it does not have',
-  (_, model) => {
-    const history = historyOf<object>(['a', { action: 'fly', key: 'k' }, null, 0, 1])
-    const sentence = 'operation 0 of a: the action "fly" is not an operation of the model'
-    expect(() => check(history, model)).toThrow(`${sentence} ${model.name}, which has ${model.actions!.join(', ')}`)
-    expect(() => judgeSequential(history, model)).toThrow(sentence)
-    const all = model.actions!.map(
-      (action, id) => ['a', { action, key: 'k', value: '', amount: 1, accesses: [] }, null, id, id] as const,
-    )
-    expect(() => check(historyOf<object>(...all), model)).not.toThrow()
-  },
-)
+test.each(models.map((model) => [model.name, model] as const))('%s rejects an unknown action', (_, model) => {
+  const history = historyOf<object>(['a', { action: 'fly', key: 'k' }, null, 0, 1])
+  const message = 'operation 0 of a: the action "fly" is not an operation of the model'
+  expect(() => check(history, model)).toThrow(`${message} ${model.name}, which has ${model.actions!.join(', ')}`)
+  expect(() => judgeSequential(history, model)).toThrow(message)
+  const all = model.actions!.map(
+    (action, id) => ['a', { action, key: 'k', value: '', amount: 1, accesses: [] }, null, id, id] as const,
+  )
+  expect(() => check(historyOf<object>(...all), model)).not.toThrow()
+})
 
-test.each([register, casRegister, dictionary])('$name: undefined that is written is null that is read', (model) => {
+test.each([register, casRegister, dictionary])('$name treats undefined and null as the same value', (model) => {
   const [look, put] = model === dictionary ? ['get', 'set'] : ['read', 'write']
   const history = historyOf<object>(
     ['a', { action: put, key: 'k', value: 1 }, null, 0, 1],
@@ -205,14 +202,14 @@ describe('a nondeterministic model', () => {
     describe: (input) => input,
   })
 
-  test('keeps every state that it may be in', () => {
+  test('tracks every possible state', () => {
     const flipped = coin.step(coin.init(), 'flip', undefined)!
     expect(flipped).toEqual([0, 1])
     expect([coin.step(flipped, 'look', 1), coin.step(coin.init(), 'look', 1)]).toEqual([[1], undefined])
   })
 })
 
-test('every model that comes with Petrel has a name of its own', () => {
+test('built-in models have unique names', () => {
   const names = models.map(({ name }) => name)
   expect(new Set(names).size).toBe(names.length)
 })

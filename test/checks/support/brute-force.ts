@@ -3,8 +3,8 @@ import type { Model } from '../../../checks/model.ts'
 import { canonical } from '../../../checks/plain.ts'
 
 /**
- * All orders that the definition of linearizability allows, one after the other: each operation between its invocation
- * and its return, all that returned are in it, and the model accepts every answer. `visit` says whether to stop.
+ * Enumerates every linearization: an order that respects real time, includes all completed operations and is accepted
+ * by the model. Stops when `visit` returns true.
  */
 export function everyOrder(
   entries: readonly Entry[],
@@ -27,7 +27,7 @@ export function hasOrder(entries: readonly Entry[], model: Model): boolean {
   return everyOrder(entries, model, () => true)
 }
 
-/** The same, for histories a little longer: what follows from a set of ordered operations and a state is looked at once. */
+/** Like `hasOrder`, but memoized on the ordered operations and the state, so that it handles longer histories. */
 export function hasOrderRemembering(entries: readonly Entry[], model: Model): boolean {
   const hopeless = new Set<string>()
   const extend = (done: number, state: unknown): boolean => {
@@ -47,7 +47,7 @@ export function hasOrderRemembering(entries: readonly Entry[], model: Model): bo
   return extend(0, model.init())
 }
 
-/** Whether an order is a proof: all that returned once, what crashed once at most, in real time, and answered so. */
+/** Whether `order` is a valid linearization, with each completed operation once and each crashed one at most once. */
 export function isOrderOf(order: readonly Entry[], entries: readonly Entry[], model: Model): boolean {
   const known = new Set(entries)
   const ordered = new Set(order)

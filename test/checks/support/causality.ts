@@ -6,8 +6,8 @@ type Op = Operation<CasRegisterInput>
 type Before = (left: Op, right: Op) => boolean
 
 /**
- * The definitions of Bouajjani and others (2017, section 3) for reads and writes of unique values, by trying all
- * orders. The causal order is the least there can be: of the process, and of who read from whom.
+ * Brute-force check of the definitions of Bouajjani et al. (2017, section 3) for reads and writes of unique values. It
+ * uses the smallest causal order: process order plus reads-from.
  */
 export function isCausal(history: History<CasRegisterInput>, level: CausalLevel): boolean {
   const writerOf = (read: Op): Op | undefined =>

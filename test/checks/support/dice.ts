@@ -1,10 +1,10 @@
 import type { History, Operation } from '../../../checks/history.ts'
 import type { Model } from '../../../checks/model.ts'
 
-/** A throw: a whole number from 0 to `sides` - 1. */
+/** Returns a random integer from 0 to `sides` - 1. */
 export type Dice = (sides: number) => number
 
-/** Dice that fall the same way for the same seed. The mixing is that of Murmur3, on a counter. */
+/** A seeded generator that applies the Murmur3 finalizer to a counter. */
 export function diceOf(seed: number): Dice {
   let counter = Math.imul(seed + 1, 0x9e3779b1)
   return (sides) => {
@@ -16,22 +16,22 @@ export function diceOf(seed: number): Dice {
   }
 }
 
-/** How to make histories of one kind of object. */
+/** A generator of operations for one model. */
 export interface Play<Input, State = unknown> {
   readonly model: Model<State, Input, unknown>
-  /** What is asked; `serial` is another number each time, for values that are unique. */
+  /** Generates an input. `serial` differs on every call and can serve as a unique value. */
   readonly ask: (dice: Dice, serial: number) => Input
-  /** What an object in this state answers. */
+  /** The correct output in this state. */
   readonly answer: (state: State, input: Input) => unknown
-  /** Some answer or other, often a wrong one. */
+  /** A random output, often wrong. */
   readonly anyAnswer: (dice: Dice, input: Input) => unknown
-  /** Whether an answer to the one could be an answer to the other. */
+  /** Whether the two inputs have outputs of the same type, which can be swapped. */
   readonly swaps: (one: Input, other: Input) => boolean
 }
 
 /**
- * A history that is linearizable as it was made from an order: each operation took effect at a moment of its own, or
- * crashed and perhaps did not. `oneCrashIn` so many operations, often or seldom unless given.
+ * Generates a linearizable history by executing operations sequentially. About one in `oneCrashIn` operations crashes
+ * and may not take effect.
  */
 export function playedHistory<Input, State>(
   play: Play<Input, State>,
@@ -54,7 +54,7 @@ export function playedHistory<Input, State>(
   return inOrder(operations)
 }
 
-/** The history with one or a few things changed, as something in the system was broken. */
+/** Applies one to three random corruptions to the history. */
 export function brokenHistory<Input, State>(
   play: Play<Input, State>,
   history: History<Input, unknown>,
@@ -87,7 +87,7 @@ export function brokenHistory<Input, State>(
   return inOrder(operations)
 }
 
-/** Operations that overlap in any way, each with any answer: most of them make no linearizable history. */
+/** Generates operations with random timing and outputs. Most such histories are not linearizable. */
 export function wildHistory<Input, State>(
   play: Play<Input, State>,
   dice: Dice,

@@ -2,10 +2,10 @@ import type { History, Operation, Outcome } from '../../../checks/history.ts'
 import type { CasRegisterInput } from '../../../checks/models/cas-register.ts'
 import type { DictionaryInput } from '../../../checks/models/dictionary.ts'
 
-/** A history as a test writes it: who, what, answer, and the time it took in milliseconds. */
+/** Compact notation for one operation. */
 type Line<Input> = readonly [process: string, input: Input, output: unknown, invokedAtMs: number, returnedAtMs?: number]
 
-/** Operations get the ids 0, 1, 2 …; one without a return crashed. */
+/** Assigns ids from 0. An operation without a return time is indeterminate. */
 export function historyOf<Input>(...lines: readonly Line<Input>[]): History<Input, unknown> {
   return lines.map(([process, input, output, invokedAtMs, returnedAtMs], id): Operation<Input, unknown> =>
     returnedAtMs === undefined

@@ -11,15 +11,15 @@ import type { Dice, Play } from './dice.ts'
 export interface Tally {
   ok: number
   violated: number
-  /** The specialist had no answer. */
+  /** Histories that the specialized checker left undecided. */
   left: number
 }
 
 /**
- * Small histories, good, broken and wild, judged by a specialist and by trying out every order.
+ * Compares a specialized checker with brute force on small valid, corrupted and random histories.
  *
- * @returns how many got which verdict.
- * @throws with the history in words, where the verdicts differ or the evidence is none.
+ * @returns the number of histories per verdict.
+ * @throws if the verdicts differ or the evidence is invalid. The message includes the history.
  */
 export function holdAgainstBruteForce<Input, State>(
   specialist: Specialist,
@@ -62,7 +62,7 @@ function someHistory<Input, State>(play: Play<Input, State>, dice: Dice, maxLeng
   return kind <= 2 ? history : brokenHistory(play, history, dice)
 }
 
-/** The same entry, or the same with its end left open. */
+/** Whether `part` is `whole`, or a copy of it that is still pending. */
 function isOpened(whole: Entry, part: Entry): boolean {
   if (whole === part) return true
   return whole.operation === part.operation && part.returned === Infinity && part.output === undefined

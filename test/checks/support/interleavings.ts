@@ -2,7 +2,7 @@ import { hasAnswer } from '../../../checks/history.ts'
 import type { History, Operation } from '../../../checks/history.ts'
 import type { Model } from '../../../checks/model.ts'
 
-/** The state of every key, as it was at first where it is missing. */
+/** The state per key. A missing key is in its initial state. */
 type States = ReadonlyMap<string | undefined, unknown>
 
 function after(states: States, operation: Operation, model: Model): States | undefined {
@@ -12,14 +12,14 @@ function after(states: States, operation: Operation, model: Model): States | und
   return state === undefined ? undefined : new Map([...states, [key, state]])
 }
 
-/** Operations of its process that were answered come before it in the order of the process. */
+/** Process order: earlier completed operations of the same process must come first. */
 function mayComeNext(operation: Operation, rest: readonly Operation[]): boolean {
   return rest.every(
     (other) => other.process !== operation.process || other.id >= operation.id || other.outcome === 'info',
   )
 }
 
-/** By trying all: whether some order, with that of each process in it, is one that the model accepts. */
+/** Brute force: whether the model accepts some interleaving that respects process order. */
 export function hasInterleaving(history: History, model: Model): boolean {
   const extend = (rest: readonly Operation[], states: States): boolean =>
     rest.every(({ outcome }) => outcome === 'info') ||
@@ -39,7 +39,7 @@ export function hasInterleaving(history: History, model: Model): boolean {
   )
 }
 
-/** Whether an order, by ids, is one of all answered operations that keeps to the processes and to the model. */
+/** Whether the ids in `order` cover all completed operations, respect process order and satisfy the model. */
 export function replays(history: History, model: Model, order: readonly number[]): boolean {
   let states: States | undefined = new Map()
   let rest = history.filter(({ outcome }) => outcome !== 'fail')

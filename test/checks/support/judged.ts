@@ -4,8 +4,8 @@ import type { History } from '../../../checks/history.ts'
 import type { Model } from '../../../checks/model.ts'
 
 /**
- * A specialist's verdict in short: the order's ids after `ok`, the core's ids after `violated`, those marked that are
- * left open in it though they returned later; `left` where it has no answer.
+ * Summarizes the verdict of a specialized checker: `ok` and the ids of the order, `violated` and the ids of the core,
+ * or `left` if undecided. An operation that returned after the core ends is marked `open`.
  */
 export function judgedBy(specialist: Specialist, model: Model, history: History): readonly (string | number)[] {
   const verdict = specialist(entriesOf(history), model)

@@ -12,14 +12,14 @@ export function someValue(dice: Dice): number | null {
   return dice(8) || null
 }
 
-/** A value that is unique, but for now and then. */
+/** A value that is usually unique. */
 function nearlyUnique(dice: Dice, serial: number): number {
   return dice(30) === 0 ? 1 + dice(3) : serial + 1
 }
 
 const sameAction = (one: { readonly action: string }, other: { readonly action: string }) => one.action === other.action
 
-/** Writes of values that are unique, and reads. */
+/** Reads, and writes of unique values. */
 export const writesAndReads: Play<CasRegisterInput> = {
   model: casRegister,
   ask: (dice, serial) => (dice(2) === 0 ? write(serial + 1) : read),
@@ -28,7 +28,7 @@ export const writesAndReads: Play<CasRegisterInput> = {
   swaps: sameAction,
 }
 
-/** Beside them compare and set, which often expects a recent value; now and then a value is written twice. */
+/** Adds compare-and-sets, which often expect a recent value. A value is occasionally written twice. */
 export const compareAndSet: Play<CasRegisterInput> = {
   model: casRegister,
   ask: (dice, serial) => {
@@ -48,7 +48,7 @@ export const compareAndSet: Play<CasRegisterInput> = {
   swaps: sameAction,
 }
 
-/** Values that are nearly unique go in and out. */
+/** Enqueues and dequeues of mostly unique values. */
 export const queueing: Play<QueueInput, readonly unknown[]> = {
   model: queue,
   ask: (dice, serial) =>
@@ -66,7 +66,7 @@ export const stacking: Play<StackInput, readonly unknown[]> = {
   swaps: sameAction,
 }
 
-/** Values that are nearly unique are added, perhaps taken out again, and looked up; some answers tell nothing. */
+/** Adds, removes and lookups of mostly unique values. A null output carries no information. */
 export const membership: Play<SetInput, readonly unknown[]> = {
   model: set,
   ask: (dice, serial) => {
@@ -82,7 +82,7 @@ export const membership: Play<SetInput, readonly unknown[]> = {
   swaps: (one, other) => (one.action === 'read') === (other.action === 'read'),
 }
 
-/** Values that are nearly unique are added and looked up, and all are read. */
+/** Adds and lookups of mostly unique values, and reads of the whole set. */
 export const growing: Play<SetInput, readonly unknown[]> = {
   model: set,
   ask: (dice, serial) => {

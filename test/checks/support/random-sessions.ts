@@ -3,15 +3,15 @@ import type { History, Operation } from '../../../checks/history.ts'
 import type { CasRegisterInput } from '../../../checks/models/cas-register.ts'
 
 interface Shape {
-  /** True where each write writes a value of its own. */
+  /** Whether every write has a distinct value. */
   readonly unique: boolean
   readonly maxLength: number
   readonly updates?: boolean
 }
 
 /**
- * Reads, writes, and compare and sets by a few processes on two keys. What they were told is drawn at random from what
- * was written, so that about half of the small ones have an order.
+ * Reads, writes and compare-and-sets by three processes on two keys. Outputs are drawn from the written values, so
+ * about half of the small histories have a valid order.
  */
 export function sessionHistory({ unique, maxLength, updates = true }: Shape): fc.Arbitrary<History<CasRegisterInput>> {
   const kinds = ['read', 'read', 'read', 'write', 'write', ...(updates ? (['cas'] as const) : [])]

@@ -14,9 +14,7 @@ import type { SetInput } from '../../../checks/models/set.ts'
 import type { Dice, Play } from './dice.ts'
 import { cas, read, write } from './histories.ts'
 
-/*
- * Objects used with few values, each again and again, so that no specialist knows who did what.
- */
+/* These generators reuse a few values, so specialized checkers cannot match reads to writes. */
 
 const few = (dice: Dice) => 1 + dice(3)
 const sameAction = (one: { readonly action: string }, other: { readonly action: string }) => one.action === other.action
@@ -94,7 +92,7 @@ export const locking: Play<LockInput, string | true | null> = {
   swaps: sameAction,
 }
 
-/** Pieces of text that now and then are made twice. */
+/** Puts and appends of chunks that occasionally repeat. */
 export const textWriting: Play<KvInput, string> = {
   model: kv,
   ask: (dice, serial) => {
@@ -116,7 +114,7 @@ export const textWriting: Play<KvInput, string> = {
   swaps: (one, other) => (one.action === 'get') === (other.action === 'get'),
 }
 
-/** Texts of two letters, and keys that are deleted. */
+/** Strings over a two-letter alphabet, with deletes. */
 export const scribbling: Play<KvInput, string> = {
   ...textWriting,
   ask: (dice) => {
@@ -134,7 +132,7 @@ export const scribbling: Play<KvInput, string> = {
     action === 'get' ? Array.from({ length: dice(4) }, () => 'ab'[dice(2)]).join('') : 'done',
 }
 
-/** A bag out of which comes what it likes. */
+/** A bag, from which a dequeue may return any element. */
 export const bagging: Play<QueueInput, readonly (readonly number[])[]> = {
   model: nondeterministic<readonly number[], QueueInput, unknown>({
     name: 'bag',

@@ -5,7 +5,7 @@ import { listHistory } from '../../../bench/checks/transactions.ts'
 import { inTurn, lists, namesIn, registers, together, transaction } from './histories.ts'
 
 describe('a verdict', () => {
-  test('is about the level that was asked for, and tells of every other', () => {
+  test('applies to the requested level and also reports on the others', () => {
     const skew = together('read x nil, append y 1', 'read y nil, append x 1')
     expect(lists(skew).verdict).toBe('violated')
     expect(lists(skew, { consistency: 'PL-3' })).toMatchObject({ verdict: 'violated', consistency: 'serializable' })
@@ -16,43 +16,43 @@ describe('a verdict', () => {
     expect(namesIn(verdict)).toEqual(['G2-item'])
   })
 
-  test('names the property as it is told to, and the operations of the cycle', () => {
+  test('has the custom property name and the operations of the cycle', () => {
     const verdict = lists(together('read x nil, append y 1', 'append z 1', 'read y nil, append x 1'), { name: 'bank' })
     expect(verdict.verdict === 'violated' && verdict.violations).toMatchObject([
       { property: 'bank', shape: 'G2-item', operations: [0, 2], summary: 'G2-item, write skew: 2 transactions' },
     ])
   })
 
-  test('is unknown where no transaction depends on another, and ok where there is none or one', () => {
+  test('is unknown without dependencies between transactions, and ok with fewer than two transactions', () => {
     expect(lists(together('append x 1', 'append x 2')).verdict).toBe('unknown')
     expect(lists(together('append x 1')).verdict).toBe('ok')
     expect(lists([]).verdict).toBe('ok')
   })
 
-  test('is the same every time', () => {
+  test('is deterministic', () => {
     const history = together('append x 1, append y 1', 'append x 2, append y 2', 'read x [1,2], read y [2,1]')
     expect(lists(history)).toEqual(lists(history))
   })
 })
 
-describe('transactions that did not end ok', () => {
-  test('one that failed explains nothing', () => {
+describe('failed and indeterminate transactions', () => {
+  test('a failed transaction has no effect', () => {
     expect(namesIn(lists(together('fail: append x 1', 'append x 2', 'read x [2]')))).toEqual([])
   })
 
-  test('one nobody knows about took effect where somebody saw some of it', () => {
+  test('an indeterminate transaction counts as committed once any of its writes is observed', () => {
     const seen = together('info: append x 1, append y 1', 'read x [1], read y nil')
     expect(namesIn(lists(seen))).toEqual(['G-single'])
     const unseen = together('info: append x 1, append y 1', 'read x nil, read y nil', 'append z 1', 'read z [1]')
     expect(namesIn(lists(unseen))).toEqual([])
   })
 
-  test('what the reads of one nobody knows about would have found is not guessed', () => {
+  test('the reads of an indeterminate transaction are ignored', () => {
     const history = together('info: append x 2, read y nil', 'append x 1, append y 1', 'read x [1,2], read y [1]')
     expect(namesIn(lists(history))).toEqual([])
   })
 
-  test('one nobody knows about may take effect late, and so comes before nothing in time', () => {
+  test('an indeterminate transaction may take effect arbitrarily late', () => {
     const history = inTurn('c0 info: append x 1', 'c1 read x nil', 'c2 read x [1]')
     expect(namesIn(lists(history))).toEqual([])
   })
@@ -62,8 +62,8 @@ describe('transactions that did not end ok', () => {
   })
 })
 
-describe('time', () => {
-  test('ends that have the same time and no events are concurrent', () => {
+describe('real-time order', () => {
+  test('equal timestamps are concurrent unless event numbers order them', () => {
     const stale: TransactionHistory = [
       { ...inTurn('c0 append x 1')[0]!, invokedAtMs: 0, returnedAtMs: 10 },
       { ...inTurn('c1 read x nil')[0]!, id: 1, invokedAtMs: 10, returnedAtMs: 20 },
@@ -73,12 +73,12 @@ describe('time', () => {
     expect(namesIn(lists(numbered))).toEqual(['G-single-realtime'])
   })
 
-  test('the history need not be in the order of time', () => {
+  test('the history need not be sorted by time', () => {
     const stale = inTurn('c0 append x 1', 'c1 append x 2', 'c2 read x [1]', 'c3 read x [1,2]')
     expect(namesIn(lists([...stale].reverse()))).toEqual(['G-single-realtime'])
   })
 
-  test('a cycle that goes through a process more than once is told as short as it is', () => {
+  test('a cycle omits intermediate transactions of the same process', () => {
     const history = inTurn(
       'c0 append x 1',
       'c1 append x 2',
@@ -92,7 +92,7 @@ describe('time', () => {
   })
 })
 
-describe('a history that makes no sense is refused with a sentence', () => {
+describe('rejects invalid input', () => {
   const refused = (input: unknown, outcome: 'ok' | 'info' = 'info'): TransactionHistory => [
     { id: 7, process: 'c1', input: input as Transaction, invokedAtMs: 0, returnedAtMs: 1, outcome } as Operation<
       Transaction,
@@ -106,8 +106,8 @@ describe('a history that makes no sense is refused with a sentence', () => {
     [[['w', 'x', 1]], /the micro-operations of list-append are "append" and "r", not "w"/],
     [['append', 'x', 1], /a micro-operation is \["append", key, value\]/],
     [[['r', 'x', 3]], /"r" finds a list or null, not 3/],
-  ])('%j', (input, sentence) => {
-    expect(() => lists(refused(input))).toThrow(sentence)
+  ])('%j', (input, message) => {
+    expect(() => lists(refused(input))).toThrow(message)
   })
 
   test('a value that is written twice', () => {
@@ -117,7 +117,7 @@ describe('a history that makes no sense is refused with a sentence', () => {
     expect(() => registers(together('write x 1', 'write x 1', 'read x 1'))).toThrow(/it writes 1 to x/)
   })
 
-  test('a level that there is not', () => {
+  test('an unknown isolation level', () => {
     expect(() => lists([], { consistency: 'acid' })).toThrow(RangeError)
   })
 })
@@ -138,13 +138,13 @@ test('keys and values are compared by content', () => {
   expect(lists(history as unknown as TransactionHistory)).toMatchObject({ verdict: 'ok', anomalies: [] })
 })
 
-test('a transaction in words', () => {
+test('describeTransaction formats a transaction with and without outputs', () => {
   const steps = transaction('append x 1, read y [1,2], write z 3')
   expect(describeTransaction(steps)).toBe('append x 1, read y, write z=3')
   expect(describeTransaction(steps, steps)).toBe('append x 1, read y -> [1,2], write z=3')
 })
 
-test('a long good history has no anomaly, and one stale read in it is found among all', () => {
+test('accepts a long valid history and finds a single stale read planted in it', () => {
   const history = listHistory(4_000)
   expect(checkTransactions(history, { workload: 'list-append' })).toMatchObject({ verdict: 'ok', anomalies: [] })
   const reader = history.findIndex(({ output }, at) => at > 3_000 && output!.length === 1 && lengthRead(output!) > 4)

@@ -7,7 +7,7 @@ import type {
   TransactionHistory,
 } from '../../../checks/transactions/history/transaction.ts'
 
-/** `append x 1, read y [1,2], write z 3, read z nil`, after `fail: ` or `info: ` where it did not end ok. */
+/** For example `append x 1, read y [1,2], write z 3, read z nil`, optionally prefixed with `fail: ` or `info: `. */
 export type Line = string
 
 const ACTIONS: Readonly<Record<string, MicroOperation[0]>> = { append: 'append', read: 'r', write: 'w' }
@@ -20,12 +20,12 @@ export function transaction(text: string): Transaction {
   })
 }
 
-/** Transactions that all run at the same time, each in a process of its own. */
+/** Concurrent transactions, each in its own process. */
 export function together(...lines: readonly Line[]): TransactionHistory {
   return lines.map((line, id) => operation(id, `c${id}`, line, 0, 10))
 }
 
-/** Transactions one after the other; each with its process before it: `c1 append x 1`. */
+/** Sequential transactions. Each line starts with its process: `c1 append x 1`. */
 export function inTurn(...lines: readonly Line[]): TransactionHistory {
   return lines.map((line, id) => {
     const [, process, rest] = /^(\w+) (.*)$/.exec(line)!
@@ -54,7 +54,7 @@ export function namesIn({ anomalies }: TransactionVerdict): readonly string[] {
   return anomalies.map(({ name }) => name)
 }
 
-/** What is said of the first case of an anomaly. */
+/** The explanation of the first instance of an anomaly. */
 export function becauseOf({ anomalies }: TransactionVerdict, name: string): readonly string[] {
   return anomalies.find((anomaly) => anomaly.name === name)?.violations[0]?.because ?? []
 }

@@ -22,7 +22,7 @@ function graphOf(list: readonly { readonly source: number; readonly target: numb
   return builder.build()
 }
 
-/** The shortest distances by the definition: Floyd and Warshall. Edges that only pass have no length. */
+/** Reference shortest distances (Floyd-Warshall). PASS edges have length zero. */
 function distances({ vertices, offsets, targets, kinds }: Graph, mask: number): number[][] {
   const table = Array.from({ length: vertices }, (_, from) =>
     Array.from({ length: vertices }, (__, to) => (from === to ? 0 : Infinity)),
@@ -49,7 +49,7 @@ const pairs = Array.from(
   (_, at) => [Math.floor(at / VERTICES), at % VERTICES] as const,
 )
 
-test('two vertices share a component where each reaches the other, and edges between components lead downwards', () => {
+test('components are strongly connected and numbered in reverse topological order', () => {
   fc.assert(
     fc.property(edges, (list) => {
       const graph = graphOf(list)
@@ -67,7 +67,7 @@ test('two vertices share a component where each reaches the other, and edges bet
   )
 })
 
-test('a path is as short as there is any, and made of edges of the kinds that count', () => {
+test('PathFinder returns a shortest path over the allowed edge kinds', () => {
   fc.assert(
     fc.property(edges, fc.nat(VERTICES - 1), fc.nat(VERTICES - 1), (list, from, to) => {
       fc.pre(from !== to)
@@ -81,7 +81,7 @@ test('a path is as short as there is any, and made of edges of the kinds that co
   )
 })
 
-test('whatever the joints, each of the first leads to each of the others and none to itself', () => {
+test('allBefore connects two sets with a linear number of edges and no self-loops', () => {
   const count = 18
   const members = fc.subarray(Array.from({ length: count }, (_, member) => member))
   fc.assert(
@@ -104,7 +104,7 @@ test('whatever the joints, each of the first leads to each of the others and non
   )
 })
 
-/** True where a vertex is reached from one of its own edges by edges that only pass. */
+/** Whether a vertex reaches itself over one outgoing edge followed only by PASS edges. */
 function leadsToItself({ offsets, targets, kinds }: Graph, vertex: number): boolean {
   const reached = new Set(targets.slice(offsets[vertex], offsets[vertex + 1]))
   for (const one of reached) {

@@ -13,16 +13,16 @@ function standing(...found: Found) {
   return standingOf(ruledOutBy(found))
 }
 
-describe('what an anomaly says of the levels', () => {
-  test('every one of them rules out strict serializability, and none of them nothing', () => {
+describe('levels ruled out by anomalies', () => {
+  test('every anomaly rules out strict serializability', () => {
     for (const name of ANOMALIES) expect([name, isRuledOut('strict-serializable', [name])]).toEqual([name, true])
   })
 
-  test('nothing found rules out nothing, and the strongest may hold', () => {
+  test('no level is ruled out without anomalies', () => {
     expect(standing()).toEqual({ not: [], alsoNot: [], mayHold: ['strict-serializable'] })
   })
 
-  test('the levels that do not hold and those that may are all there are', () => {
+  test('not, alsoNot and mayHold are disjoint', () => {
     for (const name of ANOMALIES) {
       const { not, alsoNot, mayHold } = standing(name)
       const ruledOut = new Set([...not, ...alsoNot])
@@ -46,7 +46,7 @@ describe('what an anomaly says of the levels', () => {
     ['G-single-process', 'strong-session-snapshot-isolation'],
     ['G-nonadjacent-realtime', 'strong-snapshot-isolation'],
     ['G2-item-realtime', 'strict-serializable'],
-  ] as const)('%s speaks against %s first', (anomaly, level) => {
+  ] as const)('the weakest levels that %s rules out include %s', (anomaly, level) => {
     expect(standing(anomaly).not).toContain(level)
   })
 
@@ -57,12 +57,12 @@ describe('what an anomaly says of the levels', () => {
     ['G-single-process', 'serializable'],
     ['lost-update', 'monotonic-view'],
     ['internal', 'read-committed'],
-  ])('%s does not speak against %s', (anomaly, level) => {
+  ])('%s does not rule out %s', (anomaly, level) => {
     expect(isRuledOut(level, [anomaly])).toBe(false)
   })
 })
 
-test('an anomaly counts as all that are less than it, and they as no more', () => {
+test('implication between anomalies is transitive', () => {
   expect([...impliedBy('G-single-process')].sort()).toEqual([
     'G-nonadjacent-process',
     'G-nonadjacent-realtime',
@@ -78,7 +78,7 @@ test('an anomaly counts as all that are less than it, and they as no more', () =
   }
 })
 
-test('a level is known by other names of the literature, and an unknown one is told what there is', () => {
+test('isolationLevel resolves aliases and lists the valid levels for an unknown name', () => {
   expect([isolationLevel('PL-2+'), isolationLevel('strong-serializable')]).toEqual([
     'consistent-view',
     'strict-serializable',

@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest'
 import { becauseOf, inTurn, lists, namesIn, together } from './histories.ts'
 
 /**
- * The anomalies of transactions on lists, after the examples of the paper and of the tests of its authors' checker;
- * each with what it is called and the weakest levels that it rules out.
+ * List-append anomalies, based on the examples in the Elle paper and its tests, with the weakest levels that each rules
+ * out.
  */
 const ANOMALIES = [
   [
@@ -13,7 +13,7 @@ const ANOMALIES = [
     ['read-uncommitted'],
   ],
   [
-    'G0: an append that no longest list holds came after all that it holds',
+    'G0: an append missing from the longest list is ordered after all its elements',
     together(
       'append x 1, append y 1',
       'append x 2, append y 2',
@@ -26,7 +26,7 @@ const ANOMALIES = [
   ],
   ['G1a: an aborted append was read', together('fail: append x 1', 'read x [1]'), ['G1a'], ['read-committed']],
   [
-    'G1b: an append was read without the next of the same transaction',
+    'G1b: an intermediate append of a transaction was read',
     together('append x 1, append x 2', 'read x [1]'),
     ['G1b', 'G-single'],
     ['read-committed'],
@@ -38,7 +38,7 @@ const ANOMALIES = [
     ['read-committed'],
   ],
   [
-    'G-single: a transaction that appended after another did not see it elsewhere',
+    'G-single: a transaction appended after another but missed its append to a second key',
     together('append x 1, append y 1', 'append x 2, read y nil', 'read x [1,2]'),
     ['G-single'],
     ['monotonic-view', 'parallel-snapshot-isolation', 'repeatable-read'],
@@ -50,7 +50,7 @@ const ANOMALIES = [
     ['monotonic-snapshot-read', 'repeatable-read'],
   ],
   [
-    'G2-item: two transactions each did not see the other, write skew',
+    'G2-item: two transactions missed each other (write skew)',
     together('read x nil, append y 1', 'read y nil, append x 1'),
     ['G2-item'],
     ['repeatable-read', 'update-serializable'],
@@ -68,13 +68,13 @@ const ANOMALIES = [
     ['read-committed'],
   ],
   [
-    'dirty update: also where a transaction nobody knows about came between',
+    'dirty update: with an indeterminate transaction in between',
     together('fail: append x 1', 'info: append x 2', 'append x 3', 'read x [1,2,3]'),
     ['dirty-update', 'G1a'],
     ['read-committed'],
   ],
   [
-    'incompatible order: of two lists neither was a beginning of the other',
+    'incompatible order: neither list is a prefix of the other',
     together('append x 1, read y [1]', 'append x 2', 'append x 3, append y 1', 'read x [1,3]', 'read x [1,2,3]'),
     ['incompatible-order', 'G1c'],
     ['read-committed'],
@@ -86,19 +86,19 @@ const ANOMALIES = [
     ['read-uncommitted'],
   ],
   [
-    'duplicate elements: a transaction found its own twice',
+    'duplicate elements: a transaction read its own append twice',
     together('append x 1, read x [1,1], append y 1', 'read y [1]'),
     ['duplicate-elements'],
     ['read-uncommitted'],
   ],
   [
-    'cyclic versions: what a transaction appended was in a list the other way round',
+    'cyclic versions: the appends of one transaction were read in reverse order',
     together('append x 1, append x 2', 'read x [2,1]'),
     ['cyclic-versions', 'G1b'],
     ['read-uncommitted'],
   ],
   [
-    'garbage read: nobody appended what was read',
+    'garbage read: the value was never appended',
     together('append x 1', 'read x [1,7]'),
     ['garbage-read'],
     ['read-uncommitted'],
@@ -110,7 +110,7 @@ const ANOMALIES = [
     ['read-uncommitted'],
   ],
   [
-    'internal: a transaction read nothing where it had appended',
+    'internal: a transaction read an empty list after appending to it',
     together('append x 6, read x nil'),
     ['internal'],
     ['read-uncommitted'],
@@ -123,7 +123,7 @@ const ANOMALIES = [
   ],
 ] as const
 
-describe('what is wrong with lists is called by its name', () => {
+describe('identifies list-append anomalies', () => {
   test.each(ANOMALIES)('%s', (_title, history, names, not) => {
     const verdict = lists(history)
     expect(verdict.verdict).toBe('violated')
@@ -132,18 +132,18 @@ describe('what is wrong with lists is called by its name', () => {
   })
 })
 
-describe('what only time shows', () => {
-  test('G-single-realtime: a later reader did not see what an earlier one had appended', () => {
+describe('anomalies of real-time and process order', () => {
+  test('G-single-realtime: a read missed a completed append', () => {
     const verdict = lists(inTurn('c0 append x 1', 'c1 append x 2', 'c2 read x [1]', 'c3 read x [1,2]'))
     expect([namesIn(verdict), verdict.not]).toEqual([['G-single-realtime'], ['strong-snapshot-isolation']])
   })
 
-  test('G-single-process: a process did not see what it had appended itself', () => {
+  test('G-single-process: a process missed its own append', () => {
     const verdict = lists(inTurn('c0 append x 1', 'c1 append x 2', 'c1 read x [1]', 'c2 read x [1,2]'))
     expect([namesIn(verdict), verdict.not]).toEqual([['G-single-process'], ['strong-session-snapshot-isolation']])
   })
 
-  test('the same is no fault of a level that does not speak of time', () => {
+  test('plain serializability allows a stale read', () => {
     const stale = inTurn('c0 append x 1', 'c1 append x 2', 'c2 read x [1]', 'c3 read x [1,2]')
     expect(lists(stale, { consistency: 'serializable' })).toMatchObject({
       verdict: 'ok',
@@ -152,7 +152,7 @@ describe('what only time shows', () => {
   })
 })
 
-test('a cycle is told from its earliest transaction on, and ends in a contradiction', () => {
+test('the explanation of a cycle starts at its earliest transaction and ends in a contradiction', () => {
   const verdict = lists(together('append x 1, read y [1]', 'append x 2, append y 1', 'read x [1,2], read y [1]'))
   expect(becauseOf(verdict, 'G1c')).toEqual([
     'T1 < T2, because T2 appended 2 to x after the 1 of T1',

@@ -7,7 +7,7 @@ import { becauseOf, inTurn, namesIn, registers, together } from './histories.ts'
 const ANOMALIES = [
   ['G1a: an aborted write was read', together('read x 1', 'fail: write x 1'), ['G1a'], ['read-committed']],
   [
-    'G1b: a write was read that the same transaction had overwritten',
+    'G1b: an intermediate write of a transaction was read',
     together('write x 1, write x 2', 'read x 1'),
     ['G1b'],
     ['read-committed'],
@@ -19,7 +19,7 @@ const ANOMALIES = [
     ['read-committed'],
   ],
   [
-    'G-single: one write of a transaction was read, and beside it the initial state that another overwrote',
+    'G-single: a reader saw only one of the two writes of a transaction',
     together('read x nil, read y 1', 'write y 1, write x 2'),
     ['G-single'],
     ['read-atomic', 'consistent-view', 'repeatable-read'],
@@ -49,7 +49,7 @@ const ANOMALIES = [
     ['cursor-stability', 'update-atomic'],
   ],
   [
-    'internal: a transaction read two values in a row',
+    'internal: consecutive reads of one key returned different values',
     together('write x 1', 'write x 2', 'read x 1, read x 2'),
     ['internal'],
     ['read-atomic', 'consistent-view', 'repeatable-read'],
@@ -67,14 +67,14 @@ const ANOMALIES = [
     ['read-uncommitted'],
   ],
   [
-    'garbage read: nobody wrote what was read',
+    'garbage read: the value was never written',
     together('read x nil', 'read x 7'),
     ['garbage-read'],
     ['read-uncommitted'],
   ],
 ] as const
 
-describe('what is wrong with registers is called by its name', () => {
+describe('identifies register anomalies', () => {
   test.each(ANOMALIES)('%s', (_title, history, names, not) => {
     const verdict = registers(history)
     expect(verdict.verdict).toBe('violated')
@@ -83,15 +83,15 @@ describe('what is wrong with registers is called by its name', () => {
   })
 })
 
-describe('what shows where more is taken for granted of each register', () => {
-  test('G0: two transactions wrote two registers in opposite orders, by what each process read afterwards', () => {
+describe('with extra assumptions about each key', () => {
+  test('G0: later reads show that two registers were written in opposite orders', () => {
     const history = inTurn('c0 write x 1, write y 2', 'c1 write x 2, write y 1', 'c0 read x 2', 'c1 read y 2')
     expect(namesIn(registers(history, { consistency: 'serializable' }))).not.toContain('G0')
     const verdict = registers(history, { assume: { sequentialKeys: true } })
     expect([namesIn(verdict)[0], verdict.not]).toEqual(['G0', ['read-uncommitted']])
   })
 
-  test('cyclic versions: a process read again what it had seen overwritten', () => {
+  test('cyclic versions: a process read a value that it had overwritten', () => {
     const history = inTurn('c0 write x 1', 'c0 write x 2', 'c0 read x 1')
     const verdict = registers(history, { assume: { sequentialKeys: true } })
     expect(namesIn(verdict)).toEqual(['cyclic-versions'])
@@ -100,15 +100,15 @@ describe('what shows where more is taken for granted of each register', () => {
     )
   })
 
-  test('cyclic versions: a value was read that had been overwritten before', () => {
+  test('cyclic versions: a read returned an already overwritten value', () => {
     const history = inTurn('c0 write x 1', 'c1 read x nil', 'c2 read x 1')
     const verdict = registers(history, { assume: { linearizableKeys: true } })
     expect(namesIn(verdict)).toContain('cyclic-versions')
-    const told = verdict.anomalies.find(({ name }) => name === 'cyclic-versions')!.violations[0]!.because.at(-1)
-    expect(told).toContain('However by what was read or written once another had returned, each')
+    const conclusion = verdict.anomalies.find(({ name }) => name === 'cyclic-versions')!.violations[0]!.because.at(-1)
+    expect(conclusion).toContain('However by what was read or written once another had returned, each')
   })
 
-  test('that writes follow reads need not be taken for granted, but every level from read committed on asks for it', () => {
+  test('writesFollowReads can be turned off, but levels above read uncommitted still require it', () => {
     const history = together('write y 1', 'read y 1, write x 1, write y 2', 'read x 1, read y 1')
     const assume = { writesFollowReads: false }
     expect(namesIn(registers(history, { assume, consistency: 'read-uncommitted' }))).toEqual([])
@@ -116,10 +116,10 @@ describe('what shows where more is taken for granted of each register', () => {
   })
 })
 
-describe('what a register held at first', () => {
+describe('the initial value of a register', () => {
   const counted = together('read x 0', 'read x 0, write x 1', 'read x 1')
 
-  test('is nothing, so that a value that nobody wrote is garbage', () => {
+  test('defaults to null, so any other unwritten value is a garbage read', () => {
     expect(namesIn(registers(counted))).toEqual(['garbage-read'])
     expect(becauseOf(registers(counted), 'garbage-read')).toEqual([
       'T1 read 0 in x',
@@ -127,13 +127,13 @@ describe('what a register held at first', () => {
     ])
   })
 
-  test('may be said', () => {
+  test('can be set with the initial option', () => {
     expect(registers(counted, { initial: 0 }).verdict).toBe('ok')
     expect(namesIn(registers(together('read x nil', 'write x 1'), { initial: 0 }))).toEqual(['garbage-read'])
   })
 })
 
-test('the reader of a version comes before who overwrote it', () => {
+test('the reader of a version precedes the transaction that overwrote it', () => {
   const verdict = registers(together('read x nil, read y 1', 'write y 1, write x 2'))
   expect(becauseOf(verdict, 'G-single')).toEqual([
     'T1 < T2, because T1 read null in x, which T2 overwrote with 2',
@@ -141,7 +141,7 @@ test('the reader of a version comes before who overwrote it', () => {
   ])
 })
 
-/** What a store of registers told that did one transaction at a time, by turning lists into their last elements. */
+/** A serial register history, derived from a list history by keeping the last element of each list. */
 function registerHistory(count: number): TransactionHistory {
   const last = ([action, key, value]: MicroOperation): MicroOperation =>
     action === 'r' ? ['r', key, Array.isArray(value) ? (value.at(-1) as unknown) : value] : ['w', key, value]
@@ -149,12 +149,12 @@ function registerHistory(count: number): TransactionHistory {
 }
 
 describe('long histories', () => {
-  test('are judged whole where the transactions came one after the other', () => {
+  test('are fully decided when transactions are serial', () => {
     const verdict = registers(registerHistory(3_000))
     expect([verdict.verdict, verdict.undecided, verdict.mayHold]).toEqual(['ok', undefined, ['strict-serializable']])
   })
 
-  test('show a value of each of two transactions that wrote both', () => {
+  test('fail read-atomic because of a single fractured read', () => {
     const history = registerHistory(3_000)
     const [first, second, third] = inTurn('a write p 1, write q 1', 'b write p 2, write q 2', 'c read p 1, read q 2')
     const late = (one: TransactionHistory[number], place: number) => {
@@ -170,13 +170,13 @@ describe('long histories', () => {
 
   const others = Array.from({ length: 1_200 }, (_, key) => `write k${key} 1`)
 
-  test('are judged whole where each transaction took a snapshot', () => {
+  test('are fully decided when every transaction reads a snapshot', () => {
     const skew = together('read x nil, write y 1', 'read y nil, write x 1', ...others)
     const verdict = registers(skew, { consistency: 'snapshot-isolation' })
     expect([verdict.verdict, verdict.undecided, namesIn(verdict)]).toEqual(['ok', undefined, ['G2-item']])
   })
 
-  test('say what was not decided where they are too long for it, and are no failure', () => {
+  test('pass with a note about what is undecided when they are too long to search', () => {
     const lost = together('read x nil, write x 1', 'read x nil, write x 2', ...others)
     const verdict = registers(lost, { consistency: 'prefix' })
     expect([verdict.verdict, namesIn(verdict)]).toEqual(['ok', ['lost-update', 'G2-item']])
@@ -186,10 +186,10 @@ describe('long histories', () => {
   })
 })
 
-describe('what follows from more than one thing seen', () => {
+describe('anomalies inferred from several observations', () => {
   const torn = together('write x 1, write y 1', 'write x 2, write y 2', 'read x 1, read y 2')
 
-  test('one value of each of two transactions that wrote both has no order of versions', () => {
+  test('no version order explains a read that mixes two transactions', () => {
     const verdict = registers(torn, { consistency: 'read-atomic' })
     expect([verdict.verdict, namesIn(verdict)]).toEqual(['violated', ['no-order']])
     expect(becauseOf(verdict, 'no-order')).toEqual([
@@ -201,7 +201,7 @@ describe('what follows from more than one thing seen', () => {
     expect(registers(torn, { consistency: 'read-committed' }).verdict).toBe('ok')
   })
 
-  test('a path from one writer of a register to another is the order of their versions', () => {
+  test('a dependency path between two writers determines their version order', () => {
     const stale = together('write k 1, write m 1', 'read m 1, write k 2, write n 1', 'read n 1, read k 1')
     expect(becauseOf(registers(stale), 'G-single')).toEqual([
       'T1 < T2, because T2 read 1 in n, which T1 wrote',
@@ -209,7 +209,7 @@ describe('what follows from more than one thing seen', () => {
     ])
   })
 
-  test('what a process did in turn counts where sessions do, without being asked for', () => {
+  test('session levels use process order without an explicit assumption', () => {
     const again = inTurn('a write x 1', 'a write x 2', 'a read x 1')
     expect(registers(again, { consistency: 'serializable' }).verdict).toBe('ok')
     const verdict = registers(again, { consistency: 'strong-session-serializable' })

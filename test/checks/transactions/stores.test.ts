@@ -14,31 +14,31 @@ const KEPT: readonly [Level, string][] = [
   ['read committed', 'strong-read-committed'],
 ]
 
-describe.each(WORKLOADS)('stores without a bug, of the workload %s', (workload) => {
-  test.each(KEPT)('a store that is %s keeps to %s, whatever happens', (level, consistency) => {
+describe.each(WORKLOADS)('correct stores under the %s workload', (workload) => {
+  test.each(KEPT)('a %s store satisfies %s', (level, consistency) => {
     for (const seed of SEEDS) {
       const verdict = checkTransactions(simulate(seed, workload, level), { workload, consistency })
       expect([seed, verdict.verdict, namesIn(verdict)]).toEqual([seed, 'ok', namesIn(verdict)])
     }
   })
 
-  test('the serializable one shows no anomaly at all', () => {
+  test('the serializable store shows no anomalies', () => {
     const names = SEEDS.flatMap((seed) =>
       namesIn(checkTransactions(simulate(seed, workload, 'serializable'), { workload })),
     )
     expect(names).toEqual([])
   })
 
-  test('that of snapshots shows write skew, and nothing worse', () => {
+  test('the snapshot store shows write skew and nothing worse', () => {
     const names = SEEDS.flatMap((seed) =>
       namesIn(checkTransactions(simulate(seed, workload, 'snapshot'), { workload })),
     )
     expect(names).toContain('G2-item')
-    // Of registers it may take more than a circle of what is known to show it.
+    // With registers, write skew may show up as `no-order` rather than as a cycle of known dependencies.
     expect(names.filter((name) => !name.startsWith('G2-item') && name !== 'no-order')).toEqual([])
   })
 
-  test('that which is read committed shows read skew', () => {
+  test('the read committed store shows read skew', () => {
     const level = 'read committed'
     const names = SEEDS.flatMap((seed) => namesIn(checkTransactions(simulate(seed, workload, level), { workload })))
     expect(names).toContain('G-single')
@@ -53,8 +53,8 @@ const BUGS: readonly [Bug, Level, consistency: string, anomaly: string][] = [
   ['torn commit', 'serializable', 'snapshot-isolation', 'G-single'],
 ]
 
-describe.each(WORKLOADS)('stores with a bug, of the workload %s', (workload) => {
-  test.each(BUGS)('a %s in a store that is %s is no %s, and called %s', (bug, level, consistency, anomaly) => {
+describe.each(WORKLOADS)('buggy stores under the %s workload', (workload) => {
+  test.each(BUGS)('a %s in a %s store violates %s and is reported as %s', (bug, level, consistency, anomaly) => {
     const verdicts = SEEDS.map((seed) =>
       checkTransactions(simulate(seed, workload, level, bug), { workload, consistency }),
     )
@@ -63,7 +63,7 @@ describe.each(WORKLOADS)('stores with a bug, of the workload %s', (workload) => 
   })
 })
 
-test('an append that is done twice is found', () => {
+test('detects a duplicated append', () => {
   const names = SEEDS.flatMap((seed) =>
     namesIn(
       checkTransactions(simulate(seed, 'list-append', 'serializable', 'doubled append'), { workload: 'list-append' }),

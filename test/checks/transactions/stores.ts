@@ -7,19 +7,19 @@ import type {
 } from '../../../checks/transactions/history/transaction.ts'
 
 /**
- * - `serializable`: a transaction happens at one moment, between its invocation and its return.
- * - `snapshot`: it reads what was committed when it began, and aborts where another has written the same key since.
- * - `read committed`: each of its reads finds what is committed by then.
+ * - `serializable`: a transaction executes atomically between its invocation and its return.
+ * - `snapshot`: it reads the state committed at its start, and aborts on a write conflict.
+ * - `read committed`: each read returns the latest committed value.
  */
 export type Level = 'serializable' | 'snapshot' | 'read committed'
 
 /**
- * - `lost update`: a snapshot's writer does not look whether another has written since.
- * - `dirty read`: reads find what others have written, and may yet take back.
- * - `stale read`: a transaction that only reads may find the world as it was some commits ago.
- * - `forgetful session`: a process may find the world as it was before its own last commit.
- * - `torn commit`: what a transaction wrote to one key is there a while before the rest.
- * - `doubled append`: an append may be done twice.
+ * - `lost update`: snapshot transactions skip the write conflict check.
+ * - `dirty read`: reads see uncommitted writes.
+ * - `stale read`: a read-only transaction may see the state from several commits ago.
+ * - `forgetful session`: a process may miss its own last commit.
+ * - `torn commit`: the writes to one key become visible before the rest.
+ * - `doubled append`: an append may be applied twice.
  */
 export type Bug = 'lost update' | 'dirty read' | 'stale read' | 'forgetful session' | 'torn commit' | 'doubled append'
 
@@ -27,7 +27,7 @@ type World = ReadonlyMap<unknown, unknown>
 
 interface Session {
   readonly operation: Operation<Transaction, Transaction>
-  /** The number of the world that its snapshot is. */
+  /** The index of its snapshot in `worlds`. */
   readonly began: number
   readonly done: MicroOperation[]
   isTorn: boolean
@@ -37,7 +37,7 @@ const PROCESSES = 6
 const KEYS = ['x', 'y', 'z']
 const TRANSACTIONS = 120
 
-/** What clients saw of a small store, their steps interleaved at random; the same for the same seed. */
+/** Returns the client history of a small store, with steps interleaved at random according to `seed`. */
 export function simulate(seed: number, workload: Workload, level: Level, bug?: Bug): TransactionHistory {
   return new Store(seed, workload, level, bug).run()
 }
@@ -48,7 +48,7 @@ class Store {
   private readonly bug: Bug | undefined
   private readonly history: Operation<Transaction, Transaction>[] = []
   private readonly sessions: (Session | undefined)[] = Array.from({ length: PROCESSES })
-  /** The last is the present. */
+  /** Every committed state, oldest first. */
   private readonly worlds: World[] = [new Map()]
   private readonly writtenAt = new Map<unknown, number>()
   private readonly committedAt = new Map<string, number>()

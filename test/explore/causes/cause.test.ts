@@ -8,7 +8,9 @@ import { raftKv } from '../../../scenarios/raft-kv.ts'
 
 const SMALL = { ...raftKv.defaults, nodes: 3, clients: 2, operations: 30, durationMs: 2000, bug: 'R14' }
 
-/** A run without any fault in which half of the servers count as a majority, and two lead one term. */
+/**
+ * Finds a fault-free run that elects two leaders in one term, because bug R14 counts half of the servers as a majority.
+ */
 function failing(): { readonly plan: ReturnType<typeof planRun>; readonly fingerprint: string } {
   for (let seed = 1; ; seed++) {
     const plan = { ...planRun(raftKv, seed, SMALL), faults: [] }
@@ -21,25 +23,25 @@ describe('the cause of a failure', () => {
   const { plan, fingerprint } = failing()
   const powerLoss: Fault = { id: 1, kind: 'power-loss', node: 'n3', atMs: 1900, restartAfterMs: 50 }
 
-  test('is the mildest world that shows it, whatever shrinking left', () => {
+  test('is the mildest fault class that reproduces it, even if the plan has harsher faults', () => {
     const bad = { ...plan, faults: [powerLoss] }
     const result = executeRun(raftKv, bad, { trace: true })
     expect(fingerprintOf(raftKv.name, result.violations[0]!)).toBe(fingerprint)
     expect(causeOf(raftKv, { plan: bad, result }, fingerprint).adversity).toBe('none')
   })
 
-  test('is the world it is in where no milder one shows it', () => {
+  test('is the fault class of the plan when no milder one reproduces it', () => {
     const bad = { ...plan, faults: [powerLoss] }
     const result = executeRun(raftKv, bad, { trace: true })
     expect(causeOf(raftKv, { plan: bad, result }, 'another fingerprint').adversity).toBe('power loss')
   })
 
-  test('is the same each time, and part of the refined fingerprint', () => {
+  test('is deterministic and part of the refined fingerprint', () => {
     const result = executeRun(raftKv, plan, { trace: true })
     const cause = causeOf(raftKv, { plan, result }, fingerprint)
     expect(causeOf(raftKv, { plan, result }, fingerprint)).toEqual(cause)
     const all = ADVERSITIES.map((adversity) => refinedFingerprint(fingerprint, { ...cause, adversity }))
-    // Whether a network must fail at all depends on the seed.
+    // `none` and `network` share a fingerprint, because whether network faults are needed depends on the seed.
     expect(new Set(all).size).toBe(ADVERSITIES.length - 1)
     expect(refinedFingerprint(fingerprint, { adversity: 'none', answeredBy: [] })).not.toBe(
       refinedFingerprint(fingerprint, { adversity: 'none' }),
@@ -47,7 +49,7 @@ describe('the cause of a failure', () => {
   })
 })
 
-test('a fault is as bad as the worst that it does', () => {
+test('a fault is classified by its most severe effect', () => {
   const crash = { id: 1, node: 'n1', atMs: 5 } as const
   const faults: readonly Fault[] = [
     { id: 1, kind: 'spawn', atMs: 1, index: 0 },

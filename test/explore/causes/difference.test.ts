@@ -18,7 +18,7 @@ const withState = (
 })
 const states = (a: unknown, b: unknown): readonly unknown[] => differenceOf(withState(a), withState(b)).states
 
-test('a run and itself differ in nothing', () => {
+test('a run has no differences from itself', () => {
   expect(differenceOf(run, run)).toEqual({
     first: undefined,
     plan: [],
@@ -44,13 +44,13 @@ test('states are compared field by field, lists at the first entry that differs,
   expect(states({ seen: new Set([1]) }, { seen: new Set([1]) })).toEqual([])
 })
 
-test('a node that is down in one run only is just that', () => {
+test('a node that is down in only one run is reported as a single difference', () => {
   expect(differenceOf(withState(1), withState(undefined, false)).states).toEqual([
     { node: 'n1', path: '', a: 'up', b: 'down' },
   ])
 })
 
-test('faults are the same by what they do, whatever their numbers', () => {
+test('faults are compared by content, ignoring their ids', () => {
   const kill = { kind: 'kill', node: 'n1', atMs: 100, restartAfterMs: 5 } as const
   const of = (faults: typeof plan.faults): typeof run => ({ ...run, plan: { ...plan, faults } })
   const { faults } = differenceOf(
@@ -70,7 +70,7 @@ test('faults are the same by what they do, whatever their numbers', () => {
   ])
 })
 
-test('the first divergence is the event, and where only its contents differ that is said', () => {
+test('reports the first divergent event and whether only its contents differ', () => {
   const contents = result.contents!.map((hash, index) => (index === 40 ? hash ^ 1 : hash))
   const { first } = differenceOf(run, { plan, result: { ...result, contents } })
   expect(first).toMatchObject({ event: 41, contentsOnly: true })

@@ -11,12 +11,12 @@ import { raftKv } from '../../../scenarios/raft-kv.ts'
 
 const SMALL = { ...raftKv.defaults, nodes: 3, clients: 2, operations: 30, durationMs: 2000, bug: 'R14' }
 
-/** The first seed at which half of the servers count as a majority and it shows. */
+/** The plan of the first seed that exposes bug R14. */
 const plan = failingPlan()
 const result = executeRun(raftKv, plan, { trace: true })
 const fingerprint = fingerprintOf(raftKv.name, result.violations[0]!)
 
-/** The first failing seed whose failure was neither certain nor open all the way. */
+/** Finds the first failing seed whose failure probability rises during the run. */
 function decidedOnTheWay(): {
   readonly plan: ReturnType<typeof planRun>
   readonly result: RunResult
@@ -38,27 +38,27 @@ function failingPlan(): ReturnType<typeof planRun> {
   }
 }
 
-describe('the futures of a run', () => {
-  test('are the same whenever they are asked for', () => {
+describe('continuations of a forked run', () => {
+  test('are deterministic', () => {
     const [one, again] = [0, 1].map(() => reroll(raftKv, plan, 20, 10, fingerprint))
     expect(again!.groups.map(({ result: { traceHash } }) => traceHash)).toEqual(
       one!.groups.map(({ result: { traceHash } }) => traceHash),
     )
   })
 
-  test('are counted by how they end, the failure that is looked for first', () => {
+  test('are grouped by outcome', () => {
     const { futures, failing, groups } = reroll(raftKv, plan, 2, 12, fingerprint)
     expect(groups.reduce((sum, { count }) => sum + count, 0)).toBe(futures)
     expect(failing).toBe(groups.find(({ outcome }) => outcome === 'same failure')?.count ?? 0)
     for (const { outcome, result: ended } of groups) expect(outcome === 'passes').toBe(ended.verdict === 'ok')
   })
 
-  test('all fail that begin at the violation itself', () => {
+  test('all fail when forked after the violation', () => {
     const atEvent = result.violations[0]!.atEvent! + 1
     expect(reroll(raftKv, plan, atEvent, 5, fingerprint).failing).toBe(5)
   })
 
-  test('go into a token and come out of it as they were', () => {
+  test('round-trip through a replay token', () => {
     const first = runFork(raftKv, plan, { atEvent: 30, kind: 'drop' }, fingerprint)
     const again = forkPlan(forkPlan(first.plan, { atEvent: 50, kind: 'new-luck', luck: 9 }), {
       atEvent: 60,
@@ -79,18 +79,18 @@ describe('the futures of a run', () => {
     expect(readToken(raftKv, token).plan).toEqual(again)
   })
 
-  test('lose what an earlier fork did at the same event or later', () => {
+  test('discard existing forks at the same event or later', () => {
     const late = forkPlan(plan, { atEvent: 50, kind: 'drop' })
     expect(forkPlan(late, { atEvent: 50, kind: 'new-luck', luck: 1 }).forks).toHaveLength(1)
     expect(forkPlan(late, { atEvent: 51, kind: 'new-luck', luck: 1 }).forks).toHaveLength(2)
   })
 })
 
-describe('when a failure was decided', () => {
+describe('failure probability over time', () => {
   const decided = decidedOnTheWay()
   const { odds } = decided
 
-  test('is told at six instants at most, in order, each within the failing part of the run', () => {
+  test('is sampled at up to six events, in order, none after the violation', () => {
     expect(odds.instants.length).toBeGreaterThan(1)
     expect(odds.instants.length).toBeLessThanOrEqual(6)
     const numbers = odds.instants.map(({ atEvent }) => atEvent)
@@ -98,18 +98,18 @@ describe('when a failure was decided', () => {
     expect(numbers.at(-1)).toBeLessThanOrEqual(decided.result.violations[0]!.atEvent!)
   })
 
-  test('marks the instant at which the share rises most', () => {
+  test('marks the steepest rise', () => {
     const rises = odds.instants.map(({ failing }, index) => failing - (odds.instants[index - 1]?.failing ?? failing))
     expect(rises[odds.steepest!.instant]).toBe(Math.max(...rises))
   })
 
-  test('is the same each time, and unknown without a trace', () => {
+  test('is deterministic, and undefined without a trace', () => {
     expect(bakedIn(raftKv, decided, fingerprintOf(raftKv.name, decided.result.violations[0]!))).toEqual(odds)
     expect(bakedIn(raftKv, { plan, result: { ...result, trace: undefined } }, fingerprint)).toBeUndefined()
   })
 })
 
-test('the confidence of a share is that of the score interval', () => {
+test('confidence() computes the Wilson score interval', () => {
   // Newcombe 1998, Statistics in Medicine 17, table I, method 3.
   expect(confidence(81, 263).map((share) => Number(share.toFixed(4)))).toEqual([0.2553, 0.3662])
   expect(confidence(15, 148).map((share) => Number(share.toFixed(4)))).toEqual([0.0624, 0.1605])

@@ -9,14 +9,14 @@ import { keeper } from './systems/keeper.ts'
 const kinds = (path: readonly { readonly kind: string }[]): readonly string[] => path.map(({ kind }) => kind)
 
 describe('crashes', () => {
-  test('nothing is lost where a write is answered after its sync, whatever crashes whenever', () => {
+  test('a write acknowledged after its sync survives every crash', () => {
     for (const syncs of ['immediate', 'pending'] as const) {
       const bounds = { timeouts: 2, kills: 1, powerLosses: 1, duplicates: 1, drops: 1, timers: ['next'], syncs }
       expect(exploreAll(keeper('after the sync'), bounds)).toMatchObject({ verdict: 'ok', explored: 'all' })
     }
   })
 
-  test('a write that is answered and never synced is lost with the power, and not with the process', () => {
+  test('an acknowledged but unsynced write survives a kill but not a power loss', () => {
     const bounds = { timeouts: 2, timers: ['next'] }
     const lost = exploreAll(keeper('without a sync'), { ...bounds, powerLosses: 1 })
     expect(lost).toMatchObject({ verdict: 'violated', violation: { property: 'linearizable' } })
@@ -24,7 +24,7 @@ describe('crashes', () => {
     expect(exploreAll(keeper('without a sync'), { ...bounds, kills: 2 })).toMatchObject({ verdict: 'ok' })
   })
 
-  test('a write that is answered before its sync is lost where a crash may come before the sync is over', () => {
+  test('a write acknowledged before its sync is lost if power fails while the sync is pending', () => {
     const bounds = { timeouts: 2, timers: ['next'], powerLosses: 1 }
     expect(exploreAll(keeper('before the sync'), bounds)).toMatchObject({ verdict: 'ok', explored: 'all' })
     const lost = exploreAll(keeper('before the sync'), { ...bounds, syncs: 'pending' })
@@ -69,13 +69,13 @@ const says = (...texts: readonly string[]): Machine<object, Note, 'later'> => ({
 })
 
 describe('messages', () => {
-  test('what one node sends another comes in every order, or in one where the network keeps it', () => {
+  test('messages arrive in every order, or only in send order on an ordered network', () => {
     expect(exploreAll(pair(says('a', 'b'), hears))).toMatchObject({ explored: 'all', states: 5, terminalStates: 2 })
     const ordered = exploreAll(pair(says('a', 'b'), hears), { network: 'ordered' })
     expect(ordered).toMatchObject({ explored: 'all', states: 3, terminalStates: 1 })
   })
 
-  test('a message comes twice where it may, and no more often than it may', () => {
+  test('a message is duplicated only when the bounds allow it', () => {
     expect(exploreAll(pair(says('a'), hears))).toMatchObject({ verdict: 'ok' })
     const twice = exploreAll(pair(says('a'), hears), { duplicates: 1 })
     expect(kinds(twice.path)).toEqual(['duplicate', 'deliver'])
@@ -85,13 +85,13 @@ describe('messages', () => {
     })
   })
 
-  test('a lost message never comes', () => {
-    // Neither lost; one lost; both: with what came of the others, in either order.
+  test('a dropped message is never delivered', () => {
+    // Zero, one or both messages are dropped, and the rest arrive in either order.
     expect(exploreAll(pair(says('a', 'b'), hears), { drops: Infinity })).toMatchObject({ states: 10, explored: 'all' })
     expect(exploreAll(pair(says('a'), hears), { drops: 1 })).toMatchObject({ states: 3, terminalStates: 2 })
   })
 
-  test('a message that is changed after it was sent is a violation by itself', () => {
+  test('mutating a message after sending it is a violation', () => {
     const changes: Machine<{ texts: string[] }, Note, 'later'> = {
       start: (ctx) => {
         const texts = ['a']
@@ -122,7 +122,7 @@ describe('machines', () => {
     expect(kinds(path)).toEqual(['deliver'])
   })
 
-  test('a machine that keeps something outside its state is told so', () => {
+  test('rejects a machine that keeps mutable data outside its state', () => {
     let ticks = 0
     const counts: Machine<object, Note, 'later'> = {
       start: (ctx) => {
@@ -135,7 +135,7 @@ describe('machines', () => {
     expect(() => exploreAll(pair(counts, hears))).toThrow(/keeps mutable data outside its state/)
   })
 
-  test('every way a draw can fall is explored where there are few, and one where there are many', () => {
+  test('explores every outcome of a small random draw but only one of a large draw', () => {
     const draws = (most: number): Machine<object, Note, 'later'> => ({
       start: (ctx) => ({ drawn: ctx.random.integer(1, most) }),
       onMessage: () => {},
@@ -150,7 +150,7 @@ describe('machines', () => {
     expect(exploreAll(pair(flips, hears)).states).toBe(4)
   })
 
-  test('a timer that is armed may fire or not, as often as the bounds let it', () => {
+  test('a timer fires at most as often as the bounds allow', () => {
     const ticks: Machine<{ ticks: number }, Note, 'later'> = {
       start: (ctx) => {
         ctx.setTimer('later', [10, 20])
@@ -166,7 +166,7 @@ describe('machines', () => {
     expect(exploreAll(pair(ticks, hears), { timers: ['other'] })).toMatchObject({ states: 1 })
   })
 
-  test('disks count where a handler reads them', () => {
+  test('disk contents are part of the explored state', () => {
     const remembers: Machine<{ got: string[] }, Note> = {
       start: () => ({ got: [] }),
       onMessage: (state, ctx, _from, { texts }) => {
@@ -175,19 +175,19 @@ describe('machines', () => {
         if (known.length === 1) state.got.push(known[0]!)
       },
     }
-    // First a, first b, and then the other: told apart only by the disk after the first.
+    // After the first delivery, only the disk distinguishes the two orders.
     expect(exploreAll(pair(says('a', 'b'), remembers))).toMatchObject({ states: 5, terminalStates: 2 })
   })
 })
 
 describe('bounds', () => {
-  test('a search that met too many states knows nothing of the rest', () => {
+  test('returns unknown when maxStates is exceeded', () => {
     const result = exploreAll(pair(says('a', 'b'), hears), { maxStates: 2 })
     expect(result).toMatchObject({ verdict: 'unknown', explored: 'a part' })
     expect(result.reason).toMatch(/more than 2 states/)
   })
 
-  test('within a depth, no state behind it counts', () => {
+  test('does not count states beyond the depth limit', () => {
     expect(exploreAll(pair(says('a', 'b'), hears), { depth: 1 })).toMatchObject({ states: 3, explored: 'depth' })
     expect(exploreAll(pair(says('a', 'b'), hears), { depth: 0 })).toMatchObject({ states: 1, explored: 'depth' })
   })

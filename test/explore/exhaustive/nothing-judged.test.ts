@@ -10,7 +10,7 @@ const verdictOf = (more: Parameters<typeof echo>[0]) => {
   return exploreAll(smallSystem(scenario, settings), { depth: 1, timeouts: 1 })
 }
 
-test('a search in which no operation ended has judged nothing where all properties are about histories', () => {
+test('returns unknown when no operation completes and only histories are checked', () => {
   const fine = inHistory('fine', () => undefined)
   expect(verdictOf({ properties: [fine] })).toMatchObject({
     verdict: 'unknown',

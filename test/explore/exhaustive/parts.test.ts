@@ -18,7 +18,7 @@ describe('fingerprints', () => {
     expect(alike(new Uint8Array([1, 2]), new Uint8Array([1, 2]))).toBe(true)
   })
 
-  test('tell in which order a Map and a Set were filled, unless that does not count', () => {
+  test('depend on Map and Set insertion order unless it is disabled', () => {
     const [one, other] = [new Set(['x', 'y']), new Set(['y', 'x'])]
     expect(alike(one, other)).toBe(false)
     expect(alike(one, other, unordered)).toBe(true)
@@ -26,7 +26,7 @@ describe('fingerprints', () => {
     expect(alike(new Map([['x', 1]]), new Map([['x', 2]]), unordered)).toBe(false)
   })
 
-  test('take a name for another where nodes are renamed, and only where it is the whole text', () => {
+  test('rename a node only when its name is the entire string', () => {
     const exchanged = new Folder({
       unordered: true,
       names: new Map([
@@ -40,7 +40,7 @@ describe('fingerprints', () => {
     expect(same(exchanged.of({ text: 'n1 leads' }), unordered.of({ text: 'n2 leads' }))).toBe(false)
   })
 
-  test('are kept in a table by the number of their coming, however many there are', () => {
+  test('are numbered in insertion order by FingerprintTable', () => {
     const table = new FingerprintTable()
     for (let value = 0; value < 10_000; value++) expect(table.add(folder.of(value))).toBe(value)
     expect(table.size).toBe(10_000)
@@ -50,7 +50,7 @@ describe('fingerprints', () => {
 })
 
 describe('copies', () => {
-  test('are apart from what they were made of, and as it is tied together', () => {
+  test('are independent of the original and preserve aliasing', () => {
     const inner = { value: 1 }
     const state = { one: inner, other: inner, all: new Map([['x', new Set([1])]]), bytes: new Uint8Array([1]) }
     const copy = new Copying(new WeakSet()).state(state)
@@ -63,7 +63,7 @@ describe('copies', () => {
     expect(state.all.get('x')!.size).toBe(1)
   })
 
-  test('share what was sent, and follow a memory to the new state', () => {
+  test('share sent objects and redirect references in property memory to the copied state', () => {
     const [sent, kept] = [{ entry: 1 }, { entry: 2 }]
     const copying = new Copying(new WeakSet([sent]))
     const state = copying.state({ log: [sent, kept] })
@@ -76,7 +76,7 @@ describe('copies', () => {
   })
 })
 
-test('choices go through every way that draws can fall, also where one depends on another', () => {
+test('Choices enumerates every outcome of dependent random draws', () => {
   const choices = new Choices()
   const ways: string[] = []
   do {

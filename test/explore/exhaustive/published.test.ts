@@ -7,10 +7,10 @@ import { registerSystem, singleCopy } from './systems/register.ts'
 import { twoPhaseCommit } from './systems/two-phase-commit.ts'
 
 /**
- * Counts that stateright (Jon Nadal, github.com/stateright/stateright) publishes in its examples and tests, for the
- * same systems written for it in Rust. Where they are of searches to the end, they must be the same here.
+ * Expected counts come from the examples and tests of stateright (Jon Nadal, github.com/stateright/stateright), which
+ * models the same systems in Rust. Complete searches must match them exactly.
  */
-describe('states are as many as stateright publishes', () => {
+describe('state counts match those published by stateright', () => {
   test.each([
     [1, { network: 'duplicating', drops: Infinity } as const, 14],
     [5, { network: 'duplicating', drops: Infinity } as const, 4_094],
@@ -24,7 +24,7 @@ describe('states are as many as stateright publishes', () => {
   test.each([
     [3, 288],
     [5, 8_832],
-  ])('two-phase commit of %i: %i', (resources, states) => {
+  ])('two-phase commit with %i resources: %i', (resources, states) => {
     const result = exploreAll(twoPhaseCommit(resources), { network: 'duplicating' })
     expect(result).toMatchObject({ verdict: 'ok', explored: 'all', states, neverSeen: [] })
   })
@@ -34,15 +34,15 @@ describe('states are as many as stateright publishes', () => {
     expect(result).toMatchObject({ verdict: 'ok', explored: 'all', states: 93, neverSeen: [] })
   })
 
-  test('a register shared by a majority of two: 544', () => {
+  test('an ABD register on two servers: 544', () => {
     expect(exploreAll(abd(2))).toMatchObject({ verdict: 'ok', explored: 'all', states: 544, neverSeen: [] })
   })
 
-  test('single-decree Paxos of three: 16,668', () => {
+  test('single-decree Paxos on three servers: 16,668', () => {
     expect(exploreAll(paxos(3))).toMatchObject({ verdict: 'ok', explored: 'all', states: 16_668, neverSeen: [] })
   })
 
-  test('two copies of a register are not linearizable, and four steps show it', () => {
+  test('finds a four-step counterexample for a register on two unsynchronized servers', () => {
     const { verdict, violation, path } = exploreAll(registerSystem(2, singleCopy))
     expect({ verdict, property: violation?.property }).toEqual({ verdict: 'violated', property: 'linearizable' })
     expect(path.map(({ from, node, what }) => `${from} ${node} ${(what as { type: string }).type}`)).toEqual([

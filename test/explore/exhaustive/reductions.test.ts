@@ -16,19 +16,26 @@ const elections = (nodes: number, bug?: string): SmallSystem => {
 const ELECTIONS = { timers: ['election'], timeouts: 1 }
 
 /**
- * The reduction only leaves steps out, so its states are some of all states: where they are as many, they are the
- * same ones, and so is everything that can be asked of a state.
+ * The reduction only skips transitions, so it visits a subset of the states. Equal counts therefore mean equal sets.
  */
-describe('partial-order reduction meets every state, by fewer steps', () => {
+describe('partial-order reduction visits every state in fewer steps', () => {
   const worlds: readonly (readonly [string, () => SmallSystem, Partial<Bounds>])[] = [
     ['a register on one server', () => registerSystem(1, singleCopy), {}],
-    ['a register shared by two', () => abd(2), {}],
-    ['a register shared by two, in order', () => abd(2), { network: 'ordered' }],
-    ['a register shared by two, some messages lost', () => abd(2), { drops: 1, depth: 9 }],
-    ['two-phase commit of three', () => twoPhaseCommit(3), { network: 'duplicating' }],
-    ['two-phase commit of two, messages lost', () => twoPhaseCommit(2), { network: 'duplicating', drops: 2 }],
-    ['elections of three', () => elections(3), { ...ELECTIONS, depth: 6 }],
-    ['elections of three, with crashes', () => elections(3), { ...ELECTIONS, kills: 1, powerLosses: 1, depth: 5 }],
+    ['an ABD register', () => abd(2), {}],
+    ['an ABD register on an ordered network', () => abd(2), { network: 'ordered' }],
+    ['an ABD register with message loss', () => abd(2), { drops: 1, depth: 9 }],
+    ['two-phase commit with three resources', () => twoPhaseCommit(3), { network: 'duplicating' }],
+    [
+      'two-phase commit with two resources and message loss',
+      () => twoPhaseCommit(2),
+      { network: 'duplicating', drops: 2 },
+    ],
+    ['elections among three servers', () => elections(3), { ...ELECTIONS, depth: 6 }],
+    [
+      'elections among three servers with crashes',
+      () => elections(3),
+      { ...ELECTIONS, kills: 1, powerLosses: 1, depth: 5 },
+    ],
     ['a server that syncs', () => keeper('after the sync'), { timeouts: 2, powerLosses: 1, syncs: 'pending' }],
   ]
 
@@ -39,7 +46,7 @@ describe('partial-order reduction meets every state, by fewer steps', () => {
     expect(fewer).toBeLessThanOrEqual(steps)
   })
 
-  test('where much happens at the same time, by a third fewer', () => {
+  test('saves at least a third of the steps under high concurrency', () => {
     const bounds = { ...ELECTIONS, depth: 7 }
     const { steps } = exploreAll(elections(3), bounds)
     expect(exploreAll(elections(3), { ...bounds, partialOrder: true }).steps).toBeLessThan((steps * 2) / 3)
@@ -59,13 +66,13 @@ describe('partial-order reduction meets every state, by fewer steps', () => {
   })
 })
 
-describe('symmetry takes states for one that differ by names alone', () => {
-  test.each([1, 2, 3, 5])('two-phase commit of %i has as many states as there are classes of them', (count) => {
+describe('symmetry reduction merges states that differ only in node names', () => {
+  test.each([1, 2, 3, 5])('two-phase commit with %i resources has one state per equivalence class', (count) => {
     const result = exploreAll(twoPhaseCommit(count), { network: 'duplicating', symmetry: true })
     expect(result).toMatchObject({ verdict: 'ok', explored: 'all', states: classesOfTwoPhaseCommit(count) })
   })
 
-  test('elections of three have six times fewer states, or nearly, and the same depth', () => {
+  test('elections among three servers have four to six times fewer states at the same depth', () => {
     const bounds = { ...ELECTIONS, depth: 6 }
     const all = exploreAll(elections(3), bounds)
     const classes = exploreAll(elections(3), { ...bounds, symmetry: true })
@@ -83,12 +90,15 @@ describe('symmetry takes states for one that differ by names alone', () => {
     })
   })
 
-  test('more nodes than five are refused', () => {
+  test('rejects more than five symmetric nodes', () => {
     expect(() => exploreAll(twoPhaseCommit(6), { symmetry: true })).toThrow(/at most 5/)
   })
 })
 
-/** Two-phase commit once more, as a relation on rows of letters: what each resource is, has said, and was counted for. */
+/**
+ * An independent model of two-phase commit. Each resource is three letters: its state, whether it has sent `prepared`,
+ * and whether the manager has counted that message.
+ */
 function classesOfTwoPhaseCommit(count: number): number {
   const first = `open ${'w--,'.repeat(count)}`
   const seen = new Set([first])

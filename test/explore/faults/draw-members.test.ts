@@ -16,8 +16,8 @@ const NEMESIS = ['members', 'kill', 'power-loss', 'partition'] as const
 
 const isMembers = (fault: Fault): fault is Extract<Fault, { readonly kind: 'members' }> => fault.kind === 'members'
 
-describe('changes of the members of a cluster', () => {
-  test('are in plans for real processes by themselves, and in others where they are asked for', () => {
+describe('membership changes', () => {
+  test('are drawn by default for real processes, and otherwise only on request', () => {
     const count = (about: PlanSubject, strategy: 'cycles' | 'swarm'): number =>
       SEEDS.filter((seed) => drawFaults(seed, about, strategy).faults.some(isMembers)).length
     expect(count(subject, 'cycles')).toBe(SEEDS.length)
@@ -27,7 +27,7 @@ describe('changes of the members of a cluster', () => {
     expect(count({ ...subject, menu: {} }, 'cycles')).toBe(0)
   })
 
-  test('leave the other faults of a seed as they are', () => {
+  test('do not change the other faults of a seed', () => {
     for (const seed of SEEDS) {
       const without = drawFaults(seed, { ...subject, menu: {} }, 'cycles').faults.map(({ id: _id, ...rest }) => rest)
       const others = drawFaults(seed, subject, 'cycles').faults.filter((fault) => !isMembers(fault))
@@ -35,7 +35,7 @@ describe('changes of the members of a cluster', () => {
     }
   })
 
-  test('let nobody go where others are lost for good, so that a majority is left', () => {
+  test('never remove a server in a plan with permanent faults, so that a majority remains', () => {
     const plans = SEEDS.map((seed) => drawFaults(seed, subject, 'cycles').faults)
     const removes = (plan: readonly Fault[]): boolean =>
       plan.some((fault) => isMembers(fault) && fault.change === 'remove')
@@ -45,7 +45,7 @@ describe('changes of the members of a cluster', () => {
     expect(plans.filter((plan) => removes(plan) && loses(plan))).toEqual([])
   })
 
-  test('keep a server that joins with the majority, where others are cut off or lost for good', () => {
+  test('keep a joining server in the majority under permanent partitions and crashes', () => {
     const menu = { ...subject.menu, leads: 'became leader', partialCutsForGood: true }
     const joins: PlanSubject = { ...subject, menu, changeMembers: () => [server('n6')] }
     const faults = SEEDS.flatMap((seed) => drawFaults(seed, { ...joins, nemesis: NEMESIS }, 'default').faults)
@@ -57,7 +57,7 @@ describe('changes of the members of a cluster', () => {
     for (const spares of spared) expect(spares).toContain('n6')
   })
 
-  test('come about in a simulated cluster of Raft: new servers hold the log and lead, and nothing is lost', () => {
+  test('let new servers become leader in a simulated Raft cluster without violations', () => {
     const led = new Set<string>()
     for (let seed = 1; seed <= 12; seed++) {
       const plan = planRun(raftKv, seed, raftKv.defaults, { nemesis: ['members', 'kill'] })

@@ -10,7 +10,7 @@ const nodes = [
 ]
 const DAY_MS = 86_400_000
 
-/** The faults of many seeds under this menu. */
+/** All faults drawn from this menu for 60 seeds per strategy. */
 function drawn(
   menu: FaultMenu,
   calmAtMs = 6000,
@@ -28,17 +28,17 @@ function drawn(
 const lengthOf = (fault: Fault): number =>
   fault.forGood === true ? 0 : 'forMs' in fault ? fault.forMs : ('restartAfterMs' in fault && fault.restartAfterMs) || 0
 
-describe('a menu of faults', () => {
-  test('with no kinds on it draws none, whatever the strategy', () => {
+describe('FaultMenu', () => {
+  test('draws no faults under any strategy when kinds is empty', () => {
     expect(drawn({ kinds: [] })).toEqual([])
   })
 
-  test('leaves out the kinds that it is to be without', () => {
+  test('excludes the kinds listed in "without"', () => {
     const kinds = new Set(drawn({ without: ['clock-drift', 'slow-link'] }).map(({ kind }) => kind))
     expect([kinds.has('clock-drift'), kinds.has('slow-link'), kinds.has('clock-jump')]).toEqual([false, false, true])
   })
 
-  test('bounds clocks and outages', () => {
+  test('limits clock drift, clock jumps and outage length', () => {
     const bounds = { clockRate: [0.99, 1.01], clockOffsetMs: 100, outageMs: 50 } as const
     const faults = drawn({ bounds })
     const rates = faults.flatMap((fault) => (fault.kind === 'clock-drift' ? [fault.rate] : []))
@@ -48,7 +48,7 @@ describe('a menu of faults', () => {
     expect(Math.max(...faults.map(lengthOf))).toBe(50)
   })
 
-  test('keeps a kind to nodes of some roles, also where it hits whoever leads', () => {
+  test('restricts a fault kind to the given roles, including faults aimed at the leader', () => {
     const hit = (roles: FaultMenu['roles']): ReadonlySet<string> =>
       new Set(drawn({ roles: roles! }).flatMap((fault) => (fault.kind === 'kill' ? [fault.node] : [])))
     expect([...hit({ kill: ['client'] })].sort()).toEqual(['c1', 'c2'])
@@ -56,12 +56,12 @@ describe('a menu of faults', () => {
   })
 })
 
-test('outages are as long as ever in short storms, and some last for hours in a storm of weeks', () => {
-  const most = (faults: readonly Fault[]): number => Math.max(...faults.map(lengthOf))
+test('outage length scales with the fault phase, up to hours when it lasts weeks', () => {
+  const longestMs = (faults: readonly Fault[]): number => Math.max(...faults.map(lengthOf))
   const long = drawn({ kinds: ['kill', 'partition', 'pause'] }, 18 * DAY_MS, ['default']).filter(
     (fault) => lengthOf(fault) > 0,
   )
-  expect(most(drawn({ kinds: ['kill', 'pause'] }, 6000))).toBeLessThanOrEqual(6000)
-  expect(most(long)).toBeGreaterThan(DAY_MS / 4)
+  expect(longestMs(drawn({ kinds: ['kill', 'pause'] }, 6000))).toBeLessThanOrEqual(6000)
+  expect(longestMs(long)).toBeGreaterThan(DAY_MS / 4)
   expect(long.filter((fault) => lengthOf(fault) < 10_000).length).toBeGreaterThan(long.length / 10)
 })

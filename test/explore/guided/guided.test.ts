@@ -21,8 +21,8 @@ const recipe = (seed: number, faults: readonly Fault[] = []): Recipe => ({
 const kill = (id: number, node: string, atMs: number): Fault => ({ id, kind: 'kill', node, atMs, restartAfterMs: 5 })
 const SEEDS = Array.from({ length: 500 }, (_, seed) => seed)
 
-describe('what a guided search knows', () => {
-  test('is the plans whose runs came to a state that none before had come to', () => {
+describe('the corpus of a guided search', () => {
+  test('keeps the plans that reached a new state', () => {
     const knowledge = new Knowledge()
     knowledge.learn([
       { recipe: recipe(1), features: [1, 2] },
@@ -33,7 +33,7 @@ describe('what a guided search knows', () => {
     expect(knowledge.states).toBe(3)
   })
 
-  test('does not grow without end: the oldest plan makes room', () => {
+  test('is bounded by evicting the oldest plan', () => {
     const knowledge = new Knowledge()
     knowledge.learn(SEEDS.map((seed) => ({ recipe: recipe(seed), features: [seed] })))
     expect(knowledge.corpus.length).toBeLessThan(200)
@@ -41,8 +41,8 @@ describe('what a guided search knows', () => {
   })
 })
 
-describe('a plan made from others', () => {
-  test('is a pure function of the seed and the corpus, and one in two runs has none', () => {
+describe('a mutated plan', () => {
+  test('is a pure function of the seed and the corpus, and is used in about half of the runs', () => {
     const corpus = [recipe(1, [kill(1, 'n1', 100)]), recipe(2, [kill(1, 'n2', 200)])]
     const made = SEEDS.map((seed) => guidedRecipe(seed, corpus, 1000))
     expect(made).toEqual(SEEDS.map((seed) => guidedRecipe(seed, corpus, 1000)))
@@ -52,7 +52,7 @@ describe('a plan made from others', () => {
     expect(guidedRecipe(1, [], 1000)).toBe(undefined)
   })
 
-  test('numbers its faults anew and keeps them within the storm', () => {
+  test('has unique fault ids and keeps its faults within the fault phase', () => {
     const parent = recipe(1, [kill(1, 'n1', 10), kill(2, 'n2', 990)])
     for (const seed of SEEDS) {
       const { faults } = mutate(seed, parent, recipe(2, [kill(1, 'n3', 500)]), 1000)
@@ -61,7 +61,7 @@ describe('a plan made from others', () => {
     }
   })
 
-  test('takes over nothing that would lose more for good than one plan may, nor a return of a node whose disk lied', () => {
+  test('inherits neither permanent damage nor a restart of a node that lost a sync', () => {
     const parent = recipe(1, [{ id: 1, kind: 'lost-sync', node: 'n1', atMs: 0, forMs: 500 }])
     const other = recipe(2, [
       kill(1, 'n1', 500),
@@ -84,7 +84,7 @@ function restarts(faults: readonly Fault[]): ReadonlySet<string> {
 }
 
 describe('a guided search', () => {
-  test('runs fresh plans until it knows anything, and is the same however often it is run', () => {
+  test('is deterministic and uses unguided plans in its first epoch', () => {
     const search = openSearch(scenario, request, 1)
     const hashes = Array.from({ length: EPOCH_RUNS + 40 }, () => search.next().traceHash)
     const again = openSearch(scenario, request, 1)
@@ -93,7 +93,7 @@ describe('a guided search', () => {
     expect(Array.from({ length: EPOCH_RUNS }, () => plain.next().traceHash)).toEqual(hashes.slice(0, EPOCH_RUNS))
   })
 
-  test('tells with each failure the plan that showed it, as its seed alone does not say it', () => {
+  test('reports the plan of each failure, since the seed alone does not determine it', () => {
     const bad = { settings: { ...scenario.defaults, bug: 'D1' }, strategy: 'guided' } as const
     const corpus = [recipe(7, planRun(scenario, 7, bad.settings).faults)]
     const { failures, shown } = sweepSeeds(scenario, { ...bad, corpus }, 1, 60)

@@ -8,8 +8,8 @@ const common = dice(2, 2)
 const rare = { ...dice(2, 2, 'rare'), name: 'loaded dice' }
 const keysOf = (trials: ReturnType<typeof trialsOf>) => trials.map(({ key }) => key)
 
-describe('what is measured', () => {
-  test('is every planted bug with the searches and runs of its rarity, the machines as they are, and each control', () => {
+describe('a mutation measurement', () => {
+  test('covers each planted bug with a budget for its rarity, the correct code and each control', () => {
     const mutants = mutantsOf([common, rare], {})
     expect(mutants.map(({ id, searches, budgetRuns }) => [id, searches, budgetRuns])).toEqual([
       ['D1', 20, 1000],
@@ -23,12 +23,12 @@ describe('what is measured', () => {
     expect(mutantsOf([{ ...common, bugs: [] }], {})).toEqual([])
   })
 
-  test('takes the numbers of searches and runs that a person gives', () => {
+  test('accepts a custom search count and run budget', () => {
     const [mutant] = mutantsOf([rare], { searches: 2, budgetRuns: 7 })
     expect(mutant).toMatchObject({ searches: 2, budgetRuns: 7 })
   })
 
-  test('goes round by round: common bugs, controls, which the first strategy alone searches, then rarer bugs', () => {
+  test('runs common bugs, then controls with the first strategy only, then rare bugs', () => {
     const mutants = mutantsOf([rare, common], { searches: 2 }).filter(({ id }) => id !== 'correct')
     expect(keysOf(trialsOf(mutants, ['default', 'uniform'], 1))).toEqual([
       'dice/D1/default/1',
@@ -46,7 +46,7 @@ describe('what is measured', () => {
     ])
   })
 
-  test('begins each search at seeds of its own, the same for every strategy, and all of them can be written', () => {
+  test('gives each search its own range of safe-integer seeds, shared by all strategies', () => {
     const trials = trialsOf(mutantsOf([common], { searches: 9999 }), ['default', 'uniform'], LARGEST_FIRST_SEED)
     const bugs = trials.filter(({ mutant }) => mutant.id === 'D1')
     expect(bugs[0]!.firstSeed).toBe(bugs[1]!.firstSeed)
@@ -56,7 +56,7 @@ describe('what is measured', () => {
   })
 })
 
-describe('the figures of a measurement', () => {
+describe('mutation statistics', () => {
   const mutants = mutantsOf([common], { searches: 2, budgetRuns: 100 })
   const trials = trialsOf(mutants, ['default', 'uniform'], 1)
   const hit = (run: number) => ({ run, seed: run, property: 'wholeness(x)' })
@@ -83,7 +83,7 @@ describe('the figures of a measurement', () => {
       wallMs: 0,
     })
 
-  test('tell what any check and what clients found apart, each beside the baseline', () => {
+  test('report internal and client-visible detections separately, each against the baseline', () => {
     const { bugs, complete, verdict, runs } = figuresOf(all)
     expect({ complete, verdict, runs }).toEqual({ complete: true, verdict: 'ok', runs: 636 })
     expect(bugs[0]!.internal).toEqual({
@@ -95,19 +95,19 @@ describe('the figures of a measurement', () => {
     expect(bugs[0]!.properties).toEqual({ wholeness: 2 })
   })
 
-  test('speak of clients alone where only they were asked for: then a search has missed the bug', () => {
+  test('count only client-visible detections with the client oracle', () => {
     const { bugs, verdict } = figuresOf(all, 'client')
     expect(headline(bugs[0]!)).toBe(bugs[0]!.client)
     expect(verdict).toBe('violated')
   })
 
-  test('are no answer while searches are missing', () => {
+  test('have an unknown verdict while searches are incomplete', () => {
     const { 'dice/D1/default/2': _bug, 'dice/C1/default/2': _control, ...part } = all
     expect(figuresOf(part)).toMatchObject({ complete: false, verdict: 'unknown' })
     expect(figuresOf({})).toMatchObject({ complete: false, verdict: 'unknown', runs: 0 })
   })
 
-  test('are bad where a control is reported, or a common bug was missed, however much is missing', () => {
+  test('fail on a reported control or a missed common bug, even when incomplete', () => {
     const reported = { 'dice/C1/default/1': { runs: 9, hit: hit(9), unknown: 0 } }
     expect(figuresOf(reported)).toMatchObject({ verdict: 'violated', controls: [{}, { reported: [hit(9)] }] })
     expect(figuresOf({ 'dice/D1/default/1': clean })).toMatchObject({ verdict: 'violated' })

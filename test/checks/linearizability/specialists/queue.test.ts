@@ -16,13 +16,13 @@ const dequeue: QueueInput = { action: 'dequeue' }
 
 const judged = (history: History<QueueInput, unknown>) => judgedBy(fifoQueue, queue, history)
 
-test('small histories get the verdict of trying out every order, with evidence that holds', () => {
+test('agrees with brute force on small histories and gives valid evidence', () => {
   const tally = holdAgainstBruteForce(fifoQueue, queueing, { seed: 1, count: 12_000, length: 9 })
   expect(tally.violated).toBeGreaterThan(2000)
   expect(tally.left).toBeLessThan(300)
 })
 
-describe('what condemns a history', () => {
+describe('rejects', () => {
   test('a value that was never enqueued', () => {
     expect(judged(historyOf(['c1', enqueue(1), null, 0, 10], ['c2', dequeue, 2, 20, 30]))).toEqual(['violated', 1])
   })
@@ -37,18 +37,18 @@ describe('what condemns a history', () => {
     expect(judged(history)).toEqual(['violated', 0, 1, 2])
   })
 
-  test('two values that come out in another order than they went in', () => {
+  test('two values dequeued out of order', () => {
     const history = historyOf(
       ['c1', enqueue(1), null, 0, 10],
       ['c1', enqueue(2), null, 20, 30],
       ['c2', dequeue, 2, 40, 50],
       ['c2', dequeue, 1, 60, 70],
     )
-    // When 2 had come out it was certain already: 1 was in before it, and nobody had asked for it.
+    // The violation is certain once 2 is dequeued: 1 was enqueued first and no other dequeue has started.
     expect(judged(history)).toEqual(['violated', 0, 1, 2])
   })
 
-  test('a value that is lost: a later one comes out, and it never does', () => {
+  test('a lost value when a later one is dequeued', () => {
     const history = historyOf(
       ['c1', enqueue(1), null, 0, 10],
       ['c1', enqueue(2), null, 20, 30],
@@ -56,11 +56,11 @@ describe('what condemns a history', () => {
       ['c3', enqueue(3), null, 40, 50],
       ['c4', dequeue, 3, 60, 70],
     )
-    // The one that crashed may have taken 1 or 2, and not both.
+    // The crashed dequeue may have taken 1 or 2, but not both.
     expect(judged(history)).toEqual(['violated', 0, 1, 2, 3, 4])
   })
 
-  test('an empty queue, while at each moment one value or the next was in it', () => {
+  test('an empty result when the queue held some value throughout the call', () => {
     const history = historyOf(
       ['c1', enqueue(1), null, 0, 10],
       ['c2', dequeue, null, 20, 100],
@@ -72,8 +72,8 @@ describe('what condemns a history', () => {
   })
 })
 
-describe('what is no hindrance', () => {
-  test('an empty queue at a moment between two values', () => {
+describe('accepts', () => {
+  test('an empty result that fits between two values', () => {
     const history = historyOf(
       ['c1', enqueue(1), null, 0, 10],
       ['c2', dequeue, null, 20, 100],
@@ -84,7 +84,7 @@ describe('what is no hindrance', () => {
     expect(judged(history)).toEqual(['ok', 0, 3, 1, 2, 4])
   })
 
-  test('a crashed enqueue whose value came out, and one whose value never did', () => {
+  test('crashed enqueues whether or not their values are dequeued', () => {
     const history = historyOf(
       ['c1', enqueue(1), undefined, 0],
       ['c2', enqueue(2), undefined, 5],
@@ -94,7 +94,7 @@ describe('what is no hindrance', () => {
     expect(judged(history)).toEqual(['ok', 1, 2, 3])
   })
 
-  test('values that are lost where as many dequeues crashed', () => {
+  test('as many missing values as crashed dequeues', () => {
     const history = historyOf(
       ['c1', enqueue(1), null, 0, 10],
       ['c2', dequeue, undefined, 15],
@@ -104,14 +104,14 @@ describe('what is no hindrance', () => {
     expect(judged(history)).toEqual(['ok', 0, 2, 1, 3])
   })
 
-  test('a value that was enqueued twice and stays', () => {
+  test('a value that is enqueued twice and never dequeued', () => {
     const history = historyOf(['c1', enqueue(1), null, 0, 10], ['c1', enqueue(1), null, 20, 30])
     expect(judged(history)).toEqual(['ok', 0, 1])
   })
 })
 
-describe('what is left to the general search', () => {
-  test('a value that was enqueued twice and came out, unless the rest is condemned without it', () => {
+describe('falls back to the general search for', () => {
+  test('a dequeued value that was enqueued twice, unless other operations already fail', () => {
     const twice = [
       ['c1', enqueue(1), null, 0, 10],
       ['c2', enqueue(1), null, 0, 10],
@@ -121,13 +121,13 @@ describe('what is left to the general search', () => {
     expect(judged(historyOf(...twice, ['c2', dequeue, 3, 40, 50]))).toEqual(['violated', 3])
   })
 
-  test('another object, and an enqueue of null, which as an answer means that there was nothing', () => {
+  test('another collection type, or an enqueue of null, which stands for empty', () => {
     expect(fifoQueue([], { ...queue, collection: { ...queue.collection!, kind: 'stack' } })).toBe(undefined)
     expect(judged(historyOf(['c1', enqueue(null), null, 0, 10]))).toEqual(['left'])
   })
 })
 
-test('long histories, good and broken, in steps of their length', () => {
+test('checks long valid and invalid histories in a linear number of steps', () => {
   const unique = {
     ...queueing,
     ask: (dice: Dice, serial: number) => (dice(2) === 0 ? enqueue(serial) : dequeue),

@@ -12,26 +12,26 @@ import { compareAndSet, writesAndReads } from '../../support/plays.ts'
 
 const judged = (history: History<CasRegisterInput, unknown>) => judgedBy(uniqueWriteRegister, casRegister, history)
 
-describe('small histories get the verdict of trying out every order, with evidence that holds', () => {
+describe('agrees with brute force on small histories and gives valid evidence', () => {
   test('writes and reads', () => {
     const tally = holdAgainstBruteForce(uniqueWriteRegister, writesAndReads, { seed: 1, count: 10_000, length: 8 })
     expect(tally.violated).toBeGreaterThan(2000)
     expect(tally.left).toBe(0)
   })
 
-  test('compare and set among them: few are left to the general search', () => {
+  test('with compare-and-set, rarely falling back to the general search', () => {
     const tally = holdAgainstBruteForce(uniqueWriteRegister, compareAndSet, { seed: 2, count: 10_000, length: 8 })
     expect(tally.violated).toBeGreaterThan(2000)
     expect(tally.left).toBeLessThan(400)
   })
 })
 
-describe('what condemns a history', () => {
-  test('a value that nobody wrote', () => {
+describe('rejects', () => {
+  test('a value that was never written', () => {
     expect(judged(historyOf(['c1', write(1), null, 0, 10], ['c2', read, 7, 20, 30]))).toEqual(['violated', 1])
   })
 
-  test('a stale read, with both writes', () => {
+  test('a stale read, reporting both writes', () => {
     const history = historyOf(
       ['c1', write(1), null, 0, 10],
       ['c1', write(2), null, 20, 30],
@@ -45,12 +45,12 @@ describe('what condemns a history', () => {
     expect(judged(historyOf(['c2', read, 1, 0, 10], ['c1', write(1), null, 20, 30]))).toEqual(['violated', 0])
   })
 
-  test('an initial value that is read again, though only a reader shows that the crashed write took effect', () => {
+  test('a read of the initial value after a crashed write was observed', () => {
     const history = historyOf(['c1', write(1), undefined, 0], ['c2', read, 1, 10, 20], ['c2', read, null, 30, 40])
     expect(judged(history)).toEqual(['violated', 0, 1, 2])
   })
 
-  test('two that set the same value to another: a lost update', () => {
+  test('a lost update: two compare-and-sets that replace the same value', () => {
     const history = historyOf(
       ['c1', write(1), null, 0, 10],
       ['c1', cas(1, 2), true, 20, 50],
@@ -59,7 +59,7 @@ describe('what condemns a history', () => {
     expect(judged(history)).toEqual(['violated', 0, 1, 2])
   })
 
-  test('updates that stand on each other in a circle', () => {
+  test('updates that depend on each other in a cycle', () => {
     expect(judged(historyOf(['c1', cas(1, 2), true, 0, 50], ['c2', cas(2, 1), true, 1, 51]))).toEqual([
       'violated',
       0,
@@ -67,7 +67,7 @@ describe('what condemns a history', () => {
     ])
   })
 
-  test('the moment at which it was certain: what came later is not in the core, what was under way is left open', () => {
+  test('at the earliest return, omitting later operations and leaving pending ones open', () => {
     const history = historyOf(
       ['c1', write(1), null, 0, 10],
       ['c1', write(2), null, 20, 100],
@@ -79,12 +79,12 @@ describe('what condemns a history', () => {
   })
 })
 
-describe('what is no hindrance', () => {
-  test('a crashed write that nobody read never took effect', () => {
+describe('accepts', () => {
+  test('a crashed write that is never read', () => {
     expect(judged(historyOf(['c1', write(1), undefined, 0], ['c2', read, null, 10, 20]))).toEqual(['ok', 1])
   })
 
-  test('a crashed update took effect where another stands on it', () => {
+  test('a crashed update that another update depends on', () => {
     const history = historyOf(
       ['c1', cas(null, 1), undefined, 0],
       ['c2', cas(1, 2), undefined, 5],
@@ -98,13 +98,13 @@ describe('what is no hindrance', () => {
     expect(judged(history)).toEqual(['ok', 2, 0, 1])
   })
 
-  test('a compare and set that failed, and so only says what it did not find', () => {
+  test('an unsuccessful compare-and-set, which only rules out one value', () => {
     const history = historyOf(['c1', write(1), null, 0, 100], ['c2', cas(null, 2), false, 10, 20])
     expect(judged(history)).toEqual(['ok', 0, 1])
   })
 })
 
-describe('what is left to the general search', () => {
+describe('falls back to the general search for', () => {
   test('an update of a value that was written twice', () => {
     const twice = historyOf(
       ['c1', write(1), null, 0, 10],
@@ -114,31 +114,31 @@ describe('what is left to the general search', () => {
     expect(judged(twice)).toEqual(['left'])
   })
 
-  test('an update without an answer', () => {
+  test('a completed update whose output is unknown', () => {
     const [entry] = entriesOf(historyOf(['c1', cas(null, 1), true, 0, 10]))
     expect(uniqueWriteRegister([{ ...entry!, output: undefined }], casRegister)).toBe(undefined)
   })
 })
 
-describe('the work', () => {
-  test('grows with the length alone: 100,000 operations, half of which overlap', () => {
+describe('the cost', () => {
+  test('is linear for 100,000 overlapping operations', () => {
     const history = playedHistory(writesAndReads, diceOf(7), 100_000)
     expect(uniqueWriteRegister(entriesOf(history), casRegister)).toMatchObject({ verdict: 'ok', steps: 100_000 })
   })
 
-  test('to find the earliest core takes some verdicts on beginnings of the history', () => {
+  test('of finding the earliest core is a few checks of history prefixes', () => {
     const history = playedHistory(writesAndReads, diceOf(7), 20_000).map((operation) =>
       operation.id === 15_000 ? { ...operation, input: read, outcome: 'ok' as const, output: 'nothing' } : operation,
     )
-    let looks = 0
+    let calls = 0
     const register: typeof casRegister.register = (input, output) => {
-      looks += 1
+      calls += 1
       return casRegister.register!(input, output)
     }
     const verdict = uniqueWriteRegister(entriesOf(history), { ...casRegister, register })
-    expect([verdict!.verdict, looks]).toEqual(['violated', 20_000])
+    expect([verdict!.verdict, calls]).toEqual(['violated', 20_000])
     const core = verdict!.verdict === 'violated' ? verdict!.core() : []
     expect(core.map(({ operation }) => operation.id)).toEqual([15_000])
-    expect(looks).toBeLessThan(500_000)
+    expect(calls).toBeLessThan(500_000)
   })
 })

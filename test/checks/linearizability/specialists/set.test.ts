@@ -18,21 +18,21 @@ const read: SetInput = { action: 'read' }
 
 const judged = (history: History<SetInput, unknown>) => judgedBy(onceInsertedSet, set, history)
 
-describe('small histories get the verdict of trying out every order, with evidence that holds', () => {
+describe('agrees with brute force on small histories and gives valid evidence', () => {
   test('values that are added, removed and looked up', () => {
     const tally = holdAgainstBruteForce(onceInsertedSet, membership, { seed: 1, count: 10_000, length: 8 })
     expect(tally.violated).toBeGreaterThan(1000)
     expect(tally.left).toBeLessThan(2500)
   })
 
-  test('values that are added, and readings of all', () => {
+  test('adds and reads of the whole set', () => {
     const tally = holdAgainstBruteForce(onceInsertedSet, growing, { seed: 2, count: 10_000, length: 8 })
     expect(tally.violated).toBeGreaterThan(2000)
     expect(tally.left).toBeLessThan(200)
   })
 })
 
-describe('what condemns a history', () => {
+describe('rejects', () => {
   test('a value that is in the set and was never added', () => {
     expect(judged(historyOf(['c1', contains(1), true, 0, 10]))).toEqual(['violated', 0])
     expect(judged(historyOf(['c1', read, [1], 0, 10]))).toEqual(['violated', 0])
@@ -53,7 +53,7 @@ describe('what condemns a history', () => {
     expect(judged(history)).toEqual(['violated', 0, 1, 3])
   })
 
-  test('a value that is not found between two that find it', () => {
+  test('a value that is found and then missing while its add is pending', () => {
     const history = historyOf(
       ['c1', add(1), true, 0, 100],
       ['c2', contains(1), true, 10, 20],
@@ -62,7 +62,7 @@ describe('what condemns a history', () => {
     expect(judged(history)).toEqual(['violated', '0 open', 1, 2])
   })
 
-  test('two readings of which each lacks what the other has', () => {
+  test('two reads that each miss a value seen by the other', () => {
     const history = historyOf(
       ['c1', add(1), true, 0, 100],
       ['c2', add(2), true, 0, 100],
@@ -72,7 +72,7 @@ describe('what condemns a history', () => {
     expect(judged(history)).toEqual(['violated', '0 open', '1 open', 2, 3])
   })
 
-  test('a later value that is read without the earlier', () => {
+  test('a read that has a later value but not an earlier one', () => {
     const history = historyOf(
       ['c1', add(1), true, 0, 10],
       ['c1', add(2), true, 20, 90],
@@ -83,8 +83,8 @@ describe('what condemns a history', () => {
   })
 })
 
-describe('what is no hindrance', () => {
-  test('a crashed addition that was seen at last, or never', () => {
+describe('accepts', () => {
+  test('a crashed add that appears late or never', () => {
     const history = historyOf(
       ['c1', add(1), undefined, 0],
       ['c2', add(2), undefined, 0],
@@ -94,7 +94,7 @@ describe('what is no hindrance', () => {
     expect(judged(history)).toEqual(['ok', 2, 1, 3])
   })
 
-  test('a removal of which nobody knows whether it found the value', () => {
+  test('a remove that does not report whether the value was present', () => {
     const history = historyOf(
       ['c1', add(1), null, 0, 30],
       ['c2', remove(1), null, 10, 20],
@@ -103,7 +103,7 @@ describe('what is no hindrance', () => {
     expect(judged(history)).toEqual(['ok', 1, 0, 2])
   })
 
-  test('a value that comes and goes at one moment', () => {
+  test('a concurrent add and remove of one value', () => {
     const history = historyOf(
       ['c1', add(1), true, 0, 50],
       ['c2', remove(1), true, 10, 60],
@@ -114,14 +114,14 @@ describe('what is no hindrance', () => {
   })
 })
 
-describe('what is left to the general search', () => {
-  test('a value added twice; removals beside readings of all', () => {
+describe('falls back to the general search for', () => {
+  test('a value added twice, or removes mixed with reads of the whole set', () => {
     expect(judged(historyOf(['c1', add(1), true, 0, 10], ['c1', add(1), true, 20, 30]))).toEqual(['left'])
     expect(judged(historyOf(['c1', remove(1), true, 0, 10], ['c1', read, [], 20, 30]))).toEqual(['left'])
   })
 })
 
-test('long histories, good and broken', () => {
+test('checks long valid and invalid histories', () => {
   const unique = {
     ...growing,
     ask: (dice: Dice, serial: number): SetInput => (dice(20) === 0 ? read : add(serial)),

@@ -16,14 +16,14 @@ const pop: StackInput = { action: 'pop' }
 
 const judged = (history: History<StackInput, unknown>) => judgedBy(lifoStack, stack, history)
 
-test('small histories get the verdict of trying out every order, with evidence that holds', () => {
+test('agrees with brute force on small histories and gives valid evidence', () => {
   const tally = holdAgainstBruteForce(lifoStack, stacking, { seed: 1, count: 12_000, length: 9 })
   expect(tally.violated).toBeGreaterThan(2000)
   expect(tally.left).toBeLessThan(300)
 })
 
-describe('what condemns a history', () => {
-  test('a value that comes out though one lies on it', () => {
+describe('rejects', () => {
+  test('a pop of a value that is not on top', () => {
     const history = historyOf(
       ['c1', push(1), null, 0, 10],
       ['c1', push(2), null, 20, 30],
@@ -33,7 +33,7 @@ describe('what condemns a history', () => {
     expect(judged(history)).toEqual(['violated', 0, 1, 2])
   })
 
-  test('three values of which none can lie below the others', () => {
+  test('three values, none of which can be at the bottom', () => {
     const history = historyOf(
       ['c1', push(1), null, 0, 10],
       ['c2', push(2), null, 5, 40],
@@ -45,12 +45,12 @@ describe('what condemns a history', () => {
     expect(judged(history)[0]).toBe('violated')
   })
 
-  test('an empty stack, while a value was in it', () => {
+  test('an empty result while the stack holds a value', () => {
     const history = historyOf(['c1', push(1), null, 0, 10], ['c2', pop, null, 20, 30], ['c2', pop, 1, 40, 50])
     expect(judged(history)).toEqual(['violated', 0, 1])
   })
 
-  test('one pop that crashed, and two values that are gone', () => {
+  test('two missing values with only one crashed pop', () => {
     const history = historyOf(
       ['c1', push(1), null, 0, 10],
       ['c1', push(2), null, 20, 30],
@@ -61,8 +61,8 @@ describe('what condemns a history', () => {
   })
 })
 
-describe('what is no hindrance', () => {
-  test('a value whose push and pop overlap: it comes and goes at one moment, whatever else is in the stack', () => {
+describe('accepts', () => {
+  test('an overlapping push and pop of one value, whatever else is on the stack', () => {
     const history = historyOf(
       ['c1', push(1), null, 0, 10],
       ['c2', push(2), null, 20, 50],
@@ -72,7 +72,7 @@ describe('what is no hindrance', () => {
     expect(judged(history)).toEqual(['ok', 0, 2, 1, 3])
   })
 
-  test('a pop that crashed may have taken what lies above, whichever was pushed first', () => {
+  test('a crashed pop that may have removed the top value', () => {
     const history = historyOf(
       ['c1', push(1), null, 0, 10],
       ['c1', push(2), null, 20, 30],
@@ -85,14 +85,14 @@ describe('what is no hindrance', () => {
   })
 })
 
-describe('what is left to the general search', () => {
-  test('a value that was pushed twice and came out', () => {
+describe('falls back to the general search for', () => {
+  test('a popped value that was pushed twice', () => {
     const history = historyOf(['c1', push(1), null, 0, 10], ['c1', push(1), null, 20, 30], ['c2', pop, 1, 40, 50])
     expect(judged(history)).toEqual(['left'])
   })
 })
 
-test('long histories, good and broken', () => {
+test('checks long valid and invalid histories', () => {
   const unique = {
     ...stacking,
     ask: (dice: Dice, serial: number) => (dice(2) === 0 ? push(serial) : pop),

@@ -18,26 +18,26 @@ function judged(history: History<KvInput, unknown>): readonly (string | number)[
   return judgedBy(textOfPieces, kv, history)
 }
 
-describe('texts of pieces of which it is certain who made them', () => {
-  test('are judged as every order tells, with orders and cores that hold', () => {
+describe('the checker for strings whose chunks have known writers', () => {
+  test('agrees with brute force and gives valid orders and cores', () => {
     const tally = holdAgainstBruteForce(textOfPieces, textWriting, { seed: 1, count: 3000, length: 8 })
     expect(Math.min(tally.ok, tally.violated)).toBeGreaterThan(500)
     expect(tally.left).toBeLessThan(1000)
   })
 
   test.each([
-    ['a text of its own', 'z', textWriting],
-    ['a piece that is also written', 'a', textWriting],
-    ['a text that two pieces make', 'ab', textWriting],
-    ['a piece of which some are deleted', 'a', scribbling],
-  ])('are judged so where they begin with %s', (_, initial, play) => {
+    ['a string that is never written', 'z', textWriting],
+    ['a chunk that is also written', 'a', textWriting],
+    ['a concatenation of two chunks', 'ab', textWriting],
+    ['a chunk in a history with deletes', 'a', scribbling],
+  ])('agrees with brute force when the initial value is %s', (_, initial, play) => {
     const count = howMany(1000)
     const begun = { ...play, model: startingAs(kv, initial) }
     const tally = holdAgainstBruteForce(textOfPieces, begun, { seed: 2, count, length: 8 })
     expect(Math.min(tally.ok, tally.violated)).toBeGreaterThan(count / 50)
   })
 
-  test('a piece that was made twice is the one that fits in time', () => {
+  test('uses timing to choose between two writers of a chunk', () => {
     const twice = [
       ['c1', append('a'), null, 0, 10],
       ['c1', put('b'), null, 20, 30],
@@ -47,7 +47,7 @@ describe('texts of pieces of which it is certain who made them', () => {
     expect(judged(historyOf(...twice, ['c2', get, 'aa', 60, 70]))[0]).toBe('violated')
   })
 
-  test('by which operations it is known who made a piece, is told by the core', () => {
+  test('keeps the operations that identify the writer of a chunk in the core', () => {
     const history = historyOf(
       ['c1', put('a'), null, 0, 10],
       ['c1', put('b'), null, 20, 30],
@@ -58,7 +58,7 @@ describe('texts of pieces of which it is certain who made them', () => {
     expect(judged(history)).toEqual(['violated', 0, 1, '2 open', 3])
   })
 
-  test('where both fit, there is no answer', () => {
+  test('falls back to the general search when both writers are possible', () => {
     const twice = [
       ['c1', append('a'), null, 0, 10],
       ['c1', append('a'), null, 20, 30],
@@ -66,7 +66,7 @@ describe('texts of pieces of which it is certain who made them', () => {
     expect(judged(historyOf(...twice, ['c2', get, 'a', 5, 40]))).toEqual(['left'])
   })
 
-  test('an append that nobody read comes where nobody sees it', () => {
+  test('orders an unobserved append after the read that missed it', () => {
     const history = historyOf(
       ['c1', append('a'), null, 0, 10],
       ['c2', append('b'), null, 20, 90],
@@ -75,7 +75,7 @@ describe('texts of pieces of which it is certain who made them', () => {
     expect(judged(history)).toEqual(['ok', 0, 2, 1])
   })
 
-  test('two pieces that were read in both orders', () => {
+  test('rejects two chunks that are read in both orders', () => {
     const history = historyOf(
       ['c1', append('a'), null, 0, 50],
       ['c2', append('b'), null, 0, 50],

@@ -2,7 +2,7 @@ import type { Transaction, TransactionHistory, Workload } from '../../../../chec
 
 type Operation = TransactionHistory[number]
 
-/** That a transaction read a version: which key, at which place, and who had made it; -1 for what was there at first. */
+/** A read of `key` at index `place` of a transaction. `from` is the writer, or -1 for the initial value. */
 export interface Read {
   readonly place: number
   readonly key: unknown
@@ -12,17 +12,17 @@ export interface Read {
 export interface Member {
   readonly operation: Operation
   readonly reads: readonly Read[]
-  /** By key, the place of the last write. */
+  /** The index of the transaction's last write to each key. */
   readonly writes: ReadonlyMap<unknown, number>
 }
 
 /**
- * One of the ways in which a history can have come about: who took effect, and one order of them, in which they made
- * the versions of each key. Transactions are called by their place in it.
+ * A possible execution of a history: its committed transactions in version order. Transactions are identified by their
+ * index in this array.
  */
 export type Account = readonly Member[]
 
-/** All accounts in which every read found what some transaction had left that took effect. */
+/** Enumerates the executions in which every read returns a committed version. */
 export function* accountsOf(history: TransactionHistory, workload: Workload): Generator<Account> {
   const certain = history.filter(({ outcome }) => outcome === 'ok')
   for (const perhaps of subsetsOf(history.filter(({ outcome }) => outcome === 'info'))) {
@@ -49,7 +49,7 @@ function* ordersOf<Item>(items: readonly Item[]): Generator<readonly Item[]> {
   for (const first of items) for (const rest of ordersOf(items.filter((item) => item !== first))) yield [first, ...rest]
 }
 
-/** What a key held after each of those who wrote it, and at first. */
+/** The value of a key, initially or after one writer. */
 interface Version {
   readonly writer: number
   readonly value: unknown
@@ -81,7 +81,7 @@ function accountIn(order: readonly Operation[], workload: Workload): Account | u
       if (!same(list.slice(list.length - ownLength), own ?? [])) return undefined
       const others = workload === 'list-append' ? list.slice(0, list.length - ownLength) : found
       const all = versions.get(key) ?? [first]
-      // A transaction cannot read what it writes later, nor what others made of that.
+      // A transaction cannot read its own later writes, or versions built on them.
       const until = all.findIndex(({ writer }) => writer === reader)
       const readable = all.filter(({ writer }, at) =>
         workload === 'list-append' ? until < 0 || at < until : writer !== reader,
@@ -95,7 +95,7 @@ function accountIn(order: readonly Operation[], workload: Workload): Account | u
   return account
 }
 
-/** By key, what the first micro-operations of a transaction wrote: a value, or a list of them. */
+/** The value or list that the first `length` micro-operations wrote to each key. */
 function writtenBy(input: Transaction, length: number, workload: Workload): ReadonlyMap<unknown, unknown> {
   const written = new Map<unknown, unknown>()
   for (const [action, key, value] of input.slice(0, length)) {

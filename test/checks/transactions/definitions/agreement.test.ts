@@ -9,20 +9,23 @@ import { levelsOf } from './definitions.ts'
 import { randomTransactions } from './random-transactions.ts'
 
 test.each(['list-append', 'rw-register'] as const)(
-  'of small random histories of %s each level allows what its definition allows, and nothing else',
+  'every isolation level agrees with its definition on small random %s histories',
   { timeout: 120_000 + 20 * howMany(200) },
   (workload) => {
     for (let seed = 0; seed < howMany(200); seed++) {
       const history = randomTransactions(diceOf(seed), workload)
-      const told = `seed ${seed}\n${inLines(history)}`
+      const context = `seed ${seed}\n${inLines(history)}`
       const allowed = levelsOf(history, workload)
-      expect([told, judged(history, workload)]).toEqual([told, ISOLATION_LEVELS.filter((level) => allowed.has(level))])
+      expect([context, judged(history, workload)]).toEqual([
+        context,
+        ISOLATION_LEVELS.filter((level) => allowed.has(level)),
+      ])
       const asked = ISOLATION_LEVELS[seed % ISOLATION_LEVELS.length]!
       const { verdict } = checkTransactions(history, { workload, consistency: asked })
-      expect([told, asked, verdict !== 'violated']).toEqual([told, asked, allowed.has(asked)])
+      expect([context, asked, verdict !== 'violated']).toEqual([context, asked, allowed.has(asked)])
       for (const level of allowed)
-        expect([told, level, [...withWeaker(level)].every((weaker) => allowed.has(weaker))]).toEqual([
-          told,
+        expect([context, level, [...withWeaker(level)].every((weaker) => allowed.has(weaker))]).toEqual([
+          context,
           level,
           true,
         ])

@@ -5,7 +5,7 @@ import type { Account } from './accounts.ts'
 import { isEarlier, type Relation, type Time } from './time-order.ts'
 import { hasWriteOrder } from './write-order.ts'
 
-/** The levels that some account of the history keeps to, each by its definition and by nothing else. */
+/** The levels whose definition is satisfied by some execution of the history. */
 export function levelsOf(history: TransactionHistory, workload: Workload): ReadonlySet<IsolationLevel> {
   const kept = new Set<IsolationLevel>()
   if (hasWriteOrder(history, workload, undefined)) kept.add('read-uncommitted')
@@ -25,8 +25,9 @@ export function levelsOf(history: TransactionHistory, workload: Workload): Reado
 }
 
 /**
- * Whether an account is as a level asks, where nobody reads what came later. A. Adya, 1999: G-monotonic, G-cursor,
- * G-single, G-update; P. Bailis, 2013: observed transaction vanishes; A. Cerone, 2015: axioms about who sees whom.
+ * The definition of each level, for executions in which no transaction reads from a later one. Sources: A. Adya, 1999
+ * (G-monotonic, G-cursor, G-single, G-update); P. Bailis, 2013 (observed transaction vanishes); A. Cerone, 2015
+ * (visibility axioms).
  */
 const ALLOWS = {
   'read-committed': () => true,
@@ -55,7 +56,7 @@ const ALLOWS = {
   'strict-serializable': (account) => isSerial(account, 'realtime'),
 } as const satisfies Partial<Record<IsolationLevel, (account: Account) => boolean>>
 
-/** Nothing circular in who wrote over whom and who read from whom: the order of the account has it all forwards. */
+/** Whether every read is from an earlier transaction, which rules out cycles of write and read dependencies. */
 function isCommitted(account: Account): boolean {
   return account.every(({ reads }, reader) => reads.every(({ from }) => from < reader))
 }
@@ -69,7 +70,7 @@ function writersOf(account: Account, key: unknown): readonly number[] {
   return [...account.keys()].filter((member) => account[member]!.writes.has(key))
 }
 
-/** Of those that wrote a key and are so, the one whose version is the newest; -1 for none. */
+/** The latest writer of `key` that satisfies `isSeen`, or -1. */
 function lastWriter(account: Account, key: unknown, isSeen: (writer: number) => boolean): number {
   return Math.max(-1, ...writersOf(account, key).filter(isSeen))
 }
@@ -81,14 +82,14 @@ function isSerial(account: Account, time: Time): boolean {
   )
 }
 
-/** Dependencies: who wrote a later version of a key, and who read a version. */
+/** Dependencies: the second transaction overwrote or read a version written by the first. */
 function dependencies(account: Account): Relation {
   return (first, second) =>
     (first < second && [...account[first]!.writes.keys()].some((key) => account[second]!.writes.has(key))) ||
     account[second]!.reads.some(({ from }) => from === first)
 }
 
-/** Anti-dependencies: the first read a version of a key that is older than the one of the second. */
+/** Anti-dependencies: the first transaction read a version older than the one that the second wrote. */
 function misses(account: Account): Relation {
   return (first, second) =>
     first !== second && account[first]!.reads.some(({ key, from }) => from < second && account[second]!.writes.has(key))
@@ -99,7 +100,7 @@ function allEdges(account: Account): Relation {
   return (first, second) => depends(first, second) || missed(first, second)
 }
 
-/** Whom edges among some nodes lead to, over as many as it takes. */
+/** The nodes reachable from `from` over one or more edges. */
 function reachable<Node>(
   nodes: readonly Node[],
   from: Node,
@@ -131,7 +132,7 @@ function hasSingle(account: Account): boolean {
   })
 }
 
-/** Each transaction together with all that write; several that only read need not agree. */
+/** Whether each transaction is serializable with all writers. Read-only transactions need not agree with each other. */
 function isSerializableForEach(account: Account): boolean {
   const hasEdge = allEdges(account)
   return account.every((_member, one) => {
@@ -140,7 +141,7 @@ function isSerializableForEach(account: Account): boolean {
   })
 }
 
-/** The reader is taken apart into what it did, in order; after it has seen something it must not miss what led there. */
+/** G-monotonic: whether the reader observes a transaction and later misses it or one of its dependencies. */
 function goesBack(account: Account, reader: number): boolean {
   const depends = dependencies(account)
   const others = [...account.keys()].filter((member) => member !== reader)
@@ -170,7 +171,7 @@ function vanishes(account: Account): boolean {
   )
 }
 
-/** Somebody wrote a key between the version that a transaction read and the one that it wrote. */
+/** Whether another write to a key falls between the versions that a transaction read and wrote. */
 function losesCursor(account: Account): boolean {
   return account.some(({ reads, writes }, reader) =>
     reads.some(
@@ -188,7 +189,7 @@ function losesUpdate(account: Account): boolean {
   )
 }
 
-/** Each read finds the state after some first transactions of the order, a later one after no fewer. */
+/** Whether each read sees a prefix of the commit order, and later reads never see a shorter prefix. */
 function readsSnapshots(account: Account): boolean {
   return account.every(({ reads }, reader) => {
     let length = 0
@@ -209,8 +210,8 @@ interface Axioms {
 }
 
 /**
- * Whether each transaction can see some of those before it, so that it reads of each key the last version that it sees,
- * and the same one each time.
+ * Whether each transaction has a fixed set of visible predecessors that satisfies the axioms, such that every read
+ * returns the latest visible version.
  */
 function isVisible(account: Account, axioms: Axioms): boolean {
   const earlier = isEarlier(account, axioms.time)

@@ -14,8 +14,8 @@ interface Draft {
 }
 
 /**
- * A small history of a store that keeps to nothing in particular, and mostly to something: there is an order of who
- * wrote what, each transaction reads what some first ones of them had left, and now and then something else.
+ * A small history with no fixed isolation level. Transactions usually read a prefix of one commit order, and
+ * occasionally something else.
  */
 export function randomTransactions(dice: Dice, workload: Workload): TransactionHistory {
   const [count, keys, oddity] = [2 + dice(3), 1 + dice(3), 1 + dice(12)]
@@ -45,7 +45,7 @@ function shuffled<Item>(items: Item[], dice: Dice): readonly Item[] {
   return items
 }
 
-/** Two or three processes, each of which does one thing after the other. */
+/** Assigns transactions to up to three sequential processes, with invocation and return times. */
 function endsOf(count: number, dice: Dice) {
   const processes = 1 + dice(3)
   const freeAtMs = new Array<number>(processes).fill(0)

@@ -2,9 +2,9 @@ import type { TransactionHistory, Workload } from '../../../../checks/transactio
 import { isEarlier } from './time-order.ts'
 
 /**
- * Whether all writes can have come in one order of transactions, whatever was read: Adya's level 1. No history at all
- * has a value that nobody wrote, an element twice, or a transaction that reads otherwise than it wrote. A list tells in
- * which order its elements came; what is missing in it came later, unless it contradicts other lists.
+ * Whether all writes fit one transaction order (Adya's PL-1). Unwritten values, duplicate elements and reads that
+ * contradict a transaction's own writes always fail. A list gives the order of its elements; missing elements are
+ * ordered after them, unless the list contradicts other lists.
  */
 export function hasWriteOrder(
   history: TransactionHistory,
@@ -72,7 +72,7 @@ function isWrittenByOther(writers: ReadonlyMap<string, number>, key: unknown, va
   return writer !== undefined && writer !== reader
 }
 
-/** Somebody found some of what the transaction appended. */
+/** Whether the transaction is indeterminate and one of its appends was read. */
 function isSeen(
   history: TransactionHistory,
   lists: ReadonlyMap<unknown, readonly (readonly unknown[])[]>,
@@ -84,7 +84,7 @@ function isSeen(
   )
 }
 
-/** Elements in the order in which their transaction appended them, transactions in that of what they appended. */
+/** Whether the element order has a cycle, either within a transaction or between transactions. */
 function isCircular(
   history: TransactionHistory,
   writers: ReadonlyMap<string, number>,

@@ -2,7 +2,7 @@ import type { SmallSystem } from '../../../../explore/exhaustive/world.ts'
 import type { Machine, NodeId } from '../../../../sim/machine/machine.ts'
 import { registerSystem, type RegisterMessage } from './register.ts'
 
-/** Orders writes: a count, and between equal counts the name of the writer. */
+/** Orders writes by counter, with the writer's name as tie-breaker. */
 interface Stamp {
   readonly count: number
   readonly by: NodeId
@@ -43,9 +43,9 @@ function later(left: Stamp, right: Stamp): boolean {
 }
 
 /**
- * A register shared by a majority: ask it for the latest value, then tell it the new one, or the same again (Attiya,
- * Bar-Noy and Dolev, "Sharing memory robustly in message-passing systems", 1995). A server does one request at a time
- * and forgets others, as in stateright's `linearizable-register.rs`.
+ * The ABD quorum register: query a majority for the latest value, then write the new value or the same one back
+ * (Attiya, Bar-Noy and Dolev, "Sharing memory robustly in message-passing systems", 1995). A server handles one request
+ * at a time and drops the others, as in stateright's `linearizable-register.rs`.
  */
 function abdServer(id: NodeId, servers: readonly NodeId[]): Machine<State, RegisterMessage | AbdMessage> {
   const peers = servers.filter((peer) => peer !== id)

@@ -1,21 +1,20 @@
 /**
- * Raft's elections once more, written from the paper (section 5.2) and not from the machine: servers that time out once
- * each, votes, and nothing else. It counts the different states within so many steps, up to the step in which a leader
- * is elected: from there on a leader's log would matter, which has no place here.
+ * An independent model of Raft elections, written from section 5.2 of the paper. Each server times out once. It counts
+ * the distinct states up to a given depth, and is valid only until a leader is elected, because it has no log.
  */
 
 interface Server {
   readonly term: number
   readonly vote: number | null
   readonly role: 'follower' | 'candidate' | 'leader'
-  /** In the order they came. */
+  /** In arrival order. */
   readonly votes: readonly number[]
   readonly timedOut: boolean
-  /** Terms in which its vote for itself is on its way to its disk. */
+  /** Terms for which the server's vote for itself is not yet synced. */
   readonly writing: readonly number[]
 }
 
-interface Letter {
+interface Message {
   readonly kind: 'request' | 'grant' | 'refuse'
   readonly from: number
   readonly to: number
@@ -24,7 +23,7 @@ interface Letter {
 
 interface Election {
   readonly servers: readonly Server[]
-  readonly letters: readonly Letter[]
+  readonly letters: readonly Message[]
 }
 
 const FIRST: Server = { term: 0, vote: null, role: 'follower', votes: [], timedOut: false, writing: [] }
@@ -49,7 +48,7 @@ export function countElectionStates(count: number, depth: number): number {
 }
 
 function written({ servers, letters }: Election): string {
-  return JSON.stringify([servers, letters.map((letter) => JSON.stringify(letter)).sort()])
+  return JSON.stringify([servers, letters.map((message) => JSON.stringify(message)).sort()])
 }
 
 function successors(state: Election): readonly Election[] {
@@ -59,10 +58,10 @@ function successors(state: Election): readonly Election[] {
     if (!server.timedOut && server.role !== 'leader') next.push(timeOut(state, id))
     if (server.writing.length > 0) next.push(hasWritten(state, id))
   }
-  for (const [place, letter] of letters.entries()) {
+  for (const [place, message] of letters.entries()) {
     const rest = { servers, letters: letters.filter((_, index) => index !== place) }
-    const after = letter.kind === 'request' ? onRequest(rest, letter) : onAnswer(rest, letter)
-    // A letter that changes nothing may as well come later.
+    const after = message.kind === 'request' ? onRequest(rest, message) : onAnswer(rest, message)
+    // Skip deliveries that change nothing: the message can still arrive later.
     if (after !== rest) next.push(after)
   }
   return next
@@ -72,7 +71,7 @@ function change(
   { servers, letters }: Election,
   id: number,
   fields: Partial<Server>,
-  sent: readonly Letter[],
+  sent: readonly Message[],
 ): Election {
   const changed = servers.map((server, index) => (index === id ? { ...server, ...fields } : server))
   return { servers: changed, letters: [...letters, ...sent] }
@@ -82,7 +81,7 @@ function timeOut(state: Election, id: number): Election {
   const server = state.servers[id]!
   const term = server.term + 1
   const others = state.servers.map((_, index) => index).filter((index) => index !== id)
-  const requests = others.map((to): Letter => ({ kind: 'request', from: id, to, term }))
+  const requests = others.map((to): Message => ({ kind: 'request', from: id, to, term }))
   const writing = [...server.writing, term]
   return change(state, id, { term, vote: id, role: 'candidate', votes: [], timedOut: true, writing }, requests)
 }
@@ -101,17 +100,17 @@ function counted(state: Election, id: number, voter: number): Election {
   return change(state, id, wins ? { role: 'leader', votes: [] } : { votes }, [])
 }
 
-function onRequest(state: Election, { from, to, term }: Letter): Election {
+function onRequest(state: Election, { from, to, term }: Message): Election {
   const server = state.servers[to]!
   const isLater = term > server.term
   const base = isLater ? ({ term, vote: null, role: 'follower', votes: [] } as const) : {}
   const { vote } = { ...server, ...base }
   const grants = term >= server.term && (vote === null || vote === from)
-  const answer: Letter = { kind: grants ? 'grant' : 'refuse', from: to, to: from, term: Math.max(term, server.term) }
+  const answer: Message = { kind: grants ? 'grant' : 'refuse', from: to, to: from, term: Math.max(term, server.term) }
   return change(state, to, grants ? { ...base, vote: from } : base, [answer])
 }
 
-function onAnswer(state: Election, { kind, from, to, term }: Letter): Election {
+function onAnswer(state: Election, { kind, from, to, term }: Message): Election {
   const server = state.servers[to]!
   if (term > server.term) return change(state, to, { term, vote: null, role: 'follower', votes: [] }, [])
   return kind === 'grant' && term === server.term ? counted(state, to, from) : state

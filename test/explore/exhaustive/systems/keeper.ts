@@ -11,7 +11,7 @@ type Message =
   | { readonly type: 'ask'; readonly id: number; readonly input: Input }
   | { readonly type: 'answer'; readonly id: number; readonly value: number | null }
 
-/** When a server answers a write: after its sync, before it, or without one. */
+/** When the server acknowledges a write. */
 export type Durability = 'after the sync' | 'before the sync' | 'without a sync'
 
 function server(durability: Durability): Machine<{ value: number | null }, Message> {

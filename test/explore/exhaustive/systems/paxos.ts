@@ -30,7 +30,7 @@ type Pledge = { readonly id: NodeId; readonly accepted: Accepted | null }
 interface State {
   ballot: Ballot
   proposal: Proposal | null
-  /** Who has promised, and who has accepted; by name. */
+  /** The servers that have promised and accepted, sorted by name. */
   promises: Pledge[]
   accepts: NodeId[]
   accepted: Accepted | null
@@ -45,13 +45,13 @@ function compare(left: Ballot, right: Ballot): number {
 }
 
 /**
- * A server of single-decree Paxos (Lamport, "Paxos made simple", 2001): each write it is asked for begins a ballot of
- * its own, and reads are answered once a value is decided, as in stateright's `paxos.rs`.
+ * A single-decree Paxos server (Lamport, "Paxos made simple", 2001). A write starts a new ballot, and reads are
+ * answered once a value is decided, as in stateright's `paxos.rs`.
  */
 function paxosServer(id: NodeId, servers: readonly NodeId[]): Machine<State, RegisterMessage | PaxosMessage> {
   const peers = servers.filter((peer) => peer !== id)
   const majority = Math.floor(servers.length / 2) + 1
-  const tellAll = (ctx: Ctx, message: PaxosMessage): void => {
+  const broadcast = (ctx: Ctx, message: PaxosMessage): void => {
     for (const peer of peers) ctx.send(peer, message)
   }
 
@@ -61,7 +61,7 @@ function paxosServer(id: NodeId, servers: readonly NodeId[]): Machine<State, Reg
     state.ballot = { round: state.ballot.round + 1, by: id }
     state.promises = [{ id, accepted: state.accepted }]
     state.accepts = []
-    tellAll(ctx, { type: 'prepare', ballot: state.ballot })
+    broadcast(ctx, { type: 'prepare', ballot: state.ballot })
   }
 
   const onPrepared = (state: State, ctx: Ctx, from: NodeId, accepted: Accepted | null): void => {
@@ -75,7 +75,7 @@ function paxosServer(id: NodeId, servers: readonly NodeId[]): Machine<State, Reg
     state.proposal = proposal
     state.accepted = { ballot, proposal }
     state.accepts = [id]
-    tellAll(ctx, { type: 'accept', ballot, proposal })
+    broadcast(ctx, { type: 'accept', ballot, proposal })
   }
 
   const onAccepted = (state: State, ctx: Ctx, from: NodeId): void => {
@@ -83,7 +83,7 @@ function paxosServer(id: NodeId, servers: readonly NodeId[]): Machine<State, Reg
     if (state.accepts.length !== majority) return
     state.decided = true
     const proposal = state.proposal!
-    tellAll(ctx, { type: 'decided', ballot: state.ballot, proposal })
+    broadcast(ctx, { type: 'decided', ballot: state.ballot, proposal })
     ctx.send(proposal.client, { type: 'put ok', request: proposal.request })
   }
 

@@ -6,7 +6,7 @@ import { protocol } from '../../../../sim/machine/protocol.ts'
 
 type Message = { readonly type: 'ping' | 'pong'; readonly value: number }
 
-/** Counts what comes in the right order, and answers it; the one that serves begins with `ping 0`. */
+/** Counts and answers messages that arrive in order. The player that is given a `peer` starts with `ping 0`. */
 function player(peer: string | undefined): Machine<{ count: number }, Message> {
   return {
     start: (ctx) => {
@@ -23,7 +23,7 @@ function player(peer: string | undefined): Machine<{ count: number }, Message> {
 
 const count = (node: { readonly state: unknown }): number => (node.state as { count: number }).count
 
-/** The actor test system of stateright (`actor_test_util.rs`), with its own count of states in `model.rs`. */
+/** The actor test system of stateright (`actor_test_util.rs`). Its expected state counts are in `model.rs`. */
 export const pingPong: SmallSystem = {
   protocol: protocol<Message>({ ping: { transport: 'datagram' }, pong: { transport: 'datagram' } }),
   nodes: [

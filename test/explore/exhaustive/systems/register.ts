@@ -5,7 +5,7 @@ import type { SmallSystem } from '../../../../explore/exhaustive/world.ts'
 import type { AnyMachine, ClientMachine, Machine } from '../../../../sim/machine/machine.ts'
 import type { Protocol } from '../../../../sim/machine/protocol.ts'
 
-/** What clients of a register say to its servers, and hear; a register that was never written holds null. */
+/** Messages between register clients and servers. The initial value is null. */
 export type RegisterMessage =
   | { readonly type: 'put'; readonly request: number; readonly value: string }
   | { readonly type: 'get'; readonly request: number }
@@ -18,8 +18,8 @@ interface ClientState {
 }
 
 /**
- * Writes a value of its own to one server, and once that is answered reads from the next: the client of stateright's
- * register examples (`register.rs`), which are numbered from 0, servers first.
+ * Writes a unique value to one server, then reads from the next, like the client in stateright's `register.rs`. As
+ * there, nodes are numbered from 0, servers first.
  */
 export function registerClient(index: number, servers: readonly string[]): ClientMachine<ClientState, RegisterMessage> {
   const server = (operation: number): string => servers[(index + operation) % servers.length]!
@@ -56,7 +56,7 @@ export const registerTypes: Protocol = {
   'get ok': { transport: 'datagram' },
 }
 
-/** Two clients and some servers; what they must be is linearizable. */
+/** Two clients and `count` servers, checked for linearizability. */
 export function registerSystem(
   count: number,
   server: (id: string, servers: readonly string[]) => AnyMachine,
@@ -82,7 +82,7 @@ export function registerSystem(
   }
 }
 
-/** A server that knows of no other: linearizable only where it is the only one (`single-copy-register.rs`). */
+/** An unreplicated server, which is linearizable only when it runs alone (`single-copy-register.rs`). */
 export function singleCopy(): Machine<{ value: string | null }, RegisterMessage> {
   return {
     start: () => ({ value: null }),

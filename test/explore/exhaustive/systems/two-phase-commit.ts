@@ -10,7 +10,7 @@ type Progress = 'working' | 'prepared' | 'committed' | 'aborted'
 
 const MANAGER = 'tm'
 
-/** Prepares or aborts of its own accord, whenever it likes: two timers in a world where any timer may fire. */
+/** Prepares or aborts spontaneously. Two timers model the choice, since the model checker may fire either. */
 function resource(): Machine<{ progress: Progress }, Message, 'prepare' | 'abort'> {
   return {
     start: (ctx) => {
