@@ -43,14 +43,14 @@ describe('the same seed', () => {
     },
   )
 
-  test('gives the same hash through the codec, where no byte is corrupted', () => {
+  test('gives the same hash with wire encoding when nothing is corrupted', () => {
     const faults = EVERY_KIND.filter(({ kind }) => kind !== 'corruption')
     for (const seed of SEEDS.slice(0, 8)) {
       expect(ran(seed, { faults, wire: true }).hash.hex).toBe(ran(seed, { faults }).hash.hex)
     }
   })
 
-  test('gives the hashes it always gave: a change here is a change of every recorded run', () => {
+  test('matches the golden hashes, on which every recorded run depends', () => {
     const golden = [1, 2, 3, 20, 0x5eed1f, 2 ** 53 - 1].map((seed) => {
       const { hash, messages } = ran(seed)
       return `${seed.toString(16)} ${hash.hex} events ${hash.events} messages ${messages}`
@@ -67,7 +67,7 @@ describe('the same seed', () => {
     `)
   })
 
-  test('meets every kind of fault', () => {
+  test('is tested with every kind of fault', () => {
     const effects = new Set(SEEDS.flatMap((seed) => [...ran(seed).effects.keys()]))
     const names = [
       'partial-partition',
@@ -83,14 +83,14 @@ describe('the same seed', () => {
     expect([...kinds, ...names].filter((name) => !effects.has(name))).toEqual([])
   })
 
-  test('numbers the events from 1 without gaps, in the order of time, each with a cause before it', () => {
+  test('numbers events consecutively in time order, each after its cause', () => {
     const { events } = ran(7, { trace: true }).trace!
     expect(events.map(({ number }) => number)).toEqual(events.map((_, index) => index + 1))
     expect(events.every(({ atUs }, index) => index === 0 || atUs >= events[index - 1]!.atUs)).toBe(true)
     expect(events.every(({ cause, number }) => cause < number)).toBe(true)
   })
 
-  test('leaves a checkpoint after every 64 events, which tells where two runs part', () => {
+  test('records a checkpoint every 64 events to locate where two runs diverge', () => {
     const [one, other] = [
       ran(5),
       ran(5, { faults: [...EVERY_KIND, { id: 99, kind: 'kill', node: 'n1', atMs: 1200, restartAfterMs: 10 }] }),
@@ -104,7 +104,7 @@ describe('the same seed', () => {
   })
 })
 
-/** What became of each message, by its link, type, identity and occurrence. */
+/** The outcome of each message, keyed by link, type, identity and occurrence. */
 function fates(world: World): ReadonlyMap<string, string> {
   const seen = new Map<string, number>()
   const found = new Map<string, string>()
@@ -119,25 +119,25 @@ function fates(world: World): ReadonlyMap<string, string> {
   return found
 }
 
-/** Of the messages of the first run, the share that met another fate in the second. */
+/** The fraction of messages whose outcome differs between two runs, ignoring those that match `concerned`. */
 function changed(one: World, other: World, concerned: (name: string) => boolean = () => false): number {
   const [mine, theirs] = [fates(one), fates(other)]
   const names = [...new Set([...mine.keys(), ...theirs.keys()])].filter((name) => !concerned(name))
   return names.filter((name) => mine.get(name) !== theirs.get(name)).length / names.length
 }
 
-describe('decisions are keyed by what they decide', () => {
+describe('random decisions are independent per message', () => {
   const IDS = ['n1', 'n2', 'n3', 'n4']
-  /** Everyone says a numbered datagram to everyone at times of its own, and answers what it hears. */
+  /** Every node sends a numbered datagram to all others every 5 ms. */
   const talkers = IDS.map((id) => {
-    let said = 0
-    const say = (ctx: TestContext): void => {
-      said++
+    let sent = 0
+    const sendNext = (ctx: TestContext): void => {
+      sent++
       for (const to of IDS)
-        if (to !== id) ctx.send(to, { type: 'datagram', n: said, saidUs: Math.round(ctx.now * 1000) } as never)
+        if (to !== id) ctx.send(to, { type: 'datagram', n: sent, saidUs: Math.round(ctx.now * 1000) } as never)
       ctx.setTimer('say', 5)
     }
-    return { id, make: () => ((said = 0), node(id, { start: say, onTimer: say })) }
+    return { id, make: () => ((sent = 0), node(id, { start: sendNext, onTimer: sendNext })) }
   })
   const run = (faults: readonly Fault[], options: Partial<WorldOptions> = {}): World => {
     const world = worldOf(
@@ -157,36 +157,36 @@ describe('decisions are keyed by what they decide', () => {
   ]
   const without = (id: number): readonly Fault[] => plan.filter((fault) => fault.id !== id)
 
-  test('taking a partition away leaves the fate of every message that did not cross it: 0 % re-rolled', () => {
+  test('removing a partition affects only the messages that crossed it', () => {
     const crosses = (name: string): boolean => name.startsWith('n1>') || name.includes('>n1 ')
     expect(changed(run(plan), run(without(1)), crosses)).toBe(0)
     expect(changed(run(plan), run(without(1)))).toBeGreaterThan(0.1)
   })
 
-  test('taking a fault of one sender away leaves the messages of all others', () => {
+  test('removing a fault on one sender does not affect other senders', () => {
     expect(changed(run(plan), run(without(5)), (name) => name.startsWith('n2>'))).toBe(0)
     expect(changed(run(plan), run(without(5)))).toBeGreaterThan(0)
   })
 
-  test('taking a fault away that concerns no message leaves them all', () => {
+  test('removing a fault that touches no message affects none', () => {
     expect(changed(run(plan), run(without(6)))).toBe(0)
   })
 
-  test('the order and the number of the other faults decide nothing', () => {
+  test('reordering the fault plan affects no message', () => {
     const [first, ...rest] = plan
     expect(changed(run(plan), run([...rest, first!]))).toBe(0)
   })
 
-  test('a node that is gone takes only its own messages along', () => {
+  test('killing a node affects only its own messages', () => {
     const lost: readonly Fault[] = [...plan, { id: 7, kind: 'kill', atMs: 250, node: 'n4', forGood: true }]
     expect(changed(run(plan), run(lost), (name) => name.includes('n4'))).toBe(0)
   })
 
-  test('another seed re-rolls nearly all', () => {
+  test('another seed changes nearly every outcome', () => {
     expect(changed(run(plan), run(plan, { seed: 2 }))).toBeGreaterThan(0.8)
   })
 
-  test('what a probability did to single messages, written down as faults of their own, gives the same fates without it', () => {
+  test('probabilistic faults can be replaced by per-message faults with the same outcomes', () => {
     const network = { latencyMs: [1, 20], loss: 0, duplication: 0 } as const
     const effects: readonly Fault[] = [
       { id: 2, kind: 'loss', atMs: 100, forMs: 1000, probability: 0.2 },

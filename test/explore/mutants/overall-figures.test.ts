@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { overallFigures } from '../../../explore/mutants/overall-figures.ts'
 import type { LevelFigures } from '../../../explore/mutants/trial-figures.ts'
 
-/** Two searches, of which one missed where the median is only a least one. */
+/** Statistics for two searches. With `isAtLeast`, one search missed the bug, so the median is a lower bound. */
 const trial = (medianRuns: number | null, isAtLeast = false) => ({
   done: medianRuns === null ? 0 : 2,
   found: medianRuns === null ? 0 : isAtLeast ? 1 : 2,
@@ -16,7 +16,7 @@ const level = (strategy: LevelFigures['strategy'], baseline?: LevelFigures['base
   timesFewer: undefined,
 })
 
-test('over several bugs the medians in the middle count, and how many times fewer runs the strategy takes', () => {
+test('reports the median across bugs and the speedup over the baseline', () => {
   const levels = [level(trial(4), trial(4)), level(trial(100), trial(900)), level(trial(10), trial(30))]
   expect(overallFigures(levels)).toEqual({
     bugs: 3,
@@ -31,20 +31,20 @@ test('over several bugs the medians in the middle count, and how many times fewe
   })
 })
 
-test('a bug that was missed counts at its budget: beyond the middle it changes nothing, else the median is a least one', () => {
+test('a missed bug counts as its budget, making the median a lower bound unless it lies above the median', () => {
   const beyond = [level(trial(2)), level(trial(3)), level(trial(5000, true))]
   expect(overallFigures(beyond)?.strategy).toEqual({ medianRuns: 3, isAtLeast: false, found: 5, done: 6 })
   const within = [level(trial(100, true)), level(trial(300)), level(trial(5000))]
   expect(overallFigures(within)?.strategy).toMatchObject({ medianRuns: 300, isAtLeast: true })
 })
 
-test('bugs of which a strategy has no search done are left out, and without any there is nothing to say', () => {
+test('omits bugs without a completed search and returns undefined if none remain', () => {
   const levels = [level(trial(4), trial(8)), level(trial(6), trial(null)), level(trial(null), trial(2))]
   expect(overallFigures(levels)).toMatchObject({ bugs: 1, strategy: { medianRuns: 4 }, baseline: { medianRuns: 8 } })
   expect(overallFigures(levels.slice(1))).toBeUndefined()
 })
 
-test('without a baseline the strategy speaks for itself', () => {
+test('reports no speedup without a baseline', () => {
   expect(overallFigures([level(trial(4))])).toEqual({
     bugs: 1,
     strategy: { medianRuns: 4, isAtLeast: false, found: 2, done: 2 },
@@ -53,7 +53,7 @@ test('without a baseline the strategy speaks for itself', () => {
   })
 })
 
-test('a gain for the bug in the middle alone shows over the medians, and not bug by bug', () => {
+test('a gain on only the median bug changes the ratio of medians but not the per-bug ratio', () => {
   const levels = [level(trial(2), trial(2)), level(trial(10), trial(50)), level(trial(100), trial(100))]
   expect(overallFigures(levels)).toMatchObject({ timesFewer: 5, timesFewerBugByBug: 1 })
 })

@@ -19,7 +19,7 @@ function trial(oracle: Oracle, budgetRuns: number, slice = budgetRuns): TrialPro
   return progress
 }
 
-/** The first run, counted from 1, that breaks the property. */
+/** The number of the first run that violates the property, starting at 1. */
 function firstRunWith(property: string): number {
   for (let seed = 1; ; seed++) {
     const { violations } = executeRun(scenario, planRun(scenario, seed, request.settings), { keepGoing: true })
@@ -35,47 +35,50 @@ describe('a trial', () => {
     property: 'nobody notices',
   }
 
-  test('by the internal oracle ends at the first run that breaks anything', () => {
+  test('with the internal oracle stops at the first violation', () => {
     expect(noticed.run).toBeGreaterThan(broken.run)
     expect(trial('internal', 10_000)).toEqual({ runs: broken.run, hit: broken, unknown: 0 })
   })
 
-  test.each(['client', 'both'] as const)('by the oracle %s goes on until clients have seen it, too', (oracle) => {
-    expect(trial(oracle, 10_000)).toEqual({ runs: noticed.run, hit: broken, clientHit: noticed, unknown: 0 })
-  })
+  test.each(['client', 'both'] as const)(
+    'with the "%s" oracle continues until a violation is visible to clients',
+    (oracle) => {
+      expect(trial(oracle, 10_000)).toEqual({ runs: noticed.run, hit: broken, clientHit: noticed, unknown: 0 })
+    },
+  )
 
   test('ends when its budget is spent', () => {
     expect(trial('both', noticed.run - 1)).toEqual({ runs: noticed.run - 1, hit: broken, unknown: 0 })
     expect(trial('internal', broken.run - 1)).toEqual({ runs: broken.run - 1, unknown: 0 })
   })
 
-  test('in slices is the trial in one go, wherever it is cut', () => {
+  test('gives the same result when run in slices of any size', () => {
     for (const slice of [1, 2, 3, 7]) expect(trial('both', 10_000, slice)).toEqual(trial('both', 10_000))
   })
 })
 
-describe('figures of trials', () => {
+describe('trial statistics', () => {
   const found = (run: number): TrialProgress => ({ runs: run, hit: { run, seed: run, property: 'p' }, unknown: 0 })
   const missed = (runs: number): TrialProgress => ({ runs, unknown: 0 })
   const figures = (...trials: readonly TrialProgress[]) => trialFigures(trials, 100, ({ hit }) => hit)
 
-  test('have the median of runs to the first hit', () => {
+  test('report the median number of runs until the first detection', () => {
     expect(figures(found(9), found(1), found(4))).toEqual({ done: 3, found: 3, medianRuns: 4, isAtLeast: false })
     expect(figures(found(9), found(1), found(4), found(5)).medianRuns).toBe(4.5)
   })
 
-  test('count what was not found at the budget, and say where the median is such a one', () => {
+  test('count a miss as the budget and flag a median that is only a lower bound', () => {
     expect(figures(found(9), found(1), missed(100))).toEqual({ done: 3, found: 2, medianRuns: 9, isAtLeast: false })
     expect(figures(found(9), missed(100), missed(100))).toMatchObject({ medianRuns: 100, isAtLeast: true })
     expect(figures(found(10), missed(100))).toMatchObject({ medianRuns: 55, isAtLeast: true })
   })
 
-  test('leave out trials that are under way, and have no median before one is done', () => {
+  test('omit unfinished trials and have no median until one finishes', () => {
     expect(figures(found(9), missed(60))).toMatchObject({ done: 1, found: 1, medianRuns: 9 })
     expect(figures(missed(60))).toEqual({ done: 0, found: 0, medianRuns: null, isAtLeast: false })
   })
 
-  test('count a hit behind a smaller budget as none', () => {
+  test('treat a detection beyond the budget as a miss', () => {
     expect(trialFigures([found(90)], 50, ({ hit }) => hit)).toMatchObject({ done: 1, found: 0, medianRuns: 50 })
   })
 })

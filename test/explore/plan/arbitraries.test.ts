@@ -7,7 +7,7 @@ import { echo } from '../../runner/vitest/echo.ts'
 
 const scenario = echo()
 
-test('a fault plan is a subset of entries with ids, in the order of time, of the kinds on the menu', () => {
+test('a generated fault plan is sorted by time, has unique ids and uses only enabled kinds', () => {
   fc.assert(
     fc.property(faultPlans(scenario), (faults) => {
       expect(faults.length).toBeLessThanOrEqual(12)
@@ -38,7 +38,7 @@ test('a failing plan shrinks to the one fault that matters', () => {
   expect(failing.counterexample![0].map(({ kind }) => kind)).toEqual(['kill'])
 })
 
-test('a plan that was found elsewhere can be shrunk: the arbitrary knows its values', () => {
+test('a plan can be shrunk without its generation context', () => {
   const arbitrary = faultPlans(scenario)
   const [plan] = fc.sample(arbitrary, { seed: 3, numRuns: 1 })
   expect(arbitrary.canShrinkWithoutContext(plan)).toBe(true)

@@ -6,7 +6,7 @@ import type { FaultMenu } from '../../../explore/scenario/scenario.ts'
 
 const idle = () => ({ start: () => ({}), onMessage: () => {} })
 
-// The digests come from release eadc9f56. Never update them: users' tests depend on what their seeds draw.
+// The digests come from release eadc9f56. Never update them: users' tests depend on the plans of their seeds.
 test.each<[string, string, FaultMenu]>([
   ['default', 'b9814cf4607d5a55', {}],
   [
@@ -22,7 +22,7 @@ test.each<[string, string, FaultMenu]>([
     },
   ],
   ['selected', '77368d81faa14789', { kinds: ['kill', 'partition', 'loss'] }],
-])('a scenario of state machines with %s faults keeps the plans of its seeds', (_name, digest, menu) => {
+])('a state machine scenario with %s faults draws the same plans as the release', (_name, digest, menu) => {
   const scenario = defineScenario({
     name: 'pinned',
     about: '',

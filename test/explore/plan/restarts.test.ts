@@ -5,7 +5,7 @@ import { tcpStore } from '../../programs/support/tcp-store.ts'
 const store = tcpStore('yes')
 const crashing: Scenario = { ...store, faults: { kinds: ['kill', 'power-loss'] } }
 
-/** With one server, `mixed` draws what the default strategy starts from. */
+/** With one server, `mixed` gives the plans that the default strategy then thins out. */
 function plansOf(scenario: Scenario, strategy: 'default' | 'mixed' = 'default'): readonly RunPlan[] {
   return Array.from({ length: 80 }, (_, index) => planRun(scenario, index + 1, scenario.defaults, { strategy }))
 }
@@ -29,7 +29,7 @@ test('faults other than crashes are all kept', () => {
   expect(plansOf(store).map(others)).toEqual(plansOf(store, 'mixed').map(others))
 })
 
-test('crashes that wait for a write happen, and stay within the fault model', async () => {
+test('crashes triggered by a write occur and stay within the fault model', async () => {
   const scenario: Scenario = {
     ...store,
     faults: { kinds: ['kill'], roles: { kill: ['server'] }, bounds: { outageMs: 2 } },

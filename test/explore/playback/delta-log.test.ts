@@ -19,12 +19,12 @@ const { record } = fc.letrec((tie) => {
   )
   return { value, record: fc.dictionary(key, value, { maxKeys: 4 }) }
 })
-/** Equal only where the order of Maps and Sets is, too; and quick to compare. */
+/** A fast comparison key that is sensitive to the order of Maps and Sets. */
 const hexOf = (data: AnyPlainData): string => Buffer.from(encodePlain(data)).toString('hex')
 const records = fc.array(record, { minLength: 1, maxLength: 12 })
 
-test('a record is found as it was after each event, in whatever order one looks', () => {
-  const property = fc.property(records, fc.array(fc.nat(11)), fc.boolean(), (versions, looks, isSent) => {
+test('returns the state after any event, in any access order', () => {
+  const property = fc.property(records, fc.array(fc.nat(11)), fc.boolean(), (versions, lookups, isSent) => {
     const sent = new SentData()
     const follower = new Follower(sent)
     const log = new DeltaLog(new Bytes(), follower)
@@ -32,14 +32,14 @@ test('a record is found as it was after each event, in whatever order one looks'
       if (isSent && index % 2 === 0) sent.add(version)
       log.take(index, version)
     }
-    for (const look of [...looks, ...versions.keys()].filter((index) => index < versions.length)) {
-      expect(hexOf(log.at(look)!)).toBe(hexOf(versions[look]!))
+    for (const lookup of [...lookups, ...versions.keys()].filter((index) => index < versions.length)) {
+      expect(hexOf(log.at(lookup)!)).toBe(hexOf(versions[lookup]!))
     }
   })
   fc.assert(property, { seed: 1, numRuns: 200 })
 })
 
-test('data that is changed in place costs its changes, however large it is', () => {
+test('stores only the changes when a large state is mutated in place', () => {
   const store = new Bytes()
   const log = new DeltaLog(store, new Follower(new SentData()))
   const state = { term: 0, log: Array.from({ length: 500 }, (_, index) => ({ index, value: 'x' })), votes: new Set() }
@@ -58,7 +58,7 @@ test('data that is changed in place costs its changes, however large it is', () 
   expect(middle.log).toHaveLength(525)
 })
 
-test('what is no plain data is there in words, and a state that holds itself has an end', () => {
+test('captures functions, class instances and circular references', () => {
   const log = new DeltaLog(new Bytes(), new Follower(new SentData()))
   const state = {
     count: 1,

@@ -8,7 +8,7 @@ import { dhtKv } from '../../../scenarios/dht-kv.ts'
 import { raftKv } from '../../../scenarios/raft-kv.ts'
 import { messagesUnderWay } from '../../../sim/delivery/under-way.ts'
 
-/** A storm with crashes, pauses and partitions. */
+/** Large enough to include crashes, pauses and partitions. */
 const SMALL = { nodes: 3, clients: 2, operations: 30, durationMs: 2000 }
 /** So that a small run has many segments. */
 const EVENTS_PER_SEGMENT = 150
@@ -18,13 +18,13 @@ describe.each([raftKv, dhtKv])('a playback of $name', (scenario) => {
   const playback = new Playback(scenario, plan, { eventsPerSegment: EVENTS_PER_SEGMENT })
   const { trace } = executeRun(scenario, plan, { trace: true })
 
-  test('is the run that there would be without it', () => {
+  test('does not change the run', () => {
     const { traceHash, events, verdict } = executeRun(scenario, plan)
     expect(playback.result).toMatchObject({ traceHash, events, verdict })
     expect(playback.length).toBeGreaterThan(3 * EVENTS_PER_SEGMENT)
   })
 
-  test('may follow the nodes from an event on, and knows the same of them then', () => {
+  test('gives the same node states when capture starts midway', () => {
     const from = Math.floor(playback.length / 2)
     const end = captureFrom({ scenario, plan, length: playback.length }, from)
     expect(end.to).toBe(playback.length)
@@ -37,12 +37,12 @@ describe.each([raftKv, dhtKv])('a playback of $name', (scenario) => {
     }
   })
 
-  test('shows at each event what the world was like', () => {
+  test('matches the live world at sampled events', () => {
     const world = worldOf(scenario, plan, { trace: true })
     const seen = new Set<string>()
     for (let step = 0; world.hash.events < playback.length; step++) {
       world.step()
-      // Neighbours in turn with jumps.
+      // Alternate between consecutive events and jumps.
       if (step % 20 > 2) continue
       const { nodes, messages } = playback.at(world.hash.events)
       for (const { id, up, paused, syncing, state, timers } of nodes) {
@@ -54,14 +54,14 @@ describe.each([raftKv, dhtKv])('a playback of $name', (scenario) => {
         seen.add(up ? 'up' : 'down')
       }
       const underWay = messagesUnderWay(world).map(({ number }) => number)
-      // What waits for a disk is under way in the playback, and has no number yet in the world.
+      // A message waiting for a disk sync is in flight in the playback, but the world has not numbered it yet.
       expect(messages.map(({ number }) => number).filter((number) => number <= world.messages)).toEqual(underWay)
       if (underWay.length > 1) seen.add('messages')
     }
     expect([...seen].sort()).toEqual(['down', 'messages', 'up'])
   })
 
-  test('has every event, in whatever order one looks, and few of them in memory', () => {
+  test('provides every event in any order while keeping few in memory', () => {
     const look = fc.integer({ min: 1, max: playback.length })
     fc.assert(
       fc.property(look, (event) => {
@@ -93,7 +93,7 @@ describe.each([raftKv, dhtKv])('a playback of $name', (scenario) => {
     expect(find(calm, -1, 'calm')).toBeUndefined()
   })
 
-  test('is there before one steps into it, once it had time to prepare', () => {
+  test('prefetches the next segment in prepare()', () => {
     const edge = 2 * EVENTS_PER_SEGMENT
     playback.at(edge)
     while (!playback.prepare(edge));

@@ -25,7 +25,7 @@ describe('a property that throws', () => {
     sometimes('asked always', throwing),
     eventually('asked in the calm', throwing),
     afterwards('asked in the end', throwing),
-  ])('is a violation that names the line of the user: $kind', (property) => {
+  ])("is a violation that points to the user's source line: $kind", (property) => {
     const { verdict, violations } = run(property)
     expect([verdict, violations.length, violations[0]!.property]).toEqual(['violated', 1, property.name])
     expect(violations[0]!.summary).toMatch(/^the property itself threw TypeError: .*, at \/.*asked\.test\.ts:\d+:\d+$/)
@@ -34,7 +34,7 @@ describe('a property that throws', () => {
   })
 })
 
-describe('a property whose answer is none is refused:', () => {
+describe('rejects a property that returns', () => {
   const later = (async () => 'later') as unknown as () => never
   const nothing = (() => null) as unknown as () => never
   test.each([always('p', later), sometimes('p', later), eventually('p', later), afterwards('p', later)])(
@@ -47,16 +47,16 @@ describe('a property whose answer is none is refused:', () => {
   )
 })
 
-describe('what is asked at once must not be async:', () => {
+describe('rejects async callbacks:', () => {
   const input = { action: 'get', key: 'x', value: '' }
   const late = async () => undefined
   test.each(['init', 'step', 'key', 'readOnly'])('%s of a model', (name) => {
     const model = { ...dictionary, [name]: late }
-    const sentence = `the property "linearizable": ${name} of the model dictionary returned a promise: models must not be async`
-    expect(() => runWith({ operation: () => input, properties: [linearizable(model as never)] })).toThrow(sentence)
+    const message = `the property "linearizable": ${name} of the model dictionary returned a promise: models must not be async`
+    expect(() => runWith({ operation: () => input, properties: [linearizable(model as never)] })).toThrow(message)
   })
 
-  test('what draws an operation', () => {
+  test('the operation generator', () => {
     expect(() => runWith({ operation: (async () => input) as never })).toThrow('scenarios must not be async')
   })
 
@@ -81,7 +81,7 @@ describe('what is asked at once must not be async:', () => {
   })
 })
 
-test('what is sent must be a message', () => {
+test('rejects a message without a type field', () => {
   const server = () => ({
     start: () => ({}),
     onMessage: (_: object, ctx: { send: Function }) => ctx.send('n1', { id: 1 }),
@@ -91,22 +91,22 @@ test('what is sent must be a message', () => {
   )
 })
 
-describe('names that no node has', () => {
+describe('unknown node names', () => {
   test.each([
     always('p', (view) => (view.node('nobody')?.up === false ? 'it is down' : undefined)),
     eventually('p', (view) => (view.node('nobody')?.up === false ? 'it is down' : undefined)),
     afterwards('p', (_, view) => (view.node('nobody')?.up === false ? { summary: 'it is down' } : undefined)),
-  ])('are refused where a property asks for them: $kind', (property) => {
+  ])('throw when a property looks them up: $kind', (property) => {
     expect(() => run(property)).toThrow('view.node: there is no node "nobody"; available nodes: n1, n2, n3, c1')
   })
 
-  test('are those of other clusters of the scenario, or stand for nobody, where that is all', () => {
+  test('give undefined when they are placeholders or would exist in a larger cluster', () => {
     const names = ['n9', '', '-']
     const asking = always('p', (view) => names.map((id) => view.node(id)).find((node) => node !== undefined)?.id)
     expect(run(asking).verdict).toBe('ok')
   })
 
-  test('in a plan by hand are refused before the run begins', () => {
+  test('in a hand-written plan are rejected before the run starts', () => {
     const scenario = echo()
     const plan = planRun(scenario, 1, scenario.defaults)
     const faults: readonly Fault[] = [{ id: 1, kind: 'kill', node: 'server1', atMs: 1e9 }]
@@ -115,7 +115,7 @@ describe('names that no node has', () => {
     )
   })
 
-  test('and to which messages go are told by the sweep, with how many', () => {
+  test('used as message destinations are counted by the sweep', () => {
     const client = echo()
     const scenario = {
       ...client,

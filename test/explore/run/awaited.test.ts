@@ -17,27 +17,27 @@ function planned(holdsAt: (nowMs: number) => boolean, atEnd: boolean) {
   return [scenario, planRun(scenario, 1, scenario.defaults)] as const
 }
 
-describe('what the calm must bring', () => {
+describe('an eventually property', () => {
   test.each([
-    ['holds at first and then no more', goneUntil(Infinity), 'ok', 'violated'],
-    ['comes just before the end', (nowMs: number) => nowMs > 0.9 * END_MS, 'ok', 'ok'],
-    ['would come soon after the end', (nowMs: number) => nowMs > 1.5 * END_MS, 'ok', 'ok'],
-    ['would come just within the limit', (nowMs: number) => nowMs >= LIMIT_MS, 'ok', 'ok'],
-    ['would come after the limit', (nowMs: number) => nowMs > LIMIT_MS, 'violated', 'violated'],
-    ['holds at first, and would again soon after the end', goneUntil(1.5 * END_MS), 'ok', 'ok'],
-    ['holds at first, and would again only after the limit', goneUntil(LIMIT_MS), 'ok', 'violated'],
-  ])('where it %s', (_what, holdsAt, untilItHolds, atEnd) => {
+    ['holds at first and then never again', goneUntil(Infinity), 'ok', 'violated'],
+    ['first holds just before the end', (nowMs: number) => nowMs > 0.9 * END_MS, 'ok', 'ok'],
+    ['first holds soon after the end', (nowMs: number) => nowMs > 1.5 * END_MS, 'ok', 'ok'],
+    ['first holds exactly at the recovery limit', (nowMs: number) => nowMs >= LIMIT_MS, 'ok', 'ok'],
+    ['first holds after the recovery limit', (nowMs: number) => nowMs > LIMIT_MS, 'violated', 'violated'],
+    ['stops holding and recovers soon after the end', goneUntil(1.5 * END_MS), 'ok', 'ok'],
+    ['stops holding and recovers after the limit', goneUntil(LIMIT_MS), 'ok', 'violated'],
+  ])('gets the right verdict with and without atEnd when it %s', (_what, holdsAt, untilItHolds, atEnd) => {
     expect(executeRun(...planned(holdsAt, false)).verdict).toBe(untilItHolds)
     expect(executeRun(...planned(holdsAt, true)).verdict).toBe(atEnd)
   })
 
-  test('overtime leaves the run as it was: its trace, its history and its end', () => {
+  test('does not change the trace, history or end time by extending recovery', () => {
     const [well, stuck] = [0, Infinity].map((backMs) => executeRun(...planned(goneUntil(backMs), true)))
     expect(stuck!.violations).toMatchObject([{ property: 'p', summary: 'not yet', atMs: END_MS }])
     expect([stuck!.traceHash, stuck!.history, stuck!.virtualMs]).toEqual([well!.traceHash, well!.history, END_MS])
   })
 
-  describe('what breaks only in overtime is reported at the end of the run, with its time', () => {
+  describe('reports failures during extended recovery at the end of the run, with their actual time', () => {
     const isLate = (nowMs: number) => nowMs > 1.2 * END_MS
     const slow = eventually('p', ({ nowMs }) => (goneUntil(1.5 * END_MS)(nowMs) ? undefined : 'not yet'), {
       atEnd: true,
@@ -80,9 +80,9 @@ describe('what the calm must bring', () => {
   })
 
   test.each([
-    ['stands before it where it came earlier', 1_000, ['answers are right', 'p']],
-    ['stands behind it where only the end shows it', END_MS, ['p', 'answers are right']],
-  ])('where it never comes the history is judged all the same, and a wrong answer %s', (_what, atMs, told) => {
+    ['first if it happened earlier', 1_000, ['answers are right', 'p']],
+    ['second if it happened at the end', END_MS, ['p', 'answers are right']],
+  ])('that fails does not hide a history violation, which is listed %s', (_what, atMs, expected) => {
     const violation = { property: 'answers are right', shape: '', summary: '', because: [], operations: [], atMs }
     const wrong: HistoryProperty = {
       kind: 'history',
@@ -91,10 +91,10 @@ describe('what the calm must bring', () => {
     }
     const scenario = echo({ properties: [eventually('p', () => 'not yet'), wrong] })
     const { violations } = executeRun(scenario, planRun(scenario, 1, scenario.defaults))
-    expect(violations.map(({ property }) => property)).toEqual(told)
+    expect(violations.map(({ property }) => property)).toEqual(expected)
   })
 
-  test.each([100, 1000, 10_000])('a run of %i ms gets as long to recover as maxRecoveryMs says', (durationMs) => {
+  test.each([100, 1000, 10_000])('gets maxRecoveryMs to recover in a run of %i ms', (durationMs) => {
     const [scenario] = planned((nowMs) => nowMs > 0.6 * durationMs + 20_000, false)
     const plan = planRun(scenario, 1, { ...scenario.defaults, durationMs })
     expect(executeRun(scenario, plan).verdict).toBe('ok')
@@ -105,7 +105,7 @@ describe('what the calm must bring', () => {
     ['only before', (nowMs: number) => nowMs <= END_MS, []],
     ['only after', (nowMs: number) => nowMs > END_MS, [{ operations: [], atMs: END_MS }]],
     ['before and after', () => true, [{ operations: [0], because: [] }]],
-  ])('a final check that fails %s a late recovery', (_when, fails, violations) => {
+  ])('is combined with a final check that fails %s a late recovery', (_when, fails, violations) => {
     const late = eventually('p', ({ nowMs }) => (nowMs > 2 * END_MS ? undefined : 'not yet'))
     const final = afterwards('q', (_history, { nowMs }) =>
       fails(nowMs) ? { summary: 'lost', operations: [0] } : undefined,
@@ -114,14 +114,14 @@ describe('what the calm must bring', () => {
     expect(executeRun(scenario, planRun(scenario, 1, scenario.defaults)).violations).toMatchObject(violations)
   })
 
-  test('a run that gives way now and then comes to the same', () => {
+  test('gets the same verdict when the run yields to the event loop', () => {
     const turns = runInTurns(...planned(goneUntil(1.5 * END_MS), true))
     let turn = turns.next()
     while (!turn.done) turn = turns.next()
     expect(turn.value.verdict).toBe('ok')
   })
 
-  test('is not missed in a run that was cut short', () => {
+  test('does not fail a truncated run', () => {
     const [scenario, plan] = planned(goneUntil(Infinity), true)
     expect(executeRun(scenario, { ...plan, endMs: END_MS - 1 }).verdict).toBe('ok')
   })

@@ -41,22 +41,22 @@ const other = (result: RunResult): RunResult => ({ ...result, traceHash: '012345
 const outcome = (entry: CorpusEntry, result: RunResult, otherCode = true): string =>
   corpusOutcome(entry, content, result, otherCode)
 
-test('a kept run is as expected where it passes, or fails as it did, with any code', () => {
+test('a saved run is "as expected" when its outcome is unchanged, even with changed code', () => {
   expect(outcome(passing, other(passed))).toBe('as expected')
   expect(outcome(failing, other(failed))).toBe('as expected')
 })
 
-test('a kept run fails where it must pass, and where it fails in another way than it did', () => {
+test('a saved run "fails" when it should pass or fails with another fingerprint', () => {
   expect(outcome(passing, failed)).toBe('fails')
   expect(outcome({ ...failing, fingerprint: '12345678' }, failed)).toBe('fails')
 })
 
-test('a failure is fixed where the run met the same faults and passes', () => {
+test('a failure is "fixed" when the run injects the same faults and passes', () => {
   const met = { ...other(passed), faults: { 'lost-message': 1 }, operations: { ok: 5, fail: 0, info: 0 } }
   expect(outcome(failing, met)).toBe('fixed')
 })
 
-test('a run that did not meet the lost message, or its operations, tells nothing of the failure', () => {
+test('a run has "diverged" when it misses a saved fault or operation', () => {
   const unmet = { ...other(passed), faults: {}, operations: { ok: 5, fail: 0, info: 0 } }
   const cut = { ...unmet, faults: { 'lost-message': 1 }, operations: { ok: 4, fail: 0, info: 0 } }
   expect([outcome(failing, unmet), outcome(failing, cut)]).toEqual(['diverged', 'diverged'])
@@ -67,7 +67,7 @@ test('the same code must give the same run', () => {
   expect(outcome(passing, passed, false)).toBe('as expected')
 })
 
-test('a run without a verdict is unknown, and one with too many events too long', () => {
+test('reports runs that are undecided or exceed their event limit', () => {
   expect(outcome(passing, { ...passed, verdict: 'unknown' })).toBe('unknown')
   expect(outcome({ ...passing, mostEvents: passed.events - 1 }, passed)).toBe('too long')
   expect(outcome({ ...passing, mostEvents: passed.events }, passed)).toBe('as expected')

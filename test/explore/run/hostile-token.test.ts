@@ -22,20 +22,20 @@ const token = writeToken(raftKv, {
 const payload = JSON.parse(inflateRawSync(Buffer.from(token.split('.')[3]!, 'base64url').subarray(4)).toString())
 
 test.each([
-  ['expands to more than any plan', new Uint8Array(65 * 1024 * 1024), /expands to more than 64 MiB/],
-  ['holds nothing', 'null', /is damaged/],
+  ['decompresses to more than the size limit', new Uint8Array(65 * 1024 * 1024), /expands to more than 64 MiB/],
+  ['contains null', 'null', /is damaged/],
   ['lacks its settings', JSON.stringify({ ...payload, s: undefined }), /is damaged/],
   ['is nested 100,000 deep', `${'['.repeat(100_000)}${']'.repeat(100_000)}`, /is damaged/],
   [
-    'asks for more nodes than memory has',
+    'requests too many nodes',
     JSON.stringify({ ...payload, s: { ...payload.s, nodes: 1e9 } }),
     /asks for 1000000000 nodes, but the limit for a run is 10000/,
   ],
-])('a token with a right checksum that %s is refused with a sentence', (_what, content, sentence) => {
-  expect(() => readToken(raftKv, tokenOf(content))).toThrow(sentence)
+])('rejects a token with a valid checksum that %s', (_what, content, message) => {
+  expect(() => readToken(raftKv, tokenOf(content))).toThrow(message)
 })
 
-test('a token with a plan of several megabytes is read whole', () => {
+test('accepts a token with a plan of several megabytes', () => {
   const faults = Array.from({ length: 50_000 }, (_, id) => ({
     id,
     kind: 'kill',

@@ -15,7 +15,7 @@ const sample = () => ({
 })
 
 describe('a savepoint', () => {
-  test('puts back what was changed, added and removed, in its order, as often as it is asked', () => {
+  test('repeatedly undoes changes, additions and removals, preserving key order', () => {
     const data = sample()
     const savepoint = new Savepoint(data)
     for (let round = 0; round < 2; round++) {
@@ -33,7 +33,7 @@ describe('a savepoint', () => {
     }
   })
 
-  test('keeps objects the same, also in a circle, so that closures go on seeing them', () => {
+  test('preserves object identity and cycles, so that closures stay valid', () => {
     const inner = { count: 0, outer: {} }
     const outer = (inner.outer = { inner })
     const savepoint = new Savepoint(outer)

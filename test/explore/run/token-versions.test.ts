@@ -8,20 +8,20 @@ import { raftKv } from '../../../scenarios/raft-kv.ts'
 const token = readFileSync(new URL('../shrinking/tokens/R21.token', import.meta.url), 'utf8').trim()
 const old = readToken(raftKv, token)
 
-test('a token of version 1 gives the run that it gave, which takes related streams', () => {
+test('a version 1 token reproduces its run with the legacy correlated random streams', () => {
   const { relatedStreams, ...independent } = old.plan
   expect(relatedStreams).toBe(true)
   expect(executeRun(raftKv, old.plan).traceHash).toBe(old.traceHash)
   expect(executeRun(raftKv, independent).traceHash).not.toBe(old.traceHash)
 })
 
-test('what is made from it is of version 1 again', () => {
+test('tokens derived from a version 1 token keep that version', () => {
   expect(writeToken(raftKv, old)).toBe(token)
   const plan = { ...old.plan, operations: old.plan.operations.slice(0, 5) }
   expect(readToken(raftKv, writeToken(raftKv, { ...old, plan })).plan).toEqual(plan)
 })
 
-test('its seed draws other operations now, and their token is of version 2', () => {
+test('the seed of a version 1 token now draws different operations and gives a version 2 token', () => {
   const plan = planRun(raftKv, old.seed, old.plan.settings)
   const written = writeToken(raftKv, { ...old, plan })
   expect(plan.operations).not.toEqual(old.plan.operations)

@@ -8,7 +8,7 @@ function node(id: string, state: unknown): NodeView {
   return { id, role: 'server', up: true, incarnation: 1, state }
 }
 
-/** Opens where the state is another than it was. */
+/** Opens when the node's state has changed. */
 const stateChanged: Gate<Map<string, unknown>> = {
   memory: () => new Map(),
   opens: (states, { id, state }) => {
@@ -18,8 +18,8 @@ const stateChanged: Gate<Map<string, unknown>> = {
   },
 }
 
-describe('a watch', () => {
-  test('asks each property after every event, with what it remembers, and counts what was seen', () => {
+describe('Watch', () => {
+  test('evaluates each property with its memory after every event and counts coverage', () => {
     const grows = sometimes(
       'it grew',
       (_view, last: { state: number }, { state }) => {
@@ -34,7 +34,7 @@ describe('a watch', () => {
     expect(watch.seen).toEqual({ 'it grew': 3 })
   })
 
-  test('tells the first invariant that does not hold, and asks no sighting then', () => {
+  test('returns the first violated invariant and skips coverage properties for that event', () => {
     const bad = (name: string) =>
       always(name, (_view, _memory, { state }) => (state === 2 ? `${name} broke` : undefined))
     const watch = new Watch([bad('one'), sometimes('any', () => true), bad('two')], view)
@@ -43,15 +43,15 @@ describe('a watch', () => {
     expect(watch.seen).toEqual({ any: 1 })
   })
 
-  test('asks what stands behind a gate only where it opens, and all else after every event', () => {
-    const asked: string[] = []
-    const asking = (name: string) =>
+  test('evaluates gated properties only when their gate opens', () => {
+    const evaluated: string[] = []
+    const recording = (name: string) =>
       always(name, (_view, _memory, { id }) => {
-        asked.push(`${name} of ${id}`)
+        evaluated.push(`${name} of ${id}`)
         return undefined
       })
-    const [gated] = behind(stateChanged, [asking('gated')])
-    const watch = new Watch([gated!, asking('free')], view)
+    const [gated] = behind(stateChanged, [recording('gated')])
+    const watch = new Watch([gated!, recording('free')], view)
     for (const [id, state] of [
       ['n1', 1],
       ['n1', 1],
@@ -59,7 +59,7 @@ describe('a watch', () => {
       ['n1', 2],
     ] as const)
       watch.look(node(id, state))
-    expect(asked).toEqual([
+    expect(evaluated).toEqual([
       'gated of n1',
       'free of n1',
       'free of n1',
@@ -70,25 +70,25 @@ describe('a watch', () => {
     ])
   })
 
-  test('looks through a gate once an event, however many properties stand behind it', () => {
-    let looks = 0
-    const counting: Gate = { memory: () => undefined, opens: () => ++looks > 0 }
+  test('evaluates a shared gate once per event', () => {
+    let calls = 0
+    const counting: Gate = { memory: () => undefined, opens: () => ++calls > 0 }
     const watch = new Watch(behind(counting, [sometimes('a', () => true), sometimes('b', () => true)]), view)
     watch.look(node('n1', 1))
-    expect({ looks, seen: watch.seen }).toEqual({ looks: 1, seen: { a: 1, b: 1 } })
+    expect({ looks: calls, seen: watch.seen }).toEqual({ looks: 1, seen: { a: 1, b: 1 } })
   })
 
-  test('asks of a gate that tells what has changed only the properties that this concerns', () => {
+  test('evaluates only the properties that match the change mask of their gate', () => {
     const [LOG, TERM] = [1, 2]
-    const telling: Gate<undefined, boolean | number> = {
+    const maskGate: Gate<undefined, boolean | number> = {
       memory: () => undefined,
       opens: (_memory, { state }) => state as number | boolean,
     }
     const watch = new Watch(
       [
-        ...behind(telling, [sometimes('log', () => true)], LOG),
-        ...behind(telling, [sometimes('term', () => true)], TERM),
-        ...behind(telling, [sometimes('any', () => true)]),
+        ...behind(maskGate, [sometimes('log', () => true)], LOG),
+        ...behind(maskGate, [sometimes('term', () => true)], TERM),
+        ...behind(maskGate, [sometimes('any', () => true)]),
       ],
       view,
     )
@@ -96,13 +96,13 @@ describe('a watch', () => {
     expect(watch.seen).toEqual({ log: 4, term: 2, any: 4 })
   })
 
-  test('asks a gate behind another only where that one opens', () => {
-    const asked: string[] = []
+  test('evaluates a nested gate only when the outer gate opens', () => {
+    const evaluated: string[] = []
     const opening = (name: string, opens: (state: number) => boolean, within?: Gate): Gate => ({
       ...(within === undefined ? {} : { within }),
       memory: () => undefined,
       opens: (_memory, { state }) => {
-        asked.push(name)
+        evaluated.push(name)
         return opens(state as number)
       },
     })
@@ -113,7 +113,7 @@ describe('a watch', () => {
       view,
     )
     for (const state of [1, 2, 3]) watch.look(node('n1', state))
-    expect(asked).toEqual(['outer', 'outer', 'inner', 'outer', 'inner'])
+    expect(evaluated).toEqual(['outer', 'outer', 'inner', 'outer', 'inner'])
     expect(watch.seen).toEqual({ out: 2, in: 1 })
   })
 })

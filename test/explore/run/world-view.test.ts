@@ -8,21 +8,21 @@ function worldAndView() {
   return { world, view: new WorldView(world, () => undefined) }
 }
 
-describe('the view of a world', () => {
-  test('tells the time of its own world, as that goes on', () => {
+describe('WorldView', () => {
+  test('tracks the time of its own world', () => {
     const [one, other] = [worldAndView(), worldAndView()]
     one.world.run(25)
     expect([one.view.nowMs, other.view.nowMs]).toEqual([25, 0])
   })
 
-  test('tells the time through whatever wraps it', () => {
+  test('exposes the time through a proxy or a derived object', () => {
     const { world, view } = worldAndView()
     const wrapped = [new Proxy(view, {}), Object.create(view) as WorldView]
     world.run(25)
     expect(wrapped.map(({ nowMs }) => nowMs)).toEqual([25, 25])
   })
 
-  test('may be spread, and its `node` called by itself', () => {
+  test('can be spread, and node() can be called unbound', () => {
     const { world, view } = worldAndView()
     world.run(25)
     const { nowMs, node, ...rest } = Object.assign({}, view)

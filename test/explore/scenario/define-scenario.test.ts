@@ -4,14 +4,14 @@ import { executeRun } from '../../../explore/run/run.ts'
 import { planRun, topologyOf } from '../../../explore/plan/plan-run.ts'
 import { echo } from '../../runner/vitest/echo.ts'
 
-describe('a scenario in its short form', () => {
-  test('is three servers, two clients, sixty operations in five seconds unless it says otherwise', () => {
+describe('defineScenario', () => {
+  test('defaults to three servers, two clients and 60 operations in five seconds', () => {
     const { defaults } = echo()
     expect(defaults).toEqual({ nodes: 3, clients: 2, operations: 60, durationMs: 5000 })
     expect(echo({ defaults: { nodes: 5 } }).defaults).toMatchObject({ nodes: 5, clients: 2 })
   })
 
-  test('gives each client its own operations, and each machine the names it needs', () => {
+  test('passes each client its id, the server names and its own operations', () => {
     const setups: unknown[] = []
     const scenario = echo({
       client: (setup) => (setups.push(setup), { start: () => null, onMessage: () => undefined }),
@@ -35,14 +35,14 @@ describe('a scenario in its short form', () => {
     )
   })
 
-  test('spreads operations over the run, and all of them end in a quiet one', () => {
+  test('spreads operations over the run, and all succeed without faults', () => {
     const scenario = echo({ network: { loss: 0, duplication: 0 } })
     const plan = planRun(scenario, 1, scenario.defaults)
     expect(Math.max(...plan.operations.map(({ atMs }) => atMs))).toBeGreaterThan(3000)
     expect(executeRun(scenario, { ...plan, faults: [] }).operations).toEqual({ ok: 60, fail: 0, info: 0 })
   })
 
-  test('takes zones and a bandwidth with its network, which each seed takes nearer or farther', () => {
+  test('accepts zones and bandwidth, and scales zone latency per seed', () => {
     const latencyMs = [
       [
         [1, 2],
@@ -68,7 +68,7 @@ describe('a scenario in its short form', () => {
     expect(() => echo({ network: { zones: { nodes: [['n1']], latencyMs } } })).toThrow('there are 1 zones')
   })
 
-  test('has two versions of a protocol where its other code knows other messages', () => {
+  test('keeps separate protocols for the original and the upgraded code', () => {
     const later = { transport: 'datagram' } as const
     const scenario = echo({ upgradedProtocol: { later } })
     const { nodes, protocol } = topologyOf(scenario, 1, scenario.defaults, [])

@@ -9,7 +9,7 @@ const { scenario, plan } = lessons.get(5)!
 
 const eventsOf = (playback: Playback) => playback.eventsUpTo(playback.length, playback.length)
 
-/** At the moment when n1 has sent its first AppendEntries as a leader. */
+/** A session positioned where n1 has just become leader and sent its first AppendEntries. */
 function sessionAtLeader(): Session {
   const session = new Session(scenario, plan)
   const event = eventsOf(session.playback).find(({ notes }) => notes.some((note) => note.event === 'became leader'))!
@@ -23,7 +23,7 @@ function after(decision: Decision): Session {
   return session
 }
 
-/** The first events that the decision brought about, in words. */
+/** Describes the first events after the decision. */
 const nextOf = ({ playback, event }: Session, count = 1): readonly string[] =>
   eventsOf(playback)
     .slice(event, event + count)
@@ -32,7 +32,7 @@ const nextOf = ({ playback, event }: Session, count = 1): readonly string[] =>
 const messageTo = (node: string): number =>
   sessionAtLeader().frame.messages.find(({ to, message }) => to === node && message.type === 'AppendEntries')!.number
 
-test('a decision makes a branch, with the same past, and leaves the future that was there', () => {
+test('a decision creates a branch with the same past and keeps the original run', () => {
   const session = sessionAtLeader()
   const [before, at] = [session.playback, session.event]
   session.decide({ kind: 'inject', fault: { kind: 'kill', node: 'n1' } })
@@ -44,12 +44,12 @@ test('a decision makes a branch, with the same past, and leaves the future that 
   expect(session.playback).toBe(before)
 })
 
-test('what is to come next does, however much else is due', () => {
+test('a chosen delivery or timer becomes the next event', () => {
   expect(nextOf(after({ kind: 'deliver', message: messageTo('n3') }))).toEqual(['deliver n3 AppendEntries'])
   expect(nextOf(after({ kind: 'fire-timer', node: 'n2', timer: 'election' }))).toEqual(['timer n2 election'])
 })
 
-test('of all messages the chosen one is lost, doubled or late', () => {
+test('drops, delays or duplicates the chosen message', () => {
   const message = messageTo('n3')
   const ends = ({ playback }: Session) =>
     eventsOf(playback)
@@ -65,14 +65,14 @@ test('of all messages the chosen one is lost, doubled or late', () => {
   ])
 })
 
-test('nodes are crashed and started, cut off and reached again', () => {
+test('kills and restarts nodes, and creates and heals partitions', () => {
   const session = after({ kind: 'inject', fault: { kind: 'kill', node: 'n2' } })
   session.goTo(session.event + 2)
   expect(session.frame.nodes.find(({ id }) => id === 'n2')!.up).toBe(false)
   session.decide({ kind: 'start', node: 'n2' })
   expect(nextOf(session)).toEqual(['start n2 restart'])
   session.decide({ kind: 'inject', fault: { kind: 'partition', groups: [['n1'], ['n2', 'n3']], forMs: Infinity } })
-  // n2 starts first, as was decided first.
+  // n2 starts before the partition, because that decision was made first.
   const goToNext = (kind: string): void =>
     session.goTo(
       eventsOf(session.playback).find((event) => event.number > session.event && event.kind === kind)!.number,
@@ -84,12 +84,12 @@ test('nodes are crashed and started, cut off and reached again', () => {
   expect(session.frame.nodes[0]!.cutOffFrom).toEqual([])
 })
 
-test('a client asks for something that was not planned', () => {
+test('adds an unplanned client operation', () => {
   const session = after({ kind: 'operation', client: 0, input: { action: 'get', key: 'y' } })
   expect(session.playback.result.history.map(({ id, outcome }) => [id, outcome])).toContainEqual([4, 'ok'])
 })
 
-test('several decisions at one event all count, and go through a token', () => {
+test('keeps several decisions at one event and replays them from a token', () => {
   const session = after({ kind: 'drop', message: messageTo('n3') })
   session.decide({ kind: 'fire-timer', node: 'n2', timer: 'election' })
   const seen = session.playback.plan

@@ -15,13 +15,13 @@ function survives(faults: readonly Unnumbered[], nodes = 5, menu: FaultMenu = {}
 
 const gone = (node: string): Unnumbered => ({ kind: 'kill', node, forGood: true })
 
-test('a minority of servers may be gone for good, or as many as the menu says', () => {
+test('permanent loss is survivable for a minority of servers, or up to lostForGood', () => {
   expect(survives([gone('n1'), gone('n2')])).toBe(true)
   expect(survives([gone('n1'), gone('n2')], 3)).toBe(false)
   expect(survives([gone('n1'), gone('n2')], 5, { lostForGood: 1 })).toBe(false)
 })
 
-test('it is the same whether they are down, cut off, or have lost their disk', () => {
+test('crashed, partitioned and wiped servers count toward the same limit', () => {
   const cutOff: Unnumbered = { kind: 'partition', groups: [['n3'], ['n1', 'n2', 'n4', 'n5']], forMs: 1, forGood: true }
   const emptied: Unnumbered = { kind: 'power-loss', node: 'n2', restartAfterMs: 5, disk: 'empty' }
   expect(survives([gone('n1'), emptied])).toBe(true)
@@ -30,12 +30,12 @@ test('it is the same whether they are down, cut off, or have lost their disk', (
   expect(survives([gone('n1'), gone('n1'), emptied])).toBe(true)
 })
 
-test('clients may all be gone, and what heals may take every server', () => {
+test('losing all clients or temporarily crashing all servers is survivable', () => {
   const restarts = ['n1', 'n2', 'n3'].map((node): Unnumbered => ({ kind: 'power-loss', node, restartAfterMs: 5 }))
   expect(survives([gone('c1'), gone('c2'), ...restarts], 3)).toBe(true)
 })
 
-test('links are cut in part for good only where the menu says so', () => {
+test('permanent partial partitions require partialCutsForGood', () => {
   const some: Unnumbered = { kind: 'partition', groups: [['n1'], ['n2', 'n3']], forMs: 1, forGood: true }
   const oneWay: Unnumbered = { kind: 'one-way-partition', from: ['n1'], to: ['n2'], forMs: 1, forGood: true }
   for (const cut of [some, oneWay]) {
@@ -45,7 +45,7 @@ test('links are cut in part for good only where the menu says so', () => {
   }
 })
 
-test('a server whose disk breaks its promise does not come back from a crash', () => {
+test('restarting a server that lost a sync is not survivable', () => {
   const lies: Unnumbered = { kind: 'lost-sync', node: 'n1', forMs: 100 }
   expect(survives([lies, gone('n1')])).toBe(true)
   expect(survives([lies, { kind: 'kill', node: 'n1', restartAfterMs: 5 }])).toBe(false)

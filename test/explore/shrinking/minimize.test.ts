@@ -5,7 +5,7 @@ import { minimize } from '../../../explore/shrinking/minimize.ts'
 const items = fc.uniqueArray(fc.integer(), { maxLength: 60 })
 
 describe('minimizing a list', () => {
-  test('finds exactly the items that are needed, where each is needed by itself', () => {
+  test('keeps exactly the required items when they are independent', () => {
     fc.assert(
       fc.property(items, fc.func(fc.boolean()), (all, needs) => {
         const needed = all.filter((item) => needs(item))
@@ -14,11 +14,11 @@ describe('minimizing a list', () => {
     )
   })
 
-  test('ends where no single item can be taken away, whatever the test asks for', () => {
+  test('returns a list from which no single item can be removed, for any predicate', () => {
     const any = fc.func(fc.boolean())
     fc.assert(
-      fc.property(items, any, (all, whim) => {
-        const holds = (kept: readonly number[]): boolean => kept.length === all.length || whim(kept)
+      fc.property(items, any, (all, predicate) => {
+        const holds = (kept: readonly number[]): boolean => kept.length === all.length || predicate(kept)
         const kept = minimize(all, holds)
         expect(holds(kept)).toBe(true)
         for (const item of kept) expect(holds(kept.filter((other) => other !== item))).toBe(kept.length === 0)
@@ -26,14 +26,14 @@ describe('minimizing a list', () => {
     )
   })
 
-  test('asks of parts of the list only, each in its order and smaller than what held last', () => {
+  test('only tests proper subsequences of the last accepted list', () => {
     fc.assert(
-      fc.property(items, fc.func(fc.boolean()), (all, whim) => {
+      fc.property(items, fc.func(fc.boolean()), (all, predicate) => {
         let last = all
         minimize(all, (kept) => {
           expect(kept).toEqual(last.filter((item) => kept.includes(item)))
           expect(kept.length).toBeLessThan(last.length)
-          const holds = whim(kept)
+          const holds = predicate(kept)
           if (holds) last = [...kept]
           return holds
         })
@@ -41,10 +41,10 @@ describe('minimizing a list', () => {
     )
   })
 
-  test('takes few questions where little is needed of much', () => {
-    let asked = 0
+  test('needs fewer than 60 tests to find 2 of 1,000 items', () => {
+    let calls = 0
     const all = Array.from({ length: 1000 }, (_, index) => index)
-    expect(minimize(all, (kept) => (asked++, kept.includes(123) && kept.includes(877)))).toEqual([123, 877])
-    expect(asked).toBeLessThan(60)
+    expect(minimize(all, (kept) => (calls++, kept.includes(123) && kept.includes(877)))).toEqual([123, 877])
+    expect(calls).toBeLessThan(60)
   })
 })

@@ -5,7 +5,7 @@ import { fewerServers, type Ground } from '../../../explore/shrinking/moves.ts'
 import { raftKv } from '../../../scenarios/raft-kv.ts'
 import { independentStream } from '../../../sim/random/random.ts'
 
-test('with fewer servers, one that joins stays on its side of a partition, under the name that it then has', () => {
+test('removing servers renames a joining server and keeps it on its side of a partition', () => {
   const servers = ['n1', 'n2', 'n3', 'n4', 'n5']
   const plan: RunPlan = {
     ...planRun(raftKv, 1, raftKv.defaults),

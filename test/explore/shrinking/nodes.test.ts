@@ -7,7 +7,7 @@ const names = new Map([
   ['n3', 'n2'],
 ])
 
-test('faults of nodes that are left get their new names, and those of others are gone', () => {
+test('renames nodes in faults and drops the faults of removed nodes', () => {
   const faults: readonly Fault[] = [
     { id: 1, kind: 'kill', node: 'n3', atMs: 1 },
     { id: 2, kind: 'kill', node: 'n1', atMs: 1 },
@@ -22,13 +22,13 @@ test('faults of nodes that are left get their new names, and those of others are
   ])
 })
 
-test('a partition stays where nodes are left on both sides', () => {
+test('keeps a partition only if both sides still have nodes', () => {
   const cut = (groups: string[][]): Fault => ({ id: 1, kind: 'partition', groups, atMs: 1, forMs: 1 })
   expect(renameNodes([cut([['n1', 'n2'], ['n3']])], names)).toEqual([cut([['n1'], ['n2']])])
   expect(renameNodes([cut([['n1'], ['n2', 'n3']])], names)).toEqual([])
 })
 
-test('operations that name a node say its new name, and those that name one that is gone are gone', () => {
+test('renames nodes in operations and drops operations on removed nodes', () => {
   const operation = (id: number, input: { action: string; servers: string[] }) => ({ id, client: 0, atMs: 0, input })
   expect(
     renameInOperations(

@@ -9,7 +9,7 @@ import { type Fault, FAULT_KINDS, type FaultKind } from '../../../sim/faults/fau
 import { namedIn } from '../../../sim/faults/unknown-nodes.ts'
 import { echo } from '../../runner/vitest/echo.ts'
 
-/** Nearly any fault breaks this, so that shrinking has the choice of them all. */
+/** Almost any fault violates this property, so the shrinker could choose any kind. */
 const mostlyAnswered = afterwards('few questions go unanswered', (history) =>
   history.filter(({ outcome }) => outcome !== 'ok').length >= 3
     ? { summary: 'three went unanswered', operations: [], because: [] }
@@ -22,7 +22,7 @@ const startedOnce = always('nobody starts again', (_view, _memory, { incarnation
 
 const FAILURES = 6
 
-/** The faults that are left of the first few failures. */
+/** The faults that remain after shrinking the first few failures. */
 function leftOf(property: Property, menu: FaultMenu, nemesis?: readonly FaultKind[]): readonly Fault[] {
   const network = { latencyMs: [1, 5], loss: 0, duplication: 0 } as const
   const scenario = echo({ properties: [property], faults: menu, network })
@@ -44,13 +44,13 @@ const kindsOf = (faults: readonly Fault[]) => [
 ]
 
 describe('a shrunk failure has only faults that a sweep could have drawn', () => {
-  test('none of a kind that the scenario does without', () => {
+  test('no kinds that the scenario excludes', () => {
     expect(kindsOf(leftOf(mostlyAnswered, { without: FAULT_KINDS.filter((kind) => kind !== 'loss') }))).toEqual([
       'loss',
     ])
   })
 
-  test('only of the kinds that the sweep was asked for', () => {
+  test('only the kinds selected for the sweep', () => {
     expect(kindsOf(leftOf(mostlyAnswered, {}, ['loss']))).toEqual(['loss'])
   })
 
@@ -59,12 +59,12 @@ describe('a shrunk failure has only faults that a sweep could have drawn', () =>
     expect(Math.max(...faults.map((fault) => ('forMs' in fault ? fault.forMs : Infinity)))).toBeLessThanOrEqual(150)
   })
 
-  test('none at a node whose role the kind is not for', () => {
+  test('no faults on roles outside the list for their kind', () => {
     const faults = leftOf(startedOnce, { kinds: ['kill'], roles: { kill: ['client'] } })
     expect(faults.flatMap(namedIn).join(' ')).toMatch(/^c\d( c\d)*$/)
   })
 
-  test('none that names a node which is spared', () => {
+  test('no faults on spared nodes', () => {
     const faults = leftOf(mostlyAnswered, { kinds: ['pause', 'partition'], sparedRoles: ['client'] })
     expect(faults.flatMap(namedIn).filter((id) => id.startsWith('c'))).toEqual([])
   })

@@ -7,26 +7,24 @@ import { readToken, thinCheckpoints, writeToken } from '../../../explore/run/tok
 import { shrinkFailure } from '../../../explore/shrinking/shrink.ts'
 import { raftKv } from '../../../scenarios/raft-kv.ts'
 
-/** Few runs are so hard to shrink. Their tokens keep them, whatever their seeds come to draw. */
+/**
+ * Runs this hard to shrink are rare. They are stored as tokens, so that changes to plan generation do not lose them.
+ */
 function keptPlan(bug: string): RunPlan {
   return readToken(raftKv, readFileSync(new URL(`tokens/${bug}.token`, import.meta.url), 'utf8')).plan
 }
 
-test(
-  'a run whose six faults all hang on each other gives way to a small storm with the same failure',
-  { timeout: 240_000 },
-  () => {
-    const plan = keptPlan('R05')
-    const fingerprint = fingerprintOf(raftKv.name, executeRun(raftKv, plan).violations[0]!)
-    const shrunk = shrinkFailure(raftKv, plan, fingerprint).plan
-    expect(shrunk.faults.length).toBeLessThanOrEqual(3)
-    expect(shrunk.faults.filter(({ when }) => when !== undefined)).toEqual([])
-    expect(fingerprintOf(raftKv.name, executeRun(raftKv, shrunk).violations[0]!)).toBe(fingerprint)
-  },
-)
+test('replaces six interdependent faults with a smaller plan that has the same failure', { timeout: 240_000 }, () => {
+  const plan = keptPlan('R05')
+  const fingerprint = fingerprintOf(raftKv.name, executeRun(raftKv, plan).violations[0]!)
+  const shrunk = shrinkFailure(raftKv, plan, fingerprint).plan
+  expect(shrunk.faults.length).toBeLessThanOrEqual(3)
+  expect(shrunk.faults.filter(({ when }) => when !== undefined)).toEqual([])
+  expect(fingerprintOf(raftKv.name, executeRun(raftKv, shrunk).violations[0]!)).toBe(fingerprint)
+})
 
 test(
-  'a rare kind of violation is found again under another workload, and its token holds that',
+  'reproduces a rare violation with another workload and stores that workload in the token',
   { timeout: 400_000 },
   () => {
     const plan = keptPlan('R21')

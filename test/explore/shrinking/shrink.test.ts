@@ -12,7 +12,9 @@ import { echo } from '../../runner/vitest/echo.ts'
 const away = (view: ClusterView): number =>
   view.nodes.filter(({ role, up, incarnation }) => role === 'server' && incarnation > 0 && !up).length
 
-/** Broken when a server handles something while two others are away, so by two crashes that overlap and an operation. */
+/**
+ * Fails when a server handles an event while two others are down, which takes two overlapping crashes and an operation.
+ */
 const notTwoAway = always('two are never away at once', (view, _memory, changed) =>
   changed.role === 'server' && changed.up && away(view) === 2 ? 'two were away' : undefined,
 )
@@ -56,7 +58,7 @@ const sizes = ({ plan, result }: Shrunk) => ({
   clients: plan.settings.clients,
 })
 
-/** Two crashes that overlap, among others and things that do no harm. */
+/** Two overlapping crashes among harmless faults. */
 const manyFaults: readonly Fault[] = [
   { id: 1, kind: 'loss', probability: 0.3, atMs: 100, forMs: 2000 },
   { id: 2, kind: 'pause', node: 'n3', atMs: 300, forMs: 400 },
@@ -71,7 +73,7 @@ const manyFaults: readonly Fault[] = [
 ]
 
 describe('a shrunk failure', () => {
-  test('is two crashes and one operation where that is what it takes', () => {
+  test('keeps only the two crashes and the one operation that it needs', () => {
     const scenario = scenarioOf(notTwoAway)
     const shrunk = shrink(scenario, planOf(scenario, manyFaults))
     expect(sizes(shrunk)).toEqual({ kinds: ['kill', 'kill'], operations: 1, nodes: 3, clients: 1 })
@@ -80,13 +82,13 @@ describe('a shrunk failure', () => {
     expect(shrunk.before.faults).toBeGreaterThan(manyFaults.length)
   })
 
-  test('comes soon after the start', () => {
+  test('happens early in the run', () => {
     const scenario = scenarioOf(notTwoAway)
     const { result } = shrink(scenario, planOf(scenario, [crash(1, 'n1', 2500, 900), crash(2, 'n3', 2600, 900)]))
     expect(result.virtualMs).toBeLessThan(1500)
   })
 
-  test('fails in the same way, and is the same every time', () => {
+  test('is deterministic and violates the same property', () => {
     const scenario = scenarioOf(notTwoAway)
     const plan = planOf(scenario, manyFaults)
     const [once, again] = [shrink(scenario, plan), shrink(scenario, plan)]
@@ -97,14 +99,14 @@ describe('a shrunk failure', () => {
     })
   })
 
-  test('has as many servers as it needs, under the names of the first', () => {
+  test('keeps only as many servers as it needs', () => {
     const scenario = scenarioOf(notTwoAway, { defaults: { nodes: 5 } })
     const { plan } = shrink(scenario, planOf(scenario, [crash(1, 'n4', 1000, 900), crash(2, 'n5', 1100, 900)]))
     expect(plan.settings.nodes).toBe(3)
     expect(plan.faults.map((fault) => 'node' in fault && fault.node).sort()).toHaveLength(2)
   })
 
-  test('loses no more servers for good than the system claims to survive', () => {
+  test('permanently loses no more servers than the system claims to tolerate', () => {
     const scenario = scenarioOf(notTwoAway, { defaults: { nodes: 5 } })
     const forGood = ['n4', 'n5'].map((node, index): Fault => ({
       id: index + 1,
@@ -118,7 +120,7 @@ describe('a shrunk failure', () => {
     expect(lost).toBeLessThanOrEqual((plan.settings.nodes - 1) >> 1)
   })
 
-  test('has one fault in the place of many that lose messages by chance', () => {
+  test('replaces many probabilistic losses with one deterministic fault', () => {
     const scenario = scenarioOf(unanswered)
     const losses = Array.from({ length: 8 }, (_, index): Fault => ({
       id: index + 1,
@@ -133,7 +135,7 @@ describe('a shrunk failure', () => {
     expect(shrunk.result.history).toHaveLength(1)
   })
 
-  test('names the message that the network itself has lost', () => {
+  test('turns background packet loss into a single lost-message fault', () => {
     const scenario = scenarioOf(unanswered)
     const network = { latencyMs: [1, 10], loss: 0.2, duplication: 0 } as const
     const { plan } = shrink(scenario, { ...planOf(scenario, []), network })
@@ -141,7 +143,7 @@ describe('a shrunk failure', () => {
     expect(plan.network.loss).toBe(0)
   })
 
-  test('has planned operations in the place of those of a client that joins late', () => {
+  test('replaces a spawned client with planned operations', () => {
     const late = afterwards('nobody asks late', (history) =>
       history.length > 2 ? { summary: 'too many asked' } : undefined,
     )
@@ -165,7 +167,7 @@ describe('a shrunk failure', () => {
     expect(sizes(shrunk)).toEqual({ kinds: [], operations: 3, nodes: 3, clients: 1 })
   })
 
-  test('keeps the whole calm where something never came in it', () => {
+  test('keeps the full recovery phase for a liveness violation', () => {
     const back = eventually('everyone is back', (view) => (away(view) > 0 ? 'one is away' : undefined))
     const scenario = scenarioOf(back)
     const faults: readonly Fault[] = [
@@ -180,31 +182,31 @@ describe('a shrunk failure', () => {
     expect(shrunk.plan.calmAtMs).toBeLessThan(plan.calmAtMs)
   })
 
-  test('stays within the replays it is given, and is then as small as they allow', () => {
+  test('stays within the replay budget', () => {
     const scenario = scenarioOf(notTwoAway)
     const plan = planOf(scenario, manyFaults)
     expect(shrink(scenario, plan, 7).replays).toBeLessThanOrEqual(7)
     expect(shrink(scenario, plan, 0)).toMatchObject({ plan, replays: 0 })
   })
 
-  test('says of each fault how many runs pass without it', () => {
+  test('reports for each fault how many runs pass without it', () => {
     const scenario = scenarioOf(notTwoAway)
     const { plan, required } = shrink(scenario, planOf(scenario, manyFaults))
     expect(required).toEqual(plan.faults.map(({ id }) => ({ fault: id, pass: 20, of: 20 })))
   })
 
-  test('is refused where the run does not fail so', () => {
+  test('cannot be produced from a run without that failure', () => {
     const scenario = scenarioOf(notTwoAway)
     expect(() => shrinkFailure(scenario, planOf(scenario, []), 'abcdef01')).toThrow('nothing to shrink')
   })
 })
 
-describe('of several runs that fail alike', () => {
+describe('shrinkAmong', () => {
   const scenario = scenarioOf(notTwoAway)
   const plans = [planOf(scenario, []), planOf(scenario, manyFaults), planOf(scenario, manyFaults, 2)]
   const fingerprint = fingerprintOf(scenario.name, executeRun(scenario, plans[1]!).violations[0]!)
 
-  test('one that ends small is enough', () => {
+  test('stops after the first small result', () => {
     let shrinkings = 0
     const shrunk = shrinkAmong(scenario, plans, fingerprint, {
       onProgress: (replays) => {
@@ -215,7 +217,7 @@ describe('of several runs that fail alike', () => {
     expect(shrinkings).toBe(1)
   })
 
-  test('those that do not fail are passed over', () => {
+  test('skips plans that do not fail', () => {
     expect(shrinkAmong(scenario, [plans[0]!], fingerprint)).toBeUndefined()
   })
 })

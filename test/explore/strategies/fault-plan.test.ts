@@ -13,7 +13,7 @@ const subject: PlanSubject = {
   calmAtMs: 6000,
 }
 const SEEDS = Array.from({ length: 3000 }, (_, seed) => seed)
-/** Most of what follows is about the swarm, on which the other strategies build. */
+/** Most tests use the swarm strategy, on which the other strategies build. */
 const drawSwarm = (seed: number, about: PlanSubject = subject): readonly Fault[] =>
   drawFaults(seed, about, 'swarm').faults
 const plans = new Map(SEEDS.map((seed) => [seed, drawSwarm(seed)]))
@@ -33,7 +33,7 @@ function cutAt(plan: readonly Fault[], atMs: number): boolean {
 }
 
 describe('a drawn plan', () => {
-  test('lets about half of its paused nodes wake to messages before timers', () => {
+  test('resumes about half of its paused nodes with messages before timers', () => {
     const pauses = [...plans.values()].flat().filter((fault) => fault.kind === 'pause')
     expect(pauses.filter(({ timersLast }) => timersLast === true).length / pauses.length).toBeCloseTo(0.5, 1)
   })
@@ -43,7 +43,7 @@ describe('a drawn plan', () => {
     expect(new Set([...plans.values()].map((plan) => JSON.stringify(plan))).size).toBeGreaterThan(2800)
   })
 
-  test('begins every fault within the storm, in the order of time, with a number of its own', () => {
+  test('has sorted faults with unique ids that all start in the fault phase', () => {
     for (const [seed, plan] of plans) {
       expect(
         plan.every(({ atMs }) => atMs >= 0 && atMs <= subject.calmAtMs),
@@ -54,7 +54,7 @@ describe('a drawn plan', () => {
     }
   })
 
-  test('stays within a storm that is over before the first moment that faults usually begin at', () => {
+  test('stays within a very short fault phase', () => {
     for (const seed of SEEDS.slice(0, 500)) {
       for (const { atMs } of drawSwarm(seed, { ...subject, calmAtMs: 50 })) expect(atMs).toBeLessThanOrEqual(50)
     }
@@ -65,7 +65,7 @@ describe('a drawn plan', () => {
     expect(times.filter((ms) => Math.abs(ms * 1000 - Math.round(ms * 1000)) >= 1e-6)).toEqual([])
   })
 
-  test('draws every kind there is over many seeds, in some plans and not in others', () => {
+  test('includes each fault kind for 10% to 70% of seeds', () => {
     const share = new Map(
       FAULT_KINDS.map((kind) => [
         kind,
@@ -76,7 +76,7 @@ describe('a drawn plan', () => {
     expect(SEEDS.filter((seed) => plans.get(seed)!.length === 0).length).toBeGreaterThan(30)
   })
 
-  test('draws partitions of every shape, all delays, and every way to come back', () => {
+  test('covers every partition shape, delay distribution and restart mode', () => {
     const all = [...plans.values()].flat()
     const shapes = new Set(all.flatMap((fault) => (fault.kind === 'delay' ? [fault.delay.shape] : [])))
     expect([...shapes].sort()).toEqual(['constant', 'exponential', 'long-tailed', 'uniform'])
@@ -88,12 +88,12 @@ describe('a drawn plan', () => {
     )
     const crashes = all.filter(isCrash)
     expect(new Set(crashes.map(({ disk }) => disk))).toEqual(new Set([undefined, 'old', 'empty']))
-    // Only the servers have other code.
+    // Only the servers have an upgraded version.
     expect(new Set(crashes.filter(({ upgrade }) => upgrade === true).map(({ node }) => node))).toEqual(new Set(SERVERS))
     expect(crashes.some(({ forGood }) => forGood === true)).toBe(true)
   })
 
-  test('loses, cuts off, empties or corrupts at most a minority of the servers for good', () => {
+  test('permanently kills, isolates, wipes or corrupts at most a minority of servers', () => {
     for (const [seed, plan] of plans) {
       const lost = new Set<string>()
       for (const fault of plan) {
@@ -107,7 +107,7 @@ describe('a drawn plan', () => {
     }
   })
 
-  test('never restarts a server whose disk broke its promise', () => {
+  test('never restarts a server after a lost sync or misdirected write', () => {
     let crashes = 0
     for (const [seed, plan] of plans) {
       const untrusted = new Set(
@@ -121,7 +121,7 @@ describe('a drawn plan', () => {
     expect(crashes).toBeGreaterThan(100)
   })
 
-  test('gives back an old or an empty disk only to the roles that the menu names', () => {
+  test('restarts with an old or empty disk only for roles that allow it', () => {
     const careful = SEEDS.flatMap((seed) => drawSwarm(seed, { ...subject, menu: { quorumRole: 'server' } })).filter(
       isCrash,
     )
@@ -133,11 +133,11 @@ describe('a drawn plan', () => {
     expect(old.every(({ node }) => node.startsWith('c'))).toBe(true)
   })
 
-  test('is plain data: the same after a trip through JSON', () => {
+  test('round-trips through JSON', () => {
     for (const plan of plans.values()) expect(JSON.parse(JSON.stringify(plan))).toEqual(plan)
   })
 
-  test('holds to the kinds it is restricted to, and is not empty then', () => {
+  test('uses only the selected kinds, and at least one of them', () => {
     for (const seed of SEEDS.slice(0, 300)) {
       const plan = drawSwarm(seed, { ...subject, nemesis: ['partition', 'kill'] })
       expect(plan.length).toBeGreaterThan(0)
@@ -160,16 +160,13 @@ describe('a strategy', () => {
   const drawn = (strategy: StrategyName, about: PlanSubject = withMoments): readonly Fault[][] =>
     SEEDS.slice(0, 800).map((seed) => [...drawFaults(seed, about, strategy).faults])
 
-  test.each(STRATEGY_NAMES)(
-    '%s draws the same plan for the same seed, from the kinds that it is offered',
-    (strategy) => {
-      expect(drawn(strategy)).toEqual(drawn(strategy))
-      const restricted = drawn(strategy, { ...withMoments, nemesis: ['partition', 'kill'] }).flat()
-      expect(new Set(restricted.map(({ kind }) => kind))).toEqual(new Set(['partition', 'kill']))
-    },
-  )
+  test.each(STRATEGY_NAMES)('%s is deterministic and uses only the selected kinds', (strategy) => {
+    expect(drawn(strategy)).toEqual(drawn(strategy))
+    const restricted = drawn(strategy, { ...withMoments, nemesis: ['partition', 'kill'] }).flat()
+    expect(new Set(restricted.map(({ kind }) => kind))).toEqual(new Set(['partition', 'kill']))
+  })
 
-  test.each(STRATEGY_NAMES)('%s never lets a server come back whose disk may have lied', (strategy) => {
+  test.each(STRATEGY_NAMES)('%s never restarts a server after a lost sync or misdirected write', (strategy) => {
     const trusting = drawn(strategy).filter((plan) => {
       const untrusted = new Set(
         plan.flatMap((fault) => (fault.kind === 'lost-sync' || fault.kind === 'misdirected-write' ? [fault.node] : [])),
@@ -182,7 +179,7 @@ describe('a strategy', () => {
     expect(trusting).toEqual([])
   })
 
-  test('uniform draws as many faults on average as the swarm, and none that waits for a moment', () => {
+  test('uniform draws about as many faults as swarm, and no triggered faults', () => {
     const mean = (some: readonly Fault[][]): number => some.flat().length / some.length
     expect(mean(drawn('uniform')) / mean(drawn('swarm'))).toBeGreaterThan(0.8)
     expect(mean(drawn('uniform')) / mean(drawn('swarm'))).toBeLessThan(1.25)
@@ -193,7 +190,7 @@ describe('a strategy', () => {
     ).toEqual([])
   })
 
-  test('moments lets faults wait for the notes of the menu only, and aims most at the node that wrote them', () => {
+  test('moments triggers faults only on the configured notes, often on the node that emitted them', () => {
     const waiting = drawn('moments')
       .flat()
       .filter(({ when }) => when !== undefined)
@@ -207,7 +204,7 @@ describe('a strategy', () => {
     ).toEqual([])
   })
 
-  test('moments takes no disk and no life for good from a node that nobody knows beforehand', () => {
+  test('moments never wipes or permanently kills a node that is chosen at run time', () => {
     const crashes = drawn('moments')
       .flat()
       .filter(isCrash)
@@ -216,7 +213,7 @@ describe('a strategy', () => {
     expect(crashes.filter(({ disk, forGood }) => disk !== undefined || forGood === true)).toEqual([])
   })
 
-  test('churn strikes whoever leads, and whoever leads after, until the storm is over', () => {
+  test('churn targets each successive leader', () => {
     const leads: PlanSubject = {
       ...subject,
       menu: { ...subject.menu, moments: ['became leader'], leads: 'became leader' },
@@ -228,7 +225,7 @@ describe('a strategy', () => {
     }
   })
 
-  test('cycles strikes over the whole storm, and all that a blow breaks is whole again in the peace after it', () => {
+  test('cycles alternates faults with healthy intervals throughout the fault phase', () => {
     const plan = drawn('cycles')
     for (const faults of plan.slice(0, 300)) {
       const passing = faults.filter(({ forGood }) => forGood !== true)
@@ -246,7 +243,7 @@ describe('a strategy', () => {
     expect([...kinds].filter((kind) => ['bit-rot', 'lost-sync', 'misdirected-write'].includes(kind))).toEqual([])
   })
 
-  test('cycles puts whoever leads to sleep behind a cut', () => {
+  test('cycles pauses the leader during a partition', () => {
     const leads: PlanSubject = { ...subject, menu: { ...subject.menu, leads: 'became leader' } }
     const asleep = drawn('cycles', leads).filter((plan) =>
       plan.some(({ kind, atMs, when }) => kind === 'pause' && when !== undefined && cutAt(plan, atMs)),
@@ -254,10 +251,10 @@ describe('a strategy', () => {
     expect(asleep.length).toBeGreaterThan(400)
   })
 
-  test('cycles lets the power of all fail on slow disks, and brings whoever leads back long after the others', () => {
+  test('cycles cuts power to all servers and restarts the leader long after the others', () => {
     const leads: PlanSubject = { ...subject, menu: { ...subject.menu, leads: 'became leader' } }
     const crashes = drawn('cycles', leads).map((plan) => plan.filter(isCrash))
-    const blows = crashes.flatMap((plan) =>
+    const blackouts = crashes.flatMap((plan) =>
       plan
         .filter(({ kind, node, when }) => kind === 'power-loss' && node === NOTED && when?.occurrence === undefined)
         .filter(({ atMs }) => atMs < subject.calmAtMs - 2_400)
@@ -266,15 +263,15 @@ describe('a strategy', () => {
           others: plan.filter(({ atMs, when }) => atMs === ofLeader.atMs && when?.spares !== undefined),
         })),
     )
-    expect(blows.length).toBeGreaterThan(100)
-    for (const { ofLeader, others } of blows) {
+    expect(blackouts.length).toBeGreaterThan(100)
+    for (const { ofLeader, others } of blackouts) {
       expect(others.map(({ node }) => node).sort()).toEqual(SERVERS)
       expect(others.every(({ node, when }) => when!.spares!.includes(node))).toBe(true)
       for (const { restartAfterMs } of others) expect(ofLeader.restartAfterMs! - restartAfterMs!).toBeGreaterThan(1_500)
     }
   })
 
-  test('crashes lets servers crash at the moments of the menu, and all come back soon', () => {
+  test('crashes triggers short outages on the configured notes and on file renames', () => {
     const waiting = drawn('crashes')
       .flat()
       .filter(isCrash)
@@ -286,14 +283,14 @@ describe('a strategy', () => {
     expect(waiting.every(({ restartAfterMs }) => restartAfterMs! < 500)).toBe(true)
   })
 
-  test('pct gives nodes an order from the start on, in nearly every run', () => {
+  test('pct prioritizes nodes with slow links from the start of nearly every run', () => {
     const ordered = drawn('pct', { ...withMoments, nemesis: ['slow-link'] }).filter((plan) =>
       plan.some((fault) => fault.kind === 'slow-link' && fault.atMs === 0 && fault.to?.length === 1),
     )
     expect(ordered.length).toBeGreaterThan(700)
   })
 
-  test('pos lets messages overtake each other one by one', () => {
+  test('pos allows messages to be delivered in any order', () => {
     expect(drawFaults(1, subject, 'pos').anyOrder).toBe(true)
     expect(drawFaults(1, subject, 'swarm').anyOrder).toBe(false)
   })

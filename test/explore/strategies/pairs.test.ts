@@ -8,7 +8,7 @@ import { raftKv } from '../../../scenarios/raft-kv.ts'
 import type { Fault } from '../../../sim/faults/faults.ts'
 
 const SEEDS = Array.from({ length: 60 }, (_, place) => place + 1)
-/** With each fault where it came to. */
+/** Plans whose triggered faults are resolved to their actual times and nodes. */
 const plans = SEEDS.map((seed) => {
   const plan = planRun(raftKv, seed, raftKv.defaults, { strategy: 'pairs' })
   return plainPlan(plan, executeRun(raftKv, plan))
@@ -16,7 +16,7 @@ const plans = SEEDS.map((seed) => {
 const runsWith = (belong: (one: Fault, other: Fault) => boolean): number =>
   plans.filter(({ faults }) => faults.some((one) => faults.some((other) => belong(one, other)))).length
 
-test.each(shippedScenarios)('$name stands pairs of faults', { timeout: 120_000 }, async ({ load }) => {
+test.each(shippedScenarios)('$name passes under pairs of faults', { timeout: 120_000 }, async ({ load }) => {
   const scenario = await load()
   for (const seed of [1, 2])
     expect(executeRun(scenario, planRun(scenario, seed, scenario.defaults, { strategy: 'pairs' })).violations).toEqual(
@@ -24,8 +24,8 @@ test.each(shippedScenarios)('$name stands pairs of faults', { timeout: 120_000 }
     )
 })
 
-describe('the strategy of pairs', () => {
-  test.each(['slow-sync', 'disk-error'] as const)('cuts the power of a node within its %s', (kind) => {
+describe('the pairs strategy', () => {
+  test.each(['slow-sync', 'disk-error'] as const)('cuts power to a node during its %s fault', (kind) => {
     const runs = runsWith(
       (one, other) =>
         one.kind === kind &&
@@ -37,7 +37,7 @@ describe('the strategy of pairs', () => {
     expect(runs).toBeGreaterThan(5)
   })
 
-  test('holds up what passes between one server and the others, both ways, and nothing of clients', () => {
+  test('clogs both directions between one server and its peers, but not its client links', () => {
     const runs = runsWith(
       (out, back) =>
         out.kind === 'clog' &&
@@ -50,7 +50,7 @@ describe('the strategy of pairs', () => {
     expect(runs).toBeGreaterThan(5)
   })
 
-  test('cuts a server off only once it sleeps, and until it has woken to its clients', () => {
+  test('partitions a server from just after it pauses until after it resumes', () => {
     const runs = runsWith(
       (pause, cut) =>
         pause.kind === 'pause' &&
@@ -68,19 +68,15 @@ describe('the strategy of pairs', () => {
     expect(plans.filter((plan) => !isSurvivable(raftKv, plan))).toEqual([])
   })
 
-  test(
-    'shows a leader that trusts its guess of a log several times as often as uniform faults do',
-    { timeout: 120_000 },
-    () => {
-      const [ofPairs, ofUniform] = (['pairs', 'uniform'] as const).map(
-        (strategy) =>
-          SEEDS.filter(
-            (seed) =>
-              executeRun(raftKv, planRun(raftKv, seed, { ...raftKv.defaults, bug: 'R10' }, { strategy })).verdict ===
-              'violated',
-          ).length,
-      )
-      expect(ofPairs).toBeGreaterThanOrEqual(3 * Math.max(1, ofUniform!))
-    },
-  )
+  test('finds planted bug R10 at least three times as often as the uniform strategy', { timeout: 120_000 }, () => {
+    const [ofPairs, ofUniform] = (['pairs', 'uniform'] as const).map(
+      (strategy) =>
+        SEEDS.filter(
+          (seed) =>
+            executeRun(raftKv, planRun(raftKv, seed, { ...raftKv.defaults, bug: 'R10' }, { strategy })).verdict ===
+            'violated',
+        ).length,
+    )
+    expect(ofPairs).toBeGreaterThanOrEqual(3 * Math.max(1, ofUniform!))
+  })
 })

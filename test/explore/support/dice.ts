@@ -1,7 +1,7 @@
 import { afterwards, always, type NodeView } from '../../../checks/property.ts'
 import type { PlantedBug, Scenario } from '../../../explore/scenario/scenario.ts'
 
-/** What a node's throw has come to. */
+/** The outcome of a node's random draws. */
 interface Throw {
   readonly broken: boolean
   readonly noticed: boolean
@@ -10,11 +10,11 @@ interface Throw {
 const thrown = (node: NodeView | undefined) => node?.state as Throw | undefined
 
 /**
- * One node throws dice when it starts. With the bug planted it is broken in a share of the runs that is known, and in
- * a share of those a client notices.
+ * A scenario with known failure rates. With the planted bug, one node decides at random on startup whether it violates
+ * an invariant and whether clients can see that.
  *
- * @param brokenOneIn how many runs there are to one in which the invariant is broken
- * @param noticedOneIn how many broken runs there are to one that clients notice
+ * @param brokenOneIn one in this many runs violates the invariant
+ * @param noticedOneIn one in this many violations is visible to clients
  */
 export function dice(brokenOneIn: number, noticedOneIn: number, rarity: PlantedBug['rarity'] = 'common'): Scenario {
   const first = (sides: number) => Array.from({ length: sides }, (_, side) => side === 0)

@@ -13,7 +13,7 @@ describe('the hash of a sweep', () => {
     expect(chained(['00c0ffee00c0ffee'])).toBe('00c0ffee00c0ffee')
   })
 
-  test('follows from its parts, wherever it is cut', () => {
+  test('can be computed from parts split at any point', () => {
     fc.assert(
       fc.property(hashes, fc.nat(), fc.nat(), (runs, one, other) => {
         const [from, to] = [one % (runs.length + 1), other % (runs.length + 1)].sort((a, b) => a - b) as [
@@ -39,7 +39,7 @@ describe('the hash of a sweep', () => {
     )
   })
 
-  test('of many runs takes no longer than that of few', () => {
+  test('can append a part of 2^40 runs without iterating over them', () => {
     const half = chainHashes('0123456789abcdef', 'fedcba9876543210', 2 ** 40)
     expect(half).toMatch(/^[0-9a-f]{16}$/)
     expect(half).not.toBe(chainHashes('0123456789abcdef', 'fedcba9876543210', 2 ** 40 + 1))

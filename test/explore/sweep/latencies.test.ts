@@ -19,7 +19,7 @@ function latencies(...history: readonly Operation[]) {
   return latenciesOf(tally.counts())
 }
 
-test('a percentile is the time within which that share of the operations ended', () => {
+test('computes latency percentiles', () => {
   const history = Array.from({ length: 100 }, (_, at) => taking(100 - at))
   expect(latencies(...history)).toEqual({ p50: 50, p95: 95, p99: 99, max: 100 })
 })
@@ -30,15 +30,15 @@ test.each([
   [1.2, 1.2],
   [1.201, 1.3],
   [99_001, 100_000],
-])('%d ms count as %d', (ms, counted) => {
+])('%d ms falls into the %d ms bucket', (ms, counted) => {
   expect(latencies(taking(ms))?.max).toBe(counted)
 })
 
-test('only operations that ended ok count', () => {
+test('counts only successful operations', () => {
   expect(latencies(taking(5, 'fail'), taking(Infinity, 'info'))).toBe(undefined)
 })
 
-test('a sweep has the latencies of its operations, and none where its parts have no counts', () => {
+test('a sweep reports latencies only if its parts have latency counts', () => {
   const settings = { ...raftKv.defaults, operations: 20, durationMs: 2500 }
   const part = sweepSeeds(raftKv, { settings, nemesis: [] }, 1, 2)
   expect(part.latencyCounts!.reduce((sum, [, operations]) => sum + operations, 0)).toBe(part.operations.ok)

@@ -9,12 +9,12 @@ const scenario = dice(4, 3)
 const request = { settings: settingsWithBug(scenario, 'D1') }
 
 describe('a search by seeds', () => {
-  test('runs one seed after the other from its first on', () => {
+  test('runs consecutive seeds', () => {
     const search = openSearch(scenario, request, 100)
     expect([search.next().seed, search.next().seed, search.runs]).toEqual([100, 101, 2])
   })
 
-  test('goes on behind runs that were done before as if it had done them', () => {
+  test('resumes after completed runs with the same results', () => {
     const whole = openSearch(scenario, request, 100)
     const hashes = Array.from({ length: 8 }, () => whole.next().traceHash)
     const rest = openSearch(scenario, request, 100, 5)
@@ -29,7 +29,7 @@ describe('a run with a broken invariant', () => {
     return { ends: executeRun(scenario, plan), goesOn: executeRun(scenario, plan, { keepGoing: true }) }
   }).filter(({ ends }) => ends.verdict === 'violated')
 
-  test('ends there, and has not asked what clients saw', () => {
+  test('stops there without checking the client history', () => {
     expect(results.length).toBeGreaterThan(5)
     for (const { ends } of results) {
       expect(ends.violations.map(({ property }) => property)).toEqual(['wholeness'])
@@ -38,9 +38,9 @@ describe('a run with a broken invariant', () => {
     }
   })
 
-  test('that keeps going is judged to its end, with each breach told once', () => {
-    const told = new Set(results.map(({ goesOn }) => goesOn.violations.map(({ property }) => property).join()))
-    expect(told).toEqual(new Set(['wholeness', 'wholeness,nobody notices']))
+  test('runs to the end with keepGoing and reports each violation once', () => {
+    const reported = new Set(results.map(({ goesOn }) => goesOn.violations.map(({ property }) => property).join()))
+    expect(reported).toEqual(new Set(['wholeness', 'wholeness,nobody notices']))
     for (const { goesOn } of results) {
       expect(goesOn.virtualMs).toBe(scenario.defaults.durationMs)
       expect(goesOn.clientVisible).toBe(goesOn.violations[1])
@@ -48,7 +48,7 @@ describe('a run with a broken invariant', () => {
   })
 })
 
-test('a control runs under settings of its own', () => {
+test('a control can override the settings', () => {
   const controls = [{ id: 'C2', about: 'harmless among three', settings: { nodes: 3, bug: 'D1' } }]
   expect(settingsWithBug({ ...scenario, controls }, 'C2')).toMatchObject({ nodes: 3, bug: 'D1' })
   expect(settingsWithBug(scenario, 'C1')).toMatchObject({ nodes: 1, bug: 'C1' })

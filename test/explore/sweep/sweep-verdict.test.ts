@@ -43,7 +43,7 @@ test.each([
 test.each([
   [1, { verdict: 'ok', warnings: [expect.stringContaining('no "remove" operation succeeded')] }],
   [10, { verdict: 'unknown' }],
-])('a type that is always rejected and makes up %i of 60 operations', (count, expected) => {
+])('a sweep warns or is unknown when an always rejected type makes up %i of 60 operations', (count, expected) => {
   const scenario = echo({
     defaults: { clients: 1 },
     operation: (_random, index) => ({ action: index < count ? 'remove' : 'get' }),

@@ -18,7 +18,7 @@ describe('a sweep', () => {
   const single = Array.from({ length: RUNS }, (_, index) => sweepSeeds(raftKv, request, index + 1, 1))
   const whole = merged(single)
 
-  test('is the same however its seeds are grouped, and grouped again', () => {
+  test('gives the same result however its parts are merged', () => {
     fc.assert(
       fc.property(fc.uniqueArray(fc.integer({ min: 1, max: RUNS - 1 })), (cuts) => {
         const ends = [0, ...cuts.sort((a, b) => a - b), RUNS]
@@ -29,11 +29,11 @@ describe('a sweep', () => {
     )
   })
 
-  test('run as one stretch gives what its runs give one by one', () => {
+  test('gives the same result in one batch as run by run', () => {
     expect(sweepSeeds(raftKv, request, 1, RUNS)).toEqual(whole.part())
   })
 
-  test('finds the median run among the counts of all', () => {
+  test('computes the median number of successful operations across parts', () => {
     const part = (ok: number, runs: number): SweepPart => ({
       ...single[0]!,
       runs,
@@ -43,7 +43,7 @@ describe('a sweep', () => {
     expect(merged([part(9, 3), part(4, 1), part(7, 3)]).totals().operations.medianOk).toBe(7)
     expect(merged([part(9, 5), part(4, 1), part(7, 3)]).totals().operations.medianOk).toBe(9)
   })
-  test('that was interrupted before its first run ended has shown nothing', () => {
+  test('is unknown when interrupted before its first run ends', () => {
     expect(merged([]).totals()).toMatchObject({ runs: 0, verdict: 'unknown', reason: 'no run has ended' })
   })
 })

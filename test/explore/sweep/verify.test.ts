@@ -5,7 +5,7 @@ import type { SweepRequest } from '../../../explore/sweep/sweep.ts'
 import { smallSystem } from '../../sim/support/small-system.ts'
 import { bytes, messages, node, worldOf, type Message, type Script } from '../../sim/support/world.ts'
 
-/** Three nodes, of which the second may be wrong in one way. */
+/** Three nodes that exchange datagrams. `second` overrides handlers of n2. */
 function scenarioWith(second: Script): Scenario {
   const tick: Script = {
     start: (ctx) => ctx.setTimer('tick', 20),
@@ -40,18 +40,18 @@ function divergence(second: Script): string | undefined {
 }
 
 describe('running a seed twice', () => {
-  test('finds nothing in machines that depend on nothing but what they are told', () => {
+  test('finds no divergence in deterministic machines', () => {
     expect(divergence({})).toBe(undefined)
   })
 
-  test('names the handler that keeps something in a variable of its module', () => {
+  test('identifies a handler that uses a variable outside its state', () => {
     const outside = { count: 0 }
     expect(divergence({ onMessage: (_ctx, { n }, _from, log) => n > 100 && log.push(`${++outside.count}`) })).toMatch(
       /^n2 handling datagram from n[13]$/,
     )
   })
 
-  test('names the handler that draws from Math.random, whether it shows in its state, a message, a timer or a file', () => {
+  test('identifies a handler that uses Math.random for its state, a message, a timer or a file', () => {
     expect(divergence({ onMessage: (_ctx, _message, _from, log) => log.push(`${Math.random()}`) })).toMatch(
       /^n2 handling datagram from/,
     )
@@ -91,12 +91,12 @@ describe('a message that is changed after it was sent', () => {
   const expected = (type: string): string =>
     `n1: messages are not changed after sending: ${type} was changed after n1 had sent it`
 
-  test.each(['datagram', 'stream'] as const)('is a finding by itself where it is a %s', (type) => {
+  test.each(['datagram', 'stream'] as const)('is reported for the %s transport', (type) => {
     expect(findings(shared(type), {}, true)[0]).toBe(expected(type))
     expect(findings(shared(type), {}, false)).toEqual([])
   })
 
-  test('is found where the receiver changes it, and a copy is still under way', () => {
+  test('is reported when the receiver mutates it while a duplicate is in flight', () => {
     const says: Script = { start: (ctx) => ctx.send('n2', { type: 'datagram', n: 1 }) }
     const changes: Script = {
       onMessage: (_ctx, message) => {
@@ -108,7 +108,7 @@ describe('a message that is changed after it was sent', () => {
     expect(findings(says, keeps, true)).toEqual([])
   })
 
-  test('does not occur in a system that is well made', () => {
+  test('is not reported for a correct system', () => {
     for (let seed = 0; seed < 5; seed++) {
       const world = smallSystem(seed, { verify: true })
       world.run(2000)

@@ -18,8 +18,8 @@ import {
 } from '../support/raft.ts'
 
 /**
- * What the paper demands, sentence by sentence, as far as the tests beside this one, which go by subject, do not ask
- * for it already. Sections and figures are those of Ongaro and Ousterhout (2014).
+ * The rules of the Raft paper that the topic-specific tests do not already cover. Section and figure numbers refer to
+ * Ongaro and Ousterhout (2014).
  */
 
 const follower = (): Server => newServer()
@@ -33,7 +33,7 @@ function candidate(): Server {
 
 const roles = { follower, candidate, leader: () => leader() }
 
-/** Every message between servers that carries a term, in a later one. */
+/** Each request and reply of the basic protocol, with a higher term. */
 const later: readonly RaftMessage[] = [
   requestVote(9),
   { type: 'RequestVoteReply', term: 9, granted: false },
@@ -41,7 +41,7 @@ const later: readonly RaftMessage[] = [
   refusal(9, 1, 0, 0, 1),
 ]
 
-/** And in an earlier one. */
+/** The same messages with a stale term. */
 const earlier: readonly RaftMessage[] = [
   requestVote(1, 99, 99),
   { type: 'RequestVoteReply', term: 1, granted: true },
@@ -52,9 +52,9 @@ const earlier: readonly RaftMessage[] = [
 describe('figure 2, all servers (sections 5.1 and 5.3)', () => {
   for (const [role, make] of Object.entries(roles)) {
     for (const message of later) {
-      test(`a ${role} that sees a later term in ${article(message)} takes it over, with no vote yet, and follows`, () => {
+      test(`a ${role} that sees a higher term in ${article(message)} adopts it, clears its vote and follows`, () => {
         const server = make()
-        // A vote asked for in the new term may be granted at once, so it is one that this log cannot grant.
+        // Give the server a newer log than the candidate, or it would immediately vote in the new term.
         if (message.type === 'RequestVote') server.receive('n5', appendEntries(8, 0, 0, [entry(8, 1)]))
         server.receive('n4', message)
         expect(server.state).toMatchObject({ role: 'follower', term: 9, votedFor: null, leadership: null })
@@ -63,7 +63,7 @@ describe('figure 2, all servers (sections 5.1 and 5.3)', () => {
   }
 
   for (const message of earlier) {
-    test(`a term never falls, whatever comes late: ${article(message)} of an earlier term changes nothing`, () => {
+    test(`${article(message)} with a stale term changes nothing`, () => {
       const server = newServer()
       server.receive('n2', appendEntries(3, 0, 0, [entry(3, 1)]))
       server.ctx.timers.clear()
@@ -74,7 +74,7 @@ describe('figure 2, all servers (sections 5.1 and 5.3)', () => {
     })
   }
 
-  test('committed entries are applied in the order of the log, each once, and none that is not committed', () => {
+  test('only committed entries are applied, once each and in log order', () => {
     const server = newServer()
     const entries = [1, 2, 3, 4].map((serial) => entry(1, serial, `v${serial}`, `s${serial}`))
     server.receive('n2', appendEntries(1, 0, 0, entries, 2))
@@ -87,7 +87,7 @@ describe('figure 2, all servers (sections 5.1 and 5.3)', () => {
 })
 
 describe('figure 2, followers and candidates (section 5.2)', () => {
-  test('a follower waits anew after each message of the current leader, also one that it must refuse', () => {
+  test('a follower resets its election timer on every AppendEntries from the leader, even a rejected one', () => {
     const server = newServer()
     for (const message of [appendEntries(1, 0, 0, []), appendEntries(1, 7, 1, [])]) {
       server.ctx.timers.clear()
@@ -96,7 +96,7 @@ describe('figure 2, followers and candidates (section 5.2)', () => {
     }
   })
 
-  test('a candidate draws its timeout anew when its election begins, and when the next one does', () => {
+  test('a candidate draws a new timeout for each election', () => {
     const server = newServer({ electionTimeoutMs: [200, 400] })
     for (const term of [1, 2]) {
       server.fire('election')
@@ -105,7 +105,7 @@ describe('figure 2, followers and candidates (section 5.2)', () => {
     }
   })
 
-  test('a candidate tells with its request where its log ends, by index and term', () => {
+  test("RequestVote carries the candidate's last log index and term", () => {
     const server = newServer()
     server.receive('n2', appendEntries(4, 0, 0, [entry(2, 1), entry(4, 2)]))
     expect(to(server.fire('election'), 'n3')).toMatchObject([
@@ -113,19 +113,19 @@ describe('figure 2, followers and candidates (section 5.2)', () => {
     ])
   })
 
-  test('a candidate grants its vote to no rival of its own term', () => {
+  test('a candidate does not vote for a rival in the same term', () => {
     expect(candidate().receive('n2', requestVote(1, 99, 99))).toMatchObject([{ message: { term: 1, granted: false } }])
   })
 })
 
 describe('figure 2, AppendEntries (section 5.3)', () => {
-  test('takes for committed no more than the leader says, though it brings more', () => {
+  test('does not commit beyond leaderCommit', () => {
     const server = newServer()
     server.receive('n2', appendEntries(1, 0, 0, [entry(1, 1), entry(1, 2), entry(1, 3)], 2))
     expect(server.state.commitIndex).toBe(2)
   })
 
-  test('is idempotent: the same again is acknowledged again, and writes nothing (section 5.5)', () => {
+  test('is idempotent: a duplicate is acknowledged without writing (section 5.5)', () => {
     const server = newServer()
     const message = appendEntries(1, 0, 0, [entry(1, 1), entry(1, 2)], 1)
     const first = server.receive('n2', message)
@@ -134,14 +134,14 @@ describe('figure 2, AppendEntries (section 5.3)', () => {
     expect(terms(server)).toEqual([1, 1])
   })
 
-  test('a follower with an empty log takes everything from the first entry on, and one behind entry 0 always fits', () => {
+  test('with prevLogIndex 0 is accepted by an empty log', () => {
     const server = newServer()
     expect(server.receive('n2', appendEntries(3, 0, 0, [entry(1, 1), entry(3, 2)]))).toMatchObject([
       { message: { success: true, matchIndex: 2 } },
     ])
   })
 
-  test('a conflict removes the entry and all behind it, also where the message brings fewer than it removes', () => {
+  test('removes a conflicting entry and all that follow, even if the log gets shorter', () => {
     const server = newServer()
     server.receive(
       'n2',
@@ -158,7 +158,7 @@ describe('figure 2, AppendEntries (section 5.3)', () => {
 })
 
 describe('figure 2, leaders (section 5.3)', () => {
-  test('a new leader guesses that every log is like its own, and is certain of nothing', () => {
+  test('a new leader sets nextIndex to the end of its log and matchIndex to 0', () => {
     const server = newServer()
     server.receive('n2', appendEntries(1, 0, 0, [entry(1, 1), entry(1, 2)]))
     elected(server)
@@ -166,7 +166,7 @@ describe('figure 2, leaders (section 5.3)', () => {
       expect({ nextIndex, matchIndex }).toEqual({ nextIndex: 3, matchIndex: 0 })
   })
 
-  test('heartbeats follow one another for as long as the leader leads, far more often than elections time out (5.6)', () => {
+  test('heartbeats repeat well within the election timeout (section 5.6)', () => {
     const server = leader()
     for (let beat = 0; beat < 3; beat++) {
       expect(server.ctx.timers.get('heartbeat')).toBe(defaultRaftOptions.heartbeatMs)
@@ -175,7 +175,7 @@ describe('figure 2, leaders (section 5.3)', () => {
     expect(defaultRaftOptions.heartbeatMs * 3).toBeLessThanOrEqual(defaultRaftOptions.electionTimeoutMs[0])
   })
 
-  test('a success moves what is known of the follower, and no late one moves it back', () => {
+  test('a successful reply advances matchIndex, and a late reply does not lower it', () => {
     const server = leader()
     server.receive('c1', set(1))
     server.receive('c1', set(2))
@@ -185,7 +185,7 @@ describe('figure 2, leaders (section 5.3)', () => {
     expect(progress(server)[2]).toMatchObject({ id: 'n4', matchIndex: 3, nextIndex: 4 })
   })
 
-  test('commits the greatest index that a majority holds, and with it all before', () => {
+  test('the leader commits up to the highest index stored on a majority', () => {
     const server = leader()
     for (const serial of [1, 2, 3]) server.receive('c1', set(serial))
     server.receive('n2', success(1, 4))
@@ -197,13 +197,13 @@ describe('figure 2, leaders (section 5.3)', () => {
     expect(server.state.commitIndex).toBe(3)
   })
 
-  test('tells with every AppendEntries, heartbeats too, how far it has committed', () => {
+  test('every AppendEntries carries leaderCommit, including heartbeats', () => {
     const server = leader()
     expect(to(server.fire('heartbeat'), 'n2')).toMatchObject([{ leaderCommit: 1, entries: [] }])
     expect(to(server.receive('c1', set(1)), 'n2')).toMatchObject([{ leaderCommit: 1, entries: [{ serial: 1 }] }])
   })
 
-  test('goes on sending to a slow follower after the entry is committed and its client answered', () => {
+  test('the leader keeps replicating to a slow follower after answering the client', () => {
     const server = leader()
     server.receive('c1', set(1))
     durable(server)
@@ -212,20 +212,20 @@ describe('figure 2, leaders (section 5.3)', () => {
     for (let beat = 0; beat < 3; beat++) {
       server.fire('heartbeat')
       server.ctx.now += 50
-      // As soon as it answers anything, it gets again what it has not acknowledged.
+      // Any reply from the follower makes the leader resend its unacknowledged entries.
       server.receive('n5', success(1, 0, server.state.leadership!.round))
       expect(to(server.fire('heartbeat'), 'n5')).toMatchObject([{ entries: [{ command: null }, { serial: 1 }] }])
     }
   })
 
-  test('names the entry before the new ones by index and term, so that logs that match there match throughout', () => {
+  test('AppendEntries carries the index and term of the preceding entry', () => {
     const server = newServer()
     server.receive('n2', appendEntries(4, 0, 0, [entry(2, 1), entry(4, 2)]))
     const sent = elected(server)
     expect(to(sent, 'n3')).toMatchObject([{ prevLogIndex: 2, prevLogTerm: 4, entries: [{ term: 5 }] }])
   })
 
-  test('a leader that is deposed keeps its log: what is not committed may be yet (section 5.4.2)', () => {
+  test('a deposed leader keeps its uncommitted entries, which may still commit (section 5.4.2)', () => {
     const server = leader()
     server.receive('c1', set(1))
     server.receive('n3', requestVote(2, 9, 9))

@@ -6,7 +6,6 @@ import { bytes, textOf, worldOf } from '../support/world.ts'
 
 const PORT = 80
 
-/** Takes connections, and says what it hears back to whoever said it. */
 const echo: HostedScript = {
   start: ({ kernel }) => kernel.listen(PORT),
   onKernel: ({ kernel }, event) => {
@@ -15,7 +14,7 @@ const echo: HostedScript = {
   },
 }
 
-/** Connects at once, and says a word as soon as it can. */
+/** Connects on start and sends `word` once connected. */
 function caller(word = 'hello', then: HostedScript['onKernel'] = () => {}): HostedScript {
   return {
     start: ({ kernel }) => kernel.connect(1, 'n1', PORT, 40_000),
@@ -27,26 +26,26 @@ function caller(word = 'hello', then: HostedScript['onKernel'] = () => {}): Host
 }
 
 function run(server: HostedScript, client: HostedScript, faults: readonly Fault[] = [], untilMs = 1000) {
-  const [heardByServer, heardByClient]: [string[], string[]] = [[], []]
-  const nodes = [hosted('n1', server, heardByServer), hosted('c1', client, heardByClient)]
+  const [serverLog, clientLog]: [string[], string[]] = [[], []]
+  const nodes = [hosted('n1', server, serverLog), hosted('c1', client, clientLog)]
   const world = worldOf(nodes, { faults })
   world.run(untilMs)
-  return { world, server: heardByServer, client: heardByClient }
+  return { world, server: serverLog, client: clientLog }
 }
 
 describe('a connection', () => {
-  test('is taken by who listens, carries bytes both ways, and ends in good order', () => {
-    const says = run(
+  test('is accepted by a listener, carries data both ways and closes gracefully', () => {
+    const logs = run(
       echo,
       caller('hello', ({ kernel }, event) => {
         if (event.kind === 'data') kernel.endWriting(1)
       }),
     )
-    expect(says.server).toEqual(['accepted', 'data hello', 'ended'])
-    expect(says.client).toEqual(['connected', 'data hello', 'ended'])
+    expect(logs.server).toEqual(['accepted', 'data hello', 'ended'])
+    expect(logs.client).toEqual(['connected', 'data hello', 'ended'])
   })
 
-  test('is refused where nobody listens, as after the death of a process', () => {
+  test('is refused when nothing is listening or the process has died', () => {
     expect(run({}, caller()).client).toEqual(['ECONNREFUSED'])
     const late: HostedScript = {
       start: (ctx) => ctx.setTimer('connect', 50),
@@ -63,7 +62,7 @@ describe('a connection', () => {
     ])
   })
 
-  test('is reset for who writes to a process that is gone', () => {
+  test('is reset when writing to a dead process', () => {
     const talker = caller('hello', (ctx, event) => {
       if (event.kind === 'ended') ctx.kernel.write(1, bytes('still there?'))
     })
@@ -75,7 +74,7 @@ describe('a connection', () => {
     ])
   })
 
-  test('goes on in silence over a loss of power, until someone writes and the host is back', () => {
+  test('stays silent after a power loss until a write reaches the restarted host', () => {
     const power: Fault = { id: 1, kind: 'power-loss', node: 'n1', atMs: 20, restartAfterMs: 500 }
     expect(run(echo, caller(), [power], 5000).client).toEqual(['connected', 'data hello'])
     const talker: HostedScript = {
@@ -90,21 +89,21 @@ describe('a connection', () => {
     expect(run(echo, talker, [power], 5000).client).toEqual(['connected', 'data hello', 'ECONNRESET'])
   })
 
-  test('waits behind a partition, and times out where that never ends', () => {
+  test('waits for a partition to heal and times out if it never does', () => {
     const cut: Fault = { id: 1, kind: 'partition', groups: [['n1'], ['c1']], atMs: 0, forMs: 2000 }
     expect(run(echo, caller(), [cut], 1900).client).toEqual([])
     expect(run(echo, caller(), [cut], 10_000).client).toEqual(['connected', 'data hello'])
     expect(run(echo, caller(), [{ ...cut, forMs: Infinity }], 200_000).client).toEqual(['ETIMEDOUT'])
   })
 
-  test('breaks at both ends by a reset on the way, and others stay', () => {
+  test('is reset at both ends by a stream-reset fault', () => {
     const { client, server, world } = run(echo, caller(), [{ id: 1, kind: 'stream-reset', atMs: 20 }])
     expect(client.at(-1)).toBe('ECONNRESET')
     expect(server.at(-1)).toBe('ECONNRESET')
     expect(world.effects.get('stream-reset')).toBe(1)
   })
 
-  test('stands by itself: one that is closed leaves the other of the same two nodes', () => {
+  test('is independent of other connections between the same nodes', () => {
     const two: HostedScript = {
       start: ({ kernel }) => {
         kernel.connect(1, 'n1', PORT, 40_000)
@@ -121,8 +120,8 @@ describe('a connection', () => {
     expect(server.filter((word) => word === 'ECONNRESET')).toHaveLength(1)
   })
 
-  test('makes a writer wait for a reader that does not read', () => {
-    const rooms: boolean[] = []
+  test('applies backpressure when the reader is paused', () => {
+    const writeResults: boolean[] = []
     const slow: HostedScript = {
       start: (ctx) => {
         ctx.kernel.listen(PORT)
@@ -135,14 +134,14 @@ describe('a connection', () => {
     }
     const eager = caller('', ({ kernel }, event) => {
       if (event.kind !== 'connected') return
-      for (let part = 0; part < 5; part++) rooms.push(kernel.write(1, new Uint8Array(100_000)))
+      for (let part = 0; part < 5; part++) writeResults.push(kernel.write(1, new Uint8Array(100_000)))
     })
     expect(run(slow, eager, [], 499).client).toEqual(['connected'])
-    expect(rooms).toEqual([true, true, false, false, false])
+    expect(writeResults).toEqual([true, true, false, false, false])
     expect(run(slow, eager, [], 1000).client).toEqual(['connected', 'drained'])
   })
 
-  test('gives every byte once and in order, however it was written', () => {
+  test('delivers every byte once and in order for any write sizes', () => {
     const word = fc.string({ minLength: 1, maxLength: 6000, unit: fc.constantFrom('a', 'b', 'c', 'd') })
     fc.assert(
       fc.property(fc.array(word, { minLength: 1, maxLength: 6 }), fc.nat(1000), (words, seed) => {
@@ -177,7 +176,7 @@ describe('a kernel', () => {
     expect(disposed).toBe(2)
   })
 
-  test('tells a program of a sync, and holds back nothing else that it says', () => {
+  test('reports a completed sync without delaying other output', () => {
     const order: string[] = []
     const writer: HostedScript = {
       start: (ctx: HostedContext) => {

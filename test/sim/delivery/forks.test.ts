@@ -17,27 +17,27 @@ function ran(forks: readonly Fork[], seed = 3): World {
   return world
 }
 
-/** n1 tells n2 a number every 10 ms, n2 says nothing. */
-function teller(type: 'datagram' | 'stream', forks: readonly Fork[]): World {
-  let said = 0
-  const say = (ctx: TestContext): void => {
-    ctx.send('n2', { type, n: ++said })
+/** n1 sends n2 a number every 10 ms. */
+function runSender(type: 'datagram' | 'stream', forks: readonly Fork[]): World {
+  let sent = 0
+  const sendNext = (ctx: TestContext): void => {
+    ctx.send('n2', { type, n: ++sent })
     ctx.setTimer('say', 10)
   }
-  const world = worldOf([node('n1', { start: say, onTimer: say }), node('n2')], { forks })
+  const world = worldOf([node('n1', { start: sendNext, onTimer: sendNext }), node('n2')], { forks })
   world.run(95)
   return world
 }
 
-/** The event in which n2 is told a number. */
-function toldAt(type: 'datagram' | 'stream', n: number): number {
-  const found = eventsOf(teller(type, [])).find(
+/** The number of the event in which n2 receives `n`. */
+function deliveryEvent(type: 'datagram' | 'stream', n: number): number {
+  const found = eventsOf(runSender(type, [])).find(
     ({ kind, body }) => kind === 'deliver' && (body as { n: number }).n === n,
   )
   return found!.number
 }
 
-describe('a fork with new luck', () => {
+describe('a fork with a new random seed', () => {
   test('leaves every event before it as it was, and changes what comes after', () => {
     const original = ran([])
     for (const atEvent of [1, 2, 50, 333, 700]) {
@@ -47,13 +47,13 @@ describe('a fork with new luck', () => {
     }
   })
 
-  test('gives the same run for the same luck, and another for another', () => {
+  test('gives the same run for the same seed and a different run for another', () => {
     const [one, again, other] = [77, 77, 78].map((luck) => ran([{ atEvent: 200, kind: 'new-luck', luck }]).hash.hex)
     expect(again).toBe(one)
     expect(other).not.toBe(one)
   })
 
-  test('draws messages, timers, syncs and what a machine asks its random stream anew', () => {
+  test('reseeds the random stream of a machine from the fork onwards', () => {
     const draws = (luck: number): readonly number[] => {
       const drawn: number[] = []
       const world = worldOf(
@@ -91,23 +91,23 @@ describe('a fork with new luck', () => {
   })
 })
 
-describe('a fork of one message', () => {
+describe('a fork that targets one message', () => {
   const numbers = (world: World): readonly string[] =>
     heard(world, 'n2').filter((entry) => /^(datagram|stream)/.test(entry))
 
-  test('drops the one that the event would deliver, and no other', () => {
-    const world = teller('datagram', [{ atEvent: toldAt('datagram', 3), kind: 'drop' }])
-    expect(numbers(world)).toEqual(numbers(teller('datagram', [])).filter((entry) => entry !== 'datagram 3 from n1'))
+  test('drops only the message that the event would deliver', () => {
+    const world = runSender('datagram', [{ atEvent: deliveryEvent('datagram', 3), kind: 'drop' }])
+    expect(numbers(world)).toEqual(numbers(runSender('datagram', [])).filter((entry) => entry !== 'datagram 3 from n1'))
     expect(drops(world)).toEqual({ 'taken away': 1 })
   })
 
-  test('takes the next one where the event delivers none', () => {
-    const world = teller('datagram', [{ atEvent: toldAt('datagram', 3) - 1, kind: 'drop' }])
+  test('targets the next delivery when the event is not one', () => {
+    const world = runSender('datagram', [{ atEvent: deliveryEvent('datagram', 3) - 1, kind: 'drop' }])
     expect(numbers(world)).not.toContain('datagram 3 from n1')
   })
 
   test('delivers it twice', () => {
-    const world = teller('datagram', [{ atEvent: toldAt('datagram', 3), kind: 'duplicate', afterMs: 15 }])
+    const world = runSender('datagram', [{ atEvent: deliveryEvent('datagram', 3), kind: 'duplicate', afterMs: 15 }])
     expect(
       numbers(world)
         .slice(1, 6)
@@ -116,7 +116,7 @@ describe('a fork of one message', () => {
   })
 
   test('delays it, so that a later one overtakes it', () => {
-    const world = teller('datagram', [{ atEvent: toldAt('datagram', 3), kind: 'delay', byMs: 15 }])
+    const world = runSender('datagram', [{ atEvent: deliveryEvent('datagram', 3), kind: 'delay', byMs: 15 }])
     expect(
       numbers(world)
         .slice(1, 5)
@@ -124,23 +124,23 @@ describe('a fork of one message', () => {
     ).toEqual(['2', '4', '3', '5'])
   })
 
-  test('on a stream holds up all behind it', () => {
-    const world = teller('stream', [{ atEvent: toldAt('stream', 3), kind: 'delay', byMs: 25 }])
-    expect(numbers(world)).toEqual(numbers(teller('stream', [])))
+  test('delays all later messages on the same stream', () => {
+    const world = runSender('stream', [{ atEvent: deliveryEvent('stream', 3), kind: 'delay', byMs: 25 }])
+    expect(numbers(world)).toEqual(numbers(runSender('stream', [])))
     const third = eventsOf(world).find(({ kind, body }) => kind === 'deliver' && (body as { n: number }).n === 3)!
-    expect(third.atUs).toBe(eventsOf(teller('stream', []))[toldAt('stream', 3) - 1]!.atUs + 25_000)
+    expect(third.atUs).toBe(eventsOf(runSender('stream', []))[deliveryEvent('stream', 3) - 1]!.atUs + 25_000)
   })
 
-  test('on a stream breaks it where the message is dropped', () => {
-    const world = teller('stream', [{ atEvent: toldAt('stream', 3), kind: 'drop' }])
+  test('breaks the stream when it drops a stream message', () => {
+    const world = runSender('stream', [{ atEvent: deliveryEvent('stream', 3), kind: 'drop' }])
     expect(heard(world, 'n2')).toContain('down n1')
     expect(numbers(world)).not.toContain('stream 3 from n1')
   })
 })
 
 test('a fork that kills a node does so just before the event, and starts it again', () => {
-  const atEvent = toldAt('datagram', 3)
-  const world = teller('datagram', [{ atEvent, kind: 'power-loss', node: 'n2', atMs: 21, restartAfterMs: 20 }])
+  const atEvent = deliveryEvent('datagram', 3)
+  const world = runSender('datagram', [{ atEvent, kind: 'power-loss', node: 'n2', atMs: 21, restartAfterMs: 20 }])
   const [fault, crash, lost] = eventsOf(world).slice(atEvent - 1)
   expect([fault!.kind, crash!.kind, lost!.kind]).toEqual(['fault', 'crash', 'drop'])
   expect(world.node('n2').incarnation).toBe(2)

@@ -11,7 +11,7 @@ const says = (type: 'datagram' | 'stream'): ReturnType<typeof node> =>
 const number = (message: unknown): number => (message as Message).n
 
 describe('rules', () => {
-  test('drop, delay or pass the packets they choose; the first that does not pass decides', () => {
+  test('drop, delay or pass packets, and the first rule that does not pass wins', () => {
     const world = worldOf([says('datagram'), node('n2')])
     world.rule(({ message }) => (number(message) === 1 ? 'drop' : 'pass'))
     world.rule(({ message }) => (number(message) < 3 ? { delayMs: 10 } : 'pass'))
@@ -21,7 +21,7 @@ describe('rules', () => {
     expect(drops(world)).toEqual({ rule: 1 })
   })
 
-  test('hold packets until they are released, all or chosen ones, in the order they were said', () => {
+  test('hold packets and release all or some of them in send order', () => {
     const world = worldOf([says('datagram'), node('n2')])
     world.rule(() => 'hold')
     world.run(50)
@@ -34,7 +34,7 @@ describe('rules', () => {
     expect(heard(world, 'n2')).toEqual([2, 1, 3].map((n) => `datagram ${n} from n1`))
   })
 
-  test('a delay on a stream holds up all that is said after it', () => {
+  test('that delay a stream message also delay later ones', () => {
     const world = worldOf([says('stream'), node('n2')])
     world.rule(({ message }) => (number(message) === 2 ? { delayMs: 50 } : 'pass'))
     world.run(100)
@@ -42,7 +42,7 @@ describe('rules', () => {
     expect(events(world, 'deliver').map((entry) => entry.split(' ')[0])).toEqual(['3', '53', '53'])
   })
 
-  test('what is held of a stream is gone when its node has crashed', () => {
+  test('lose a held stream message when its sender crashes', () => {
     const world = worldOf([says('stream'), node('n2')])
     world.rule(({ message, atMs }) => (number(message) === 2 && atMs < 10 ? 'hold' : 'pass'))
     world.run(20)
@@ -50,14 +50,14 @@ describe('rules', () => {
     world.run(40)
     world.release()
     world.run(200)
-    // The one that arrives was said anew after the restart.
+    // The one that arrives was sent again after the restart.
     expect(heard(world, 'n2').filter((entry) => entry.startsWith('stream 2'))).toHaveLength(1)
     expect(drops(world)['stream broke']).toBeGreaterThan(0)
   })
 })
 
-describe('break points', () => {
-  test('run to the event with a number, and say so where there is none', () => {
+describe('breakpoints', () => {
+  test('runToEvent stops at the given event and returns false if it is never reached', () => {
     const world = worldOf([says('datagram'), node('n2')])
     expect(world.runToEvent(3, 1000)).toBe(true)
     expect([world.hash.events, logOf(world, 'n2')]).toEqual([3, ['start', 'datagram 1 from n1']])
@@ -65,7 +65,7 @@ describe('break points', () => {
     expect(world.runToEvent(1000, Infinity)).toBe(false)
   })
 
-  test('a run ends where its caller says, and an endless one with the last event', () => {
+  test('run stops when its predicate returns true', () => {
     const world = worldOf([says('datagram'), node('n2')])
     world.run(1000, () => world.hash.events === 4)
     expect([world.hash.events, world.nowMs]).toEqual([4, 1])

@@ -6,15 +6,15 @@ import { drops, heard, logOf, node, worldOf, type TestContext } from '../support
 
 type Staged = Parameters<World['inject']>[0]
 
-/** Says one numbered message by stream to each of the others every `everyMs`. */
+/** Sends a numbered stream message to each of `others` every `everyMs`. */
 function talker(id: string, others: readonly string[], everyMs = 1): ReturnType<typeof node> {
-  let said = 0
-  const say = (ctx: TestContext): void => {
-    said++
-    for (const to of others) ctx.send(to, { type: 'stream', n: said })
+  let sent = 0
+  const sendNext = (ctx: TestContext): void => {
+    sent++
+    for (const to of others) ctx.send(to, { type: 'stream', n: sent })
     ctx.setTimer('say', everyMs)
   }
-  return node(id, { start: say, onTimer: say })
+  return node(id, { start: sendNext, onTimer: sendNext })
 }
 
 const numbersFrom = (world: World, at: string, from: string): readonly number[] =>
@@ -22,23 +22,27 @@ const numbersFrom = (world: World, at: string, from: string): readonly number[] 
     entry.startsWith('stream') && entry.endsWith(` from ${from}`) ? [Number(entry.split(' ')[1])] : [],
   )
 
-const news = (world: World, id: string): readonly string[] =>
+const peerEvents = (world: World, id: string): readonly string[] =>
   heard(world, id).filter((entry) => /^(up|down)/.test(entry))
 
 const pair = (everyMs?: number): World =>
   worldOf([talker('n1', ['n2'], everyMs), node('n2')], { network: { latencyMs: [1, 9], loss: 0, duplication: 0 } })
 
 describe('a stream', () => {
-  test('delivers all in order though latency varies, after both ends heard that it is up', () => {
+  test('reports "up" at both ends and delivers in order despite varying latency', () => {
     const world = pair()
     world.run(500)
     const received = numbersFrom(world, 'n2', 'n1')
     expect(received).toEqual(received.map((_, index) => index + 1))
     expect(received.length).toBeGreaterThan(470)
-    expect([heard(world, 'n2')[0], news(world, 'n1'), news(world, 'n2')]).toEqual(['up n1', ['up n2'], ['up n1']])
+    expect([heard(world, 'n2')[0], peerEvents(world, 'n1'), peerEvents(world, 'n2')]).toEqual([
+      'up n1',
+      ['up n2'],
+      ['up n1'],
+    ])
   })
 
-  test('loses nothing under loss: what is lost is sent again, later, and holds up the rest', () => {
+  test('retransmits under packet loss and still delivers everything in order', () => {
     const world = pair()
     world.inject({ kind: 'loss', probability: 0.05, forMs: 1e9 })
     world.run(2000)
@@ -50,12 +54,12 @@ describe('a stream', () => {
     expect(world.effects.get('loss')).toBeGreaterThan(50)
   })
 
-  test('when reset is down at both ends, loses what was in flight, and connects again', () => {
+  test('goes down at both ends on a reset, loses in-flight messages and reconnects', () => {
     const world = pair(10)
     world.run(100.5)
     world.inject({ kind: 'stream-reset', from: ['n1'], to: ['n2'] })
     world.run(500)
-    expect([news(world, 'n1'), news(world, 'n2')]).toEqual([
+    expect([peerEvents(world, 'n1'), peerEvents(world, 'n2')]).toEqual([
       ['up n2', 'down n2', 'up n2'],
       ['up n1', 'down n1', 'up n1'],
     ])
@@ -67,7 +71,7 @@ describe('a stream', () => {
     expect(world.effects.get('stream-reset')).toBe(1)
   })
 
-  test('breaks when nothing gets through for long, not for a short while, and loses what is said meanwhile', () => {
+  test('survives a short partition, but breaks and drops messages in a long one', () => {
     const through = (forMs: number): World => {
       const world = pair(10)
       world.run(50)
@@ -76,17 +80,17 @@ describe('a stream', () => {
       return world
     }
     const short = through(1500)
-    expect(news(short, 'n1')).toEqual(['up n2'])
+    expect(peerEvents(short, 'n1')).toEqual(['up n2'])
     expect(drops(short)).toEqual({})
     const long = through(3000)
-    expect([news(long, 'n1'), news(long, 'n2')]).toEqual([
+    expect([peerEvents(long, 'n1'), peerEvents(long, 'n2')]).toEqual([
       ['up n2', 'down n2', 'up n2'],
       ['up n1', 'down n1', 'up n1'],
     ])
     expect(Object.keys(drops(long)).sort()).toEqual(['stream broke', 'stream is down'])
   })
 
-  test('tells the other end of a kill at once, of a power loss only after a silence', () => {
+  test('reports a killed peer immediately and a power loss only after a timeout', () => {
     const downAtMs = (kind: 'kill' | 'power-loss'): number => {
       const world = pair(10)
       world.run(100)
@@ -98,7 +102,7 @@ describe('a stream', () => {
     expect(downAtMs('power-loss')).toBeGreaterThan(2000)
   })
 
-  test('that cannot connect is down for the one who said something, and for nobody else', () => {
+  test('reports a failed connection attempt only to the sender', () => {
     const world = worldOf([node('n1', { start: (ctx) => ctx.send('n2', { type: 'stream', n: 1 }) }), node('n2')])
     world.step()
     world.inject({ kind: 'partition', groups: [['n1'], ['n2']], forMs: 3500 })
@@ -107,10 +111,10 @@ describe('a stream', () => {
     world.run(3400)
     expect([heard(world, 'n1'), heard(world, 'n2')]).toEqual([['down n2'], []])
     world.run(9000)
-    expect([news(world, 'n1'), heard(world, 'n2')]).toEqual([['down n2', 'up n2'], ['up n1']])
+    expect([peerEvents(world, 'n1'), heard(world, 'n2')]).toEqual([['down n2', 'up n2'], ['up n1']])
   })
 
-  test('is not heard of by the end that never knew of it', () => {
+  test('is not reported to the receiver when the sender dies while connecting', () => {
     const world = worldOf([node('n1', { start: (ctx) => ctx.send('n2', { type: 'stream', n: 1 }) }), node('n2')], {
       network: { latencyMs: [50, 50], loss: 0, duplication: 0 },
     })
@@ -120,7 +124,7 @@ describe('a stream', () => {
     expect(heard(world, 'n2')).toEqual([])
   })
 
-  test('tries again with longer and longer waits', () => {
+  test('reconnects with increasing backoff', () => {
     const world = pair(10)
     world.run(100)
     world.inject({ kind: 'kill', node: 'n2', restartAfterMs: 60_000 })
@@ -136,11 +140,11 @@ describe('a stream', () => {
     expect(Math.max(...waits)).toBeLessThan(1600)
     expect(Math.min(...waits.slice(8))).toBeGreaterThan(1000)
     world.run(63_000)
-    expect(news(world, 'n1').at(-1)).toBe('up n2')
+    expect(peerEvents(world, 'n1').at(-1)).toBe('up n2')
     expect(logOf(world, 'n2').slice(0, 2)).toEqual(['start', 'up n1'])
   })
 
-  test('is held back by a clog, and let go in order within moments of its end', () => {
+  test('is held by a clog and delivered in order soon after it ends', () => {
     const world = pair(10)
     world.run(100)
     world.inject({ kind: 'clog', from: ['n1'], forMs: 1500 })
@@ -154,7 +158,7 @@ describe('a stream', () => {
     expect(world.effects.get('clog')).toBeGreaterThan(0)
   })
 
-  test('queues behind its own bytes where bandwidth is short', () => {
+  test('queues messages under limited bandwidth', () => {
     const world = worldOf([
       node('n1', {
         start: (ctx) => {
@@ -169,7 +173,7 @@ describe('a stream', () => {
     expect(at.slice(1).map((ms, index) => ms - at[index]!)).toEqual([100, 100, 100, 100])
   })
 
-  test('to oneself opens once, and delivers', () => {
+  test('from a node to itself connects once and delivers', () => {
     const world = worldOf([
       node('n1', {
         start: (ctx) => {
@@ -181,7 +185,7 @@ describe('a stream', () => {
     expect(heard(world, 'n1')).toEqual(['up n1', 'stream 1 from n1', 'stream 2 from n1', 'stream 3 from n1'])
   })
 
-  test('has an outbox whose length can be asked and which is bounded: a peer that does not keep up is cut off', () => {
+  test('exposes its outbox length and disconnects when the outbox overflows', () => {
     const lengths: number[] = []
     const world = worldOf([
       node('n1', {
@@ -202,7 +206,7 @@ describe('a stream', () => {
     world.inject({ kind: 'clog', forMs: 1e6 })
     world.run(100)
     expect(lengths).toEqual([0, 0, 1000, 2000, 3000, 4000, 0, 0])
-    expect(news(world, 'n1')).toEqual(['up n2', 'down n2'])
+    expect(peerEvents(world, 'n1')).toEqual(['up n2', 'down n2'])
     expect(drops(world)['stream broke']).toBe(4097)
   })
 })
@@ -249,7 +253,7 @@ describe('streams under any faults', () => {
     }),
   )
 
-  test('order holds between up and down, nothing comes before up, up and down take turns, and the calm connects all', () => {
+  test('alternate between up and down, deliver in order only while up, and reconnect during recovery', () => {
     fc.assert(
       fc.property(fc.array(fault, { minLength: 1, maxLength: 8 }), fc.nat(1000), (faults, seed) => {
         const world = worldOf(
@@ -276,7 +280,7 @@ describe('streams under any faults', () => {
     )
   })
 
-  /** What each incarnation of a node saw: news of its peers, and numbers by peer. */
+  /** The peer status changes and message numbers that each incarnation of a node received. */
   function logsOf(
     world: World,
     id: string,

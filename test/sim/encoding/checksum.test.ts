@@ -2,7 +2,7 @@ import { crc32 as expected } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { crc32 } from '../../../sim/encoding/checksum.ts'
 
-test('a checksum is that of zip, whatever the length and however it is put together', () => {
+test('crc32 matches the standard CRC-32 for any length, whole or incrementally', () => {
   for (let length = 0; length < 100; length++) {
     const bytes = Uint8Array.from({ length }, (_, place) => (place * 37 + length) & 255)
     expect(crc32(bytes)).toBe(expected(bytes))

@@ -31,7 +31,7 @@ const anyPlain = fc.letrec<{ value: PlainData }>((tie) => ({
 })).value
 
 describe('encoding plain data', () => {
-  test('gives back what was encoded', () => {
+  test('round-trips', () => {
     fc.assert(
       fc.property(anyPlain, (value) => {
         expect(decodePlain(encodePlain(value))).toStrictEqual(value)
@@ -52,7 +52,7 @@ describe('encoding plain data', () => {
     )
   })
 
-  test('takes no other bytes: whatever decodes encodes to the very same bytes', () => {
+  test('is canonical: any bytes that decode re-encode identically', () => {
     fc.assert(
       fc.property(anyPlain, fc.nat(), fc.nat(255), (value, place, byte) => {
         const bytes = encodePlain(value).slice()
@@ -70,14 +70,14 @@ describe('encoding plain data', () => {
     )
   })
 
-  test('notices an object that ends where a field should begin', () => {
+  test('rejects an object truncated at any byte', () => {
     const bytes = encodePlain({ a: 'a value of some length', b: 1 })
     for (let length = 0; length < bytes.length; length++) {
       expect(() => decodePlain(bytes.slice(0, length))).toThrow(DecodeError)
     }
   })
 
-  test('answers random bytes with data or a DecodeError, and every cut of good bytes with a DecodeError', () => {
+  test('throws only DecodeError on random bytes and rejects every truncation', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
         try {
@@ -96,7 +96,7 @@ describe('encoding plain data', () => {
     )
   })
 
-  test('never believes a length that the bytes cannot hold', () => {
+  test('rejects a length that exceeds the input', () => {
     const huge = [0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x0f]
     for (const tag of [0x08, 0x09, 0x0a, 0x0b, 0x0c]) {
       expect(() => decodePlain(Uint8Array.from([tag, ...huge]))).toThrow('bytes end too early')
@@ -104,7 +104,7 @@ describe('encoding plain data', () => {
     expect(() => decodePlain(Uint8Array.from([0x0d, 7, ...huge]))).toThrow('bytes end too early')
   })
 
-  test('refuses data nested too deep, both ways, instead of exhausting the stack', () => {
+  test('rejects excessive nesting in both directions instead of overflowing the stack', () => {
     let nested: PlainData = 1
     for (let depth = 0; depth < 101; depth++) nested = [nested]
     expect(() => encodePlain(nested)).toThrow(TypeError)
@@ -118,11 +118,11 @@ describe('encoding plain data', () => {
     expect(() => encodePlain(new Date(0) as unknown as PlainData)).toThrow('class instance')
   })
 
-  test('leaves room in front where asked', () => {
+  test('reserves leading bytes on request', () => {
     expect([...encodePlain(true, 3)]).toEqual([0, 0, 0, 3])
   })
 
-  test('tells values apart by their hash', () => {
+  test('gives different values different hashes', () => {
     const values: PlainData[] = [
       0,
       -0,
@@ -158,7 +158,7 @@ describe('UTF-8', () => {
     )
   })
 
-  test('gives back long texts, whatever lies where one piece of them ends and the next begins', () => {
+  test('round-trips long strings with any characters at chunk boundaries', () => {
     for (const start of [0, 1_020, 1_023, 1_024, 2_047, 5_000]) {
       for (const middle of ['', 'é', '🐦', '\ud83d', '\ude00\ud83d', 'ñ🐦'.repeat(1_000), '\ud83d'.repeat(2_050)]) {
         const text = `${'x'.repeat(start)}${middle}${'y'.repeat(1_500)}`
@@ -170,7 +170,7 @@ describe('UTF-8', () => {
     }
   })
 
-  test('keeps a surrogate that stands alone as three bytes, and refuses a pair in two halves', () => {
+  test('encodes a lone surrogate as three bytes and rejects a pair encoded as two halves', () => {
     const bytes = new Uint8Array(3)
     writeUtf8('\ud83d', bytes, 0)
     expect([...bytes]).toEqual([0xed, 0xa0, 0xbd])
@@ -184,7 +184,7 @@ describe('UTF-8', () => {
   })
 })
 
-/** A NaN inside a typed array has bits of its own that JavaScript may not keep. */
+/** JavaScript may not preserve the bit pattern of a NaN in a typed array. */
 function holdsTypedFloats(value: PlainData): boolean {
   if (value instanceof Float32Array || value instanceof Float64Array) return true
   if (ArrayBuffer.isView(value) || value === null || typeof value !== 'object') return false
@@ -193,7 +193,7 @@ function holdsTypedFloats(value: PlainData): boolean {
   return Object.values(value).some(holdsTypedFloats)
 }
 
-describe('a part of some bytes', () => {
+describe('decodeBetween', () => {
   function outcomeOf(decode: () => PlainData) {
     try {
       return { value: decode() }
@@ -203,7 +203,7 @@ describe('a part of some bytes', () => {
     }
   }
 
-  test('is decoded, or refused, as if nothing stood around it', () => {
+  test('ignores the bytes outside its range', () => {
     const around = fc.uint8Array({ maxLength: 20 })
     fc.assert(
       fc.property(around, anyPlain, around, fc.integer({ min: -3, max: 3 }), (before, value, behind, longerBy) => {
@@ -219,12 +219,12 @@ describe('a part of some bytes', () => {
   })
 })
 
-test('short texts come back as they were, however many others were decoded before', () => {
+test('short strings round-trip after many others have been decoded', () => {
   const texts = Array.from({ length: 10_000 }, (_, number) => `${['', 'n', 'ñ', '名'][number % 4]}${number}`).concat('')
   expect(decodePlain(encodePlain([texts, texts]))).toEqual([texts, texts])
 })
 
-test('a text is short by its bytes, not by its characters', () => {
+test('the short string encoding is chosen by byte length', () => {
   for (const letter of ['a', 'é', '€', '😀', '\ud800']) {
     for (let count = 0; count <= 70; count++) {
       const text = letter.repeat(count)

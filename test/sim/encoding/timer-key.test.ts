@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import type { TimerName } from '../../../sim/machine/machine.ts'
 import { timerKey } from '../../../sim/encoding/timer-key.ts'
 
-/** The key as it is meant: JSON of the record with its fields in order. Recorded runs and traces hold such keys. */
+/** The reference key: JSON with sorted fields. Recorded runs and traces store these keys. */
 function inOrder(timer: object): string {
   return JSON.stringify(Object.fromEntries(Object.entries(timer).sort(([one], [other]) => (one < other ? -1 : 1))))
 }
@@ -23,6 +23,6 @@ test('the key of a timer is its record in JSON, whatever the order of its fields
   expect(timerKey({ type: 'retry', request: 7 } as TimerName)).toBe('{"request":7,"type":"retry"}')
 })
 
-test('a timer that is a name is its own key', () => {
+test('a string timer is its own key', () => {
   expect(timerKey('election')).toBe('election')
 })

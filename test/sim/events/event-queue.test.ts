@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { EventQueue } from '../../../sim/events/event-queue.ts'
 import { WHEEL_SPAN_US } from '../../../sim/events/timing-wheel.ts'
 
-/** At one moment, in one bucket, all round the wheel, at its edge, far beyond it, and a little in the past. */
+/** Delays that cover ties, the recent past, one bucket, the whole timing wheel, its edge and far beyond it. */
 const aheadUs = fc.oneof(
   fc.integer({ min: -3, max: 20 }),
   fc.integer({ min: 0, max: WHEEL_SPAN_US }),
@@ -18,7 +18,7 @@ const steps = fc.array(fc.tuple(action, aheadUs), { maxLength: 900, size: 'max' 
 
 describe('the event queue', () => {
   test.each([0, 2 ** 31 - 100_000, 2 ** 32 - 100_000, 2 ** 42])(
-    'gives the events in the order of time, equal times in the order they were pushed, from %d µs on',
+    'pops events in time order and ties in insertion order, starting at %d µs',
     (beginUs) => {
       fc.assert(
         fc.property(steps, (all) => {

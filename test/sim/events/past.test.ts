@@ -12,21 +12,26 @@ const NOTHING: RunningPast = {
   said: [],
 }
 
-/** A node that goes on from a past, made anew for each world. */
-function goesOn(id: string, past: Partial<RunningPast>, script: Script = {}, more: Partial<NodeSpec> = {}): NodeSpec {
+/** A node that resumes from a recorded state, which is cloned for each world. */
+function resumedNode(
+  id: string,
+  past: Partial<RunningPast>,
+  script: Script = {},
+  more: Partial<NodeSpec> = {},
+): NodeSpec {
   const running = (): RunningPast => structuredClone({ ...NOTHING, ...past })
   return node(id, script, { past: (): NodePast => ({ incarnation: 3, running: running() }), ...more })
 }
 
 const retry: Timer = { type: 'retry', n: 7 }
 
-function says(message: Message): PastOutput {
+function sendOutput(message: Message): PastOutput {
   return { kind: 'send', to: 'b', message }
 }
 
-describe('a node with a past', () => {
-  test('goes on from its state, is not started, and counts its starts', () => {
-    const world = worldOf([goesOn('a', {})])
+describe('a node resumed from a recorded state', () => {
+  test('keeps its state and incarnation without calling start', () => {
+    const world = worldOf([resumedNode('a', {})])
     world.run(10)
     expect(heard(world, 'a')).toEqual(['before'])
     expect(world.node('a').incarnation).toBe(3)
@@ -36,9 +41,9 @@ describe('a node with a past', () => {
     expect(world.node('a')).toMatchObject({ up: true, incarnation: 4 })
   })
 
-  test('has the clocks it had, and its timers fire when they would have, those that were cancelled not', () => {
+  test('keeps its clocks and fires pending timers but not cancelled ones', () => {
     const world = worldOf([
-      goesOn(
+      resumedNode(
         'a',
         {
           timers: [
@@ -60,15 +65,15 @@ describe('a node with a past', () => {
     ])
   })
 
-  test('says again what was under way, and behind its sync what waited for it', () => {
+  test('replays its pending outputs and respects sync barriers', () => {
     const said: RunningPast['said'] = [
-      says({ type: 'datagram', n: 1 }),
+      sendOutput({ type: 'datagram', n: 1 }),
       { kind: 'append', path: 'log', bytes: bytes('two;') },
       { kind: 'sync' },
-      says({ type: 'datagram', n: 2 }),
+      sendOutput({ type: 'datagram', n: 2 }),
     ]
     const disk = new Map([['log', bytes('one;')]])
-    const open = () => worldOf([goesOn('a', { said }, {}, { disk }), goesOn('b', {})])
+    const open = () => worldOf([resumedNode('a', { said }, {}, { disk }), resumedNode('b', {})])
     const world = open()
     world.run(100)
     expect(heard(world, 'b')).toEqual(['before', 'datagram 1 from a', 'datagram 2 from a'])
@@ -82,35 +87,38 @@ describe('a node with a past', () => {
     expect(textOf(killed.node('a').disk.read('log'))).toMatch(/^one;/)
   })
 
-  test('keeps a stream that both ends have heard of, and hears that one has broken', () => {
+  test('keeps a stream known to both ends and is notified of a broken one', () => {
     const onStream = (peer: string, isBroken = false): RunningPast['streams'] => [{ peer, isBroken }]
-    const said: RunningPast['said'] = [says({ type: 'stream', n: 1 })]
-    const kept = worldOf([goesOn('a', { streams: onStream('b'), said }), goesOn('b', { streams: onStream('a') })])
+    const said: RunningPast['said'] = [sendOutput({ type: 'stream', n: 1 })]
+    const kept = worldOf([
+      resumedNode('a', { streams: onStream('b'), said }),
+      resumedNode('b', { streams: onStream('a') }),
+    ])
     kept.run(100)
     expect([heard(kept, 'a'), heard(kept, 'b')]).toEqual([['before'], ['before', 'stream 1 from a']])
 
-    const half = worldOf([goesOn('a', { streams: onStream('b') }), goesOn('b', {})])
+    const half = worldOf([resumedNode('a', { streams: onStream('b') }), resumedNode('b', {})])
     half.run(100)
     expect([heard(half, 'a'), heard(half, 'b')]).toEqual([['before'], ['before', 'up a']])
 
-    const broken = worldOf([goesOn('a', { streams: onStream('b', true) }), goesOn('b', {})])
+    const broken = worldOf([resumedNode('a', { streams: onStream('b', true) }), resumedNode('b', {})])
     broken.run(1_000)
     expect(heard(broken, 'a')).toEqual(['before', 'down b', 'up b'])
   })
 
-  test('that is down comes back by itself, and with an end of its own does not', () => {
+  test('restarts if it was down, unless it had exited', () => {
     const down = node('a', {}, { past: () => ({ incarnation: 1, running: undefined }) })
     const ended = node('b', {}, { past: () => ({ incarnation: 1, running: undefined, exitReason: 'done' }) })
     const world = worldOf([down, ended])
     world.run(3_000)
     expect(world.node('a')).toMatchObject({ up: true, incarnation: 2 })
-    // A property that blames a node for its end must know that this one is none of the world's.
+    // Properties that blame a node for exiting must know that this exit predates the simulation.
     expect(world.node('b')).toMatchObject({ up: false, exitReason: 'done', incarnation: 1, diskHarmed: true })
     expect(world.node('a').diskHarmed).toBe(false)
   })
 
-  test('leaves nothing of one world in the next', () => {
-    const nodes = [goesOn('a', { timers: [{ timer: 'tick', leftMs: 1, draws: 0 }] })]
+  test('shares no state between worlds', () => {
+    const nodes = [resumedNode('a', { timers: [{ timer: 'tick', leftMs: 1, draws: 0 }] })]
     const hashes = [0, 1].map(() => {
       const world = worldOf(nodes)
       world.run(10)
@@ -121,8 +129,8 @@ describe('a node with a past', () => {
   })
 })
 
-describe('what clients had done before', () => {
-  test('comes first in the history, under numbers of its own', () => {
+describe('operations recorded before the run', () => {
+  test('come first in the history, with negative ids', () => {
     const history = [
       { input: 'set', outcome: 'ok', output: null },
       { input: 'set again', outcome: 'info' },

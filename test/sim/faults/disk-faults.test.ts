@@ -18,7 +18,7 @@ describe('a power loss', () => {
     return textOf(world.node('n1').disk.read('log')) ?? ''
   }
 
-  test('loses all, keeps all, keeps a prefix, or lets each write meet a fate of its own', () => {
+  test('keeps none, all, a prefix or any subset of the unsynced writes', () => {
     const shapes = new Set(
       SEEDS.map((seed) =>
         after(seed)
@@ -45,7 +45,7 @@ describe('a power loss', () => {
       ).toBe(true)
   })
 
-  test('tears a long write at the edge of a sector as well', () => {
+  test('can tear a long write at a sector boundary', () => {
     const edges = SEEDS.filter((seed) => {
       const world = worldOf([node('n1', { start: (ctx) => ctx.disk.append('log', bytes('x'.repeat(2000))) })], { seed })
       world.run(1)
@@ -55,7 +55,7 @@ describe('a power loss', () => {
     expect(edges.length).toBeGreaterThan(0)
   })
 
-  test('is counted, and its torn writes are', () => {
+  test('is counted in the effects along with its torn writes', () => {
     const world = worldOf([writes], { seed: SEEDS.find((seed) => after(seed).length % 40 !== 0)! })
     world.run(1)
     world.inject({ kind: 'power-loss', node: 'n1' })
@@ -65,7 +65,7 @@ describe('a power loss', () => {
 })
 
 describe('a disk that fails', () => {
-  /** Tries everything once a millisecond, and writes down what went wrong. */
+  /** Attempts four disk operations every millisecond and logs the results. */
   const tries = (log: string[]): ReturnType<typeof node> =>
     node('n1', {
       start: (ctx) => {
@@ -84,7 +84,7 @@ describe('a disk that fails', () => {
       },
     })
 
-  test('when full refuses what needs room, and nothing else, until it is over', () => {
+  test('rejects only operations that need space while it is full', () => {
     const log: string[] = []
     const world = worldOf([tries(log)])
     world.run(0.5)
@@ -103,7 +103,7 @@ describe('a disk that fails', () => {
     expect(world.effects.get('disk-full')).toBe(1)
   })
 
-  test('when broken fails each operation by itself, with the probability', () => {
+  test('fails each operation with the given probability', () => {
     const log: string[] = []
     const world = worldOf([tries(log)])
     world.inject({ kind: 'disk-error', node: 'n1', probability: 0.3, forMs: 1e6 })
@@ -115,7 +115,7 @@ describe('a disk that fails', () => {
     expect(shares.filter((share) => share < 0.2 || share > 0.4)).toEqual([])
   })
 
-  test('stops the node where the error escapes, and says how soon it is started again', () => {
+  test('crashes the node on an uncaught error and restarts it after restartAfterMs', () => {
     const world = worldOf([node('n1', { start: (ctx) => ctx.disk.append('a', bytes('x')) })], {
       superviseMs: [500, 500],
     })
@@ -125,7 +125,7 @@ describe('a disk that fails', () => {
     expect(world.findings).toEqual([])
   })
 
-  test('stops the node when a sync fails, with what was to follow it unsaid', () => {
+  test('crashes the node on a failed sync and discards the outputs waiting for it', () => {
     const answers = node('n1', {
       start: (ctx) => {
         ctx.disk.append('a', bytes('x'))
@@ -142,7 +142,7 @@ describe('a disk that fails', () => {
     expect(events(world, 'deliver')).toEqual([])
   })
 
-  test('two troubles that overlap end one by one', () => {
+  test('keeps failing until all overlapping faults have ended', () => {
     const log: string[] = []
     const world = worldOf([tries(log)])
     world.run(0.2)
@@ -167,7 +167,7 @@ describe('a disk that fails', () => {
   })
 })
 
-describe('a disk that lies', () => {
+describe('silent disk faults', () => {
   const writes = (ctx: TestContext): void => {
     if (ctx.disk.list().length > 0) return
     ctx.disk.append('a', bytes('acknowledged'))
@@ -175,7 +175,7 @@ describe('a disk that lies', () => {
     ctx.send('n2', { type: 'datagram', n: 1 })
   }
 
-  test('loses what it said was synced, at a power loss and not at a kill', () => {
+  test('a lost sync loses data on a power loss but not on a kill', () => {
     const kept = (kind: 'kill' | 'power-loss', seed: number): boolean => {
       const world = worldOf([node('n1', { start: writes }), node('n2')], { seed })
       world.inject({ kind: 'lost-sync', node: 'n1', forMs: 50 })
@@ -188,7 +188,7 @@ describe('a disk that lies', () => {
     expect(SEEDS.some((seed) => !kept('power-loss', seed))).toBe(true)
   })
 
-  test('rots and misdirects on demand, and counts it where it did', () => {
+  test('bit rot and misdirected writes are counted only when they take effect', () => {
     const twice = node('n1', {
       start: (ctx) => {
         ctx.disk.append('a', bytes('one'))

@@ -3,7 +3,7 @@ import { type Fault, NOTED } from '../../../sim/faults/faults.ts'
 import { type Machine, type NodeId } from '../../../sim/machine/machine.ts'
 import { World } from '../../../sim/world.ts'
 
-/** Notes 'beat' at 100, 200, 300 ms … of its own life. */
+/** Emits the note 'beat' every 100 ms after it starts. */
 const metronome: Machine<{ beats: number }, { readonly type: 'none' }, 'beat'> = {
   start: (ctx) => {
     ctx.setTimer('beat', 100)
@@ -35,8 +35,8 @@ const killAtBeat = (occurrence: number, afterMs = 0): Fault => ({
   when: { note: 'beat', occurrence },
 })
 
-describe('a fault that waits for a moment', () => {
-  test('hits the node that wrote the note, once the handler that wrote it is over', () => {
+describe('a fault triggered by a note', () => {
+  test('hits the emitting node after its handler returns', () => {
     const world = worldWith([killAtBeat(3)])
     world.run(300)
     expect(world.state<{ beats: number }>('n1')).toEqual({ beats: 3 })
@@ -44,7 +44,7 @@ describe('a fault that waits for a moment', () => {
     expect(world.state('n1')).toBeUndefined()
   })
 
-  test('comes as long after the note as its time says', () => {
+  test('treats atMs as the delay after the note', () => {
     const world = worldWith([killAtBeat(2, 50)])
     world.run(249)
     expect(world.state('n1')).toBeDefined()
@@ -52,7 +52,7 @@ describe('a fault that waits for a moment', () => {
     expect(world.state('n1')).toBeUndefined()
   })
 
-  test('is known afterwards as a fault like any other, whose plan is the same run', () => {
+  test('is recorded as a timed fault that reproduces the run', () => {
     const first = worldWith([killAtBeat(2, 50)])
     first.run(1000)
     expect(first.faultDriver.cameAbout).toEqual([{ id: 1, kind: 'kill', node: 'n1', atMs: 250 }])
@@ -61,20 +61,20 @@ describe('a fault that waits for a moment', () => {
     expect(second.hash.hex).toBe(first.hash.hex)
   })
 
-  test('never comes in the calm, nor where nobody writes the note', () => {
+  test('never fires during the recovery phase or without the note', () => {
     const world = worldWith([killAtBeat(3), { ...killAtBeat(1), when: { note: 'elsewhere', occurrence: 1 } }], 250)
     world.run(1000)
     expect(world.faultDriver.cameAbout).toEqual([])
     expect(world.state<{ beats: number }>('n1')).toEqual({ beats: 10 })
   })
 
-  test('spares the nodes that it is told to spare', () => {
+  test('skips the nodes listed in spares', () => {
     const world = worldWith([{ ...killAtBeat(1), when: { note: 'beat', occurrence: 1, spares: ['n1'] } }])
     world.run(1000)
     expect(world.state('n1')).toBeDefined()
   })
 
-  test('cuts the writer off wherever the plan had put it', () => {
+  test('moves the emitting node out of its planned partition group', () => {
     const groups = [[NOTED], ['n1', 'n2', 'n3']]
     const cut: Fault = { id: 1, kind: 'partition', groups, atMs: 0, forMs: 100, when: { note: 'beat', occurrence: 2 } }
     const world = worldWith([cut], 5000, ['n1', 'n2', 'n3'])

@@ -16,8 +16,8 @@ const up = (world: World): readonly string[] => world.nodes.filter(({ up: isUp }
 const closed = (world: World, from: string, to: string): boolean =>
   world.network.isClosed(world.node(from).index, world.node(to).index)
 
-describe('the calm', () => {
-  test('heals what is not for good, and leaves what is', () => {
+describe('the recovery phase', () => {
+  test('heals all faults except permanent ones', () => {
     const world = calmed([
       { id: 1, kind: 'partition', atMs: 10, forMs: 1e6, groups: [['n1'], ['n2']] },
       { id: 2, kind: 'partition', atMs: 10, forMs: 20, groups: [['n1'], ['n3']], forGood: true },
@@ -33,7 +33,7 @@ describe('the calm', () => {
     expect(events(world, 'heal')).toEqual(['100 undefined partition', '100 undefined loss', '100 n2 pause'])
   })
 
-  test('brings back the nodes that are down, but not those that are lost for good', () => {
+  test('restarts crashed nodes unless they are permanently lost', () => {
     const world = calmed([
       { id: 1, kind: 'kill', atMs: 50, node: 'n1' },
       { id: 2, kind: 'power-loss', atMs: 50, node: 'n2', forGood: true },
@@ -43,7 +43,7 @@ describe('the calm', () => {
     expect(events(world, 'start').slice(3)).toEqual(['120 n1 restart', '120 n3 restart'])
   })
 
-  test('disarms crashes that have not come yet', () => {
+  test('cancels pending crashes', () => {
     const talks = node('n1', {
       start: (ctx) => ctx.setTimer('say', 200),
       onTimer: (ctx) => ctx.send('n2', { type: 'datagram', n: 1 }),
@@ -57,7 +57,7 @@ describe('the calm', () => {
     expect(events(world, 'deliver')).toHaveLength(1)
   })
 
-  test('forces no rare paths', () => {
+  test('disables buggify', () => {
     const forced = { storm: 0, calm: 0 }
     for (let seed = 0; seed < 40; seed++) {
       const tries = node('n1', {
@@ -73,7 +73,7 @@ describe('the calm', () => {
     expect(forced.calm).toBe(0)
   })
 
-  test('never comes unless it is asked for', () => {
+  test('never starts without calmAtMs', () => {
     const world = worldOf([node('n1')], { faults: [{ id: 1, kind: 'kill', atMs: 5, node: 'n1' }] })
     world.run(1e6)
     expect([up(world), events(world, 'calm')]).toEqual([[], []])
@@ -81,7 +81,7 @@ describe('the calm', () => {
 })
 
 describe('a plan', () => {
-  test('that names a node which is not there is refused with the names that there are', () => {
+  test('with an unknown node is rejected with a list of the known nodes', () => {
     const faults: readonly Fault[] = [
       { id: 1, kind: 'kill', atMs: 5, node: 'n9' },
       { id: 1, kind: 'partition', atMs: 5, forMs: 10, groups: [['n1'], ['n2', 'n9']] },
@@ -92,7 +92,7 @@ describe('a plan', () => {
       expect(() => calmed([fault])).toThrow(/there is no node ".*"; available nodes: n1, n2, n3/)
   })
 
-  test('may name a node that it brings up itself, also before that is there', () => {
+  test('may refer to a node that it spawns, even before the spawn', () => {
     const late = { spawn: (index: number) => node(`late${index}`) }
     const faults: readonly Fault[] = [
       { id: 1, kind: 'kill', atMs: 5, node: 'late0' },

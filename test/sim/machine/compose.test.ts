@@ -17,7 +17,7 @@ import { World } from '../../../sim/world.ts'
 const servers = ['n1', 'n2', 'n3']
 const schemas = raftSchemas(dictionaryCommandSchema, dictionaryAnswerSchema)
 
-/** Nodes that are a server of Raft and a node of the hash table at once. */
+/** Each node is both a Raft server and a DHT node. */
 const node = () =>
   compose({ table: dhtNode({ seeds: ['n1'] }), log: raftServer({ servers, stateMachine: dictionary }) })
 
@@ -40,8 +40,8 @@ type State = ReturnType<ReturnType<typeof node>['start']>
 const stateOf = (world: World, id: string) => world.state<State>(id)!
 const logs = (world: World) => servers.map((id) => stateOf(world, id).log)
 
-describe('machines put together in one node', () => {
-  test('each do their own work, with their own disk', () => {
+describe('composed machines', () => {
+  test('run independently with separate disk directories', () => {
     const world = cluster()
     world.run(5_000)
     expect(
@@ -69,7 +69,7 @@ describe('machines put together in one node', () => {
     expect(stateOf(world, 'n2').table.generation).toBe(2)
   })
 
-  test('take messages and timers of their parts, and leave others alone', () => {
+  test('recognize only the messages and timers of their parts', () => {
     const whole = node()
     expect(whole.isMessage({ type: 'table/Request' })).toBe(true)
     expect(whole.isMessage({ type: 'Request' })).toBe(false)
@@ -78,7 +78,7 @@ describe('machines put together in one node', () => {
   })
 })
 
-test('a message that anyone may say stays one in a part', () => {
+test('embedProtocol preserves the open flag of a message', () => {
   const protocol = embedProtocol('table', dhtProtocol())
   expect(protocol['table/Request'].open).toBe(true)
   expect(protocol['table/Store'].open).toBeUndefined()
@@ -94,7 +94,7 @@ describe('properties of a part', () => {
     state: { log: { role: 'leader', term } },
   })
 
-  test('find in it what they would find in the machine alone', () => {
+  test('detect the same violations as in a standalone machine', () => {
     const nodes = [leader('n1', 4), leader('n2', 4), { ...leader('n3', 4), state: {} }]
     const view = { nowMs: 0, nodes, node: (id: string) => nodes.find((one) => one.id === id) }
     const memory = ofLog!.memory()

@@ -5,7 +5,7 @@ import { protocol } from '../../../sim/machine/protocol.ts'
 import { randomStream } from '../../../sim/random/random.ts'
 import { World } from '../../../sim/world.ts'
 
-/** A part that pings a peer now and then, counts answers on its disk, and draws a number. */
+/** A part that periodically pings a peer, counts the replies on disk and draws a random number. */
 type PartMessage = { readonly type: 'ping'; readonly round: number } | { readonly type: 'pong'; readonly round: number }
 type PartTimer = 'round' | { readonly type: 'late'; readonly round: number }
 interface PartState {
@@ -66,7 +66,7 @@ interface WholeState {
   readonly right: PartState
 }
 
-/** Two of the same part in one machine: whatever they shared by mistake would show. */
+/** Embeds the same part twice to expose accidental sharing. */
 function whole(peer: string): Machine<WholeState, WholeMessage, WholeTimer> {
   const left = embed('left', pinger(peer))
   const right = embed('right', pinger(peer))
@@ -99,7 +99,7 @@ function pair(): World {
   })
 }
 
-describe('a machine inside another', () => {
+describe('an embedded machine', () => {
   test('gets its own messages and timers, and no others', () => {
     const world = pair()
     world.run(1000)
@@ -109,7 +109,7 @@ describe('a machine inside another', () => {
     expect([left.late, right.late]).toEqual([0, 0])
   })
 
-  test('hears of a request that got no answer by its tagged timer', () => {
+  test('receives its own record timer when a request times out', () => {
     const world = pair()
     world.rule(({ message }) => (message.type === 'left/pong' ? 'drop' : 'pass'))
     world.run(1000)
@@ -137,7 +137,7 @@ describe('a machine inside another', () => {
     expect(right.pongs).toBe(0)
   })
 
-  test('draws ranges of a named timer anew each time, as it would alone', () => {
+  test('draws a new delay each time it sets a timer with a range', () => {
     const world = pair()
     world.run(1000)
     const rounds = world.trace!.events.filter(
@@ -147,7 +147,7 @@ describe('a machine inside another', () => {
     expect(new Set(gaps).size).toBeGreaterThan(50)
   })
 
-  test('notes under its name, and hears of connections', () => {
+  test('prefixes its notes and receives peer events', () => {
     const world = pair()
     world.run(100)
     expect(world.trace!.events[0]!.notes.map(({ event }) => event)).toEqual(['left/began', 'right/began'])
@@ -163,7 +163,7 @@ describe('the protocol of a part', () => {
     expect(pong.identity).toBeUndefined()
   })
 
-  test('validates what is inside', () => {
+  test('validates the wrapped message', () => {
     const strict = embedProtocol(
       'p',
       protocol<PartMessage>({
@@ -187,7 +187,7 @@ describe('the protocol of a part', () => {
 })
 
 describe('a named stream of random numbers', () => {
-  test('goes on where it was, and moves no other', () => {
+  test('keeps its position and does not affect other streams', () => {
     const [one, other] = [randomStream(1, 'node'), randomStream(1, 'node')]
     const drawn = [one.named('a').float(), one.named('a').float()]
     expect(drawn[0]).not.toBe(drawn[1])

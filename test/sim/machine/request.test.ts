@@ -21,13 +21,13 @@ const messages = protocol<Message>({
 
 interface Asker {
   readonly requests: Requests<string>
-  /** What came of each request, in order. */
+  /** The outcome of each request, in order. */
   readonly log: string[]
 }
 
 type AskerTimer = 'give up' | RequestTimer
 
-/** Asks `b` one thing at each start. */
+/** Sends one request to `b` on every start. */
 function asker(giveUpAfterMs = 1000): Machine<Asker, Message, AskerTimer> {
   return {
     start: (ctx) => {
@@ -52,7 +52,7 @@ function asker(giveUpAfterMs = 1000): Machine<Asker, Message, AskerTimer> {
   }
 }
 
-/** Answers each question as often as told, and also in the name of others. */
+/** Replies `times` times to each request. */
 function answerer(times: number): Machine<null, Message> {
   return {
     start: () => null,
@@ -78,14 +78,14 @@ const logOf = (world: World): readonly string[] => world.state<Asker>('a')!.log
 const pendingOf = (world: World): number => world.state<Asker>('a')!.requests.pending.size
 
 describe('a request', () => {
-  test('ends with its reply, and its timeout does not come', () => {
+  test('settles on its reply and cancels the timeout', () => {
     const world = worldOf(asker)
     world.run(500)
     expect(logOf(world)).toEqual(['the weather, asked of b'])
     expect(pendingOf(world)).toBe(0)
   })
 
-  test('ends with its timeout where no reply comes', () => {
+  test('times out without a reply', () => {
     const world = worldOf(asker)
     world.rule(() => 'drop')
     world.run(99)
@@ -95,7 +95,7 @@ describe('a request', () => {
     expect(pendingOf(world)).toBe(0)
   })
 
-  test('ignores a reply that comes a second time', () => {
+  test('ignores a duplicate reply', () => {
     const world = worldOf(asker, 2)
     world.run(500)
     expect(logOf(world)).toEqual(['the weather, asked of b', 'ignored'])
@@ -108,7 +108,7 @@ describe('a request', () => {
     expect(logOf(world)).toEqual(['no answer about the weather', 'ignored'])
   })
 
-  test('ignores a reply of another node than the one asked', () => {
+  test('ignores a reply from the wrong node', () => {
     const world = worldOf(asker)
     const id = (): number => [...world.state<Asker>('a')!.requests.pending.keys()][0]!
     world.rule(({ message }) => (message.type === 'question' ? 'drop' : 'pass'))
@@ -120,14 +120,14 @@ describe('a request', () => {
     expect(id()).toBe(before)
   })
 
-  test('that was given up neither settles nor expires', () => {
+  test('neither settles nor expires after it is abandoned', () => {
     const world = worldOf(() => asker(50))
     world.rule(({ message }) => (message.type === 'answer' ? { delayMs: 200 } : 'pass'))
     world.run(500)
     expect(logOf(world)).toEqual(['gave up', 'ignored'])
   })
 
-  test('of an earlier incarnation is not settled by its reply to a later one', () => {
+  test('ignores a reply meant for an earlier incarnation', () => {
     const world = worldOf(asker)
     world.rule(({ message }) => (message.type === 'answer' ? 'hold' : 'pass'))
     world.run(20)

@@ -6,14 +6,14 @@ import { drops, heard, messages, node, worldOf, type Message, type TestContext }
 
 type Staged = Parameters<World['inject']>[0]
 
-/** n1 says `count` datagrams to n2, one every millisecond, numbered from 1. */
+/** n1 sends `count` datagrams to n2, one per millisecond, numbered from 1. */
 function sender(count: number): ReturnType<typeof node> {
-  let said = 0
+  let sent = 0
   return node('n1', {
     start: (ctx) => ctx.setTimer('say', 1),
     onTimer: (ctx) => {
-      ctx.send('n2', { type: 'datagram', n: ++said })
-      if (said < count) ctx.setTimer('say', 1)
+      ctx.send('n2', { type: 'datagram', n: ++sent })
+      if (sent < count) ctx.setTimer('say', 1)
     },
   })
 }
@@ -27,7 +27,7 @@ function talk(count: number, faults: readonly Staged[], options: Partial<WorldOp
 
 const numbers = (world: World): readonly number[] => heard(world, 'n2').map((entry) => Number(entry.split(' ')[1]))
 
-/** How long each datagram took beyond the millisecond it always takes, in milliseconds. */
+/** The delay of each datagram beyond the base latency of 1 ms. */
 const lateness = (world: World): readonly number[] =>
   world
     .trace!.events.filter(({ kind }) => kind === 'deliver')
@@ -36,17 +36,17 @@ const lateness = (world: World): readonly number[] =>
 const whole = { forMs: 1e9 }
 
 describe('datagrams', () => {
-  test('arrive once and in order while nothing is wrong and latency is even', () => {
+  test('arrive once and in order with constant latency and no faults', () => {
     expect(numbers(talk(50, []))).toEqual(Array.from({ length: 50 }, (_, index) => index + 1))
   })
 
-  test('overtake each other where latency varies', () => {
-    const heardNumbers = numbers(talk(100, [], { network: { latencyMs: [1, 10], loss: 0, duplication: 0 } }))
-    expect(heardNumbers).not.toEqual([...heardNumbers].sort((a, b) => a - b))
-    expect(new Set(heardNumbers).size).toBe(100)
+  test('are reordered when latency varies', () => {
+    const received = numbers(talk(100, [], { network: { latencyMs: [1, 10], loss: 0, duplication: 0 } }))
+    expect(received).not.toEqual([...received].sort((a, b) => a - b))
+    expect(new Set(received).size).toBe(100)
   })
 
-  test('are lost with the probability of the network, and of a fault while it lasts', () => {
+  test('are lost at the rate set by the network or by an active fault', () => {
     const byNetwork = talk(2000, [], { network: { latencyMs: [1, 1], loss: 0.2, duplication: 0 } })
     expect(numbers(byNetwork).length).toBeGreaterThan(1500)
     expect(numbers(byNetwork).length).toBeLessThan(1700)
@@ -59,7 +59,7 @@ describe('datagrams', () => {
     expect(byFault.filter((n) => n > 1000).length).toBe(1000)
   })
 
-  test('are doubled, and the copy comes later or at once', () => {
+  test('are duplicated with the given probability', () => {
     const world = talk(500, [{ kind: 'duplication', probability: 0.3, ...whole }])
     const copies = numbers(world).length - 500
     expect(copies).toBeGreaterThan(100)
@@ -68,7 +68,7 @@ describe('datagrams', () => {
     expect(world.trace!.events.filter(({ kind }) => kind === 'duplicate')).toHaveLength(copies)
   })
 
-  test('a lost one has no copy', () => {
+  test('are not duplicated when lost', () => {
     const world = talk(300, [
       { kind: 'loss', probability: 1, ...whole },
       { kind: 'duplication', probability: 1, ...whole },
@@ -107,11 +107,11 @@ describe('datagrams', () => {
         expect(Math.max(...late)).toBeLessThanOrEqual(2000)
         expect(Math.max(...late)).toBeGreaterThan(100)
         const sorted = [...late].sort((a, b) => a - b)
-        // Shape 2: half of all draws lie below the minimum times the root of two.
+        // The median of a Pareto distribution with shape 2 is its minimum times the square root of 2.
         expect(sorted[1000]! / 5).toBeCloseTo(Math.SQRT2, 1)
       },
     ],
-  ])('are delayed by $shape', (delay, check) => {
+  ])('are delayed according to the $shape distribution', (delay, check) => {
     const world = talk(2000, [{ kind: 'delay', probability: 1, delay, ...whole }])
     const late = lateness(world)
     expect(late).toHaveLength(2000)
@@ -119,13 +119,13 @@ describe('datagrams', () => {
     expect(world.effects.get(`delay-${delay.shape}`)).toBe(2000)
   })
 
-  test('take as many times as long on a slow link', () => {
+  test('have their latency multiplied on a slow link', () => {
     const world = talk(50, [{ kind: 'slow-link', factor: 8, ...whole }])
     expect(new Set(lateness(world).map((ms) => Math.round(ms)))).toEqual(new Set([7]))
   })
 
-  test('queue behind each other where bandwidth is short, in their order', () => {
-    // 200 bytes each unless declared: 10 a second at 2,000 bytes a second.
+  test('queue in order under limited bandwidth', () => {
+    // The default size is 200 bytes, so 2,000 bytes per second carry 10 messages per second.
     const world = talk(20, [{ kind: 'bandwidth', bytesPerSecond: 2000, ...whole }])
     expect(numbers(world)).toEqual(Array.from({ length: 20 }, (_, index) => index + 1))
     const at = world.trace!.events.filter(({ kind }) => kind === 'deliver').map(({ atUs }) => atUs / 1000)
@@ -133,7 +133,7 @@ describe('datagrams', () => {
     expect(at.slice(1).map((ms, index) => Math.round(ms - at[index]!))).toEqual(Array.from({ length: 19 }, () => 100))
   })
 
-  test('only on the links that a fault names', () => {
+  test('are affected only on the links that a fault lists', () => {
     const chatty = (id: string, to: string): ReturnType<typeof node> =>
       node(id, { start: (ctx) => ctx.send(to, { type: 'datagram', n: 1 }) })
     const reached = (links: { from?: string[]; to?: string[] }): readonly string[] => {
@@ -148,7 +148,7 @@ describe('datagrams', () => {
     expect(reached({ from: ['n1'], to: ['n3'] })).toEqual(['n1', 'n2', 'n3'])
   })
 
-  test('to a name that is none are noted, and go nowhere', () => {
+  test('to an unknown node are dropped with a note', () => {
     const world = worldOf([node('n1', { start: (ctx) => ctx.send('n7', { type: 'datagram', n: 1 }) })])
     world.run(10)
     expect(world.trace!.events[0]!.notes).toEqual([{ event: 'no such node', detail: 'n7' }])
@@ -158,7 +158,7 @@ describe('datagrams', () => {
 describe('a clogged link', () => {
   const clog = (forMs: number): Staged => ({ kind: 'clog', to: ['n2'], forMs })
 
-  test('holds what is said while it lasts, and lets it go at its end, in order', () => {
+  test('holds messages and releases them in order when the clog ends', () => {
     const world = talk(30, [clog(20)], { network: { latencyMs: [1, 5], loss: 0, duplication: 0 } })
     const arrivals = world.trace!.events.filter(({ kind }) => kind === 'deliver')
     const held = arrivals.filter(({ body }) => (body as { n: number }).n < 20)
@@ -175,7 +175,7 @@ describe('a clogged link', () => {
     expect(Math.min(...lateness(world))).toBe(40)
   })
 
-  test('lets go at once where the calm heals it early', () => {
+  test('releases its messages immediately when healed', () => {
     const world = worldOf([sender(5), node('n2')])
     world.inject({ kind: 'clog', forMs: Infinity })
     world.run(100)
@@ -186,8 +186,8 @@ describe('a clogged link', () => {
   })
 })
 
-describe('a fault of one message', () => {
-  test('hits that one, however many like it follow', () => {
+describe('a single-message fault', () => {
+  test('hits only that message, however many identical ones follow', () => {
     const count = 2 ** 17 + 10
     const alike = protocol<Message>({ ...messages, datagram: { transport: 'datagram', identity: () => 0 } })
     const message = { from: 'n1', to: 'n2', type: 'datagram', identity: 0, occurrence: 5 }
@@ -206,10 +206,10 @@ describe('a fault of one message', () => {
   })
 })
 
-describe('corrupted bytes', () => {
+describe('corrupted messages', () => {
   const corruption: Fault = { id: 1, kind: 'corruption', atMs: 0, forMs: 1e9, probability: 0.4 }
 
-  test('are dropped with the reason, never thrown, and the rest arrives whole', () => {
+  test('are dropped with a reason, and the others arrive intact', () => {
     const world = talk(300, [], { faults: [corruption] })
     const damaged = world.effects.get('corruption')!
     expect(damaged).toBeGreaterThan(80)
@@ -218,13 +218,13 @@ describe('corrupted bytes', () => {
     expect(world.findings).toEqual([])
   })
 
-  test('can be staged by hand in a world that did without its codec', () => {
+  test('can be injected into a world that started without wire encoding', () => {
     const world = talk(100, [{ kind: 'corruption', probability: 1, forMs: 1e9 }])
     expect(numbers(world)).toEqual([])
     expect(drops(world)).toEqual({ 'checksum does not fit': 100 })
   })
 
-  test('a message that its schema refuses is dropped where it goes through its codec', () => {
+  test('are dropped in wire mode when they fail schema validation', () => {
     const refuses = { safeParse: () => ({ success: false as const, error: { message: 'n is odd' } }) }
     const world = talk(3, [], {
       wire: true,

@@ -5,7 +5,7 @@ import { heard, node, worldOf, type Message } from '../support/world.ts'
 
 const QUIET = { latencyMs: [1, 1], loss: 0, duplication: 0 } as const
 
-/** `n1` says something to `n2` and `n3`, and they answer. */
+/** `n1` sends messages to `n2` and `n3`, which reply. */
 function talk(network: Partial<NetworkOptions>, type: 'datagram' | 'stream' = 'datagram', count = 1): World {
   const answers = {
     onMessage: (ctx: { send: (to: string, message: Message) => void }, { n }: Message, from: string) => {
@@ -48,15 +48,15 @@ describe('a network with zones', () => {
     ],
   } as const
 
-  test('has the latency of its matrix from zone to zone, and its own for whoever is in none', () => {
+  test('uses the latency matrix between zones and the default latency for other nodes', () => {
     const world = talk({ ...QUIET, zones })
     expect([arrivals(world, 'n2', 'n1'), arrivals(world, 'n1', 'n2')]).toEqual([[80], [120]])
     expect([arrivals(world, 'n3', 'n1'), arrivals(world, 'n1', 'n3')]).toEqual([[1], [2]])
   })
 
-  test('has it for streams as well', () => {
+  test('applies zone latency to streams', () => {
     const world = talk({ ...QUIET, zones }, 'stream')
-    // Connecting takes there and back; what is said then, the way there.
+    // Connecting takes a round trip, and the message takes another one-way trip.
     expect(arrivals(world, 'n2', 'n1')[0]).toBeGreaterThanOrEqual(160)
     expect(heard(world, 'n2')).toEqual(['up n1', 'stream 1 from n1'])
   })
@@ -65,25 +65,22 @@ describe('a network with zones', () => {
     [{ nodes: [['n1'], ['n1']], latencyMs: zones.latencyMs }, 'n1 is in two zones'],
     [{ nodes: [['n1'], ['n2'], ['n3']], latencyMs: zones.latencyMs }, 'there are 3 zones'],
     [{ nodes: [['n1']], latencyMs: [[[5, 1]]] }, '[min, max]'],
-  ] as const)('is refused where zones and matrix do not fit', (wrong, words) => {
+  ] as const)('rejects an invalid zone configuration', (wrong, words) => {
     expect(() => talk({ ...QUIET, zones: wrong })).toThrow(words)
   })
 })
 
 describe('a network of limited bandwidth', () => {
-  test.each(['datagram', 'stream'] as const)(
-    'lets what is said as a %s pass one after the other, link by link',
-    (type) => {
-      const world = talk({ ...QUIET, bytesPerSecond: 2_000 }, type, 4)
-      for (const to of ['n2', 'n3']) {
-        const atMs = arrivals(world, to, 'n1')
-        expect(atMs.slice(1).map((ms, index) => ms - atMs[index]!)).toEqual([100, 100, 100])
-      }
-      expect(world.effects.size).toBe(0)
-    },
-  )
+  test.each(['datagram', 'stream'] as const)('sends %s messages one at a time per link', (type) => {
+    const world = talk({ ...QUIET, bytesPerSecond: 2_000 }, type, 4)
+    for (const to of ['n2', 'n3']) {
+      const atMs = arrivals(world, to, 'n1')
+      expect(atMs.slice(1).map((ms, index) => ms - atMs[index]!)).toEqual([100, 100, 100])
+    }
+    expect(world.effects.size).toBe(0)
+  })
 
-  test('and a fault that makes it narrower rules while it lasts; on a stream, what it held up then passes at once', () => {
+  test('uses the lower rate of a fault and flushes the stream backlog when the fault ends', () => {
     const say = (faultMs: number): World => {
       const start = (ctx: { send: (to: string, message: Message) => void }): void => {
         for (let n = 1; n <= 20; n++) ctx.send('n2', { type: 'stream', n })
@@ -101,7 +98,7 @@ describe('a network of limited bandwidth', () => {
   })
 })
 
-test('a world needs only what is otherwise than usual of its network', () => {
+test('omitted network options get their defaults', () => {
   expect(arrivals(talk({ latencyMs: [30, 30] }, 'datagram', 20), 'n2', 'n1')).toEqual(Array(20).fill(30))
   expect(worldOf([], { network: { loss: 0.5 } }).options.network).toEqual({
     latencyMs: [1, 10],

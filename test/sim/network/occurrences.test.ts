@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest'
 import { Occurrences } from '../../../sim/network/occurrences.ts'
 
-test('which of several like messages one is, is told right in a run of any length', () => {
-  // So short a table is full soon: most of the keys are known by their bits alone.
+test('counts occurrences of identical messages correctly in a long run', () => {
+  // The small table fills quickly, so most keys end up in the overflow bit set.
   const occurrences = new Occurrences(2048)
   const counts = new Map<number, number>()
   for (let step = 0; step < 100_000; step++) {
-    // Mostly new keys, of either sign, and now and then one that was there before: just now, or long ago.
+    // Mostly new keys of either sign, with occasional repeats of recent and old keys.
     const key = (step % 7 === 0 ? step >> 5 : step) - 30_000
     const before = counts.get(key) ?? 0
     counts.set(key, before + 1)

@@ -6,7 +6,7 @@ import { drops, node, worldOf } from '../support/world.ts'
 type Staged = Parameters<World['inject']>[0]
 const IDS = ['n1', 'n2', 'n3', 'n4', 'n5'] as const
 
-/** Everyone says one datagram to everyone else every 10 ms. */
+/** Every node sends a datagram to all others every 10 ms. */
 const gossips = (): readonly ReturnType<typeof node>[] =>
   IDS.map((id) =>
     node(id, {
@@ -44,7 +44,7 @@ function staged(fault: Staged): World {
 }
 
 describe('a partition', () => {
-  test('lets nothing pass between its groups, and everything within them', () => {
+  test('blocks traffic between groups but not within them', () => {
     const world = staged({
       kind: 'partition',
       groups: [
@@ -58,13 +58,13 @@ describe('a partition', () => {
     expect(Object.keys(drops(world))).toEqual(['partition'])
   })
 
-  test('leaves a node in no group with everyone: a partial partition', () => {
+  test('is partial when a node is in no group: that node reaches everyone', () => {
     const world = staged({ kind: 'partition', groups: [['n1'], ['n2', 'n3']], forMs: 1000 })
     expect(closedLinks(world)).toEqual(both(['n1'], ['n2', 'n3']))
     expect(world.effects.get('partial-partition')).toBe(1)
   })
 
-  test('leaves a node in two groups with both: a bridge', () => {
+  test('has a bridge when a node is in two groups: that node reaches both', () => {
     const world = staged({
       kind: 'partition',
       groups: [
@@ -77,13 +77,13 @@ describe('a partition', () => {
     expect(world.effects.get('bridge')).toBe(1)
   })
 
-  test('one way leaves the other way open', () => {
+  test('in one direction leaves the other direction open', () => {
     const world = staged({ kind: 'one-way-partition', from: ['n1'], to: ['n2', 'n3'], forMs: 1000 })
     expect(closedLinks(world)).toEqual(['n1>n2', 'n1>n3'])
     expect(world.effects.get('one-way-partition')).toBe(1)
   })
 
-  test('drops what is under way when it begins, and lets through what is under way when it ends', () => {
+  test('drops an in-flight message only if it is active on arrival', () => {
     const says = node('n1', { start: (ctx) => ctx.send('n2', { type: 'datagram', n: 1 }) })
     const across = (begin: number, forMs: number): number => {
       const world = worldOf([says, node('n2')], { network: { latencyMs: [10, 10], loss: 0, duplication: 0 } })
@@ -95,7 +95,7 @@ describe('a partition', () => {
     expect([across(5, 50), across(5, 3), across(20, 5)]).toEqual([0, 1, 1])
   })
 
-  test('ends where it began, though a node was spawned meanwhile', () => {
+  test('heals the right links when a node is spawned while it is active', () => {
     const world = worldOf(gossips().slice(0, 4))
     world.inject({ kind: 'one-way-partition', from: ['n1'], to: ['n2', 'n3'], forMs: 20 })
     world.spawn(gossips()[4]!)
@@ -105,7 +105,7 @@ describe('a partition', () => {
     expect(closedLinks(world)).toEqual(['n1>n5'])
   })
 
-  test('holds for a node that it names and that is spawned while it lasts, and lets it go at its end', () => {
+  test('applies to a listed node that is spawned while it is active', () => {
     const world = worldOf(gossips().slice(0, 4), {
       spawn: () => gossips()[4]!,
       faults: [
@@ -119,7 +119,7 @@ describe('a partition', () => {
     expect(closedLinks(world)).toEqual([])
   })
 
-  test('closes a link as long as any of the partitions that overlap does, in whatever order they heal', () => {
+  test('keeps a link closed until all overlapping partitions have healed', () => {
     const partition = fc.record({
       atMs: fc.integer({ min: 1, max: 60 }),
       forMs: fc.integer({ min: 1, max: 60 }),

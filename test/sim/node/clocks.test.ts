@@ -6,7 +6,7 @@ import { events, heard, node, worldOf, type TestContext } from '../support/world
 
 const EPOCH_MS = 1_700_000_000_000
 
-/** Writes down both clocks whenever its timer fires; every `everyMs` of its own time. */
+/** Records both clocks every `everyMs` of local time. */
 function clockReader(readings: (readonly [now: number, wall: number])[], everyMs = 10): ReturnType<typeof node> {
   const read = (ctx: TestContext): void => {
     readings.push([ctx.now, ctx.wallClock - EPOCH_MS])
@@ -23,7 +23,7 @@ function readingsOf(stage: (world: World) => void, everyMs?: number): readonly (
 }
 
 describe('the clocks of a node', () => {
-  test('agree with the world while nothing is wrong with them', () => {
+  test('match simulated time without faults', () => {
     expect(readingsOf((world) => world.run(25))).toEqual([
       [0, 0],
       [10, 10],
@@ -31,7 +31,7 @@ describe('the clocks of a node', () => {
     ])
   })
 
-  test('begin at 0 in each incarnation, while the wall clock goes on', () => {
+  test('restart the monotonic clock at 0 after a crash while the wall clock continues', () => {
     const readings = readingsOf((world) => {
       world.run(15)
       world.inject({ kind: 'kill', node: 'n1', restartAfterMs: 5 })
@@ -53,17 +53,17 @@ describe('the clocks of a node', () => {
     expect(heard(world, 'n1')).toEqual(['0,0,0'])
   })
 
-  test('drift at the rate of the fault, and timers with them, while it lasts', () => {
+  test('drift together with timers during a clock-drift fault', () => {
     const readings = readingsOf((world) => {
       world.step()
       world.inject({ kind: 'clock-drift', node: 'n1', rate: 2, forMs: 30 })
       world.run(60)
     })
-    // The first timer was armed at the old rate and fires after 10 ms of the world, 20 of the node's own.
+    // The first timer was set at the old rate, so it fires after 10 ms of simulated time, or 20 ms of local time.
     expect(readings.map(([now]) => now)).toEqual([0, 20, 30, 40, 50, 60, 70, 80, 90])
   })
 
-  test('the wall clock is off while a skew lasts, and the monotonic clock does not know', () => {
+  test('a skew temporarily offsets the wall clock but not the monotonic clock', () => {
     const readings = readingsOf((world) => {
       world.step()
       world.inject({ kind: 'clock-skew', node: 'n1', byMs: -500, forMs: 15 })
@@ -76,7 +76,7 @@ describe('the clocks of a node', () => {
     ])
   })
 
-  test('the wall clock jumps, back too, and stays there through a restart', () => {
+  test('a backward jump of the wall clock persists across a restart', () => {
     const readings = readingsOf((world) => {
       world.run(5)
       world.inject({ kind: 'clock-jump', node: 'n1', byMs: -3_600_000 })
@@ -92,7 +92,7 @@ describe('the clocks of a node', () => {
     ])
   })
 
-  test('the last begun of two drifts rules, and the other does when it ends', () => {
+  test('the later of two overlapping drifts applies until it ends', () => {
     const clock = (stage: (world: World) => void): number => {
       const readings = readingsOf(stage, 1)
       return readings.at(-1)![0]
@@ -133,7 +133,7 @@ describe('the clocks of a node', () => {
 })
 
 describe('timers', () => {
-  test('fire once, are armed anew, are put off and brought forward, and are cancelled', () => {
+  test('fire once and can be set again, postponed, advanced or cancelled', () => {
     const world = worldOf([
       node('n1', {
         start: (ctx) => {
@@ -161,7 +161,7 @@ describe('timers', () => {
     ])
   })
 
-  test('a record is one of many of its kind, each with its own time', () => {
+  test('of the same type are independent when their fields differ', () => {
     const world = worldOf([
       node('n1', {
         start: (ctx) => {
@@ -189,7 +189,7 @@ describe('timers', () => {
     expect(heard(world, 'n1')).toEqual([])
   })
 
-  test('draw whole microseconds of a range, both ends included, anew each time', () => {
+  test('draw a new delay in whole microseconds from an inclusive range', () => {
     const drawn = new Set<number>()
     let before = 0
     const world = worldOf([
@@ -206,7 +206,7 @@ describe('timers', () => {
     expect([...drawn].sort()).toEqual([1000, 1001, 1002, 1003, 1004])
   })
 
-  test('refuse a time that is none', () => {
+  test('reject a negative delay', () => {
     const world = worldOf([node('n1', { start: (ctx) => ctx.setTimer('tick', -1) })])
     world.run(1)
     expect(world.findings.map(({ summary }) => summary)).toEqual([

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { SimulatedDisk, type WriteFate } from '../../../sim/node/disk.ts'
 import { bytes, diskErrorOf, filesOf, textOf } from '../support/world.ts'
 
-/** A disk by itself: what is said is carried out at once. */
+/** A standalone disk that executes every operation immediately. */
 function plainDisk(image?: ReadonlyMap<string, Uint8Array>): SimulatedDisk {
   const disk: SimulatedDisk = new SimulatedDisk(image, {
     gate: () => {},
@@ -36,7 +36,7 @@ const anyOperation: fc.Arbitrary<Operation> = fc.oneof(
   fc.record({ op: fc.constant('sync' as const) }),
 )
 
-/** The same operation on plain strings; false where the file it needs is not there. */
+/** Applies the operation to a model of plain strings. Returns false if a required file is missing. */
 function applyTo(files: Map<string, string>, operation: Operation): boolean {
   if (operation.op === 'sync') return true
   const old = files.get(operation.path)
@@ -91,7 +91,7 @@ function perform(disk: SimulatedDisk, operation: Operation): string | undefined 
 const sorted = (files: ReadonlyMap<string, string>): unknown => Object.fromEntries([...files].sort())
 
 describe('the disk', () => {
-  test('reads as plain files would, whatever is done to it, and says ENOENT where a file is not there', () => {
+  test('behaves like a simple file model and throws ENOENT for missing files', () => {
     fc.assert(
       fc.property(fc.array(anyOperation, { maxLength: 30 }), (operations) => {
         const disk = plainDisk()
@@ -105,7 +105,7 @@ describe('the disk', () => {
     )
   })
 
-  test('undoes to the last sync when the power fails and nothing unsynced survives', () => {
+  test('reverts to the last sync when a power loss drops all unsynced writes', () => {
     fc.assert(
       fc.property(fc.array(anyOperation, { maxLength: 30 }), (operations) => {
         const disk = plainDisk()
@@ -122,7 +122,7 @@ describe('the disk', () => {
     )
   })
 
-  test('does all again when the power fails and everything survives', () => {
+  test('is unchanged when a power loss keeps all unsynced writes', () => {
     fc.assert(
       fc.property(fc.array(anyOperation, { maxLength: 30 }), (operations) => {
         const disk = plainDisk()
@@ -137,7 +137,7 @@ describe('the disk', () => {
     )
   })
 
-  test('survives any mixture of fates, and what is durable before it is never touched by appends after it', () => {
+  test('keeps synced data whether later appends are lost, kept or torn', () => {
     const fates = fc.array(fc.oneof(fc.constantFrom<WriteFate>('lost', 'kept'), fc.record({ tornAt: fc.nat(89) })), {
       minLength: 1,
     })
@@ -160,7 +160,7 @@ describe('the disk', () => {
     )
   })
 
-  test('a torn write leaves its first bytes, and zeros stand where an earlier write was lost', () => {
+  test('keeps the prefix of a torn write and fills an earlier lost write with zeros', () => {
     const disk = plainDisk()
     for (const each of ['one', 'two', 'three']) disk.append('a', bytes(each))
     const torn = disk.losePower((_write, index) => (index === 0 ? 'kept' : index === 1 ? 'lost' : { tornAt: 2 }))
@@ -168,7 +168,7 @@ describe('the disk', () => {
     expect(textOf(disk.read('a'))).toBe('one\0\0\0th')
   })
 
-  test('keeps a name without the data behind it, where only the renaming survives', () => {
+  test('leaves an empty file when only the rename survives', () => {
     const disk = plainDisk(new Map([['a', bytes('old')]]))
     disk.append('a.new', bytes('new'))
     disk.rename('a.new', 'a')
@@ -176,7 +176,7 @@ describe('the disk', () => {
     expect(filesOf(disk)).toEqual({ a: '' })
   })
 
-  test('keeps data without its name, where only the renaming is lost: the old file is as it was', () => {
+  test('keeps the old file and the new data when only the rename is lost', () => {
     const disk = plainDisk(new Map([['a', bytes('old')]]))
     disk.append('a.new', bytes('new'))
     disk.sync()
@@ -186,7 +186,7 @@ describe('the disk', () => {
     expect(filesOf(disk)).toEqual({ a: 'old', 'a.new': 'new and more' })
   })
 
-  test('keeps renamings in any order', () => {
+  test('can persist renames out of order', () => {
     const disk = plainDisk(new Map(['a', 'a.new', 'b', 'b.new'].map((name) => [name, bytes(name)])))
     disk.rename('a.new', 'a')
     disk.rename('b.new', 'b')
@@ -194,7 +194,7 @@ describe('the disk', () => {
     expect(filesOf(disk)).toEqual({ a: 'a', 'a.new': 'a.new', b: 'b.new' })
   })
 
-  test('does not see the buffer that a caller uses again', () => {
+  test('copies buffers, so that callers can reuse them', () => {
     const disk = plainDisk()
     const buffer = bytes('first')
     disk.append('a', buffer)
@@ -205,7 +205,7 @@ describe('the disk', () => {
     expect(filesOf(disk)).toEqual({ a: 'first', b: 'first' })
   })
 
-  test('forgets, when the process is killed, what was only said', () => {
+  test('discards queued operations when the process is killed', () => {
     const disk = new SimulatedDisk(new Map([['a', bytes('x')]]), {
       gate: () => {},
       wrote: () => {},
@@ -229,7 +229,7 @@ describe('the disk', () => {
     ])
   })
 
-  test('rots one bit of what was durable before the last synced write, and no other', () => {
+  test('flips exactly one bit for bit rot, never in the last synced write', () => {
     for (let seed = 0; seed < 60; seed++) {
       const disk = plainDisk()
       for (const each of ['one', 'two', 'three']) {
@@ -248,14 +248,14 @@ describe('the disk', () => {
     }
   })
 
-  test('cannot rot where nothing but the last synced write is durable', () => {
+  test('skips bit rot when only the last synced write is durable', () => {
     const disk = plainDisk()
     disk.append('a', bytes('one'))
     disk.sync()
     expect(disk.rot(() => 0)).toBe(false)
   })
 
-  test('a misdirected write reads well until the cache is lost, and then lies elsewhere', () => {
+  test('hides a misdirected write until the page cache is lost', () => {
     const disk = plainDisk()
     disk.append('a', bytes('0123456789'))
     disk.sync()

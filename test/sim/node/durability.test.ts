@@ -7,7 +7,7 @@ const anyPath = fc.constantFrom('/a', '/b', '/a/a', '/a/b', '/b/a')
 const anyStep = fc.tuple(fc.constantFrom('mkdir', 'write', 'link', 'rename', 'remove', 'sync'), anyPath, anyPath)
 const parentOf = (path: string): string => path.replace(/[^/]+\/?$/, '')
 
-/** A program's disk after those of the steps that are valid. */
+/** A program's disk after applying the steps, skipping invalid ones. */
 function diskAfter(steps: readonly (readonly [string, string, string])[], strictDirectorySync: boolean): SimulatedDisk {
   const disk: SimulatedDisk = new SimulatedDisk(new Map([['/', bytes('')]]), {
     gate: () => {},

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { SimulatedDisk } from '../../../sim/node/disk.ts'
 import { bytes, filesOf } from '../support/world.ts'
 
-/** A disk by itself, whose writes are carried out at once. */
+/** A standalone disk that executes every write immediately. */
 function plainDisk(): SimulatedDisk {
   const disk: SimulatedDisk = new SimulatedDisk(undefined, {
     gate: () => {},
@@ -18,7 +18,7 @@ function syncFile(disk: SimulatedDisk, path?: string): void {
   disk.completeFileSync(disk.beginFileSync(path))
 }
 
-/** A file as a plain model has it: what it holds, and what of that a loss of power can't take. */
+/** The model of a file: its current content and the content that survives a power loss. */
 interface Content {
   now: string
   durable: string
@@ -34,8 +34,8 @@ const anyOperation = fc.oneof(
   fc.record({ op: fc.constant('sync names' as const), path }),
 )
 
-describe('the sync of one file', () => {
-  test('keeps its bytes and the names of all files, whatever came before and comes after', () => {
+describe('syncing one file', () => {
+  test('persists its content and the names of all files', () => {
     fc.assert(
       fc.property(fc.array(anyOperation, { maxLength: 30 }), (operations) => {
         const disk = plainDisk()
@@ -74,7 +74,7 @@ describe('the sync of one file', () => {
     )
   })
 
-  test('leaves another new file with a name and nothing in it', () => {
+  test('persists the name but not the content of another new file', () => {
     const disk = plainDisk()
     disk.append('log', bytes('entry'))
     disk.append('other', bytes('unsynced'))
@@ -83,7 +83,7 @@ describe('the sync of one file', () => {
     expect(filesOf(disk)).toEqual({ log: 'entry', other: '' })
   })
 
-  test('covers what was written when it began, not what came while it was under way', () => {
+  test('covers only the writes made before the sync started', () => {
     const disk = plainDisk()
     disk.append('log', bytes('before'))
     const sync = disk.beginFileSync('log')

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { bytes, drops, events, filesOf, heard, node, textOf, worldOf, type TestContext } from '../support/world.ts'
 
-/** Appends, syncs, and only then answers: the whole of "persist before you answer". */
+/** The persist-before-reply pattern: append, sync, then send. */
 const persistThenAnswer = (ctx: TestContext, n: number): void => {
   ctx.disk.append('log', bytes(`${n};`))
   ctx.disk.sync()
@@ -13,14 +13,14 @@ const asks = (...numbers: readonly number[]): ReturnType<typeof node> =>
   node('client', { start: (ctx) => numbers.forEach((n) => ctx.send('server', { type: 'datagram', n })) })
 
 describe('sync is a full barrier', () => {
-  test('what is sent after a sync waits until what was written before it is durable', () => {
+  test('a message sent after a sync waits until earlier writes are durable', () => {
     const world = worldOf([server, asks(1)])
     world.run(100)
     expect(events(world, 'synced')).toEqual(['11 server sync'])
     expect(events(world, 'deliver')).toEqual(['1 server datagram', '12 client datagram'])
   })
 
-  test('what is sent before a sync does not wait, so a power loss finds the answer without the record', () => {
+  test('a message sent before a sync does not wait, so a power loss can drop an acknowledged record', () => {
     const eager = node('server', {
       onMessage: (ctx, { n }) => {
         ctx.disk.append('log', bytes(`${n};`))
@@ -39,7 +39,7 @@ describe('sync is a full barrier', () => {
     expect(lost.length).toBeGreaterThan(0)
   })
 
-  test('a power loss takes no record whose answer was heard, whenever it comes', () => {
+  test('an acknowledged record survives a power loss at any time', () => {
     for (let seed = 1; seed <= 60; seed++) {
       const world = worldOf([server, asks(1, 2, 3, 4)], {
         seed,
@@ -53,7 +53,7 @@ describe('sync is a full barrier', () => {
     }
   })
 
-  test('reads see all that was said, while it still waits behind a sync', () => {
+  test('reads see writes that are still queued behind a sync', () => {
     const seen: unknown[] = []
     const world = worldOf([
       node('n1', {
@@ -91,7 +91,7 @@ describe('sync is a full barrier', () => {
     expect(heard(world, 'n1')).toEqual([])
   })
 
-  test('write, sync, rename, sync: whatever the moment of the power loss, the file is the old or the new one, whole', () => {
+  test('write, sync, rename, sync replaces a file atomically under power loss', () => {
     const replace = (ctx: TestContext, text: string): void => {
       ctx.disk.append('file.temp', bytes(text))
       ctx.disk.sync()
@@ -117,7 +117,7 @@ describe('sync is a full barrier', () => {
     expect([...outcomes].sort()).toEqual(['the new one', 'the old one'])
   })
 
-  test('a throw after write, sync, rename keeps the barrier too: the rename waits for ever', () => {
+  test('a throw after write, sync, rename never executes the rename', () => {
     for (let seed = 1; seed <= 40; seed++) {
       const world = worldOf(
         [
@@ -159,7 +159,7 @@ describe('sync is a full barrier', () => {
     expect(events(world, 'synced')).toEqual([])
   })
 
-  test('while a sync is under way the node goes on handling, and its later answers queue behind it', () => {
+  test('a node keeps handling events during a sync, and its replies queue behind it', () => {
     const world = worldOf([
       node('server', {
         onMessage: (ctx, { n }) => (n === 1 ? persistThenAnswer(ctx, 1) : ctx.send('client', { type: 'datagram', n })),
@@ -181,7 +181,7 @@ describe('sync is a full barrier', () => {
     ])
   })
 
-  test('a message to oneself after a sync tells that the write is durable, and dies with its incarnation', () => {
+  test('a local message after a sync signals durability and is discarded on a crash', () => {
     const writes = node('n1', {
       start: (ctx) => {
         ctx.disk.append('a', bytes('x'))
@@ -201,7 +201,7 @@ describe('sync is a full barrier', () => {
     expect(heard(crashed, 'n1')).toEqual(['local 2 from n1'])
   })
 
-  test('a local message on its way when the process is killed does not reach the next incarnation', () => {
+  test('a pending local message does not reach the next incarnation', () => {
     const world = worldOf([node('n1', { start: (ctx) => ctx.send('n1', { type: 'local', n: 1 }) })])
     world.step()
     world.inject({ kind: 'kill', node: 'n1', restartAfterMs: 0 })
@@ -210,7 +210,7 @@ describe('sync is a full barrier', () => {
     expect(world.trace!.events.filter(({ kind }) => kind === 'drop')).toHaveLength(1)
   })
 
-  test('a local message that a slow process comes to late does not reach the next incarnation either', () => {
+  test('a local message delayed by a slow process does not reach the next incarnation', () => {
     const once = node('n1', { start: (ctx) => ctx.wallClock % 100 === 0 && ctx.send('n1', { type: 'local', n: 1 }) })
     const world = worldOf([once])
     world.step()
@@ -223,7 +223,7 @@ describe('sync is a full barrier', () => {
     expect(drops(world)).toEqual({ 'for an earlier incarnation': 1 })
   })
 
-  test('a sync that was under way at a crash says nothing about the writes of the next incarnation', () => {
+  test('a sync pending at a crash does not cover the writes of the next incarnation', () => {
     const writes = node('n1', {
       start: (ctx) => {
         ctx.disk.append('a', bytes('x'))
@@ -239,7 +239,7 @@ describe('sync is a full barrier', () => {
     expect(events(world, 'deliver')).toEqual(['17 n2 datagram'])
   })
 
-  test('a local message to another node is a finding, not a message', () => {
+  test('sending a local message to another node is a violation', () => {
     const world = worldOf([node('n1', { start: (ctx) => ctx.send('n2', { type: 'local', n: 1 }) }), node('n2')])
     world.run(10)
     expect(world.findings.map(({ property, node: at }) => [property, at])).toEqual([
@@ -250,7 +250,7 @@ describe('sync is a full barrier', () => {
 })
 
 describe('group commit', () => {
-  test('appends of several handlers that meet behind a sync share the next one', () => {
+  test('appends from several handlers that queue behind a sync share the next one', () => {
     const world = worldOf([server, asks(1, 2, 3, 4, 5, 6)])
     world.run(200)
     expect(events(world, 'synced')).toEqual(['11 server sync', '21 server sync'])

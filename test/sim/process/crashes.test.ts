@@ -14,8 +14,8 @@ import {
   type TestContext,
 } from '../support/world.ts'
 
-/** Says six things: two records and four messages, in turn. */
-const sixThings = (ctx: TestContext): void => {
+/** Produces six outputs: four messages interleaved with two appends. */
+const sixOutputs = (ctx: TestContext): void => {
   ctx.send('n2', { type: 'datagram', n: 1 })
   ctx.disk.append('a', bytes('1'))
   ctx.send('n2', { type: 'datagram', n: 2 })
@@ -26,8 +26,8 @@ const sixThings = (ctx: TestContext): void => {
 
 const PREFIXES = ['', '1', '1a', '1a2', '1a23', '1a23b', '1a23b4']
 
-/** What n1 got to say of its six things, in order. */
-const said = (world: World): string => {
+/** Which of n1's six outputs took effect, in order. */
+const completedOutputs = (world: World): string => {
   const numbers = new Set(heard(world, 'n2').map((entry) => entry.split(' ')[1]!))
   const written = textOf(world.node('n1').disk.read('a')) ?? ''
   return ['1', 'a', '2', '3', 'b', '4']
@@ -35,34 +35,34 @@ const said = (world: World): string => {
     .join('')
 }
 
-describe('a crash in the middle of what a handler says', () => {
-  test('keeps a prefix of it, and every prefix can come, be it nothing or all', () => {
+describe("a crash during a handler's output", () => {
+  test('can keep any prefix of the outputs', () => {
     const seen = new Set<string>()
     for (let seed = 1; seed <= 80; seed++) {
-      const world = worldOf([node('n1', { start: (ctx) => ctx.setTimer('go', 5), onTimer: sixThings }), node('n2')], {
+      const world = worldOf([node('n1', { start: (ctx) => ctx.setTimer('go', 5), onTimer: sixOutputs }), node('n2')], {
         seed,
       })
       world.run(1)
       world.inject({ kind: 'crash-in-output', node: 'n1', power: false })
       world.run(20)
       expect(world.node('n1').up).toBe(false)
-      seen.add(said(world))
+      seen.add(completedOutputs(world))
     }
     expect([...seen].sort()).toEqual(PREFIXES)
   })
 
-  test('keeps a prefix of what a start says too', () => {
+  test('also applies to the start handler', () => {
     const seen = new Set<string>()
     for (let seed = 1; seed <= 80; seed++) {
-      const world = worldOf([node('n1', { start: sixThings }), node('n2')], { seed })
+      const world = worldOf([node('n1', { start: sixOutputs }), node('n2')], { seed })
       world.inject({ kind: 'crash-in-output', node: 'n1', power: false })
       world.run(20)
-      seen.add(said(world))
+      seen.add(completedOutputs(world))
     }
     expect([...seen].sort()).toEqual(PREFIXES)
   })
 
-  test('hits as well what waits behind a sync', () => {
+  test('also applies to outputs queued behind a sync', () => {
     const seen = new Set<string>()
     for (let seed = 1; seed <= 60; seed++) {
       const world = worldOf(
@@ -87,7 +87,7 @@ describe('a crash in the middle of what a handler says', () => {
     expect(seen).toContain('')
   })
 
-  test('waits for a handler that writes, where its fault says so', () => {
+  test('waits for a handler that writes to disk when "writing" is set', () => {
     const world = worldOf([
       node('n1', {
         start: (ctx) => ctx.setTimer('talk', 2),
@@ -105,8 +105,8 @@ describe('a crash in the middle of what a handler says', () => {
     expect(events(world, 'crash')).toEqual(['12 n1 killed while answering'])
   })
 
-  test('comes back the way its fault says', () => {
-    const world = worldOf([node('n1', { start: (ctx) => ctx.setTimer('go', 5), onTimer: sixThings }), node('n2')])
+  test('honours the restart options of the fault', () => {
+    const world = worldOf([node('n1', { start: (ctx) => ctx.setTimer('go', 5), onTimer: sixOutputs }), node('n2')])
     world.run(1)
     world.inject({ kind: 'crash-in-output', node: 'n1', power: false, restartAfterMs: 2, disk: 'empty' })
     world.run(7.5)
@@ -114,8 +114,8 @@ describe('a crash in the middle of what a handler says', () => {
     expect(world.effects.get('crash-in-output')).toBe(1)
   })
 
-  test('for good leaves the node down, after the calm too', () => {
-    const world = worldOf([node('n1', { start: (ctx) => ctx.setTimer('go', 5), onTimer: sixThings }), node('n2')])
+  test('leaves the node down during recovery when it is permanent', () => {
+    const world = worldOf([node('n1', { start: (ctx) => ctx.setTimer('go', 5), onTimer: sixOutputs }), node('n2')])
     world.run(1)
     world.inject({ kind: 'crash-in-output', node: 'n1', power: true, forGood: true })
     world.run(3)
@@ -163,7 +163,7 @@ describe('a handler that throws', () => {
     ])
   })
 
-  test('a broken invariant is a finding of its own name', () => {
+  test('reports a failed invariant() under its own property name', () => {
     const world = throwing(() => {
       try {
         invariant(Number('1') > 2, 'one is not more than two')
@@ -177,14 +177,14 @@ describe('a handler that throws', () => {
     ])
   })
 
-  test('an error of the disk is no finding, and the supervisor starts the node again', () => {
+  test('is restarted by the supervisor without a finding after a DiskError', () => {
     const world = throwing(() => new DiskError('EIO', 'a'))
     expect(world.findings).toEqual([])
     expect(world.node('n1').incarnation).toBe(2)
     expect(events(world, 'start').at(-1)).toBe('31 n1 restart')
   })
 
-  test('a context that is kept and used outside its handler is found out', () => {
+  test('is reported when it uses a context outside its handler', () => {
     let kept: TestContext | undefined
     const world = worldOf([
       node('n1', {
@@ -205,7 +205,7 @@ describe('a handler that throws', () => {
 })
 
 describe('a process that ends', () => {
-  test('by exit carries out all it said before, nothing it said after, and stays down', () => {
+  test('by exit completes earlier outputs, discards later ones and stays down', () => {
     const world = worldOf(
       [
         node('n1', {
@@ -231,7 +231,7 @@ describe('a process that ends', () => {
     expect(events(world, 'exit')).toEqual(['10 n1 exit'])
   })
 
-  test('by exit without a sync says nothing after it either', () => {
+  test('by exit discards later outputs even without a sync', () => {
     const world = worldOf([
       node('n1', {
         start: (ctx) => {
@@ -246,7 +246,7 @@ describe('a process that ends', () => {
     expect(heard(world, 'n2')).toEqual(['datagram 1 from n1'])
   })
 
-  test('by kill keeps its page cache; by power loss does not have to', () => {
+  test('keeps unsynced writes on a kill but may lose them on a power loss', () => {
     const write = node('n1', {
       start: (ctx) => ctx.disk.list().length === 0 && ctx.disk.append('a', bytes('never synced')),
     })
@@ -262,7 +262,7 @@ describe('a process that ends', () => {
     expect(seeds.some((seed) => kept('power-loss', seed))).toBe(true)
   })
 
-  test('takes its timers with it', () => {
+  test('loses its timers', () => {
     const world = worldOf([node('n1', { start: (ctx) => ctx.now === 0 && logOnce(ctx) })])
     world.run(1)
     world.inject({ kind: 'kill', node: 'n1', restartAfterMs: 1 })
@@ -273,7 +273,7 @@ describe('a process that ends', () => {
     expect(events(world, 'timer')).toEqual(['7 n1 tick'])
   })
 
-  test('is down for what arrives meanwhile', () => {
+  test('drops messages that arrive while it is down', () => {
     const world = worldOf([
       node('n1', {
         start: (ctx) => ctx.setTimer('go', 5),

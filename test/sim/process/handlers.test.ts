@@ -15,7 +15,7 @@ const later = async (): Promise<never> => {
   throw new Error('nobody hears of this')
 }
 
-describe('a handler that is async is refused:', () => {
+describe('rejects an async handler:', () => {
   test.each(['start', 'onTimer', 'onMessage', 'onPeer'] as const)('%s', (name) => {
     const world = worldOf([node('n2'), node('n1')])
     world.spawn(node('n3', {}, { machine: () => ({ ...machine, [name]: later }) }))
@@ -23,13 +23,13 @@ describe('a handler that is async is refused:', () => {
     expect(() => world.run(1000)).toThrow(`${name} of n3 returned a promise: handlers must not be async`)
   })
 
-  test('so is the factory of a machine', () => {
+  test('the machine factory', () => {
     const world = worldOf([node('n1', {}, { machine: (async () => machine) as unknown as () => AnyMachine })])
     expect(() => world.run(10)).toThrow('start of n1 returned a promise')
   })
 })
 
-test('a factory that throws stops its node and is a finding, as a handler that throws', () => {
+test('a factory that throws stops its node and is reported like a throwing handler', () => {
   const broken = node('n1', {}, { machine: () => (undefined as unknown as () => AnyMachine)() })
   const world = worldOf([broken, node('n2')])
   world.run(10)
@@ -37,14 +37,14 @@ test('a factory that throws stops its node and is a finding, as a handler that t
   expect(world.node('n2').up).toBe(true)
 })
 
-test('a timer that comes to a machine without onTimer is named', () => {
+test('reports the timer that fires on a machine without onTimer', () => {
   const world = worldOf([node('n1', {}, { machine: () => ({ ...machine, onTimer: undefined }) }), node('n2')])
   world.run(10)
   expect(world.findings[0]!.summary).toBe('TypeError: the timer tick has come, and there is no onTimer')
 })
 
-describe('time that stands still', () => {
-  test('is a finding that names node and timer, and ends with the node; the others go on', () => {
+describe('a zero-delay loop', () => {
+  test('is reported with its node and timer, and stops only that node', () => {
     const loops = node('n1', {
       start: (ctx) => ctx.setTimer('tick', 1),
       onTimer: (ctx) => ctx.setTimer('tick', 0),
@@ -56,7 +56,7 @@ describe('time that stands still', () => {
     expect([world.node('n1').up, heard(world, 'n2')]).toEqual([false, ['timer later']])
   })
 
-  test('is found where nodes only talk, too', () => {
+  test('is also detected in an exchange of messages', () => {
     const echoes = (id: string, to: string) =>
       node(id, {
         start: (ctx) => ctx.send(to, { type: 'datagram', n: 1 }),
@@ -68,7 +68,7 @@ describe('time that stands still', () => {
     expect(world.findings[0]!.summary).toMatch(/the message datagram$/)
   })
 
-  test('is not what a node does that catches up after a long pause', () => {
+  test('is not reported for a node that catches up after a long pause', () => {
     const says = node('n1', {
       start: (ctx) => ctx.setTimer('tick', 1),
       onTimer: (ctx) => {

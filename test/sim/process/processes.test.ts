@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { bytes, events, filesOf, heard, logOf, node, worldOf } from '../support/world.ts'
 
-describe('a node that comes back', () => {
+describe('a restarting node', () => {
   const writes = node('n1', {
     start: (ctx) => {
       ctx.disk.append('starts', bytes('s'))
@@ -9,7 +9,7 @@ describe('a node that comes back', () => {
     },
   })
 
-  test('with its disk, with the disk of its last start, or with none', () => {
+  test('gets its current disk, the disk from its last start, or an empty disk', () => {
     const after = (disk: 'kept' | 'old' | 'empty'): unknown => {
       const world = worldOf([writes], {})
       world.run(20)
@@ -24,7 +24,7 @@ describe('a node that comes back', () => {
     expect(after('empty')).toEqual(['s', 1])
   })
 
-  test('with other code where the scenario has some, and with the first code again after a second upgrade', () => {
+  test('switches between the original and upgraded code on each upgrade', () => {
     const world = worldOf([
       { ...node('n1'), upgraded: node('n1', { start: (_ctx, log) => log.push('new code') }).machine },
       node('n2'),
@@ -41,7 +41,7 @@ describe('a node that comes back', () => {
     expect(world.effects.get('upgrade')).toBe(2)
   })
 
-  test('crashes again while it recovers, as often as the fault says', () => {
+  test('crashes during recovery the requested number of times', () => {
     const world = worldOf([writes])
     world.run(20)
     world.inject({ kind: 'crash-in-recovery', node: 'n1', power: false, times: 2, restartAfterMs: 5 })
@@ -51,7 +51,7 @@ describe('a node that comes back', () => {
     expect(events(world, 'start')).toEqual(['0 n1 start', '25 n1 restart', '45 n1 restart', '65 n1 restart'])
   })
 
-  test('once: an order to start it that is out of date does not cut a later crash short', () => {
+  test('ignores a stale restart scheduled by an earlier crash', () => {
     const world = worldOf([node('n1')])
     world.run(1)
     world.inject({ kind: 'kill', node: 'n1', restartAfterMs: 50 })
@@ -65,7 +65,7 @@ describe('a node that comes back', () => {
     expect([world.node('n1').up, world.node('n1').incarnation]).toEqual([true, 3])
   })
 
-  test('never, where it is lost for good, whatever orders to start it are still under way', () => {
+  test('stays down after a permanent crash, even with a restart pending', () => {
     const world = worldOf([node('n1')])
     world.run(1)
     world.inject({ kind: 'kill', node: 'n1', restartAfterMs: 30 })
@@ -77,7 +77,7 @@ describe('a node that comes back', () => {
   })
 })
 
-describe('a process that stands still', () => {
+describe('a paused or slow process', () => {
   const chatter = node('n2', {
     start: (ctx) => ctx.setTimer('say', 1),
     onTimer: (ctx) => {
@@ -86,7 +86,7 @@ describe('a process that stands still', () => {
     },
   })
 
-  test('handles what came meanwhile when it goes on, in order', () => {
+  test('handles queued events in order when it resumes', () => {
     const world = worldOf([node('n1'), chatter])
     world.run(5.5)
     world.inject({ kind: 'pause', node: 'n1', forMs: 20 })
@@ -109,7 +109,7 @@ describe('a process that stands still', () => {
     expect(heard(world, 'n1')).toEqual(order)
   })
 
-  test('stands still until the last of several pauses is over', () => {
+  test('stays paused until all overlapping pauses end', () => {
     const world = worldOf([node('n1'), chatter])
     world.run(2.5)
     world.inject({ kind: 'pause', node: 'n1', forMs: 20 })
@@ -121,7 +121,7 @@ describe('a process that stands still', () => {
     expect(heard(world, 'n1').length).toBeGreaterThan(15)
   })
 
-  test('hears of a connection only when it goes on, and before the first message', () => {
+  test('learns of a connection when it resumes, before the first message', () => {
     const world = worldOf([node('n1'), node('n2', { start: (ctx) => ctx.send('n1', { type: 'stream', n: 1 }) })])
     world.step()
     world.inject({ kind: 'pause', node: 'n1', forMs: 20 })
@@ -131,7 +131,7 @@ describe('a process that stands still', () => {
     expect(heard(world, 'n1')).toEqual(['up n2', 'stream 1 from n2'])
   })
 
-  test('a slow one takes that much longer for each event', () => {
+  test('handles each event byMs late under a slow-process fault', () => {
     const world = worldOf([node('n1'), chatter])
     world.inject({ kind: 'slow-process', node: 'n1', byMs: 5, forMs: 1000 })
     world.run(8)
@@ -142,8 +142,8 @@ describe('a process that stands still', () => {
   })
 })
 
-describe('a node that was not there before', () => {
-  test('is spawned by a fault, once, from what the scenario says it is', () => {
+describe('a spawned node', () => {
+  test("is created once per index by the scenario's spawn function", () => {
     const world = worldOf([node('n1')], {
       spawn: (index) => node(`late${index}`, { start: (ctx) => ctx.send('n1', { type: 'datagram', n: index }) }),
       faults: [
@@ -157,7 +157,7 @@ describe('a node that was not there before', () => {
     expect(world.effects.get('spawn')).toBe(1)
   })
 
-  test('may not take a name that is taken, and a name that is none says which there are', () => {
+  test('must have a unique id, and looking up an unknown id lists the known ones', () => {
     const world = worldOf([node('n1'), node('n2')])
     expect(() => world.spawn(node('n1'))).toThrow('A node with the id "n1" already exists')
     expect(() => world.node('n3')).toThrow('there is no node "n3"; available nodes: n1, n2')

@@ -9,7 +9,7 @@ import { Xor128 } from '../../../sim/random/xor128.ts'
 const text = fc.string({ unit: 'binary' })
 const numbersOf = (random: Random): number[] => Array.from({ length: 10 }, random.float)
 
-test('the generator that can be rewound gives the numbers of seedrandom', () => {
+test('the rewindable Xor128 generator matches seedrandom', () => {
   fc.assert(
     fc.property(text, (key) => {
       const [own, theirs] = [new Xor128(key), seedrandom.xor128(key)]
@@ -19,7 +19,7 @@ test('the generator that can be rewound gives the numbers of seedrandom', () => 
   )
 })
 
-test('a node of an old token or recording draws what randomStream does, under any names', () => {
+test('legacy node streams for old tokens and recordings match randomStream', () => {
   fc.assert(
     fc.property(fc.maxSafeNat(), text, fc.integer(), fc.array(text, { maxLength: 3 }), (seed, node, luck, names) => {
       const named = names.reduce((outer, name) => outer.named(name), nodeStream(seed, node, luck, true))
@@ -29,21 +29,21 @@ test('a node of an old token or recording draws what randomStream does, under an
   )
 })
 
-test('a word more is a name within the stream', () => {
+test('an extra key is equivalent to a named substream', () => {
   expect(numbersOf(independentStream(7, 'client', 2))).toEqual(numbersOf(independentStream(7, 'client').named('2')))
   expect(numbersOf(independentStream(7, 'a', 'b'))).not.toEqual(numbersOf(independentStream(7, 'a/b')))
 })
 
-describe('the coins of three streams', () => {
+describe('coin flips from three streams', () => {
   const SEEDS = 4_000
   const NAMES = ['a', 'b', 'c']
 
-  /** How often each way to fall came, over all seeds, at the coin with this number. */
-  function fallsOf(streamsOf: (seed: number) => readonly Random[], coin: number): number[] {
+  /** Counts each combination of results across all seeds, for the flip at index `coin`. */
+  function outcomeCounts(streamsOf: (seed: number) => readonly Random[], coin: number): number[] {
     const counts = new Map<string, number>()
     for (let seed = 1; seed <= SEEDS; seed++) {
-      const fall = streamsOf(seed).map((random) => numbersOf(random)[coin]! < 0.5)
-      counts.set(fall.join(), (counts.get(fall.join()) ?? 0) + 1)
+      const outcome = streamsOf(seed).map((random) => numbersOf(random)[coin]! < 0.5)
+      counts.set(outcome.join(), (counts.get(outcome.join()) ?? 0) + 1)
     }
     return [...counts.values()]
   }
@@ -53,17 +53,17 @@ describe('the coins of three streams', () => {
     ['of a plan', (seed) => ['network', 'members', 'outages'].map((part) => independentStream(seed, part))],
     ['within a node', (seed) => NAMES.map(nodeStream(seed, 'n1', finish(seed)).named)],
     ['of nodes', (seed) => [1, 2, 3].map((node) => nodeStream(seed, `n${node}`, finish(3 * seed + node)))],
-    ['of seeds that follow each other', (seed) => [0, 1, 2].map((more) => independentStream(3 * seed + more))],
-  ])('%s fall in all eight ways, each about as often', (_, streamsOf) => {
+    ['of consecutive seeds', (seed) => [0, 1, 2].map((more) => independentStream(3 * seed + more))],
+  ])('%s give all eight combinations about equally often', (_, streamsOf) => {
     for (const coin of [0, 1, 9]) {
-      const falls = fallsOf(streamsOf, coin)
-      expect(falls).toHaveLength(8)
+      const frequencies = outcomeCounts(streamsOf, coin)
+      expect(frequencies).toHaveLength(8)
       // Five standard deviations.
-      for (const count of falls) expect(Math.abs(count - SEEDS / 8)).toBeLessThan(105)
+      for (const count of frequencies) expect(Math.abs(count - SEEDS / 8)).toBeLessThan(105)
     }
   })
 
-  test('that are related fall in two ways only, whatever the seed', () => {
-    expect(fallsOf((seed) => NAMES.map((name) => randomStream(seed, name)), 0)).toHaveLength(2)
+  test('give only two combinations with the legacy correlated streams', () => {
+    expect(outcomeCounts((seed) => NAMES.map((name) => randomStream(seed, name)), 0)).toHaveLength(2)
   })
 })

@@ -7,12 +7,12 @@ export type HostedContext = TestContext & { readonly kernel: Kernel }
 export interface HostedScript {
   readonly start?: (ctx: HostedContext) => void
   readonly onTimer?: (ctx: HostedContext, timer: string) => void
-  /** What it hears from its kernel, in the words of its log: `3.002 data hello`. */
+  /** Called for each kernel event, after it is logged. */
   readonly onKernel?: (ctx: HostedContext, event: KernelEvent) => void
   readonly dispose?: () => void
 }
 
-/** A node that lives on its kernel, as ordinary programs do, and keeps a log of what that told it. */
+/** A node that uses the simulated kernel, as Node programs do, and logs its kernel events. */
 export function hosted(id: string, script: HostedScript, log: string[] = []): NodeSpec {
   return {
     id,
@@ -25,7 +25,7 @@ export function hosted(id: string, script: HostedScript, log: string[] = []): No
       onMessage: () => {},
       onTimer: (_state, ctx: HostedContext, timer: string) => script.onTimer?.(ctx, timer),
       onKernel: (_state, ctx: HostedContext, event: KernelEvent) => {
-        log.push(wordsOf(event))
+        log.push(formatEvent(event))
         script.onKernel?.(ctx, event)
       },
       ...(script.dispose === undefined ? {} : { dispose: script.dispose }),
@@ -33,7 +33,7 @@ export function hosted(id: string, script: HostedScript, log: string[] = []): No
   }
 }
 
-function wordsOf(event: KernelEvent): string {
+function formatEvent(event: KernelEvent): string {
   if (event.kind === 'data') return `data ${textOf(event.bytes)}`
   if (event.kind === 'failed') return event.error
   if (event.kind === 'synced') return `${event.failed ? 'sync failed' : 'synced'} ${event.request}`

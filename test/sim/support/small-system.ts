@@ -6,8 +6,8 @@ import { World, type WorldOptions } from '../../../sim/world.ts'
 import { bytes } from './world.ts'
 
 /**
- * A small system that uses all the world has to offer: every server counts in a file, tells the others by datagram
- * and by stream, and answers what it hears once that is durable.
+ * A small system that exercises every feature of the simulator. Each server keeps a counter in a file, broadcasts it by
+ * datagram and by stream, and acknowledges received values once they are durable.
  */
 export type Word =
   | { readonly type: 'count'; readonly n: number }

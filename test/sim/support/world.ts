@@ -6,7 +6,7 @@ import type { TraceKind } from '../../../sim/events/trace.ts'
 import { World } from '../../../sim/world.ts'
 import type { GivenWorldOptions } from '../../../sim/world-options.ts'
 
-/** What the nodes of these tests say to each other: a number, by each of the ways to travel. */
+/** A numbered test message for each transport. */
 export type Message =
   | { readonly type: 'datagram'; readonly n: number }
   | { readonly type: 'stream'; readonly n: number }
@@ -33,7 +33,7 @@ export interface Script {
   readonly onPeer?: (ctx: TestContext, peer: string, status: 'up' | 'down', log: string[]) => void
 }
 
-/** A node that does what a test wants, and keeps a log of what it saw. */
+/** A scripted node that logs the events it receives. */
 export function node(id: string, script: Script = {}, more: Partial<NodeSpec> = {}): NodeSpec {
   return {
     id,
@@ -61,7 +61,7 @@ export function node(id: string, script: Script = {}, more: Partial<NodeSpec> = 
   }
 }
 
-/** A world of these nodes; every message takes 1 ms and every sync 10 ms unless said. */
+/** By default, every message takes 1 ms and every sync 10 ms. */
 export function worldOf(nodes: readonly NodeSpec[], options: Partial<GivenWorldOptions> = {}): World {
   return new World({
     seed: 1,
@@ -89,7 +89,7 @@ export function events(world: World, kind: TraceKind): readonly string[] {
     .map(({ node: at, label, atUs }) => `${atUs / 1000} ${at} ${label}`)
 }
 
-/** Why messages were dropped, with how many each. */
+/** The number of dropped messages per reason. */
 export function drops(world: World): { readonly [reason: string]: number } {
   const counts: Record<string, number> = {}
   for (const { kind, reason } of world.trace!.events) if (kind === 'drop') counts[reason!] = (counts[reason!] ?? 0) + 1

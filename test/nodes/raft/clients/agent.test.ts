@@ -33,8 +33,8 @@ function replyTo(of: HandDriven<AgentState>, outcome: object): ReturnType<HandDr
   return of.receive(server!, { type: 'ClientReply', session, serial, ...outcome })
 }
 
-describe('a client that does what it is asked', () => {
-  test('does one command after the other, and tells each asker its own answer', () => {
+describe('raftAgent', () => {
+  test('runs commands one at a time and replies to each requester', () => {
     const one = agent()
     one.receive('person', { type: 'Ask', id: 7, command: set })
     expect(one.receive('page', { type: 'Ask', id: 7, command: get })).toEqual([])
@@ -47,7 +47,7 @@ describe('a client that does what it is asked', () => {
     ])
   })
 
-  test('repeats a command at another server under the same number, and says when nobody knows what came of it', () => {
+  test('retries on another server with the same serial and reports a timed-out write as unknown', () => {
     const one = agent()
     const [first] = one.receive('person', { type: 'Ask', id: 1, command: set })
     const [second] = one.fire('retry')
@@ -58,7 +58,7 @@ describe('a client that does what it is asked', () => {
     expect(one.fire('give up')).toMatchObject([{ to: 'person', message: { id: 2, result: { outcome: 'failed' } } }])
   })
 
-  test('takes no more questions than it may', () => {
+  test('rejects requests beyond maxWaiting', () => {
     const one = agent(1)
     for (const id of [1, 2]) expect(one.receive('person', { type: 'Ask', id, command: set })).toHaveLength(2 - id)
     expect(one.receive('person', { type: 'Ask', id: 3, command: set })).toMatchObject([
@@ -66,7 +66,7 @@ describe('a client that does what it is asked', () => {
     ])
   })
 
-  test('as `petrel client`, spreads its reads over the servers and keeps no random stream for each', () => {
+  test('in `petrel client`, spreads reads over the servers without a random stream per read', () => {
     const parameters = { SERVER_TIMEOUT: 150, TIME_TO_RETRY: 2_000 }
     const one = new HandDriven<AgentState>(raftKvClient.machine({ servers: SERVERS, parameters } as never), 'c1')
     const named = vi.spyOn(one.ctx.random, 'named')
@@ -80,7 +80,7 @@ describe('a client that does what it is asked', () => {
   })
 })
 
-/** Asks what it is told to, one after the other, and keeps the answers. */
+/** Sends the commands one at a time and collects the outcomes. */
 function person(commands: readonly (typeof set | typeof get | null)[]): AnyMachine {
   const ask = (ctx: Context<RaftMessage>, id: number): void => {
     if (id < commands.length) ctx.send('c1', { type: 'Ask', id, command: commands[id]! })
@@ -98,7 +98,7 @@ function person(commands: readonly (typeof set | typeof get | null)[]): AnyMachi
   }
 }
 
-test('in a simulated cluster, it writes, reads, and tells how each server is: also that one is down', () => {
+test('raftAgent writes, reads and polls server status in a simulated cluster with one server down', () => {
   const world = new World({
     seed: 3,
     protocol: raftProtocol('stream', raftSchemas(dictionaryCommandSchema, dictionaryAnswerSchema), dictionary),

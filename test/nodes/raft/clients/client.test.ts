@@ -31,8 +31,8 @@ function reply(of: HandDriven<RaftClientState>, outcome: object) {
   })
 }
 
-describe('a client (RK-10)', () => {
-  test('asks a server at random for its first operation, and waits for both timeouts', () => {
+describe('a Raft client', () => {
+  test('sends its first operation and starts the retry and give-up timers', () => {
     const { ctx } = client()
     expect(ctx.histories).toEqual(['invoke 10'])
     expect(ctx.sent).toMatchObject([{ message: { type: 'ClientRequest', serial: 11, command: { value: 'a' } } }])
@@ -40,7 +40,7 @@ describe('a client (RK-10)', () => {
     expect(ctx.timers.get('give up')).toBe(2_000)
   })
 
-  test('has no favourite: each server is asked first about as often, and each other one next', () => {
+  test('chooses its first and second server uniformly', () => {
     const first = new Map<string, number>()
     const next = new Map<string, number>()
     const countIn = (counts: Map<string, number>, key: string): unknown => counts.set(key, (counts.get(key) ?? 0) + 1)
@@ -50,12 +50,12 @@ describe('a client (RK-10)', () => {
       countIn(first, asked)
       countIn(next, `${asked} ${one.fire('retry')[0]!.to}`)
     }
-    // 300 each are expected, and 150 of each pair.
+    // Expect about 300 per server and 150 per pair.
     expect([...first.values()].filter((times) => times > 240 && times < 360)).toHaveLength(3)
     expect([...next.values()].filter((times) => times > 100 && times < 200)).toHaveLength(6)
   })
 
-  test('picks anew for each operation while it knows no leader', () => {
+  test('picks a new random server per operation while the leader is unknown', () => {
     const stuck = Array.from({ length: 60 }, (_, number) => {
       const one = client([], `c${number}`)
       const asked = new Set([one.state.server!])
@@ -66,11 +66,11 @@ describe('a client (RK-10)', () => {
       }
       return asked.size === 1
     })
-    // By luck one in nine.
+    // One client in nine picks the same server three times by chance.
     expect(stuck.filter(Boolean).length).toBeLessThan(20)
   })
 
-  test('does the next operation when it is due, under the next number', () => {
+  test('sends the next operation when it is due, with a higher serial', () => {
     const one = client()
     reply(one, { status: 'ok', answer: null })
     expect(one.ctx.histories).toEqual(['invoke 10', 'ok 10 null'])
@@ -78,7 +78,7 @@ describe('a client (RK-10)', () => {
     expect(one.fire('next')).toMatchObject([{ message: { serial: 14, command: { action: 'get' } } }])
   })
 
-  test('goes to the leader it is told of, with the same number, and stays with it', () => {
+  test('follows a redirect with the same serial and keeps using that leader', () => {
     const one = client()
     const asked = one.state.server!
     const named = ['n1', 'n2', 'n3'].find((id) => id !== asked)!
@@ -87,7 +87,7 @@ describe('a client (RK-10)', () => {
     expect(one.fire('next')).toMatchObject([{ to: named }])
   })
 
-  test('does not run in circles between two servers that name each other', () => {
+  test('backs off when two servers redirect to each other', () => {
     const one = client()
     const asked = one.state.server!
     const named = ['n1', 'n2', 'n3'].find((id) => id !== asked)!
@@ -96,7 +96,7 @@ describe('a client (RK-10)', () => {
     expect(one.ctx.timers.get('retry')).toBe(30)
   })
 
-  test('remembers each new server that is named to it, also one that it does not turn to at once', () => {
+  test('remembers every server named in a redirect, even one that it does not follow', () => {
     const one = client()
     reply(one, { status: 'not leader', leader: 'n6' })
     expect(reply(one, { status: 'not leader', leader: 'n7' })).toEqual([])
@@ -112,7 +112,7 @@ describe('a client (RK-10)', () => {
     expect(next!.message.serial).toBe(11)
   })
 
-  test('heeds a refusal only of the server it asked last, and no answer to another request', () => {
+  test('ignores redirects from other servers and replies to other requests', () => {
     const one = client()
     const other = ['n1', 'n2', 'n3'].find((id) => id !== one.state.server)!
     const late = { type: 'ClientReply', session: one.state.session, serial: 11, status: 'not leader', leader: null }
@@ -122,7 +122,7 @@ describe('a client (RK-10)', () => {
     expect(one.ctx.histories).toEqual(['invoke 10'])
   })
 
-  test('gives up after a while: a set may yet take effect, a get has told nothing', () => {
+  test('records a timed-out set as indeterminate and a timed-out get as failed', () => {
     const one = client()
     one.fire('give up')
     expect(one.ctx.histories).toEqual(['invoke 10', 'info 10 no answer in time'])
@@ -131,13 +131,13 @@ describe('a client (RK-10)', () => {
     expect(one.ctx.histories.slice(2)).toEqual(['invoke 13', 'fail 13 no answer in time'])
   })
 
-  test('takes a refusal for good as such', () => {
+  test('records a refusal as a definite failure', () => {
     const one = client()
     reply(one, { status: 'refused', reason: 'too long' })
     expect(one.ctx.histories).toEqual(['invoke 10', 'fail 10 too long'])
   })
 
-  test('turns to another server when its stream breaks', () => {
+  test('switches servers when its connection breaks', () => {
     const one = client()
     const asked = one.state.server!
     one.ctx.sent = []
@@ -146,7 +146,7 @@ describe('a client (RK-10)', () => {
     expect(one.ctx.sent[0]!.to).not.toBe(asked)
   })
 
-  test('after a crash goes on behind the last operation it had begun, under a new session (RK-11)', () => {
+  test('resumes after a crash with the next unstarted operation and a new session', () => {
     const one = client([10, 13])
     expect(one.ctx.histories).toEqual(['invoke 16'])
     expect(one.state.session).toMatch(/^c1\./)

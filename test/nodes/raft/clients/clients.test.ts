@@ -20,7 +20,7 @@ function commitAll(server: Server): Message[] {
   return ['n2', 'n3'].flatMap((id) => to(server.receive(id, success(term, log.entries.length)), 'c1'))
 }
 
-/** Followers answer the latest round. */
+/** Acknowledges the latest heartbeat round from the given followers. */
 function acknowledgeRound(server: Server, ids: readonly string[]): Sent[] {
   const { round } = server.state.leadership!
   return ids.flatMap((id) => [
@@ -28,14 +28,14 @@ function acknowledgeRound(server: Server, ids: readonly string[]): Sent[] {
   ])
 }
 
-/** Two followers answer the latest round and say up to where they have the log; what clients are told then. */
+/** Acknowledges the latest round and `matchIndex` from two followers, and returns the replies sent to c1. */
 function confirm(server: Server, matchIndex: number): Message[] {
   const { round } = server.state.leadership!
   return ['n2', 'n3'].flatMap((id) => to(server.receive(id, success(server.state.term, matchIndex, round)), 'c1'))
 }
 
-describe('sessions (RK-11)', () => {
-  test('a repeat of the last command is answered as before, without executing it again', () => {
+describe('sessions', () => {
+  test('a retry of the last command gets the cached result', () => {
     const server = leader()
     server.receive('c1', set(1, 'a'))
     commitAll(server)
@@ -43,7 +43,7 @@ describe('sessions (RK-11)', () => {
     expect(server.state.log.entries).toHaveLength(2)
   })
 
-  test('a command twice in the log is executed once, and both times answered the same', () => {
+  test('a command that is in the log twice is executed once and gets the same result twice', () => {
     const server = leader()
     server.receive('c1', set(1, 'a'))
     server.receive('c2', set(1, 'b', 'other'))
@@ -56,7 +56,7 @@ describe('sessions (RK-11)', () => {
     expect(server.state.data.get('x')).toBe('b')
   })
 
-  test('under a backlog a command that already waits is not appended again, and is answered once', () => {
+  test('under a backlog, a retry of a pending command is not appended and is answered once', () => {
     const server = leader()
     for (let other = 0; other < 10; other++) server.receive('c2', set(1, 'a', `s${other}`))
     server.receive('c1', set(1))
@@ -66,7 +66,7 @@ describe('sessions (RK-11)', () => {
     expect(answers).toMatchObject([{ status: 'ok', serial: 1 }])
   })
 
-  test('under a backlog a command that comes again by another way is answered there too', () => {
+  test('under a backlog, a retry from another address is answered at that address', () => {
     const server = leader()
     for (let other = 0; other < 10; other++) server.receive('c2', set(1, 'a', `s${other}`))
     server.receive('c3', set(1))
@@ -83,7 +83,7 @@ describe('sessions (RK-11)', () => {
     expect(server.state.data.get('x')).toBe('a')
   })
 
-  test('a number below the last is never executed and never answered', () => {
+  test('a command with an outdated serial is neither executed nor answered', () => {
     const server = newServer()
     server.receive('n2', appendEntries(1, 0, 0, [entry(1, 5, 'new'), entry(1, 4, 'old')], 2))
     expect(server.state.data.get('x')).toBe('new')
@@ -93,7 +93,7 @@ describe('sessions (RK-11)', () => {
     expect(server.state.log.entries).toHaveLength(3)
   })
 
-  test('the table comes out of the log on every server, so that the next leader knows it too', () => {
+  test('followers build the session table from the log, so the next leader has it', () => {
     const server = newServer()
     server.receive('n2', appendEntries(1, 0, 0, [entry(1, 1, 'a')], 1))
     expect(server.state.sessions).toEqual(new Map([['s', { serial: 1, answer: null, usedMs: 0 }]]))
@@ -116,20 +116,20 @@ describe('sessions (RK-11)', () => {
   })
 })
 
-describe('requests at the wrong place (RK-10)', () => {
-  test('a follower names the leader it knows, or nobody', () => {
+describe('requests that a server cannot serve', () => {
+  test('a follower redirects to the leader if it knows one', () => {
     const server = newServer()
     expect(server.receive('c1', set(1))).toMatchObject([{ to: 'c1', message: { status: 'not leader', leader: null } }])
     server.receive('n3', appendEntries(1, 0, 0, []))
     expect(server.receive('c1', set(1))).toMatchObject([{ message: { status: 'not leader', leader: 'n3' } }])
   })
 
-  test('a value too long is refused by any server, for good', () => {
+  test('any server rejects an oversized value', () => {
     expect(newServer().receive('c1', set(1, 'x'.repeat(8_193)))).toMatchObject([{ message: { status: 'refused' } }])
   })
 })
 
-describe('reads (RK-12)', () => {
+describe('reads', () => {
   test('write nothing, and are served when a majority has confirmed the leader in a later round', () => {
     const server = leader()
     server.receive('c1', set(1, 'a'))
@@ -137,13 +137,13 @@ describe('reads (RK-12)', () => {
     const early = server.state.leadership!.round
     expect(to(server.receive('c1', get(2)), 'c1')).toEqual([])
     expect(server.ctx.said.some((one) => one.startsWith('append'))).toBe(false)
-    // Late replies to the round before prove nothing about now.
+    // Late replies to the previous round do not prove that the server is still leader.
     for (const id of ['n2', 'n3', 'n4', 'n5']) expect(to(server.receive(id, success(1, 2, early)), 'c1')).toEqual([])
     const served = acknowledgeRound(server, ['n2', 'n3'])
     expect(served.filter(({ to: id }) => id === 'c1')).toMatchObject([{ message: { status: 'ok', answer: 'a' } }])
   })
 
-  test('wait for the round under way and share the next one', () => {
+  test('that arrive during a heartbeat round share the next round', () => {
     const server = leader()
     acknowledgeRound(server, ['n2', 'n3'])
     server.receive('c1', get(1, 's1'))
@@ -168,7 +168,7 @@ describe('reads (RK-12)', () => {
     expect(confirm(server, 2)).toMatchObject([{ status: 'ok', answer: 'a' }])
   })
 
-  test('R21: a new leader serves what it has applied so far', () => {
+  test('R21: a new leader serves a stale read before committing in its term', () => {
     const server = newServer({ bug: 'R21' })
     server.receive('n2', appendEntries(1, 0, 0, [entry(1, 1, 'a')]))
     elected(server)
@@ -178,7 +178,7 @@ describe('reads (RK-12)', () => {
     expect(confirm(server, 1)).toMatchObject([{ status: 'ok', answer: null }])
   })
 
-  test('R23: a leader serves at once, whoever leads by now', () => {
+  test('R23: a leader serves a read without confirming its leadership', () => {
     const server = leader({ bug: 'R23' })
     expect(to(server.receive('c1', get(1)), 'c1')).toMatchObject([{ status: 'ok', answer: null }])
   })
@@ -190,7 +190,7 @@ describe('reads (RK-12)', () => {
     expect(to(sent, 'c1')).toMatchObject([{ status: 'not leader', leader: 'n2' }])
   })
 
-  test('are served by a follower at the index that its leader confirms, once applied', () => {
+  test("are served by a follower once it has applied the leader's read index", () => {
     const follower = newServer()
     follower.receive('n2', appendEntries(1, 0, 0, [entry(1, 1, 'a'), entry(1, 2, 'b')], 1))
     expect(follower.receive('c1', get(1, 'reader'))).toEqual([
@@ -203,7 +203,7 @@ describe('reads (RK-12)', () => {
     ])
   })
 
-  test('a leader confirms itself before it tells a follower its read index', () => {
+  test('on a follower get a read index only after the leader confirms its leadership', () => {
     const server = leader()
     acknowledgeRound(server, ['n2', 'n3'])
     expect(
@@ -216,20 +216,20 @@ describe('reads (RK-12)', () => {
     ])
   })
 
-  test('that a follower has asked for in vain are forgotten, the oldest first, when there are too many', () => {
+  test('pending on a follower are evicted oldest first beyond maxWaitingReads', () => {
     const follower = newServer({ maxWaitingReads: 2 })
     follower.receive('n2', appendEntries(1, 0, 0, []))
     for (const session of ['s1', 's2', 's1', 's3']) follower.receive('c1', get(1, session))
     expect([...follower.state.forwarded.keys()]).toEqual(['s1', 's3'])
   })
 
-  test('beyond what a leader can hold are answered as such', () => {
+  test("beyond the leader's maxWaitingReads are rejected as busy", () => {
     const server = leader({ maxWaitingReads: 1 })
     server.receive('c1', get(1, 's1'))
     expect(to(server.receive('c2', get(1, 's2')), 'c2')).toMatchObject([{ status: 'busy' }])
   })
 
-  test('of a follower told not to serve them go to the leader', () => {
+  test('are redirected to the leader when followerReads is off', () => {
     const follower = newServer({ followerReads: false })
     follower.receive('n2', appendEntries(1, 0, 0, []))
     expect(follower.receive('c1', get(1))).toMatchObject([{ message: { status: 'not leader', leader: 'n2' } }])

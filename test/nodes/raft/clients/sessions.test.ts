@@ -16,7 +16,7 @@ import {
   to,
 } from '../../support/raft.ts'
 
-/** Sessions that expire, and what keeps a repeated command from being executed a second time (RK-11; dissertation, section 6.3). */
+/** Session expiry, and how it avoids executing a retried command twice (Raft dissertation, section 6.3). */
 const TTL = { sessionTtlMs: 1_000 }
 
 function opening(stampMs: number, term = 1): Entry {
@@ -34,14 +34,14 @@ function applied(...entries: readonly Entry[]): Server {
   return server
 }
 
-/** Has what it wrote acknowledged by two followers; what the client was told. */
+/** Commits the leader's log with two followers and returns the replies sent to the client. */
 function commit(server: Server): ReturnType<typeof to> {
   durable(server)
   const { length } = server.state.log.entries
   return ['n2', 'n3'].flatMap((id) => to(server.receive(id, success(server.state.term, length)), 'alice'))
 }
 
-describe('sessions that expire, at a server', () => {
+describe('expiring sessions on a server', () => {
   test('are opened by an entry and named after its index', () => {
     const server = leader(TTL)
     server.receive('alice', { type: 'OpenSession', session: 'alice', serial: 1 } satisfies RaftMessage)
@@ -56,36 +56,36 @@ describe('sessions that expire, at a server', () => {
     ])
   })
 
-  test('begin with their first command where clients know no other way, and expire like the others', () => {
+  test('start with their first command under unopenedSessions, and still expire', () => {
     const server = newServer({ ...TTL, unopenedSessions: true })
     const entries = [at(0, 1, 'a', 'old.k3j2'), at(10, 1, 'b', 'alice.1'), at(20, 1, 'c', 'old.99999999')]
     server.receive('n2', appendEntries(1, 0, 0, entries, 3))
-    // The second has the name of one that was opened, and is gone.
+    // `alice.1` looks like the name of an explicitly opened session, so it counts as expired.
     expect([...server.state.sessions.keys()]).toEqual(['old.k3j2', 'old.99999999'])
     server.receive('n2', appendEntries(1, 3, 1, [at(1_500, 2, 'd', 'old.k3j2')], 4))
     expect([...server.state.sessions.keys()]).toEqual(['old.k3j2'])
     expect(server.state.data.get('x')).toBe('d')
   })
 
-  test('a command of a session that nobody opened is not executed, and its client hears so', () => {
+  test('reject a command from an unknown session as expired', () => {
     const server = leader(TTL)
     server.receive('alice', set(1, 'a', 'alice.9'))
     expect(commit(server)).toMatchObject([{ status: 'session expired' }])
     expect(server.state.data.size).toBe(0)
   })
 
-  test('live as long as they are used often enough, by the stamps of the entries', () => {
+  test('stay alive while they are used within the TTL, measured by entry timestamps', () => {
     const server = applied(opening(0), at(900, 1, 'a'), at(1_900, 2, 'b'), at(2_901, 3, 'c'))
     expect(server.state.data.get('x')).toBe('b')
     expect(server.state.sessions.size).toBe(0)
   })
 
-  test('a repeat counts as use', () => {
+  test('count a retry as use', () => {
     const server = applied(opening(0), at(900, 1, 'a'), at(1_800, 1, 'a'), at(2_700, 2, 'b'))
     expect(server.state.data.get('x')).toBe('b')
   })
 
-  test('expire on every server at the same entry, whatever clock it has', () => {
+  test('expire at the same entry on every server, regardless of its clock', () => {
     const entries = [opening(0), at(100, 1, 'a'), at(1_100, 2, 'b'), at(2_101, 3, 'c')]
     const early = applied(...entries)
     const late = newServer(TTL)
@@ -100,7 +100,7 @@ describe('sessions that expire, at a server', () => {
     expect(late.state.data.get('x')).toBe('b')
   })
 
-  test('a repeat of an executed command is not executed again once its session has expired, also behind a late opening', () => {
+  test('do not re-execute a retry after expiry, even after a delayed duplicate OpenSession', () => {
     const other = at(1_500, 1, 'b', 'bob.3')
     const server = applied(
       opening(0),
@@ -115,8 +115,8 @@ describe('sessions that expire, at a server', () => {
   })
 })
 
-describe("the log's time", () => {
-  test("runs as the leader's clock does, from where the log had left it", () => {
+describe('entry timestamps', () => {
+  test("continue from the last entry at the rate of the leader's clock", () => {
     const server = newServer(TTL)
     server.receive('n2', appendEntries(1, 0, 0, [{ ...entry(1, 1), stampMs: 70_000 }]))
     server.ctx.now = 500
@@ -127,7 +127,7 @@ describe("the log's time", () => {
   })
 })
 
-describe('sessions that expire, at a client', () => {
+describe('a client with expiring sessions', () => {
   const operations = [0, 1, 2].map((id) => ({
     id,
     atMs: id * 400,
@@ -141,7 +141,7 @@ describe('sessions that expire, at a client', () => {
 
   const reply = (session: string, serial: number, rest: object) => ({ type: 'ClientReply', session, serial, ...rest })
 
-  test('opens one for its first command, and keeps it while it is used', () => {
+  test('opens a session for its first command and reuses it', () => {
     const client = newClient()
     const { name } = client.state
     expect(client.ctx.sent).toMatchObject([{ message: { type: 'OpenSession', session: name, serial: 1 } }])
@@ -152,7 +152,7 @@ describe('sessions that expire, at a client', () => {
     expect(client.fire('next')).toMatchObject([{ message: { type: 'ClientRequest', session: 's.7', serial: 2 } }])
   })
 
-  test('does not trust one that nobody has answered in for half of its life', () => {
+  test('opens a new session after half of the TTL without a reply', () => {
     const client = newClient()
     client.receive('n1', reply(client.state.name, 1, { status: 'session opened', opened: 's.7' }))
     client.receive('n1', reply('s.7', 1, { status: 'ok', answer: null }))
@@ -160,7 +160,7 @@ describe('sessions that expire, at a client', () => {
     expect(client.fire('next')).toMatchObject([{ message: { type: 'OpenSession', serial: 2 } }])
   })
 
-  test('does not know what came of a command whose session has expired, and goes on in a new one', () => {
+  test('records a command as indeterminate when its session expires, then opens a new one', () => {
     const client = newClient()
     client.receive('n1', reply(client.state.name, 1, { status: 'session opened', opened: 's.7' }))
     client.receive('n1', reply('s.7', 1, { status: 'session expired' }))
@@ -169,13 +169,13 @@ describe('sessions that expire, at a client', () => {
     expect(client.fire('next')).toMatchObject([{ message: { type: 'OpenSession', serial: 2 } }])
   })
 
-  test('knows that nothing came of a command that never had a session', () => {
+  test('records a command as failed when no session could be opened', () => {
     const client = newClient()
     client.fire('give up')
     expect(client.ctx.histories).toEqual(['invoke 0', 'fail 0 no session in time'])
   })
 
-  test('takes only the first of several sessions that one wish has opened', () => {
+  test('uses the first session when one request opens several', () => {
     const client = newClient()
     const { name } = client.state
     client.receive('n1', reply(name, 1, { status: 'session opened', opened: 's.7' }))

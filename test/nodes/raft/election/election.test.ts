@@ -13,14 +13,14 @@ import {
 
 const granted = (term: number) => ({ type: 'RequestVoteReply' as const, term, granted: true })
 
-describe('an election (RK-3, RK-4, RK-8)', () => {
-  test('every incarnation begins as a follower with a timeout drawn from the interval', () => {
+describe('an election', () => {
+  test('a server starts as a follower with a randomized timeout', () => {
     const server = newServer({ electionTimeoutMs: [200, 400] })
     expect(server.state.role).toBe('follower')
     expect(server.ctx.timers.get('election')).toEqual([200, 400])
   })
 
-  test('a follower that hears of no leader makes its term and own vote durable before it asks for votes (RK-14)', () => {
+  test('a follower that times out persists its term and vote before requesting votes', () => {
     const server = newServer()
     const sent = server.fire('election')
     expect(server.state).toMatchObject({ role: 'candidate', term: 1, votedFor: 'n1' })
@@ -33,7 +33,7 @@ describe('an election (RK-3, RK-4, RK-8)', () => {
     expect(server.ctx.said.slice(0, 2)).toEqual(['append raft/journal', 'sync'])
   })
 
-  test('a candidate counts its own vote once it is durable, and a vote that comes twice once', () => {
+  test('a candidate counts its own vote only when durable, and duplicate votes only once', () => {
     const server = newServer()
     server.fire('election')
     server.receive('n2', granted(1))
@@ -47,7 +47,7 @@ describe('an election (RK-3, RK-4, RK-8)', () => {
     expect(server.state.role).toBe('leader')
   })
 
-  test('half of the votes elect nobody', () => {
+  test('half of the votes is not a majority', () => {
     const server = newServer({ servers: ['n1', 'n2', 'n3', 'n4'] })
     server.fire('election')
     durable(server)
@@ -55,7 +55,7 @@ describe('an election (RK-3, RK-4, RK-8)', () => {
     expect(server.state.role).toBe('candidate')
   })
 
-  test('votes of an earlier term, of strangers, and refusals count for nothing', () => {
+  test('stale votes, votes from non-members and refusals are not counted', () => {
     const server = newServer()
     server.fire('election')
     durable(server)
@@ -67,7 +67,7 @@ describe('an election (RK-3, RK-4, RK-8)', () => {
     expect(server.state.role).toBe('candidate')
   })
 
-  test('a candidate asks again those who have not granted their vote', () => {
+  test('a candidate resends RequestVote to servers that have not granted it', () => {
     const server = newServer()
     server.fire('election')
     durable(server)
@@ -75,7 +75,7 @@ describe('an election (RK-3, RK-4, RK-8)', () => {
     expect(server.fire('heartbeat').map(({ to: id }) => id)).toEqual(['n3', 'n4', 'n5'])
   })
 
-  test('the winner tells everyone at once with a no-op of its term', () => {
+  test('the winner immediately replicates a no-op entry of its term', () => {
     const server = newServer()
     const sent = elected(server)
     expect(terms(server)).toEqual([1])
@@ -96,7 +96,7 @@ describe('an election (RK-3, RK-4, RK-8)', () => {
 })
 
 describe('a vote', () => {
-  test("is durable before it is told, and puts off one's own candidacy (RK-14)", () => {
+  test('is persisted before the reply and resets the election timer', () => {
     const server = newServer()
     server.ctx.timers.clear()
     expect(server.receive('n2', requestVote(1))).toMatchObject([{ to: 'n2', message: { term: 1, granted: true } }])
@@ -104,7 +104,7 @@ describe('a vote', () => {
     expect(server.ctx.timers.has('election')).toBe(true)
   })
 
-  test('is given once a term, first come first served; who asks again hears the same', () => {
+  test('goes to the first candidate of a term, who gets it again on a retry', () => {
     const server = newServer()
     server.receive('n2', requestVote(1))
     expect(server.receive('n3', requestVote(1))).toMatchObject([{ message: { granted: false } }])
@@ -112,7 +112,7 @@ describe('a vote', () => {
     expect(server.receive('n3', requestVote(2))).toMatchObject([{ message: { granted: true } }])
   })
 
-  test('outlives a crash', () => {
+  test('survives a crash', () => {
     const server = newServer()
     server.receive('n2', requestVote(7))
     const again = restarted(server)
@@ -120,13 +120,13 @@ describe('a vote', () => {
     expect(again.receive('n3', requestVote(7))).toMatchObject([{ message: { granted: false } }])
   })
 
-  test('is refused to a stale term, which learns of the present one', () => {
+  test('is refused for a stale term, and the reply carries the current term', () => {
     const server = newServer()
     server.receive('n2', requestVote(5))
     expect(server.receive('n3', requestVote(4))).toMatchObject([{ message: { term: 5, granted: false } }])
   })
 
-  test('is refused to a log with an earlier last term, however long, and to a shorter one of the same term (RK-8)', () => {
+  test('is refused to a log with an older last term, or a shorter log with the same last term', () => {
     const server = newServer()
     server.receive('n2', appendEntries(3, 0, 0, [entry(1, 1), entry(3, 2)]))
     expect(server.receive('n3', requestVote(4, 9, 2))).toMatchObject([{ message: { granted: false } }])
@@ -135,7 +135,7 @@ describe('a vote', () => {
     expect(server.receive('n4', requestVote(7, 1, 4))).toMatchObject([{ message: { granted: true } }])
   })
 
-  test('that is refused leaves the election timer alone, so that a hopeless candidate starves nobody', () => {
+  test('does not reset the election timer when refused, so a stale candidate cannot block elections', () => {
     const server = newServer()
     server.receive('n2', appendEntries(3, 0, 0, [entry(3, 1)]))
     server.ctx.timers.clear()
@@ -145,7 +145,7 @@ describe('a vote', () => {
   })
 })
 
-describe('terms (RK-3, RK-5)', () => {
+describe('terms', () => {
   test('a leader that sees a later term becomes a follower and waits for an election again', () => {
     const server = newServer()
     elected(server)
@@ -167,7 +167,7 @@ describe('terms (RK-3, RK-5)', () => {
 })
 
 describe('planted bugs', () => {
-  test('R01: the vote is told before it is durable', () => {
+  test('R01: the vote is sent before it is durable', () => {
     const server = newServer({ bug: 'R01' })
     server.receive('n2', requestVote(7))
     expect(server.ctx.said).toEqual(['append raft/journal', 'send RequestVoteReply n2'])

@@ -12,7 +12,7 @@ import { appendEntries, entry, newServer, requestVote, type Server, SERVERS } fr
 const USUAL = [150, 300]
 const BEHIND_THE_FIRST = [300, 450]
 
-/** n1, with one entry of term 1, in term 2. */
+/** n1 as a candidate in term 2, with one entry from term 1. */
 function candidate(): Server {
   const server = newServer()
   server.receive('n5', appendEntries(1, 0, 0, [entry(1, 1)]))
@@ -20,26 +20,26 @@ function candidate(): Server {
   return server
 }
 
-describe('after a split vote (RK-4)', () => {
+describe('after a split vote', () => {
   test.each([
     ['a longer log', 'n2', requestVote(2, 2, 1), BEHIND_THE_FIRST],
     ['a shorter log', 'n0', requestVote(2, 0, 0), USUAL],
     ['the same log and an earlier name', 'n0', requestVote(2, 1, 1), BEHIND_THE_FIRST],
     ['the same log and a later name', 'n2', requestVote(2, 1, 1), USUAL],
-  ])('a candidate whose rival has %s goes first only where it is ahead', (_rival, from, request, waitsMs) => {
+  ])('a candidate whose rival has %s backs off only if the rival ranks higher', (_rival, from, request, waitsMs) => {
     const server = candidate()
     server.receive(from, request)
     expect(server.ctx.timers.get('election')).toEqual(waitsMs)
   })
 
-  test('a voter that is asked by a second candidate waits for the first of them', () => {
+  test('a voter extends its timeout when a second candidate requests its vote', () => {
     const server = newServer()
     server.receive('n2', requestVote(1))
     server.receive('n3', requestVote(1))
     expect(server.ctx.timers.get('election')).toEqual(BEHIND_THE_FIRST)
   })
 
-  test('a request of an earlier term, or of one that has a leader, makes nobody wait', () => {
+  test('a request from a stale term, or a term with a leader, does not extend the timeout', () => {
     const server = newServer()
     server.receive('n2', requestVote(2))
     server.receive('n3', requestVote(1))
@@ -49,7 +49,7 @@ describe('after a split vote (RK-4)', () => {
     expect(server.ctx.timers.get('election')).toEqual(USUAL)
   })
 
-  test('a fixed timeout stays as it was set, so that a lesson can show votes that split for ever', () => {
+  test('a fixed timeout is never extended, so that a lesson can show endless split votes', () => {
     const server = newServer({ electionTimeoutMs: [150, 150] })
     server.fire('election')
     server.ctx.timers.clear()
@@ -57,7 +57,7 @@ describe('after a split vote (RK-4)', () => {
     expect(server.ctx.timers.has('election')).toBe(false)
   })
 
-  test('three servers of five with slow disks have a leader within a second and a half, in each of 500 runs', () => {
+  test('three of five servers with slow disks elect a leader within 1.5 s in all 500 runs', () => {
     const timesMs = Array.from({ length: 500 }, (_, seed) => timeToLeaderMs(seed))
     expect(Math.max(...timesMs)).toBeLessThan(1_500)
   })

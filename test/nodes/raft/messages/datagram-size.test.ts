@@ -4,7 +4,7 @@ import { defaultRaftOptions } from '../../../../nodes/raft/state/raft.ts'
 import { encodePlain } from '../../../../sim/encoding/encoding.ts'
 import type { PlainData } from '../../../../sim/machine/machine.ts'
 
-/** What a datagram carries besides its message, at most; and what it holds over IPv4. */
+/** The maximum header overhead, and the maximum UDP payload over IPv4. */
 const HEADER_BYTES = 128
 const DATAGRAM_BYTES = 65_507
 
@@ -28,12 +28,12 @@ const appendEntries = (entries: readonly PlainData[]): Uint8Array =>
     leaderCommit: Number.MAX_SAFE_INTEGER,
   })
 
-test('the largest command, in the most expensive characters, fits a datagram', () => {
+test('the largest command fits in a datagram, even with three-byte characters', () => {
   const largest = entry('€'.repeat(128), '€'.repeat(MAX_KEY_LENGTH), '€'.repeat(MAX_VALUE_LENGTH))
   expect(appendEntries([largest]).length + HEADER_BYTES).toBeLessThan(DATAGRAM_BYTES)
 })
 
-test('as many entries as a message takes fit a datagram', () => {
+test('a full batch of entries fits in a datagram', () => {
   const { maxEntriesPerMessage, maxBytesPerMessage } = defaultRaftOptions
   const share = Math.floor(maxBytesPerMessage / maxEntriesPerMessage)
   const entries = Array.from({ length: maxEntriesPerMessage }, () => entry('s'.repeat(128), 'key', 'v'.repeat(share)))

@@ -34,14 +34,14 @@ const samples: RaftMessage[] = [
   { type: 'Durable', term: 1, index: 2 },
 ]
 
-test('every message comes through encoding and schema as it was', () => {
+test('every message round-trips through its encoding and schema', () => {
   for (const message of samples) {
     const parsed = typeOf(message).schema!.safeParse(decodePlain(encodePlain(message as never)))
     expect(parsed).toEqual({ success: true, data: message })
   }
 })
 
-test('the edge takes no negative index, no huge list, no foreign field', () => {
+test('schemas reject invalid indexes, oversized values and unknown fields', () => {
   const bad: RaftMessage[] = [
     requestVote(-1),
     appendEntries(1, 0.5, 0, []),
@@ -57,7 +57,7 @@ test('the edge takes no negative index, no huge list, no foreign field', () => {
   for (const message of bad) expect(typeOf(message).schema!.safeParse(message)).toMatchObject({ success: false })
 })
 
-test('messages that differ in what they ask have another identity; a repeat has the same', () => {
+test('different requests have different identities, and a retry keeps its identity', () => {
   const identity = (message: RaftMessage) => typeOf(message).identity!(message)
   const different = [
     appendEntries(1, 0, 0, [entry(1, 1)]),

@@ -27,8 +27,8 @@ interface Shape extends Partial<Omit<RaftState, 'log'>> {
   readonly log?: readonly Entry[]
 }
 
-/** A cluster whose servers change as told, one at a time, under the eyes of one property. */
-class Watched {
+/** A fake cluster that evaluates one property after each scripted change to a server. */
+class FakeCluster {
   readonly nodes = new Map<string, NodeView>()
   private readonly property: AlwaysProperty
   private readonly memory: unknown
@@ -52,97 +52,97 @@ const a = entry(1, 1)
 const b = entry(1, 2)
 const c = entry(2, 3)
 
-describe('the five invariants (RK-9)', () => {
-  test('election safety: two leaders of one term, though not at one time', () => {
-    const watched = new Watched(electionSafety)
-    expect(watched.becomes('n1', { role: 'leader', term: 1 })).toBeUndefined()
-    expect(watched.becomes('n1', { role: 'follower', term: 1 })).toBeUndefined()
-    expect(watched.becomes('n2', { role: 'leader', term: 2 })).toBeUndefined()
-    expect(watched.becomes('n3', { role: 'leader', term: 1 })).toBe('n1 and n3 both lead in term 1')
+describe('the five Raft safety properties', () => {
+  test('election safety: detects two leaders in one term, even at different times', () => {
+    const cluster = new FakeCluster(electionSafety)
+    expect(cluster.becomes('n1', { role: 'leader', term: 1 })).toBeUndefined()
+    expect(cluster.becomes('n1', { role: 'follower', term: 1 })).toBeUndefined()
+    expect(cluster.becomes('n2', { role: 'leader', term: 2 })).toBeUndefined()
+    expect(cluster.becomes('n3', { role: 'leader', term: 1 })).toBe('n1 and n3 both lead in term 1')
   })
 
-  test('leader append-only: a leader that shortens or overwrites its log, but not a follower that later leads', () => {
-    const watched = new Watched(leaderAppendOnly)
-    expect(watched.becomes('n1', { role: 'leader', term: 2, log: [a, b] })).toBeUndefined()
-    expect(watched.becomes('n1', { role: 'leader', term: 2, log: [a, b, c] })).toBeUndefined()
-    expect(watched.becomes('n1', { role: 'follower', term: 3, log: [a] })).toBeUndefined()
-    expect(watched.becomes('n1', { role: 'leader', term: 4, log: [a] })).toBeUndefined()
-    expect(watched.becomes('n1', { role: 'leader', term: 4, log: [c] })).toContain('n1 changed entry 1')
+  test('leader append-only: detects a leader that overwrites its log, but lets followers truncate', () => {
+    const cluster = new FakeCluster(leaderAppendOnly)
+    expect(cluster.becomes('n1', { role: 'leader', term: 2, log: [a, b] })).toBeUndefined()
+    expect(cluster.becomes('n1', { role: 'leader', term: 2, log: [a, b, c] })).toBeUndefined()
+    expect(cluster.becomes('n1', { role: 'follower', term: 3, log: [a] })).toBeUndefined()
+    expect(cluster.becomes('n1', { role: 'leader', term: 4, log: [a] })).toBeUndefined()
+    expect(cluster.becomes('n1', { role: 'leader', term: 4, log: [c] })).toContain('n1 changed entry 1')
   })
 
-  test('log matching: the same index and term, and another command there or another term before', () => {
-    const commands = new Watched(logMatching)
+  test('log matching: detects a different command or preceding term at the same index and term', () => {
+    const commands = new FakeCluster(logMatching)
     expect(commands.becomes('n1', { log: [a, b] })).toBeUndefined()
     expect(commands.becomes('n2', { log: [{ ...a }, { ...b }] })).toBeUndefined()
     expect(commands.becomes('n3', { log: [a, entry(1, 9)] })).toContain('the logs of n1 and n3 differ')
-    const terms = new Watched(logMatching)
+    const terms = new FakeCluster(logMatching)
     expect(terms.becomes('n1', { log: [a, c] })).toBeUndefined()
     expect(terms.becomes('n2', { log: [entry(2, 8), c] })).toContain('entry 2 of term 2')
   })
 
-  test('log matching: a log that was rewritten is looked at anew', () => {
-    const watched = new Watched(logMatching)
-    expect(watched.becomes('n1', { log: [a, b] })).toBeUndefined()
-    expect(watched.becomes('n2', { log: [a, c] })).toBeUndefined()
-    expect(watched.becomes('n2', { log: [entry(1, 7), b] })).toContain('differ')
+  test('log matching: rechecks a rewritten log', () => {
+    const cluster = new FakeCluster(logMatching)
+    expect(cluster.becomes('n1', { log: [a, b] })).toBeUndefined()
+    expect(cluster.becomes('n2', { log: [a, c] })).toBeUndefined()
+    expect(cluster.becomes('n2', { log: [entry(1, 7), b] })).toContain('differ')
   })
 
-  test('leader completeness: a later leader without a committed entry', () => {
-    const watched = new Watched(leaderCompleteness)
-    expect(watched.becomes('n1', { role: 'leader', term: 1, log: [a, b], commitIndex: 2 })).toBeUndefined()
-    expect(watched.becomes('n2', { role: 'leader', term: 2, log: [a, b, c] })).toBeUndefined()
-    expect(watched.becomes('n3', { role: 'leader', term: 3, log: [a] })).toBe(
+  test('leader completeness: detects a later leader that lacks a committed entry', () => {
+    const cluster = new FakeCluster(leaderCompleteness)
+    expect(cluster.becomes('n1', { role: 'leader', term: 1, log: [a, b], commitIndex: 2 })).toBeUndefined()
+    expect(cluster.becomes('n2', { role: 'leader', term: 2, log: [a, b, c] })).toBeUndefined()
+    expect(cluster.becomes('n3', { role: 'leader', term: 3, log: [a] })).toBe(
       'n3 leads term 3 without the committed entry 2',
     )
   })
 
-  test('leader completeness: an old leader commits what a later one, already at work, has not', () => {
-    const watched = new Watched(leaderCompleteness)
-    expect(watched.becomes('n1', { role: 'leader', term: 1, log: [a] })).toBeUndefined()
-    expect(watched.becomes('n2', { role: 'leader', term: 2, log: [] })).toBeUndefined()
-    expect(watched.becomes('n1', { role: 'leader', term: 1, log: [a], commitIndex: 1 })).toContain(
+  test('leader completeness: detects an old leader committing an entry that a newer leader lacks', () => {
+    const cluster = new FakeCluster(leaderCompleteness)
+    expect(cluster.becomes('n1', { role: 'leader', term: 1, log: [a] })).toBeUndefined()
+    expect(cluster.becomes('n2', { role: 'leader', term: 2, log: [] })).toBeUndefined()
+    expect(cluster.becomes('n1', { role: 'leader', term: 1, log: [a], commitIndex: 1 })).toContain(
       'n2 leads term 2 without',
     )
   })
 
-  test('state machine safety: different entries applied at one index, also by an incarnation that applies anew', () => {
-    const watched = new Watched(stateMachineSafety)
-    expect(watched.becomes('n1', { log: [a, b], lastApplied: 2 })).toBeUndefined()
-    expect(watched.becomes('n2', { log: [{ ...a }], lastApplied: 1 })).toBeUndefined()
-    expect(watched.becomes('n1', { log: [a, b], lastApplied: 1 }, 2)).toBeUndefined()
-    expect(watched.becomes('n1', { log: [a, c], lastApplied: 2 }, 2)).toBe(
+  test('state machine safety: detects different entries applied at one index, even across a restart', () => {
+    const cluster = new FakeCluster(stateMachineSafety)
+    expect(cluster.becomes('n1', { log: [a, b], lastApplied: 2 })).toBeUndefined()
+    expect(cluster.becomes('n2', { log: [{ ...a }], lastApplied: 1 })).toBeUndefined()
+    expect(cluster.becomes('n1', { log: [a, b], lastApplied: 1 }, 2)).toBeUndefined()
+    expect(cluster.becomes('n1', { log: [a, c], lastApplied: 2 }, 2)).toBe(
       'n1 and n1 applied different entries at index 2',
     )
   })
 })
 
-describe('what one server has done binds it', () => {
+describe('per-server invariants', () => {
   const journal = { path: '', length: 1, syncedLength: 1 }
 
-  test('a leader that has lost its vote for itself in a crash is named at once, be the term lost as well or not', () => {
+  test('a former leader must remember its own vote after a crash', () => {
     for (const forgotten of [{ term: 2 }, { term: 3, votedFor: null }, { term: 3, votedFor: 'n2' }]) {
-      const watched = new Watched(ownVoteKept)
-      expect(watched.becomes('n1', { journal, role: 'leader', term: 3, votedFor: 'n1' })).toBeUndefined()
-      expect(watched.becomes('n1', { journal, term: 3, votedFor: 'n1' }, 2)).toBeUndefined()
-      expect(watched.becomes('n2', { journal, term: 2 })).toBeUndefined()
-      expect(watched.becomes('n1', { journal, ...forgotten }, 3)).toContain('n1 led term 3, and has forgotten')
-      expect(watched.becomes('n1', { journal, term: 4 }, 3)).toBeUndefined()
+      const cluster = new FakeCluster(ownVoteKept)
+      expect(cluster.becomes('n1', { journal, role: 'leader', term: 3, votedFor: 'n1' })).toBeUndefined()
+      expect(cluster.becomes('n1', { journal, term: 3, votedFor: 'n1' }, 2)).toBeUndefined()
+      expect(cluster.becomes('n2', { journal, term: 2 })).toBeUndefined()
+      expect(cluster.becomes('n1', { journal, ...forgotten }, 3)).toContain('n1 led term 3, and has forgotten')
+      expect(cluster.becomes('n1', { journal, term: 4 }, 3)).toBeUndefined()
     }
   })
 
-  test('an entry that was applied may give way to a snapshot, and to no other entry', () => {
-    const watched = new Watched(appliedKept)
-    expect(watched.becomes('n1', { log: [a, b], lastApplied: 2 })).toBeUndefined()
-    expect(watched.becomes('n1', { log: [{ ...a }, { ...b }, c], lastApplied: 2 })).toBeUndefined()
-    // A server that starts again applies anew what it knows to be committed.
-    expect(watched.becomes('n1', { log: [a, c], lastApplied: 0 }, 2)).toBeUndefined()
-    expect(watched.becomes('n1', { log: [a, c], lastApplied: 1 }, 2)).toBeUndefined()
-    expect(watched.becomes('n1', { log: [], lastApplied: 1 }, 2)).toBe(
+  test('an applied entry must not be truncated', () => {
+    const cluster = new FakeCluster(appliedKept)
+    expect(cluster.becomes('n1', { log: [a, b], lastApplied: 2 })).toBeUndefined()
+    expect(cluster.becomes('n1', { log: [{ ...a }, { ...b }, c], lastApplied: 2 })).toBeUndefined()
+    // After a restart, a server reapplies its log from the start.
+    expect(cluster.becomes('n1', { log: [a, c], lastApplied: 0 }, 2)).toBeUndefined()
+    expect(cluster.becomes('n1', { log: [a, c], lastApplied: 1 }, 2)).toBeUndefined()
+    expect(cluster.becomes('n1', { log: [], lastApplied: 1 }, 2)).toBe(
       'n1 had applied entry 1 of term 1, and removed it',
     )
   })
 
-  /** Leads term 3 since entry 3, its no-op. */
+  /** A term 3 leader whose no-op is entry 3. */
   const leader = (shape: Shape): Shape => ({
     role: 'leader',
     term: 3,
@@ -152,15 +152,15 @@ describe('what one server has done binds it', () => {
   })
   const changedAt = (index: number) => ({ configuration: { index, servers: [], addresses: {} } }) as Shape
 
-  test('a leader commits what is older only by an entry of its own', () => {
-    const watched = new Watched(leaderRules)
-    expect(watched.becomes('n1', leader({ commitIndex: 0 }))).toBeUndefined()
-    expect(watched.becomes('n1', leader({ commitIndex: 3 }))).toBeUndefined()
-    expect(watched.becomes('n2', leader({ commitIndex: 1 }))).toBeUndefined()
-    expect(watched.becomes('n2', leader({ commitIndex: 2 }))).toContain('counted who holds entry 2 of term 1')
+  test('a leader commits older entries only through an entry of its own term', () => {
+    const cluster = new FakeCluster(leaderRules)
+    expect(cluster.becomes('n1', leader({ commitIndex: 0 }))).toBeUndefined()
+    expect(cluster.becomes('n1', leader({ commitIndex: 3 }))).toBeUndefined()
+    expect(cluster.becomes('n2', leader({ commitIndex: 1 }))).toBeUndefined()
+    expect(cluster.becomes('n2', leader({ commitIndex: 2 }))).toContain('counted who holds entry 2 of term 1')
   })
 
-  test('a leader takes no answer to a round that it has not begun', () => {
+  test('a leader must not accept a reply to a round that it has not started', () => {
     const answered = (ackedRound: number) =>
       leader({
         leadership: {
@@ -169,49 +169,49 @@ describe('what one server has done binds it', () => {
           followers: [{ id: 'n2', ackedRound }],
         } as unknown as RaftState['leadership'],
       })
-    const watched = new Watched(leaderRules)
-    watched.becomes('n1', answered(0))
-    expect(watched.becomes('n1', answered(2))).toBeUndefined()
-    expect(watched.becomes('n1', answered(3))).toContain('took an answer of n2')
+    const cluster = new FakeCluster(leaderRules)
+    cluster.becomes('n1', answered(0))
+    expect(cluster.becomes('n1', answered(2))).toBeUndefined()
+    expect(cluster.becomes('n1', answered(3))).toContain('took an answer of n2')
   })
 
-  test('a leader changes the cluster once it has committed something, and the last change with it', () => {
-    const early = new Watched(leaderRules)
+  test('a membership change requires a commit in the current term and no pending change', () => {
+    const early = new FakeCluster(leaderRules)
     expect(early.becomes('n1', leader({ commitIndex: 2 }))).toBeUndefined()
     expect(early.becomes('n1', leader({ commitIndex: 2, ...changedAt(4) }))).toContain(
       'before it had committed anything',
     )
-    const twice = new Watched(leaderRules)
+    const twice = new FakeCluster(leaderRules)
     expect(twice.becomes('n1', leader({ commitIndex: 3 }))).toBeUndefined()
     expect(twice.becomes('n1', leader({ commitIndex: 3, ...changedAt(4) }))).toBeUndefined()
     expect(twice.becomes('n1', leader({ commitIndex: 3, ...changedAt(5) }))).toContain('before the last change')
   })
 
-  test('a leader that is removed leads until that is committed, and no longer', () => {
-    const watched = new Watched(leaderRules)
+  test('a leader must step down once its removal is committed', () => {
+    const cluster = new FakeCluster(leaderRules)
     const configuration = { index: 4, servers: ['n2', 'n3', 'n4'] }
-    expect(watched.becomes('n1', leader({ commitIndex: 3 }))).toBeUndefined()
-    expect(watched.becomes('n1', leader({ commitIndex: 3, configuration }))).toBeUndefined()
-    expect(watched.becomes('n1', leader({ commitIndex: 4, configuration }))).toContain('its own removal, and leads on')
+    expect(cluster.becomes('n1', leader({ commitIndex: 3 }))).toBeUndefined()
+    expect(cluster.becomes('n1', leader({ commitIndex: 3, configuration }))).toBeUndefined()
+    expect(cluster.becomes('n1', leader({ commitIndex: 4, configuration }))).toContain('its own removal, and leads on')
   })
 
-  test('a leader counts on no entry that a follower of its term does not hold', () => {
+  test('matchIndex must not cover an entry that a follower in the same term lacks', () => {
     const leads = (matchIndex: number, commitIndex: number): Shape =>
       leader({
         commitIndex,
         leadership: { noOpIndex: 3, followers: [{ id: 'n2', matchIndex }] } as unknown as RaftState['leadership'],
       })
-    const watched = new Watched(countedIsHeld)
-    watched.becomes('n2', { journal, term: 3, log: [a, entry(2, 2)] })
-    expect(watched.becomes('n1', leads(1, 1))).toBeUndefined()
-    expect(watched.becomes('n1', leads(2, 3))).toContain('counts on n2 for entry 2')
-    expect(watched.becomes('n1', leads(3, 4))).toContain('counts on n2 for entry 3')
-    // What one that has gone on to a later term holds is no matter of this leader's any more.
-    watched.becomes('n2', { journal, term: 4, log: [a] })
-    expect(watched.becomes('n1', leads(3, 5))).toBeUndefined()
+    const cluster = new FakeCluster(countedIsHeld)
+    cluster.becomes('n2', { journal, term: 3, log: [a, entry(2, 2)] })
+    expect(cluster.becomes('n1', leads(1, 1))).toBeUndefined()
+    expect(cluster.becomes('n1', leads(2, 3))).toContain('counts on n2 for entry 2')
+    expect(cluster.becomes('n1', leads(3, 4))).toContain('counts on n2 for entry 3')
+    // A follower in a later term may have had its entries replaced by another leader.
+    cluster.becomes('n2', { journal, term: 4, log: [a] })
+    expect(cluster.becomes('n1', leads(3, 5))).toBeUndefined()
   })
 
-  /** It has committed its no-op, which n2 holds and n3 does not. */
+  /** A leader that has committed its no-op, which n2 has stored and n3 has not. */
   const committing = (durableIndex: number, servers = ['n1', 'n2', 'n3']): Shape => {
     const followers = [
       { id: 'n2', matchIndex: 3 },
@@ -228,108 +228,108 @@ describe('what one server has done binds it', () => {
     })
   }
 
-  test('a leader counts itself only with what its disk has, and only as a member', () => {
-    const commits = (shape: Shape) => new Watched(heldByMajority).becomes('n1', shape)
+  test('a leader counts itself only for durable entries, and only as a member', () => {
+    const commits = (shape: Shape) => new FakeCluster(heldByMajority).becomes('n1', shape)
     expect(commits(committing(3))).toBeUndefined()
     expect(commits(committing(2))).toBe('n1 committed entry 3 when 1 of 3 members held it')
     expect(commits(committing(3, ['n2', 'n3']))).toBe('n1 committed entry 3 when 1 of 2 members held it')
-    // That it takes one of three for a majority is told by the two leaders that come of it.
+    // A wrong quorum size is left to election safety, which reports the two resulting leaders.
     expect(commits({ ...committing(2), votes: ['n1'] })).toBeUndefined()
   })
 
-  test('nor where it steps down at once, having committed its own removal', () => {
+  test('the majority is also checked when a leader commits its removal and steps down in one event', () => {
     const retires = (logOfThird: readonly Entry[]) => {
-      const watched = new Watched(heldByMajority)
-      watched.becomes('n2', { journal, log: [a, b, entry(3, 3)] })
-      watched.becomes('n3', { journal, log: logOfThird })
-      return watched.becomes('n1', { ...committing(3, ['n2', 'n3']), role: 'follower', leadership: null })
+      const cluster = new FakeCluster(heldByMajority)
+      cluster.becomes('n2', { journal, log: [a, b, entry(3, 3)] })
+      cluster.becomes('n3', { journal, log: logOfThird })
+      return cluster.becomes('n1', { ...committing(3, ['n2', 'n3']), role: 'follower', leadership: null })
     }
     expect(retires([a, b, entry(3, 3)])).toBeUndefined()
     expect(retires([a, b])).toContain('1 of 2 members')
   })
 
-  test('a leader has after a crash the entries that it counted itself for, and need not have others', () => {
+  test('entries for which a leader counted itself must survive its crash', () => {
     const restarts = (durableIndex: number, term: number) => {
-      const watched = new Watched(ownEntriesKept)
-      watched.becomes('n1', committing(durableIndex))
-      return watched.becomes('n1', { journal, term, log: [a, b] }, 2)
+      const cluster = new FakeCluster(ownEntriesKept)
+      cluster.becomes('n1', committing(durableIndex))
+      return cluster.becomes('n1', { journal, term, log: [a, b] }, 2)
     }
     expect([restarts(2, 3), restarts(3, 4)]).toEqual([undefined, undefined])
     expect(restarts(3, 3)).toBe('n1 counted itself for entry 3 as leader of term 3, and has forgotten it')
   })
 
-  test('a voter still knows after a crash that it has elected the leader', () => {
-    const watched = new Watched(durability)
-    watched.becomes('n1', leader({ journal, votes: ['n1', 'n2'] }))
-    expect(watched.becomes('n2', { journal, term: 3, votedFor: 'n1' }, 2)).toBeUndefined()
-    expect(watched.becomes('n2', { journal, term: 3 }, 3)).toBe('n2 has forgotten its vote for n1 in term 3')
+  test('a vote for the elected leader must survive a crash', () => {
+    const cluster = new FakeCluster(durability)
+    cluster.becomes('n1', leader({ journal, votes: ['n1', 'n2'] }))
+    expect(cluster.becomes('n2', { journal, term: 3, votedFor: 'n1' }, 2)).toBeUndefined()
+    expect(cluster.becomes('n2', { journal, term: 3 }, 3)).toBe('n2 has forgotten its vote for n1 in term 3')
   })
 
-  test('a vote goes to nobody who has not stood in its term', () => {
-    const watched = new Watched(voteAskedFor)
-    watched.becomes('n1', { journal, role: 'candidate', term: 2, votedFor: 'n1' })
-    expect(watched.becomes('n2', { journal, term: 2, votedFor: 'n1' })).toBeUndefined()
-    expect(watched.becomes('n3', { journal, term: 3, votedFor: 'n1' })).toContain('which stands in term 2')
-    watched.becomes('n1', { journal, term: 1 }, 2)
-    expect(watched.becomes('n4', { journal, term: 2, votedFor: 'n1' })).toBeUndefined()
+  test('a vote must go to a server that was a candidate in that term', () => {
+    const cluster = new FakeCluster(voteAskedFor)
+    cluster.becomes('n1', { journal, role: 'candidate', term: 2, votedFor: 'n1' })
+    expect(cluster.becomes('n2', { journal, term: 2, votedFor: 'n1' })).toBeUndefined()
+    expect(cluster.becomes('n3', { journal, term: 3, votedFor: 'n1' })).toContain('which stands in term 2')
+    cluster.becomes('n1', { journal, term: 1 }, 2)
+    expect(cluster.becomes('n4', { journal, term: 2, votedFor: 'n1' })).toBeUndefined()
   })
 
-  test('a server goes by a configuration as soon as it holds it, and no longer once it is overwritten', () => {
+  test('a server must use the latest configuration in its log', () => {
     const change = { ...entry(1, 2), servers: ['n1', 'n2'] }
-    const watched = new Watched(latestConfiguration)
-    expect(watched.becomes('n1', { log: [a] })).toBeUndefined()
-    expect(watched.becomes('n1', { log: [a, change] })).toContain('its latest is that of entry 2')
-    expect(watched.becomes('n1', { log: [a, change, entry(1, 3)], ...changedAt(2) })).toBeUndefined()
-    expect(watched.becomes('n1', { log: [a, c], ...changedAt(2) })).toContain('its latest is that of entry 0')
-    expect(watched.becomes('n1', { log: [a, c] })).toBeUndefined()
+    const cluster = new FakeCluster(latestConfiguration)
+    expect(cluster.becomes('n1', { log: [a] })).toBeUndefined()
+    expect(cluster.becomes('n1', { log: [a, change] })).toContain('its latest is that of entry 2')
+    expect(cluster.becomes('n1', { log: [a, change, entry(1, 3)], ...changedAt(2) })).toBeUndefined()
+    expect(cluster.becomes('n1', { log: [a, c], ...changedAt(2) })).toContain('its latest is that of entry 0')
+    expect(cluster.becomes('n1', { log: [a, c] })).toBeUndefined()
   })
 })
 
-describe('who is blamed for a vote', () => {
+describe('vote invariants', () => {
   const standing = { term: 1, votedFor: 'n1', configuration: { index: 0, servers: ['n1', 'n2', 'n3', 'n4', 'n5'] } }
 
-  /** n2 and n3 have voted for n1; n4 has not, nor does n5 know of it since its crash. */
+  /** n2 and n3 voted for n1. n4 did not, and n5 has restarted and remembers no vote. */
   function wins(votes: string[]): string | undefined {
-    const watched = new Watched(votesCounted)
-    watched.becomes('n2', standing)
-    watched.becomes('n3', standing)
-    watched.becomes('n4', {})
-    watched.becomes('n5', {}, 2)
-    return watched.becomes('n1', { ...standing, role: 'leader', votes })
+    const cluster = new FakeCluster(votesCounted)
+    cluster.becomes('n2', standing)
+    cluster.becomes('n3', standing)
+    cluster.becomes('n4', {})
+    cluster.becomes('n5', {}, 2)
+    return cluster.becomes('n1', { ...standing, role: 'leader', votes })
   }
 
-  test('not the candidate, where three servers have answered, however often and whatever they remember', () => {
+  test('accept a win with three distinct voters, even if one has forgotten its vote', () => {
     expect(wins(['n1', 'n2', 'n2', 'n3'])).toBeUndefined()
     expect(wins(['n1', 'n2', 'n5'])).toBeUndefined()
   })
 
-  test('the candidate, where it counts one twice, or one that was never given', () => {
+  test('blame a candidate that counts a vote twice or counts one that was never cast', () => {
     expect(wins(['n1', 'n2', 'n2'])).toBe('n1 won term 1 by counting 3 votes of 2 servers')
     expect(wins(['n1', 'n2', 'n4'])).toBe('n1 won term 1 by a vote that n4 has not given')
   })
 
-  test('the voter, where it gives a second in one term', () => {
-    const watched = new Watched(voteKept)
-    expect(watched.becomes('n2', { term: 1, votedFor: 'n1' })).toBeUndefined()
-    expect(watched.becomes('n2', { term: 2, votedFor: 'n3' })).toBeUndefined()
-    expect(watched.becomes('n2', { term: 2, votedFor: 'n1' })).toBe('n2 voted for n3 in term 2, and took that back')
+  test('blame a voter that votes twice in one term', () => {
+    const cluster = new FakeCluster(voteKept)
+    expect(cluster.becomes('n2', { term: 1, votedFor: 'n1' })).toBeUndefined()
+    expect(cluster.becomes('n2', { term: 2, votedFor: 'n3' })).toBeUndefined()
+    expect(cluster.becomes('n2', { term: 2, votedFor: 'n1' })).toBe('n2 voted for n3 in term 2, and took that back')
   })
 })
 
-test('a server applies anew from the beginning only after a crash', () => {
-  const watched = new Watched(appliedKept)
-  watched.becomes('n1', { log: [a, b], lastApplied: 2 })
-  expect(watched.becomes('n1', { log: [a, b], lastApplied: 1 }, 2)).toBeUndefined()
-  expect(watched.becomes('n1', { log: [a, b], lastApplied: 0 }, 2)).toBe(
+test('lastApplied may decrease only after a crash', () => {
+  const cluster = new FakeCluster(appliedKept)
+  cluster.becomes('n1', { log: [a, b], lastApplied: 2 })
+  expect(cluster.becomes('n1', { log: [a, b], lastApplied: 1 }, 2)).toBeUndefined()
+  expect(cluster.becomes('n1', { log: [a, b], lastApplied: 0 }, 2)).toBe(
     'n1 had applied entry 1, and went back to entry 0',
   )
 })
 
-test('a log has the term of its snapshot where the two meet', () => {
+test('the log and the snapshot must agree on the term of the last included entry', () => {
   const snapshot = { lastIndex: 2, lastTerm: 2, configuration: { index: 0, servers: [] }, bytes: new Uint8Array() }
-  const watched = new Watched(logFitsSnapshot)
-  expect(watched.becomes('n1', { snapshot, log: [a, c] })).toBeUndefined()
-  expect(watched.becomes('n1', { snapshot, log: [a, b] })).toBe(
+  const cluster = new FakeCluster(logFitsSnapshot)
+  expect(cluster.becomes('n1', { snapshot, log: [a, c] })).toBeUndefined()
+  expect(cluster.becomes('n1', { snapshot, log: [a, b] })).toBe(
     'n1 has entry 2 of term 2 in its snapshot, and of term 1 in its log',
   )
 })

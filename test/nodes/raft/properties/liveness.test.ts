@@ -5,8 +5,8 @@ import { emptyState, type RaftState } from '../../../../nodes/raft/state/state.t
 import { raftKv } from '../../../../scenarios/raft-kv.ts'
 import { firstViolation, misjudging } from '../../support/altered.ts'
 
-/** A leader and a follower that answers it, as they are at one moment. */
-function moment(committed: { readonly leader: number; readonly follower: number }): ClusterView {
+/** A view of a leader and a responsive follower with the given commit indexes. */
+function viewOf(committed: { readonly leader: number; readonly follower: number }): ClusterView {
   const blank = emptyState({ path: 'journal', length: 0, syncedLength: 0 }, new Map(), ['n1', 'n2'])
   const leader = {
     ...blank,
@@ -26,23 +26,23 @@ function moment(committed: { readonly leader: number; readonly follower: number 
 }
 
 describe('followers catch up', () => {
-  const looks = (...seen: { leader: number; follower: number }[]) => {
+  const checkEach = (...seen: { leader: number; follower: number }[]) => {
     const goals = followersCatchUp.memory!()
-    return seen.map((committed) => followersCatchUp.check(moment(committed), [], goals))
+    return seen.map((committed) => followersCatchUp.check(viewOf(committed), [], goals))
   }
 
-  test('where each is an entry behind a leader that goes on, whenever it is looked at', () => {
-    expect(looks({ leader: 10, follower: 9 }, { leader: 20, follower: 19 }).at(-1)).toBeUndefined()
+  test('holds when a follower stays one entry behind an advancing leader', () => {
+    expect(checkEach({ leader: 10, follower: 9 }, { leader: 20, follower: 19 }).at(-1)).toBeUndefined()
   })
 
-  test('not where one stays where it was', () => {
-    expect(looks({ leader: 10, follower: 9 }, { leader: 20, follower: 9 }).at(-1)).toBe(
+  test('fails when a follower makes no progress', () => {
+    expect(checkEach({ leader: 10, follower: 9 }, { leader: 20, follower: 9 }).at(-1)).toBe(
       'n2 has come to entry 9 of 10 that are committed',
     )
   })
 })
 
-test('a leader that waits for ever for a new server is found, though clients are served', { timeout: 60_000 }, () => {
+test('detects a leader that waits forever for a new server while still serving clients', { timeout: 60_000 }, () => {
   const neverGivingUp = misjudging(({ leadership }: RaftState) => {
     if (leadership?.joining) leadership.joining.checkedRound = -1
   })

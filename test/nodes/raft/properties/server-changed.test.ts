@@ -5,7 +5,7 @@ import { executeRun } from '../../../../explore/run/run.ts'
 import type { Scenario } from '../../../../explore/scenario/scenario.ts'
 import { raftKv } from '../../../../scenarios/raft-kv.ts'
 
-/** The same properties, each asked after every event. */
+/** The same properties without gates, so that each is evaluated after every event. */
 const ungated: Scenario = {
   ...raftKv,
   properties: (settings) =>
@@ -21,11 +21,11 @@ function findings(scenario: Scenario, seed: number, bug?: string) {
   return { violations, sometimes }
 }
 
-test('behind the gate the properties of Raft find what they find when asked after every event', () => {
+test('gated Raft properties give the same results as ungated ones', () => {
   for (let seed = 1; seed <= 15; seed++) expect(findings(raftKv, seed)).toEqual(findings(ungated, seed))
 })
 
-test('and what planted bugs break at the very same event', { timeout: 120_000 }, () => {
+test('gated Raft properties detect planted bugs at the same event as ungated ones', { timeout: 120_000 }, () => {
   for (const { id } of raftKv.bugs ?? [])
     for (let seed = 1; seed <= 5; seed++) expect(findings(raftKv, seed, id)).toEqual(findings(ungated, seed, id))
 })

@@ -15,8 +15,8 @@ import {
   to,
 } from '../../support/raft.ts'
 
-describe('a follower (RK-6, RK-7)', () => {
-  test('appends, makes durable, then acknowledges what it was asked (RK-14)', () => {
+describe('a follower', () => {
+  test('persists entries before acknowledging them', () => {
     const server = newServer()
     const sent = server.receive('n2', appendEntries(1, 0, 0, [entry(1, 1), entry(1, 2)], 1, 6))
     expect(sent).toMatchObject([
@@ -34,7 +34,7 @@ describe('a follower (RK-6, RK-7)', () => {
     expect(server.ctx.said).toEqual(['send AppendEntriesReply n2'])
   })
 
-  test('refuses entries behind a gap, and says where its log ends', () => {
+  test('rejects entries after a gap and reports where its log ends', () => {
     const server = newServer()
     server.receive('n2', appendEntries(1, 0, 0, [entry(1, 1)]))
     expect(server.receive('n2', appendEntries(1, 5, 1, [entry(1, 6)]))).toMatchObject([
@@ -42,7 +42,7 @@ describe('a follower (RK-6, RK-7)', () => {
     ])
   })
 
-  test("refuses entries behind another entry, and names that one's term and its first index of it", () => {
+  test('rejects entries after a conflict and reports the conflicting term and its first index', () => {
     const server = newServer()
     server.receive('n2', appendEntries(4, 0, 0, [entry(1, 1), entry(4, 2), entry(4, 3), entry(4, 4)]))
     expect(server.receive('n3', appendEntries(5, 4, 3, [entry(5, 5)]))).toMatchObject([
@@ -60,7 +60,7 @@ describe('a follower (RK-6, RK-7)', () => {
     expect(again.state.term).toBe(2)
   })
 
-  test('keeps what lies behind entries that it already has: the message may be late', () => {
+  test('does not truncate its log for a late message with entries that it already has', () => {
     const server = newServer()
     server.receive('n2', appendEntries(1, 0, 0, [entry(1, 1), entry(1, 2), entry(1, 3)]))
     const late = server.receive('n2', appendEntries(1, 0, 0, [entry(1, 1)]))
@@ -68,7 +68,7 @@ describe('a follower (RK-6, RK-7)', () => {
     expect(late).toMatchObject([{ message: { success: true, matchIndex: 1 } }])
   })
 
-  test("takes for committed only what the message proves to be the leader's", () => {
+  test("commits only entries that are known to match the leader's log", () => {
     const server = newServer()
     server.receive('n2', appendEntries(1, 0, 0, [entry(1, 1), entry(1, 2), entry(1, 3)]))
     server.receive('n3', appendEntries(2, 1, 1, [], 3))
@@ -82,14 +82,14 @@ describe('a follower (RK-6, RK-7)', () => {
     expect(server.state.commitIndex).toBe(2)
   })
 
-  test('takes entries from a leader that is no member as far as it knows (dissertation, section 4.1)', () => {
+  test('accepts entries from a leader outside its configuration (dissertation, section 4.1)', () => {
     const server = newServer()
     expect(server.receive('n9', appendEntries(9, 0, 0, []))).toMatchObject([{ to: 'n9', message: { success: true } }])
     expect(server.state.term).toBe(9)
   })
 })
 
-describe('a leader (RK-6)', () => {
+describe('a leader', () => {
   test('sends while it writes, and counts itself only when its own write is durable', () => {
     const server = newServer()
     elected(server)
@@ -138,10 +138,10 @@ describe('a leader (RK-6)', () => {
     expect(server.state.commitIndex).toBe(2)
   })
 
-  test('sends the same message to all who need the same', () => {
+  test('reuses one message object for followers at the same position', () => {
     const server = leader()
     const sent = server.receive('c1', set(1)).filter(({ message }) => message.type === 'AppendEntries')
-    // n4 and n5 have not yet said where their logs agree with the leader's.
+    // The leader does not yet know where the logs of n4 and n5 match its own.
     expect(
       sent.map(({ to: id, message }) => [id, message.prevLogIndex, (message.entries as unknown[]).length]),
     ).toEqual([
@@ -155,18 +155,18 @@ describe('a leader (RK-6)', () => {
     expect(to(server.receive('n4', success(1, 1)), 'n4')).toMatchObject([{ prevLogIndex: 1, entries: [{ serial: 1 }] }])
   })
 
-  test('sends entries one behind the other, and so many messages before one is acknowledged (RK-23)', () => {
+  test('pipelines entries up to maxInFlightMessages', () => {
     const server = leader({ maxInFlightMessages: 2 })
     const toN2 = (serial: number) => to(server.receive('c1', set(serial)), 'n2')
     expect(toN2(1)).toMatchObject([{ prevLogIndex: 1, entries: [{ serial: 1 }] }])
     expect(toN2(2)).toMatchObject([{ prevLogIndex: 2, entries: [{ serial: 2 }] }])
     expect(toN2(3)).toMatchObject([{ prevLogIndex: 1, entries: [] }])
     expect(toN2(4)).toMatchObject([{ prevLogIndex: 1, entries: [] }])
-    // What had to wait goes together.
+    // Entries that had to wait are sent as one batch.
     expect(to(server.receive('n2', success(1, 2)), 'n2')).toMatchObject([{ entries: [{ serial: 3 }, { serial: 4 }] }])
   })
 
-  test('goes back to one message at a time where a follower refuses one behind a gap (RK-23)', () => {
+  test('stops pipelining when a follower reports a gap', () => {
     const server = leader()
     for (const serial of [1, 2, 3]) server.receive('c1', set(serial))
     const again = to(server.receive('n2', refusal(1, 3, 0, 2)), 'n2')
@@ -176,7 +176,7 @@ describe('a leader (RK-6)', () => {
     expect(to(server.receive('n2', success(1, 4)), 'n2')).toMatchObject([{ prevLogIndex: 4, entries: [{ serial: 4 }] }])
   })
 
-  test('sends again what a follower has not acknowledged though it answered a later round, a heartbeat later (RK-23)', () => {
+  test('resends unacknowledged entries one heartbeat after the follower answers a later round', () => {
     const server = leader()
     server.receive('c1', set(1))
     server.receive('c1', set(2))
@@ -191,14 +191,14 @@ describe('a leader (RK-6)', () => {
     expect(to(server.fire('heartbeat'), 'n3')).toMatchObject([{ prevLogIndex: 1, entries: [] }])
   })
 
-  test('backs off by a whole term of its own where it has the conflicting term (RK-7)', () => {
+  test('backs up to its last entry of the conflicting term', () => {
     const server = newServer()
     server.receive('n2', appendEntries(5, 0, 0, [entry(1, 1), entry(2, 2), entry(2, 3), entry(5, 4), entry(5, 5)]))
     elected(server)
     expect(to(server.receive('n2', refusal(6, 5, 2, 2)), 'n2')).toMatchObject([{ prevLogIndex: 3, prevLogTerm: 2 }])
   })
 
-  test("backs off to the follower's first index of a term that it has not, or to its end", () => {
+  test("backs up to the follower's conflictIndex when it lacks the conflicting term", () => {
     const server = newServer()
     server.receive('n2', appendEntries(5, 0, 0, [entry(1, 1), entry(3, 2), entry(5, 3), entry(5, 4)]))
     elected(server)
@@ -206,7 +206,7 @@ describe('a leader (RK-6)', () => {
     expect(to(server.receive('n3', refusal(6, 4, 0, 1)), 'n3')).toMatchObject([{ prevLogIndex: 0 }])
   })
 
-  test('does not back off for a refusal of an earlier guess, of an earlier term, or below what is known to match', () => {
+  test('ignores stale rejections and never backs up below matchIndex', () => {
     const server = leader()
     server.receive('n2', refusal(1, 7, 0, 1))
     server.receive('n2', refusal(1, 1, 0, 1, 0))
@@ -214,7 +214,7 @@ describe('a leader (RK-6)', () => {
     expect(server.state.leadership!.followers[0]).toMatchObject({ id: 'n2', matchIndex: 1, nextIndex: 2 })
   })
 
-  test('credits nothing to a late reply of an earlier leadership', () => {
+  test('ignores a late reply to a request from one of its earlier terms', () => {
     const server = leader()
     server.receive('n2', requestVote(2))
     elected(server)
@@ -223,7 +223,7 @@ describe('a leader (RK-6)', () => {
     expect(server.state.leadership!.followers[0]!.matchIndex).toBe(0)
   })
 
-  test('cuts a message to so many entries, and sends the rest when those are acknowledged', () => {
+  test('limits a message to maxEntriesPerMessage and sends the rest after the acknowledgement', () => {
     const server = leader({ maxEntriesPerMessage: 2, maxInFlightMessages: 1 })
     for (const serial of [1, 2, 3, 4, 5]) server.receive('c1', set(serial))
     const next = (matchIndex: number) => to(server.receive('n2', success(1, matchIndex)), 'n2')
@@ -231,7 +231,7 @@ describe('a leader (RK-6)', () => {
     expect(next(4)).toMatchObject([{ prevLogIndex: 4, entries: [{ serial: 4 }, { serial: 5 }] }])
   })
 
-  test('sends nothing more for a reply that tells of no progress: doubled answers would double without end', () => {
+  test('sends nothing for a reply without progress, so that duplicates do not multiply', () => {
     const server = leader({ maxEntriesPerMessage: 2, maxInFlightMessages: 1 })
     for (const serial of [1, 2, 3, 4, 5]) server.receive('c1', set(serial))
     expect(to(server.receive('n2', success(1, 2)), 'n2')).toHaveLength(1)
@@ -239,7 +239,7 @@ describe('a leader (RK-6)', () => {
     expect(to(server.receive('n2', success(1, 1)), 'n2')).toEqual([])
   })
 
-  test('cuts a message to so many bytes, but never below one entry', () => {
+  test('limits a message to maxBytesPerMessage but always includes one entry', () => {
     const server = leader({ maxBytesPerMessage: 1_000, maxInFlightMessages: 1 })
     for (const serial of [1, 2, 3]) server.receive('c1', set(serial, 'long '.repeat(100)))
     expect(to(server.receive('n2', success(1, 2)), 'n2')).toMatchObject([{ entries: [{ serial: 2 }] }])
@@ -252,7 +252,7 @@ describe('a leader (RK-6)', () => {
     expect(to(server.receive('c1', set(3)), 'c1')).toMatchObject([{ status: 'busy' }])
   })
 
-  test('alone in its cluster commits what it has written', () => {
+  test('of a single-server cluster commits once its write is durable', () => {
     const server = newServer({ servers: ['n1'] })
     server.fire('election')
     durable(server)

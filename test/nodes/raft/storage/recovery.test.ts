@@ -7,7 +7,7 @@ import { appendEntries, entry, newServer, requestVote, restarted, SERVERS, terms
 
 const machine = () => raftServer({ servers: SERVERS, stateMachine: dictionary })
 
-describe('a server after a crash (RK-14)', () => {
+describe('a server after a crash', () => {
   test('has its term, vote and log, and nothing else', () => {
     const server = newServer()
     server.receive('n2', appendEntries(2, 0, 0, [entry(1, 1), entry(2, 2)], 2))
@@ -35,7 +35,7 @@ describe('a server after a crash (RK-14)', () => {
     }
   })
 
-  test("stays away when its journal is missing, damaged, or another's", () => {
+  test('exits when its journal is missing, damaged or belongs to another server', () => {
     const exits = (image: ReadonlyMap<string, Uint8Array>) => {
       const server = new HandDriven(machine(), 'n1', image)
       expect(server.ctx.timers.size).toBe(0)
@@ -50,7 +50,7 @@ describe('a server after a crash (RK-14)', () => {
     expect(exits(formatServer('n2'))).toBe('the journal belongs to n2')
   })
 
-  test('takes part in nothing while its exit waits for what other parts of its node said before', () => {
+  test('ignores messages while its exit is pending', () => {
     const server = new HandDriven<ReturnType<typeof newServer>['state']>(machine(), 'n1', new Map())
     server.receive('n2', appendEntries(2, 0, 0, [entry(1, 1)]))
     expect(server.ctx.exited).toContain('missing')

@@ -14,11 +14,11 @@ import {
   success,
 } from '../../support/raft.ts'
 
-/** A large snapshot is written in slices, and the server goes on between them. */
+/** A large snapshot is written in slices, and the server handles other events in between. */
 
 const SLICE_BYTES = 1_000
 const VALUE = 'v'.repeat(100)
-/** What an entry or a value of these tests takes, at most. */
+/** An upper bound on the encoded size of an entry or value in these tests. */
 const ENTRY_BYTES = 250
 
 const setKey = (term: number, serial: number, key: string, value = VALUE): Entry => ({
@@ -28,7 +28,7 @@ const setKey = (term: number, serial: number, key: string, value = VALUE): Entry
 
 const slicesOf = (sent: ReturnType<Server['receive']>) => sent.filter(({ message }) => message.type === 'NextSlice')
 
-/** A follower with so many keys whose next applied entry begins a snapshot. */
+/** A follower with `keys` keys that starts a snapshot at the next applied entry. */
 function follower(keys: number): Server {
   const server = newServer({
     snapshotAfterEntries: keys + 1,
@@ -41,13 +41,13 @@ function follower(keys: number): Server {
   return server
 }
 
-/** Tells it of one more entry, committed at once, and gives back what it sent. */
-function go(server: Server, key: string): ReturnType<Server['receive']> {
+/** Delivers one more committed entry and returns the messages that the server sent. */
+function commitNext(server: Server, key: string): ReturnType<Server['receive']> {
   const last = lastIndex(server.state.log)
   return server.receive('n2', appendEntries(1, last, 1, [setKey(1, last + 1, key, `${key} ${last + 1}`)], last + 1))
 }
 
-/** How many bytes the server writes from now on in each event, by what the disk holds. */
+/** Tracks the most bytes that the server appends in a single event. */
 function countBytes(server: Server): { most: number } {
   const counted = { most: 0 }
   const { disk } = server.ctx
@@ -63,12 +63,12 @@ function countBytes(server: Server): { most: number } {
 }
 
 describe('a snapshot in slices', () => {
-  test('takes more events where the state is larger, and none of them does more', () => {
+  test('takes more events for a larger state, with bounded work per event', () => {
     const events: number[] = []
     for (const keys of [100, 400, 1_600]) {
       const server = follower(keys)
       const counted = countBytes(server)
-      let slices = slicesOf(go(server, 'last'))
+      let slices = slicesOf(commitNext(server, 'last'))
       let count = 1
       for (; server.state.underWay !== null; count++) {
         const { length, pieces } = server.state.underWay.image
@@ -79,7 +79,7 @@ describe('a snapshot in slices', () => {
         expect(pieces.every((piece) => piece.length <= SLICE_BYTES + ENTRY_BYTES)).toBe(true)
       }
       expect(server.state.snapshot!.lastIndex).toBe(keys + 1)
-      // A slice of the snapshot, and one of the journal, may meet in one event.
+      // One event may write both a snapshot slice and a journal slice.
       expect(counted.most).toBeLessThan(2 * (SLICE_BYTES + ENTRY_BYTES))
       events.push(count)
     }
@@ -87,13 +87,13 @@ describe('a snapshot in slices', () => {
     expect(events[2]! / events[1]!).toBeGreaterThan(3)
   })
 
-  test('holds what was applied as it began; between two slices the server takes entries and answers its leader', () => {
+  test('captures the state at its start while the server keeps accepting entries', () => {
     const server = follower(100)
-    let [slice] = slicesOf(go(server, 'k1'))
+    let [slice] = slicesOf(commitNext(server, 'k1'))
     const data = new Map(server.state.data)
     let events = 0
     while (slice !== undefined) {
-      const sent = go(server, `k${1 + (events++ % 150)}`)
+      const sent = commitNext(server, `k${1 + (events++ % 150)}`)
       expect(sent).toMatchObject([{ to: 'n2', message: { success: true, matchIndex: lastIndex(server.state.log) } }])
       ;[slice] = slicesOf(server.receive('n1', slice.message))
     }
@@ -109,10 +109,10 @@ describe('a snapshot in slices', () => {
     expect(again.state.data).toEqual(server.state.data)
   })
 
-  test('keeps a vote and a conflict that came meanwhile', () => {
+  test('preserves a vote and a log truncation that happen between slices', () => {
     const server = follower(50)
-    let [slice] = slicesOf(go(server, 'k1'))
-    // Behind what is committed lie entries that the next leader has not.
+    let [slice] = slicesOf(commitNext(server, 'k1'))
+    // Add uncommitted entries that the next leader does not have.
     server.receive('n2', appendEntries(1, 51, 1, [setKey(1, 52, 'lost'), setKey(1, 53, 'lost')], 51))
     for (let count = 0; count < 3; count++) [slice] = slicesOf(server.receive('n1', slice!.message))
     expect(server.receive('n3', requestVote(4, 60, 3))).toMatchObject([{ message: { granted: true } }])
@@ -125,17 +125,17 @@ describe('a snapshot in slices', () => {
 
   test('catches up with a log that grows faster than a slice at a time', () => {
     const server = follower(50)
-    let [slice] = slicesOf(go(server, 'k1'))
+    let [slice] = slicesOf(commitNext(server, 'k1'))
     let events = 0
     for (; slice !== undefined && events < 200; events++) {
-      for (let count = 0; count < 20; count++) go(server, 'k2')
+      for (let count = 0; count < 20; count++) commitNext(server, 'k2')
       ;[slice] = slicesOf(server.receive('n1', slice.message))
     }
     expect(events).toBeLessThan(60)
     expect(lastIndex(restarted(server).state.log)).toBe(lastIndex(server.state.log))
   })
 
-  test('gives way to a later one that the leader sends', () => {
+  test('is abandoned when the leader sends a newer snapshot', () => {
     const sender = leader({ snapshotAfterEntries: 3, snapshotTrailingEntries: 0 })
     for (let serial = 1; serial <= 80; serial++) {
       sender.receive('c1', {
@@ -149,7 +149,7 @@ describe('a snapshot in slices', () => {
     for (const id of ['n2', 'n3']) sender.receive(id, success(1, 81))
     const { lastIndex: last, lastTerm, bytes } = sender.state.snapshot!
     const server = follower(50)
-    const [slice] = slicesOf(go(server, 'k1'))
+    const [slice] = slicesOf(commitNext(server, 'k1'))
     const piece = {
       type: 'InstallSnapshot',
       term: 2,
@@ -168,7 +168,7 @@ describe('a snapshot in slices', () => {
   })
 })
 
-test('a server that is always a snapshot behind with its commits takes one in thirty, and the next once it has caught up', () => {
+test('a commit backlog postpones snapshots for up to 30 intervals, or until it clears', () => {
   const server = newServer({ snapshotAfterEntries: 2 })
   const entries = Array.from({ length: 70 }, (_, place) => entry(1, place + 1))
   const snapshotAt = (committed: number) => {
@@ -178,7 +178,7 @@ test('a server that is always a snapshot behind with its commits takes one in th
   expect([2, 59, 60, 68, 70].map(snapshotAt)).toEqual([undefined, undefined, 60, 60, 70])
 })
 
-test('a snapshot that is due waits while three tenths of another are not yet committed', () => {
+test('a snapshot is postponed while the uncommitted entries reach 30% of the interval', () => {
   const snapshotWith = (uncommitted: number) => {
     const server = newServer({ snapshotAfterEntries: 10 })
     const entries = Array.from({ length: 10 + uncommitted }, (_, place) => entry(1, place + 1))

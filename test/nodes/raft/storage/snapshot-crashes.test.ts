@@ -10,23 +10,23 @@ import { appendEntries, durable, entry, leader, type Server, SERVERS, set, succe
 import { raftServerWithBug } from '../../../../nodes/raft/bugs/index.ts'
 
 /**
- * The power fails after every single thing that a server says while it takes or installs a snapshot, and what was not
- * durable by then is kept and lost in every combination. Whatever it had acknowledged must be there afterwards.
+ * Cuts power after every output of a server that is taking or installing a snapshot, and tries every combination of
+ * kept and lost unsynced writes. All acknowledged entries must survive.
  */
 
 const OPTIONS: Partial<RaftOptions> = { snapshotAfterEntries: 3, snapshotTrailingEntries: 1 }
 const machine = (bug?: string, options: Partial<RaftOptions> = {}) =>
   raftServerWithBug({ servers: SERVERS, stateMachine: dictionary, bug, ...OPTIONS, ...options })
 
-/** What is said, in order: an operation of the disk, or the acknowledgement of entries up to an index, in a term. */
-type Said =
+/** A disk operation, or an acknowledgement of the entries up to an index. */
+type Output =
   | { readonly operation: (disk: Disk) => void; readonly syncs: boolean }
   | { readonly acknowledged: number; readonly term: number }
 
-/** A follower whose every word is written down. */
+/** A follower whose outputs are recorded. */
 class Recorded {
   readonly server: Server
-  said: Said[] = []
+  said: Output[] = []
   private image: ReadonlyMap<string, Uint8Array> = formatServer('n1')
 
   constructor(bug?: string, options: Partial<RaftOptions> = {}) {
@@ -64,13 +64,13 @@ class Recorded {
     this.said.push({ acknowledged: index as number, term: term as number })
   }
 
-  /** All of this was durable long ago; the power may fail from now on. */
+  /** Treats everything so far as durable, so that only later outputs are crash points. */
   beginHere(): void {
     this.image = new Map([...this.server.ctx.disk.files].map(([path, bytes]) => [path, bytes.slice()]))
     this.said = []
   }
 
-  /** Every disk that a power loss may leave after the first `count` things said, and what had been acknowledged. */
+  /** Every disk state possible after a power loss at output `count`, with the index and term acknowledged by then. */
   *disksAfter(count: number): Generator<{
     readonly files: Map<string, Uint8Array>
     readonly acknowledged: number
@@ -112,12 +112,12 @@ class Recorded {
   }
 }
 
-/** Entry by entry, the values that every log in these tests must agree on. */
+/** The value of the entry at `index` in every log of these tests. */
 const value = (index: number) => `v${index}`
 const entries = (from: number, last: number, term = 1) =>
   Array.from({ length: last - from + 1 }, (_, place) => entry(term, from + place, value(from + place)))
 
-/** Crashes everywhere; gives back how many different crashes there were. */
+/** Checks recovery from every possible crash and returns the number of crashes. */
 function crashEverywhere(recorded: Recorded): number {
   let crashes = 0
   for (let count = 0; count <= recorded.said.length; count++) {
@@ -130,7 +130,7 @@ function crashEverywhere(recorded: Recorded): number {
       expect(again.state.term).toBeGreaterThanOrEqual(answeredIn)
       const kept = entryAt(log, acknowledged)
       if (kept !== undefined) expect(kept.serial).toBe(acknowledged)
-      // It goes on from there: told that all this is committed, it comes to the same data, and can crash once more.
+      // The recovered server must reach the same data once the entries commit, and must survive another crash.
       const term = acknowledged === log.baseIndex ? log.baseTerm : (kept?.term ?? 0)
       if (acknowledged > 0) again.receive('n2', appendEntries(9, acknowledged, term, [], acknowledged))
       const { lastApplied, data } = again.state
@@ -143,24 +143,24 @@ function crashEverywhere(recorded: Recorded): number {
   return crashes
 }
 
-/** The pieces of the snapshot of a leader of term 3 up to entry 6. */
-function pieces(): object[] {
+/** The chunks of a snapshot through entry 6, sent by a term 3 leader. */
+function chunks(): object[] {
   const server = leader({ ...OPTIONS, snapshotAfterEntries: 6, snapshotTrailingEntries: 0, maxBytesPerMessage: 90 })
-  // Its no-op is the first entry, and as good as any: what counts is the sixth.
+  // Entry 1 is the leader's no-op. That is fine, because only entry 6 determines the data.
   for (let index = 2; index <= 6; index++) server.receive('c1', set(index, value(index)))
   durable(server)
   for (const id of ['n2', 'n3']) server.receive(id, success(1, 6))
-  const heard: object[] = []
+  const collected: object[] = []
   server.ctx.now += 1_000
   let sent = to(server.fire('heartbeat'), 'n4')
   while (sent[0]?.type === 'InstallSnapshot') {
     const { term, round, lastIndex: last, offset, bytes, done } = sent[0]
-    heard.push({ ...sent[0], term: 3 })
+    collected.push({ ...sent[0], term: 3 })
     const received = Number(offset) + (bytes as Uint8Array).length
     const reply = { type: 'InstallSnapshotReply', term, requestTerm: term, round, lastIndex: last, offset }
     sent = to(server.receive('n4', { ...reply, receivedBytes: received, installed: done }), 'n4')
   }
-  return heard
+  return collected
 }
 
 function takingSnapshots(bug?: string): Recorded {
@@ -172,7 +172,7 @@ function takingSnapshots(bug?: string): Recorded {
   return recorded
 }
 
-describe('a crash at every step (RK-14, RK-20)', () => {
+describe('a crash at every step', () => {
   test('of taking snapshots loses nothing that was acknowledged', () => {
     expect(crashEverywhere(takingSnapshots())).toBeGreaterThan(100)
   })
@@ -194,7 +194,7 @@ describe('a crash at every step (RK-14, RK-20)', () => {
     expect(crashEverywhere(recorded)).toBeGreaterThan(100)
   })
 
-  test('of taking a snapshot at the word of a new leader that sends no entries keeps the term of the answer', () => {
+  test("of a snapshot triggered by a new leader's heartbeat keeps the acknowledged term", () => {
     const recorded = takingSnapshots()
     recorded.server.receive('n2', appendEntries(1, 7, 1, entries(8, 9), 8))
     recorded.beginHere()
@@ -203,24 +203,24 @@ describe('a crash at every step (RK-14, RK-20)', () => {
     expect(crashEverywhere(recorded)).toBeGreaterThan(10)
   })
 
-  test('of taking snapshots, where files take their names too early, makes a server that stays away', () => {
+  test('of taking snapshots breaks recovery if files are renamed before they are synced (S01, S02)', () => {
     for (const bug of ['S01', 'S02']) expect(() => crashEverywhere(takingSnapshots(bug))).toThrow('undefined')
   })
 
-  test('of installing a snapshot in place of a log that lags loses nothing that was acknowledged', () => {
+  test('of installing a snapshot over a shorter log loses nothing that was acknowledged', () => {
     const recorded = new Recorded()
     recorded.server.receive('n2', appendEntries(1, 0, 0, entries(1, 2), 2))
-    for (const piece of pieces()) recorded.server.receive('n2', piece)
+    for (const chunk of chunks()) recorded.server.receive('n2', chunk)
     expect(recorded.server.state).toMatchObject({ restoredIndex: 6, log: { baseIndex: 6 } })
     expect(crashEverywhere(recorded)).toBeGreaterThan(30)
   })
 
-  test('of installing a snapshot over a log that goes another way leaves the one or the other', () => {
+  test('of installing a snapshot over a conflicting log leaves either the log or the snapshot', () => {
     const recorded = new Recorded()
     recorded.server.receive('n2', appendEntries(1, 0, 0, entries(1, 2), 2))
     recorded.server.receive('n3', appendEntries(2, 2, 1, entries(3, 8, 2), 2))
     recorded.beginHere()
-    for (const piece of pieces()) recorded.server.receive('n2', piece)
+    for (const chunk of chunks()) recorded.server.receive('n2', chunk)
     expect(recorded.server.state.log).toMatchObject({ baseIndex: 6, entries: [] })
     expect(crashEverywhere(recorded)).toBeGreaterThan(20)
     const lasts = new Set<number>()
@@ -232,10 +232,10 @@ describe('a crash at every step (RK-14, RK-20)', () => {
     expect([...lasts]).toEqual([8, 6])
   })
 
-  test('of installing a snapshot that the log goes on behind keeps what lies behind it', () => {
+  test('of installing a snapshot of a log prefix keeps the later entries', () => {
     const recorded = new Recorded()
     recorded.server.receive('n2', appendEntries(1, 0, 0, entries(1, 8), 2))
-    for (const piece of pieces()) recorded.server.receive('n2', piece)
+    for (const chunk of chunks()) recorded.server.receive('n2', chunk)
     expect(lastIndex(recorded.server.state.log)).toBe(8)
     recorded.server.receive('n2', appendEntries(3, 8, 1, [], 8))
     expect(crashEverywhere(recorded)).toBeGreaterThan(30)
