@@ -3,33 +3,33 @@ import { type ChordCommand, type ChordMessage, type ClientReply, isRingCommand }
 
 /** One operation of a client's workload. */
 export interface ChordOperation {
-  /** Rises along the workload. */
+  /** Increases through the workload. */
   readonly id: number
-  /** Not before this time of the workload. */
+  /** The earliest start time, relative to the start of the workload. */
   readonly atMs: Millis
   readonly input: ChordCommand
 }
 
 export interface ChordClientConfiguration {
-  /** Whom to ask. */
+  /** The nodes to send requests to. */
   readonly nodes: readonly NodeId[]
   readonly operations: readonly ChordOperation[]
-  /** How long one node may take, which looks the key up and asks its owner. */
+  /** How long to wait for one node, which must look up the key and contact its owner. */
   readonly nodeTimeoutMs?: Millis
-  /** How long the whole request may take, whoever answers. */
+  /** The timeout of the whole request, including retries. */
   readonly giveUpMs?: Millis
-  /** How long to wait where a node was busy. */
+  /** The delay before a retry after a `busy` reply. */
   readonly pauseMs?: Millis
 }
 
-/** `next`: the next operation is due. `retry`: ask again. `give up`: the request took too long. */
+/** `next`: the next operation is due. `retry`: resend the request. `give up`: the request has timed out. */
 export type ChordClientTimer = 'next' | 'retry' | 'give up'
 
 export interface ChordClientState {
   readonly name: string
-  /** Place of the next operation in the workload. */
+  /** The index of the next operation in the workload. */
   next: number
-  /** What is added to a workload's time to make it a time of this incarnation. */
+  /** The offset from workload time to this incarnation's clock. */
   readonly shiftMs: Millis
   current: ChordOperation | null
 }
@@ -38,8 +38,8 @@ type Configuration = Required<ChordClientConfiguration>
 type Ctx = ClientContext<ChordMessage, ChordClientTimer>
 
 /**
- * A client: does its operations one after the other, each by way of a node at random, and of another one where that
- * is silent or busy. All requests may be repeated: the version of what is put is the number of the operation.
+ * A client that runs its operations sequentially. It sends each to a random node, and picks again if the node is silent
+ * or busy. Retries are safe, because a put's version comes from the operation id.
  */
 export function chordClient(
   configuration: ChordClientConfiguration,
@@ -52,7 +52,7 @@ export function chordClient(
     },
     onTimer: (state, ctx, timer) => {
       if (timer === 'next') begin(client, state, ctx)
-      else if (timer === 'retry') ask(client, state, ctx)
+      else if (timer === 'retry') sendRequest(client, state, ctx)
       else giveUp(client, state, ctx)
     },
   }
@@ -60,10 +60,10 @@ export function chordClient(
 
 function start(client: Configuration, ctx: Ctx): ChordClientState {
   const { operations } = client
-  // Behind the last that was begun: what was left out before it stays left out.
+  // Resume after the last operation that was started, so that skipped operations stay skipped.
   let next = operations.length
   while (next > 0 && !ctx.history.begun(operations[next - 1]!.id)) next--
-  // This clock began anew: what is left is spaced as planned, from now on.
+  // A restart resets the clock. Start the remaining operations now, keeping their planned spacing.
   const shiftMs = next > 0 ? -(operations[next]?.atMs ?? 0) : 0
   const state: ChordClientState = { name: ctx.self, next, shiftMs, current: null }
   awaitNext(client, state, ctx)
@@ -78,11 +78,11 @@ function awaitNext(client: Configuration, state: ChordClientState, ctx: Ctx): vo
   else begin(client, state, ctx)
 }
 
-/** Who is to come or go does so about when it was planned, or not at all: in the end the ring is to come to rest. */
+/** Joins and leaves that are later than this are skipped, so that the ring can stabilize before the run ends. */
 const LATE_MS = 1_000
 
 function isTooLate({ shiftMs }: ChordClientState, ctx: Ctx, { atMs, input }: ChordOperation): boolean {
-  // One that was down does not know for how long.
+  // A restarted client does not know how long it was down, so it assumes that it is late.
   return isRingCommand(input) && (shiftMs !== 0 || atMs < ctx.now - LATE_MS)
 }
 
@@ -94,13 +94,13 @@ function begin(client: Configuration, state: ChordClientState, ctx: Ctx): void {
   state.current = operation
   ctx.history.invoke(operation.id, operation.input as unknown as Readonly<Record<string, string>>)
   ctx.setTimer('give up', client.giveUpMs)
-  ask(client, state, ctx)
+  sendRequest(client, state, ctx)
 }
 
-function ask(client: Configuration, { name, current }: ChordClientState, ctx: Ctx): void {
+function sendRequest(client: Configuration, { name, current }: ChordClientState, ctx: Ctx): void {
   if (current === null) return
   const { id, input } = current
-  // Each operation has luck of its own, so that taking another one away changes nothing here.
+  // Each operation has its own random stream, so removing one does not affect the others.
   const node = isRingCommand(input) ? input.node : ctx.random.named(`operation ${id}`).pick(client.nodes)
   ctx.send(node, { type: 'ClientRequest', client: name, serial: id + 1, command: input })
   ctx.setTimer('retry', client.nodeTimeoutMs)
@@ -118,7 +118,7 @@ function onReply(client: Configuration, state: ChordClientState, ctx: Ctx, reply
   finish(client, state, ctx)
 }
 
-/** A read that nobody answered told nothing; anything else may still come about. */
+/** Ends an operation that timed out. A read fails, but any other operation may still take effect. */
 function giveUp(client: Configuration, state: ChordClientState, ctx: Ctx): void {
   const { current } = state
   if (current === null) return

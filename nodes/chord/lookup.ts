@@ -6,19 +6,19 @@ import { ask } from './state/requests.ts'
 import type { ChordState, Lookup, LookupPurpose } from './state/state.ts'
 
 /**
- * Finding who comes after a place (Stoica et al. 2003, section 4): whoever is asked names the nodes it knows that come
- * last before the place, and the one who looks asks on there, until one lies right before the place. With fingers that
- * are right each step at least halves what is left, so that about ½ log₂ N nodes are asked.
+ * Iterative lookup of an identifier's successor (Stoica et al. 2003, section 4). Each queried node returns the closest
+ * preceding nodes that it knows, until the identifier's predecessor is reached. With correct fingers, each hop at least
+ * halves the remaining distance, so a lookup takes about ½ log₂ N hops.
  */
 
-/** Alternatives to the best next hop, for when that one is dead. */
+/** The number of candidates returned for the next hop, in case the best one is dead. */
 const ALTERNATIVES = 3
-/** How many of the nodes that it met last a node names that has left. */
+/** The number of recently seen peers that a node returns after it has left the ring. */
 const REFERRALS = 8
-/** No lookup in a ring that is anywhere near right asks so many. */
+/** Only a badly broken ring needs this many hops. */
 const MOST_HOPS = 64
 
-/** Begins a lookup; at this node itself where it is a member, unless it is to begin elsewhere. */
+/** Starts a lookup at the nodes in `at`, or at this node by default. */
 export function beginLookup(chord: Chord, target: Identifier, purpose: LookupPurpose, at?: readonly Peer[]): void {
   const { state } = chord
   const lookup: Lookup = { target, purpose, asked: new Set([state.self.node]), candidates: at ?? [] }
@@ -35,7 +35,7 @@ export function beginLookup(chord: Chord, target: Identifier, purpose: LookupPur
   advance(chord, id, lookup)
 }
 
-/** What a node answers that is asked for the way to a place. */
+/** Returns this node's successors if it directly precedes the target, or else candidates for the next hop. */
 export function nextHop(
   chord: Chord,
   target: Identifier,
@@ -78,7 +78,7 @@ export function onHop(chord: Chord, id: number, from: Peer, answer: Hop): void {
   const { state, ctx } = chord
   const lookup = state.lookups.get(id)
   if (!answer.member) drop(chord, from)
-  // There is a ring to join.
+  // A ring exists, so postpone founding a new one.
   else if (seeksPlace(state) && answer.peers.length > 0) state.sinceMs = ctx.now
   if (lookup === undefined) return
   if (answer.member && answer.found) {
@@ -89,12 +89,12 @@ export function onHop(chord: Chord, id: number, from: Peer, answer: Hop): void {
   advance(chord, id, lookup)
 }
 
-/** Such a lookup begins at any node that is known. That one may have left, and be the only way to those who stayed. */
+/** These lookups follow referrals from non-members too: a node that left may be the only link to the ring. */
 function seeksRing({ purpose }: Lookup): boolean {
   return purpose.type === 'join' || purpose.type === 'reunite'
 }
 
-/** Those not asked yet, the nearest to the place first. */
+/** Returns the candidates not yet queried, closest to the target first. */
 function merged(chord: Chord, { target, candidates, asked }: Lookup, more: readonly Peer[]): readonly Peer[] {
   const all = new Map([...candidates, ...more].map((peer) => [peer.node, peer]))
   return nearest(
@@ -104,7 +104,7 @@ function merged(chord: Chord, { target, candidates, asked }: Lookup, more: reado
   )
 }
 
-/** Nobody answered. It may be a neighbour that is only slow, which stabilizing will find out. */
+/** Handles a hop that timed out. Only its fingers are cleared; stabilization decides whether a neighbour is dead. */
 export function onHopSilent(chord: Chord, id: number, silent: Peer): void {
   const { state } = chord
   for (let index = 0; index < state.fingers.length; index++) {

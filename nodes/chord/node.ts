@@ -45,19 +45,19 @@ const correctRules: Rules = {
 }
 
 export interface ChordConfiguration extends Partial<ChordOptions> {
-  /** The members that the ring began with, the same at every node: also whom a node asks that is to join. */
+  /** The initial members, identical on every node. Joining nodes use them as contacts. */
   readonly members: readonly NodeId[]
-  /** m in the papers: the ring has 2^bits places. 32 unless given, and at most. */
+  /** The identifier length, m in the papers. Default and maximum: 32. */
   readonly bits?: number
-  /** Places nodes by their names, and keys. */
+  /** Maps node names and keys to identifiers. */
   readonly identify?: Identify
 }
 
 /**
- * A node of a distributed hash table after Stoica, Morris, Liben-Nowell, Karger, Kaashoek, Dabek and Balakrishnan,
- * "Chord: a scalable peer-to-peer lookup protocol for internet applications" (2003), whose ring mends itself as in
- * Zave, "Reasoning about identifier spaces: how to make Chord correct" (2017). Its disk is set up by `formatNode`; a
- * node with an empty one joins. One with a damaged journal exits.
+ * A Chord node, following Stoica, Morris, Liben-Nowell, Karger, Kaashoek, Dabek and Balakrishnan, "Chord: a scalable
+ * peer-to-peer lookup protocol for internet applications" (2003), with ring maintenance from Zave, "Reasoning about
+ * identifier spaces: how to make Chord correct" (2017). `formatNode` initializes its disk. A node with an empty disk
+ * joins the ring, and one with a corrupt journal exits.
  */
 export function chordNode(
   configuration: ChordConfiguration,

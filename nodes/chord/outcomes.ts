@@ -8,7 +8,7 @@ import { onSelfSought } from './ring/reunite.ts'
 import { onPutPlaced, passOn } from './service.ts'
 import type { LookupPurpose, Outcome, Placement } from './state/state.ts'
 
-/** What ended within a handler goes to whoever began it. */
+/** Dispatches the lookups and placements that finished during this event to the code that started them. */
 export function dealWithOutcomes(chord: Chord): void {
   const { state } = chord
   for (let outcome = state.outcomes.shift(); outcome !== undefined; outcome = state.outcomes.shift()) {

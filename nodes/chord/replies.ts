@@ -16,7 +16,7 @@ import {
 } from './ring/stabilize.ts'
 import type { Pending } from './state/state.ts'
 
-/** A reply goes to whatever asked; one that nobody waits for goes nowhere. */
+/** Dispatches a reply according to its request's purpose. Unexpected replies are ignored. */
 export function onReply(chord: Chord, from: NodeId, reply: Reply): void {
   const { ctx } = chord
   const pending = settle(chord, from, reply.request)
@@ -51,7 +51,7 @@ function onNeighbours(chord: Chord, pending: Pending, reply: Neighbours): void {
   else if (purpose.type === 'adopt') onCandidateAnswer(chord, to, reply, purpose.reunites)
 }
 
-/** Whoever was asked is dead, or as good as that. */
+/** Handles a request whose receiver timed out or is not a member. */
 export function onSilence(chord: Chord, { to, purpose }: Pending): void {
   const { state, ctx } = chord
   switch (purpose.type) {

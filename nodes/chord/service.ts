@@ -11,7 +11,7 @@ import { placePairs } from './pairs/placement.ts'
 import { ask } from './state/requests.ts'
 import type { Asker, ChordContext, LookupPurpose, Placement } from './state/state.ts'
 
-/** What clients ask. Any member finds the owner of a key and passes the request on to it. */
+/** Client requests. Any member can look up a key's owner and forward the request to it. */
 export function onClientRequest(chord: Chord, from: string, { client, serial, command }: ClientRequest): void {
   const { state, ctx } = chord
   const asker = { client, from, serial }
@@ -34,7 +34,7 @@ export function onClientRequest(chord: Chord, from: string, { client, serial, co
   }
 }
 
-/** The owner was found: it is asked, be it this node itself. */
+/** Forwards a request to the key's owner, which may be this node. */
 export function passOn(
   chord: Chord,
   purpose: Extract<LookupPurpose, { readonly type: 'put' | 'get' }>,
@@ -52,13 +52,13 @@ export function passOn(
   )
 }
 
-/** What the owner said goes to the client. */
+/** Relays the owner's reply to the client. */
 export function onDone(ctx: ChordContext, asker: Asker, { status, pair }: Done): void {
   const found = pair === null ? null : { value: pair.value, version: pair.version }
   answer(ctx, asker, status === 'ok' ? 'ok' : 'busy', found)
 }
 
-/** A write at its owner: it counts once as many nodes as there are to be copies have it on their disks. */
+/** Handles a write on the key's owner. It succeeds once all replicas have it on disk. */
 export function onPut(chord: Chord, from: string, { request, pair }: Put): void {
   const { state, ctx } = chord
   const { self, successors, copies } = state

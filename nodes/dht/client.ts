@@ -3,15 +3,15 @@ import type { Member } from './messages/member.ts'
 import type { DhtMessage } from './messages/messages.ts'
 import type { Answer, Context, DhtRequest, ShownEvent } from './messages/requests.ts'
 
-/** What the workload asks for. Writes go by what the client last read of the key, unless they are blind. */
+/** A workload operation. Unless it is blind, a write carries the context of the client's last read of the key. */
 export type Wish =
   | { readonly action: 'get'; readonly key: string }
   | { readonly action: 'put'; readonly key: string; readonly value: string; readonly isBlind: boolean }
   | { readonly action: 'delete'; readonly key: string; readonly isBlind: boolean }
-  /** Of one node: that it join, or leave; or of any other: that the one be given up, or be a member again. */
+  /** `join` and `leave` are sent to `node` itself. `remove` and `add` are sent to any other node. */
   | { readonly action: 'join' | 'leave' | 'remove' | 'add'; readonly node: NodeId }
 
-/** As it stands in the history: with the values that the client knew it replaced; null: whatever was there. */
+/** An operation as recorded in the history. `saw` lists the values that a write replaces, or is null if it is blind. */
 export type DhtInput =
   | { readonly action: 'get'; readonly key: string }
   | { readonly action: 'put'; readonly key: string; readonly value: string; readonly saw: readonly string[] | null }
@@ -20,7 +20,7 @@ export type DhtInput =
 
 export interface DhtOperation {
   readonly id: number
-  /** Not before this time of the workload. */
+  /** The earliest start time, relative to the start of the workload. */
   readonly atMs: Millis
   readonly input: Wish
 }
@@ -28,42 +28,39 @@ export interface DhtOperation {
 export interface DhtClientConfiguration {
   readonly servers: readonly NodeId[]
   readonly operations: readonly DhtOperation[]
-  /** How long one server may take. */
+  /** How long to wait for one server before trying another. */
   readonly serverTimeoutMs: Millis
-  /** How long a request may take, whoever answers. */
+  /** The timeout of the whole request, including retries. */
   readonly timeToRetryMs: Millis
   readonly pauseMs?: Millis
-  /** True where it reads and writes also what was due long ago, as slow clients of a real run do. */
+  /** Run overdue reads and writes instead of skipping them, for slow clients on real processes. */
   readonly catchesUp?: boolean
-  /** When the last operation is due, in the time of the experiment; none begins more than `LATE_MS` after that. */
+  /** When the last operation is due, measured from the start of the run. None starts more than `LATE_MS` later. */
   readonly endsAtMs?: Millis
 }
 
 type ClientTimer = 'next' | 'retry' | 'give up'
 
 interface ClientState {
-  /** Place of the next operation in the workload. */
+  /** The index of the next operation in the workload. */
   next: number
-  /** What is added to a workload's time to make it a time of this incarnation. */
+  /** The offset from workload time to this incarnation's clock. */
   readonly shiftMs: Millis
   current: DhtOperation | null
   attempts: number
-  /** Who is to be added, once the history of the ring has told who was at that node. */
+  /** During an `add`, the member to add, once it has been found in the membership events. */
   added: Member | null
   server: NodeId
-  /** What was last read of each key. */
+  /** The result of the last read of each key. */
   readonly read: Map<string, { readonly values: readonly string[]; readonly context: Context }>
 }
 
 type Ctx = ClientContext<DhtMessage, ClientTimer>
 
-/** Each attempt has a number of its own: the operation's times this, and its place among the attempts. */
+/** Each attempt has its own request id: operation id × ATTEMPTS + attempt number. */
 const ATTEMPTS = 64
 
-/**
- * A client: does its operations one after the other, each by whichever node, and tries another where it is told to try
- * again, or not answered in time.
- */
+/** A client that runs its operations sequentially on random nodes, and tries another node after a 503 or a timeout. */
 export function dhtClient(client: DhtClientConfiguration): ClientMachine<ClientState, DhtMessage, ClientTimer> {
   return {
     start: (ctx) => start(client, ctx),
@@ -74,7 +71,7 @@ export function dhtClient(client: DhtClientConfiguration): ClientMachine<ClientS
     onTimer: (state, ctx, timer) => {
       if (timer === 'next') begin(client, state, ctx)
       else if (state.current === null) return
-      else if (timer === 'retry') ask(client, state, ctx, state.current)
+      else if (timer === 'retry') sendRequest(client, state, ctx, state.current)
       else giveUp(client, state, ctx, state.current)
     },
     onPeer: (state, ctx, peer, status) => {
@@ -89,10 +86,10 @@ const PAUSE_MS = 50
 
 function start(client: DhtClientConfiguration, ctx: Ctx): ClientState {
   const { operations } = client
-  // Behind the last that was begun: what was left out before it stays left out.
+  // Resume after the last operation that was started, so that skipped operations stay skipped.
   let next = operations.length
   while (next > 0 && !ctx.history.begun(operations[next - 1]!.id)) next--
-  // This clock began anew: what is left is spaced as planned, from now on.
+  // A restart resets the clock. Start the remaining operations now, keeping their planned spacing.
   const shiftMs = next > 0 && next < operations.length ? -operations[next]!.atMs : 0
   const state: ClientState = { next, shiftMs, current: null, attempts: 0, added: null, server: '', read: new Map() }
   awaitNext(client, state, ctx)
@@ -104,10 +101,10 @@ function awaitNext(client: DhtClientConfiguration, state: ClientState, ctx: Ctx)
   if (operation !== undefined) ctx.setTimer('next', Math.max(0, operation.atMs + state.shiftMs - ctx.now))
 }
 
-/** A client that has fallen behind by so much leaves out what was due, so that the run can come to rest. */
+/** Operations that are later than this are skipped, so that the system can settle before the run ends. */
 const LATE_MS = 2_500
 
-function isLeftOut(
+function shouldSkip(
   { catchesUp = false }: DhtClientConfiguration,
   { atMs, input }: DhtOperation,
   nowMs: Millis,
@@ -115,7 +112,7 @@ function isLeftOut(
   return atMs < nowMs - LATE_MS && !(catchesUp && 'key' in input)
 }
 
-/** Each incarnation spaces what is left anew, so its own clock does not tell how far behind the client is by now. */
+/** Uses the run's elapsed time, because a restart resets the client's own clock and schedule. */
 function isOver({ endsAtMs = Infinity }: DhtClientConfiguration, ctx: Ctx): boolean {
   return (ctx.history.elapsedMs?.() ?? 0) > endsAtMs + LATE_MS
 }
@@ -123,7 +120,7 @@ function isOver({ endsAtMs = Infinity }: DhtClientConfiguration, ctx: Ctx): bool
 function begin(client: DhtClientConfiguration, state: ClientState, ctx: Ctx): void {
   const { operations } = client
   if (isOver(client, ctx)) return
-  while (state.next < operations.length && isLeftOut(client, operations[state.next]!, ctx.now - state.shiftMs))
+  while (state.next < operations.length && shouldSkip(client, operations[state.next]!, ctx.now - state.shiftMs))
     state.next++
   const operation = operations[state.next++]
   if (operation === undefined) return
@@ -132,16 +129,16 @@ function begin(client: DhtClientConfiguration, state: ClientState, ctx: Ctx): vo
   state.added = null
   ctx.history.invoke(operation.id, inputOf(state, operation.input) as PlainData)
   ctx.setTimer('give up', client.timeToRetryMs)
-  ask(client, state, ctx, operation)
+  sendRequest(client, state, ctx, operation)
 }
 
-function inputOf({ read }: ClientState, wish: Wish): DhtInput {
-  if (wish.action !== 'put' && wish.action !== 'delete') return wish
-  const { isBlind, ...rest } = wish
-  return { ...rest, saw: isBlind ? null : (read.get(wish.key)?.values ?? []) }
+function inputOf({ read }: ClientState, planned: Wish): DhtInput {
+  if (planned.action !== 'put' && planned.action !== 'delete') return planned
+  const { isBlind, ...rest } = planned
+  return { ...rest, saw: isBlind ? null : (read.get(planned.key)?.values ?? []) }
 }
 
-function ask(client: DhtClientConfiguration, state: ClientState, ctx: Ctx, operation: DhtOperation): void {
+function sendRequest(client: DhtClientConfiguration, state: ClientState, ctx: Ctx, operation: DhtOperation): void {
   state.server = serverFor(client, state, ctx, operation)
   const id = operation.id * ATTEMPTS + Math.min(state.attempts, ATTEMPTS - 1)
   state.attempts++
@@ -149,7 +146,7 @@ function ask(client: DhtClientConfiguration, state: ClientState, ctx: Ctx, opera
   ctx.setTimer('retry', client.serverTimeoutMs)
 }
 
-/** Each operation has luck of its own, so that taking another one away changes nothing here. */
+/** Picks a server. Each operation has its own random stream, so removing one does not affect the others. */
 function serverFor({ servers }: DhtClientConfiguration, state: ClientState, ctx: Ctx, operation: DhtOperation): NodeId {
   const { id, input } = operation
   if (input.action === 'join' || input.action === 'leave') return input.node
@@ -159,20 +156,20 @@ function serverFor({ servers }: DhtClientConfiguration, state: ClientState, ctx:
   return ctx.random.named(`operation ${id}`).pick(others.length === 0 ? servers : others)
 }
 
-function requestOf({ read, added }: ClientState, wish: Wish): DhtRequest {
-  switch (wish.action) {
+function requestOf({ read, added }: ClientState, planned: Wish): DhtRequest {
+  switch (planned.action) {
     case 'get':
-      return { type: 'GET', key: wish.key }
+      return { type: 'GET', key: planned.key }
     case 'put':
-      return { type: 'PUT', key: wish.key, value: wish.value, ...contextOf(read, wish) }
+      return { type: 'PUT', key: planned.key, value: planned.value, ...contextOf(read, planned) }
     case 'delete':
-      return { type: 'DELETE', key: wish.key, ...contextOf(read, wish) }
+      return { type: 'DELETE', key: planned.key, ...contextOf(read, planned) }
     case 'join':
       return { type: 'JOIN' }
     case 'leave':
       return { type: 'SHUTDOWN' }
     case 'remove':
-      return { type: 'REMOVE', nodeId: wish.node }
+      return { type: 'REMOVE', nodeId: planned.node }
     case 'add':
       return added === null ? { type: 'EVENTS' } : { type: 'ADD', member: added }
   }
@@ -204,7 +201,7 @@ function onAnswer(client: DhtClientConfiguration, state: ClientState, ctx: Ctx, 
   finish(client, state, ctx)
 }
 
-/** An administrator finds in the history of the ring whom it knew at that node, and asks any other to add that one. */
+/** The second step of an `add`: finds the last member at that address in the events, and requests its addition. */
 function onEvents(
   client: DhtClientConfiguration,
   state: ClientState,
@@ -221,10 +218,10 @@ function onEvents(
   }
   const { nodeId, name, uri, tokens } = last
   state.added = { id: nodeId, name, uri, tokens: tokens.map(({ value }) => value) }
-  ask(client, state, ctx, operation)
+  sendRequest(client, state, ctx, operation)
 }
 
-/** A read tells nobody anything; any other request may yet take effect. */
+/** Ends an operation that timed out. A read fails, but any other operation may still take effect. */
 function giveUp(client: DhtClientConfiguration, state: ClientState, ctx: Ctx, { id, input }: DhtOperation): void {
   if (input.action === 'get') ctx.history.fail(id, 'no answer in time')
   else ctx.history.info(id, 'no answer in time')

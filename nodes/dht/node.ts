@@ -94,7 +94,7 @@ export function dhtNode(
   }
 }
 
-/** Options and rules of a node that is made with this. */
+/** Fills in the default options and rules. */
 export function setupOf(options: DhtConfiguration, overrides: Partial<Rules> = {}): DhtSetup {
   return {
     options: { ...defaultDhtOptions, ...options },
@@ -114,17 +114,17 @@ function start(setup: DhtSetup, ctx: DhtContext): DhtState {
   }
   const state = newState(setup, ctx, recovered)
   const dht = handling(setup, state, ctx)
-  const isInRing = placeBefore(state) !== undefined
+  const isInRing = recordedUri(state) !== undefined
   const agreed = quorumsAtStart(setup, recovered?.quorums, isInRing)
   if (typeof agreed === 'string') {
     ctx.exit(agreed)
     return state
   }
   Object.assign(state, agreed)
-  const elsewhere = placeBefore(state)
-  if (elsewhere !== undefined && elsewhere !== selfMember(dht).uri) {
+  const previousUri = recordedUri(state)
+  if (previousUri !== undefined && previousUri !== selfMember(dht).uri) {
     ctx.exit(
-      `this data belongs to the ring member at ${elsewhere}: start the node at that address, or have it leave the ring from there first`,
+      `this data belongs to the ring member at ${previousUri}: start the node at that address, or have it leave the ring from there first`,
     )
     return state
   }
@@ -144,8 +144,8 @@ function start(setup: DhtSetup, ctx: DhtContext): DhtState {
   return state
 }
 
-/** Where the others believe this node to be, where they do. */
-function placeBefore({ history, identity }: DhtState): NodeId | undefined {
+/** Returns this node's address according to the membership history, if it is in the ring. */
+function recordedUri({ history, identity }: DhtState): NodeId | undefined {
   return (history.members.get(identity.id) ?? history.leavers.get(identity.id))?.uri
 }
 
@@ -176,7 +176,7 @@ function newState({ options, rules }: DhtSetup, ctx: DhtContext, recovered: Reco
     wordless: new Set(),
     strangers: new Set(),
     gossipedMs: 0,
-    // So that a late answer to an earlier incarnation is not taken for one to this.
+    // Start at a random id, so that replies to an earlier incarnation do not match new requests.
     nextId: ctx.random.named('ids').integer(0, 0xffffffff) * 1_048_576,
     operations: new Map(),
     forwards: new Map(),
@@ -189,7 +189,7 @@ function newState({ options, rules }: DhtSetup, ctx: DhtContext, recovered: Reco
 
 function armTimers(dht: Dht): void {
   const { ctx, options } = dht
-  // Not all at the same moment.
+  // Stagger the timers across nodes.
   ctx.setTimer('gossip', [0, options.gossipEveryMs])
   ctx.setTimer('chores', [0, options.choresEveryMs])
   ctx.setTimer('repair', [0, options.repairEveryMs])
@@ -246,7 +246,7 @@ function onMessage(dht: Dht, from: NodeId, message: DhtMessage): void {
       break
     case 'GossipAck':
       onGossipAck(dht, from, message)
-      // Whoever knows of members has told what there was to know.
+      // The history has arrived, so the joining node can add itself.
       if (state.asksToJoin && state.history.members.size > 0) enroll(dht)
       break
     case 'Stored':
@@ -262,7 +262,7 @@ function onMessage(dht: Dht, from: NodeId, message: DhtMessage): void {
       onPulled(dht, message)
       break
     case 'Committed':
-      onCommitted(dht, (change) => carryOut(dht, change))
+      onCommitted(dht, (change) => applyChange(dht, change))
       break
     case 'HandedOver':
       onHandedOver(dht, message)
@@ -272,7 +272,7 @@ function onMessage(dht: Dht, from: NodeId, message: DhtMessage): void {
   }
 }
 
-function carryOut(dht: Dht, change: Change): void {
+function applyChange(dht: Dht, change: Change): void {
   if (change.kind === 'told') onContents(dht, change.from, change.message)
   else beginWrite(dht, change.asker, change.request)
 }
@@ -290,11 +290,11 @@ function onRequest(dht: Dht, from: NodeId, { id, request }: ClientRequest): void
   }
 }
 
-/** What follows when the ring has changed, or what others told of themselves. */
+/** Runs after each event: starts migration if the view changed, and checks whether the ring has settled. */
 function followUp(dht: Dht, viewBefore: string): void {
   const { state } = dht
   if (state.history.view !== viewBefore) {
-    // One that is joining does so with its own event.
+    // A joining node removes its ghosts in `enroll` instead.
     if (state.standing !== 'joining') buryGhosts(dht)
     beginSync(dht)
     beginAnew(dht)

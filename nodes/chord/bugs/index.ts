@@ -7,7 +7,7 @@ import { chordNode } from '../node.ts'
 
 export type { ChordBug } from './bug.ts'
 
-/** In the order of their ids. */
+/** All planted Chord bugs, sorted by id. */
 export const chordBugs: readonly ChordBug[] = [...publishedBugs, ...membershipBugs, ...pairBugs]
 
 export const chordNodeWithBug = withBugOption(chordNode, chordBugs)

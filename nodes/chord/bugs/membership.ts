@@ -1,7 +1,7 @@
 import { following, inOrder } from '../state/neighbours.ts'
 import type { ChordBug } from './bug.ts'
 
-/** Who counts as a member, and when. */
+/** Planted bugs in ring membership. */
 export const membershipBugs: readonly ChordBug[] = [
   {
     id: 'CH06',

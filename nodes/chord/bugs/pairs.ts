@@ -1,6 +1,6 @@
 import type { ChordBug } from './bug.ts'
 
-/** Which pairs lie where, and what becomes of them. */
+/** Planted bugs in the storage and replication of key-value pairs. */
 export const pairBugs: readonly ChordBug[] = [
   {
     id: 'CH08',

@@ -4,7 +4,7 @@ import { notifySuccessor } from '../ring/stabilize.ts'
 import type { ChordBug } from './bug.ts'
 
 /**
- * The ring as it was published (Stoica et al. 2001 and 2003), where Zave found it wrong ("Using lightweight modeling to
+ * Flaws in the published protocol (Stoica et al. 2001 and 2003), found by Zave ("Using lightweight modeling to
  * understand Chord", 2012; "Reasoning about identifier spaces", 2017).
  */
 export const publishedBugs: readonly ChordBug[] = [

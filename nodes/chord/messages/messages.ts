@@ -1,21 +1,20 @@
 import type { Identifier, Peer } from './identifiers.ts'
 
 /**
- * What nodes and clients say to each other, all in datagrams. A request may be lost, doubled, late and repeated; each
- * carries a number, which its reply carries back, and none does harm when it is carried out twice. No message is
- * changed after it was sent.
+ * Chord's messages. All are datagrams and can be lost, duplicated or delayed, so requests are idempotent and carry a
+ * number that the reply echoes. Messages are immutable once sent.
  */
 
-/** A value under a key. Its writer numbers what it writes, and the highest number counts: a key has one writer. */
+/** A versioned key-value pair. Each key has a single writer, and the highest version wins. */
 export interface Pair {
   readonly key: string
-  /** Where the key lies on the ring. */
+  /** The key's position on the ring. */
   readonly place: Identifier
   readonly value: string
   readonly version: number
 }
 
-/** How do you stand in the ring? Whoever answers that it is a member lives. */
+/** Requests a node's predecessor and successors. Also serves as a liveness check. */
 export interface AskNeighbours {
   readonly type: 'AskNeighbours'
   readonly request: number
@@ -24,19 +23,19 @@ export interface AskNeighbours {
 export interface Neighbours {
   readonly type: 'Neighbours'
   readonly request: number
-  /** False where the one asked is not in the ring, so that its pointers mean nothing. */
+  /** False if the sender is not in the ring. Its pointers must then be ignored. */
   readonly member: boolean
   readonly predecessor: Peer | null
   readonly successors: readonly Peer[]
 }
 
-/** I take you for my successor. */
+/** Tells the receiver that the sender considers it its successor. */
 export interface Notify {
   readonly type: 'Notify'
   readonly peer: Peer
 }
 
-/** Who comes next on the way to that place? */
+/** Requests the next hop toward `target`. */
 export interface AskHop {
   readonly type: 'AskHop'
   readonly request: number
@@ -47,23 +46,23 @@ export interface Hop {
   readonly type: 'Hop'
   readonly request: number
   readonly member: boolean
-  /** True where the place lies between the one who answers and its successor. */
+  /** Whether the target lies between the sender and its successor. */
   readonly found: boolean
   /**
-   * Then the successors of the one who answers; otherwise those it knows that come before the place, the nearest first.
-   * A node that has left names those that it met last.
+   * If `found`, the sender's successors. Otherwise the nodes that it knows before the target, closest first. A node
+   * that has left returns the peers that it saw most recently.
    */
   readonly peers: readonly Peer[]
 }
 
-/** I am going: these were my neighbours. */
+/** Announces that the sender is leaving, and lists its neighbours. */
 export interface Goodbye {
   readonly type: 'Goodbye'
   readonly predecessor: Peer | null
   readonly successors: readonly Peer[]
 }
 
-/** Hold these pairs. */
+/** Asks the receiver to store these pairs. */
 export interface Store {
   readonly type: 'Store'
   readonly request: number
@@ -73,11 +72,11 @@ export interface Store {
 export interface Stored {
   readonly type: 'Stored'
   readonly request: number
-  /** True where the pairs, or later versions of them, are on the disk of the one who answers. */
+  /** Whether these versions of the pairs, or newer ones, are on the sender's disk. */
   readonly accepted: boolean
 }
 
-/** Which of these pairs do you not hold? */
+/** Asks which of these keys the receiver lacks at the given versions. */
 export interface Compare {
   readonly type: 'Compare'
   readonly request: number
@@ -88,12 +87,12 @@ export interface Compare {
 export interface Compared {
   readonly type: 'Compared'
   readonly request: number
-  /** False where the one asked takes no pairs. */
+  /** False if the sender does not currently accept pairs. */
   readonly accepted: boolean
   readonly lacks: readonly string[]
 }
 
-/** A replica is asked for its copy. */
+/** Requests a replica's copy of a pair. */
 export interface Fetch {
   readonly type: 'Fetch'
   readonly request: number
@@ -107,14 +106,14 @@ export interface Fetched {
   readonly pair: Pair | null
 }
 
-/** The owner of a key is asked to store a pair, with all its copies. */
+/** Asks a key's owner to store and replicate a pair. */
 export interface Put {
   readonly type: 'Put'
   readonly request: number
   readonly pair: Pair
 }
 
-/** The owner of a key is asked for its pair. */
+/** Asks a key's owner to read its pair. */
 export interface Get {
   readonly type: 'Get'
   readonly request: number
@@ -122,7 +121,7 @@ export interface Get {
   readonly place: Identifier
 }
 
-/** `unavailable`: not the owner, or too few copies within reach. */
+/** The reply to Put or Get. `unavailable` means that the node is not the owner or reached too few replicas. */
 export interface Done {
   readonly type: 'Done'
   readonly request: number
@@ -130,12 +129,12 @@ export interface Done {
   readonly pair: Pair | null
 }
 
-/** What a client may ask of any node. */
+/** A read or write, which a client can send to any node. */
 export type PairCommand =
   | { readonly action: 'put'; readonly key: string; readonly value: string }
   | { readonly action: 'get'; readonly key: string }
 
-/** What may be asked of one node: that it joins the ring, or leaves it. */
+/** Tells a specific node to join or leave the ring. */
 export interface RingCommand {
   readonly action: 'join' | 'leave'
   readonly node: string
@@ -150,7 +149,7 @@ export function isRingCommand(command: ChordCommand): command is RingCommand {
 export interface ClientRequest {
   readonly type: 'ClientRequest'
   readonly client: string
-  /** The number of the operation; with a put, the version of the pair. */
+  /** The operation's serial number, which a put also uses as its version. */
   readonly serial: number
   readonly command: ChordCommand
 }
@@ -159,9 +158,9 @@ export interface ClientReply {
   readonly type: 'ClientReply'
   readonly client: string
   readonly serial: number
-  /** `busy`: the node cannot do it now; ask again, or another. `refused`: it will not, as things are. */
+  /** `busy`: retry later or on another node. `refused`: do not retry. */
   readonly status: 'ok' | 'busy' | 'refused'
-  /** What a get found. */
+  /** The result of a get. */
   readonly found: { readonly value: string; readonly version: number } | null
 }
 
@@ -184,7 +183,7 @@ export type ChordMessage =
   | ClientRequest
   | ClientReply
 
-/** A message that answers one with the same number. */
+/** The messages that reply to a numbered request. */
 export type Reply = Extract<
   ChordMessage,
   { readonly type: 'Neighbours' | 'Hop' | 'Stored' | 'Compared' | 'Fetched' | 'Done' }

@@ -4,8 +4,8 @@ import type { ChordMessage, Pair } from './messages.ts'
 import { chordSchemas as schemas } from './schemas.ts'
 
 /**
- * Chord's messages: datagrams, as every request is repeated until it is answered. Identities leave out the numbers of
- * requests, so that the fate of one message does not hang on how many others there were.
+ * The Chord protocol. It uses datagrams, since requests are retried. Message identities omit request numbers, so the
+ * faults applied to one message do not depend on how many came before it.
  */
 export const chordProtocol: Protocol<ChordMessage> = protocol<ChordMessage>({
   AskNeighbours: { transport: 'datagram', schema: schemas.AskNeighbours, identity: () => 1, sizeBytes: () => 40 },

@@ -2,7 +2,7 @@ import { z } from 'zod'
 import type { Schema } from '../../../sim/machine/protocol.ts'
 import type { ChordMessage } from './messages.ts'
 
-/** How a message must look that comes from outside, with hard limits, so that no peer can make a node swell. */
+/** Schemas for messages from the network. Their size limits stop a peer from exhausting a node's memory. */
 export type ChordSchemas = {
   readonly [Type in ChordMessage['type']]: Schema<Extract<ChordMessage, { readonly type: Type }>>
 }

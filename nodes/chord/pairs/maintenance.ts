@@ -8,23 +8,23 @@ import { placePairs } from './placement.ts'
 import type { Placement } from '../state/state.ts'
 
 /**
- * Pairs follow the ring (Cates, "Robust and efficient data management for a distributed hash table", 2003, chapter 3):
- * whoever holds pairs sees to it that their owner and the nodes behind it hold them too, and drops them once these do
- * and it is none of them.
+ * Moves pairs as the ring changes (Cates, "Robust and efficient data management for a distributed hash table", 2003,
+ * chapter 3). Each node makes sure that its pairs are stored on their owner and the owner's successors. It then drops
+ * those for which it is not a replica itself.
  *
- * The ring may look different from elsewhere, so two holders might each drop its copy because of the other's. So who
- * is about to drop a pair first stops counting as a holder, and only then asks the others: of any number that drop it,
- * those asked by the last one to begin never will.
+ * Nodes can have different views of the ring, so two might each drop a copy because the other has one. To prevent this,
+ * a node stops reporting its copy before it queries the others. The last node to start dropping therefore counts only
+ * copies that will stay.
  */
 
-/** Looks after the next pairs in turn, those of one owner together. */
+/** Checks the replication of the next batch of pairs, which all have the same owner. */
 export function maintain(chord: Chord): void {
   const { state, ctx } = chord
   ctx.setTimer('maintain', [chord.options.maintainMs * 0.75, chord.options.maintainMs * 1.25])
   compact(chord)
   if (!takesPairs(state) || state.maintaining || state.pairs.size === 0) return
   const next = [...state.pairs.values()].reduce((one, other) =>
-    behindCursor(chord, one) <= behindCursor(chord, other) ? one : other,
+    distanceFromCursor(chord, one) <= distanceFromCursor(chord, other) ? one : other,
   )
   state.maintaining = true
   const { predecessor, self, successors } = state
@@ -33,19 +33,19 @@ export function maintain(chord: Chord): void {
   } else beginLookup(chord, next.place, { type: 'maintain' })
 }
 
-/** Pairs have their turn in the order of their places, so that those of one owner come together, and none is left out. */
-function behindCursor(chord: Chord, { place }: Pair): number {
+/** A pair's clockwise distance from the cursor. Visiting pairs in ring order groups them by owner and skips none. */
+function distanceFromCursor(chord: Chord, { place }: Pair): number {
   const { size } = chord
   const { cursor } = chord.state
   return distance(cursor, place, size) || size
 }
 
-/** The owner of some pairs was found: it is the first of these, which come behind that member. */
+/** Replicates the current batch once its owner, the first of `successors`, is known. */
 export function onOwnerFound(chord: Chord, behind: Peer, successors: readonly Peer[]): void {
   const { state } = chord
   const { copies } = chord.options
   const owner = successors[0] ?? behind
-  const following = successors.length < copies ? allRound(behind, successors) : successors
+  const following = successors.length < copies ? wrapAround(behind, successors) : successors
   const responsible = chord.rules.holders(following, copies)
   const pairs = pairsBetween(chord, behind.id, owner.id)
   if (!takesPairs(state)) {
@@ -53,27 +53,27 @@ export function onOwnerFound(chord: Chord, behind: Peer, successors: readonly Pe
     return
   }
   const others = responsible.filter(({ node }) => node !== state.self.node)
-  // In a ring too small for all copies each member should have one, and none may drop its own.
+  // If the ring has fewer members than `copies`, every member keeps a copy.
   const keep = others.length < responsible.length || following.length < copies
   if (!keep) beginDropping(state, pairs)
   placePairs(chord, pairs, others, { type: 'maintain', keep })
 }
 
-/** A list that is shorter than there are copies goes all round the ring, up to the one whose list it is. */
-function allRound(behind: Peer, successors: readonly Peer[]): readonly Peer[] {
+/** A successor list shorter than `copies` wraps around the ring, so the list's own node is a replica too. */
+function wrapAround(behind: Peer, successors: readonly Peer[]): readonly Peer[] {
   return successors.some(({ node }) => node === behind.node) ? successors : [...successors, behind]
 }
 
 /**
- * Those whose turn it is, as many as fit. The last turn may have ended in the middle of what is one owner's now: those
- * before have had theirs, and would take the cursor back to where it was, for ever.
+ * Returns the next batch in (from, to] and advances the cursor. If the cursor is inside that range, the batch starts
+ * there; otherwise the same pairs would be selected forever.
  */
 function pairsBetween(chord: Chord, from: Identifier, to: Identifier): readonly Pair[] {
   const { state } = chord
   const start = isBetween(from, state.cursor, to) ? state.cursor : from
   const pairs = [...state.pairs.values()]
     .filter(({ place }) => isWithin(start, place, to))
-    .sort((one, other) => behindCursor(chord, one) - behindCursor(chord, other))
+    .sort((one, other) => distanceFromCursor(chord, one) - distanceFromCursor(chord, other))
     .slice(0, chord.options.pairsPerMessage)
   state.cursor = pairs.at(-1)?.place ?? to
   return pairs
@@ -82,7 +82,7 @@ function pairsBetween(chord: Chord, from: Identifier, to: Identifier): readonly 
 export function onMaintained(chord: Chord, { pairs, purpose, moved }: Placement, placed: boolean): void {
   const { state, ctx } = chord
   state.maintaining = false
-  // Where some were in the wrong place, others are likely to be.
+  // If these pairs were misplaced, others probably are too, so continue sooner.
   if (placed && (moved || (purpose.type === 'maintain' && !purpose.keep)))
     ctx.setTimer('maintain', chord.options.maintainMs / 10)
   if (purpose.type !== 'maintain' || purpose.keep) return

@@ -6,19 +6,19 @@ import { isMember } from '../state/neighbours.ts'
 import { persistDrop, persistPair } from '../state/persistence.ts'
 import type { ChordState } from '../state/state.ts'
 
-/** The pairs that a node holds, whether it owns them or not. */
+/** Local storage of pairs, both as owner and as replica. */
 
-/** True where it takes pairs: one that is on its way out would take them with it. */
+/** Whether the node accepts pairs. A leaving node does not, because they would be lost when it goes. */
 export function takesPairs({ phase }: ChordState): boolean {
   return phase === 'member'
 }
 
-/** A node owns what lies between its predecessor and itself; while it knows no predecessor, it takes lookups at their word. */
+/** A node owns the identifiers in (predecessor, self]. Without a predecessor, it trusts the lookup that chose it. */
 export function owns({ self, predecessor }: ChordState, place: number): boolean {
   return predecessor === null || isWithin(predecessor.id, place, self.id)
 }
 
-/** Writes down the pairs that are newer than what is held. A pair that was about to be dropped stays. */
+/** Stores the pairs that are newer than the local copies, and cancels any pending drop of their keys. */
 export function hold(chord: Chord, pairs: readonly Pair[]): void {
   const { state } = chord
   for (const pair of pairs) {
@@ -33,7 +33,7 @@ export function isNewer(version: number, held: Pair | undefined): boolean {
   return held === undefined || version > held.version
 }
 
-/** From now on the pairs do not count as held, so that nobody drops its own copy because of these. */
+/** Stops reporting these pairs as held, so that no other node drops its copy because of them. */
 export function beginDropping(state: ChordState, pairs: readonly Pair[]): void {
   for (const { key } of pairs) state.going.add(key)
 }
@@ -42,7 +42,7 @@ export function stopDropping(state: ChordState, pairs: readonly Pair[]): void {
   for (const { key } of pairs) state.going.delete(key)
 }
 
-/** Drops the pairs that nobody has asked it to hold meanwhile. */
+/** Drops the pairs, except those that were stored again since `beginDropping`. */
 export function finishDropping(chord: Chord, pairs: readonly Pair[]): void {
   const { state, ctx } = chord
   for (const { key, version } of pairs) {
@@ -54,7 +54,7 @@ export function finishDropping(chord: Chord, pairs: readonly Pair[]): void {
   syncJournal(state.journal, ctx.disk)
 }
 
-/** What a node says it holds is on its disk. */
+/** Syncs the journal, so that acknowledged pairs survive a crash. */
 export function makeDurable(chord: Chord): void {
   const { journal } = chord.state
   const { disk } = chord.ctx

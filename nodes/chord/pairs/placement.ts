@@ -4,9 +4,9 @@ import type { Compared, Pair, Stored } from '../messages/messages.ts'
 import { ask } from '../state/requests.ts'
 import type { ChordState, Placement, PlacementPurpose } from '../state/state.ts'
 
-/** Seeing to it that others hold pairs: with every write, when neighbours change, and before a node goes. */
+/** Replicates pairs to other nodes: on each write, during maintenance, and before leaving. */
 
-/** Asks the targets to hold the pairs; first, where they may well do so already, which of them they lack. */
+/** Stores pairs on the targets. Except for a new write, it first asks which pairs each target lacks. */
 export function placePairs(
   chord: Chord,
   pairs: readonly Pair[],
@@ -60,7 +60,7 @@ export function onStored(chord: Chord, id: number, from: Peer, { accepted }: Sto
   else fail(state, id, placement)
 }
 
-/** A target is silent. */
+/** Fails a placement because one of its targets timed out. */
 export function onTargetSilent(state: ChordState, id: number): void {
   const placement = state.placements.get(id)
   if (placement !== undefined) fail(state, id, placement)
@@ -87,7 +87,7 @@ function fail(state: ChordState, id: number, placement: Placement): void {
   state.outcomes.push({ type: 'not placed', placement })
 }
 
-/** The owner of a place and those that follow it, as many as there are to be copies. */
+/** Returns a key's replicas: its owner and the next `copies` − 1 nodes. */
 export function holders(following: readonly Peer[], copies: number): readonly Peer[] {
   return following.slice(0, copies)
 }

@@ -5,8 +5,8 @@ import { ask } from '../state/requests.ts'
 import type { Reading } from '../state/state.ts'
 
 /**
- * An owner may have come to own a key only now, and hold an old copy of its pair or none. A write was acknowledged by
- * all its holders, so as long as most of those are among the nodes that hold it now, most of these tell of it.
+ * Quorum reads. A new owner may have a stale copy or none. A write is acknowledged by all replicas, so as long as a
+ * majority of them are still replicas, reading from a majority finds it.
  */
 
 /** More than half of the copies. */
@@ -59,7 +59,7 @@ function newer(one: Pair | null, other: Pair | null): Pair | null {
   return one === null || (other !== null && other.version > one.version) ? other : one
 }
 
-/** All who were asked have answered, or never will. */
+/** Replies with the newest version once every replica has replied or timed out. */
 function finishReading({ state, ctx }: Chord, id: number, reading: Reading): void {
   const { from, request, waiting, answers, newest } = reading
   if (waiting.size > 0) return

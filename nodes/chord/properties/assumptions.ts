@@ -4,49 +4,50 @@ import { isMember, seeksPlace } from '../state/neighbours.ts'
 import { NODE_ROLE, nodeState } from './node-state.ts'
 import { flawOf, inRingOrder, type Member } from './ring-view.ts'
 
-/** What of a node the ring consists of, as it was last seen. */
+/** A member's ring pointers at the last check. */
 interface Seen extends Member {
   readonly incarnation: number
   readonly dropped: number
 }
 
-/** A request whose answer may become a node's list of successors. */
-interface Question {
+/** A pending request whose reply may replace a node's successor list. */
+interface PendingRequest {
   readonly node: NodeId
   readonly request: number
 }
 
-/** Plain memory of a gate. */
+/** The state of the `underAssumptions` gate. */
 export interface Assumptions {
   /** Members by name. */
   readonly members: Map<NodeId, Seen>
   hold: boolean
-  /** Those that have been members ever since the ring was last ideal. */
+  /** The nodes that have been members ever since the ring was last ideal. */
   readonly base: Set<NodeId>
-  /** Members that failed or left since then. */
+  /** The number of members that failed or left since the ring was last ideal. */
   failures: number
   redundancy: number
-  /** While the ring is ideal: what was asked before it became so, and is still under way. */
-  earlier: readonly Question[] | undefined
+  /** While the ring is ideal, the requests from before that time that are still pending. */
+  earlier: readonly PendingRequest[] | undefined
 }
 
 /**
- * Opens where the ring changed while it is under the assumptions of Zave's proof (2017, section 2): who is taken for
- * dead is no member, so that nobody begins a second ring; and since the ring was last ideal, so few members have failed or left that each list of successors
- * has a live one left, and more have stayed than a list is long. Once they are broken nothing is claimed until the ring
- * is ideal again, which a later property sees to.
+ * Opens when the ring changes and the assumptions of Zave's proof (2017, section 2) hold:
+ * - No live member was declared dead, and no node founded a second ring.
+ * - Since the ring was last ideal, fewer than r members have failed or left, and more than r have stayed.
  *
- * In the proof a node reads another's list in one step. Here an answer on its way may tell of the ring as it was, so
- * a ring counts as ideal only once all that was asked before is answered or given up.
+ * If they are violated, the gate stays closed until the ring is ideal again, which `ringIdeal` requires.
+ *
+ * In the proof, a node reads another's list atomically. Here a reply in flight can describe an older ring, so the ring
+ * counts as ideal only once all earlier requests have finished.
  */
 export const underAssumptions: Gate<Assumptions> = {
   memory: () => ({ members: new Map(), hold: false, base: new Set(), failures: 0, redundancy: 1, earlier: undefined }),
   opens: (memory, changed, view) => {
     if (changed.role !== NODE_ROLE) return false
-    // A crash is no event of the node that crashed, so all are looked at.
+    // A crash does not run this gate for the crashed node, so check every node.
     let anyChanged = false
     for (const node of view.nodes) if (node.role === NODE_ROLE && update(memory, node)) anyChanged = true
-    if (anyChanged) memory.earlier = isIdeal(memory) ? (memory.earlier ?? questionsIn(view)) : undefined
+    if (anyChanged) memory.earlier = isIdeal(memory) ? (memory.earlier ?? pendingRequests(view)) : undefined
     else if (memory.earlier === undefined || memory.earlier.length === 0) return false
     memory.earlier = memory.earlier?.filter(({ node, request }) => nodeState(view.node(node)!)?.pending.has(request))
     if (memory.earlier?.length === 0) {
@@ -62,7 +63,7 @@ function isIdeal({ members, redundancy }: Assumptions): boolean {
   return members.size > Math.max(1, redundancy) && flawOf(inRingOrder([...members.values()]), redundancy) === undefined
 }
 
-function questionsIn(view: ClusterView): readonly Question[] {
+function pendingRequests(view: ClusterView): readonly PendingRequest[] {
   return view.nodes.flatMap((node) => {
     const state = nodeState(node)
     if (state === undefined) return []
@@ -72,7 +73,7 @@ function questionsIn(view: ClusterView): readonly Question[] {
   })
 }
 
-/** Takes over what changed of a node; false where nothing did. */
+/** Records a node's current pointers and returns whether anything changed. */
 function update(memory: Assumptions, node: NodeView): boolean {
   const state = nodeState(node)
   const before = memory.members.get(node.id)

@@ -6,9 +6,9 @@ import { acknowledgedWrites } from './operations.ts'
 import { flawOf, type Member, membersOf } from './ring-view.ts'
 import type { ChordState } from '../state/state.ts'
 
-/** What becomes of ring and pairs once nothing goes wrong any more. */
+/** Properties that the ring and its pairs must reach after the faults end. */
 
-/** Every node that is to be in the ring is, and all their pointers are right. */
+/** No node is still joining, and all predecessors and successor lists are correct. */
 export const ringIdeal: EventuallyProperty = eventually(
   'the ring becomes ideal',
   (view) => {
@@ -20,7 +20,7 @@ export const ringIdeal: EventuallyProperty = eventually(
   { atEnd: true },
 )
 
-/** Every finger is the first member at or behind its place (Stoica et al. 2003, figure 3); a node is no finger of its own. */
+/** Each finger is the first member at or after its start (Stoica et al. 2003, figure 3). Null means the node itself. */
 export const fingersRight: EventuallyProperty = eventually(
   'fingers become right',
   (view) => {
@@ -38,7 +38,7 @@ export const fingersRight: EventuallyProperty = eventually(
   { atEnd: true },
 )
 
-/** Every pair whose write was acknowledged lies with its owner and the members behind it, as many as there are copies. */
+/** Every acknowledged write is stored on its owner and the next `copies` − 1 members. */
 export const pairsInPlace: EventuallyProperty = eventually(
   'acknowledged pairs lie where they belong',
   (view, history) => misplaced(view, history),
@@ -60,7 +60,7 @@ function misplaced(view: ClusterView, history: History): string | undefined {
   return undefined
 }
 
-/** The owner of a place, and who follows it. */
+/** Returns the replicas of an identifier, owner first. */
 function holdersOf(members: readonly ChordState[], place: number): readonly ChordState[] {
   const owner = members.indexOf(ownerOf(members, place))
   const count = Math.min(members[0]?.copies ?? 0, members.length)
@@ -78,7 +78,7 @@ function ownerOf<Each extends Member>(members: readonly Each[], place: number): 
   return members[low % members.length]!
 }
 
-/** Where a key lies, as those tell that hold it. */
+/** Gets a key's identifier from any node that stores it. */
 function placeOf(view: ClusterView, key: string): number | undefined {
   for (const node of view.nodes) {
     const place = nodeState(node)?.pairs.get(key)?.place

@@ -8,7 +8,7 @@ import { NODE_ROLE, nodeState } from './node-state.ts'
 interface Holder {
   readonly incarnation: number
   readonly startedAtMs: Millis
-  /** When it was last seen with nothing to give away. */
+  /** The last time at which the node was neither dropping pairs nor leaving. */
   idleAtMs: Millis
   readonly pairs: Map<string, Pair>
 }
@@ -16,8 +16,8 @@ interface Holder {
 type Holders = Map<NodeId, Holder>
 
 /**
- * A node that drops a pair, or leaves with it, has made sure of its copies. This holds whatever the ring looks like, and
- * names who is to blame; a copy too few is otherwise seen only where the others are lost before maintenance mends it.
+ * A node drops a pair, or leaves, only if enough other copies exist. This holds for any ring state and identifies the
+ * faulty node. Otherwise a missing copy would show only if the rest were lost before maintenance replaced it.
  */
 export const droppedSafely: AlwaysProperty<Holders> = always(
   'a pair is dropped only where enough others hold it',
@@ -25,7 +25,7 @@ export const droppedSafely: AlwaysProperty<Holders> = always(
     const state = nodeState(changed)
     if (state === undefined) return undefined
     const holder = holderOf(holders, changed, view.nowMs)
-    for (const pair of takeOver(holder, state)) {
+    for (const pair of updateHolder(holder, state)) {
       const others = view.nodes.filter(
         (node) => node.id !== changed.id && mayHold(node, pair, holders, holder.idleAtMs),
       )
@@ -47,8 +47,8 @@ function holderOf(holders: Holders, { id, incarnation }: NodeView, nowMs: Millis
   return holder
 }
 
-/** Remembers the pairs that the node holds now, and gives those that it holds no more. */
-function takeOver({ pairs }: Holder, state: ChordState): readonly Pair[] {
+/** Records the node's current pairs and returns those dropped since the last check. */
+function updateHolder({ pairs }: Holder, state: ChordState): readonly Pair[] {
   for (const pair of state.pairs.values()) pairs.set(pair.key, pair)
   if (pairs.size === state.pairs.size) return []
   const dropped = [...pairs.values()].filter(({ key }) => !state.pairs.has(key))
@@ -56,7 +56,7 @@ function takeOver({ pairs }: Holder, state: ChordState): readonly Pair[] {
   return dropped
 }
 
-/** Who has crashed since the others were asked may have said yes, and lost its disk then. */
+/** A node that crashed since the handover began counts as a holder: it may have acknowledged, then lost its disk. */
 function mayHold(node: NodeView, { key, version }: Pair, holders: Holders, askedFromMs: Millis): boolean {
   if (node.role !== NODE_ROLE) return false
   const state = nodeState(node)

@@ -4,14 +4,14 @@ import type { ChordState, Placement } from '../state/state.ts'
 import { nodeState } from './node-state.ts'
 
 interface Promises {
-  /** By node and key, the version that others were told it holds. */
+  /** The acknowledged versions, by node and key. */
   readonly held: Map<NodeId, Map<string, number>>
-  /** By node, the placements that it had under way after its last event. */
+  /** Each node's pending placements after its last event. */
   readonly placements: Map<NodeId, readonly Placement[]>
   readonly incarnations: Map<NodeId, number>
 }
 
-/** What a node has said that it holds outlives its crash, unless its disk was harmed or it meant to give the pair up. */
+/** An acknowledged pair survives a crash, unless the disk was damaged or the node was dropping the pair. */
 export const durability: AlwaysProperty<Promises> = always(
   'a pair that was said to be held outlives a crash',
   (view, promises: Promises, changed) => {
@@ -48,7 +48,7 @@ function forgottenBy({ held }: Promises, { id, diskHarmed }: NodeView, { pairs }
   return undefined
 }
 
-/** An answer may arrive after its sender has begun to give the pair up. */
+/** Whether the node still intends to keep the pair. It may start dropping it while its reply is in flight. */
 function keeps({ pairs, going, phase }: ChordState, key: string, version: number): boolean {
   return phase === 'member' && !going.has(key) && (pairs.get(key)?.version ?? 0) >= version
 }
@@ -58,7 +58,7 @@ function promise({ held }: Promises, node: NodeId, key: string, version: number)
   held.set(node, versions.set(key, Math.max(version, versions.get(key) ?? 0)))
 }
 
-/** Who is about to drop a pair or to leave is bound no longer: the crash may come in the very event that does it. */
+/** Exempts pairs as soon as a drop or leave starts, since a crash can interrupt the event that completes it. */
 function release({ held }: Promises, node: NodeId, { going, phase }: ChordState): void {
   if (phase === 'leaving') held.delete(node)
   for (const key of going) held.get(node)?.delete(key)

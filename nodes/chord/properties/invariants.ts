@@ -5,11 +5,11 @@ import { nodeState } from './node-state.ts'
 import { isPrincipal, liveSuccessor, membersOf, type Member } from './ring-view.ts'
 
 /**
- * What holds of the ring at all times (Zave 2017, section 4), watched from outside: a member's successor here is the
- * first of its list that is one. All but the first hold under the assumptions of the proof.
+ * The ring invariants of Zave 2017, section 4. Here a member's successor is the first live member in its list. All but
+ * the first are checked only while the assumptions of the proof hold.
  */
 
-/** A node's successors follow it, one after the other, and none of them is the node itself. */
+/** A successor list is in clockwise order and does not contain the node itself. */
 const orderedLists: AlwaysProperty<Map<string, unknown>> = always(
   'successor lists are in order',
   (_view, seen: Map<string, unknown>, changed) => {
@@ -19,9 +19,9 @@ const orderedLists: AlwaysProperty<Map<string, unknown>> = always(
     const size = powerOfTwo(MAX_BITS)
     let last = 0
     for (const { node, id } of state.successors) {
-      const far = distance(state.self.id, id, size)
-      if (far <= last) return `${changed.id} has ${node} for a successor in the wrong place`
-      last = far
+      const offset = distance(state.self.id, id, size)
+      if (offset <= last) return `${changed.id} has ${node} for a successor in the wrong place`
+      last = offset
     }
     return undefined
   },
@@ -37,26 +37,26 @@ const liveSuccessors: AlwaysProperty = always('every member has a live successor
   return lost === undefined ? undefined : `none of ${lost.self.node}'s successors is a member`
 })
 
-/** From wherever one follows the successors, one comes to the same ring: so no member is cut off. */
+/** Following successors from any member leads to the same cycle. */
 const oneRing: AlwaysProperty = always('there is one ring', (view) => {
   const rings = ringsOf(membersOf(view))
   if (rings.length < 2) return undefined
-  return `there are ${rings.length} rings: ${rings.map(inWords).join(' and ')}`
+  return `there are ${rings.length} rings: ${rings.map(formatRing).join(' and ')}`
 })
 
-/** The ring leads round the identifiers once. */
+/** The ring wraps around the identifier space exactly once. */
 const orderedRing: AlwaysProperty = always('the ring is ordered', (view) => {
   for (const ring of ringsOf(membersOf(view))) {
     let descents = 0
-    for (let place = 0; place < ring.length; place++) {
-      if (ring[(place + 1) % ring.length]!.self.id <= ring[place]!.self.id) descents++
+    for (let i = 0; i < ring.length; i++) {
+      if (ring[(i + 1) % ring.length]!.self.id <= ring[i]!.self.id) descents++
     }
-    if (descents > 1) return `the ring leads round ${descents} times: ${inWords(ring)}`
+    if (descents > 1) return `the ring leads round ${descents} times: ${formatRing(ring)}`
   }
   return undefined
 })
 
-/** More members than a list is long are skipped by no list: on these the ring rests. */
+/** There are at least r + 1 principals, which are members that no successor list skips. */
 const principals: AlwaysProperty = always(
   'enough members are skipped by none',
   (view) => {
@@ -74,7 +74,7 @@ function named(members: readonly Member[]): ReadonlyMap<string, Member> {
   return new Map(members.map((member) => [member.self.node, member]))
 }
 
-/** The cycles of the successors, each from its first member by place. */
+/** Finds the cycles in the graph of live successors. */
 function ringsOf(members: readonly Member[]): readonly (readonly Member[])[] {
   const byName = named(members)
   const seen = new Map<Member, Member>()
@@ -85,7 +85,7 @@ function ringsOf(members: readonly Member[]): readonly (readonly Member[])[] {
       seen.set(member, start)
       member = liveSuccessor(member, byName)
     }
-    // Met again on the way that began here: a cycle that was not known.
+    // A new cycle exists only if this walk reached a member that it had visited itself.
     if (member === undefined || seen.get(member) !== start) continue
     const ring: Member[] = []
     for (let next: Member | undefined = member; next !== ring[0] && next !== undefined;) {
@@ -97,7 +97,7 @@ function ringsOf(members: readonly Member[]): readonly (readonly Member[])[] {
   return rings
 }
 
-function inWords(ring: readonly Member[]): string {
+function formatRing(ring: readonly Member[]): string {
   return ring.map(({ self }) => self.node).join(' → ')
 }
 

@@ -1,4 +1,4 @@
-/** What nodes note at rare and fragile steps: a search draws faults near them. */
+/** Trace notes that mark rare, fragile steps. The search injects faults near them. */
 export const chordMoments: readonly string[] = [
   'joined',
   'recovered',

@@ -9,9 +9,9 @@ import {
 } from '../../../checks/property.ts'
 import type { ChordCommand } from '../messages/messages.ts'
 
-/** What clients asked and were told, as far as it can be held against the ring. */
+/** Properties of the client history. */
 
-type Asked = Operation<ChordCommand, { readonly value: string; readonly version: number } | null>
+type HistoryOperation = Operation<ChordCommand, { readonly value: string; readonly version: number } | null>
 
 export interface Write {
   readonly id: number
@@ -19,23 +19,23 @@ export interface Write {
   readonly returnedAtMs: number
 }
 
-/** The last write of each key that was acknowledged, up to a time. */
+/** Returns the latest write to each key that was acknowledged before `beforeMs`. */
 export function acknowledgedWrites(history: History, beforeMs = Infinity): ReadonlyMap<string, Write> {
   const last = new Map<string, Write>()
-  for (const { id, input, outcome, returnedAtMs } of history as readonly Asked[]) {
+  for (const { id, input, outcome, returnedAtMs } of history as readonly HistoryOperation[]) {
     if (input.action !== 'put' || outcome !== 'ok' || returnedAtMs >= beforeMs) continue
     if ((last.get(input.key)?.version ?? 0) < id + 1) last.set(input.key, { id, version: id + 1, returnedAtMs })
   }
   return last
 }
 
-/** Whatever a read finds was written, with that version, under that key. */
+/** Every value read was written to that key with that version. */
 export const readsWhatWasWritten: HistoryProperty = inHistory('reads find what was written', (history) => {
-  const writes = new Map<number, Asked>()
-  for (const operation of history as readonly Asked[]) {
+  const writes = new Map<number, HistoryOperation>()
+  for (const operation of history as readonly HistoryOperation[]) {
     if (operation.input.action === 'put') writes.set(operation.id + 1, operation)
   }
-  for (const { id, input, outcome, output } of history as readonly Asked[]) {
+  for (const { id, input, outcome, output } of history as readonly HistoryOperation[]) {
     if (input.action !== 'get' || outcome !== 'ok' || output === null || output === undefined) continue
     const write = writes.get(output.version)
     const put = write?.input.action === 'put' ? write.input : undefined
@@ -45,13 +45,10 @@ export const readsWhatWasWritten: HistoryProperty = inHistory('reads find what w
   return undefined
 })
 
-/**
- * Once nothing has gone wrong for a while, a read finds the last write that was acknowledged before it began, or a
- * later one.
- */
+/** After `settledAtMs`, a read returns the last write acknowledged before it began, or a later one. */
 export function readsFindTheLastWrite(settledAtMs: number): HistoryProperty {
   return afterwards('reads in the calm find the last write', (history) => {
-    for (const read of history as readonly Asked[]) {
+    for (const read of history as readonly HistoryOperation[]) {
       const { input, outcome, output, invokedAtMs } = read
       if (input.action !== 'get' || outcome !== 'ok' || invokedAtMs < settledAtMs) continue
       const write = acknowledgedWrites(history, invokedAtMs).get(input.key)
@@ -62,7 +59,7 @@ export function readsFindTheLastWrite(settledAtMs: number): HistoryProperty {
   })
 }
 
-function missed({ id, input }: Asked, write: Write, found: number): Breach {
+function missed({ id, input }: HistoryOperation, write: Write, found: number): Breach {
   const { key } = input as { readonly key: string }
   return {
     summary: `a read of ${key} found ${found === 0 ? 'nothing' : `version ${found}`} after version ${write.version} was acknowledged`,
@@ -71,10 +68,10 @@ function missed({ id, input }: Asked, write: Write, found: number): Breach {
   }
 }
 
-/** How long an operation is given in the calm. */
+/** The time allowed for an operation after the faults end. */
 const GRACE_MS = 1_000
 
-/** Whoever asks once nothing has gone wrong for a while is served: the last reads and writes end ok. */
+/** Reads and writes succeed once the ring has settled. */
 export function clientsServed(settledAtMs: number): EventuallyProperty {
   return clientsServedIn({
     calmAtMs: settledAtMs,

@@ -4,14 +4,14 @@ import { isBetween, type Peer } from '../messages/identifiers.ts'
 import { isMember } from '../state/neighbours.ts'
 import { nodeState } from './node-state.ts'
 
-/** A member of the ring as who watches from outside sees it. */
+/** A member's ring pointers. */
 export interface Member {
   readonly self: Peer
   readonly predecessor: Peer | null
   readonly successors: readonly Peer[]
 }
 
-/** Those that are up and in the ring, in the order of their places. */
+/** Returns the live members, sorted by identifier. */
 export function membersOf(view: ClusterView): readonly Member[] {
   const members: Member[] = []
   for (const node of view.nodes) {
@@ -26,8 +26,8 @@ export function inRingOrder(members: readonly Member[]): readonly Member[] {
 }
 
 /**
- * What is not as it should be in a ring in which nothing goes on any more, in a sentence: each member has its
- * predecessor, and so many of those that follow it for successors. Members in the order of their places.
+ * Describes the first wrong predecessor or successor pointer, or returns undefined if the ring is ideal. `members` must
+ * be sorted by identifier.
  */
 export function flawOf(members: readonly Member[], redundancy: number): string | undefined {
   const count = members.length
@@ -48,7 +48,7 @@ export function flawOf(members: readonly Member[], redundancy: number): string |
   return undefined
 }
 
-/** The first of its successors that is a member; undefined where none is. */
+/** Returns the first successor that is a live member, if any. */
 export function liveSuccessor(member: Member, members: ReadonlyMap<NodeId, Member>): Member | undefined {
   for (const { node } of member.successors) {
     const successor = members.get(node)
@@ -57,10 +57,7 @@ export function liveSuccessor(member: Member, members: ReadonlyMap<NodeId, Membe
   return undefined
 }
 
-/**
- * True where no member's list leads past this one: somebody has it as a successor wherever it should be one (Zave
- * 2017, section 4, calls it a principal).
- */
+/** Whether no member's successor list skips this one, which makes it a principal (Zave 2017, section 4). */
 export function isPrincipal({ id }: Peer, members: readonly Member[]): boolean {
   return members.every(({ self, successors }) => {
     let last = self.id

@@ -5,13 +5,15 @@ import { underAssumptions } from './assumptions.ts'
 import { membersOf, flawOf } from './ring-view.ts'
 import type { ChordState, Counts } from '../state/state.ts'
 
-/** What a sweep must have seen, or its silence on the invariants means little. Each counts once a happening. */
+/**
+ * Coverage properties. A passing sweep means little unless it reached these situations. Each occurrence counts once.
+ */
 
 function counted(name: string, count: keyof Counts): SometimesProperty {
   return risingCount(name, (node) => nodeState(node)?.counts[count] ?? 0)
 }
 
-/** The ring is not ideal, and yet the invariants are held against it: members come and go right now. */
+/** The invariants were checked while the ring was changing, not only while it was ideal. */
 const checkedWhileChanging: SometimesProperty = {
   ...sometimes('the ring changes under the assumptions', (view) => {
     const members = membersOf(view) as readonly ChordState[]

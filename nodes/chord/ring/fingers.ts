@@ -9,8 +9,8 @@ export function fixFingers(chord: Chord): void {
   ctx.setTimer('fix fingers', [chord.options.fixFingersMs * 0.75, chord.options.fixFingersMs * 1.25])
   const [successor] = state.successors
   if (!isMember(state) || successor === undefined) return
-  // As many fingers as begin before it are the successor itself.
-  const near = takeUntil(chord, 0, successor)
+  // Fingers that start at or before the successor point to it and need no lookup.
+  const near = assignFingers(chord, 0, successor)
   const index = state.nextFinger < near ? near : state.nextFinger
   if (index >= chord.bits) {
     state.nextFinger = 0
@@ -19,7 +19,7 @@ export function fixFingers(chord: Chord): void {
   beginLookup(chord, startOf(chord, index), { type: 'finger', index })
 }
 
-/** Where the finger begins: this node's place + 2^index. */
+/** The start of a finger: this node's identifier + 2^index. */
 export function startOf(chord: Chord, index: number): number {
   const { size } = chord
   const { self } = chord.state
@@ -28,18 +28,18 @@ export function startOf(chord: Chord, index: number): number {
 
 export function onFingerFound(chord: Chord, index: number, peer: Peer | undefined): void {
   const { state } = chord
-  const next = Math.max(index + 1, peer === undefined ? 0 : takeUntil(chord, index, peer))
+  const next = Math.max(index + 1, peer === undefined ? 0 : assignFingers(chord, index, peer))
   state.nextFinger = next >= chord.bits ? 0 : next
 }
 
-/** Gives a node to all fingers from an index on that begin at or before it. The index of the next one. */
-function takeUntil(chord: Chord, from: number, peer: Peer): number {
+/** Assigns `peer` to each finger from `from` on that starts at or before it. Returns the next finger's index. */
+function assignFingers(chord: Chord, from: number, peer: Peer): number {
   const { state } = chord
-  const far = distance(state.self.id, peer.id, chord.size)
+  const offset = distance(state.self.id, peer.id, chord.size)
   for (let index = from; index < chord.bits; index++) {
-    // Where the search comes back to this node, nobody lies in what is left of the ring.
-    if (far !== 0 && powerOfTwo(index) > far) return index
-    state.fingers[index] = far === 0 ? null : peer
+    // A distance of 0 means that the lookup wrapped around to this node, so the remaining fingers are empty.
+    if (offset !== 0 && powerOfTwo(index) > offset) return index
+    state.fingers[index] = offset === 0 ? null : peer
   }
   return chord.bits
 }

@@ -8,8 +8,8 @@ import { stabilize } from './stabilize.ts'
 import type { ChordState } from '../state/state.ts'
 
 /**
- * Asks those that it knows for its place, some at a time. Who has asked them all, and heard of no member for long,
- * begins a ring of its own, in which others find it: when all have crashed at once, nobody else would.
+ * Looks up this node's identifier through a few contacts at a time. If it has tried them all and found no member for
+ * `foundAfterMs`, it founds a new ring. Otherwise the ring could not recover after all nodes crashed at once.
  */
 export function tryToJoin(chord: Chord): void {
   const { state, ctx } = chord
@@ -18,7 +18,7 @@ export function tryToJoin(chord: Chord): void {
   ctx.setTimer('join', [joinMs / 2, joinMs])
   const contacts = contactsOf(chord)
   if (state.tried >= contacts.length && ctx.now - state.sinceMs > foundAfterMs) {
-    found(chord)
+    foundRing(chord)
     return
   }
   for (let count = Math.min(contactsPerTry, contacts.length); count > 0; count--) {
@@ -27,7 +27,7 @@ export function tryToJoin(chord: Chord): void {
   }
 }
 
-/** Whom to ask: those that the ring began with, and those that were met. */
+/** Returns the peers seen so far and the initial members. */
 export function contactsOf(chord: Chord): readonly Peer[] {
   const { state } = chord
   const contacts = new Map(state.known.map((peer) => [peer.node, peer]))
@@ -36,7 +36,7 @@ export function contactsOf(chord: Chord): readonly Peer[] {
   return [...contacts.values()]
 }
 
-function found(chord: Chord): void {
+function foundRing(chord: Chord): void {
   const { state, ctx } = chord
   state.counts.founded++
   ctx.note('ring founded')
@@ -46,8 +46,8 @@ function found(chord: Chord): void {
 }
 
 /**
- * The place was found behind a member with these successors. They become the joiner's own, as a whole: one that began
- * with its first successor alone would be lost with that one (Zave 2012, section 4).
+ * Joins the ring after the member `behind`, copying its whole successor list. With only the first successor, one
+ * failure would disconnect the new node (Zave 2012, section 4).
  */
 export function onPlaceFound(chord: Chord, behind: Peer, itsSuccessors: readonly Peer[]): void {
   const { state, ctx } = chord

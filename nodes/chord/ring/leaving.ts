@@ -7,13 +7,12 @@ import { placePairs } from '../pairs/placement.ts'
 import { stabilize } from './stabilize.ts'
 import type { Asker, ChordState, Placement } from '../state/state.ts'
 
-/** How soon a leaver goes on whose successors did not take what it holds. */
+/** The delay before retrying a failed handover. */
 const PAUSE_MS = 100
 
 /**
- * A node leaves in good order (Stoica et al. 2003, section 4.4): what it holds goes to the nodes behind it, as many as
- * there are to be copies, and then it tells its neighbours of each other. Until then it stays in the ring, and takes
- * nothing more.
+ * Starts a graceful leave (Stoica et al. 2003, section 4.4). The node copies its pairs to its first `copies`
+ * successors, then introduces its neighbours to each other. Until then it stays in the ring but accepts no pairs.
  */
 export function onLeaveRequest(chord: Chord, asker: Asker): void {
   const { state, ctx } = chord
@@ -38,12 +37,12 @@ export function onLeaveRequest(chord: Chord, asker: Asker): void {
   handOver(chord)
 }
 
-/** True where as many members stay as the ring rests on, one more than a node has successors (Zave 2017, section 5). */
+/** Whether at least r + 1 members would remain, as the proof requires (Zave 2017, section 5). */
 function isSpare({ predecessor, successors, redundancy }: ChordState): boolean {
   return successors.length === redundancy && successors.every(({ node }) => node !== predecessor?.node)
 }
 
-/** Hands over the next pairs, or goes where there are none left. */
+/** Hands over the next batch of pairs, or leaves if none remain. */
 export function handOver(chord: Chord): void {
   const { state, ctx } = chord
   if (state.phase !== 'leaving') return
@@ -73,7 +72,7 @@ export function onHandedOver(chord: Chord, { pairs }: Placement, placed: boolean
   } else ctx.setTimer('leave', PAUSE_MS)
 }
 
-/** It cannot go without taking something with it. */
+/** Cancels the leave, because the pairs could not be handed over in time. */
 function stay({ state, ctx }: Chord): void {
   ctx.note('stays')
   state.phase = 'member'
@@ -102,7 +101,7 @@ function leave(chord: Chord): void {
   if (asker !== null) answer(ctx, asker, 'ok')
 }
 
-/** A neighbour goes. Whoever missed this finds out when it next asks it. */
+/** Handles a neighbour's departure. If this message is lost, stabilization detects the departure later. */
 export function onGoodbye(chord: Chord, from: string, message: Goodbye): void {
   const { state } = chord
   if (!isMember(state)) return

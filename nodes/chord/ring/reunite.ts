@@ -5,14 +5,14 @@ import { beginLookup } from '../lookup.ts'
 import { isMember, meet } from '../state/neighbours.ts'
 
 /**
- * A cut in the network leaves two rings, which stabilizing alone never joins again: each is right by itself. So now and
- * then a node looks for its own place by way of any node it ever met (strong stabilization, Liben-Nowell, Balakrishnan
- * and Karger, "Analysis of the evolution of peer-to-peer systems", 2002, section 5; the same through nodes of the other
- * ring, Shafaat, Ghodsi and Haridi, "Handling network partitions and mergers in structured overlay networks", 2007).
+ * A partition can leave two rings that are each consistent, so stabilization never merges them. Each node therefore
+ * periodically looks up its own identifier through a random known node. See strong stabilization in Liben-Nowell,
+ * Balakrishnan and Karger, "Analysis of the evolution of peer-to-peer systems" (2002), section 5, and its use across
+ * rings in Shafaat, Ghodsi and Haridi, "Handling network partitions and mergers in structured overlay networks" (2007).
  */
 export function reunite(chord: Chord): void {
   const { state, ctx } = chord
-  // A small ring is likely to be a piece of another one.
+  // A small ring has probably split off from a larger one, so check more often.
   const periodMs = chord.options.reuniteMs / (state.successors.length < state.redundancy ? 5 : 1)
   ctx.setTimer('reunite', [periodMs * 0.75, periodMs * 1.25])
   if (!isMember(state) || state.phase === 'lost' || !chord.rules.reunites()) return
@@ -21,7 +21,9 @@ export function reunite(chord: Chord): void {
   beginLookup(chord, state.self.id, { type: 'reunite' }, [ctx.random.pick(contacts)])
 }
 
-/** In a ring that is whole a node finds itself; otherwise one that may be a better successor than its own. */
+/**
+ * In an intact ring, a node's lookup of its own identifier finds itself. Any other result may be a closer successor.
+ */
 export function onSelfSought(chord: Chord, behind: Peer, successors: readonly Peer[]): void {
   const { state } = chord
   if (!isMember(state) || state.phase === 'lost') return

@@ -5,12 +5,12 @@ import { drop, isMember, meet, setPredecessor, setSuccessors } from '../state/ne
 import { ask, isPending } from '../state/requests.ts'
 
 /**
- * The ring mends itself: each node asks its successor now and then who lies between, and tells it that it is there.
- * These are the operations that Zave proved right ("Reasoning about identifier spaces: how to make Chord correct",
- * 2017, section 3), with the names that they have there.
+ * Ring maintenance. Each node periodically asks its successor whether another node lies between them, and notifies it.
+ * The operations and their names are those that Zave proved correct ("Reasoning about identifier spaces: how to make
+ * Chord correct", 2017, section 3).
  */
 
-/** Stabilize from successor: takes over its list, and hears who its predecessor is. */
+/** Stabilize from successor: requests the successor's predecessor and successor list. */
 export function stabilize(chord: Chord): void {
   const { state, ctx } = chord
   ctx.setTimer('stabilize', [chord.options.stabilizeMs * 0.75, chord.options.stabilizeMs * 1.25])
@@ -19,12 +19,12 @@ export function stabilize(chord: Chord): void {
   if (successor !== undefined) {
     ask(chord, successor, (request) => ({ type: 'AskNeighbours', request }), { type: 'stabilize' })
   } else if (state.predecessor !== null) {
-    // Alone until now: who has found it follows it as well.
+    // This node was alone, so its new predecessor is also its successor.
     chord.rules.consider(chord, state.predecessor, false)
   }
 }
 
-/** The successor is dead, or no member: the next one is asked at once. */
+/** Drops a successor that is dead or has left, and tries the next one immediately. */
 export function onSuccessorGone(chord: Chord, gone: Peer): void {
   drop(chord, gone)
   stabilize(chord)
@@ -41,8 +41,8 @@ export function onSuccessorAnswer(chord: Chord, successor: Peer, answer: Neighbo
 }
 
 /**
- * Stabilize from predecessor: one that may lie between this node and its successor becomes the successor only once it
- * has answered, and with its list: a pointer to a dead node would cut the ring.
+ * Stabilize from predecessor: a closer candidate becomes the successor only after it has replied with its list, because
+ * a pointer to a dead node would break the ring.
  */
 export function consider(chord: Chord, candidate: Peer, reunites: boolean): void {
   ask(chord, candidate, (request) => ({ type: 'AskNeighbours', request }), {
@@ -51,7 +51,7 @@ export function consider(chord: Chord, candidate: Peer, reunites: boolean): void
   })
 }
 
-/** The candidate answered; a silent one, or no member, changes nothing. */
+/** Adopts a candidate that replied as a member, if it is still closer than the current successor. */
 export function onCandidateAnswer(chord: Chord, candidate: Peer, answer: Neighbours, reunites: boolean): void {
   const { state, ctx } = chord
   const [successor] = state.successors
@@ -62,7 +62,7 @@ export function onCandidateAnswer(chord: Chord, candidate: Peer, answer: Neighbo
       state.counts.reunited++
       ctx.note('rings reunited', { by: candidate.node })
     }
-    // Where two rings lie in each other, many may lie between: one in each period would take a large ring too long.
+    // When rings merge, many nodes may lie in between. Taking one step per period would be too slow.
     const between = answer.predecessor
     if (between !== null && isBetween(state.self.id, between.id, candidate.id)) {
       chord.rules.consider(chord, between, reunites)
@@ -77,7 +77,7 @@ export function notifySuccessor({ state, ctx }: Chord): void {
   if (successor !== undefined) ctx.send(successor.node, { type: 'Notify', peer: state.self })
 }
 
-/** Somebody takes this node for its successor. */
+/** Handles a node that considers this node its successor. */
 export function onNotify(chord: Chord, notifier: Peer): void {
   const { state } = chord
   if (!isMember(state) || notifier.node === state.self.node || notifier.id === state.self.id) return
@@ -85,7 +85,7 @@ export function onNotify(chord: Chord, notifier: Peer): void {
   chord.rules.rectify(chord, notifier)
 }
 
-/** Rectify: a nearer predecessor is taken at once, any other once the present one is found dead. */
+/** Rectify: adopts a closer predecessor immediately, and a more distant one only if the current one is dead. */
 export function rectify(chord: Chord, notifier: Peer): void {
   const { state } = chord
   const { predecessor, self } = state
@@ -98,7 +98,7 @@ export function rectify(chord: Chord, notifier: Peer): void {
   }
 }
 
-/** The predecessor did not answer, or is no member. */
+/** Replaces a predecessor that timed out or has left with the notifier. */
 export function onPredecessorGone(chord: Chord, gone: Peer, notifier: Peer): void {
   const { state } = chord
   const wasPredecessor = state.predecessor?.node === gone.node

@@ -5,7 +5,7 @@ import { beginJoin, following, inOrder } from '../state/neighbours.ts'
 import { persistMembership, recoverNode, type Recovered } from '../state/persistence.ts'
 import type { ChordContext, ChordState } from '../state/state.ts'
 
-/** The request numbers of one incarnation do not meet those of another. */
+/** Each incarnation picks a random block of this many request numbers, so old replies do not match new requests. */
 const REQUESTS_PER_INCARNATION = 1_048_576
 
 export function startNode(setup: ChordSetup, ctx: ChordContext): ChordState {
@@ -32,8 +32,8 @@ export function startNode(setup: ChordSetup, ctx: ChordContext): ChordState {
 }
 
 /**
- * The ring begins whole, with more members than a node has successors: from fewer, joins at the same time can leave
- * nodes that nobody reaches (Zave 2017, section 5).
+ * Starts as part of a complete initial ring, which needs more than r members. With fewer, concurrent joins can leave
+ * nodes unreachable (Zave 2017, section 5).
  */
 function beginAsFirst(chord: Chord): void {
   const { state } = chord

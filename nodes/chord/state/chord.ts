@@ -4,31 +4,31 @@ import type { Neighbours, Pair } from '../messages/messages.ts'
 import type { ChordContext, ChordState, Placement } from './state.ts'
 
 export interface ChordOptions {
-  /** How often, and how long apart, a request is sent before its receiver is taken for dead. */
+  /** How many times a request is sent, `timeoutMs` apart, before its receiver is considered dead. */
   readonly attempts: number
   readonly timeoutMs: Millis
   /** How many successors a node keeps: r in the papers. */
   readonly redundancy: number
-  /** How many nodes hold a pair: its owner and those that follow; at most `redundancy`, for a lookup tells of no more. */
+  /** The number of replicas, including the owner. At most `redundancy`, since a lookup returns no more nodes. */
   readonly copies: number
   readonly stabilizeMs: Millis
   readonly fixFingersMs: Millis
-  /** How often a node looks for itself by way of another, so that rings that came apart find together again. */
+  /** The interval between attempts to find and merge a ring that has split off. */
   readonly reuniteMs: Millis
   readonly maintainMs: Millis
-  /** How often a node that joins tries. */
+  /** The interval between join attempts. */
   readonly joinMs: Millis
-  /** How many others it asks at a time. */
+  /** The number of nodes contacted per join attempt. */
   readonly contactsPerTry: number
-  /** A node that has asked all it knows, and heard of no member for so long, begins a ring of its own. */
+  /** A joining node founds a new ring after trying all contacts and finding no member for this long. */
   readonly foundAfterMs: Millis
-  /** A node that cannot hand over what it holds within this time stays. */
+  /** A leave is cancelled if the handover takes longer than this. */
   readonly leaveWithinMs: Millis
-  /** Others that a node remembers, to find the ring again. */
+  /** The maximum number of peers remembered as contacts for rejoining. */
   readonly maxKnown: number
-  /** A message has at most so many pairs. */
+  /** The maximum number of pairs in one message. */
   readonly pairsPerMessage: number
-  /** The journal is written anew when it has grown by so many bytes. */
+  /** The journal is compacted after growing by this much. */
   readonly compactAfterBytes: number
 }
 
@@ -51,41 +51,41 @@ export const defaultChordOptions: ChordOptions = {
 }
 
 /**
- * The rules on which the ring and its pairs hang, each by itself, so that a planted bug is one other rule. The right
- * ones stand beside the code that they govern.
+ * Safety-critical decisions. Each is a separate function, so a planted bug can replace exactly one. The correct
+ * versions are defined next to the code that uses them.
  */
 export interface Rules {
-  /** What a joiner begins with, where it found its place behind a member with these successors. */
+  /** Sets a joining node's initial predecessor and successors. */
   readonly takePlace: (state: ChordState, behind: Peer, successors: readonly Peer[]) => void
-  /** The successors of a node that heard of its successor's own. */
+  /** Builds a node's successor list from its successor's list. */
   readonly reconciled: (state: ChordState, successor: Peer, itsSuccessors: readonly Peer[]) => readonly Peer[]
-  /** What a node does with one that may lie between it and its successor. */
+  /** Handles a candidate that may be closer than the current successor. */
   readonly consider: (chord: Chord, candidate: Peer, reunites: boolean) => void
-  /** What a node does that is told by another one that it takes itself for its predecessor. */
+  /** Handles a notification from a possible predecessor. */
   readonly rectify: (chord: Chord, notifier: Peer) => void
-  /** Whether the answer tells of a node in the ring. */
+  /** Whether the reply comes from a ring member. */
   readonly isMember: (answer: Neighbours) => boolean
-  /** How a member comes back after a crash, given whom it last knew. */
+  /** Rejoins the ring after a crash. */
   readonly comeBack: (chord: Chord) => void
   /** A hook for planted bugs: a correct node always looks for rings that came apart. */
   readonly reunites: () => boolean
-  /** Makes pairs durable that the node is about to say it holds. */
+  /** Makes pairs durable before they are acknowledged. */
   readonly makeDurable: (chord: Chord) => void
-  /** Which of those that follow a place are to hold its pairs, the owner first. */
+  /** Selects a key's replicas from the nodes that follow it, owner first. */
   readonly holders: (following: readonly Peer[], copies: number) => readonly Peer[]
-  /** True where as many hold the pairs as must. */
+  /** Whether enough targets have stored the pairs. */
   readonly isPlaced: (state: ChordState, placement: Placement) => boolean
   /** A hook for planted bugs: in a correct node a pair that is about to be dropped never counts as held. */
   readonly countsWhileGoing: () => boolean
-  /** Whether a leaver may go now. */
+  /** Whether a leaving node has finished its handover. */
   readonly mayGo: (state: ChordState, pairsLeft: number) => boolean
-  /** Which of two versions of a pair is kept. */
+  /** Whether an incoming version replaces the stored pair. */
   readonly isNewer: (version: number, held: Pair | undefined) => boolean
 }
 
-/** What a node is made with: known before it starts, the same for all its life. */
+/** A node's immutable configuration. */
 export interface ChordSetup {
-  /** The members that the ring began with. */
+  /** The initial members. */
   readonly members: readonly NodeId[]
   readonly identify: Identify
   readonly bits: number
@@ -95,7 +95,7 @@ export interface ChordSetup {
   readonly rules: Rules
 }
 
-/** A node that handles an event: what it is made with, what it has become, and its context. */
+/** Everything that an event handler needs: the configuration, the mutable state and the context. */
 export interface Chord extends ChordSetup {
   readonly state: ChordState
   readonly ctx: ChordContext

@@ -4,26 +4,23 @@ import { distance, type Peer } from '../messages/identifiers.ts'
 import { persistMembership, persistNeighbours } from './persistence.ts'
 import type { ChordState } from './state.ts'
 
-/** The predecessor and the successors of a node, and whom else it knows. */
+/** Updates to a node's predecessor, successors and known peers. */
 
-/**
- * A list of successors in the order in which they follow the node, as long as they do: a list that comes from another
- * node may go round the ring and past this one, where it ends.
- */
+/** Truncates a successor list to r entries, or to the point where it wraps around past this node. */
 export function inOrder(chord: Chord, peers: readonly Peer[]): readonly Peer[] {
   const { state } = chord
   const list: Peer[] = []
   let last = 0
   for (const peer of peers) {
-    const far = distance(state.self.id, peer.id, chord.size)
-    if (far <= last || list.length === state.redundancy) break
+    const offset = distance(state.self.id, peer.id, chord.size)
+    if (offset <= last || list.length === state.redundancy) break
     list.push(peer)
-    last = far
+    last = offset
   }
   return list
 }
 
-/** Others in the order in which they follow the node, the nearest first. */
+/** Sorts the other peers by clockwise distance from this node. */
 export function following(chord: Chord, peers: readonly Peer[]): readonly Peer[] {
   const { size } = chord
   const { self } = chord.state
@@ -33,20 +30,20 @@ export function following(chord: Chord, peers: readonly Peer[]): readonly Peer[]
 }
 
 /**
- * A node's list is its successor's with the successor in front, and without the last (Zave 2017, section 3): it is
- * taken over as a whole, so that it skips nobody whom the successor knows.
+ * Prepends the successor to its own list, which `setSuccessors` then truncates (Zave 2017, section 3). Copying the
+ * whole list ensures that no node known to the successor is skipped.
  */
 export function reconciled(_state: ChordState, successor: Peer, itsSuccessors: readonly Peer[]): readonly Peer[] {
   return [successor, ...itsSuccessors]
 }
 
-/** Takes over other successors, unless they are the same. */
+/** Replaces the successor list if it has changed. */
 export function setSuccessors(chord: Chord, peers: readonly Peer[]): void {
   const { state, ctx } = chord
   const next = inOrder(chord, peers)
   const { successors } = state
   if (next.length === successors.length && next.every(({ node }, place) => node === successors[place]!.node)) return
-  // Who is new here has others to tell of: the ring mends itself faster so.
+  // A new successor may know a closer one, so stabilize again soon.
   if (next[0]?.node !== successors[0]?.node) ctx.setTimer('stabilize', chord.options.stabilizeMs / 5)
   state.successors = next
   for (const peer of next) meet(chord, peer)
@@ -60,7 +57,7 @@ export function setPredecessor(chord: Chord, peer: Peer | null): void {
   if (peer !== null) meet(chord, peer)
 }
 
-/** A node to remember. */
+/** Moves a peer to the front of the known peers. */
 export function meet(chord: Chord, peer: Peer): void {
   const { state } = chord
   if (peer.node === state.self.node || state.known[0]?.node === peer.node) return
@@ -68,8 +65,8 @@ export function meet(chord: Chord, peer: Peer): void {
 }
 
 /**
- * A node that is dead, or no member, is nobody's finger and nobody's neighbour. One that has gone in good order has told
- * who comes behind it.
+ * Removes a dead or departed node from the fingers and neighbours. After a graceful leave, `heirs` is its successor
+ * list.
  */
 export function drop(chord: Chord, { node }: Peer, heirs: readonly Peer[] = []): void {
   const { state, ctx } = chord
@@ -97,7 +94,7 @@ export function isMember({ phase }: ChordState): boolean {
   return phase === 'member' || phase === 'lost' || phase === 'leaving'
 }
 
-/** From now on the node looks for its place in the ring. */
+/** Starts joining the ring. */
 export function beginJoin(chord: Chord): void {
   const { state } = chord
   state.phase = 'joining'
@@ -108,8 +105,8 @@ export function beginJoin(chord: Chord): void {
 }
 
 /**
- * A member that has no successor left looks for its place like a joiner. It goes on saying that it is a member: were it
- * dropped for that, whoever has no other successor would be lost as well, and so on round the ring.
+ * A member that has lost all its successors rejoins, but keeps reporting itself as a member. Otherwise a predecessor
+ * with no other successor would drop it and be lost too, and so on around the ring.
  */
 function beginLost(chord: Chord): void {
   const { state, ctx } = chord

@@ -14,21 +14,22 @@ import type { Pair } from '../messages/messages.ts'
 import type { ChordState } from './state.ts'
 
 /**
- * What a node keeps, as records of one journal:
+ * A node's persistent state is one journal with these records:
  *
- *     ['node', version, name]           first of all: this disk belongs to that node
- *     ['first']                         it is to begin as one of the ring's first members
- *     ['member', boolean]               whether it is to be in the ring
- *     ['known', [name, …]]              its neighbours, to find the ring again
- *     ['pair', key, value, version]     it holds this pair
- *     ['drop', key]                     and this one no longer
+ *     ['node', version, name]           always first: the node that owns this disk
+ *     ['first']                         start as an initial member
+ *     ['member', boolean]               whether the node should be in the ring
+ *     ['known', [name, …]]              contacts for rejoining
+ *     ['pair', key, value, version]     stores a pair
+ *     ['drop', key]                     removes a pair
  *
- * Pointers into the ring are not kept: after a crash they may skip whoever joined meanwhile, so the node joins anew.
+ * Ring pointers are not restored, because they could skip nodes that joined during the downtime. A restarted node joins
+ * again instead.
  */
 const JOURNAL_PATH = 'chord/journal'
 const VERSION = 1
 
-/** The disk of a node that has never run: one of the ring's first members, or one that waits to be asked to join. */
+/** Returns the disk of a new node, which is either an initial member or waits for a join command. */
 export function formatNode(node: NodeId, role: 'first' | 'outside'): ReadonlyMap<string, Uint8Array> {
   const begins = role === 'first' ? ['first'] : ['member', false]
   return new Map([[JOURNAL_PATH, journalImage([['node', VERSION, node], begins])]])
@@ -43,7 +44,7 @@ export function persistMembership(chord: Chord, member: boolean): void {
   syncJournal(state.journal, disk)
 }
 
-/** Not made durable by itself: who has forgotten it asks the nodes that the ring began with. */
+/** Needs no sync: if the record is lost, the node rejoins through the initial members. */
 export function persistNeighbours(chord: Chord): void {
   const { journal, predecessor, successors } = chord.state
   const { disk } = chord.ctx
@@ -63,7 +64,7 @@ export function persistDrop(chord: Chord, key: string): void {
   appendRecord(journal, disk, ['drop', key])
 }
 
-/** Writes the journal anew once enough of it is out of date. */
+/** Rewrites the journal once it has grown by `compactAfterBytes`. */
 export function compact(chord: Chord): void {
   const { state } = chord
   const { disk } = chord.ctx
@@ -73,7 +74,7 @@ export function compact(chord: Chord): void {
   prepareFile(disk, JOURNAL_PATH, image)
   disk.sync()
   publishFile(disk, JOURNAL_PATH)
-  // The name must be durable before anything is added that is said to be.
+  // The rename must be durable before records appended to the new file are acknowledged.
   disk.sync()
   journal.length = image.length
   journal.syncedLength = image.length
@@ -91,13 +92,13 @@ function recordsOf({ self, recordedMember, known, pairs }: ChordState): PlainDat
 
 export interface Recovered {
   readonly journal: Journal
-  /** How the node is to begin; `new`: nothing is known of it, as its disk is empty. */
+  /** How the node starts. `new` means that its disk has no membership record. */
   readonly role: 'first' | 'outside' | 'member' | 'new'
   readonly known: readonly NodeId[]
   readonly pairs: ReadonlyMap<string, Omit<Pair, 'place'>>
 }
 
-/** Reads back what the last incarnation left, or says in a sentence why this node must not run. */
+/** Recovers the persistent state, or returns an error message if the node must not start. */
 export function recoverNode(disk: Disk, node: NodeId): Recovered | string {
   try {
     const { journal, records } = openJournal(disk, JOURNAL_PATH)

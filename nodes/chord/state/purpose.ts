@@ -1,6 +1,6 @@
 import type { Peer } from '../messages/identifiers.ts'
 
-/** What a request is for: what the node must know when the reply comes, or when none does. */
+/** Why a request was sent, with the data needed to handle its reply or timeout. */
 export type Purpose =
   | { readonly type: 'stabilize' }
   | { readonly type: 'adopt'; readonly reunites: boolean }
@@ -10,7 +10,7 @@ export type Purpose =
   | { readonly type: 'read'; readonly reading: number }
   | { readonly type: 'put' | 'get'; readonly client: string; readonly from: string; readonly serial: number }
 
-/** Time to send a request again, or to give its receiver up. */
+/** Fires when a request must be resent or abandoned. */
 export interface RetryTimer {
   readonly type: 'retry'
   readonly request: number

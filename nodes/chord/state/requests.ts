@@ -21,7 +21,7 @@ export function ask(
   ctx.setTimer({ type: 'retry', request }, options.timeoutMs)
 }
 
-/** The request that a reply answers, which is over with it; undefined where it is late, doubled, or from another node. */
+/** Removes and returns the request that a reply matches. Undefined if the reply is late, duplicated or misdirected. */
 export function settle({ state, ctx }: Chord, from: string, request: number): Pending | undefined {
   const pending = state.pending.get(request)
   if (pending === undefined || pending.to.node !== from) return undefined
@@ -30,7 +30,7 @@ export function settle({ state, ctx }: Chord, from: string, request: number): Pe
   return pending
 }
 
-/** Sends the request again; once it was sent often enough, gives it back, and it is over. */
+/** Resends a request. After the last attempt, removes and returns it instead. */
 export function retry({ state, ctx, options }: Chord, { request }: RetryTimer): Pending | undefined {
   const pending = state.pending.get(request)
   if (pending === undefined) return undefined
@@ -44,7 +44,7 @@ export function retry({ state, ctx, options }: Chord, { request }: RetryTimer): 
   return pending
 }
 
-/** True while a request for this is under way. */
+/** Whether a request with this purpose is pending. */
 export function isPending(state: ChordState, type: Purpose['type']): boolean {
   for (const { purpose } of state.pending.values()) if (purpose.type === type) return true
   return false

@@ -5,8 +5,8 @@ import type { ChordMessage, Pair } from '../messages/messages.ts'
 import type { Purpose, RetryTimer } from './purpose.ts'
 
 /**
- * `outside`: not asked to join. `joining`: looks for its place. `lost`: a member without a successor, which looks for
- * its place too. `leaving`: hands over what it holds, and goes.
+ * `outside`: not in the ring. `joining`: looking up its position. `lost`: a member that is rejoining after losing all
+ * successors. `leaving`: handing over its pairs.
  */
 export type Phase = 'outside' | 'joining' | 'member' | 'lost' | 'leaving'
 
@@ -14,14 +14,14 @@ export type ChordTimer = 'stabilize' | 'fix fingers' | 'reunite' | 'maintain' | 
 
 export type ChordContext = Context<ChordMessage, ChordTimer>
 
-/** Who waits for an answer. */
+/** A client waiting for a reply. */
 export interface Asker {
   readonly client: string
   readonly from: NodeId
   readonly serial: number
 }
 
-/** A request under way. */
+/** A request waiting for its reply. */
 export interface Pending {
   readonly to: Peer
   readonly message: ChordMessage
@@ -38,35 +38,35 @@ export type LookupPurpose =
   | { readonly type: 'get'; readonly asker: Asker; readonly key: string }
   | { readonly type: 'maintain' }
 
-/** An iterative lookup: the one who looks asks node after node itself (Stoica et al., section 4.4). */
+/** An iterative lookup, in which the originator queries each hop itself (Stoica et al., section 4.4). */
 export interface Lookup {
   readonly target: Identifier
   readonly purpose: LookupPurpose
-  /** Who was asked. */
+  /** The nodes already queried. */
   readonly asked: Set<NodeId>
   candidates: readonly Peer[]
 }
 
-/** Pairs on their way to others that are to hold them. */
+/** A batch of pairs being replicated to other nodes. */
 export interface Placement {
   readonly pairs: readonly Pair[]
-  /** Who is to hold them beside this node. */
+  /** The other nodes that must store the pairs. */
   readonly targets: readonly Peer[]
-  /** Who has not yet said that it holds them all. */
+  /** The targets that have not yet acknowledged all the pairs. */
   readonly waiting: Set<NodeId>
-  /** True where some of them did not. */
+  /** Whether any target was missing a pair. */
   moved: boolean
   readonly purpose: PlacementPurpose
 }
 
 export type PlacementPurpose =
-  /** A write that was asked for under this number by that node. */
+  /** A write, with the sender and number of its Put request. */
   | { readonly type: 'put'; readonly from: NodeId; readonly request: number }
-  /** Whoever need not hold them itself drops them in the end. */
+  /** Maintenance. Unless `keep` is set, this node drops the pairs afterwards. */
   | { readonly type: 'maintain'; readonly keep: boolean }
   | { readonly type: 'leave' }
 
-/** A read for which copies are compared. */
+/** A quorum read in progress. */
 export interface Reading {
   readonly from: NodeId
   readonly request: number
@@ -75,9 +75,9 @@ export interface Reading {
   newest: Pair | null
 }
 
-/** What ended within a handler, and is dealt with at its end. */
+/** A finished lookup or placement, queued until the end of the current event. */
 export type Outcome =
-  /** The place of a lookup lies behind this member, which has these successors. */
+  /** A successful lookup. `behind` is the target's predecessor, and `successors` is its successor list. */
   | {
       readonly type: 'found'
       readonly purpose: LookupPurpose
@@ -87,16 +87,16 @@ export type Outcome =
   | { readonly type: 'lookup failed'; readonly purpose: LookupPurpose }
   | { readonly type: 'placed' | 'not placed'; readonly placement: Placement }
 
-/** How often rare things happened to this incarnation, for those who watch. */
+/** Counters for properties and statistics. They reset on restart. */
 export interface Counts {
   joined: number
   founded: number
   left: number
   reunited: number
   handedOver: number
-  /** How often a peer was taken for dead or gone, and the last of them. */
+  /** The number of neighbours dropped as dead or departed. */
   dropped: number
-  /** How many lookups for clients have found their place, and how many nodes were asked in the last of them. */
+  /** The number of successful lookups for clients, and the hop count of the latest one. */
   lookups: number
   lastHops: number
 }
@@ -109,12 +109,12 @@ export interface ChordState {
   readonly copies: number
   phase: Phase
   predecessor: Peer | null
-  /** The nearest first, without this node; empty for one that is alone. Replaced, never changed. */
+  /** Closest first, excluding this node. Empty if it is alone. Replace the array instead of mutating it. */
   successors: readonly Peer[]
-  /** The successor of this node's place + 2^index, where it was looked up. */
+  /** The successor of this node's identifier + 2^index, or null if it is unknown or this node. */
   readonly fingers: (Peer | null)[]
   nextFinger: number
-  /** Others that were met, the latest first. */
+  /** Known peers, most recently seen first. */
   known: readonly Peer[]
   nextRequest: number
   readonly pending: Map<number, Pending>
@@ -126,20 +126,20 @@ export interface ChordState {
   readonly pairs: Map<string, Pair>
   /** Keys of pairs about to be dropped, which no longer count as held. */
   readonly going: Set<string>
-  /** The place of the pair that was looked after last. */
+  /** The identifier of the last pair that maintenance visited. */
   cursor: Identifier
-  /** True while pairs are being looked after. */
+  /** Whether a maintenance batch is in progress. */
   maintaining: boolean
-  /** Who asked this node to join or to leave. */
+  /** The client waiting for this node to join or leave. */
   asker: Asker | null
-  /** How many others it has asked for its place. */
+  /** The number of contacts tried during this join. */
   tried: number
-  /** Since when the node tries to join and has heard of no member, or tries to leave. */
+  /** When the join or leave began. Any sign of an existing ring resets it during a join. */
   sinceMs: Millis
-  /** Keys that enough others hold, while the node leaves. */
+  /** The keys already handed over during a leave. */
   readonly placed: Set<string>
   readonly journal: Journal
-  /** Whether the journal says that this node is to be in the ring. */
+  /** The membership flag last written to the journal. */
   recordedMember: boolean
   compactedBytes: number
   readonly counts: Counts

@@ -1,6 +1,6 @@
 import type { DhtBug } from './bug.ts'
 
-/** What can go wrong where long values lie in files, of which `dht-kv` has none. */
+/** Planted bugs in storing large values as files, a feature that `dht-kv` does not use. */
 export const fileBugs: readonly DhtBug[] = [
   {
     id: 'files-named-again',
@@ -11,7 +11,7 @@ export const fileBugs: readonly DhtBug[] = [
   },
 ]
 
-/** Seen only where the power fails between two writes to the disk: a test does that again and again. */
+/** Shows only if power fails between two disk writes, so a dedicated test triggers that repeatedly. */
 export const uncheckedFiles: DhtBug = {
   id: 'unchecked-files',
   about: 'A node returns the contents of a torn or corrupted file without verifying them',

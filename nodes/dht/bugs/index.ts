@@ -8,7 +8,7 @@ import { type DhtConfiguration, dhtNode } from '../node.ts'
 
 export type { DhtBug } from './bug.ts'
 
-/** In the order of their ids. */
+/** The planted DHT bugs, sorted by id. */
 export const dhtBugs: readonly DhtBug[] = [...literatureBugs, ...publishedHoles].sort((one, other) =>
   one.id < other.id ? -1 : 1,
 )

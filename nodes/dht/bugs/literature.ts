@@ -5,10 +5,10 @@ import { historyOf } from '../state/history.ts'
 import { presentRing } from '../membership/settle.ts'
 import type { DhtBug } from './bug.ts'
 
-/** How many times as long as it takes to suspect a member it takes to forget it. */
+/** D04 forgets a silent member after this multiple of `suspectAfterMs`. */
 const FORGETS_AFTER = 1.5
 
-/** Bugs that real tables of this kind had. */
+/** Bugs found in real Dynamo-style stores. */
 export const literatureBugs: readonly DhtBug[] = [
   {
     id: 'D01',
@@ -48,7 +48,7 @@ export const literatureBugs: readonly DhtBug[] = [
   },
 ]
 
-/** The silent member is out of the ring here, as if it had never been in it. */
+/** Removes silent members from the local history, as if they had never joined. */
 function forgetSilent(dht: Dht): void {
   const { state, ctx } = dht
   const { history, heartbeats, identity } = state

@@ -5,10 +5,10 @@ import { ownersAt } from '../../ring/ring.ts'
 import { presentRing } from '../membership/settle.ts'
 import type { DhtBug } from './bug.ts'
 
-/** The design has no replicas. */
+/** The original design has no replication. */
 const ONE_COPY: Partial<DhtOptions> = { replicas: 1, writeQuorum: 1, readQuorum: 1, ownWrites: 1 }
 
-/** Holes of the design of the table as it was first published, each by itself. */
+/** Flaws in the DHT's original design, planted one at a time. */
 export const publishedHoles: readonly DhtBug[] = [
   {
     id: 'as-published-clock',
@@ -73,7 +73,7 @@ export const publishedHoles: readonly DhtBug[] = [
   },
 ]
 
-/** Nobody has to have heard of it, or to have what was handed over. */
+/** Leaves without waiting for any node to acknowledge the departure or the handover. */
 function leaveAtOnce(dht: Dht): void {
   const { state, ctx } = dht
   author(dht, [['REMOVE', selfMember(dht)]])

@@ -4,8 +4,8 @@ import { comparePositions, type Ring, type Token } from '../../ring/ring.ts'
 import type { DhtBug } from './bug.ts'
 
 /**
- * Designs that answer rightly and cost too much: what consistent hashing and Merkle trees are there to avoid. A sweep
- * finds nothing wrong with them, so they are not among its bugs; lessons show what they cost.
+ * Correct but inefficient designs, which lessons use to motivate consistent hashing and Merkle trees. They are not in
+ * `dhtBugs`, because a sweep finds nothing wrong with them.
  */
 export const wastefulDesigns: readonly DhtBug[] = [
   {
@@ -32,10 +32,10 @@ export const wastefulDesigns: readonly DhtBug[] = [
   },
 ]
 
-/** The hash is the first digit of a position, so 0 to 15: small enough to be divided in one's head. */
+/** The hash is a position's first hex digit, so students can compute the modulo in their heads. */
 const HASHES = [...'0123456789abcdef']
 
-/** As a ring, for the rest of the table to go by: an arc for each hash, which ends with the last position that has it. */
+/** Expresses hash-mod-N placement as a ring with one arc per hash value, so the other code works unchanged. */
 function hashModN(members: Iterable<Member>): Ring {
   const inOrder = [...members].sort((one, other) => comparePositions(one.uri, other.uri))
   if (inOrder.length === 0) return []

@@ -19,10 +19,10 @@ const MOST_ITEMS = 1_000
 
 type ItemsRequest = Extract<AdminRequest, { type: 'ITEMS' }>
 
-/** A degree of the ring each. */
+/** The number of histogram buckets: one per degree of the ring. */
 const PARTS = 360
 
-/** What an administrator asks of this node, or wants to know. */
+/** Handles an administrative request. */
 export function administer(dht: Dht, request: Exclude<AdminRequest, { type: 'COPIES' }>): Answer {
   const { state } = dht
   switch (request.type) {
@@ -67,10 +67,10 @@ function shutdown(dht: Dht): Answer {
 function add(dht: Dht, member: Member): Answer {
   const { state } = dht
   if (state.history.members.has(member.id)) return { status: 200 }
-  return takeDown(dht, 'ADD', member)
+  return announce(dht, 'ADD', member)
 }
 
-/** A live member is asked to leave instead, as it alone can hand over what it holds. */
+/** Evicts a suspected member. A live member must leave by itself, since only it can hand over its data. */
 function remove(dht: Dht, nodeId: string): Answer {
   const { state, ctx } = dht
   const member = findMember(state, nodeId)
@@ -79,10 +79,10 @@ function remove(dht: Dht, nodeId: string): Answer {
   if (!isSuspected(state.heartbeats, member.id, ctx.now, dht.options.suspectAfterMs)) {
     return { status: 400, message: `${member.name} is alive as far as is known here: ask it to leave by SHUTDOWN` }
   }
-  return takeDown(dht, 'REMOVE', member)
+  return announce(dht, 'REMOVE', member)
 }
 
-function takeDown(dht: Dht, type: MembershipEvent['type'], member: Member): Answer {
+function announce(dht: Dht, type: MembershipEvent['type'], member: Member): Answer {
   const { state } = dht
   if (state.standing !== 'member') return unavailable('this node is no member')
   author(dht, [[type, member]])
@@ -90,7 +90,7 @@ function takeDown(dht: Dht, type: MembershipEvent['type'], member: Member): Answ
   return { status: 200 }
 }
 
-/** That a member is leaving shows once it has left. */
+/** LEAVE events are internal. A departure appears as the REMOVE that follows. */
 function shownEvent({ history }: DhtState, { type, timestampMs, member }: MembershipEvent): readonly ShownEvent[] {
   if (type === 'LEAVE') return []
   const { id: nodeId, uri, tokens } = member
@@ -98,7 +98,7 @@ function shownEvent({ history }: DhtState, { type, timestampMs, member }: Member
   return [{ timestamp: timestampMs, type, nodeId, name, uri, tokens: tokens.map((value) => ({ value })) }]
 }
 
-/** Deletions are remembered, and not shown. */
+/** Returns a page of this node's items, omitting tombstones. */
 function shownItems(dht: Dht, request: ItemsRequest): Answer {
   const { state, options } = dht
   const { after = '', limit = MOST_ITEMS, cut } = request
@@ -110,7 +110,7 @@ function shownItems(dht: Dht, request: ItemsRequest): Answer {
   const present = cut === undefined ? fitting(first, options.maxBytesPerMessage) : first
   const items = present.map(({ key, siblings }, place): ShownItem => {
     const position = positions[place]!
-    // Only who wants to see all of a value has it read.
+    // Read large values from disk only if they are requested in full.
     const shown = cut === undefined ? (readItem(dht, position) ?? siblings) : siblings
     const values = valuesOf(shown).map((value) => shownValue(value, cut))
     return { position, key: shownValue(key, cut), values, isStray: state.strays.has(position) }
@@ -132,7 +132,7 @@ function shownRing(dht: Dht): Answer {
   return { status: 200, members, held: heldByPart(state) }
 }
 
-/** Deletions left out; what is held of a ring with many items is a matter of how many, not of which. */
+/** Counts the items in each degree of the ring, excluding tombstones. */
 function heldByPart({ items }: DhtState): readonly number[] {
   const held = Array.from({ length: PARTS }, () => 0)
   for (const [position, { siblings }] of items) {

@@ -8,29 +8,29 @@ import { areSame, copiesInWords, type Quorums, quorumsInWords, quorumsOf } from 
 import type { DhtState } from '../state/state.ts'
 
 /**
- * The quorums of a ring are those of its founder. Who joins takes them over, or stays away where it was told otherwise;
- * two rings that have others never become one, as each would deny what the other has acknowledged.
+ * A ring uses its founder's quorum settings. A joining node adopts them, or exits if it was configured differently.
+ * Rings with different settings never merge, because one's reads could miss the other's acknowledged writes.
  */
 
-/** What a node begins with, or a sentence on why it must not: its ring has agreed on something else since. */
+/** Returns the initial quorums, or an error message if the options conflict with the ring's stored settings. */
 export function quorumsAtStart(
   { options }: DhtSetup,
   recorded: Quorums | undefined,
   isInRing: boolean,
 ): Pick<DhtState, 'quorums' | 'hasAgreed'> | string {
   if (!isInRing) return { quorums: quorumsOf(options), hasAgreed: false }
-  if (recorded === undefined) return { quorums: formerQuorums(options), hasAgreed: false }
+  if (recorded === undefined) return { quorums: legacyQuorums(options), hasAgreed: false }
   if (fits(options, recorded)) return { quorums: recorded, hasAgreed: true }
   return refusal(options, recorded, 'its ring')
 }
 
-/** What nodes of the first release had, which told nobody: nobody stood in for anyone unless a file of parameters said so. */
-function formerQuorums(options: DhtOptions): Quorums {
+/** The quorums of the first release, which did not gossip them. They were strict unless configured otherwise. */
+function legacyQuorums(options: DhtOptions): Quorums {
   const quorums = quorumsOf(options)
   return options.insistsOn === 'all' ? quorums : { ...quorums, ownWrites: quorums.writeQuorum }
 }
 
-/** True where what the node was told leaves room for these. */
+/** Whether the node's explicit options are compatible with these quorums. */
 function fits(options: DhtOptions, quorums: Quorums): boolean {
   if (options.insistsOn === 'nothing') return true
   return options.insistsOn === 'replicas' ? options.replicas === quorums.replicas : areSame(options, quorums)
@@ -41,16 +41,16 @@ function refusal(options: DhtOptions, theirs: Quorums, whose: string): string {
   return `${whose} keeps ${quorumsInWords(theirs)}, but this node is configured for ${own}: omit the setting or use the ring's value`
 }
 
-/** The node is a member from now on: its first, or one of a ring that has told it what it keeps to. */
+/** Determines and records the quorums when the node founds or joins a ring. */
 export function settleQuorums(dht: Dht): void {
   const { state, ctx, options } = dht
   const isFirst = state.history.events.length === 0
   if (isFirst || state.hasAgreed) state.hasAgreed = true
-  else state.quorums = formerQuorums(options)
+  else state.quorums = legacyQuorums(options)
   recordIdentity(state, ctx.disk)
 }
 
-/** What is said beside gossip: nothing by a node that has no ring yet, nor to one that would take it for nonsense. */
+/** Adds the quorums to a gossip message, unless this node has no ring or the receiver is too old to accept them. */
 export function withQuorums<Message extends GossipSyn | GossipAck>(
   { quorums, standing, wordless }: DhtState,
   to: NodeId,
@@ -60,13 +60,13 @@ export function withQuorums<Message extends GossipSyn | GossipAck>(
   return isInRing && !wordless.has(to) ? (extended(message, { quorums }) as Message) : message
 }
 
-/** False where the other is of a ring with which this node, or its ring, can have nothing in common. */
-export function mayLearnFrom(dht: Dht, from: NodeId, said: Said): boolean {
+/** Reconciles quorum settings with a gossip partner. Returns false if they are incompatible. */
+export function mayLearnFrom(dht: Dht, from: NodeId, summary: GossipSummary): boolean {
   const { state, ctx } = dht
-  const { quorums: theirs } = said
+  const { quorums: theirs } = summary
   if (theirs === undefined) {
-    // Of those who know a ring only nodes of the first release don't say what it keeps to.
-    if (said.events.length > 0) state.wordless.add(from)
+    // Only nodes of the first release belong to a ring but send no quorums.
+    if (summary.events.length > 0) state.wordless.add(from)
     return true
   }
   state.wordless.delete(from)
@@ -78,7 +78,7 @@ export function mayLearnFrom(dht: Dht, from: NodeId, said: Said): boolean {
     agree(dht, theirs)
     return true
   }
-  if (state.standing === 'joining' || (!state.hasAgreed && wasThereBefore(state, from))) {
+  if (state.standing === 'joining' || (!state.hasAgreed && joinedEarlier(state, from))) {
     ctx.exit(refusal(dht.options, theirs, `the ring of ${from}`))
   } else if (!state.strangers.has(from)) {
     state.strangers.add(from)
@@ -87,7 +87,7 @@ export function mayLearnFrom(dht: Dht, from: NodeId, said: Said): boolean {
   return false
 }
 
-interface Said {
+interface GossipSummary {
   readonly quorums?: Quorums | undefined
   readonly events: readonly unknown[]
 }
@@ -96,14 +96,14 @@ function agree(dht: Dht, quorums: Quorums): void {
   const { state, ctx } = dht
   state.quorums = quorums
   state.hasAgreed = true
-  // Who is still joining writes it down with its membership.
+  // A joining node records the quorums later, when it becomes a member.
   if (state.standing === 'idle' || state.standing === 'joining') return
   recordIdentity(state, ctx.disk)
   makeDurable(dht)
 }
 
-/** Of two members that never agreed, as the first release asked nobody to, the one that came later is wrong. */
-function wasThereBefore({ history, identity }: DhtState, other: NodeId): boolean {
+/** Whether the other node joined first. If members from the first release disagree, the older one's settings win. */
+function joinedEarlier({ history, identity }: DhtState, other: NodeId): boolean {
   const id = memberAt(history.members, other)?.id
   const first = history.events.find(({ member }) => member.id === id || member.id === identity.id)
   return id !== undefined && first?.member.id === id

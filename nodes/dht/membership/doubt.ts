@@ -6,8 +6,8 @@ import { othersOf } from './membership.ts'
 import type { DhtState } from '../state/state.ts'
 
 /**
- * True where another is better asked: nothing new was heard of the member for too long, it left a request unanswered and
- * nothing was heard since, or no connection to it holds. That is an opinion, and takes nothing away from it.
+ * Whether a member is suspected: its heartbeat is overdue, a request to it timed out since its last heartbeat, or its
+ * connection is down. Suspicion affects routing but never changes membership.
  */
 export function isDoubtful(dht: Dht, { id, uri }: Pick<Member, 'id' | 'uri'>): boolean {
   const { ctx, options } = dht
@@ -15,7 +15,7 @@ export function isDoubtful(dht: Dht, { id, uri }: Pick<Member, 'id' | 'uri'>): b
   return severed.has(uri) || isSuspected(heartbeats, id, ctx.now, options.suspectAfterMs)
 }
 
-/** A connection broke, or is there again. Clients come and go as they like. */
+/** Tracks broken connections to members. Client connections are ignored. */
 export function noticePeer(state: DhtState, peer: NodeId, status: 'up' | 'down'): void {
   if (status === 'up') state.severed.delete(peer)
   else if (othersOf(state).some(({ uri }) => uri === peer)) state.severed.add(peer)

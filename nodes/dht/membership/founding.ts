@@ -8,20 +8,20 @@ import type { Member } from '../messages/member.ts'
 import type { Item, MembershipEvent } from '../messages/messages.ts'
 import { formatNode, ringInForce } from '../state/persistence.ts'
 
-/** What they keep from the start: these keys, each as often as the ring keeps a key. */
+/** The keys that a new ring is preloaded with, each on `replicas` members. */
 export interface Contents {
   readonly keys: readonly string[]
   readonly replicas: number
-  /** Unless they share them out by consistent hashing. */
+  /** How keys are placed. Default: consistent hashing. */
   readonly ringFrom?: RingFrom
 }
 
-/** Under this name all of that was written. */
+/** The writer of preloaded keys in their vector clocks. */
 const FOUNDER = 'founder'
 
 /**
- * The disks of nodes that are members of one settled ring before they first run, as set-up leaves them. Which ring it
- * is follows from the number: its identities and tokens are digests.
+ * Returns initial disks on which the nodes already form a settled ring. `ring` is a seed from which their ids and
+ * tokens are derived.
  */
 export function foundedDisks(
   uris: readonly NodeId[],

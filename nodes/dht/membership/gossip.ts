@@ -8,7 +8,7 @@ import { learn, othersOf } from './membership.ts'
 import type { GossipAck, GossipSyn, PeerRecord } from '../messages/messages.ts'
 import type { DhtState } from '../state/state.ts'
 
-/** One more heartbeat, and a round of gossip: reconcile with one other node, picked at random. */
+/** Advances this node's heartbeat and gossips with one random node. */
 export function gossip(dht: Dht): void {
   const { state, ctx } = dht
   beat(state)
@@ -19,7 +19,7 @@ export function gossip(dht: Dht): void {
   if (partner !== undefined) sendSyn(dht, partner)
 }
 
-/** Others see from a newer record that its owner is alive. */
+/** Bumps the version of this node's gossip record, which others treat as a heartbeat. */
 function beat(state: DhtState): void {
   const { records, identity, generation, synced } = state
   const owner = identity.id
@@ -28,12 +28,12 @@ function beat(state: DhtState): void {
   records.set(owner, { owner, generation, version, content: { synced } })
 }
 
-/** What others are to know of this node has changed: it goes out with the next word to anyone. */
+/** Updates this node's gossip record, so that the next exchange carries the change. */
 export function tellOfSelf(state: DhtState): void {
   beat(state)
 }
 
-/** Any other that is not gone, suspected or not: a suspicion may be wrong. Seeds too, so that rings that grew apart meet. */
+/** Includes suspected members, since suspicion can be wrong, and seeds, so that separate rings find each other. */
 function pickPartner(dht: Dht): NodeId | undefined {
   const { state, ctx } = dht
   const own = dht.options.uri ?? ctx.self
@@ -42,7 +42,7 @@ function pickPartner(dht: Dht): NodeId | undefined {
   return uris.size === 0 ? undefined : ctx.random.named('gossip').pick([...uris])
 }
 
-/** The first word to another: whoever differs from this node learns, and tells. */
+/** Starts a gossip exchange by sending digests of this node's events and records. */
 export function sendSyn({ state, ctx }: Dht, to: NodeId): void {
   ctx.send(to, withQuorums(state, to, synOf(state)))
 }
@@ -51,31 +51,31 @@ function synOf(state: DhtState): GossipSyn {
   return { type: 'GossipSyn', events: digestOf(state.history), records: digestRecords(state.records) }
 }
 
-/** Who asks is told what it lacks, and asked for what it has more. */
+/** Replies with what the sender lacks, and with this node's digests so that the sender can do the same. */
 export function onGossipSyn(dht: Dht, from: NodeId, syn: GossipSyn): void {
   const { state, ctx } = dht
-  const ack = mayLearnFrom(dht, from, syn) ? ackFor(state, syn, true) : NOTHING_TO_TELL
+  const ack = mayLearnFrom(dht, from, syn) ? ackFor(state, syn, true) : EMPTY_ACK
   ctx.send(from, withQuorums(state, from, ack))
 }
 
-const NOTHING_TO_TELL: GossipAck = { type: 'GossipAck', events: [], records: [], known: null }
+const EMPTY_ACK: GossipAck = { type: 'GossipAck', events: [], records: [], known: null }
 
-function ackFor(state: DhtState, known: Pick<GossipSyn, 'events' | 'records'>, asks: boolean): GossipAck {
+function ackFor(state: DhtState, known: Pick<GossipSyn, 'events' | 'records'>, includeDigests: boolean): GossipAck {
   return {
     type: 'GossipAck',
     events: eventsMissing(state.history, known.events),
     records: recordsMissing(state.records, known.records),
-    known: asks ? { events: digestOf(state.history), records: digestRecords(state.records) } : null,
+    known: includeDigests ? { events: digestOf(state.history), records: digestRecords(state.records) } : null,
   }
 }
 
-/** True where the ring changed by it. */
+/** Merges received gossip. Returns whether it contained new membership events. */
 export function onGossipAck(dht: Dht, from: NodeId, ack: GossipAck): boolean {
   const { state, ctx } = dht
   const events = [...ack.events, ...(ack.known?.events ?? [])]
   if (!mayLearnFrom(dht, from, { quorums: ack.quorums, events })) return false
   const changed = learn(dht, ack.events)
-  hearRecords(dht, ack.records)
+  receiveRecords(dht, ack.records)
   if (ack.known !== null) {
     const reply = ackFor(state, ack.known, lacksSomething(state.history, ack.known.events))
     if (reply.events.length > 0 || reply.records.length > 0 || reply.known !== null) {
@@ -85,7 +85,7 @@ export function onGossipAck(dht: Dht, from: NodeId, ack: GossipAck): boolean {
   return changed
 }
 
-function hearRecords({ state, ctx }: Dht, records: readonly PeerRecord[]): void {
+function receiveRecords({ state, ctx }: Dht, records: readonly PeerRecord[]): void {
   const { identity, history } = state
   const present = records.filter(({ owner }) => owner !== identity.id && !history.gone.has(owner))
   for (const { owner } of mergeRecords(state.records, present)) heard(state.heartbeats, owner, ctx.now)
@@ -96,7 +96,7 @@ function hearRecords({ state, ctx }: Dht, records: readonly PeerRecord[]): void 
   }
 }
 
-/** Tells others at once what they may not know: one's own events, before gossip gets round to it. */
+/** Sends all events and records immediately, without waiting for a gossip round. */
 export function push({ state, ctx }: Dht, to: Iterable<NodeId>): void {
   const ack = ackFor(state, { events: [], records: [] }, true)
   for (const uri of new Set(to)) if (uri !== ctx.self) ctx.send(uri, withQuorums(state, uri, ack))

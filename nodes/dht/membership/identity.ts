@@ -6,7 +6,7 @@ import type { DhtContext, Identity } from '../state/state.ts'
 /** SHA-1 has 160 bits. */
 export const POSITION_DIGITS = 40
 
-/** Who a node is that runs for the first time on its disk. */
+/** Generates a random identity for a node with an empty disk. */
 export function drawIdentity(random: Random, tokens: number): Identity {
   return {
     id: drawUuid(random),
@@ -29,8 +29,8 @@ export function drawUuid(random: Random): string {
 }
 
 /**
- * The name under which an incarnation writes: another one each time, as a node whose disk was lost, or put back, cannot
- * know how far it had counted under the last.
+ * Generates a writer name for vector clocks. Each incarnation needs a new one, because a node whose disk was lost or
+ * restored cannot know which counters it has already used.
  */
 export function drawActor({ name }: Identity, ctx: DhtContext): string {
   return `${name}-${drawPosition(ctx.random.named('actor'), 12)}`

@@ -10,7 +10,7 @@ import { isSuspected } from '../../failure-detection/heartbeats.ts'
 import { isEveryoneAt } from './settle.ts'
 import type { DhtState } from '../state/state.ts'
 
-/** A node that wants in asks for the history first, so that its own event comes behind all that it can know of. */
+/** Starts a join by fetching the membership history, so that this node's ADD is ordered after the existing events. */
 export function beginJoin(dht: Dht): void {
   const { state, ctx } = dht
   state.standing = 'joining'
@@ -19,12 +19,12 @@ export function beginJoin(dht: Dht): void {
   const own = selfMember(dht).uri
   const others = new Set([...dht.options.seeds, ...othersOf(state).map(({ uri }) => uri)])
   others.delete(own)
-  // Without anyone to ask it is the first: its ring begins with it.
+  // With no other node to contact, found a new ring.
   if (others.size === 0) enroll(dht)
   else for (const uri of others) sendSyn(dht, uri)
 }
 
-/** Takes down that this node is a member, and tells the seeds at once. Whoever was at its URL before is gone for good. */
+/** Records and announces this node's ADD event, and removes any previous member at the same URL. */
 export function enroll(dht: Dht): void {
   const { state } = dht
   takeFreeName(state)
@@ -35,7 +35,7 @@ export function enroll(dht: Dht): void {
   push(dht, [...dht.options.seeds, ...othersOf(state).map(({ uri }) => uri)])
 }
 
-/** People tell nodes apart by their names; one that was a member before keeps the name it is known by. */
+/** Picks an unused display name. A returning member keeps its old one. */
 function takeFreeName(state: DhtState): void {
   const { identity, history } = state
   if (history.events.some(({ member }) => member.id === identity.id)) return
@@ -43,7 +43,7 @@ function takeFreeName(state: DhtState): void {
   if (name !== identity.name) state.identity = { ...identity, name }
 }
 
-/** Whoever finds another member at its own URL, from before its disk was lost, takes down that this one is gone. */
+/** Removes ghosts: members at this node's URL that are its own former identities from before a disk loss. */
 export function buryGhosts(dht: Dht): void {
   const { state } = dht
   const gone = ghosts(dht)
@@ -63,7 +63,7 @@ function ghosts(dht: Dht): readonly ['REMOVE', Member][] {
     .map((id) => ['REMOVE', (history.members.get(id) ?? history.leavers.get(id))!])
 }
 
-/** Asked to leave: the others learn at once; this node stays until they have all that it holds. */
+/** Announces a graceful leave. The node keeps running until it has handed over all its data. */
 export function beginLeave(dht: Dht): void {
   const { state } = dht
   author(dht, [['LEAVE', selfMember(dht)]])
@@ -73,12 +73,12 @@ export function beginLeave(dht: Dht): void {
   )
 }
 
-/** Everyone has come to a ring without this node, and has what it held. */
+/** Whether all data has been handed over and every member has synced to the ring without this node. */
 export function mayDepart({ state }: Dht): boolean {
   return state.items.size === 0 && isEveryoneAt(state)
 }
 
-/** What is due of a departure: to say that this node is gone, and then, once others know it, to go. */
+/** Advances a leave: announces REMOVE after the handover, then stops once the others have seen it. */
 export function goOnLeaving(dht: Dht): void {
   const { state, ctx } = dht
   if (state.standing === 'leaving' && dht.rules.mayDepart(dht)) {
@@ -96,7 +96,7 @@ export function goOnLeaving(dht: Dht): void {
   }
 }
 
-/** An event that only one knows who then goes would be lost: all who can be heard must have come to it. */
+/** Whether all unsuspected members have synced to the removal. If the node left earlier, the event could be lost. */
 function isKnownGone(dht: Dht): boolean {
   const { ctx, options } = dht
   const { history, records, heartbeats } = dht.state
@@ -106,7 +106,7 @@ function isKnownGone(dht: Dht): boolean {
   return heard.length > 0 && heard.every((id) => records.get(id)?.content.synced === history.view)
 }
 
-/** The member that an administrator means: by id, or by where it is. */
+/** Finds a current or leaving member by id or URL. */
 export function findMember({ history }: DhtState, nodeId: string): Member | undefined {
   const { members, leavers } = history
   return members.get(nodeId) ?? leavers.get(nodeId) ?? memberAt(members, nodeId) ?? memberAt(leavers, nodeId)

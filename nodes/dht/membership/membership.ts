@@ -7,31 +7,31 @@ import { makeDurable, recordEvents, recordOut } from '../state/persistence.ts'
 import type { DhtContext, DhtState, Standing } from '../state/state.ts'
 import { isEviction } from './eviction.ts'
 
-/** This node as others know it. */
+/** Returns this node's member record. */
 export function selfMember(dht: Dht): Member {
   const { ctx } = dht
   const { identity } = dht.state
   return { ...identity, uri: dht.options.uri ?? ctx.self }
 }
 
-/** Everyone this node may have to do with, itself left out: members, and those that are on their way out. */
+/** Returns the other members, including those that are leaving. */
 export function othersOf({ history, identity }: DhtState): readonly Member[] {
   return [...history.members.values(), ...history.leavers.values()].filter(({ id }) => id !== identity.id)
 }
 
-/** Takes in events from elsewhere. True where there was something new. */
-export function learn(dht: Dht, heard: readonly MembershipEvent[]): boolean {
+/** Merges received membership events. Returns whether any were new. */
+export function learn(dht: Dht, received: readonly MembershipEvent[]): boolean {
   const { state, ctx } = dht
-  const events = newEvents(state.history, heard)
+  const events = newEvents(state.history, received)
   if (events.length === 0) return false
-  takeDown(dht, events)
+  applyEvents(dht, events)
   for (const { type, member } of events) {
     ctx.note('membership event', { type, name: nameOf(state.history, member), uri: member.uri })
   }
   return true
 }
 
-/** Events of this node's own: one of each type and member, in this order. */
+/** Creates and applies membership events authored by this node, in the given order. */
 export function author(
   dht: Dht,
   what: readonly (readonly [type: MembershipEventType, member: Member])[],
@@ -46,12 +46,14 @@ export function author(
     type,
     member,
   }))
-  takeDown(dht, events)
+  applyEvents(dht, events)
   return events
 }
 
-/** The ring must be durable before anything is said by it: who came to a view never goes back. */
-function takeDown(dht: Dht, events: readonly MembershipEvent[]): void {
+/**
+ * Applies new events. They are synced first, so a crash cannot return the node to a view older than one it has used.
+ */
+function applyEvents(dht: Dht, events: readonly MembershipEvent[]): void {
   const { state, ctx } = dht
   recordEvents(state, ctx.disk, events)
   makeDurable(dht)
@@ -62,12 +64,12 @@ function takeDown(dht: Dht, events: readonly MembershipEvent[]): void {
   setStanding(dht)
   findStrays(state)
   state.sync = null
-  // Who was asked in another view refuses.
+  // Handovers sent in the old view will be rejected, so do not wait for them.
   state.takers.clear()
   ctx.note('ring changed', { view: state.history.view.slice(0, 8), members: state.history.members.size })
 }
 
-/** What the history says of this node. */
+/** Updates this node's membership status from the history. */
 export function setStanding({ state, ctx }: Dht): void {
   const before = state.standing
   state.standing = standingIn(state)
@@ -82,12 +84,12 @@ export function setStanding({ state, ctx }: Dht): void {
 function standingIn({ history, identity, standing }: DhtState): Standing {
   if (history.members.has(identity.id)) return 'member'
   if (history.leavers.has(identity.id)) return 'leaving'
-  // One that wants back in was removed once.
+  // A rejoining node is still listed as gone.
   if (standing === 'joining') return 'joining'
   return history.gone.has(identity.id) ? 'removed' : 'idle'
 }
 
-/** Those whom the journal told of. */
+/** Registers the addresses of the members recovered from the journal. */
 export function introduceOthers({ state, ctx }: Dht): void {
   for (const member of othersOf(state)) introduce(ctx, member)
 }
@@ -96,7 +98,9 @@ function introduce(ctx: DhtContext, { uri }: Member): void {
   if (uri !== ctx.self) ctx.introduce(uri)
 }
 
-/** A node whose disk was lost comes back as another: the one it was is in the ring and will never answer. */
+/**
+ * Returns other member ids at this URL. After a disk loss, a node's old identity stays in the ring but never replies.
+ */
 export function ghostsOf({ history, identity }: DhtState, uri: string): readonly string[] {
   const all = [...history.members.values(), ...history.leavers.values()]
   return all.filter((other) => other.uri === uri && other.id !== identity.id).map(({ id }) => id)

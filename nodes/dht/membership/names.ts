@@ -1,6 +1,6 @@
 import type { Random } from '../../../sim/machine/machine.ts'
 
-/** Seabirds, as good for telling nodes apart as for telling them to somebody. */
+/** Display names for nodes: seabirds, which are easy to tell apart and to say. */
 const NAMES = [
   'Albatross',
   'Auk',
@@ -44,12 +44,12 @@ const NAMES = [
   'Willet',
 ] as const
 
-/** A friendly name. It decides nothing. */
+/** Picks a display name, which has no effect on the protocol. */
 export function drawName(random: Random): string {
   return random.pick(NAMES)
 }
 
-/** The next name that nobody had; where there are more nodes than names it is one that others have, see `namesOf`. */
+/** Returns the next unused name. If all are taken it returns `name`, and `namesOf` appends a number. */
 export function freeName(name: string, taken: ReadonlySet<string>): string {
   const first = NAMES.findIndex((other) => other === name)
   const following = [...NAMES.slice(first), ...NAMES.slice(0, first)]

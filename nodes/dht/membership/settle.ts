@@ -4,24 +4,24 @@ import type { Dht } from '../state/dht.ts'
 import type { DhtState, RingInForce } from '../state/state.ts'
 
 /**
- * True where every member has told that it has come to the view of this node, and fetched what it is to keep in it.
- * Then each copy that anyone took before is where the ring wants it, and nobody takes one by an older ring.
+ * Whether every member has reported that it is synced to this node's view. All earlier writes are then on their new
+ * replicas, and no member accepts writes for an older ring.
  */
 export function isEveryoneAt({ history, identity, records, synced }: DhtState): boolean {
   const { view, members } = history
   for (const id of members.keys()) {
-    const told = id === identity.id ? synced : records.get(id)?.content.synced
-    if (told !== view) return false
+    const reported = id === identity.id ? synced : records.get(id)?.content.synced
+    if (reported !== view) return false
   }
   return members.size > 0
 }
 
-/** True where no ring but the present one is in force here. */
+/** Whether the current ring is the only one that needs a quorum. */
 export function isSettled({ history, inForce }: DhtState): boolean {
   return inForce.length === 1 && inForce[0]!.view === history.view
 }
 
-/** Once everyone has come to the ring, the ones before it are in force no longer. */
+/** Retires the older rings once every member has synced to the current one. */
 export function noticeSettled({ state, ctx }: Dht): void {
   if (state.standing !== 'member' || isSettled(state) || !isEveryoneAt(state)) return
   const ring = presentRing(state)
@@ -30,7 +30,7 @@ export function noticeSettled({ state, ctx }: Dht): void {
   ctx.note('ring settled', { view: ring.view.slice(0, 8) })
 }
 
-/** This node has all it is to keep in its view, and says so. From then on others may take the ring for settled. */
+/** Records and announces that this node has fetched all its keys for the current view, so the ring can settle. */
 export function reportSynced(dht: Dht): void {
   const { state, ctx } = dht
   const { view } = state.history
@@ -44,19 +44,19 @@ export function reportSynced(dht: Dht): void {
 }
 
 /**
- * The ring that this node has come to is in force here. Also asked at a start: these are two records, and a crash between
- * them leaves the first alone.
+ * Adds the synced ring to `inForce`. Also called at startup, because a crash can persist the `synced` record without
+ * the `in force` record.
  */
 export function putInForce({ state, ctx }: Dht): void {
   const { inForce, synced, history } = state
-  // One that has only joined knows no ring that is in force, until everyone has come to one that it is in.
+  // A new member has no ring in force until a ring that includes it has settled.
   if (synced !== history.view || inForce.length === 0 || inForce.some(({ view }) => view === synced)) return
   const ring = presentRing(state)
   state.inForce = [...inForce, ring]
   recordRing(state, ctx.disk, 'in force', ring)
 }
 
-/** The ring as this node knows it now. */
+/** Returns the ring for the current view. */
 export function presentRing({ history }: DhtState): RingInForce {
   return { view: history.view, members: [...history.members.values()], ring: history.ring }
 }

@@ -6,60 +6,57 @@ import type { Member } from './member.ts'
 import type { Quorums } from './quorums.ts'
 import type { Answer, DhtRequest } from './requests.ts'
 
-/**
- * What happened to a member. `LEAVE`: it is going, and still hands over what it holds; only `REMOVE` says that it is
- * gone and that nobody need wait for it.
- */
+/** `ADD`: the member joined. `LEAVE`: it is handing over its data. `REMOVE`: it is gone and is no longer waited for. */
 export type MembershipEventType = 'ADD' | 'LEAVE' | 'REMOVE'
 
-/** Events are ordered by (clock, author): a logical clock, as wall clocks of several machines agree on no order. */
+/** A membership change. Events are ordered by logical clock and then author, because wall clocks can disagree. */
 export interface MembershipEvent {
   /** Higher than that of every event its author knew. */
   readonly clock: number
-  /** The member that took the event down. */
+  /** The id of the member that created the event. */
   readonly author: string
   /** Counts the events of one author, from 1, without gaps. */
   readonly serial: number
-  /** By the author's wall clock, for people. */
+  /** The author's wall-clock time. It does not affect the order of events. */
   readonly timestampMs: number
   readonly type: MembershipEventType
   readonly member: Member
 }
 
-/** How many events of each author one knows. */
+/** The number of known events per author. */
 export type EventDigest = readonly (readonly [author: string, count: number])[]
 
-/** What a member tells of itself by gossip; that the record is new is its heartbeat. */
+/** The state that a member gossips about itself. Each new version of the record is also a heartbeat. */
 export interface PeerContent {
-  /** The history of events up to which it has fetched all that it keeps: a view, see `history.ts`. */
+  /** The latest view (see `history.ts`) for which the member has fetched all its keys. */
   readonly synced: string
 }
 
 export type PeerRecord = GossipRecord<PeerContent>
 
-/** One key and what is known of it. */
+/** A key and its concurrent versions. */
 export interface Item {
   readonly key: string
   readonly siblings: Siblings
 }
 
-/** A key's place and a digest of what is known of it, where the key itself may be long. */
+/** A compact summary of an item: its key's position and a hash of its versions. */
 export type ItemDigest = readonly [position: Position, digest: string]
 
-/** Beside all gossip, as only nodes of one ring, and those that are to join it, may learn from each other. */
+/** Fields on all gossip messages that keep incompatible rings from merging. */
 interface OfRing {
-  /** Missing where the sender has no ring yet; and with nodes of the first release, which had no word for it. */
+  /** Absent if the sender has no ring yet, or either node runs the first release. */
   readonly quorums?: Quorums
 }
 
-/** The first word of a reconciliation: this I know. */
+/** Starts a gossip exchange with digests of what the sender knows. */
 export interface GossipSyn extends OfRing {
   readonly type: 'GossipSyn'
   readonly events: EventDigest
   readonly records: GossipDigest
 }
 
-/** What the other lacks; with a digest of one's own where the other may have more. */
+/** The events and records that the receiver lacks. `known` holds the sender's digests if it wants a reply. */
 export interface GossipAck extends OfRing {
   readonly type: 'GossipAck'
   readonly events: readonly MembershipEvent[]
@@ -67,7 +64,7 @@ export interface GossipAck extends OfRing {
   readonly known: { readonly events: EventDigest; readonly records: GossipDigest } | null
 }
 
-/** A request that reached a node that does not keep the key. It is forwarded once and never again. */
+/** A client request forwarded to the key's coordinator, which never forwards it again. */
 export interface Forward {
   readonly type: 'Forward'
   readonly id: number
@@ -82,14 +79,14 @@ export interface Forwarded {
   readonly answer: Answer
 }
 
-/** Everything about the contents is said of one view, to one member; who has another view refuses. */
+/** The header of a replica request. The receiver ignores the request unless both the view and its member id match. */
 export interface Said {
   readonly id: number
   readonly view: string
   readonly to: string
 }
 
-/** Keep this. A stand-in keeps it for another member, until that one has it. */
+/** Stores an item. With `standInFor`, the receiver is a fallback that holds it for that unreachable replica. */
 export interface Store extends Said {
   readonly type: 'Store'
   readonly item: Item
@@ -116,11 +113,11 @@ export interface Found {
   readonly siblings: Siblings
 }
 
-/** A new view needs what the others hold of the ranges that are one's own in it: first a list of digests. */
+/** After a ring change, requests a page of digests for the keys that the sender now replicates. */
 export interface Fetch extends Omit<Said, 'id'> {
   readonly type: 'Fetch'
   readonly by: string
-  /** Behind this position; '' from the beginning. */
+  /** The page starts after this position. Empty for the first page. */
   readonly after: Position
 }
 
@@ -130,11 +127,11 @@ export interface Offer {
   readonly by: string
   readonly after: Position
   readonly digests: readonly ItemDigest[]
-  /** False where more follows behind the last. */
+  /** Whether this is the last page. */
   readonly isLast: boolean
 }
 
-/** Then the items themselves, those that differ. */
+/** Requests the items whose digests differ from the sender's. */
 export interface Pull extends Omit<Said, 'id'> {
   readonly type: 'Pull'
   readonly by: string
@@ -146,11 +143,11 @@ export interface Pulled {
   readonly view: string
   readonly by: string
   readonly items: readonly Item[]
-  /** Those of the wanted that are there no longer. */
+  /** Requested items that the sender no longer has. */
   readonly missing: readonly Position[]
 }
 
-/** What is no longer the sender's to keep, or never was, for one of those that keep it. */
+/** Pushes items to one of their replicas, for hinted handoff, migration or anti-entropy. */
 export interface Handover extends Said {
   readonly type: 'Handover'
   readonly items: readonly Item[]
@@ -175,7 +172,7 @@ export interface Compare extends Omit<Said, 'id'> {
   readonly parts: readonly Comparison[]
 }
 
-/** A deletion that is to be forgotten: whether the other knows nothing else of the key; or, agreed, that all do so. */
+/** Proposes collecting a tombstone or, with `isAgreed`, announces that all members have agreed to. */
 export interface Collect extends Omit<Said, 'id'> {
   readonly type: 'Collect'
   readonly by: string
@@ -184,7 +181,7 @@ export interface Collect extends Omit<Said, 'id'> {
   readonly isAgreed: boolean
 }
 
-/** Here nothing else is known of it. */
+/** Agrees to a Collect proposal: the sender has the same tombstone, or nothing, for the key. */
 export interface Collectable extends Omit<Said, 'id'> {
   readonly type: 'Collectable'
   readonly by: string
@@ -192,7 +189,7 @@ export interface Collectable extends Omit<Said, 'id'> {
   readonly digest: string
 }
 
-/** From outside: a client or an administrator. */
+/** A request from a client or an administrator. */
 export interface ClientRequest {
   readonly type: 'Request'
   readonly id: number
@@ -224,7 +221,7 @@ export type PeerMessage =
   | Collect
   | Collectable
 
-/** A node to itself, behind a sync: what was written before is durable. */
+/** Sent to self after a sync: all earlier writes are now durable. */
 export interface Committed {
   readonly type: 'Committed'
 }

@@ -3,16 +3,16 @@ import { type Protocol, protocol, type Transport } from '../../../sim/machine/pr
 import type { Comparison, DhtMessage, Item } from './messages.ts'
 import { dhtSchemas as schemas } from './schemas.ts'
 
-/** Lengths in bytes of a header, of a digest, of an event, and of a version beside its value. */
+/** Estimated sizes in bytes of a header, a digest, an event and a version's metadata. */
 const HEADER = 60
 const DIGEST = 60
 const EVENT = 300
 const VERSION = 40
 
 /**
- * What carries keys and values may be of any length, and goes by stream in production. Gossip may get lost; in
- * production it goes by stream as well, as the history of a large ring is longer than a datagram. Anyone may gossip,
- * since who joins is not known before it has told of itself; and ask.
+ * The DHT protocol. Keys and values can be large, so production sends them over streams. Gossip tolerates loss, but
+ * uses streams in production too, because a large ring's history exceeds a datagram. Client requests and gossip are
+ * accepted from unknown senders, since a joining node is unknown until it gossips.
  */
 export function dhtProtocol(contents: Transport = 'stream', gossip: Transport = 'datagram'): Protocol<DhtMessage> {
   return protocol<DhtMessage>({
@@ -39,7 +39,7 @@ export function dhtProtocol(contents: Transport = 'stream', gossip: Transport = 
       identity: ({ position, isAgreed }) => mixText(isAgreed ? 7 : 8, position),
     },
     Collectable: { transport: contents, schema: schemas.Collectable, identity: ({ position }) => mixText(9, position) },
-    // A request that came twice would be two writes.
+    // Always a stream, because a duplicated request would write twice.
     Forward: {
       transport: 'stream',
       schema: schemas.Forward,
@@ -50,15 +50,20 @@ export function dhtProtocol(contents: Transport = 'stream', gossip: Transport = 
     Store: {
       transport: contents,
       schema: schemas.Store,
-      identity: said,
+      identity: requestIdentity,
       sizeBytes: ({ item }) => HEADER + itemBytes(item),
     },
-    Stored: { transport: contents, schema: schemas.Stored, identity: said, sizeBytes: () => HEADER },
-    Read: { transport: contents, schema: schemas.Read, identity: said, sizeBytes: ({ key }) => HEADER + key.length },
+    Stored: { transport: contents, schema: schemas.Stored, identity: requestIdentity, sizeBytes: () => HEADER },
+    Read: {
+      transport: contents,
+      schema: schemas.Read,
+      identity: requestIdentity,
+      sizeBytes: ({ key }) => HEADER + key.length,
+    },
     Found: {
       transport: contents,
       schema: schemas.Found,
-      identity: said,
+      identity: requestIdentity,
       sizeBytes: ({ siblings }) => HEADER + itemBytes({ key: '', siblings }),
     },
     Fetch: {
@@ -76,24 +81,24 @@ export function dhtProtocol(contents: Transport = 'stream', gossip: Transport = 
     Handover: {
       transport: contents,
       schema: schemas.Handover,
-      identity: said,
+      identity: requestIdentity,
       sizeBytes: ({ items }) => HEADER + itemsBytes(items),
     },
-    HandedOver: { transport: contents, schema: schemas.HandedOver, identity: said, sizeBytes: () => HEADER },
+    HandedOver: { transport: contents, schema: schemas.HandedOver, identity: requestIdentity, sizeBytes: () => HEADER },
     Request: { transport: 'stream', schema: schemas.Request, open: true, identity: ({ id }) => mix(id, 4) },
     Answer: { transport: 'stream', schema: schemas.Answer, identity: ({ id }) => mix(id, 5) },
     Committed: { transport: 'local', schema: schemas.Committed },
   })
 }
 
-/** Of each part the arc, and a node or its entries. */
+/** Estimates one digest per Merkle node, plus one per listed entry. */
 function comparisonBytes(parts: readonly Comparison[]): number {
   let bytes = 0
   for (const { part } of parts) bytes += DIGEST * ('digest' in part ? 1 : 1 + part.entries.length)
   return bytes
 }
 
-function said({ id, view }: { readonly id: number; readonly view: string }): number {
+function requestIdentity({ id, view }: { readonly id: number; readonly view: string }): number {
   return mixText(mix(id, 6), view)
 }
 

@@ -1,17 +1,17 @@
 /**
- * What all nodes of a ring must agree on: where one looks for fewer copies than another makes, it denies what was
- * acknowledged. So a ring has these, not a node; they are told with all gossip, and kept on each disk.
+ * Replication settings. All nodes of a ring must agree on them, or reads could miss acknowledged writes. They are
+ * therefore gossiped and stored on every disk.
  */
 export interface Quorums {
-  /** N: on so many distinct members each key is kept. */
+  /** N: the number of distinct members that store each key. */
   readonly replicas: number
-  /** W: a write is acknowledged when so many replicas keep it. */
+  /** W: the number of copies needed to acknowledge a write. */
   readonly writeQuorum: number
-  /** R: a read is answered when so many have answered. */
+  /** R: the number of replies needed for a read. */
   readonly readQuorum: number
   /**
-   * Where fewer than W replicas answer: so many of them are enough, if others stand in for the rest. With W it is a
-   * strict quorum, and nobody stands in for anyone.
+   * How many of a write's copies must be on primary replicas. Fallbacks may hold the rest (a sloppy quorum). If it
+   * equals W, the quorum is strict.
    */
   readonly ownWrites: number
 }
@@ -20,7 +20,7 @@ export function quorumsOf({ replicas, writeQuorum, readQuorum, ownWrites }: Quor
   return { replicas, writeQuorum, readQuorum, ownWrites }
 }
 
-/** True where a read is to see the last write: as many as answer it, and as many as keep a write, are more than there are. */
+/** Whether R + W > N, so that read and write quorums overlap. */
 export function overlap({ replicas, writeQuorum, readQuorum }: Quorums): boolean {
   return readQuorum + writeQuorum > replicas
 }

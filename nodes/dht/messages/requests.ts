@@ -2,38 +2,38 @@ import { utf8Length } from '../../../sim/encoding/utf8.ts'
 import { type Value, valueLength } from '../../versions/siblings.ts'
 import type { Member } from './member.ts'
 
-/** The clock of what a client has read, as it gets it and gives it back. */
+/** The vector clock returned by a read, which the client passes to its next write. */
 export type Context = readonly (readonly [actor: string, count: number])[]
 
-/** What clients ask of the contents. */
+/** A client's read or write. */
 export type KeyRequest =
   | { readonly type: 'GET'; readonly key: string }
-  /** Without a context it replaces what the node that writes it knows; with one, what its client has read. */
+  /** Replaces the versions covered by `context` or, without one, all versions that the coordinator has. */
   | { readonly type: 'PUT'; readonly key: string; readonly value: Value; readonly context?: Context }
   | { readonly type: 'DELETE'; readonly key: string; readonly context?: Context }
 
-/** What administrators ask of a node. */
+/** An administrative request to one node. */
 export type AdminRequest =
   | { readonly type: 'EVENTS' }
-  /** The asked node joins, where it is no member; a real process does so by itself when it starts. */
+  /** Makes the receiver join the ring. Real processes do this automatically at startup. */
   | { readonly type: 'JOIN' }
-  /** The asked node hands over what it holds, and leaves. */
+  /** Makes the receiver hand over its data and leave. */
   | { readonly type: 'SHUTDOWN' }
   | { readonly type: 'ADD'; readonly member: Member }
-  /** Gives a member up for dead. */
+  /** Evicts a dead member. */
   | { readonly type: 'REMOVE'; readonly nodeId: string }
-  /** What the asked node itself holds, behind a position; of longer keys and values only as much as `cut` says. */
+  /** Lists the receiver's items after a position. `cut` truncates keys and values to that many characters. */
   | { readonly type: 'ITEMS'; readonly after?: string; readonly limit?: number; readonly cut?: number }
   | { readonly type: 'RING' }
-  /** Where a key stands on the ring, and what each member that keeps it, or stands in for one, has of it. */
+  /** Shows a key's position and its values on each replica and fallback. */
   | { readonly type: 'COPIES'; readonly key: string }
 
 export type DhtRequest = KeyRequest | AdminRequest
 
-/** As HTTP has them: 404 is certain, 503 may be tried again. */
+/** HTTP status codes. A 404 is definite, and a 503 can be retried. */
 export type Status = 200 | 400 | 404 | 413 | 503
 
-/** An event as it is shown: in chronological order, by the logical clock. */
+/** A membership event as returned by EVENTS, which lists them in logical-clock order. */
 export interface ShownEvent {
   readonly timestamp: number
   readonly type: 'ADD' | 'REMOVE'
@@ -48,7 +48,7 @@ export interface ShownItem {
   readonly position: string
   readonly key: string
   readonly values: readonly string[]
-  /** True where the node only keeps it until it has handed it over. */
+  /** Whether the node holds the item only until it has been handed over. */
   readonly isStray: boolean
 }
 
@@ -61,39 +61,39 @@ export interface ShownMember {
   readonly isSelf: boolean
 }
 
-/** What one member has of a key; no values where it does not answer. */
+/** One member's copy of a key. `values` is null if the member did not reply. */
 export interface ShownCopy {
   readonly nodeId: string
   readonly name: string
   readonly uri: string
-  /** False where it would only stand in for one that does. */
+  /** False for a fallback. */
   readonly isReplica: boolean
   readonly values: readonly string[] | null
 }
 
 export interface Answer {
   readonly status: Status
-  /** What is wrong and what to do, where the status is not 200. */
+  /** The error message, if the status is not 200. */
   readonly message?: string
-  /** All siblings of a key: those that are texts, and those that are bytes. */
+  /** The key's concurrent text values. Binary values are in `bytes`. */
   readonly values?: readonly string[]
   readonly bytes?: readonly Uint8Array[]
   readonly context?: Context
   /**
-   * True where the answer holds every write that was acknowledged before it was asked for. A 404 always does; other
-   * answers do unless fewer replicas are asked than that needs.
+   * Whether the result reflects every write acknowledged before the read began. Always true for a 404. Otherwise false
+   * if too few replicas replied to guarantee it.
    */
   readonly isComplete?: boolean
-  /** How often it was passed on once more, as a node was gone or slow: a write may have been carried out by each. */
+  /** How many times the request was retried on another coordinator. Each of them may have executed a write. */
   readonly repeats?: number
   readonly events?: readonly ShownEvent[]
   readonly items?: readonly ShownItem[]
-  /** Where to go on, where there are more items. */
+  /** The `after` value for the next page, if there is one. */
   readonly next?: string
   readonly members?: readonly ShownMember[]
   /** How many items the asked node holds in each of 360 equal parts of the ring. */
   readonly held?: readonly number[]
-  /** Of the key that was asked for. */
+  /** The ring position of the requested key. */
   readonly position?: string
   readonly copies?: readonly ShownCopy[]
 }
@@ -104,7 +104,7 @@ export function unavailable(message: string): Answer {
 
 const TYPES = ['GET', 'PUT', 'DELETE'] as const
 
-/** What a body of JSON asks for, or the answer that refuses it. */
+/** Parses a JSON request body, or returns an error response. */
 export function parseRequest(body: unknown, maxBytes: number): { readonly request: KeyRequest } | Answer {
   if (typeof body !== 'object' || body === null || Array.isArray(body)) return bad('the body must be a JSON object')
   const { type, key, value, context } = body as Record<string, unknown>
@@ -116,7 +116,7 @@ export function parseRequest(body: unknown, maxBytes: number): { readonly reques
   return sizeRefusal(request as KeyRequest, maxBytes) ?? { request: request as KeyRequest }
 }
 
-/** 413 where the key or the value is longer than the node takes. */
+/** Returns a 413 response if the key or value exceeds `maxBytes`. */
 export function sizeRefusal(request: KeyRequest, maxBytes: number): Answer | undefined {
   const tooLong = (what: string): Answer => ({ status: 413, message: `the ${what} is longer than ${maxBytes} bytes` })
   if (utf8Length(request.key) > maxBytes) return tooLong('key')
@@ -128,7 +128,7 @@ function bad(message: string): Answer {
   return { status: 400, message }
 }
 
-/** More writers than any key has, and more writes than anyone makes: who claims to have read more makes it up. */
+/** Limits on a context's writers and counters. No genuine context reaches them. */
 export const MOST_CONTEXT_ENTRIES = 1_000
 export const MOST_COUNT = 0x1_0000_0000_0000
 const MOST_ACTOR_LENGTH = 128

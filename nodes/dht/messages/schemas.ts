@@ -5,8 +5,8 @@ import type { DhtMessage } from './messages.ts'
 import { MOST_CONTEXT_ENTRIES, MOST_COUNT } from './requests.ts'
 
 /**
- * How a message must look that comes from outside, so that no peer can bring a node into a state of which its code
- * knows nothing. How long keys and values may be is limited where they come in, and all of a message by its frame.
+ * Schemas for messages from the network, so that a malformed message cannot corrupt a node's state. Key and value sizes
+ * are limited at the client API, and message sizes by the frame limit.
  */
 export type DhtSchemas = {
   readonly [Type in DhtMessage['type']]: Schema<Extract<DhtMessage, { readonly type: Type }>>
@@ -18,13 +18,13 @@ const count = z.int().nonnegative()
 const id = count
 /** A member or an author: a UUID. */
 const nodeId = z.string().min(1).max(64)
-/** What people see of a node must not move their terminal. */
+/** Names are printed, so they must not contain terminal control characters. */
 const name = z.string().regex(/^[A-Za-z0-9][A-Za-z0-9 ._:/-]{0,63}$/)
 const uri = z.string().regex(/^[!-~]{1,64}$/)
 const position = z.string().regex(/^[0-9a-f]{40}$/)
 const from = z.union([z.literal(''), position])
 const digest = z.string().regex(/^[0-9a-f]{16}$/)
-/** '' before there is any. */
+/** Empty until the node has a view. */
 const view = z.union([z.literal(''), position])
 const actor = z.string().min(1).max(128)
 const counted = z
@@ -77,7 +77,7 @@ const keyRequests = [
   message('PUT', { key: z.string(), value, context: context.optional() }),
   message('DELETE', { key: z.string(), context: context.optional() }),
 ] as const
-/** What an administrator asks; HTTP has its own words for some of it. */
+/** The ADD request, exported for the HTTP API. */
 export const addSchema = message('ADD', { member })
 const request = z.discriminatedUnion('type', [
   ...keyRequests,
@@ -126,8 +126,8 @@ const answer = z.strictObject({
   ).optional(),
 })
 
-/** What every word about the contents has. */
-const said = { view, to: nodeId }
+/** The fields shared by replica requests. */
+const header = { view, to: nodeId }
 const by = nodeId
 
 const schemas = {
@@ -140,19 +140,19 @@ const schemas = {
   }),
   Forward: message('Forward', { id, request, hops: count }),
   Forwarded: message('Forwarded', { id, answer }),
-  Store: message('Store', { id, ...said, item, standInFor: nodeId.nullable() }),
+  Store: message('Store', { id, ...header, item, standInFor: nodeId.nullable() }),
   Stored: message('Stored', { id, view, by }),
-  Read: message('Read', { id, ...said, key: z.string() }),
+  Read: message('Read', { id, ...header, key: z.string() }),
   Found: message('Found', { id, view, by, siblings }),
-  Fetch: message('Fetch', { ...said, by, after: from }),
+  Fetch: message('Fetch', { ...header, by, after: from }),
   Offer: message('Offer', { view, by, after: from, digests: list(z.tuple([position, digest])), isLast: z.boolean() }),
-  Pull: message('Pull', { ...said, by, positions: list(position) }),
+  Pull: message('Pull', { ...header, by, positions: list(position) }),
   Pulled: message('Pulled', { view, by, items: list(item), missing: list(position) }),
-  Handover: message('Handover', { id, ...said, items: list(item) }),
+  Handover: message('Handover', { id, ...header, items: list(item) }),
   HandedOver: message('HandedOver', { id, view, by }),
-  Compare: message('Compare', { ...said, by, parts: list(z.strictObject({ arc: position, part: merklePart })) }),
-  Collect: message('Collect', { ...said, by, position, digest, isAgreed: z.boolean() }),
-  Collectable: message('Collectable', { ...said, by, position, digest }),
+  Compare: message('Compare', { ...header, by, parts: list(z.strictObject({ arc: position, part: merklePart })) }),
+  Collect: message('Collect', { ...header, by, position, digest, isAgreed: z.boolean() }),
+  Collectable: message('Collectable', { ...header, by, position, digest }),
   Request: message('Request', { id, request }),
   Answer: message('Answer', { id, answer }),
   Committed: message('Committed', {}),

@@ -7,11 +7,11 @@ import { dhtState } from './dht-state.ts'
 import { lacksAny, stateInView } from './held.ts'
 
 /**
- * What an acknowledgement promises. With one copy too few a write is lost only where the others fail as well, and is missed
- * only by a read that asks just those who lack it. Here the missing copy shows by itself.
+ * Checks acknowledgements directly. Clients notice a missing copy only if the other copies are lost too, or a read
+ * happens to reach only replicas that lack it.
  */
 
-/** Asked of the writes that were open before this event: the answer that completes one may also end it. */
+/** Checks the writes that were pending before this event, since the reply that completes one may also remove it. */
 export const writtenByQuorums: AlwaysProperty<Map<string, readonly WriteOperation[]>> = always(
   'a write is acknowledged only with a quorum in each ring in force',
   (_view, open: Map<string, readonly WriteOperation[]>, changed) => {
@@ -37,37 +37,37 @@ function writesOf({ operations }: DhtState): readonly WriteOperation[] {
   return writes
 }
 
-/** The least that the options promise, not counted by the node's own code. */
+/** Checks the minimum that the quorum settings guarantee, independently of the node's own code. */
 function hasQuorum({ quorums }: DhtState, { position, kept }: WriteOperation, ring: Ring): boolean {
   const owners = ownersAt(ring, position, quorums.replicas)
   const needed = Math.min(quorums.writeQuorum, owners.length)
   return kept.size >= needed && owners.filter((id) => kept.has(id)).length >= Math.min(quorums.ownWrites, needed)
 }
 
-/** A node counts on others to hold this of a key: for a write, or for a copy that it hands over. */
+/** A write or handover for which node `by` relies on other members' acknowledgements. */
 interface Count {
   readonly by: string
   readonly view: string
   readonly key: string
   readonly position: Position
   readonly siblings: KeptSiblings
-  /** The node's own set, which grows as they answer. */
+  /** The members that have acknowledged. This is the node's live set, not a copy. */
   readonly holders: ReadonlySet<string>
 }
 
 interface Counts {
-  /** What each node counted on before its next event. */
+  /** Each node's pending writes and handovers after its last event. */
   readonly open: Map<string, readonly Count[]>
-  /** By the id of a member: the last that it was counted on for, of each key. */
+  /** The latest acknowledgement, by member id and key position. */
   readonly owed: Map<string, Map<Position, Count>>
   readonly incarnations: Map<string, number>
-  /** Keys whose deletion may be forgotten, and all before it. */
+  /** Keys that are exempt because their tombstone may have been collected. */
   readonly collected: Set<Position>
 }
 
 /**
- * An owner holds what it is counted on for: at once, and after a crash. Only for nodes without a group commit, where a write
- * tells the others all that its operation has.
+ * A replica holds what it acknowledged, both immediately and after a crash. Valid only without group commit, when a
+ * Store message contains all of its operation's versions.
  */
 export const countedIsHeld: AlwaysProperty<Counts> = always(
   'an owner holds what others count on',
@@ -110,7 +110,7 @@ function newlyOwed(view: ClusterView, counts: Counts, open: readonly Count[], st
   return undefined
 }
 
-/** False where it was noted before. */
+/** Records an acknowledgement. Returns false if it was already recorded. */
 function owe({ owed }: Counts, id: string, count: Count): boolean {
   const own = owed.get(id) ?? new Map<Position, Count>()
   const last = own.get(count.position)
@@ -119,7 +119,7 @@ function owe({ owed }: Counts, id: string, count: Count): boolean {
   return true
 }
 
-/** A stand-in may have handed it over by now. */
+/** Checks primary replicas only, because a fallback may already have handed the item over. */
 function lacks(node: NodeView, { collected }: Counts, { view, position, siblings }: Count): boolean {
   const state = stateInView(node, view)
   if (state === undefined || collected.has(position)) return false

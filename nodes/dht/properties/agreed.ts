@@ -8,11 +8,11 @@ import { dhtState } from './dht-state.ts'
 import { stateInView } from './held.ts'
 
 /**
- * Two steps need the word of every member: giving up the older rings, and forgetting a deletion. Taken without one member
- * they do harm only where that very member has the only copy of a write, or brings a value back that is then read.
+ * Retiring old rings and collecting tombstones both need every member's agreement. These properties check that
+ * directly, since clients notice only if the skipped member had the sole copy of a write or resurrects a value.
  */
 
-interface Look {
+interface LastSeen {
   readonly id: string
   readonly view: string
   readonly isSettled: boolean
@@ -20,8 +20,8 @@ interface Look {
 
 interface Arrivals {
   /** Each node that is up, as it was after its last event. */
-  readonly last: Map<string, Look>
-  /** By view: the members that have come to it. */
+  readonly last: Map<string, LastSeen>
+  /** The members that have synced to each view. */
   readonly arrived: Map<string, Set<string>>
 }
 
@@ -31,7 +31,7 @@ export const settledByAll: AlwaysProperty<Arrivals> = always(
     const state = dhtState(changed)
     const before = arrivals.last.get(changed.id)
     if (state === undefined) {
-      // It may have come to its ring, and said so, in the very event that a crash cut short.
+      // The node may have synced and announced it in the event that the crash interrupted.
       if (before !== undefined) arrivedAt(arrivals, before.view).add(before.id)
       arrivals.last.delete(changed.id)
       return undefined
@@ -54,7 +54,7 @@ function arrivedAt({ arrived }: Arrivals, view: string): Set<string> {
   return members
 }
 
-/** The deletions that a node remembers, and how many it has forgotten so far. */
+/** A node's tombstones and the number that it has collected so far. */
 interface Remembered {
   readonly collected: number
   readonly items: ReadonlyMap<Position, StoredItem>

@@ -10,8 +10,8 @@ import { droppedSafely, fetchedAll, leavesEmpty } from './migration.ts'
 import type { DhtState, StoredItem } from '../state/state.ts'
 
 /**
- * A dot names one write for good: were it given twice, a replica that knows one would take the other for known too, and
- * lose it.
+ * A dot (writer and counter) identifies one write. If it were reused, replicas would discard the second write as a
+ * duplicate.
  */
 export const dotsAreUnique: AlwaysProperty<DotsMemory> = always(
   'no two writes have one dot',
@@ -24,8 +24,8 @@ export const dotsAreUnique: AlwaysProperty<DotsMemory> = always(
     memory.looked.set(changed.id, { items, length: journal.length })
     for (const item of items.values()) {
       if (memory.seen.get(item.key)?.has(item) === true) continue
-      const breach = look(memory, item)
-      if (breach !== undefined) return `${changed.id} keeps ${breach}`
+      const violation = checkItem(memory, item)
+      if (violation !== undefined) return `${changed.id} keeps ${violation}`
     }
     return undefined
   },
@@ -34,15 +34,15 @@ export const dotsAreUnique: AlwaysProperty<DotsMemory> = always(
 )
 
 interface DotsMemory {
-  /** Of each node its items and the length of its journal, which tells of every change to them. */
+  /** Each node's item map and journal length at the last check. Any write changes the length. */
   readonly looked: Map<string, { readonly items: DhtState['items']; readonly length: number }>
-  /** Items that were looked at: they never change, others take their place. */
+  /** The items already checked. Items are immutable, so identity is enough. */
   readonly seen: Map<string, Set<StoredItem>>
-  /** What was written under a dot of a key. */
+  /** The value written for each key and dot. */
   readonly written: Map<string, string | null>
 }
 
-function look({ seen, written }: DotsMemory, item: StoredItem): string | undefined {
+function checkItem({ seen, written }: DotsMemory, item: StoredItem): string | undefined {
   const { key, siblings } = item
   seen.set(key, (seen.get(key) ?? new Set()).add(item))
   for (const { dot, value } of siblings.versions) {
@@ -57,16 +57,16 @@ function look({ seen, written }: DotsMemory, item: StoredItem): string | undefin
   return undefined
 }
 
-/** Bytes are told apart by their checksum, as those are that lie in a file. */
+/** Binary and file-backed values are compared by checksum. */
 function markOf(value: KeptValue | null): string | null {
   if (value === null || typeof value === 'string') return value
   return `bytes ${isFiled(value) ? value.checksum : crc32(value)}`
 }
 
-/** Rings may differ for a while, but not so much that a request needs more steps than this. */
+/** Views can differ temporarily, but no request should need more hops than this. */
 const MOST_HOPS = 4
 
-/** Nodes whose rings differ do not send a request round between them. */
+/** Nodes with different views do not forward a request in a loop. */
 export const requestsArrive: AlwaysProperty = always(
   'no request goes round for ever',
   (_view, _memory, changed) => {

@@ -4,11 +4,11 @@ import type { DhtState } from '../state/state.ts'
 import { dhtState } from './dht-state.ts'
 
 /**
- * What a node has said of the ring binds it. A breach loses a write only where the ring changes once more at the right
- * moment, and then far from the node that is to blame.
+ * A node honours what it has announced about the ring. Without these checks, a violation shows only if another ring
+ * change comes at just the right time, and then far from the faulty node.
  */
 
-/** Others may take the ring for settled, and use no other, as soon as the last has said that it has come to it. */
+/** A node keeps each synced ring in force, because others may already consider it settled and use no other. */
 export const ringStaysInForce: AlwaysProperty = always(
   'a ring that a node has come to is in force there',
   (_view, _memory, changed) => {
@@ -21,12 +21,12 @@ export const ringStaysInForce: AlwaysProperty = always(
   { implementationRule: true },
 )
 
-/** One that has only joined has no ring in force, and coordinates nothing. */
+/** A new member is exempt: it has no ring in force and coordinates no requests. */
 function lacksRing({ inForce, history }: DhtState): boolean {
   return inForce.length > 0 && !inForce.some(({ view }) => view === history.view)
 }
 
-/** What others have heard from a node it still knows after a crash, unless its disk broke its promises. */
+/** Anything that a node has gossiped about itself survives its crash, unless its disk was damaged. */
 export const wordOutlivesCrash: AlwaysProperty<Map<string, number>> = always(
   'what a node has told others outlives its crash',
   (view, started: Map<string, number>, changed) => {

@@ -33,7 +33,7 @@ function present(view: ClusterView): readonly Present[] {
 /** Decided by the simulator, so that a broken failure detector cannot excuse its own node. */
 function isCutOff(view: ClusterView, node: string, state: DhtState): boolean {
   const others = othersOf(state)
-  // Who knows of no event was answered by nobody; who founded a ring is all of it.
+  // A node with no events never reached a seed. One with events but no peers is a ring of one.
   if (others.length === 0) return state.history.events.length === 0
   return !others.some((other) => isRunning(view, other) && areConnected(view, node, other.uri))
 }
@@ -59,7 +59,7 @@ function membersOf({ history }: DhtState): string {
   return [...history.members.keys()].sort().join(' ')
 }
 
-/** Nobody is in the ring who is not at the place that the ring names, or down. */
+/** Every member of the ring is either running at its address or down, and has not left or been replaced. */
 export const noGhosts: EventuallyProperty = eventually(
   'the ring has no ghosts',
   (view) => {
@@ -69,7 +69,7 @@ export const noGhosts: EventuallyProperty = eventually(
         const node = view.node(uri)
         const there = node === undefined ? undefined : dhtState(node)
         if (node?.exitReason?.includes('left') === true) return `${seenBy} has ${name} in its ring, which has left`
-        if (there === undefined || cannotSay(view, uri, there) || isUnheard(view, state, uri, there)) continue
+        if (there === undefined || cannotAnnounce(view, uri, there) || isUnawareOfAdd(view, state, uri, there)) continue
         if (there.identity.id === id && there.standing === 'member') continue
         return `${seenBy} has ${name} in its ring at ${uri}, where there is no such member`
       }
@@ -79,17 +79,14 @@ export const noGhosts: EventuallyProperty = eventually(
   { atEnd: true },
 )
 
-/** A node that came back as another, and is cut off, cannot tell anyone that the one it was is gone. */
-function cannotSay(view: ClusterView, node: string, state: DhtState): boolean {
-  // One that takes no part hears of others only while these ask it.
+/** Whether the node is isolated, and so cannot announce that its former identity is gone. */
+function cannotAnnounce(view: ClusterView, node: string, state: DhtState): boolean {
+  // An idle node starts no gossip, so it has events only if others have reached it.
   return state.standing === 'idle' ? state.history.events.length === 0 : isCutOff(view, node, state)
 }
 
-/**
- * One that had left and was added again by others takes no part until it hears of that: nobody can reach it, and
- * it does not know what these know.
- */
-function isUnheard(view: ClusterView, seenBy: DhtState, node: string, there: DhtState): boolean {
+/** Whether the node was re-added after leaving, but is unreachable and has not yet learned of it. */
+function isUnawareOfAdd(view: ClusterView, seenBy: DhtState, node: string, there: DhtState): boolean {
   return (
     there.standing === 'idle' &&
     lacksSomething(there.history, digestOf(seenBy.history)) &&
@@ -97,7 +94,7 @@ function isUnheard(view: ClusterView, seenBy: DhtState, node: string, there: Dht
   )
 }
 
-/** Where every member is up, no older ring is in force any more, and who was to leave has left. */
+/** If all members are up, the older rings are retired and all joins and leaves have finished. */
 export const ringSettles: EventuallyProperty = eventually(
   'the ring settles',
   (view) => {
@@ -114,8 +111,8 @@ export const ringSettles: EventuallyProperty = eventually(
 )
 
 /**
- * All that keep a key know the same of it, and all that any other copy knows; and there are no other copies where every
- * member can be reached, and so the ring be settled.
+ * A key's replicas are identical and include everything in its stray copies. If all members are reachable, no stray
+ * copies remain.
  */
 export const replicasEqual: EventuallyProperty = eventually(
   'all replicas are equal',
@@ -123,10 +120,10 @@ export const replicasEqual: EventuallyProperty = eventually(
     const nodes = present(view)
     const byMember = new Map(nodes.map((node) => [node.state.identity.id, node]))
     for (const { id, state } of nodes) {
-      const isWhole = othersOf(state).every((other) => byMember.has(other.id))
+      const areAllPresent = othersOf(state).every((other) => byMember.has(other.id))
       for (const [position, { key, siblings }] of state.items) {
         const isStray = state.strays.has(position)
-        if (isStray && isWhole) return `${id} still has a copy of ${key}`
+        if (isStray && areAllPresent) return `${id} still has a copy of ${key}`
         for (const home of ownersAt(state.history.ring, position, state.quorums.replicas)) {
           const other = byMember.get(home)
           if (other === undefined || knowsAll(other.state, position, siblings, isStray)) continue
@@ -140,9 +137,8 @@ export const replicasEqual: EventuallyProperty = eventually(
 )
 
 /**
- * True where the node knows the same; or, of a stray copy, at least as much. A deletion that nobody can miss any more is
- * forgotten by one node after the other, and of hundreds there is always one that some still remember: to know nothing
- * of a key and to know that it was deleted are the same, for a copy that has the value differs from both.
+ * Whether the node has the same versions or, compared with a stray copy, at least as many. A missing item equals a
+ * tombstone, because nodes collect tombstones at different times. A copy that still has the value differs from both.
  */
 function knowsAll(state: DhtState, position: string, siblings: KeptSiblings, isStray: boolean): boolean {
   const item = state.items.get(position)
@@ -152,10 +148,10 @@ function knowsAll(state: DhtState, position: string, siblings: KeptSiblings, isS
   return isEqual(isStray ? merge(known, siblings) : siblings, known)
 }
 
-/** How long the ring may need to come to rest once all is well, and how long a request is given then. */
+/** The time allowed for the ring to settle after the faults end, and then for each request. */
 const GRACE_MS = 1_500
 
-/** Whoever asks for a key in the calm is answered. */
+/** Reads and writes succeed once the faults have ended. */
 export function clientsServed(calmAtMs: number): EventuallyProperty {
   return clientsServedIn({
     calmAtMs,
@@ -169,7 +165,7 @@ export function clientsServed(calmAtMs: number): EventuallyProperty {
 
 type KeyInput = Extract<DhtInput, { key: string }>
 
-/** Where a quorum takes all owners of a key, one that is lost and still in the ring leaves that key without any. */
+/** Whether a quorum of the key's replicas is available. A permanently lost member can make that impossible. */
 function hasQuorum({ action, key }: KeyInput, view: ClusterView): boolean {
   const nodes = present(view)
   const there = new Set(nodes.map(({ state }) => state.identity.id))

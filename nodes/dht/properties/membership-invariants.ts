@@ -2,10 +2,10 @@ import { always, type AlwaysProperty } from '../../../checks/property.ts'
 import { digestOf, type History, lacksSomething } from '../state/history.ts'
 import { dhtState } from './dht-state.ts'
 
-/** Of each node the history that it had when it was last looked at. A history never changes: another takes its place. */
+/** Each node's history at the last check. Histories are immutable, so they are compared by identity. */
 type Histories = Map<string, { readonly incarnation: number; readonly history: History }>
 
-/** A crash may take events that were not yet synced, and so told to nobody; nothing else takes any. */
+/** A running node never loses an event. A crash may lose unsynced events, which were never sent to anyone. */
 export const eventsStay: AlwaysProperty<Histories> = always(
   'a node forgets no membership event',
   (_view, seen: Histories, changed) => {
@@ -22,8 +22,8 @@ export const eventsStay: AlwaysProperty<Histories> = always(
 )
 
 /**
- * Nodes compare their rings by which events they know. Where the order differs, the rings part as soon as two events
- * concern one member, and nobody would ever notice.
+ * Views compare only the set of events. If nodes ordered two events about one member differently, their rings would
+ * diverge undetected.
  */
 export const sameOrder: AlwaysProperty<Map<string, History>> = always(
   'the same events are applied in the same order',

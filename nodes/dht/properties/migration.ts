@@ -7,12 +7,11 @@ import { dhtState } from './dht-state.ts'
 import { lacksAny, stateInView } from './held.ts'
 
 /**
- * A key gets to its new owners in three ways: they fetch it, it is handed over, and replicas compare what they hold. Each
- * covers for the others, so that clients hardly ever notice that one of them does nothing.
- * Here the first two answer for themselves.
+ * Keys reach new replicas by fetching, handover and anti-entropy. Each mechanism hides bugs in the others, so these
+ * properties check the first two directly.
  */
 
-/** What a node held when it came to its view; nothing where it was started in it. */
+/** A node's items when it entered its current view. Empty if it started up in that view. */
 interface Arrival {
   readonly incarnation: number
   readonly view: string
@@ -20,7 +19,7 @@ interface Arrival {
   synced: string
 }
 
-/** Who says that it has fetched what it keeps has all of that which the others held when they came to the same ring. */
+/** A node that reports itself synced has every version of its keys that the others held on entering the view. */
 export const fetchedAll: AlwaysProperty<Map<string, Arrival>> = always(
   'a node has fetched what it says it has',
   (view, arrivals: Map<string, Arrival>, changed) => {
@@ -29,11 +28,17 @@ export const fetchedAll: AlwaysProperty<Map<string, Arrival>> = always(
     const { id, incarnation } = changed
     const { history, synced } = state
     const before = arrivals.get(id)
-    const goesOn = before?.incarnation === incarnation
-    const saysSoNow = goesOn && before.synced !== synced && synced === history.view
-    if (goesOn && before.view === history.view) before.synced = synced
-    else arrivals.set(id, { incarnation, view: history.view, items: new Map(goesOn ? state.items : []), synced })
-    return saysSoNow ? notFetched(view, arrivals, id, state) : undefined
+    const isSameIncarnation = before?.incarnation === incarnation
+    const justSynced = isSameIncarnation && before.synced !== synced && synced === history.view
+    if (isSameIncarnation && before.view === history.view) before.synced = synced
+    else
+      arrivals.set(id, {
+        incarnation,
+        view: history.view,
+        items: new Map(isSameIncarnation ? state.items : []),
+        synced,
+      })
+    return justSynced ? notFetched(view, arrivals, id, state) : undefined
   },
   () => new Map(),
   { implementationRule: true },
@@ -50,7 +55,7 @@ function notFetched(
     const source = inViewOf(state, node)
     const arrival = arrivals.get(node.id)
     if (source === undefined || arrival?.incarnation !== node.incarnation) continue
-    // Who is gone is not asked, and who had lost a value could not give it.
+    // Removed members are not fetched from, and a node with a corrupt value could not send it.
     if (!(members.has(source.identity.id) || leavers.has(source.identity.id)) || source.tally.lostValues > 0) continue
     for (const [position, item] of arrival.items) {
       if (isOwn(state, position) && lacks(state, position, item) && !lacks(source, position, item))
@@ -62,11 +67,11 @@ function notFetched(
 
 interface Strays {
   readonly byNode: Map<string, { readonly incarnation: number; readonly items: ReadonlyMap<Position, StoredItem> }>
-  /** From then on an owner may have had a value, seen it deleted, and forgotten both. */
+  /** Once any tombstone has been collected, a replica may legitimately have no trace of a value. */
   hasDeletionGone: boolean
 }
 
-/** A copy that a node is not to keep goes only once the owners of its key have all that it knows. */
+/** A stray copy is dropped only after all of the key's replicas have its versions. */
 export const droppedSafely: AlwaysProperty<Strays> = always(
   'a copy is dropped only once its owners have it',
   (view, strays: Strays, changed) => {
@@ -89,7 +94,7 @@ export const droppedSafely: AlwaysProperty<Strays> = always(
   { implementationRule: true },
 )
 
-/** Nobody fetches from a member that is gone, and the ring settles without what it still holds. */
+/** A leaving member hands over everything before it announces REMOVE, since removed members are not fetched from. */
 export const leavesEmpty: AlwaysProperty<Set<string>> = always(
   'a member says that it has left only once it holds nothing',
   (_view, leaving: Set<string>, changed) => {
@@ -100,7 +105,7 @@ export const leavesEmpty: AlwaysProperty<Set<string>> = always(
     }
     if (!leaving.delete(changed.id) || state?.standing !== 'removed' || changed.diskHarmed === true) return undefined
     const [held] = state.items.values()
-    return hasSaidSo(state) && held !== undefined
+    return hasRemovedItself(state) && held !== undefined
       ? `${changed.id} says that it has left, and still holds ${held.key}`
       : undefined
   },
@@ -108,8 +113,8 @@ export const leavesEmpty: AlwaysProperty<Set<string>> = always(
   { implementationRule: true },
 )
 
-/** Others may give it up for dead at any time; and it may have left once before, and come back. */
-function hasSaidSo({ history, identity: { id } }: DhtState): boolean {
+/** Whether the node's latest event about itself is REMOVE. Evictions and earlier departures do not count. */
+function hasRemovedItself({ history, identity: { id } }: DhtState): boolean {
   const ofItself = history.events.filter(({ author, member }) => author === id && member.id === id)
   return ofItself.pop()?.type === 'REMOVE'
 }
@@ -128,13 +133,13 @@ function ownerWithout(view: ClusterView, state: DhtState, position: Position, it
   })
 }
 
-/** The state of another node that knows the same events. */
+/** Returns another node's state if it has the same view. */
 function inViewOf(state: DhtState, node: NodeView): DhtState | undefined {
   const other = stateInView(node, state.history.view)
   return other === state ? undefined : other
 }
 
-/** What is lost is owed to nobody. */
+/** Corrupt items are exempt, because they cannot be transferred. */
 function lacks(state: DhtState, position: Position, { siblings, isLost }: StoredItem): boolean {
   return !isLost && lacksAny(state, position, siblings)
 }

@@ -6,10 +6,9 @@ import type { DhtInput } from '../client.ts'
 import { dhtState } from './dht-state.ts'
 
 /**
- * What a client may count on in a store that keeps concurrent writes as siblings. Each put writes a value of its own,
- * and says which values its client had read; so a history alone tells which write may have replaced which. A write is
- * accounted for in an answer where its value is there, or where a chain of later writes, each of which had seen the
- * one before, leads to a value that is there, or to a deletion.
+ * Client guarantees of a store that keeps concurrent writes as siblings. Each put writes a unique value and records the
+ * values that its client had read, so the history shows which write may have replaced which. A read accounts for a
+ * write if it returns its value, or if a chain of replacements leads to a returned value or a delete.
  */
 
 type Write = Operation<Extract<DhtInput, { action: 'put' | 'delete' }>, { readonly attempts: number }>
@@ -21,7 +20,7 @@ type Get = Operation<
 interface KeyHistory {
   readonly writes: Write[]
   readonly gets: Get[]
-  /** Of each write those that may have replaced it, once somebody asked. */
+  /** Caches, for each write, the writes that may have replaced it. */
   readonly replacers: Map<Write, readonly Write[]>
 }
 
@@ -38,19 +37,19 @@ function byKey(history: History): ReadonlyMap<string, KeyHistory> {
   return keys
 }
 
-/** True where the later one may have replaced what the earlier one wrote. */
+/** Whether `later` may have overwritten the value of `earlier`. */
 function mayReplace(later: Write, earlier: Write): boolean {
   const { saw } = later.input
   if (later === earlier || later.outcome === 'fail' || earlier.input.action === 'delete') return false
   return saw === null ? earlier.invokedAtMs < lastEffectMs(later) : saw.includes(earlier.input.value)
 }
 
-/** A request that was sent more than once may be carried out once more after it was answered. */
+/** The latest time at which a write can take effect. A retried request may execute again after its response. */
 function lastEffectMs({ returnedAtMs, output }: Write): number {
   return (output?.attempts ?? 1) > 1 ? Infinity : returnedAtMs
 }
 
-/** True where the write is in the values, or was replaced by one that is accounted for, by the given time. */
+/** Whether the write, or a chain of its replacements invoked before `byMs`, ends in `values` or in a delete. */
 function isAccountedFor(key: KeyHistory, write: Write, values: ReadonlySet<string>, byMs: number): boolean {
   const reached = new Set([write])
   for (const one of reached) {
@@ -68,7 +67,7 @@ function replacersOf({ writes, replacers }: KeyHistory, write: Write): readonly 
 
 const valueOf = ({ input }: Write): string | undefined => (input.action === 'put' ? input.value : undefined)
 
-/** An answer that is complete holds every write that was acknowledged before it was asked for. */
+/** A read marked complete accounts for every write acknowledged before it began. */
 export const seesWrites: HistoryProperty = inHistory('an answer holds every acknowledged write', (history) => {
   for (const [key, keyHistory] of byKey(history)) {
     const { writes, gets } = keyHistory
@@ -94,7 +93,7 @@ export const seesWrites: HistoryProperty = inHistory('an answer holds every ackn
   return undefined
 })
 
-/** What is read was written, and not replaced by a write that was acknowledged before. */
+/** Every value read was written, and a complete read returns none that an acknowledged write had replaced. */
 export const readsAreTrue: HistoryProperty = inHistory('an answer holds nothing that was replaced', (history) => {
   for (const [key, { writes, gets }] of byKey(history)) {
     const writers = new Map(writes.map((write) => [valueOf(write), write]))
@@ -104,15 +103,15 @@ export const readsAreTrue: HistoryProperty = inHistory('an answer holds nothing 
         if (writer === undefined || writer.invokedAtMs > get.returnedAtMs) {
           return { summary: `T1 was told ${value} of ${key}, which nobody had written`, operations: [get.id] }
         }
-        const breach = resurrected(key, writer, writes, get)
-        if (breach !== undefined) return breach
+        const violation = resurrected(key, writer, writes, get)
+        if (violation !== undefined) return violation
       }
     }
   }
   return undefined
 })
 
-/** A put that was asked for more than once is several writes, of which another may have seen only one. */
+/** Retried puts are exempt: each attempt is a separate version, and a later write may have replaced only one. */
 function resurrected(key: string, writer: Write, writes: readonly Write[], get: Get): Breach | undefined {
   if (!get.output!.isComplete || writer.outcome !== 'ok' || writer.output!.attempts > 1) return undefined
   const value = valueOf(writer)!
@@ -127,7 +126,7 @@ function resurrected(key: string, writer: Write, writes: readonly Write[], get: 
   }
 }
 
-/** In the end every acknowledged write is kept by some node that is up, or was replaced by one that is. */
+/** At the end, every acknowledged write, or its replacement, is stored on some live node. */
 export const nothingLost: HistoryProperty = afterwards('no acknowledged write is lost', (history, view) => {
   const kept = keptByKey(view)
   for (const [key, keyHistory] of byKey(history)) {

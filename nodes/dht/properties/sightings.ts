@@ -3,12 +3,12 @@ import { risingCount } from '../../rising-count.ts'
 import { dhtState } from './dht-state.ts'
 import type { Tally } from '../state/state.ts'
 
-/** What a sweep must have seen, or its silence on the properties means little: counts that nodes keep. */
+/** Creates a coverage property from one of the nodes' counters. */
 function counted(name: string, count: keyof Tally): SometimesProperty {
   return risingCount(name, (node) => dhtState(node)?.tally[count] ?? 0)
 }
 
-/** Counts only rise, so their sum tells of any change within an incarnation. Most events count nothing. */
+/** Opens when a counter changes, which few events cause. Counters only increase, so comparing the sum is enough. */
 const tallyChanged: Gate<Map<string, { readonly tally: Tally | undefined; readonly sum: number }>> = {
   memory: () => new Map(),
   opens: (looks, changed) => {
@@ -34,7 +34,7 @@ const leftTheRing: SometimesProperty<Map<string, string>> = sometimes(
   () => new Map(),
 )
 
-/** Where values lie in files. */
+/** Coverage properties for scenarios that store large values in files. */
 export const fileSightings: readonly SometimesProperty[] = [counted('a lost value was noticed', 'lostValues')]
 
 export const dhtSightings: readonly SometimesProperty[] = [

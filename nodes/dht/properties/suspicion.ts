@@ -73,7 +73,7 @@ interface Heartbeat {
 interface Evidence {
   readonly heartbeats: Map<string, Heartbeat>
   readonly disconnected: Set<NodeId>
-  /** As they were before this event. */
+  /** The pending forwarded requests before this event. */
   forwards: readonly (readonly [request: number, member: string])[]
   history: DhtState['history'] | undefined
 }

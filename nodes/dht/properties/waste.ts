@@ -3,14 +3,11 @@ import type { DhtState } from '../state/state.ts'
 import { dhtState } from './dht-state.ts'
 
 /**
- * What costs more than it must. Nothing is wrong with an answer where these are broken, and a network that loses
- * messages has them repeated: they are for runs in which nothing else goes wrong.
+ * Efficiency properties. Violating them does not produce wrong results. Use them only in fault-free runs, because lost
+ * messages cause legitimate retransmission.
  */
 
-/**
- * Where each key is kept once: a key moves only to a member that has just come, or from one that goes (monotonicity, as
- * Karger et al. call it).
- */
+/** With one replica, a key moves only to a joining member or from a leaving one (monotonicity in Karger et al.). */
 export const noNeedlessMoves: AlwaysProperty<Map<string, Set<string>>> = always(
   'no key moves in vain',
   (view, kept: Map<string, Set<string>>, changed) => {
@@ -32,7 +29,7 @@ export const noNeedlessMoves: AlwaysProperty<Map<string, Set<string>>> = always(
   () => new Map(),
 )
 
-/** Replicas that reconcile tell each other what one of them lacks, and not what both have. */
+/** Anti-entropy sends only the items that the other replica lacks. */
 export const onlyMissingSent: AlwaysProperty<Map<string, number>> = always(
   'only what is missing is sent',
   (view, sent: Map<string, number>, changed) => {
@@ -44,7 +41,7 @@ export const onlyMissingSent: AlwaysProperty<Map<string, number>> = always(
     const missing = others(view, changed).map(({ state: { items } }) => {
       return [...state.items].filter(([position, { digest }]) => items.get(position)?.digest !== digest).length
     })
-    // One that has come from elsewhere meanwhile is no waste.
+    // Always allow one item, which the receiver may have got from elsewhere in the meantime.
     const most = Math.max(0, ...missing)
     if (given <= Math.max(1, most)) return undefined
     return `${changed.id} sends ${given} keys to another, and nobody lacks ${most === 0 ? 'any' : `more than ${most}`}`

@@ -8,14 +8,14 @@ import { isEveryoneAt, isSettled } from '../membership/settle.ts'
 import type { DhtState } from '../state/state.ts'
 import { rememberCollected } from '../state/collected.ts'
 
-/** Deletions looked at in one go, at most. */
+/** The maximum number of tombstones processed per call. */
 const MOST_AT_ONCE = 50
 
 /**
- * A deletion is remembered so that a copy that missed it cannot bring the value back. It may be forgotten once nobody
- * has such a copy and none is on its way: when every member has said that it knows the same of the key, or nothing, and
- * the deletion is older than any message may be late. The key's owner asks; each deletion is forgotten by all or comes
- * back to all, to be forgotten another time.
+ * Collects tombstones. A tombstone stops a stale copy from resurrecting the value, so it can go only when no such copy
+ * is stored or in flight: it must be older than `collectAfterMs`, and every member must confirm that it has the same
+ * tombstone or nothing. The key's owner coordinates. If some replica misses the decision, anti-entropy restores the
+ * tombstone and it is collected again later.
  */
 export function collect(dht: Dht): void {
   const { state, ctx } = dht
@@ -38,7 +38,7 @@ export function collect(dht: Dht): void {
   }
 }
 
-/** Deletions by position, with what is known of the key, and since when. */
+/** Updates `deletions` to match the stored tombstones, recording when each was first seen. */
 function noticeDeletions(dht: Dht): void {
   const { ctx } = dht
   const { items, deletions } = dht.state

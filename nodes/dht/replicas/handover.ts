@@ -11,19 +11,19 @@ import { isAnswered, mayAsk, newPatience } from '../state/patience.ts'
 import { whenDurable } from '../requests/group-commit.ts'
 import { isEveryoneAt } from '../membership/settle.ts'
 
-/** Handovers whose answers are awaited at most; older ones are made anew. */
-const MOST_UNDER_WAY = 64
+/** The maximum number of pending handovers. Older ones are forgotten and sent again later. */
+const MAX_IN_FLIGHT = 64
 
 /**
- * A copy at a node that is not to keep it (taken as a stand-in, or left over from an older ring) goes to all members
- * that are, and stays until all have it: hinted handoff (Dynamo, section 4.6), and the end of each migration.
+ * Sends stray copies, held as a fallback or left from an older ring, to their replicas, and keeps them until all have
+ * acknowledged. This implements hinted handoff (Dynamo, section 4.6) and the last step of migration.
  */
 export function handOver(dht: Dht): void {
   const { state } = dht
   const byHome = new Map<string, Position[]>()
   for (const [position, takers] of state.strays) {
     const { isLost } = state.items.get(position)!
-    // What is lost can't be given to anybody, and goes once nobody looks for it here any more.
+    // A corrupt item cannot be handed over. Drop it once the ring has settled.
     if (dht.rules.mayDrop(dht, position) || (isLost && isEveryoneAt(state))) drop(dht, position)
     if (isLost || !state.strays.has(position)) continue
     for (const id of homesFor(dht, position)) {
@@ -33,12 +33,12 @@ export function handOver(dht: Dht): void {
   for (const [id, positions] of byHome) {
     const member = state.history.members.get(id)
     if (member === undefined || isDoubtful(dht, member)) continue
-    if (mayGive(dht, id)) offerTo(dht, member, positions)
+    if (maySend(dht, id)) offerTo(dht, member, positions)
   }
 }
 
-/** One after the other: what is long must arrive before more of it is sent. */
-function mayGive(dht: Dht, id: string): boolean {
+/** Sends a member one batch at a time, with backoff, so that large batches do not pile up. */
+function maySend(dht: Dht, id: string): boolean {
   const { ctx, options } = dht
   const { takers } = dht.state
   const patience = takers.get(id)
@@ -69,7 +69,7 @@ function offerTo(dht: Dht, member: Member, all: readonly Position[]): void {
   const id = state.nextId++
   state.handovers.set(id, { to: member.id, digests })
   for (const oldest of state.handovers.keys()) {
-    if (state.handovers.size <= MOST_UNDER_WAY) break
+    if (state.handovers.size <= MAX_IN_FLIGHT) break
     state.handovers.delete(oldest)
   }
   ctx.send(member.uri, { type: 'Handover', id, view: state.history.view, to: member.id, items })
@@ -91,7 +91,7 @@ export function onHandedOver(dht: Dht, { id, view, by }: HandedOver): void {
   for (const [position, digest] of handover.digests) {
     const takers = state.strays.get(position)
     if (takers === undefined || state.items.get(position)?.digest !== digest) continue
-    // An answer to a repeat, where the first answer came after all, says nothing new.
+    // Ignore a duplicate acknowledgement.
     if (takers.has(by)) continue
     takers.add(by)
     isNew = true
@@ -104,10 +104,7 @@ export function onHandedOver(dht: Dht, { id, view, by }: HandedOver): void {
   }
 }
 
-/**
- * Only when the ring is settled, so that nobody still looks for it here; and when all that are to keep it do, as it is
- * here now.
- */
+/** A stray copy can go once the ring has settled, so no read needs it, and all replicas have its current version. */
 export function mayDrop(dht: Dht, position: Position): boolean {
   const { state } = dht
   if (!isEveryoneAt(state)) return false

@@ -10,18 +10,18 @@ import type { Compare, Comparison, Item } from '../messages/messages.ts'
 import type { DhtState } from '../state/state.ts'
 
 /**
- * Replicas that missed a write, and were never asked for it since, find out by comparing what they hold with another
- * replica: a Merkle tree for each arc of the ring that both keep, the roots of all in one message (Dynamo, section 4.7).
+ * Starts anti-entropy with a random member, to repair missed writes that no read has repaired. Each arc of the ring
+ * that both replicate has a Merkle tree, and all roots go in one message (Dynamo, section 4.7).
  */
 export function repairWithAnother(dht: Dht): void {
   const { state, ctx } = dht
   const { identity, history, standing } = state
   if (standing !== 'member') return
-  const able = [...history.members.values()].filter(
+  const candidates = [...history.members.values()].filter(
     ({ id, uri }) => id !== identity.id && !isFetchingFrom(state, id) && !isDoubtful(dht, { id, uri }),
   )
-  if (able.length === 0) return
-  const other = ctx.random.named('repair').pick(able)
+  if (candidates.length === 0) return
+  const other = ctx.random.named('repair').pick(candidates)
   const arcs = arcsSharedWith(state, other.id)
   if (arcs.size > 0) dht.rules.reconcile(dht, other, arcs)
 }
@@ -34,7 +34,7 @@ export function sendRoots({ state, ctx }: Dht, { id, uri }: Member, arcs: Shared
   ctx.send(uri, { type: 'Compare', view: state.history.view, to: id, by: state.identity.id, parts })
 }
 
-/** What it lacks is on its way, and need not come twice. */
+/** Anti-entropy skips a member that this node is still fetching from, to avoid transferring items twice. */
 function isFetchingFrom({ sync }: DhtState, member: string): boolean {
   return sync?.sources.get(member)?.isDone === false
 }
@@ -53,7 +53,7 @@ function arcsSharedWith(state: DhtState, other: string): SharedArcs {
   return arcs
 }
 
-/** Level by level, each side in turn, down to what differs; then each gives what it knows of that. */
+/** The two sides take turns descending the Merkle trees, then exchange the items that differ. */
 export function onCompare(dht: Dht, from: NodeId, { by, parts }: Compare): void {
   const { state, ctx } = dht
   if (isFetchingFrom(state, by)) return
@@ -73,13 +73,13 @@ export function onCompare(dht: Dht, from: NodeId, { by, parts }: Compare): void 
     }
   }
   const { view } = state.history
-  const said = { view, to: by, by: state.identity.id }
-  if (answer.length > 0) ctx.send(from, { type: 'Compare', ...said, parts: answer })
-  if (wanted.length > 0) ctx.send(from, { type: 'Pull', ...said, positions: wanted })
+  const header = { view, to: by, by: state.identity.id }
+  if (answer.length > 0) ctx.send(from, { type: 'Compare', ...header, parts: answer })
+  if (wanted.length > 0) ctx.send(from, { type: 'Pull', ...header, positions: wanted })
   give(dht, from, by, given)
 }
 
-/** What this node knows of some keys, for a member that is to keep them too. */
+/** Sends one message's worth of these items to another replica. */
 export function give(dht: Dht, to: NodeId, member: string, given: readonly Position[]): void {
   const { state, ctx } = dht
   if (given.length === 0) return
@@ -95,7 +95,7 @@ export function give(dht: Dht, to: NodeId, member: string, given: readonly Posit
   })
 }
 
-/** The first of some items, as many as one message takes; without those that are lost here. */
+/** Reads as many of these items as fit in one message, skipping corrupt ones. */
 export function readSome(dht: Dht, positions: readonly Position[]): readonly Item[] {
   const { maxItemsPerMessage, maxBytesPerMessage } = dht.options
   const { items } = dht.state

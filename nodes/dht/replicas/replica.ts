@@ -12,9 +12,8 @@ import { readItem } from '../state/long-values.ts'
 import { onFetch, onPull } from './sync.ts'
 
 /**
- * What others say about the contents, they say in a view, and to a member. A node in another view takes nothing and
- * tells nothing: what it holds may have moved on, or it may not know yet whose it is. Both reconcile their histories,
- * and the other asks again.
+ * Handles a replica request. If the views differ, this node's keys may have moved or not yet arrived, so it ignores the
+ * request and starts a gossip exchange. The sender retries once the views agree.
  */
 export function onContents(
   dht: Dht,
@@ -29,7 +28,7 @@ export function onContents(
     sendSyn(dht, from)
     return
   }
-  // A node whose disk was lost is not the member that was at its place before.
+  // The request may be for this node's former identity, from before a disk loss.
   if (message.to !== state.identity.id) return
   switch (message.type) {
     case 'Store':
@@ -61,7 +60,7 @@ export function onContents(
 
 function onStore(dht: Dht, from: NodeId, { id, view, item, standInFor }: Store): void {
   const { state, ctx } = dht
-  // Who is gone takes nothing any more, as nobody would look for it there.
+  // A removed node accepts no writes, because no read would find them.
   if (state.standing !== 'member' && state.standing !== 'leaving') return
   if (keep(dht, [item]) > 0 && standInFor !== null) {
     if (!isOwn(state, positionOf(item.key))) state.tally.standIns++
@@ -70,7 +69,7 @@ function onStore(dht: Dht, from: NodeId, { id, view, item, standInFor }: Store):
   whenDurable(dht, { kind: 'answer', to: from, message: { type: 'Stored', id, view, by: state.identity.id } })
 }
 
-/** Who has lost a value says nothing of its key: it can't know that there is none. */
+/** A node with a corrupt value does not reply, since an empty reply would claim that the key is absent. */
 function onRead(dht: Dht, from: NodeId, { id, view, key }: Read): void {
   const { state, ctx } = dht
   const siblings = readItem(dht, positionOf(key))

@@ -13,15 +13,15 @@ import { readSome } from './repair.ts'
 import type { DhtState, SyncSource } from '../state/state.ts'
 
 /**
- * A new ring: what this node is to keep in it is fetched from everyone, since anyone may have taken it by an older
- * ring, or for somebody else. Who is asked has come to the new ring, and takes nothing by an older one any more.
+ * Starts fetching this node's keys for a new ring. It asks every member, since any of them may hold keys from an older
+ * ring or as a fallback. A member replies only in the new view, after which it rejects writes for older ones.
  */
 export function beginSync(dht: Dht): void {
   const { state, ctx, options } = dht
   const { history, synced, standing } = state
   if (state.sync?.view === history.view || synced === history.view) return
   if (standing !== 'member' && standing !== 'leaving') return
-  // One that leaves keeps nothing in the new ring.
+  // A leaving node has no keys in the new ring.
   const members = standing === 'leaving' ? [] : othersOf(state)
   const sourceOfMember = (member: Member, place: number): SyncSource => ({
     member,
@@ -37,27 +37,27 @@ export function beginSync(dht: Dht): void {
     view: history.view,
     sources: new Map(members.map((member, place) => [member.id, sourceOfMember(member, place)])),
   }
-  for (const source of state.sync.sources.values()) ask(dht, source)
+  for (const source of state.sync.sources.values()) requestDigests(dht, source)
   endSync(dht)
 }
 
-/** Whoever has not answered for long is asked again. */
+/** Retries the sources whose reply is overdue. */
 export function repeatSync(dht: Dht): void {
   const { state, ctx, options } = dht
   for (const source of state.sync?.sources.values() ?? []) {
     if (source.isDone || !mayAsk(source.patience, ctx.now, options.requestTimeoutMs)) continue
     if (source.wanted.size > 0) pull(dht, source, options.maxItemsPerMessage)
-    else ask(dht, source)
+    else requestDigests(dht, source)
   }
 }
 
-function ask(dht: Dht, { member, after }: SyncSource): void {
+function requestDigests(dht: Dht, { member, after }: SyncSource): void {
   const { ctx } = dht
   const { history, identity } = dht.state
   ctx.send(member.uri, { type: 'Fetch', view: history.view, to: member.id, by: identity.id, after })
 }
 
-/** Others offer much of the same: with each it begins elsewhere, so that little comes from two of them. */
+/** Requests items. Sources offer mostly the same keys, so each starts at a different offset to reduce duplicates. */
 function pull(dht: Dht, source: SyncSource, limit: number): void {
   const { ctx } = dht
   const { history, identity } = dht.state
@@ -68,7 +68,7 @@ function pull(dht: Dht, source: SyncSource, limit: number): void {
   ctx.send(member.uri, { type: 'Pull', view: history.view, to: member.id, by: identity.id, positions })
 }
 
-/** Digests of what is kept here and is to be kept by the one who asks, a page of them. */
+/** Replies with a page of digests for the local items that the sender should replicate. */
 export function onFetch(dht: Dht, from: NodeId, { view, by, after }: Fetch): void {
   const { state, ctx } = dht
   const { maxDigestsPerMessage } = dht.options
@@ -93,10 +93,10 @@ export function onOffer(dht: Dht, offer: Offer): void {
   }
   source.isLast = offer.isLast
   source.next = offer.digests.at(-1)?.[0] ?? offer.after
-  goOn(dht, source)
+  continueSync(dht, source)
 }
 
-/** The source of an answer that belongs to the present view and is still awaited. */
+/** Returns the source that sent a reply, unless the reply is for another view or the source is done. */
 function sourceOf({ sync }: DhtState, { view, by }: Offer | Pulled): SyncSource | undefined {
   const source = sync?.view === view ? sync.sources.get(by) : undefined
   return source?.isDone === true ? undefined : source
@@ -105,7 +105,7 @@ function sourceOf({ sync }: DhtState, { view, by }: Offer | Pulled): SyncSource 
 export function onPull(dht: Dht, from: NodeId, { view, positions }: Pull): void {
   const { state, ctx } = dht
   const wanted = positions.slice(0, dht.options.maxItemsPerMessage)
-  // What is left out is wanted still, and asked for once more.
+  // The sender will ask again for any items that do not fit.
   const items = readSome(dht, wanted)
   const missing = wanted.filter((position) => state.items.get(position)?.isLost !== false)
   ctx.send(from, { type: 'Pulled', view, by: state.identity.id, items, missing })
@@ -118,24 +118,24 @@ export function onPulled(dht: Dht, pulled: Pulled): void {
   makeDurable(dht)
   const source = sourceOf(state, pulled)
   if (source === undefined) return
-  // An answer to a repeat, where the first answer came after all: what follows is asked for already.
-  if (!takeOff(source, [...pulled.items.map(({ key }) => positionOf(key)), ...pulled.missing])) return
-  goOn(dht, source)
+  // Ignore a duplicate reply. The next request has already been sent.
+  if (!markReceived(source, [...pulled.items.map(({ key }) => positionOf(key)), ...pulled.missing])) return
+  continueSync(dht, source)
 }
 
-/** True where any of these was still wanted. */
-function takeOff({ wanted }: SyncSource, positions: readonly Position[]): boolean {
+/** Removes positions from `wanted` and returns whether any were in it. */
+function markReceived({ wanted }: SyncSource, positions: readonly Position[]): boolean {
   const before = wanted.size
   for (const position of positions) wanted.delete(position)
   return wanted.size < before
 }
 
-function goOn(dht: Dht, source: SyncSource): void {
+function continueSync(dht: Dht, source: SyncSource): void {
   const { state, ctx } = dht
   const { choresEveryMs, requestTimeoutMs } = dht.options
   isAnswered(source.patience, ctx.now, choresEveryMs, requestTimeoutMs)
   mayAsk(source.patience, ctx.now, requestTimeoutMs)
-  // What has come from others meanwhile need not come again.
+  // Skip items that have arrived from other sources in the meantime.
   for (const [position, digest] of source.wanted) {
     if (state.items.get(position)?.digest === digest) source.wanted.delete(position)
   }
@@ -145,7 +145,7 @@ function goOn(dht: Dht, source: SyncSource): void {
   }
   if (!source.isLast) {
     source.after = source.next
-    ask(dht, source)
+    requestDigests(dht, source)
     return
   }
   source.isDone = true

@@ -10,8 +10,8 @@ import type { Asker } from '../state/state.ts'
 import { waitsForSync, whenDurable } from './group-commit.ts'
 
 /**
- * A write by one of those that keep the key: it writes for itself first, so that it never counts a write twice, and
- * then tells the others all that it knows of the key (Dynamo, sections 4.4 and 4.5).
+ * Starts a write on its coordinator. The new version is made durable locally first, so that its counter is never
+ * reused, and then all of the key's versions are replicated (Dynamo, sections 4.4 and 4.5).
  */
 export function beginWrite(dht: Dht, asker: Asker, request: Exclude<KeyRequest, { type: 'GET' }>): void {
   if (waitsForSync(dht, { kind: 'asked', asker, request })) return

@@ -15,12 +15,12 @@ import { type KeyRequest, sizeRefusal, unavailable } from '../messages/requests.
 import type { Asker, DhtContext, Forwarding } from '../state/state.ts'
 import { beginWrite } from './begin-write.ts'
 
-/** Who coordinates a request is waited for as long as this part of its time, and then the next replica is asked as well. */
-const PATIENCE = 0.2
+/** The fraction of the request timeout after which the next coordinator is also tried. */
+const FAILOVER_FRACTION = 0.2
 
 /**
- * Any node takes any request. The key's owner, or the next replica where it is suspected, coordinates it; any other
- * node knows the whole ring, and passes it straight on (Dynamo's zero-hop routing, section 2.3).
+ * Handles a read or write on any node. The coordinator is the key's owner, or the next replica if the owner is
+ * suspected. Every node knows the whole ring and forwards directly to it (Dynamo's zero-hop routing, section 2.3).
  */
 export function onKeyRequest(dht: Dht, asker: Asker, request: KeyRequest, hops: number): void {
   const { state, ctx } = dht
@@ -37,20 +37,20 @@ export function onKeyRequest(dht: Dht, asker: Asker, request: KeyRequest, hops: 
     const forwarding: Forwarding = { id, asker, request, hops: hops + 1, asked: [], to: coordinator.uri }
     state.forwards.set(id, forwarding)
     state.tally.forwarded++
-    passOn(dht, forwarding, coordinator)
+    forwardTo(dht, forwarding, coordinator)
   } else {
-    // Whoever passed it on sees another ring: both learn, and the client asks again.
+    // The forwarder has a different view. Gossip with it, and let the client retry.
     sendSyn(dht, asker.node)
     answerTo(ctx, asker, unavailable('the nodes do not agree on whose key this is; try again'))
   }
 }
 
-/** Once, as nodes that see different rings could send a request round for ever. */
+/** A request is forwarded only once, because nodes with different views could otherwise loop forever. */
 export function mayForward(hops: number): boolean {
   return hops === 0
 }
 
-/** The first replica that nobody doubts and that was not asked yet; or else the first that was not asked. */
+/** Picks the first untried replica, preferring those that are not suspected. */
 function coordinatorFor(
   dht: Dht,
   { type, key }: KeyRequest,
@@ -60,19 +60,18 @@ function coordinatorFor(
   const { state } = dht
   const { history, identity, inForce } = state
   const ids = candidatesFor(dht, positionOf(key))
-  // One that has joined, and has not yet heard that everyone knows, keeps keys but coordinates nothing.
-  const able = ids.filter((id) => (id !== identity.id || inForce.length > 0) && !asked.includes(id))
-  // Whoever it was forwarded to coordinates it if it can: the other suspects the owner, perhaps.
+  // A new member stores keys but cannot coordinate until a ring that includes it has settled.
+  const eligible = ids.filter((id) => (id !== identity.id || inForce.length > 0) && !asked.includes(id))
+  // Coordinate a forwarded request here if possible, since the forwarder may suspect the owner.
   const isTaken = hops > 0 || (type === 'GET' && dht.options.readsAt === 'any replica')
-  if (isTaken && able.includes(identity.id)) return history.members.get(identity.id)
-  const members = able.map((id) => history.members.get(id)!)
+  if (isTaken && eligible.includes(identity.id)) return history.members.get(identity.id)
+  const members = eligible.map((id) => history.members.get(id)!)
   return members.find((member) => member.id === identity.id || !isDoubtful(dht, member)) ?? members[0]
 }
 
 /**
- * The owners of a key, in the order in which they are asked. While a member is down no ring settles, so those that have
- * joined since cannot coordinate, for however long that lasts: they come last, behind the owners in the settled ring,
- * which still keep the key.
+ * Returns a key's possible coordinators in order of preference. While a member is down, no ring settles and new members
+ * cannot coordinate. They then come after the replicas of the last settled ring, which still have the key.
  */
 function candidatesFor(dht: Dht, position: Position): readonly string[] {
   const { state } = dht
@@ -91,31 +90,31 @@ function coordinate(dht: Dht, asker: Asker, request: KeyRequest): void {
   else beginWrite(dht, asker, request)
 }
 
-function passOn(dht: Dht, forwarding: Forwarding, to: Member): void {
+function forwardTo(dht: Dht, forwarding: Forwarding, to: Member): void {
   const { ctx } = dht
   const { id, request, hops, asked } = forwarding
   asked.push(to.id)
   forwarding.to = to.uri
-  ctx.note('forwarding', { request: request.type, key: shown(request.key), to: `${to.name}[${to.uri}]` })
+  ctx.note('forwarding', { request: request.type, key: truncateKey(request.key), to: `${to.name}[${to.uri}]` })
   ctx.send(to.uri, { type: 'Forward', id, request, hops })
-  arm(ctx, forwarding, dht.options.requestTimeoutMs * PATIENCE)
+  arm(ctx, forwarding, dht.options.requestTimeoutMs * FAILOVER_FRACTION)
 }
 
-/** As much of a key as fits a line. */
-function shown(key: string): string {
+/** Truncates a key for the trace. */
+function truncateKey(key: string): string {
   return key.length > 80 ? `${key.slice(0, 80)}…` : key
 }
 
 function arm(ctx: DhtContext, { id, asker }: Forwarding, waitMs: number): void {
-  // Not in no time: what is left may be rounded to nothing just before it is nothing.
+  // Wait at least 1 ms, because a tiny remainder could round to zero and fire before the deadline.
   ctx.setTimer({ type: 'forward', id }, Math.max(1, Math.min(waitMs, asker.untilMs - ctx.now)))
 }
 
 /**
- * Whoever was to coordinate is gone, or takes long: the next replica is asked, and the first answer counts. A write may
- * then be carried out by both, and its client is told so.
+ * Tries the next replica when the coordinator is down or slow. The first reply wins. Both may execute a write, which
+ * the response reports in `repeats`.
  */
-function passOnAgain(dht: Dht, forwarding: Forwarding): void {
+function failOver(dht: Dht, forwarding: Forwarding): void {
   const { state, ctx } = dht
   const { id, request, asked, hops } = forwarding
   const next = coordinatorFor(dht, request, hops - 1, asked)
@@ -124,7 +123,7 @@ function passOnAgain(dht: Dht, forwarding: Forwarding): void {
   } else if (next.id === state.identity.id) {
     end(dht, id)
     coordinate(dht, repeated(forwarding), request)
-  } else passOn(dht, forwarding, next)
+  } else forwardTo(dht, forwarding, next)
 }
 
 function repeated({ asker, asked }: Forwarding): Asker {
@@ -139,7 +138,7 @@ export function onForward(dht: Dht, from: NodeId, message: Forward): void {
   }
 }
 
-/** A client who asks now. */
+/** Creates the reply address and deadline for a request that has just arrived. */
 export function askerOf(dht: Dht, node: NodeId, id: number): Asker {
   const { ctx, options } = dht
   return { node, id, isForwarded: false, untilMs: ctx.now + options.requestTimeoutMs, repeats: 0 }
@@ -149,7 +148,7 @@ export function onForwarded(dht: Dht, from: NodeId, { id, answer }: Forwarded): 
   const { state, ctx } = dht
   const forwarding = state.forwards.get(id)
   if (forwarding === undefined) return
-  // Another has been asked since, and may do better.
+  // Ignore a 503 from an earlier coordinator while a later one may still succeed.
   const last = state.history.members.get(forwarding.asked.at(-1)!)
   const isAwaited = forwarding.to !== from && last !== undefined && !isDoubtful(dht, last)
   if (answer.status === 503 && isAwaited) return
@@ -162,20 +161,20 @@ export function onForwardTimer(dht: Dht, id: number): void {
   const forwarding = state.forwards.get(id)
   if (forwarding === undefined) return
   if (ctx.now >= forwarding.asker.untilMs) {
-    // Nobody knows what became of it.
+    // The deadline has passed, and the outcome is unknown.
     end(dht, id)
     answerTo(ctx, forwarding.asker, unavailable('the nodes that keep the key did not answer in time'))
     return
   }
   suspect(state.heartbeats, forwarding.asked.at(-1)!)
-  passOnAgain(dht, forwarding)
+  failOver(dht, forwarding)
 }
 
-/** What was passed on to a node that is cut off goes to the next. */
+/** Retries the requests that were forwarded to a peer whose connection has broken. */
 export function onSevered(dht: Dht, peer: NodeId): void {
   const { state } = dht
   for (const forwarding of Array.from(state.forwards.values())) {
-    if (forwarding.to === peer) passOnAgain(dht, forwarding)
+    if (forwarding.to === peer) failOver(dht, forwarding)
   }
 }
 

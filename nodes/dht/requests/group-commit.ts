@@ -6,11 +6,11 @@ import type { Change, Follower } from '../state/state.ts'
 import { coordinateWrite } from './write.ts'
 
 /**
- * The disk lets appends to one file share a sync, which is enough as long as values lie in the journal. Where they lie in
- * files of their own, each would wait for a sync of its own, and a slow disk would fall ever further behind what comes,
- * and comes again. There all that comes during a sync waits, and shares the next one.
+ * Group commit for file-backed values. The disk already batches syncs of one file, but each value file would need its
+ * own sync, and a slow disk would fall ever further behind requests and their retries. Changes that arrive during a
+ * sync are therefore queued and share the next one. Returns whether this change was queued.
  *
- * It waits as it came, and changes nothing yet: so whatever a node says, it never tells of anything that is not durable.
+ * Queued changes are not applied yet, so the node never reveals data that is not durable.
  */
 export function waitsForSync({ state }: Dht, change: Change): boolean {
   const { commits } = state
@@ -19,20 +19,20 @@ export function waitsForSync({ state }: Dht, change: Change): boolean {
   return true
 }
 
-/** Goes on once what was written is durable. */
-export function whenDurable(dht: Dht, follower: Follower): void {
+/** Sends a reply or replicates a write once the preceding changes are durable. */
+export function whenDurable(dht: Dht, continuation: Follower): void {
   const { group } = dht.state.commits
-  if (group === null) commit(dht, [follower])
-  else group.push(follower)
+  if (group === null) commit(dht, [continuation])
+  else group.push(continuation)
 }
 
-/** A sync is over: what has waited for it happens now, as `carryOut` does it, with one sync for all. */
-export function onCommitted(dht: Dht, carryOut: (change: Change) => void): void {
+/** After a sync, applies all queued changes and commits them with a single sync. */
+export function onCommitted(dht: Dht, applyChange: (change: Change) => void): void {
   const { commits } = dht.state
   commits.isUnderWay = false
   const group: Follower[] = []
   commits.group = group
-  for (const change of commits.waiting.splice(0)) carryOut(change)
+  for (const change of commits.waiting.splice(0)) applyChange(change)
   commits.group = null
   if (group.length > 0) commit(dht, group)
 }
@@ -40,15 +40,15 @@ export function onCommitted(dht: Dht, carryOut: (change: Change) => void): void 
 function commit(dht: Dht, group: readonly Follower[]): void {
   const { state, ctx, options } = dht
   makeDurable(dht)
-  for (const follower of group) goOn(dht, follower)
+  for (const continuation of group) runContinuation(dht, continuation)
   if (options.largeValueBytes === Infinity) return
   state.commits.isUnderWay = true
   ctx.send(ctx.self, { type: 'Committed' })
 }
 
-function goOn(dht: Dht, follower: Follower): void {
+function runContinuation(dht: Dht, continuation: Follower): void {
   const { state, ctx } = dht
-  if (follower.kind === 'answer') ctx.send(follower.to, follower.message)
-  else if (state.inForce.length > 0) coordinateWrite(dht, follower.asker, follower.key, follower.siblings)
-  else answerTo(ctx, follower.asker, unavailable('this node has left the ring; the write may still take effect'))
+  if (continuation.kind === 'answer') ctx.send(continuation.to, continuation.message)
+  else if (state.inForce.length > 0) coordinateWrite(dht, continuation.asker, continuation.key, continuation.siblings)
+  else answerTo(ctx, continuation.asker, unavailable('this node has left the ring; the write may still take effect'))
 }

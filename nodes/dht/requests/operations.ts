@@ -4,16 +4,16 @@ import { findHere, giveUpReading, goOnReading } from './read.ts'
 import type { ReadOperation, WriteOperation } from '../state/state.ts'
 import { giveUpWriting, goOnWriting } from './write.ts'
 
-/** The time of an operation has come: it goes on, or has taken too long. */
+/** Retries a read or write, or fails it if its deadline has passed. */
 export function onOperationTimer(dht: Dht, id: number): void {
   const { state, ctx } = dht
   const operation = state.operations.get(id)
   if (operation === undefined) return
   if (ctx.now >= operation.asker.untilMs) giveUp(dht, operation)
-  else goOn(dht, operation)
+  else resume(dht, operation)
 }
 
-function goOn(dht: Dht, operation: ReadOperation | WriteOperation): void {
+function resume(dht: Dht, operation: ReadOperation | WriteOperation): void {
   if (operation.kind === 'write') goOnWriting(dht, operation)
   else goOnReading(dht, operation)
 }
@@ -23,7 +23,7 @@ function giveUp(dht: Dht, operation: ReadOperation | WriteOperation): void {
   else giveUpReading(dht, operation)
 }
 
-/** Quorums belong to one view: in a new one all are asked anew. */
+/** Restarts pending operations after a view change, because a quorum is valid only within one view. */
 export function beginAnew(dht: Dht): void {
   const { state } = dht
   const { identity, history, standing } = state
@@ -43,6 +43,6 @@ export function beginAnew(dht: Dht): void {
       operation.answeredEarlier?.clear()
       findHere(dht, operation)
     }
-    goOn(dht, operation)
+    resume(dht, operation)
   }
 }

@@ -5,22 +5,21 @@ import type { Quorums } from '../messages/quorums.ts'
 import { presentRing } from '../membership/settle.ts'
 import type { DhtState, Home, Homes, RingInForce } from '../state/state.ts'
 
-/** So many members behind those that keep a key, in the order of the ring, may stand in for them. */
+/** The number of members after a key's replicas on the ring that can act as fallbacks. */
 const STAND_INS = 2
 
 /**
- * While a change of the ring spreads, some write and read by the ring as it was and some by the ring as it will be. So a
- * quorum is needed in each ring that may be in use: in the last one that everyone is known to have come to, in each
- * that this node has told others it has come to, as they may have taken it for everyone's, and in the newest. Any two
- * quorums then meet, as in joint consensus (Ongaro's dissertation, section 4.3), without anyone to decide the order
- * of changes: views are sets of events, and a replica answers only who has the same view as it has.
+ * While a ring change spreads, nodes use different rings, so an operation needs a quorum in each ring that may be in
+ * use: the last settled ring, every ring that this node has reported as synced (others may consider it settled), and
+ * the newest ring. Any two quorums then overlap, as in joint consensus (Ongaro's dissertation, section 4.3). No leader
+ * has to order the changes, because views are sets of events and replicas reply only within the same view.
  */
 export function ringsToAsk(state: DhtState): readonly RingInForce[] {
   const { inForce, history } = state
   return inForce.some(({ view }) => view === history.view) ? inForce : [...inForce, presentRing(state)]
 }
 
-/** The members that keep a key, and those that may stand in for them, once for each ring to ask. */
+/** Returns a key's replicas and fallbacks for each ring that needs a quorum, without duplicates. */
 export function homesOf(dht: Dht, position: Position): Homes {
   const { state } = dht
   const { replicas } = state.quorums
@@ -39,18 +38,18 @@ function areSameMembers(some: readonly Member[], others: readonly Member[]): boo
   return some.length === others.length && some.every(({ id }, place) => id === others[place]!.id)
 }
 
-/** All that keep the key, each once. */
+/** Returns the distinct replicas across all rings. */
 export function everyHome(homes: Homes): readonly Member[] {
   return eachOnce(homes, ({ members }) => members)
 }
 
-/** And those that may stand in for them. */
+/** Returns the distinct replicas and fallbacks across all rings. */
 export function everyoneListed(homes: Homes): readonly Member[] {
   return eachOnce(homes, ({ members, standIns }) => [...members, ...standIns])
 }
 
 function eachOnce(homes: Homes, membersOf: (home: Home) => readonly Member[]): readonly Member[] {
-  // Only while the ring changes are there several.
+  // Fast path: there are several rings only during a membership change.
   if (homes.length === 1) return membersOf(homes[0]!)
   return [...new Map(homes.flatMap(membersOf).map((member) => [member.id, member])).values()]
 }
@@ -60,9 +59,9 @@ export function mayStandIn({ ownWrites, writeQuorum }: Quorums): boolean {
 }
 
 /**
- * True where these may be all that keep an acknowledged write, by one ring: W replicas; or fewer, with stand-ins, and
- * then all but two of those that may keep it. So two may be down and writes go on; and as a write is nowhere else, two may
- * be down and it can still be told that there was none.
+ * Whether these members form a write quorum in one ring. That takes W primary replicas or, for a sloppy quorum, at
+ * least W members and all but two of the replicas and fallbacks. With two members down, writes can then continue, and a
+ * read can still prove that a key is absent.
  */
 function isEnoughFor({ writeQuorum, ownWrites }: Quorums, { members, standIns }: Home, keepers: Keepers): boolean {
   const own = members.filter(({ id }) => keepers.has(id)).length
@@ -74,12 +73,12 @@ function isEnoughFor({ writeQuorum, ownWrites }: Quorums, { members, standIns }:
 
 type Keepers = Pick<ReadonlySet<string>, 'has'>
 
-/** True where enough keep a write in each ring. */
+/** Whether a write has a quorum in every ring. */
 export function isWritten(quorums: Quorums, homes: Homes, kept: Keepers): boolean {
   return homes.every((home) => isEnoughFor(quorums, home, kept))
 }
 
-/** True where so many as a read needs have answered in each ring. */
+/** Whether a read has a quorum in every ring. */
 export function isRead({ readQuorum }: Quorums, homes: Homes, answered: Keepers): boolean {
   return homes.every(({ members, standIns }) => {
     const answers = [...members, ...standIns].filter(({ id }) => answered.has(id)).length
@@ -87,7 +86,7 @@ export function isRead({ readQuorum }: Quorums, homes: Homes, answered: Keepers)
   })
 }
 
-/** True where every acknowledged write must be in one of the answers: those that are missing could not have taken it alone. */
+/** Whether the replies must include every acknowledged write, because the silent members are not a write quorum. */
 export function seesEverything(quorums: Quorums, homes: Homes, answered: Keepers): boolean {
   const silent: Keepers = { has: (id) => !answered.has(id) }
   return homes.every((home) => !isEnoughFor(quorums, home, silent))

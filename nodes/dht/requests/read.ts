@@ -17,7 +17,7 @@ import { type Answer, type ShownCopy, unavailable } from '../messages/requests.t
 import type { Asker, DhtState, ReadOperation } from '../state/state.ts'
 import { withoutDeleted } from '../state/collected.ts'
 
-/** A read asks all replicas, answers when enough have answered, and mends those that knew less (Dynamo, section 5). */
+/** Queries all replicas, responds once a quorum has replied, and repairs stale replicas (Dynamo, section 5). */
 export function beginRead(dht: Dht, asker: Asker, key: string, showsCopies = false): void {
   const { state, ctx } = dht
   const position = positionOf(key)
@@ -41,7 +41,7 @@ export function beginRead(dht: Dht, asker: Asker, key: string, showsCopies = fal
   goOnReading(dht, operation)
 }
 
-/** This node's own answer, unless it has lost a value of the key. */
+/** Adds the local copy to the replies, unless it is corrupt. */
 export function findHere(dht: Dht, { position, found }: ReadOperation): void {
   const siblings = readItem(dht, position)
   if (siblings !== undefined) found.set(dht.state.identity.id, siblings)
@@ -50,7 +50,7 @@ export function findHere(dht: Dht, { position, found }: ReadOperation): void {
 export function goOnReading(dht: Dht, operation: ReadOperation): void {
   const { state, ctx } = dht
   if (operation.showsCopies) {
-    goOnLooking(dht, operation)
+    continueCopiesQuery(dht, operation)
     return
   }
   const { id, view, key, found } = operation
@@ -60,13 +60,13 @@ export function goOnReading(dht: Dht, operation: ReadOperation): void {
     giveUpReading(dht, operation)
     return
   }
-  for (const { id: to, uri } of whomToAsk(dht, operation)) {
+  for (const { id: to, uri } of readTargets(dht, operation)) {
     if (!found.has(to) && !state.history.gone.has(to)) ctx.send(uri, { type: 'Read', id, view, to, key })
   }
   armRetry(ctx, operation)
 }
 
-function goOnLooking(dht: Dht, operation: ReadOperation): void {
+function continueCopiesQuery(dht: Dht, operation: ReadOperation): void {
   const { ctx } = dht
   const { id, view, key, homes, found } = operation
   const silent = everyoneListed(homes).filter((member) => !found.has(member.id))
@@ -78,7 +78,7 @@ function goOnLooking(dht: Dht, operation: ReadOperation): void {
   armRetry(ctx, operation)
 }
 
-/** By the newest ring. */
+/** Responds to COPIES with the values on each replica and fallback of the newest ring. */
 function showCopies(dht: Dht, operation: ReadOperation): void {
   const { ctx } = dht
   const { members, standIns } = operation.homes.at(-1)!
@@ -97,8 +97,8 @@ function showCopies(dht: Dht, operation: ReadOperation): void {
   endOperation(dht, operation)
 }
 
-/** The replicas; and where one of them may not answer, those who may have stood in for it as well. */
-function whomToAsk(dht: Dht, operation: ReadOperation): readonly Member[] {
+/** Returns the replicas, plus the fallbacks if a replica is suspected or late. */
+function readTargets(dht: Dht, operation: ReadOperation): readonly Member[] {
   const { state, ctx } = dht
   const { homes, found, beganMs } = operation
   const replicas = everyHome(homes)
@@ -108,10 +108,10 @@ function whomToAsk(dht: Dht, operation: ReadOperation): readonly Member[] {
   return isOneMissing ? everyoneListed(homes) : replicas
 }
 
-/** True where somebody may yet answer whom nobody doubts. */
+/** Whether an unsuspected member has yet to reply. */
 function awaitsAnyone(dht: Dht, operation: ReadOperation): boolean {
   const { state } = dht
-  return whomToAsk(dht, operation).some(
+  return readTargets(dht, operation).some(
     (member) => !operation.found.has(member.id) && !state.history.gone.has(member.id) && !isDoubtful(dht, member),
   )
 }
@@ -177,14 +177,14 @@ function askPrimariesAgain(dht: Dht, operation: ReadOperation): void {
 }
 
 /**
- * That nothing is there is only said once no acknowledged write can have been missed; until then it waits for more
- * replicas, and in the end tells its client to try again. A value may be an older one, where quorums are to overlap and
- * do not, as not all have answered: then it waits for a moment. With `completesReads` a value is held back like a 404.
+ * Responds if the replies allow it. A 404 requires that no acknowledged write can have been missed, so it waits for
+ * more replicas and eventually becomes a 503. A possibly stale value waits only briefly, and only if R + W > N. With
+ * `completesReads`, values wait like a 404.
  */
 function answer(dht: Dht, operation: ReadOperation): void {
   const { state, ctx } = dht
-  const known = knownTo(operation)
-  const values = eachOnce(valuesOf(known))
+  const known = mergeReplies(operation)
+  const values = distinctValues(valuesOf(known))
   const isComplete = seesEverything(state.quorums, operation.homes, operation.found)
   if (!isComplete && (values.length === 0 || dht.options.completesReads || mayWait(dht, operation))) return
   operation.isAnswered = true
@@ -195,46 +195,46 @@ function answer(dht: Dht, operation: ReadOperation): void {
     ctx,
     operation.asker,
     values.length > 0
-      ? { status: 200, ...apart(values), context, isComplete }
+      ? { status: 200, ...splitByType(values), context, isComplete }
       : { status: 404, message: 'there is no such key', context, isComplete },
   )
   repair(dht, operation)
 }
 
-/** A write that was repeated may be there twice. */
-function eachOnce(values: readonly Value[]): readonly Value[] {
+/** Removes the duplicate values that a retried write can create. */
+function distinctValues(values: readonly Value[]): readonly Value[] {
   return values.filter((value, place) => values.findIndex((other) => isSameValue(other, value)) === place)
 }
 
-/** Texts, and bytes where there are any. */
-function apart(all: readonly Value[]): Pick<Answer, 'values' | 'bytes'> {
+/** Splits values into text and binary. */
+function splitByType(all: readonly Value[]): Pick<Answer, 'values' | 'bytes'> {
   const values = all.filter((value) => typeof value === 'string')
   const bytes = all.filter((value) => typeof value !== 'string')
   return { values, ...(bytes.length > 0 ? { bytes } : {}) }
 }
 
-/** Quorums that overlap promise the last write, so it is worth a moment to hear of it. */
+/** With R + W > N clients expect the latest write, so wait briefly for the remaining replies. */
 function mayWait(dht: Dht, operation: ReadOperation): boolean {
   const { state } = dht
   return overlap(state.quorums) && !isInDoubt(dht, operation) && awaitsAnyone(dht, operation)
 }
 
-function knownTo({ found }: ReadOperation): Siblings {
+function mergeReplies({ found }: ReadOperation): Siblings {
   let known: Siblings = NOTHING
   for (const siblings of found.values()) known = merge(known, siblings)
   return known
 }
 
-/** Read repair: whoever answered with less is told the rest, this node included. */
+/** Read repair: sends the merged versions to each stale replica, including this node. */
 function repair(dht: Dht, operation: ReadOperation): void {
   const { state, ctx } = dht
   const { id, view, key, position, found } = operation
-  const known = knownTo(operation)
+  const known = mergeReplies(operation)
   const isLost = state.items.get(position)?.isLost === true
-  const behind = (to: string): boolean =>
+  const isStale = (to: string): boolean =>
     found.has(to) ? !isEqual(found.get(to)!, known) : isLost && to === state.identity.id
   for (const { id: to, uri } of presentHomes(state, operation)) {
-    if (!behind(to)) continue
+    if (!isStale(to)) continue
     found.set(to, known)
     state.tally.readRepairs++
     if (to !== state.identity.id) {
@@ -243,7 +243,7 @@ function repair(dht: Dht, operation: ReadOperation): void {
   }
 }
 
-/** By the newest ring, which is the last. */
+/** Returns the key's replicas in the newest ring. */
 function presentHomes(state: DhtState, { homes }: ReadOperation): readonly Member[] {
   return (homes.at(-1)?.members ?? []).filter(({ id }) => state.history.members.has(id))
 }

@@ -14,11 +14,11 @@ import { unavailable } from '../messages/requests.ts'
 import type { Asker, DhtContext, WriteOperation } from '../state/state.ts'
 
 /**
- * This node has the write on its disk: the others are told, and it answers once enough of them have it.
+ * Replicates a locally durable write and responds once it has a quorum.
  *
- * @param inHand what is to be told, as its values need not be read from the disk once more
+ * @param inMemory The versions to send, which saves reading their values back from disk.
  */
-export function coordinateWrite(dht: Dht, asker: Asker, key: string, inHand: KeptSiblings): void {
+export function coordinateWrite(dht: Dht, asker: Asker, key: string, inMemory: KeptSiblings): void {
   const { state, ctx } = dht
   const position = positionOf(key)
   const operation: WriteOperation = {
@@ -37,27 +37,27 @@ export function coordinateWrite(dht: Dht, asker: Asker, key: string, inHand: Kep
   }
   if (operation.homes.length > 1) state.tally.jointQuorums++
   state.operations.set(operation.id, operation)
-  goOnWriting(dht, operation, inHand)
+  goOnWriting(dht, operation, inMemory)
 }
 
 /**
- * Tells whoever has not acknowledged it yet, and arms the timer for the next time.
+ * Sends the write to the replicas that have not acknowledged it, and schedules a retry.
  *
- * @param inHand what is to be told, where its values need not be read from the disk once more
+ * @param inMemory The versions to send, if their values are still in memory.
  */
-export function goOnWriting(dht: Dht, operation: WriteOperation, inHand: KeptSiblings = operation.siblings): void {
+export function goOnWriting(dht: Dht, operation: WriteOperation, inMemory: KeptSiblings = operation.siblings): void {
   const { state, ctx } = dht
   const { id, homes, kept } = operation
   concludeWrite(dht, operation)
   if (!state.operations.has(id)) return
-  // A value that is there no longer was replaced: what is known now says so, and covers this write.
-  const siblings = readValues(ctx.disk, inHand, dht.rules.isIntact) ?? readItem(dht, operation.position)
+  // If a value's file is gone, the value was overwritten. Send the current versions, which supersede this write.
+  const siblings = readValues(ctx.disk, inMemory, dht.rules.isIntact) ?? readItem(dht, operation.position)
   if (siblings !== undefined) {
     const item = { key: operation.key, siblings }
     for (const home of everyHome(homes)) {
       if (!kept.has(home.id) && !state.history.gone.has(home.id)) store(ctx, operation, item, home, null)
     }
-    if (mayStandIn(state.quorums)) askStandIns(dht, operation, item)
+    if (mayStandIn(state.quorums)) storeOnFallbacks(dht, operation, item)
   }
   armRetry(ctx, operation)
 }
@@ -66,19 +66,19 @@ function store(ctx: DhtContext, { id, view }: WriteOperation, item: Item, to: Me
   ctx.send(to.uri, { type: 'Store', id, view, to: to.id, item, standInFor })
 }
 
-/** For each replica that does not answer another member keeps it, until that one has it: a sloppy quorum (section 4.6). */
-function askStandIns(dht: Dht, operation: WriteOperation, item: Item): void {
+/** Sloppy quorum: stores the write on one fallback for each unresponsive replica (Dynamo, section 4.6). */
+function storeOnFallbacks(dht: Dht, operation: WriteOperation, item: Item): void {
   const { ctx } = dht
   const { homes, kept } = operation
   const isAwaited = isInDoubt(dht, operation)
   const asked = new Set<string>()
   for (const { members, standIns } of homes) {
     const missing = members.filter((home) => !kept.has(home.id) && (isAwaited || isDoubtful(dht, home)))
-    const able = standIns.filter((other) => kept.has(other.id) || !isDoubtful(dht, other))
-    for (const [place, standIn] of able.slice(0, missing.length).entries()) {
-      if (kept.has(standIn.id) || asked.has(standIn.id)) continue
-      asked.add(standIn.id)
-      store(ctx, operation, item, standIn, missing[place]!.id)
+    const eligible = standIns.filter((other) => kept.has(other.id) || !isDoubtful(dht, other))
+    for (const [place, fallback] of eligible.slice(0, missing.length).entries()) {
+      if (kept.has(fallback.id) || asked.has(fallback.id)) continue
+      asked.add(fallback.id)
+      store(ctx, operation, item, fallback, missing[place]!.id)
     }
   }
 }
@@ -102,7 +102,7 @@ function concludeWrite(dht: Dht, operation: WriteOperation): void {
   endOperation(dht, operation)
 }
 
-/** The client may try again: what was written may come to be seen, or not. */
+/** Fails a write with a 503. It may still become visible. */
 export function giveUpWriting(dht: Dht, operation: WriteOperation): void {
   const { ctx } = dht
   if (!operation.isAnswered) {

@@ -9,17 +9,17 @@ import type { DhtState } from './state.ts'
 import { mended, putAway, releaseFiles } from './long-values.ts'
 import { withoutDeleted } from './collected.ts'
 
-/** What is known here of a key. */
+/** Returns the local versions of a key. */
 export function siblingsAt(state: DhtState, position: Position): KeptSiblings {
   return state.items.get(position)?.siblings ?? NOTHING
 }
 
-/** True where this node is one of those that keep the key, by the ring as it knows it. */
+/** Whether this node is one of the key's replicas in its current view. */
 export function isOwn({ history, identity, quorums }: DhtState, position: Position): boolean {
   return ownersAt(history.ring, position, quorums.replicas).includes(identity.id)
 }
 
-/** Takes in what another knows of some keys. Returns of how many that was new here: it is on its way to the disk. */
+/** Merges received items and appends them to the journal without syncing. Returns how many changed. */
 export function keep(dht: Dht, items: readonly Item[]): number {
   const { state } = dht
   let news = 0
@@ -35,7 +35,7 @@ export function keep(dht: Dht, items: readonly Item[]): number {
   return news
 }
 
-/** What is known of a key from now on. */
+/** Overwrites the local versions of a key. */
 export function replace(dht: Dht, key: string, siblings: KeptSiblings): void {
   put(dht, positionOf(key), key, siblings)
 }
@@ -47,11 +47,11 @@ function put(dht: Dht, position: Position, key: string, siblings: KeptSiblings):
   state.items.set(position, item)
   state.changed?.add(position)
   recordItem(state, ctx.disk, item)
-  // Whoever took it over has an older state of it.
+  // Earlier handovers of this stray copy are now out of date.
   if (!isOwn(state, position)) state.strays.set(position, new Set())
 }
 
-/** Who has forgotten a write of its own must not count on from there, should the key come back to it. */
+/** Removes an item. If this node wrote to it, it takes a new writer name, so that no counter is reused later. */
 export function drop(dht: Dht, position: Position): void {
   const { state, ctx } = dht
   if (siblingsAt(state, position).clock.has(state.actor)) state.actor = dht.rules.actor(state.identity, ctx)
@@ -62,7 +62,7 @@ export function drop(dht: Dht, position: Position): void {
   recordDrop(state, ctx.disk, position)
 }
 
-/** What is kept here and belongs to others, as the ring is now; nobody has taken any of it over in this view. */
+/** Rebuilds the set of items that this node holds but does not replicate, and resets their handover progress. */
 export function findStrays(state: DhtState): void {
   state.strays.clear()
   for (const position of state.items.keys()) {

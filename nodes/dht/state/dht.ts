@@ -8,50 +8,50 @@ import type { Intact } from './value-file.ts'
 import type { DhtContext, DhtState, Identity, RingInForce } from './state.ts'
 
 export interface DhtOptions extends Quorums {
-  /** Where others reach this node; its own name unless given. */
+  /** The address that other nodes use. Default: the node's name. */
   readonly uri: NodeId | undefined
-  /** Known to all, so that nodes that joined apart find each other. One without any others founds a ring. */
+  /** Well-known nodes through which members find each other. A node with no other seeds founds a ring. */
   readonly seeds: readonly NodeId[]
-  /** True where the node joins by itself when it starts. */
+  /** Join the ring automatically at startup. */
   readonly joinsAtStart: boolean
-  /** Who answers a read: the key's owner, or any node that keeps the key, which shares out the reads of one key. */
+  /** Which node coordinates reads. `any replica` spreads the load of a hot key. */
   readonly readsAt: 'the owner' | 'any replica'
-  /** True where its process ends once it has left. */
+  /** Exit the process after leaving the ring. */
   readonly exitsWhenGone: boolean
-  /** How many virtual nodes it is; drawn once. */
+  /** The number of virtual nodes. Their positions are chosen at the first start. */
   readonly tokens: number
-  /** What of its quorums it was told, and so may not take over from a ring. */
+  /** Which quorum settings were set explicitly. The others are adopted from the ring. */
   readonly insistsOn: 'all' | 'replicas' | 'nothing'
   readonly gossipEveryMs: Millis
   readonly suspectAfterMs: Millis
   readonly choresEveryMs: Millis
   readonly repairEveryMs: Millis
-  /** How long to wait for a replica before it is asked again, and a stand-in beside it. */
+  /** The initial delay before a request to a replica is retried. Slow replicas then also get fallbacks. */
   readonly retryMs: Millis
-  /** How long a request may take before its client is told to try again. */
+  /** The time after which a request fails with a 503. */
   readonly requestTimeoutMs: Millis
-  /** Longer keys and values are refused, in bytes. */
+  /** The maximum size of a key or value. */
   readonly maxBytes: number
-  /** So many digests, or items, go into one message when contents are compared or move. */
+  /** Limits on the digests and items in one migration or anti-entropy message. */
   readonly maxDigestsPerMessage: number
   readonly maxItemsPerMessage: number
-  /** And no more bytes of items than this, though always one: keys and values may be long. */
+  /** The maximum size of the items in one message. One item is always allowed. */
   readonly maxBytesPerMessage: number
-  /** Longer values lie in files of their own, and not in memory. */
+  /** Larger values are stored in separate files instead of in memory. */
   readonly largeValueBytes: number
-  /** A write that would leave a key with more bytes of concurrent values is refused. */
+  /** The maximum total size of a key's concurrent values. Writes that would exceed it are rejected. */
   readonly maxItemBytes: number
-  /** The journal is rewritten when it has grown by so much, and to twice what it was. */
+  /** The journal is compacted once it has both doubled and grown by this much. */
   readonly compactAfterBytes: number
-  /** A deletion is remembered for at least so long: longer than any message or any node may be late. */
+  /** The minimum lifetime of a tombstone. It should exceed the longest message delay or node outage. */
   readonly collectAfterMs: Millis
   /** For this many collected tombstones the clock stays in memory, to reject late writes. */
   readonly maxCollectedKeys: number
-  /** True where a read rather fails than gives a value that an acknowledged write may have replaced. */
+  /** Fail a read instead of returning a value that an acknowledged write may have replaced. */
   readonly completesReads: boolean
   /** Ask the primaries again if a handover may have overtaken a read. Default: true. Older recordings need false. */
   readonly confirmsReads?: boolean
-  /** True where the machine around this one wants to hear what is held here: it empties `changed` in the state. */
+  /** Track changed items in `state.changed` for an enclosing machine, which must clear the set. */
   readonly tellsOfItems: boolean
 }
 
@@ -87,51 +87,51 @@ export const defaultDhtOptions: DhtOptions = {
 }
 
 /**
- * The rules on which safety hangs and which real systems got wrong, each by itself, so that a planted bug is one other
- * rule. The right ones stand beside the code that they govern.
+ * Safety-critical decisions that real systems have got wrong. Each is a separate function, so a planted bug can replace
+ * exactly one. The correct versions are defined next to the code that uses them.
  */
 export interface Rules {
   readonly eventOrder: EventOrder
-  /** Which member is to keep what. */
+  /** Builds the ring that assigns keys to members. */
   readonly ringOf: RingFrom
   /** The rings in each of which a read or a write needs a quorum. */
   readonly ringsToAsk: (state: DhtState) => readonly RingInForce[]
-  /** True where what was said in one view may be taken in another. */
-  readonly isSameView: (said: string, own: string) => boolean
-  /** True where a request that others passed on may be passed on once more. */
+  /** Whether a request's view is compatible with this node's view. */
+  readonly isSameView: (requested: string, own: string) => boolean
+  /** Whether a request that has made this many hops may be forwarded. */
   readonly mayForward: (hops: number) => boolean
-  /** The members that are to hold a key, as those who move keys see it. */
+  /** The replicas that migration and handover send a key to. */
   readonly ownersToMoveTo: (ring: Ring, position: Position, count: number) => readonly string[]
-  /** The name under which this incarnation writes. */
+  /** Generates this incarnation's writer name for vector clocks. */
   readonly actor: (identity: Identity, ctx: DhtContext) => string
-  /** Carries out that this node was told to leave. */
+  /** Starts leaving the ring. */
   readonly leave: (dht: Dht) => void
-  /** True where a node that was told to leave may go. */
+  /** Whether a leaving node has finished its handover. */
   readonly mayDepart: (dht: Dht) => boolean
-  /** True where a copy that is not to be kept may be dropped. */
+  /** Whether a stray copy can be dropped. */
   readonly mayDrop: (dht: Dht, position: Position) => boolean
-  /** The first word to another replica, so that both come to know the same. */
+  /** Sends the first message of an anti-entropy exchange. */
   readonly reconcile: (dht: Dht, other: Member, arcs: SharedArcs) => void
-  /** Who was at this URL before and can be there no longer. */
+  /** Returns the ids of former members at this URL. */
   readonly ghostsOf: (state: DhtState, uri: NodeId) => readonly string[]
-  /** Another for each file that this node writes, in any incarnation. */
+  /** Names a value file. Names must be unique across restarts. */
   readonly fileName: (generation: number, number: number) => string
-  /** True where a file still holds the value that was written to it. */
+  /** Whether a file still holds the value that was written to it. */
   readonly isIntact: Intact
-  /** A hook for planted bugs, at a member's long silence: a correct node does nothing. */
+  /** A hook for planted bugs, called before each gossip round. A correct node does nothing. */
   readonly onSilence: (dht: Dht) => void
 }
 
-/** What a node keeps of the arcs that another keeps as well, by the token that each ends at; also of empty ones. */
+/** The local entries of each arc that both nodes replicate, keyed by the arc's end token. Includes empty arcs. */
 export type SharedArcs = ReadonlyMap<Position, readonly MerkleEntry[]>
 
-/** What a node is made with: known before it starts, the same for all its life. */
+/** A node's immutable configuration. */
 export interface DhtSetup {
   readonly options: DhtOptions
   readonly rules: Rules
 }
 
-/** A node that handles an event: what it is made with, what it has become, and its context. */
+/** Everything that an event handler needs: the configuration, the mutable state and the context. */
 export interface Dht extends DhtSetup {
   readonly state: DhtState
   readonly ctx: DhtContext

@@ -12,26 +12,26 @@ import type { EventDigest, MembershipEvent } from '../messages/messages.ts'
 export interface History {
   /** In the order in which they are applied. */
   readonly events: readonly MembershipEvent[]
-  /** How many are known of each author. */
+  /** The number of known events per author. */
   readonly counts: ReadonlyMap<string, number>
-  /** Names the set of events. */
+  /** The view: a hash that identifies this set of events. */
   readonly view: string
-  /** Those whose last event is ADD, LEAVE or REMOVE. */
+  /** `members`, `leavers` and `gone` hold the members whose last event is ADD, LEAVE and REMOVE respectively. */
   readonly members: ReadonlyMap<string, Member>
   readonly leavers: ReadonlyMap<string, Member>
   readonly gone: ReadonlyMap<string, Member>
   readonly ring: Ring
 }
 
-/** Which of two events comes first. */
+/** A comparator for membership events. */
 export type EventOrder = (one: MembershipEvent, other: MembershipEvent) => number
 
-/** By logical clock, and of two with the same by author: whoever saw an event wrote the later one. */
+/** Orders by logical clock, then by author. An event always comes after the events that its author had seen. */
 export function byLogicalClock(one: MembershipEvent, other: MembershipEvent): number {
   return one.clock - other.clock || (one.author < other.author ? -1 : one.author > other.author ? 1 : 0)
 }
 
-/** How members share out what is to be kept. */
+/** Builds the ring that assigns keys to members. */
 export type RingFrom = (members: Iterable<Member>) => Ring
 
 export function historyOf(events: readonly MembershipEvent[], order: EventOrder, ringFrom: RingFrom = ringOf): History {
@@ -41,25 +41,25 @@ export function historyOf(events: readonly MembershipEvent[], order: EventOrder,
   const last = new Map<string, MembershipEvent>()
   for (const event of ordered) last.set(event.member.id, event)
   const names = namesOf([...last.values()].map(({ member }) => member))
-  const whose = (type: MembershipEvent['type']): Map<string, Member> => {
-    const such = [...last.values()].filter((event) => event.type === type)
-    return new Map(such.map(({ member }) => [member.id, extended(member, { name: names.get(member.id)! })]))
+  const withLastEvent = (type: MembershipEvent['type']): Map<string, Member> => {
+    const matching = [...last.values()].filter((event) => event.type === type)
+    return new Map(matching.map(({ member }) => [member.id, extended(member, { name: names.get(member.id)! })]))
   }
-  const members = whose('ADD')
+  const members = withLastEvent('ADD')
   return {
     events: ordered,
     counts,
     view: viewOf(counts),
     members,
-    leavers: whose('LEAVE'),
-    gone: whose('REMOVE'),
+    leavers: withLastEvent('LEAVE'),
+    gone: withLastEvent('REMOVE'),
     ring: ringFrom(members.values()),
   }
 }
 
 /**
- * What each is called, by id. Two that joined at the same time may have taken one name: from the second on they are told
- * apart by a number, everywhere alike, and keep it when the first is gone.
+ * Returns unique display names by id. Nodes that joined concurrently may have picked the same name, so later ones get a
+ * number. All nodes assign the same numbers, which stay when the first member leaves.
  */
 function namesOf(inOrder: readonly Member[]): ReadonlyMap<string, string> {
   const taken = new Set<string>()
@@ -73,18 +73,18 @@ function namesOf(inOrder: readonly Member[]): ReadonlyMap<string, string> {
   )
 }
 
-/** With a number behind it a name is still no longer than one may be. */
+/** Leaves room for a number within the 64-character name limit. */
 const MOST_NAME_LENGTH = 56
 
-/** What a member is called, of those that are there and those that were. */
+/** Returns the unique display name of a current or former member. */
 export function nameOf({ members, leavers, gone }: History, { id, name }: Member): string {
   return (members.get(id) ?? leavers.get(id) ?? gone.get(id))?.name ?? name
 }
 
-/** The events that are new here: of each author those that come next. */
-export function newEvents(history: History, heard: readonly MembershipEvent[]): readonly MembershipEvent[] {
+/** Returns the received events that extend each author's sequence without a gap. */
+export function newEvents(history: History, received: readonly MembershipEvent[]): readonly MembershipEvent[] {
   const counts = new Map(history.counts)
-  return [...heard]
+  return [...received]
     .sort((one, other) => one.serial - other.serial)
     .filter(({ author, serial }) => {
       if (serial !== (counts.get(author) ?? 0) + 1) return false
@@ -97,7 +97,7 @@ export function digestOf({ counts }: History): EventDigest {
   return [...counts]
 }
 
-/** What the one with the digest does not know, each author's in their order. */
+/** Returns the events that a digest does not cover, in serial order. */
 export function eventsMissing({ events }: History, digest: EventDigest): readonly MembershipEvent[] {
   const known = new Map(digest)
   return events
@@ -105,7 +105,7 @@ export function eventsMissing({ events }: History, digest: EventDigest): readonl
     .sort((one, other) => one.serial - other.serial)
 }
 
-/** True where the one with the digest knows something that this history does not have. */
+/** Whether a digest covers events that this history lacks. */
 export function lacksSomething({ counts }: History, digest: EventDigest): boolean {
   return digest.some(([author, count]) => count > (counts.get(author) ?? 0))
 }
@@ -117,7 +117,7 @@ export function nextStamp({ events, counts }: History, author: string): { readon
   return { clock: clock + 1, serial: (counts.get(author) ?? 0) + 1 }
 }
 
-/** The member that is reached there, where there is one. */
+/** Finds the member at an address. */
 export function memberAt(members: ReadonlyMap<string, Member>, uri: NodeId): Member | undefined {
   for (const member of members.values()) if (member.uri === uri) return member
   return undefined

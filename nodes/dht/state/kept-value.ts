@@ -1,18 +1,18 @@
 import { type Siblings, type Value, valueLength } from '../../versions/siblings.ts'
 
-/** A value that lies in a file of its own on the disk of its node. */
+/** A reference to a value stored in a separate file. */
 export interface FiledValue {
   readonly file: string
-  /** Otherwise it is bytes; of a text the file has its UTF-8. */
+  /** Whether the file holds UTF-8 text rather than binary data. */
   readonly isText: boolean
-  /** Of the file, in bytes. */
+  /** The file size in bytes. */
   readonly length: number
   readonly checksum: number
-  /** The file is missing or damaged: another replica must give the value once more. */
+  /** Set if the file is missing or corrupt. The value must then be restored from another replica. */
   readonly isLost?: true
 }
 
-/** As a node keeps it: in memory, or where it lies. */
+/** A stored value, either inline or as a file reference. */
 export type KeptValue = Value | FiledValue
 export type KeptSiblings = Siblings<KeptValue>
 
@@ -20,7 +20,7 @@ export function isFiled(value: KeptValue | null): value is FiledValue {
   return typeof value === 'object' && value !== null && !(value instanceof Uint8Array)
 }
 
-/** True where a value is not to be had here. */
+/** Whether any version's file is missing or corrupt. */
 export function isAnyLost({ versions }: KeptSiblings): boolean {
   return versions.some(({ value }) => isFiled(value) && value.isLost === true)
 }
@@ -32,14 +32,14 @@ export function filesOf({ versions }: KeptSiblings): readonly string[] {
     .map(({ file }) => file)
 }
 
-/** Without reading it. */
+/** Returns a value's size without reading its file. */
 export function lengthOf(value: KeptValue | null): number {
   if (value === null) return 0
   return isFiled(value) ? value.length : valueLength(value)
 }
 
-/** For people, who are shown at most so many characters of a text, and of bytes only how many they are. */
-export function shownValue(value: KeptValue, most = Infinity): string {
+/** Formats a value for display. Text is truncated, and binary or file-backed values show only their size. */
+export function shownValue(value: KeptValue, maxLength = Infinity): string {
   if (typeof value !== 'string') return `… (${lengthOf(value)} bytes)`
-  return value.length > most ? `${value.slice(0, most)}… (${value.length} characters)` : value
+  return value.length > maxLength ? `${value.slice(0, maxLength)}… (${value.length} characters)` : value
 }

@@ -8,19 +8,19 @@ import type { DhtState, StoredItem } from './state.ts'
 import { listValues, readValue, readValues, removeValue, writeValue } from './value-file.ts'
 
 /**
- * Long values lie in files, so that neither memory nor the journal has to hold them. A file is written once, under a name
- * that no other ever has, shares its sync with the record that names it, and is removed once the journal names it no
- * longer. So a crash may leave files that nobody needs; and where a record outlives the file it came with, nobody was told
- * of either, and what was known before counts.
+ * Large values are stored in files, outside memory and the journal. Each file is written once under a unique name,
+ * synced together with its journal record, and removed when the journal no longer refers to it. A crash can leave
+ * orphaned files. It can also leave a record without its file; that write was never acknowledged, so the previous
+ * version is used.
  *
- * A file that the disk lost or damaged later is noticed by its checksum: its node is then a replica that lacks the value,
- * and repair brings it again, unless the file can be read again before.
+ * Checksums detect files that are lost or corrupted later. The node then acts as a replica that lacks the value until
+ * repair restores it or the file becomes readable again.
  */
 
-/** Files removed in one go, at most. */
+/** The maximum number of files removed per call. */
 const MOST_REMOVED = 1_000
 
-/** Writes each value that is longer than the node keeps in memory to a file. */
+/** Moves values larger than `largeValueBytes` into files. */
 export function putAway({ state, ctx, options, rules }: Dht, siblings: KeptSiblings): KeptSiblings {
   const isLong = (value: KeptValue | null): value is Value =>
     value !== null && !isFiled(value) && lengthOf(value) > options.largeValueBytes
@@ -33,7 +33,7 @@ export function putAway({ state, ctx, options, rules }: Dht, siblings: KeptSibli
   return { clock: siblings.clock, versions }
 }
 
-/** With the values that were lost here and that another replica gives; the same where it gives none of them. */
+/** Replaces corrupt local values with those from another replica. Returns `known` itself if none was replaced. */
 export function mended(known: KeptSiblings, given: Siblings): KeptSiblings {
   const versions = known.versions.map((version) => {
     if (!isFiled(version.value) || version.value.isLost !== true) return version
@@ -42,7 +42,7 @@ export function mended(known: KeptSiblings, given: Siblings): KeptSiblings {
   return versions.every((version, place) => version === known.versions[place]) ? known : { ...known, versions }
 }
 
-/** What is known here of a key, with all values; undefined where one of them is lost, so that nobody can say. */
+/** Returns a key's versions with their values loaded, or undefined if any is corrupt. */
 export function readItem(dht: Dht, position: Position): Siblings | undefined {
   const item = dht.state.items.get(position)
   if (item === undefined) return NOTHING
@@ -62,7 +62,7 @@ function noticeLoss({ state, ctx, rules }: Dht, position: Position, { key, sibli
   ctx.note('has lost a value', { key })
 }
 
-/** Files of an item that the one in its place does not name. */
+/** Marks the files that `before` uses and `after` does not for removal. */
 export function releaseFiles({ files }: DhtState, before: StoredItem | undefined, after?: StoredItem): void {
   if (before === undefined) return
   const kept = after === undefined ? [] : filesOf(after.siblings)
@@ -72,12 +72,12 @@ export function releaseFiles({ files }: DhtState, before: StoredItem | undefined
 export function removeUnused(dht: Dht): void {
   const { unused, arePinned } = dht.state.files
   if (unused.length === 0 || arePinned) return
-  // Until that is durable, the journal may name them yet.
+  // Sync first, or the journal could still refer to these files after a crash.
   makeDurable(dht)
   for (const file of unused.splice(0, MOST_REMOVED)) removeValue(dht.ctx.disk, file)
 }
 
-/** After a start: what a crash left goes before anything is written, and what is missing counts as lost. */
+/** At startup, removes orphaned files and marks values whose files are missing as lost. */
 export function compareWithDisk(dht: Dht): void {
   const { state, ctx, options } = dht
   const items = [...state.items].filter(([, { siblings }]) => filesOf(siblings).length > 0)
@@ -90,7 +90,7 @@ export function compareWithDisk(dht: Dht): void {
   for (const file of left) removeValue(ctx.disk, file)
 }
 
-/** One file after the other is read through, so that damage comes to light while other replicas are whole. */
+/** Scrubs one item's files per call, so that corruption is found while other replicas are still intact. */
 export function checkNextFile(dht: Dht): void {
   const { state, options } = dht
   const { files, items } = state
@@ -105,7 +105,7 @@ export function checkNextFile(dht: Dht): void {
   else readItem(dht, position)
 }
 
-/** An error of the disk may pass, and no other replica need have the value: a write reaches its coordinator first. */
+/** Rereads lost files. The error may be transient, and a write's coordinator may have the only copy. */
 function findAgain({ state, ctx, rules }: Dht, position: Position, { key, siblings }: StoredItem): void {
   const versions = siblings.versions.map((version) => {
     if (!isFiled(version.value)) return version

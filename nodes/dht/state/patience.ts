@@ -2,49 +2,49 @@ import type { Millis } from '../../../sim/machine/machine.ts'
 import type { Dht } from './dht.ts'
 import type { DhtContext, Patience, ReadOperation, WriteOperation } from './state.ts'
 
-/** For what is asked now. */
+/** Creates the backoff state for a request that is being sent now. */
 export function newPatience(nowMs: Millis, waitMs: Millis): Patience {
   return { isAwaited: true, sinceMs: nowMs, askedMs: nowMs, waitMs }
 }
 
-/** True where it is time to ask, for the first time or once more; then the next time is later. */
-export function mayAsk(patience: Patience, nowMs: Millis, mostMs: Millis): boolean {
-  const { isAwaited, askedMs, waitMs } = patience
+/** Returns whether a request or retry is due, and if so records it. Each retry doubles the timeout. */
+export function mayAsk(backoff: Patience, nowMs: Millis, maxMs: Millis): boolean {
+  const { isAwaited, askedMs, waitMs } = backoff
   if (isAwaited && nowMs - askedMs < waitMs) return false
-  if (isAwaited) patience.waitMs = Math.min(2 * waitMs, mostMs)
-  else patience.sinceMs = nowMs
-  patience.isAwaited = true
-  patience.askedMs = nowMs
+  if (isAwaited) backoff.waitMs = Math.min(2 * waitMs, maxMs)
+  else backoff.sinceMs = nowMs
+  backoff.isAwaited = true
+  backoff.askedMs = nowMs
   return true
 }
 
-/** An answer has come: the next one may take as long as this one did. */
-export function isAnswered(patience: Patience, nowMs: Millis, leastMs: Millis, mostMs: Millis): void {
-  patience.isAwaited = false
-  patience.waitMs = Math.min(Math.max(leastMs, 2 * (nowMs - patience.sinceMs)), mostMs)
+/** Records a reply, and sets the next timeout to twice its latency, within the given bounds. */
+export function isAnswered(backoff: Patience, nowMs: Millis, minMs: Millis, maxMs: Millis): void {
+  backoff.isAwaited = false
+  backoff.waitMs = Math.min(Math.max(minMs, 2 * (nowMs - backoff.sinceMs)), maxMs)
 }
 
-/** A replica that nobody doubts has so many waits to answer, before it is done without it. */
+/** How long an unsuspected replica has to reply, as a multiple of `retryMs`. */
 const WAITS = 2
 
-/** True where who has not answered by now may never do so. */
+/** Whether the operation has waited long enough to proceed without the silent replicas. */
 export function isInDoubt(dht: Dht, { beganMs }: ReadOperation | WriteOperation): boolean {
   const { ctx, options } = dht
   return ctx.now - beganMs >= options.retryMs * WAITS
 }
 
-/** A connection that broke is tried again once a second at least, and who was killed may be back by then. */
-const COMEBACK_MS = 1_000
+/** Broken connections are retried at least once a second, so a restarted node can be back within this time. */
+const RECONNECT_MS = 1_000
 
-/** True where whoever is down has had the time to come back: nobody is kept waiting for the dead. */
+/** Whether a read has waited long enough for suspected members to reconnect. */
 export function isOverdue(ctx: DhtContext, { beganMs }: ReadOperation): boolean {
-  return ctx.now - beganMs >= COMEBACK_MS
+  return ctx.now - beganMs >= RECONNECT_MS
 }
 
-/** Sets when a read or a write goes on with those who have not answered: each time later, at last when its time is over. */
+/** Schedules an operation's next retry with exponential backoff, no later than its deadline. */
 export function armRetry(ctx: DhtContext, operation: ReadOperation | WriteOperation): void {
   const { id, asker, waitMs } = operation
-  // Not in no time: what is left may be rounded to nothing just before it is nothing.
+  // Wait at least 1 ms, because a tiny remainder could round to zero and fire before the deadline.
   ctx.setTimer({ type: 'operation', id }, Math.max(1, Math.min(waitMs, asker.untilMs - ctx.now)))
   operation.waitMs = 2 * waitMs
 }

@@ -25,17 +25,17 @@ import type { Clock } from '../../versions/clock.ts'
 import { isTombstone } from '../../versions/siblings.ts'
 
 /**
- * All that outlives an incarnation, as records of one journal, so that whatever a handler changes shares one sync:
+ * All persistent state shares one journal, so a handler needs only one sync. Its records are:
  *
- *     ['node', version, id, name, tokens, quorums]   first of all, and when it has taken another name, or agreed with a ring
+ *     ['node', version, id, name, tokens, quorums]   always first; repeated when the name or quorums change
  *     ['start', generation]
- *     ['events', event, …]                    membership events as they were learned
- *     ['item', key, siblings]                 what is known of the key from now on
- *     ['filed item', key, siblings]           the same, where a value lies in a file: see `long-values.ts`
- *     ['drop', position, clock]               the clock of a collected tombstone, after compaction only
- *     ['in force', view, member, …]           one more ring is in force
- *     ['settled', view, member, …]            this ring alone is
- *     ['out']                                 none is: the node is no member any more
+ *     ['events', event, …]             membership events, in arrival order
+ *     ['item', key, siblings]          replaces the key's versions
+ *     ['filed item', key, siblings]    the same, with values in files (see `long-values.ts`)
+ *     ['drop', position, clock]        removes a key; compaction adds the clock of a collected tombstone
+ *     ['in force', view, member, …]    adds a ring to `inForce`
+ *     ['settled', view, member, …]     makes this the only ring in force
+ *     ['out']                          clears `inForce`: the node is no longer a member
  *     ['synced', view]
  */
 const JOURNAL_PATH = 'dht/journal'
@@ -53,7 +53,7 @@ export function recordItem({ journal }: DhtState, disk: Disk, item: StoredItem):
   appendRecord(journal, disk, itemRecord(item))
 }
 
-/** Under another name, so that a version that knows nothing of files does not take one for a value. */
+/** File-backed items have their own record type, so that older releases do not mistake a reference for a value. */
 function itemRecord({ key, siblings }: Omit<StoredItem, 'digest' | 'isLost'>): PlainData[] {
   return [filesOf(siblings).length > 0 ? 'filed item' : 'item', key, siblings as unknown as PlainData]
 }
@@ -74,21 +74,21 @@ export function recordSynced({ journal, synced }: DhtState, disk: Disk): void {
   appendRecord(journal, disk, ['synced', synced])
 }
 
-/** What the node says from now on waits until everything recorded is durable. */
+/** Syncs the journal. Messages sent after this call are held until the sync completes. */
 export function makeDurable({ state, ctx }: Dht): void {
   syncJournal(state.journal, ctx.disk)
 }
 
-/** What the journal tells of the last incarnations. */
+/** The state recovered from the journal. */
 export interface Recovered {
   readonly identity: Identity
-  /** Those of its ring; missing where it had none, or its journal is of the first release. */
+  /** The ring's quorums. Undefined if the node had no ring or the journal is from the first release. */
   readonly quorums: Quorums | undefined
   readonly generation: number
   readonly journal: Journal
   readonly events: readonly MembershipEvent[]
   readonly items: Map<Position, StoredItem>
-  /** Records of these were passed over, as a file that they name never became durable. */
+  /** Keys with a record that was skipped because its file never became durable. */
   readonly undone: ReadonlySet<Position>
   /** The clocks of dropped tombstones, oldest first. */
   readonly dropped: readonly (readonly [Position, Clock])[]
@@ -96,7 +96,7 @@ export interface Recovered {
   readonly synced: string
 }
 
-/** The image of a disk on which a node has an identity, a ring that is settled with these events, and these items. */
+/** Returns the disk of a node that is already a member of a settled ring and holds these items. */
 export function formatNode(
   identity: Identity,
   events: readonly MembershipEvent[],
@@ -108,7 +108,7 @@ export function formatNode(
   return new Map([[JOURNAL_PATH, journalImage([...records, ['synced', settled.view], ...items.map(itemRecord)])]])
 }
 
-/** A journal for a node that has none, made durable with what follows. */
+/** Creates a new journal. The next sync makes it durable. */
 export function createJournal(disk: Disk, identity: Identity): Journal {
   const journal: Journal = { path: JOURNAL_PATH, length: 0, syncedLength: 0 }
   appendRecord(journal, disk, nodeRecord(identity))
@@ -124,7 +124,7 @@ export function recordStart({ journal, generation, items }: DhtState, disk: Disk
   syncJournal(journal, disk)
 }
 
-/** The first release wrote no quorums, and reads past them. */
+/** The quorums are optional and come last, because the first release neither writes nor reads them. */
 function nodeRecord({ id, name, tokens }: Identity, quorums?: Quorums): PlainData[] {
   return ['node', VERSION, id, name, tokens, ...(quorums === undefined ? [] : [quorums as unknown as PlainData])]
 }
@@ -134,8 +134,8 @@ function identityOf([, , id, name, tokens]: readonly PlainData[]): Identity {
 }
 
 /**
- * Reads back what the last incarnation left: undefined where there is nothing, a sentence where this node must not
- * run, as it may have lost what it acknowledged.
+ * Recovers the persistent state. Returns undefined for an empty disk, or an error message if the node must not start
+ * because it may have lost acknowledged data.
  */
 export function recover(disk: Disk, { ringOf: ringFrom, isIntact }: Rules): Recovered | string | undefined {
   try {
@@ -151,7 +151,7 @@ export function recover(disk: Disk, { ringOf: ringFrom, isIntact }: Rules): Reco
 
 function replay(
   { journal, records: all, offsets, durableLength }: RecoveredJournal,
-  isWhole: (siblings: KeptSiblings) => boolean,
+  hasFiles: (siblings: KeptSiblings) => boolean,
   ringFrom: RingFrom,
 ): Recovered | string {
   const records = all as readonly PlainData[][]
@@ -179,7 +179,7 @@ function replay(
       case 'item':
       case 'filed item': {
         const item = itemOf(fields[0] as string, fields[1] as unknown as KeptSiblings)
-        if (offsets[place]! < durableLength || isWhole(item.siblings)) items.set(positionOf(item.key), item)
+        if (offsets[place]! < durableLength || hasFiles(item.siblings)) items.set(positionOf(item.key), item)
         else undone.add(positionOf(item.key))
         break
       }
@@ -214,7 +214,7 @@ export function ringInForce(view: string, members: readonly Member[], ringFrom: 
   return { view, members, ring: ringFrom(members) }
 }
 
-/** Rewrites a journal that has grown long with what has become of its records. */
+/** Rewrites the journal from the current state once it has both doubled and grown by `afterBytes`. */
 export function compact({ state, ctx }: Dht, afterBytes: number): void {
   const { journal, compactedLength } = state
   if (journal.length < 2 * compactedLength || journal.length < compactedLength + afterBytes) return

@@ -13,25 +13,25 @@ import type { KeyRequest } from '../messages/requests.ts'
 import type { Collected } from './collected.ts'
 
 /**
- * `gossip`: time to reconcile with another node. `chores`: time to repeat what was not answered. `repair`: time to
- * compare contents with another replica. `operation`: a write, a read or a forwarded request waits.
+ * `gossip`: start a gossip round. `chores`: run migration, handover and cleanup. `repair`: start anti-entropy.
+ * `operation` and `forward`: retry a pending request.
  */
 export type DhtTimer = 'gossip' | 'chores' | 'repair' | { readonly type: 'operation' | 'forward'; readonly id: number }
 
 export type DhtContext = Context<DhtMessage, DhtTimer>
 
-/** Who a node is, for as long as it keeps its disk. */
+/** A node's identity, which lasts as long as its disk. */
 export type Identity = Omit<Member, 'uri'>
 
 /**
- * `idle`: no member. `joining`: asking a seed for the history. `leaving`: still handing over. `removed`: given up for
- * dead by others, or gone; hands over what it may still hold.
+ * A node's membership status. `idle`: not a member. `joining`: fetching the history from a seed. `leaving`: handing
+ * over its data. `removed`: evicted or departed, and handing over any remaining data.
  */
 export type Standing = 'idle' | 'joining' | 'member' | 'leaving' | 'removed'
 
 /**
- * A ring by which some node may still write or read. While a change spreads there are several, and whoever reads or
- * writes needs a quorum in each.
+ * A ring that some node may still be using. During a membership change there are several, and every read and write
+ * needs a quorum in each.
  */
 export interface RingInForce {
   readonly view: string
@@ -43,27 +43,27 @@ export interface StoredItem {
   readonly key: string
   readonly siblings: KeptSiblings
   readonly digest: string
-  /** True where a value of it is not to be had here, until another replica gives it again. */
+  /** Whether a value's file is missing or corrupt and awaits repair. */
   readonly isLost: boolean
 }
 
-/** To whom an answer goes: a client, or a node that forwarded the request; and until when, on this node's clock. */
+/** The client or forwarding node that is waiting for a response, and the request's local deadline. */
 export interface Asker {
   readonly node: NodeId
   readonly id: number
   readonly isForwarded: boolean
   readonly untilMs: Millis
-  /** How many nodes it was passed on to before: each may have carried it out. */
+  /** The number of coordinators tried earlier, each of which may have executed the request. */
   readonly repeats: number
 }
 
-/** Where a key is kept by one ring: by whom, and who may stand in for them. */
+/** A key's primary replicas (`members`) and fallbacks (`standIns`) in one ring. */
 export interface Home {
   readonly members: readonly Member[]
   readonly standIns: readonly Member[]
 }
 
-/** Once for each ring in force. */
+/** A key's placement in each ring in force. */
 export type Homes = readonly Home[]
 
 interface Operation {
@@ -71,11 +71,11 @@ interface Operation {
   readonly asker: Asker
   readonly key: string
   readonly position: Position
-  /** The view of its quorums: with another view it begins anew. */
+  /** The view in which the quorum is collected. A view change restarts the operation. */
   view: string
   homes: Homes
   readonly beganMs: Millis
-  /** How long to wait for those who have not answered before they are asked again. */
+  /** The delay before the next retry. */
   waitMs: Millis
   isAnswered: boolean
 }
@@ -83,13 +83,13 @@ interface Operation {
 export interface WriteOperation extends Operation {
   readonly kind: 'write'
   siblings: KeptSiblings
-  /** Members that keep it, durably, for themselves or for others. */
+  /** The replicas and fallbacks that have stored the write durably. */
   readonly kept: Set<string>
 }
 
 export interface ReadOperation extends Operation {
   readonly kind: 'read'
-  /** True where it is asked who has what: then everybody's answer is waited for, for a moment, and nothing is mended. */
+  /** Set for a COPIES request, which briefly waits for all replies and does no read repair. */
   readonly showsCopies: boolean
   readonly found: Map<string, Siblings>
   /** The members that had already answered when the primaries were last asked. */
@@ -102,24 +102,24 @@ export interface Forwarding {
   readonly request: KeyRequest
   /** How many nodes have passed it on, this one included. */
   readonly hops: number
-  /** The members that were asked, one after the other, by their ids; where the last of them is. */
+  /** The ids of the coordinators tried so far. `to` is the address of the last one. */
   readonly asked: string[]
   to: NodeId
 }
 
 /**
- * How long an answer is waited for before the same is asked again. Each time twice as long: what is long takes its time,
- * and so does a node that has much to do, and repeats that come faster than the answers would leave room for nothing else.
+ * Exponential backoff for transfers. Large batches and busy nodes reply slowly, and retrying faster than they reply
+ * would crowd out all other work.
  */
 export interface Patience {
   isAwaited: boolean
-  /** When it was first asked, and when last. */
+  /** The times of the first and the latest attempt. */
   sinceMs: Millis
   askedMs: Millis
   waitMs: Millis
 }
 
-/** What has been fetched for the present view, from each of the others. */
+/** The progress of fetching this node's keys for the current view, per source member. */
 export interface Sync {
   readonly view: string
   readonly sources: Map<string, SyncSource>
@@ -127,54 +127,56 @@ export interface Sync {
 
 export interface SyncSource {
   readonly member: Member
-  /** Up to where its list has been gone through. */
+  /** The position after which the current page of digests starts. */
   after: Position
-  /** What it offered and has not yet delivered: the digest of each. */
+  /** The digests of the items still to be pulled from this source. */
   readonly wanted: Map<Position, string>
-  /** Where it begins with what is wanted, as a part of all of it. */
+  /** The offset in `wanted` at which pulling starts, as a fraction of its size. */
   readonly beginsAt: number
-  /** True where what is wanted is the end of its list. */
+  /** Whether the current page is the last. */
   isLast: boolean
-  /** Where its list goes on once what is wanted has come. */
+  /** The `after` value for the next page. */
   next: Position
   isDone: boolean
   readonly patience: Patience
 }
 
-/** State of a node of the table. Identity, history, contents and rings in force are in the journal as well. */
+/** A DHT node's state. The identity, history, items and rings in force are also persisted in the journal. */
 export interface DhtState {
   identity: Identity
   readonly generation: number
-  /** Those of its ring; until it has one, what it was told. */
+  /** The ring's quorums, or the configured ones until the node has joined. */
   quorums: Quorums
-  /** True once they are known to be the ring's: then they change no more. */
+  /** Whether `quorums` are confirmed as the ring's. They never change afterwards. */
   hasAgreed: boolean
-  /** Who writes, in vector clocks: another name for each incarnation, and whenever one of its writes was dropped here. */
+  /** The writer name in vector clocks. It changes on restart and when an item that it wrote is dropped. */
   actor: string
   readonly journal: Journal
   /** How long the journal was when it was last rewritten, in bytes. */
   compactedLength: number
   history: History
   standing: Standing
-  /** True while a node that is joining waits for the history. */
+  /** Whether a joining node is waiting for the membership history. */
   asksToJoin: boolean
-  /** The ring that all have come to, and those that some may have come to since, in the order of their coming. */
+  /** The last settled ring, followed by the rings that this node has synced to since. */
   inForce: readonly RingInForce[]
-  /** The view up to which everything that is to be kept here has been fetched; '' where none. */
+  /** The latest view for which this node has fetched all its keys, or empty. */
   synced: string
   sync: Sync | null
   readonly items: Map<Position, StoredItem>
   readonly files: ValueFiles
   readonly commits: GroupCommit
-  /** Where items came, changed or went since the machine around this one last looked; null where none does. */
+  /** The items added, changed or removed since the enclosing machine last cleared the set. Null if not tracked. */
   readonly changed: Set<Position> | null
-  /** What is kept here and not to be: with the members that have taken it over as it is now. */
+  /** Stray copies: items held here that belong elsewhere, with the replicas that have acknowledged their handover. */
   readonly strays: Map<Position, Set<string>>
   readonly records: GossipRecords<PeerContent>
   readonly heartbeats: Heartbeats
-  /** Where no connection leads at the moment, though one did. */
+  /** The addresses of members whose connection is down. */
   readonly severed: Set<NodeId>
-  /** Nodes of the first release, which take nothing that speaks of quorums; and such as keep to others. */
+  /**
+   * Peers from the first release, which reject the `quorums` field. `strangers` are peers with incompatible quorums.
+   */
   readonly wordless: Set<NodeId>
   readonly strangers: Set<NodeId>
   /** When this node last gossiped, on its own clock. */
@@ -182,46 +184,46 @@ export interface DhtState {
   nextId: number
   readonly operations: Map<number, WriteOperation | ReadOperation>
   readonly forwards: Map<number, Forwarding>
-  /** Handovers on their way, by id: to whom, and what each was then. */
+  /** Pending handovers by id, with the receiver and the digests of the items sent. */
   readonly handovers: Map<number, { readonly to: string; readonly digests: ReadonlyMap<Position, string> }>
-  /** To whom anything was handed over in this view, and how soon more may follow. */
+  /** The handover backoff for each member in this view. */
   readonly takers: Map<string, Patience>
-  /** Keys of which only the end is known: since when, on this node's clock, and which members say so too. */
+  /** Tombstones, with the time each was first seen and the members that have agreed to collect it. */
   readonly deletions: Map<Position, Deletion>
   /** Absent until a tombstone is collected, as in the state snapshots of older recordings. */
   collected?: Collected
-  /** Counted for people, and for what a sweep must have seen. */
+  /** Counters for statistics and coverage properties. */
   readonly tally: Tally
 }
 
-/** The files that a node keeps values in. */
+/** Bookkeeping for value files. */
 export interface ValueFiles {
-  /** Numbers the files of this incarnation. */
+  /** The next file number in this incarnation. */
   next: number
-  /** What nothing refers to any more. */
+  /** Unreferenced files waiting to be removed. */
   readonly unused: string[]
-  /** Where the files lie that are to be checked, in this round through all of them. */
+  /** The items still to be scrubbed in this pass. */
   toCheck: Position[]
-  /** True while the machine around this one still reads files that nothing refers to any more: then none is removed. */
+  /** Set by the enclosing machine to postpone removal while it still reads unreferenced files. */
   arePinned: boolean
 }
 
-/** What is to be written, as it came from another node or from who asks. */
+/** A change queued for group commit, from another node (`told`) or from a client (`asked`). */
 export type Change =
   | { readonly kind: 'told'; readonly from: NodeId; readonly message: Store | Handover }
   | { readonly kind: 'asked'; readonly asker: Asker; readonly request: Exclude<KeyRequest, { type: 'GET' }> }
 
-/** What follows once it is durable: an answer, or a write that others are to be told of. */
+/** What to do once a change is durable: send an acknowledgement or replicate a write. */
 export type Follower =
   | { readonly kind: 'answer'; readonly to: NodeId; readonly message: Stored | HandedOver }
   | { readonly kind: 'write'; readonly asker: Asker; readonly key: string; readonly siblings: KeptSiblings }
 
-/** Syncs that several changes share. */
+/** The state of group commit, in which several changes share one sync. */
 export interface GroupCommit {
   isUnderWay: boolean
-  /** For the next sync. */
+  /** The changes queued for the next sync. */
   readonly waiting: Change[]
-  /** While these are carried out: what follows. */
+  /** While queued changes are being applied, the actions to run after their sync. Otherwise null. */
   group: Follower[] | null
 }
 

@@ -11,7 +11,7 @@ export type Intact = (bytes: Uint8Array, value: FiledValue) => boolean
 
 export const isIntact: Intact = (bytes, { length, checksum }) => bytes.length === length && crc32(bytes) === checksum
 
-/** The name must be that of no other file. */
+/** Writes a value to a file, which must not exist yet. */
 export function writeValue(disk: Disk, file: string, value: Value): FiledValue {
   const isText = typeof value === 'string'
   const bytes = isText ? utf8Of(value) : value
@@ -25,10 +25,10 @@ function utf8Of(text: string): Uint8Array {
   return bytes
 }
 
-/** Undefined where it is not there as it was written. */
-export function readValue(disk: Disk, value: FiledValue, isWhole: Intact): Value | undefined {
+/** Returns undefined if the file is missing or corrupt. */
+export function readValue(disk: Disk, value: FiledValue, verify: Intact): Value | undefined {
   const bytes = readFile(disk, value.file)
-  if (bytes === undefined || !isWhole(bytes, value)) return undefined
+  if (bytes === undefined || !verify(bytes, value)) return undefined
   return value.isText ? readUtf8(bytes, 0, bytes.length) : bytes
 }
 
@@ -36,18 +36,18 @@ function readFile(disk: Disk, file: string): Uint8Array | undefined {
   try {
     return disk.read(FOLDER + file)
   } catch (error) {
-    // A place on the disk that can't be read is no reason to stop: others have the value.
+    // An unreadable sector is not fatal, because other replicas have the value.
     if (error instanceof DiskError && error.code === 'EIO') return undefined
     throw error
   }
 }
 
-/** The same siblings with their values; undefined where one is not there as it was written. */
-export function readValues(disk: Disk, siblings: KeptSiblings, isWhole: Intact): Siblings | undefined {
+/** Loads the file-backed values. Returns undefined if any file is missing or corrupt. */
+export function readValues(disk: Disk, siblings: KeptSiblings, verify: Intact): Siblings | undefined {
   if (!siblings.versions.some(({ value }) => isFiled(value))) return siblings as Siblings
   const versions: Siblings['versions'][number][] = []
   for (const { dot, value } of siblings.versions) {
-    const read = isFiled(value) ? readValue(disk, value, isWhole) : value
+    const read = isFiled(value) ? readValue(disk, value, verify) : value
     if (read === undefined) return undefined
     versions.push({ dot, value: read })
   }
@@ -55,14 +55,14 @@ export function readValues(disk: Disk, siblings: KeptSiblings, isWhole: Intact):
 }
 
 /**
- * True where every file is there that was there when this was written down. An error of the disk is thrown: it does not
- * tell that a file was never written, and what is taken for that is forgotten for good, though it may have been acknowledged.
+ * Whether all files that a record refers to are intact. Disk errors are thrown: treating one as a file that was never
+ * written would permanently discard a write that may have been acknowledged.
  */
-export function hasItsFiles(disk: Disk, { versions }: KeptSiblings, isWhole: Intact): boolean {
+export function hasItsFiles(disk: Disk, { versions }: KeptSiblings, verify: Intact): boolean {
   return versions.every(({ value }) => {
     if (!isFiled(value) || value.isLost === true) return true
     const bytes = disk.read(FOLDER + value.file)
-    return bytes !== undefined && isWhole(bytes, value)
+    return bytes !== undefined && verify(bytes, value)
   })
 }
 
