@@ -121,7 +121,7 @@ export interface BakedIn {
 }
 
 export interface BakedInstant {
-  /** New luck from this event on. */
+  /** The event from which the continuations use new randomness. */
   readonly atEvent: number
   readonly atMs: number
   readonly failing: number

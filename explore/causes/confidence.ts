@@ -1,9 +1,9 @@
-/** Two standard deviations of a normal distribution leave 5 % out. */
+/** The z-score for 95% confidence. */
 const Z = 1.96
 
 /**
- * Between which shares the true one lies with 95 % confidence, where `hits` of `of` independent trials were hits: the
- * score interval (Wilson 1927), which stays within 0 and 1 and holds for few trials as well.
+ * The 95% confidence interval for a proportion, given `hits` successes in `of` independent trials. This is the score
+ * interval (Wilson, 1927), which stays within [0, 1] and works for small samples.
  */
 export function confidence(hits: number, of: number): readonly [low: number, high: number] {
   if (of === 0) return [0, 1]

@@ -5,32 +5,32 @@ import type { TraceEvent } from '../../sim/events/trace.ts'
 import type { NodeAtEnd, RunPlan, RunResult } from '../result.ts'
 import { firstDifference } from '../sweep/verify.ts'
 
-/** A run to be compared: with its trace, the hashes of its contents, and the nodes as they were at its end. */
+/** A run to compare. Its result must include the trace, the content hashes and the final node states. */
 export interface ComparedRun {
   readonly plan: RunPlan
   readonly result: RunResult
 }
 
-/** One thing that two runs have in two ways; undefined where a run does not have it. */
+/** A value from each of two runs. Undefined if that run has none. */
 export interface Pair<Value> {
   readonly a: Value | undefined
   readonly b: Value | undefined
 }
 
-/** In what two runs differ; every list is empty where they are the same. */
+/** The differences between two runs. All lists are empty for identical runs. */
 export interface RunDifference {
-  /** Where they part: the first event that happened, held or did something else. Undefined where none does. */
+  /** The first event whose metadata, contents or effects differ, if any. */
   readonly first: (Pair<TraceEvent> & { readonly event: number; readonly contentsOnly: boolean }) | undefined
   readonly plan: readonly (Pair<unknown> & { readonly name: string })[]
   readonly faults: { readonly onlyA: readonly Fault[]; readonly onlyB: readonly Fault[]; readonly both: number }
-  /** Operations with the same number that were asked, or ended, in two ways; `same`: how many did not. */
+  /** Operations with the same id but a different input or result. `same` counts the others. */
   readonly operations: {
     readonly differing: readonly (Pair<Operation> & { readonly id: number })[]
     readonly same: number
   }
-  /** How often a node noted something, where that differs. */
+  /** Trace notes that a node wrote a different number of times. */
   readonly notes: readonly { readonly node: string; readonly note: string; readonly a: number; readonly b: number }[]
-  /** Parts of nodes' states at the end: `n1 term`, `c2 session.next`. */
+  /** Differences in the final node states, such as `n1 term` or `c2 session.next`. */
   readonly states: readonly (Pair<unknown> & { readonly node: string; readonly path: string })[]
   readonly violations: Pair<string>
 }
@@ -48,7 +48,6 @@ export function differenceOf(a: ComparedRun, b: ComparedRun): RunDifference {
   }
 }
 
-/** True where both are the same run. */
 export function isSame({ first }: RunDifference): boolean {
   return first === undefined
 }
@@ -62,12 +61,12 @@ function firstOf(a: RunResult, b: RunResult): RunDifference['first'] {
     event,
     a: left,
     b: right,
-    contentsOnly: left !== undefined && right !== undefined && happenedAlike(left, right),
+    contentsOnly: left !== undefined && right !== undefined && haveSameMetadata(left, right),
   }
 }
 
-/** The same but for what it held, or what the node made of it. */
-function happenedAlike(a: TraceEvent, b: TraceEvent): boolean {
+/** Whether two events are equal apart from their contents and effects. */
+function haveSameMetadata(a: TraceEvent, b: TraceEvent): boolean {
   const alike = (event: TraceEvent): unknown => [
     event.atUs,
     event.kind,
@@ -106,7 +105,7 @@ function planPairs(a: RunPlan, b: RunPlan): RunDifference['plan'] {
   )
 }
 
-/** Faults are the same whose content is, whatever their number in the plan. */
+/** Compares faults by content, ignoring their ids. */
 function faultsOf(a: readonly Fault[], b: readonly Fault[]): RunDifference['faults'] {
   const contentOf = ({ id: _id, ...fault }: Fault): string => canonical(fault)
   const missing = new Map<string, number>()
@@ -163,16 +162,16 @@ function statesOf(a: readonly NodeAtEnd[], b: readonly NodeAtEnd[]): RunDifferen
   return ids.flatMap((id) => {
     const [one, other] = [a, b].map((nodes) => nodes.find((node) => node.id === id))
     if (one?.up !== true || other?.up !== true)
-      return one?.up === other?.up ? [] : [{ node: id, path: '', a: wordOf(one), b: wordOf(other) }]
+      return one?.up === other?.up ? [] : [{ node: id, path: '', a: statusOf(one), b: statusOf(other) }]
     return [...fieldPairs(one.state, other.state, '')].map((pair) => ({ node: id, ...pair }))
   })
 }
 
-function wordOf(node: NodeAtEnd | undefined): string | undefined {
+function statusOf(node: NodeAtEnd | undefined): string | undefined {
   return node === undefined ? undefined : node.up ? 'up' : 'down'
 }
 
-/** Fields of objects and entries of Maps one by one, and theirs; of a list its length and the first that differs. */
+/** Compares objects and Maps recursively. For arrays, reports only the length and the first differing item. */
 function* fieldPairs(a: unknown, b: unknown, path: string): Generator<Pair<unknown> & { readonly path: string }> {
   if (samePlain(a, b)) return
   if (Array.isArray(a) && Array.isArray(b)) {

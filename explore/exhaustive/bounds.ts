@@ -1,9 +1,8 @@
 import type { ClusterView } from '../../checks/property.ts'
 
 /**
- * How datagrams travel. `unordered`: each arrives at most once, in any order. `duplicating`: each may arrive again and
- * again, in any order. `ordered`: what one node sends another arrives in the order it was sent. Messages whose type is
- * a stream are always ordered.
+ * The delivery model for datagrams. `unordered`: at most once, in any order. `duplicating`: any number of times, in any
+ * order. `ordered`: in sending order on each link. Stream messages are always ordered.
  */
 export type NetworkKind = 'unordered' | 'duplicating' | 'ordered'
 
@@ -39,7 +38,7 @@ export interface Bounds {
   readonly within?: ((view: ClusterView) => boolean) | undefined
 }
 
-/** No faults, everything else as far as it goes. */
+/** No faults, and no limit other than the number of states. */
 export const defaultBounds: Bounds = {
   depth: Infinity,
   maxStates: 1_000_000,

@@ -6,8 +6,8 @@ import type { Watch } from './properties.ts'
 import type { Cell, Memory } from './state/state.ts'
 
 /**
- * What properties remember, from step to step. A property changes its memory in place, so each step works on a copy; as
- * most steps change nothing of it, the copy then serves the next step from the same state.
+ * Tracks the memory of properties across steps. Properties mutate their memory, so each step works on a copy. Most
+ * steps leave it unchanged, and the copy is then reused for the next step from the same state.
  */
 export class Memories {
   private readonly watch: Watch
@@ -25,15 +25,15 @@ export class Memories {
     this.none = watch.memories().every((memory) => memory === undefined)
   }
 
-  /** At the start. */
+  /** The memory in the initial state. */
   first(): Memory {
     const values = this.watch.memories()
     return { values, spare: undefined, pointsIntoStates: false, ...this.prints.memory(values, this.own) }
   }
 
   /**
-   * After a step of the changed node, and what was found wrong. `copying` made the copy of its state, from one of the
-   * `cells` that were there before.
+   * Evaluates the properties after a step of the node `changed`, and returns the new memory and any violation.
+   * `copying` is the copier that cloned this node's state from `cells`.
    */
   after(
     memory: Memory,
@@ -47,7 +47,7 @@ export class Memories {
     if (this.none || violation !== undefined) return { memory, violation }
     const { common, prints } = this.prints.memory(values, this.own, memory)
     if (!memory.pointsIntoStates && prints === memory.prints) {
-      // Equal is not enough to be used again: it must point to the same objects that were sent.
+      // To be reused, the copy must also refer to the same sent objects. Equal contents are not enough.
       if (this.pointsAlike(memory.values, values)) memory.spare = values
       return { memory, violation }
     }
@@ -62,7 +62,7 @@ export class Memories {
     return spare ?? new Copying(this.shared).memory(memory.values)
   }
 
-  /** True where an object of a node's state is remembered that is not one of a message: it changes with each copy. */
+  /** Whether the memory refers to an unsent object in a node's state. Such a reference changes with each copy. */
   private pointsIntoStates(values: readonly unknown[], nodes: readonly { readonly state: unknown }[]): boolean {
     const inMemory = objectsOf(values)
     for (const object of objectsOf(nodes.map(({ state }) => state))) {

@@ -1,8 +1,8 @@
 import type { Bounds } from './bounds.ts'
 import type { CellDraft } from './steps/carry-out.ts'
 import { diskFingerprint } from './state/disk.ts'
-import { before, FingerprintSum, Folder, join, same, type Fingerprint } from './fingerprints/fingerprint.ts'
-import { essence, type SmallHistory } from './state/history.ts'
+import { before, FingerprintSum, Hasher, join, same, type Fingerprint } from './fingerprints/fingerprint.ts'
+import { canonicalHistory, type SmallHistory } from './state/history.ts'
 import type { Mail } from './state/network.ts'
 import type { Cell, Memory, SmallState } from './state/state.ts'
 import type { Renaming } from './fingerprints/symmetry.ts'
@@ -14,52 +14,52 @@ export class Prints {
   private readonly bounds: Bounds
   private readonly mail: Mail
   private readonly renamings: readonly Renaming[]
-  private readonly folders: readonly Folder[]
-  /** Properties do not care in which order their memory was filled. */
-  private readonly memoryFolders: readonly Folder[]
+  private readonly hashers: readonly Hasher[]
+  /** These ignore insertion order, which does not matter to properties. */
+  private readonly memoryHashers: readonly Hasher[]
   private readonly histories = new WeakMap<SmallHistory, (Fingerprint | undefined)[]>()
 
   constructor(bounds: Bounds, mail: Mail, renamings: readonly Renaming[]) {
     this.bounds = bounds
     this.mail = mail
     this.renamings = renamings
-    this.folders = renamings.map(({ reading }) => new Folder(reading))
-    this.memoryFolders = renamings.map(({ reading }) => new Folder({ ...reading, unordered: true }))
+    this.hashers = renamings.map(({ reading }) => new Hasher(reading))
+    this.memoryHashers = renamings.map(({ reading }) => new Hasher({ ...reading, unordered: true }))
   }
 
-  /** Of a node, all but its disk. */
+  /** The fingerprints of a node, excluding its disk. */
   cell(cell: CellDraft): readonly Fingerprint[] {
     const { index, up, incarnation, exitReason, state, fired, drawn, timers, backlog } = cell
-    return this.folders.map((folder, renaming) => {
+    return this.hashers.map((hasher, renaming) => {
       const armed = new FingerprintSum()
-      for (const { timer } of timers) armed.add(folder.of(timer))
-      const own = folder.of(up, incarnation, exitReason, fired, drawn, state)
+      for (const { timer } of timers) armed.add(hasher.of(timer))
+      const own = hasher.of(up, incarnation, exitReason, fired, drawn, state)
       const waiting = backlog.map((output) =>
         output.kind === 'send'
           ? this.mail.envelope(index, output.to, output.message).prints[renaming]!
-          : folder.of(output.kind),
+          : hasher.of(output.kind),
       )
       return join([own, armed.value, ...waiting])
     })
   }
 
   /**
-   * Of what properties remember; `own` says which of the memories keep each node apart. Where it is equal to what was
-   * remembered before, only the first print is made anew, to find that out.
+   * The fingerprints of the properties' memory. `own` marks the memories that are kept per node. If the first
+   * fingerprint matches `earlier`, the others are not recomputed.
    */
   memory(values: readonly unknown[], own: readonly boolean[], earlier?: MemoryPrints): MemoryPrints {
     const common = values.filter((_, index) => own[index] !== true)
     const apart = values.filter((_, index) => own[index] === true)
     const printUnder = (renaming: number, commonPrint: Fingerprint): Fingerprint =>
-      join([commonPrint, this.memoryFolders[renaming]!.of(apart)])
-    const commonPrint = this.memoryFolders[0]!.of(common)
+      join([commonPrint, this.memoryHashers[renaming]!.of(apart)])
+    const commonPrint = this.memoryHashers[0]!.of(common)
     const first = printUnder(0, commonPrint)
     if (earlier !== undefined && same(first, earlier.prints[0]!)) return earlier
-    const others = this.memoryFolders.slice(1).map((folder, index) => printUnder(index + 1, folder.of(common)))
+    const others = this.memoryHashers.slice(1).map((hasher, index) => printUnder(index + 1, hasher.of(common)))
     return { common: commonPrint, prints: [first, ...others] }
   }
 
-  /** Of a whole state: the least under any renaming. `readsDisks`: disks count everywhere. */
+  /** The smallest fingerprint of a state under any renaming. With `readsDisks`, all disks are included. */
   state(state: SmallState, readsDisks: boolean): Fingerprint {
     let least = this.stateUnder(state, readsDisks, 0)
     for (let renaming = 1; renaming < this.renamings.length; renaming++) {
@@ -83,7 +83,7 @@ export class Prints {
       this.mail.fingerprint(state.inFlight, renaming),
       this.history(state.history, renaming),
       state.memory.prints[renaming]!,
-      this.folders[renaming]!.of(drops, duplicates, kills, powerLosses),
+      this.hashers[renaming]!.of(drops, duplicates, kills, powerLosses),
     ])
   }
 
@@ -93,10 +93,10 @@ export class Prints {
       prints = []
       this.histories.set(history, prints)
     }
-    return (prints[renaming] ??= this.folders[renaming]!.of(essence(history)))
+    return (prints[renaming] ??= this.hashers[renaming]!.of(canonicalHistory(history)))
   }
 
-  /** What lies on a disk matters to who will read it: after a crash that has been, or that may yet come. */
+  /** A disk matters only if a restart may read it: the node is down, or can still crash. */
   private diskCounts({ spent }: SmallState, cell: Cell): boolean {
     if (!cell.up) return true
     return spent.kills < this.bounds.kills || spent.powerLosses < this.bounds.powerLosses

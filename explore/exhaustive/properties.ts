@@ -2,47 +2,47 @@ import type { AlwaysProperty, HistoryProperty, Property, SometimesProperty } fro
 import type { ClusterView } from '../../checks/property.ts'
 import type { Violation } from '../../checks/verdict.ts'
 import { withoutNames } from '../run/fingerprint.ts'
-import { Folder, type Fingerprint } from './fingerprints/fingerprint.ts'
+import { Hasher, type Fingerprint } from './fingerprints/fingerprint.ts'
 import { FingerprintTable } from './fingerprints/fingerprint-table.ts'
-import { essence, type SmallHistory } from './state/history.ts'
+import { canonicalHistory, type SmallHistory } from './state/history.ts'
 import type { Cell } from './state/state.ts'
 import { sentenceOf, verdictFrom } from '../run/asked.ts'
 
-/** What a state is worth: wrong, or undecided because a checker ran out of budget, or neither. */
+/** The result of checking a state. `unknown` means that a checker ran out of budget. Empty if the state passed. */
 export interface Judgement {
   readonly violation?: Violation
   readonly unknown?: string
 }
 
-const FINE: Judgement = {}
+const PASSED: Judgement = {}
 
 /**
- * The properties that a search over all behaviours can judge: `always`, whose memory becomes a part of the state;
- * histories, where their first part is never wrong once the whole is right; `sometimes`, where they remember nothing.
- * What looks at the end of a run (`eventually`, `afterwards`) has nothing to look at here, and is named as left out.
+ * Evaluates the properties that model checking supports: `always` (whose memory becomes part of the state),
+ * prefix-closed history properties, and `sometimes` without memory. Others, such as `eventually` and `afterwards`, need
+ * the end of a run and are listed in `leftOut`.
  */
 export class Watch {
   readonly leftOut: readonly string[]
-  /** What was seen of what must be seen in some state. */
+  /** The `sometimes` properties that have held in some state. */
   readonly seen = new Set<string>()
   private readonly always: readonly AlwaysProperty[]
-  private readonly forgetful: readonly AlwaysProperty[]
+  private readonly stateless: readonly AlwaysProperty[]
   private readonly histories: readonly HistoryProperty[]
-  private readonly sightings: readonly SometimesProperty[]
+  private readonly sometimes: readonly SometimesProperty[]
   private readonly judged = new FingerprintTable()
   private readonly judgements: Judgement[] = []
-  private readonly folder = new Folder({ unordered: false })
+  private readonly hasher = new Hasher({ unordered: false })
 
   constructor(properties: readonly Property[]) {
     this.always = properties.filter((property) => property.kind === 'always')
-    this.forgetful = this.always.filter((property) => property.memory() === undefined)
+    this.stateless = this.always.filter((property) => property.memory() === undefined)
     this.histories = properties
       .filter((property) => property.kind === 'history')
       .filter(({ prefixClosed }) => prefixClosed === true)
-    this.sightings = properties
+    this.sometimes = properties
       .filter((property) => property.kind === 'sometimes')
       .filter((property) => property.memory() === undefined)
-    const judged = new Set<Property>([...this.always, ...this.histories, ...this.sightings])
+    const judged = new Set<Property>([...this.always, ...this.histories, ...this.sometimes])
     this.leftOut = properties.filter((property) => !judged.has(property)).map(({ name }) => name)
   }
 
@@ -51,39 +51,39 @@ export class Watch {
     return this.always.map((property) => property.memory() as unknown)
   }
 
-  /** Which of the memories keep each node apart. */
+  /** Which memories are kept per node. */
   get ownMemories(): readonly boolean[] {
     return this.always.map(({ nodeByNode }) => nodeByNode === true)
   }
 
   get neverSeen(): readonly string[] {
-    return this.sightings.map(({ name }) => name).filter((name) => !this.seen.has(name))
+    return this.sometimes.map(({ name }) => name).filter((name) => !this.seen.has(name))
   }
 
-  /** True where there are properties, and none of them was asked about anything: no history had an end to judge. */
+  /** Whether there are properties but none was ever evaluated, for example because no operation completed. */
   get judgedNothing(): boolean {
-    const looksAtNodes = this.always.length > 0 || this.sightings.length > 0
+    const looksAtNodes = this.always.length > 0 || this.sometimes.length > 0
     return !looksAtNodes && this.judgements.length === 0 && this.histories.length + this.leftOut.length > 0
   }
 
-  /** Looks at the world after a step of one node; the memories change in place. */
+  /** Evaluates the properties after a step of one node. Mutates `memories`. */
   observe(view: ClusterView, memories: readonly unknown[], changed: Cell): Violation | undefined {
     for (const [index, { name, check, implementationRule }] of this.always.entries()) {
       const wrong = check(view, memories[index], changed)
       if (wrong !== undefined) return violationOf(name, sentenceOf(name, wrong), changed, implementationRule)
     }
-    for (const { name, check } of this.sightings) {
+    for (const { name, check } of this.sometimes) {
       if (!this.seen.has(name) && check(view, undefined, changed)) this.seen.add(name)
     }
     return undefined
   }
 
   /**
-   * Asks the properties that remember nothing about every node. The step that led here may have been another node's
-   * step in an order that is left out.
+   * Evaluates the stateless invariants for every node, because partial-order reduction may skip the ordering in which
+   * another node takes the last step.
    */
   lookAround(view: ClusterView, cells: readonly Cell[]): Violation | undefined {
-    for (const { name, check, implementationRule } of this.forgetful) {
+    for (const { name, check, implementationRule } of this.stateless) {
       for (const cell of cells) {
         const wrong = check(view, undefined, cell)
         if (wrong !== undefined) return violationOf(name, sentenceOf(name, wrong), cell, implementationRule)
@@ -92,20 +92,20 @@ export class Watch {
     return undefined
   }
 
-  /** Judges a history whose last event was a return; the same one only once. */
+  /** Checks a history after an operation has returned. Results are cached. */
   judge(history: SmallHistory, view: ClusterView): Judgement {
-    if (this.histories.length === 0) return FINE
-    const print: Fingerprint = this.folder.of(essence(history))
+    if (this.histories.length === 0) return PASSED
+    const print: Fingerprint = this.hasher.of(canonicalHistory(history))
     const known = this.judged.find(print)
     if (known >= 0) return this.judgements[known]!
     this.judged.add(print)
-    const judgement = this.ask(history, view)
+    const judgement = this.checkHistory(history, view)
     this.judgements.push(judgement)
     return judgement
   }
 
-  private ask(history: SmallHistory, view: ClusterView): Judgement {
-    let undecided: Judgement = FINE
+  private checkHistory(history: SmallHistory, view: ClusterView): Judgement {
+    let undecided: Judgement = PASSED
     for (const property of this.histories) {
       const verdict = verdictFrom(property.name, property.check(history.operations, view))
       if (verdict.verdict === 'violated') return { violation: verdict.violations[0]! }

@@ -5,7 +5,7 @@ import { type Bounds, defaultBounds } from './bounds.ts'
 import { FingerprintTable } from './fingerprints/fingerprint-table.ts'
 import type { SmallState } from './state/state.ts'
 import { stepOf, type Step } from './steps/step.ts'
-import { MOST_INTERCHANGEABLE } from './fingerprints/symmetry.ts'
+import { MAX_INTERCHANGEABLE } from './fingerprints/symmetry.ts'
 import { type Outcome, SmallWorld, type SmallSystem } from './world.ts'
 
 /** The result of bounded model checking with {@link exploreAll}. */
@@ -31,11 +31,11 @@ export interface ExhaustiveResult {
   readonly neverSeen: readonly string[]
 }
 
-/** A state that is to be explored further. */
+/** A state on the search frontier. */
 interface Open {
   readonly number: number
   readonly state: SmallState
-  /** What need not be done here, as another order of the same steps does it. */
+  /** The sleep set: actions that can be skipped here, because another ordering covers them. */
   sleeping: readonly Action[]
 }
 
@@ -46,23 +46,23 @@ interface Open {
  */
 export function exploreAll(system: SmallSystem, bounds: Partial<Bounds> = {}): ExhaustiveResult {
   const all = { ...defaultBounds, ...bounds }
-  refuse(system, all)
-  // Disks need not be told apart where nobody will ever read them. Whether anybody does shows on the way.
+  validateBounds(system, all)
+  // First leave disks out of the state where possible. Start again if a handler turns out to read its disk.
   return new Search(system, all, false).go() ?? new Search(system, all, true).go()!
 }
 
-function refuse({ nodes, role = 'server' }: SmallSystem, { symmetry, partialOrder }: Bounds): void {
+function validateBounds({ nodes, role = 'server' }: SmallSystem, { symmetry, partialOrder }: Bounds): void {
   if (symmetry && partialOrder)
     throw new UsageError('bad-bounds', 'Symmetry and partial-order reduction cannot be combined. Choose one of them.')
   const members = nodes.filter((node) => node.role === role).length
-  if (symmetry && members > MOST_INTERCHANGEABLE)
+  if (symmetry && members > MAX_INTERCHANGEABLE)
     throw new UsageError(
       'bad-bounds',
-      `Symmetry reduction supports at most ${MOST_INTERCHANGEABLE} nodes, but ${members} have the role ${role}. Use fewer nodes or turn it off.`,
+      `Symmetry reduction supports at most ${MAX_INTERCHANGEABLE} nodes, but ${members} have the role ${role}. Use fewer nodes or turn it off.`,
     )
 }
 
-const NOTHING_JUDGED =
+const NOTHING_CHECKED =
   'nothing was checked: no operation completed within these bounds, and no property inspects node state; allow more steps or timeouts'
 
 class Search {
@@ -70,7 +70,7 @@ class Search {
   private readonly bounds: Bounds
   private readonly names: readonly string[]
   private readonly table = new FingerprintTable()
-  /** For each state by its number: where it was reached from, by which action, and which of its outcomes it was. */
+  /** Indexed by state number: the parent state, the action's key and the index of its outcome. */
   private readonly parents: number[] = []
   private readonly keys: number[] = []
   private readonly branches: number[] = []
@@ -89,7 +89,7 @@ class Search {
     this.readDisksBefore = readsDisks
   }
 
-  /** Undefined where a handler read its disk and disks had not been told apart. */
+  /** Returns undefined if a handler read its disk while disks were left out of the state. */
   go(): ExhaustiveResult | undefined {
     let depth = 0
     let frontier = this.begin()
@@ -119,10 +119,9 @@ class Search {
   }
 
   /**
-   * Takes every step from a state that another order does not take as well (sleep sets: P. Godefroid, 1996). No state
-   * is left out by this: of all shortest ways to a state take the one that comes first when ways are ordered by their
-   * steps. If one of its steps were asleep, it could be moved forward past steps that it commutes with, and that would
-   * be a way before the first.
+   * Takes every action that is not in the state's sleep set (P. Godefroid, 1996). No state is missed: consider the
+   * lexicographically first shortest path to it. If one of its steps were asleep, that step could move ahead of those
+   * it commutes with, which would give an earlier path.
    */
   private expand(open: Open, next: Open[], level: Map<number, Open>): void {
     const { number, state } = open
@@ -144,7 +143,7 @@ class Search {
     if (moves === 0 && open.sleeping.length === 0) this.terminalStates++
   }
 
-  /** Meets a state; false where it lies outside of the bounds. */
+  /** Visits a state. Returns false if the state constraint excludes it. */
   private reach(
     from: number,
     key: number,
@@ -187,7 +186,7 @@ class Search {
     const explored = found !== undefined || isFull ? 'a part' : ended ? 'all' : 'depth'
     const reason = isFull
       ? `there are more than ${this.bounds.maxStates} states; raise --max-states or tighten the bounds to explore the rest`
-      : (this.undecided ?? (this.world.watch.judgedNothing ? NOTHING_JUDGED : undefined))
+      : (this.undecided ?? (this.world.watch.judgedNothing ? NOTHING_CHECKED : undefined))
     return {
       verdict: found !== undefined ? 'violated' : reason !== undefined ? 'unknown' : 'ok',
       violation: found?.violation,
@@ -203,7 +202,7 @@ class Search {
     }
   }
 
-  /** Takes the steps to a violation once more, for what they are called and what the nodes noted. */
+  /** Replays the path to a violation, to collect the descriptions and notes of its steps. */
   private pathTo(found: { readonly from: number; readonly key: number; readonly branch: number }): readonly Step[] {
     const moves = [{ key: found.key, branch: found.branch }]
     let at = found.from

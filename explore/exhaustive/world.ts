@@ -7,7 +7,7 @@ import type { NodeSpec } from '../scenario/scenario.ts'
 import { Actions } from './steps/actions.ts'
 import type { Action } from './steps/action.ts'
 import type { Bounds } from './bounds.ts'
-import { CarryOut, startedAnew, type CellDraft } from './steps/carry-out.ts'
+import { OutputExecutor, nextIncarnation, type CellDraft } from './steps/carry-out.ts'
 import { Choices } from './steps/choices.ts'
 import { Copying } from './state/copy.ts'
 import { killed, newDisk, powerLost } from './state/disk.ts'
@@ -30,10 +30,10 @@ export interface SmallSystem {
   readonly role?: string | undefined
 }
 
-/** What a step leads to. */
+/** The result of a step. */
 export interface Outcome {
   readonly state: SmallState
-  /** True where it changed more than its node and the network: the history, or what properties remember. */
+  /** Whether the step changed the history or the properties' shared memory, and not just its node and the network. */
   readonly visible: boolean
   readonly violation: Violation | undefined
   /** Why a checker could not decide. */
@@ -43,10 +43,10 @@ export interface Outcome {
 
 type Handler = (cell: Cell, turn: Turn) => void
 
-/** A world without time that can be forked: its states are values, and a step makes new ones out of one. */
+/** The transition system for model checking. States are immutable values, and there is no clock. */
 export class SmallWorld {
   readonly watch: Watch
-  /** True once a handler read its disk, or where that was known: then all disks count in all states. */
+  /** Set once a handler other than `start` is known to read its disk. Fingerprints then include all disks. */
   readsDisks: boolean
   private readonly bounds: Bounds
   private readonly system: SmallSystem
@@ -79,7 +79,7 @@ export class SmallWorld {
     this.memories = new Memories(this.watch, this.prints, this.mail.shared)
   }
 
-  /** All nodes down, and then each started, in order: one state, or several where a start draws. */
+  /** Starts all nodes in order. There are several initial states if a `start` handler makes random choices. */
   starts(): readonly Outcome[] {
     const spent: Spent = { drops: 0, duplicates: 0, kills: 0, powerLosses: 0 }
     const cells = this.system.nodes.map(({ id, role, disk }, index) =>
@@ -103,20 +103,20 @@ export class SmallWorld {
     const memory = this.memories.first()
     const state: SmallState = { cells, inFlight: NOTHING_IN_FLIGHT, history: EMPTY_HISTORY, memory, spent }
     let outcomes: readonly Outcome[] = [{ state, visible: false, violation: undefined, unknown: undefined, notes: [] }]
-    for (const { index } of cells) outcomes = outcomes.flatMap((outcome) => this.goOn(outcome, index))
+    for (const { index } of cells) outcomes = outcomes.flatMap((outcome) => this.startNext(outcome, index))
     return outcomes
   }
 
-  private goOn(outcome: Outcome, index: number): readonly Outcome[] {
+  private startNext(outcome: Outcome, index: number): readonly Outcome[] {
     return outcome.violation === undefined ? this.start(outcome.state, index) : [outcome]
   }
 
-  /** What may happen next, in the order of their keys. */
+  /** The enabled actions, sorted by key. */
   actions(state: SmallState): readonly Action[] {
     return this.choosing.of(state)
   }
 
-  /** What an action leads to; nothing where it changes nothing but the network, which then keeps the message. */
+  /** The outcomes of an action. Empty if the receiver ignores a message, which then stays in flight. */
   perform(state: SmallState, action: Action): readonly Outcome[] {
     switch (action.kind) {
       case 'deliver':
@@ -130,7 +130,7 @@ export class SmallWorld {
       case 'timeout':
         return this.timeout(state, action.node, action.timer.key)
       case 'synced':
-        return [this.after(state, action.node, (carry) => carry.synced())]
+        return [this.after(state, action.node, (executor) => executor.synced())]
       case 'restart':
         return this.start(state, action.node)
       case 'kill':
@@ -140,12 +140,11 @@ export class SmallWorld {
     }
   }
 
-  /** What stands for a state. */
   fingerprint(state: SmallState): Fingerprint {
     return this.prints.state(state, this.readsDisks)
   }
 
-  /** What is wrong with a state, whichever node came last. */
+  /** Checks the stateless invariants for every node, regardless of which one took the last step. */
   lookAround(state: SmallState): Violation | undefined {
     return this.watch.lookAround(this.view(state), state.cells)
   }
@@ -159,7 +158,7 @@ export class SmallWorld {
 
   private start(state: SmallState, index: number): readonly Outcome[] {
     const machine = this.system.nodes[index]!.machine()
-    const cell = startedAnew(state.cells[index]!, machine)
+    const cell = nextIncarnation(state.cells[index]!, machine)
     this.starting = true
     const outcomes = this.handle(state, cell, state.inFlight, (fresh, turn) => {
       ;(fresh as CellDraft).state = machine.start(turn)
@@ -192,7 +191,7 @@ export class SmallWorld {
     )
   }
 
-  /** True where whoever ignores a message does as if it had not come: then it may as well come later, or never. */
+  /** Whether the receiver ignored a message. That is equivalent to delivering it later or never. */
   private changesNothing(
     state: SmallState,
     outcome: Outcome,
@@ -209,7 +208,7 @@ export class SmallWorld {
     )
   }
 
-  /** Runs a handler once for each way its draws can fall, each time on a copy of the node. */
+  /** Runs a handler once for each combination of its random choices, each time on a copy of the node. */
   private handle(
     state: SmallState,
     cell: Cell,
@@ -227,16 +226,16 @@ export class SmallWorld {
           if (!this.starting) this.readsDisks = true
         },
       })
-      const carry = new CarryOut(fork, inFlight, this.mail, this.bounds.syncs)
-      const broken = this.run(carry, turn, handler)
-      outcomes.push(this.observed(state, carry, turn, copying, broken))
+      const executor = new OutputExecutor(fork, inFlight, this.mail, this.bounds.syncs)
+      const broken = this.run(executor, turn, handler)
+      outcomes.push(this.observed(state, executor, turn, copying, broken))
     } while (choices.next())
     return outcomes
   }
 
-  /** Says what is wrong with the machine, where it threw what it may not throw. */
-  private run(carry: CarryOut, turn: Turn, handler: Handler): Violation | undefined {
-    const cell = carry.cell as unknown as Cell
+  /** Runs the handler and applies its outputs. Returns a violation if it throws anything but a disk error. */
+  private run(executor: OutputExecutor, turn: Turn, handler: Handler): Violation | undefined {
+    const cell = executor.cell as unknown as Cell
     let thrown: unknown
     let threw = false
     try {
@@ -246,14 +245,14 @@ export class SmallWorld {
       threw = true
     }
     turn.end()
-    if (turn.versions !== cell.disk.versions) carry.cell.disk = { ...cell.disk, versions: turn.versions }
-    carry.cell.timers = turn.timers
-    carry.cell.drawn = turn.drawn
+    if (turn.versions !== cell.disk.versions) executor.cell.disk = { ...cell.disk, versions: turn.versions }
+    executor.cell.timers = turn.timers
+    executor.cell.drawn = turn.drawn
     if (!threw) {
-      carry.all(turn.outputs)
+      executor.all(turn.outputs)
       return undefined
     }
-    carry.stop(turn.outputs)
+    executor.stop(turn.outputs)
     if (thrown instanceof DiskError) return undefined
     const words = thrown instanceof Error ? `${thrown.name}: ${thrown.message}` : String(thrown)
     return violationOf(
@@ -263,18 +262,18 @@ export class SmallWorld {
     )
   }
 
-  /** The world once a handler is over, as its properties see it. */
+  /** Builds the state after a handler call and evaluates the properties on it. */
   private observed(
     state: SmallState,
-    carry: CarryOut,
+    executor: OutputExecutor,
     turn: Turn,
     copying: Copying,
     broken: Violation | undefined,
   ): Outcome {
-    const history = carry.cell.up ? turn.operations : afterCrash(turn.operations, carry.cell.index)
-    const next = this.replaced(state, carry, history)
+    const history = executor.cell.up ? turn.operations : afterCrash(turn.operations, executor.cell.index)
+    const next = this.replaced(state, executor, history)
     if (broken !== undefined) return { ...this.wrong(next, broken), notes: turn.notes }
-    const { memory, violation } = this.remembered(state, next, carry.cell.index, copying)
+    const { memory, violation } = this.remembered(state, next, executor.cell.index, copying)
     const judged = turn.returned ? this.watch.judge(history, this.view(next)) : {}
     return {
       state: { ...next, memory },
@@ -295,28 +294,28 @@ export class SmallWorld {
   }
 
   private crash(state: SmallState, index: number, kept: number | undefined): Outcome {
-    const outcome = this.after(state, index, (carry) => {
-      const { disk } = carry.cell
-      carry.goDown(kept === undefined ? killed(disk) : powerLost(disk, kept))
+    const outcome = this.after(state, index, (executor) => {
+      const { disk } = executor.cell
+      executor.goDown(kept === undefined ? killed(disk) : powerLost(disk, kept))
     })
     return { ...outcome, visible: true }
   }
 
   /** A step of a node in which none of its handlers runs. */
-  private after(state: SmallState, index: number, change: (carry: CarryOut) => void): Outcome {
-    const carry = new CarryOut({ ...state.cells[index]! }, state.inFlight, this.mail, this.bounds.syncs)
-    change(carry)
-    const history = carry.cell.up ? state.history : afterCrash(state.history, index)
-    const next = this.replaced(state, carry, history)
+  private after(state: SmallState, index: number, change: (executor: OutputExecutor) => void): Outcome {
+    const executor = new OutputExecutor({ ...state.cells[index]! }, state.inFlight, this.mail, this.bounds.syncs)
+    change(executor)
+    const history = executor.cell.up ? state.history : afterCrash(state.history, index)
+    const next = this.replaced(state, executor, history)
     const { memory, violation } = this.remembered(state, next, index, new Copying(this.mail.shared))
     const visible = history !== state.history || !same(memory.common, state.memory.common)
     return { state: { ...next, memory }, visible, violation, unknown: undefined, notes: [] }
   }
 
-  private replaced(state: SmallState, carry: CarryOut, history: SmallHistory): SmallState {
+  private replaced(state: SmallState, executor: OutputExecutor, history: SmallHistory): SmallState {
     const cells = [...state.cells]
-    cells[carry.cell.index] = this.finished(carry.cell)
-    return { cells, inFlight: carry.inFlight, history, memory: state.memory, spent: state.spent }
+    cells[executor.cell.index] = this.finished(executor.cell)
+    return { cells, inFlight: executor.inFlight, history, memory: state.memory, spent: state.spent }
   }
 
   private quiet(state: SmallState): Outcome {
@@ -327,7 +326,7 @@ export class SmallWorld {
     return { ...this.quiet(state), violation }
   }
 
-  /** What is unbounded is not counted, or no two states would ever be the same. */
+  /** Unlimited budgets are not counted, because the counter would make every state distinct. */
   private spend(state: SmallState, what: keyof Spent): SmallState {
     if (!Number.isFinite(this.bounds[what])) return state
     return { ...state, spent: { ...state.spent, [what]: state.spent[what] + 1 } }

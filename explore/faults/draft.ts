@@ -2,51 +2,51 @@ import type { Delay, Fault, FaultKind } from '../../sim/faults/faults.ts'
 import type { Millis, NodeId, Random } from '../../sim/machine/machine.ts'
 import type { FaultMenu, Topology } from '../scenario/scenario.ts'
 
-/** What a plan is drawn for. */
+/** The system for which a fault plan is generated. */
 export interface PlanSubject {
   readonly nodes: readonly { readonly id: NodeId; readonly role: string; readonly upgraded?: unknown }[]
   readonly menu: FaultMenu
   /** Those of the nodes that are Node.js programs. */
   readonly programs?: readonly NodeId[]
   readonly databases?: readonly { readonly id: NodeId; readonly isSpared: boolean }[]
-  /** Tells who comes up with a change of members. */
+  /** Returns the nodes that a membership change adds. */
   readonly changeMembers?: Topology['changeMembers']
-  /** The storm lasts from the start to here. */
+  /** The end of the fault phase. */
   readonly calmAtMs: Millis
-  /** Only these kinds, where given: `--nemesis`. */
+  /** Restricts the plan to these kinds (`--nemesis`). */
   readonly nemesis?: readonly FaultKind[] | undefined
 }
 
-/** An entry of a plan that has no number yet. */
+/** A fault that has no id yet. */
 export type Unnumbered = Fault extends infer Each ? (Each extends Fault ? Omit<Each, 'id'> : never) : never
 
 const GATHER_WITHIN_MS = 400
 
-/** Where entries fall in time, and whom they hit. */
+/** Controls how faults are distributed over time and nodes. */
 export interface Aim {
-  /** The share of entries that gather around a few moments of the storm, as it takes several at once to break anything. */
+  /** The fraction of faults that cluster around a few points in time, since many bugs need several at once. */
   readonly gathered: number
-  /** True where one or two servers may be hit more often than the others. */
+  /** Whether one or two servers may be targeted more often than the others. */
   readonly favourites: boolean
-  /** How many entries a kind gets at most: one of these. */
+  /** Candidates for the maximum number of faults per kind. */
   readonly intensities: readonly number[]
 }
 
-/** What one plan is being drawn from; each kind of fault adds its entries. */
+/** A fault plan under construction, with helpers that draw times, durations and targets. */
 export class Draft {
   readonly random: Random
   readonly subject: PlanSubject
   private readonly aim: Aim
   readonly servers: readonly NodeId[]
   readonly others: readonly NodeId[]
-  /** Servers that may be lost for good: at most a minority, as no quorum system claims more, or what the menu says. */
+  /** Servers that may fail permanently. By default at most a minority, which is all that a quorum system tolerates. */
   readonly expendable: readonly NodeId[]
-  /** Expendable servers whose disk broke its promise: no crash of theirs is followed by a restart. */
+  /** Expendable servers whose disks may lose synced data. They never restart after a crash. */
   readonly untrusted: ReadonlySet<NodeId>
-  /** Moments around which faults gather, in half of the runs the start one of them; and servers that they prefer. */
+  /** The times and servers on which faults concentrate. In half of the runs, the times include the start. */
   private readonly moments: readonly Millis[]
   private readonly favourites: readonly NodeId[]
-  /** How many entries a kind gets at most. */
+  /** The maximum number of faults per kind. */
   readonly intensity: number
   readonly entries: Unnumbered[] = []
 
@@ -57,8 +57,8 @@ export class Draft {
     const role = subject.menu.quorumRole ?? subject.nodes[0]?.role
     this.servers = subject.nodes.filter((node) => node.role === role).map(({ id }) => id)
     this.others = subject.nodes.filter((node) => node.role !== role).map(({ id }) => id)
-    const mostLost = subject.menu.lostForGood ?? (this.servers.length - 1) >> 1
-    this.expendable = sample(random, this.servers, random.integer(0, mostLost))
+    const maxLost = subject.menu.lostForGood ?? (this.servers.length - 1) >> 1
+    this.expendable = sample(random, this.servers, random.integer(0, maxLost))
     this.untrusted = new Set(kinds.has('lost-sync') || kinds.has('misdirected-write') ? this.expendable : [])
     this.intensity = random.pick(aim.intensities)
     this.moments = [
@@ -69,7 +69,7 @@ export class Draft {
       aim.favourites && random.chance(0.5) ? sample(random, this.servers, random.integer(1, 2)) : this.servers
   }
 
-  /** A moment of the storm, often near others. */
+  /** Draws a time in the fault phase, often close to other faults. */
   at(): Millis {
     if (!this.random.chance(this.aim.gathered)) return this.anyMoment()
     return this.within(this.random.pick(this.moments) + this.random.float() * GATHER_WITHIN_MS)
@@ -79,15 +79,15 @@ export class Draft {
     return toMicros(this.random.float() * this.subject.calmAtMs)
   }
 
-  /** The same moment, or the end of the storm where it lies behind that. */
+  /** Clamps a time to the fault phase. */
   within(atMs: Millis): Millis {
     return toMicros(Math.min(atMs, this.subject.calmAtMs))
   }
 
-  /** A duration: short ones are as likely as long ones. */
-  lasting(mostMs: Millis = 3000): Millis {
-    const most = this.random.pick([0.02, 0.1, 0.3, 1]) * mostMs
-    return toMicros(most * (0.3 + 0.7 * this.random.float()))
+  /** Draws a duration on a roughly logarithmic scale. */
+  lasting(maxMs: Millis = 3000): Millis {
+    const limitMs = this.random.pick([0.02, 0.1, 0.3, 1]) * maxMs
+    return toMicros(limitMs * (0.3 + 0.7 * this.random.float()))
   }
 
   server(): NodeId {
@@ -98,7 +98,7 @@ export class Draft {
     return this.others.length === 0 || this.random.chance(0.75) ? this.server() : this.random.pick(this.others)
   }
 
-  /** How a crashed node comes back. A server whose disk is not to be trusted does not. */
+  /** Draws the restart policy for a crash. An untrusted server stays down. */
   restartPolicy(node: NodeId): Partial<Omit<Extract<Fault, { readonly kind: 'kill' }>, 'kind'>> {
     if (this.untrusted.has(node)) return { forGood: true }
     if (this.expendable.includes(node) && this.random.chance(0.15)) return { forGood: true }
@@ -108,15 +108,15 @@ export class Draft {
     }
   }
 
-  /** What a crashed node comes back with: sometimes another disk, sometimes other code. */
+  /** Occasionally restarts the node with an old or empty disk, or with upgraded code. */
   private shape(node: NodeId): Partial<Extract<Fault, { readonly kind: 'kill' }>> {
     const { menu, nodes } = this.subject
     const { role, upgraded } = nodes.find(({ id }) => id === node)!
-    const luck = this.random.float()
-    if (luck < 0.1) return upgraded === undefined ? {} : { upgrade: true }
+    const roll = this.random.float()
+    if (roll < 0.1) return upgraded === undefined ? {} : { upgrade: true }
     const expendable = !this.servers.includes(node) || this.expendable.includes(node)
-    if (luck < 0.25 && expendable && menu.emptyDiskRoles?.includes(role) === true) return { disk: 'empty' }
-    if (luck < 0.4 && menu.oldDiskRoles?.includes(role) === true) return { disk: 'old' }
+    if (roll < 0.25 && expendable && menu.emptyDiskRoles?.includes(role) === true) return { disk: 'empty' }
+    if (roll < 0.4 && menu.oldDiskRoles?.includes(role) === true) return { disk: 'old' }
     return {}
   }
 
@@ -137,7 +137,7 @@ export class Draft {
     ])()
   }
 
-  /** Two sides; clients on either, or in no group and so talking to all. */
+  /** Splits the servers in two. Each client joins one side, or neither and then reaches both. */
   sides(): [NodeId[], NodeId[]] {
     const cut = this.random.pick([
       1,
@@ -164,7 +164,7 @@ export class Draft {
   }
 }
 
-/** Some of the items, each at most once, in drawn order. */
+/** Draws up to `count` items without replacement. */
 export function sample<T>(random: Random, items: readonly T[], count: number): T[] {
   const rest = [...items]
   const chosen: T[] = []

@@ -5,7 +5,7 @@ import { independentStream } from '../../sim/random/random.ts'
 import type { PlanSubject, Unnumbered } from './draft.ts'
 import { offeredKinds } from './fault-menu.ts'
 
-/** A system that is not meant to survive the second kind is not given the first by default. */
+/** Excluding a general fault kind (value) also excludes the related database fault (key) by default. */
 const IMPLIED_BY: Readonly<Record<DatabaseFaultKind, FaultKind>> = {
   'commit-disconnect': 'stream-reset',
   'slow-statement': 'delay',

@@ -2,7 +2,7 @@ import type { FAULT_KINDS } from '../../sim/faults/faults.ts'
 import type { Millis, NodeId } from '../../sim/machine/machine.ts'
 import { type Draft, sample, type Unnumbered } from './draft.ts'
 
-/** Each kind adds one entry to a draft, or a burst of them. */
+/** The generator for each fault kind, which adds one fault or a burst of them to a draft. */
 export const DRAW: { readonly [Kind in (typeof FAULT_KINDS)[number]]: (draft: Draft) => void } = {
   loss: (d) =>
     d.entries.push({
@@ -181,7 +181,7 @@ function drawPartition(draft: Draft): void {
   draft.entries.push({ kind: 'partition', atMs, forMs: draft.lasting(), groups: [left, right] })
 }
 
-/** Cuts some links between the two sides, or one direction of them; whoever is on neither hears everyone. */
+/** Cuts some links between the two sides, possibly in one direction only. Other nodes stay connected to both. */
 function partialCut(draft: Draft, atMs: Millis, left: readonly NodeId[], right: readonly NodeId[]): Unnumbered {
   const { random } = draft
   const forMs = draft.subject.calmAtMs

@@ -2,11 +2,11 @@ import { type FaultKind, PROGRAM_FAULT_KINDS } from '../../sim/faults/faults.ts'
 import type { NodeId } from '../../sim/machine/machine.ts'
 import { independentStream } from '../../sim/random/random.ts'
 import { type Aim, Draft, type PlanSubject, toMicros, type Unnumbered } from './draft.ts'
-import { offeredKinds, onTheMenu } from './fault-menu.ts'
+import { offeredKinds, applyFaultModel } from './fault-menu.ts'
 
 type Kind = (typeof PROGRAM_FAULT_KINDS)[number]
 
-/** A system that is not meant to survive the second kind is not given the first by default. */
+/** Excluding a general fault kind (value) also excludes the related program fault (key) by default. */
 const IMPLIED_BY: Readonly<Record<Kind, FaultKind>> = {
   deploy: 'kill',
   'dns-failure': 'partition',
@@ -40,7 +40,7 @@ export function drawProgramFaults(seed: number, subject: PlanSubject): readonly 
       entryOf(kind, random.pick(targets).id, draft),
     )
   })
-  return onTheMenu(entries, subject)
+  return applyFaultModel(entries, subject)
 }
 
 function entryOf(kind: Kind, node: NodeId, draft: Draft): Unnumbered {

@@ -3,30 +3,30 @@ import { namedIn } from '../../sim/faults/unknown-nodes.ts'
 import { samePlain } from '../../checks/plain.ts'
 import type { PlanSubject, Unnumbered } from './draft.ts'
 
-/** Kinds that may be drawn: those that were asked for, or those of the menu, which are all unless it says otherwise. */
+/** The fault kinds that may be generated: those in `nemesis`, or else those that the fault model allows. */
 export function offeredKinds({ nemesis, menu }: PlanSubject): readonly (typeof FAULT_KINDS)[number][] {
   const { kinds = FAULT_KINDS, without = [] } = menu
   const offered: readonly FaultKind[] = nemesis ?? kinds.filter((kind) => !without.includes(kind))
   return FAULT_KINDS.filter((kind) => offered.includes(kind))
 }
 
-/** The same without the nodes that the menu spares: nothing is drawn for them. */
+/** Removes the nodes that the fault model exempts from faults. */
 export function withoutSpared(subject: PlanSubject): PlanSubject {
   const { sparedRoles } = subject.menu
   if (sparedRoles === undefined) return subject
   return { ...subject, nodes: subject.nodes.filter(({ role }) => !sparedRoles.includes(role)) }
 }
 
-/** What was drawn, as far as the menu has it: at nodes of the roles it names, and within its bounds. */
-export function onTheMenu(entries: readonly Unnumbered[], subject: PlanSubject): readonly Unnumbered[] {
+/** Restricts generated faults to the fault model's roles, and clamps them to its bounds. */
+export function applyFaultModel(entries: readonly Unnumbered[], subject: PlanSubject): readonly Unnumbered[] {
   const { bounds, roles, sparedRoles } = subject.menu
-  const touching = sparedRoles === undefined ? entries : entries.map((entry) => amongThem(entry, subject))
+  const touching = sparedRoles === undefined ? entries : entries.map((entry) => withExplicitLinks(entry, subject))
   const wanted = roles === undefined ? touching : touching.filter((entry) => isWanted(entry, subject))
   return bounds === undefined ? wanted : wanted.map((entry) => bounded(entry, bounds))
 }
 
-/** True where the fault hits only nodes that the menu has it for, and is within its bounds. */
-export function keepsToMenu(fault: Fault, subject: PlanSubject): boolean {
+/** Whether a fault respects the fault model's roles and bounds. */
+export function fitsFaultModel(fault: Fault, subject: PlanSubject): boolean {
   const { bounds, roles, sparedRoles = [] } = subject.menu
   const isSpared = (id: string): boolean =>
     subject.nodes.some((node) => node.id === id && sparedRoles.includes(node.role))
@@ -35,8 +35,8 @@ export function keepsToMenu(fault: Fault, subject: PlanSubject): boolean {
   return bounds === undefined || samePlain(bounded(fault, bounds), fault)
 }
 
-/** Links to everyone would be links to those that are spared as well. */
-function amongThem(entry: Unnumbered, { nodes }: PlanSubject): Unnumbered {
+/** Lists a link fault's nodes explicitly, because the default would include exempt nodes. */
+function withExplicitLinks(entry: Unnumbered, { nodes }: PlanSubject): Unnumbered {
   if (!(entry.kind in LINKS)) return entry
   const all = nodes.map(({ id }) => id)
   return { from: all, to: all, ...entry } as Unnumbered
@@ -59,7 +59,7 @@ const LINKS: { readonly [Kind in Extract<Fault, Links>['kind']]?: true } = {
 function isWanted(entry: Unnumbered, { menu, nodes }: PlanSubject): boolean {
   const roles = (menu.roles as { readonly [kind: string]: readonly string[] | undefined })[entry.kind]
   if (roles === undefined || !('node' in entry)) return true
-  // Whoever is to write a note is one of those that hold the state.
+  // Assume that a trigger note comes from a node with the quorum role.
   const role =
     entry.node === NOTED ? (menu.quorumRole ?? nodes[0]?.role) : nodes.find(({ id }) => id === entry.node)?.role
   return role !== undefined && roles.includes(role)
@@ -67,7 +67,7 @@ function isWanted(entry: Unnumbered, { menu, nodes }: PlanSubject): boolean {
 
 function bounded(entry: Unnumbered, bounds: NonNullable<PlanSubject['menu']['bounds']>): Unnumbered {
   const { clockRate: [slowest, fastest] = [0, Infinity], clockOffsetMs = Infinity, outageMs = Infinity } = bounds
-  const within = (value: number, least: number, most: number): number => Math.min(most, Math.max(least, value))
+  const within = (value: number, min: number, max: number): number => Math.min(max, Math.max(min, value))
   let result = entry as Fault
   if (result.kind === 'clock-drift') result = { ...result, rate: within(result.rate, slowest, fastest) }
   if (result.kind === 'clock-skew' || result.kind === 'clock-jump')

@@ -5,9 +5,8 @@ import type { Scenario } from '../scenario/scenario.ts'
 type Abstraction = Scenario['abstraction']
 
 /**
- * What a run showed, as hashes of abstract states taken whenever a machine notes something: the note with the one
- * before it, and, where the scenario says what of a cluster's state matters, that state as well. Notes are rare, so
- * this costs little.
+ * The coverage of a run for guided search. At each trace note, it hashes the note with the previous one, and with the
+ * scenario's `abstraction` of the cluster state. Notes are rare, so this is cheap.
  */
 export class Features {
   private readonly seen = new Set<number>()

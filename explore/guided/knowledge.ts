@@ -2,12 +2,12 @@ import { independentStream } from '../../sim/random/random.ts'
 import { mutate } from './mutate.ts'
 import type { Recipe } from './recipe.ts'
 
-/** A search learns after each so many runs: what it knows changes nothing within them, so that workers change nothing. */
+/** The corpus is updated only after this many runs, so that the number of workers cannot affect the search. */
 export const EPOCH_RUNS = 256
 
-/** Plans that are kept; the oldest goes when another comes. */
-const MOST_PLANS = 96
-/** The share of runs that owe nothing to earlier ones: a search that only mutates ends in a corner. */
+/** The size of the corpus. The oldest plans are evicted first. */
+const MAX_PLANS = 96
+/** The fraction of plans that are generated from scratch. Mutation alone would get stuck in a local optimum. */
 const FRESH = 0.5
 
 /** The distinct hashes of the abstract states that one run reached. */
@@ -17,14 +17,14 @@ export interface Shown {
 }
 
 /**
- * The plan of a run, made from plans that had shown something new; undefined where it is to be a fresh one. A pure
- * function of the seed and the corpus.
+ * Mutates a plan from the corpus, or returns undefined if this seed should get a fresh plan. The result depends only on
+ * the arguments.
  */
 export function guidedRecipe(seed: number, corpus: readonly Recipe[], calmAtMs: number): Recipe | undefined {
   if (corpus.length === 0) return undefined
   const random = independentStream(seed, 'guided')
   if (random.chance(FRESH)) return undefined
-  // The later ones are what the search has come to last.
+  // Favour recent plans, which reached the newest states.
   const parent = random.chance(0.5)
     ? corpus[corpus.length - 1 - recent(random.float(), corpus.length)]!
     : random.pick(corpus)
@@ -36,8 +36,8 @@ function recent(drawn: number, count: number): number {
 }
 
 /**
- * Guidance by novelty, in the manner of coverage-guided fuzzers: a plan whose run came to an abstract state that no
- * run before it had shown is kept, and later plans are made from it. Runs must be shown in the order of their seeds.
+ * Guides the search by novelty, like a coverage-guided fuzzer: a plan that reaches a new abstract state joins the
+ * corpus from which later plans are mutated. Runs must be added in seed order.
  */
 export class Knowledge {
   private readonly known = new Set<number>()
@@ -53,13 +53,13 @@ export class Knowledge {
   }
 
   learn(runs: readonly Shown[]): void {
-    // Always a new list: the one that was given out may still be in use.
+    // Copy the list, because callers may still be using the previous corpus.
     const plans = [...this.plans]
     for (const { recipe, features } of runs) {
       const before = this.known.size
       for (const feature of features) this.known.add(feature)
       if (this.known.size > before) plans.push(recipe)
     }
-    this.plans = plans.slice(-MOST_PLANS)
+    this.plans = plans.slice(-MAX_PLANS)
   }
 }

@@ -5,13 +5,13 @@ import { independentStream } from '../../sim/random/random.ts'
 import { toMicros } from '../faults/draft.ts'
 import type { Recipe } from './recipe.ts'
 
-/** How many faults a plan may come to have, so that crossing does not let plans grow without end. */
-const MOST_FAULTS = 160
+/** Keeps repeated crossover from growing plans without bound. */
+const MAX_FAULTS = 160
 const SHIFT_MS = 200
 
 /**
- * A plan made from one that had shown something new: with other luck at least, and mostly with some faults taken away,
- * moved, or taken over from another plan. A pure function of the seed and what it is given.
+ * Derives a plan from `parent`. It always gets new randomness, and usually has faults removed, moved or copied from
+ * `other`. The result depends only on the arguments.
  */
 export function mutate(seed: number, parent: Recipe, other: Recipe, calmAtMs: number): Recipe {
   const random = independentStream(seed, 'mutation')
@@ -19,7 +19,7 @@ export function mutate(seed: number, parent: Recipe, other: Recipe, calmAtMs: nu
   if (random.chance(0.4)) faults = without(faults, random)
   if (random.chance(0.4)) faults = faults.map((fault) => moved(fault, calmAtMs, random))
   if (random.chance(0.5)) faults = crossed(faults, other.faults, random)
-  const numbered = faults.slice(0, MOST_FAULTS).map((fault, index) => ({ ...fault, id: index + 1 }))
+  const numbered = faults.slice(0, MAX_FAULTS).map((fault, index) => ({ ...fault, id: index + 1 }))
   return {
     ...parent,
     ...(random.chance(0.2) ? { network: other.network, syncMs: other.syncMs } : {}),
@@ -33,14 +33,14 @@ function without(faults: readonly Fault[], random: Random): readonly Fault[] {
   return faults.filter(() => !random.chance(share))
 }
 
-/** Some faults a little earlier or later, within the storm. */
+/** Sometimes shifts a fault slightly, within the fault phase. */
 function moved(fault: Fault, calmAtMs: number, random: Random): Fault {
   if (!random.chance(0.3)) return fault
   const atMs = toMicros(fault.atMs + (random.float() * 2 - 1) * SHIFT_MS)
   return { ...fault, atMs: Math.min(calmAtMs, Math.max(0, atMs)) }
 }
 
-/** Those of another plan that any plan may have, from a while on, in addition or in the place of what was there. */
+/** Crossover: takes another plan's compatible faults from a random time onwards, adding to or replacing these. */
 function crossed(faults: readonly Fault[], others: readonly Fault[], random: Random): readonly Fault[] {
   const broken = brokenNodes(faults)
   const fromMs = random.float() * Math.max(0, ...others.map(({ atMs }) => atMs))
@@ -49,22 +49,22 @@ function crossed(faults: readonly Fault[], others: readonly Fault[], random: Ran
   return [...kept, ...taken]
 }
 
-const DISKS_THAT_LIE: ReadonlySet<string> = new Set(['bit-rot', 'lost-sync', 'misdirected-write'])
+const DISK_DAMAGE_KINDS: ReadonlySet<string> = new Set(['bit-rot', 'lost-sync', 'misdirected-write'])
 
-/** Nodes that the plan loses for good in some way: the limit of what a system claims to survive is the plan's own. */
+/** The nodes that the plan damages permanently. Adding more could exceed what the system claims to tolerate. */
 function brokenNodes(faults: readonly Fault[]): ReadonlySet<NodeId> {
   return new Set(
     faults.flatMap((fault) =>
-      'node' in fault && (fault.forGood === true || DISKS_THAT_LIE.has(fault.kind) || 'disk' in fault)
+      'node' in fault && (fault.forGood === true || DISK_DAMAGE_KINDS.has(fault.kind) || 'disk' in fault)
         ? [fault.node]
         : [],
     ),
   )
 }
 
-/** A fault that takes nothing away for good, and brings back no node whose disk may have lied. */
+/** Whether a fault causes no permanent damage and cannot restart a node whose disk may be damaged. */
 function mayJoin(fault: Fault, broken: ReadonlySet<NodeId>): boolean {
-  if (fault.forGood === true || DISKS_THAT_LIE.has(fault.kind) || fault.kind === 'spawn' || 'disk' in fault)
+  if (fault.forGood === true || DISK_DAMAGE_KINDS.has(fault.kind) || fault.kind === 'spawn' || 'disk' in fault)
     return false
   if (fault.when !== undefined) return broken.size === 0 || !('node' in fault)
   return !('node' in fault) || !broken.has(fault.node)

@@ -4,11 +4,11 @@ import type { StrategyName } from '../strategies/names.ts'
 import type { Mutant, Trial } from './mutants.ts'
 import type { Hit, Oracle, TrialProgress } from './trial.ts'
 
-/** What was measured, and how far it is. */
+/** The configuration and progress of a `petrel mutants` measurement. */
 export interface Measurement {
   readonly mutants: readonly Mutant[]
   readonly trials: readonly Trial[]
-  /** By the trial's key; absent where it has not begun. */
+  /** Indexed by trial key. Trials that have not started are absent. */
   readonly progress: ReadonlyMap<string, TrialProgress>
   readonly strategy: StrategyName
   readonly baseline: StrategyName | undefined
@@ -20,16 +20,16 @@ export interface Measurement {
 export interface BugFigures {
   readonly mutant: Mutant
   readonly bug: NonNullable<Mutant['bug']>
-  /** Undefined under the oracle that does not ask for it. */
+  /** The statistics for each oracle. Undefined if that oracle was not selected. */
   readonly internal: LevelFigures | undefined
   readonly client: LevelFigures | undefined
-  /** How many searches found it first by which property. */
+  /** For each property, the number of searches in which it detected the bug first. */
   readonly properties: { readonly [name: string]: number }
 }
 
 export interface ControlFigures {
   readonly mutant: Mutant
-  /** Searches that have spent their budget, or have found what they should not. */
+  /** The number of searches that exhausted their budget or reported a false positive. */
   readonly done: number
   readonly runs: number
   readonly unknown: number
@@ -38,23 +38,23 @@ export interface ControlFigures {
 
 export interface MutantsFigures {
   readonly bugs: readonly BugFigures[]
-  /** Over all bugs, at each oracle level; undefined where no bug is measured at it. */
+  /** The statistics across all bugs for each oracle. Undefined if no bug was measured with it. */
   readonly overall: { readonly internal: OverallFigures | undefined; readonly client: OverallFigures | undefined }
   readonly controls: readonly ControlFigures[]
-  /** All searches that were asked for are done. */
+  /** Whether all requested searches have finished. */
   readonly complete: boolean
   readonly runs: number
   readonly verdict: 'ok' | 'violated' | 'unknown'
 }
 
-/** The level that is spoken of where there is only room for one. */
+/** The statistics to display when there is room for only one oracle. */
 export function headline({ internal, client }: BugFigures): LevelFigures {
   return (internal ?? client)!
 }
 
 /**
- * Violated where a control was reported, or a search for a common bug spent its budget in vain; unknown where neither
- * is certain as searches are missing.
+ * Summarizes a measurement. The verdict is `violated` if a control was reported or a search missed a common bug.
+ * Otherwise it is `unknown` until all searches have finished.
  */
 export function mutantsFigures(measurement: Measurement): MutantsFigures {
   const { mutants, trials, progress } = measurement

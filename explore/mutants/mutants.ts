@@ -3,12 +3,12 @@ import { settingsWithBug, systemOf } from '../scenario/planted.ts'
 import type { StrategyName } from '../strategies/names.ts'
 import type { Control, PlantedBug, Scenario, Settings } from '../scenario/scenario.ts'
 
-/** What is measured: planted bugs, which must be found, and controls, on which nothing may be. */
+/** A planted bug, which must be found, or a control, which must not be reported. */
 export interface Mutant {
   readonly scenario: Scenario
   readonly system: string
   readonly id: string
-  /** Undefined where it is a control. */
+  /** Undefined for a control. */
   readonly bug?: PlantedBug | undefined
   readonly settings: Settings
   /** How many searches it gets, and how many runs each may take. */
@@ -21,11 +21,11 @@ export interface Trial {
   readonly mutant: Mutant
   readonly strategy: StrategyName
   readonly firstSeed: number
-  /** Names it among all trials of its first seed, whatever else is measured. */
+  /** Identifies the trial for a given first seed, regardless of which other mutants are measured. */
   readonly key: string
 }
 
-/** How many searches a bug of a rarity gets, and how many runs each, unless a person says otherwise. */
+/** The default number of searches, and of runs per search, for each rarity. */
 const EFFORT: { readonly [rarity in PlantedBug['rarity']]: { readonly searches: number; readonly runs: number } } = {
   common: { searches: 20, runs: 1_000 },
   rare: { searches: 20, runs: 5_000 },
@@ -33,7 +33,7 @@ const EFFORT: { readonly [rarity in PlantedBug['rarity']]: { readonly searches: 
 }
 const EFFORT_FOR_CONTROLS = EFFORT.common
 
-/** The machines as they are count as a control of every scenario that has planted bugs. */
+/** The unmodified code serves as a control for every scenario that has planted bugs. */
 const CORRECT: Control = { id: 'correct', about: 'nothing is changed' }
 
 /** All mutants of some scenarios, the bugs first. */
@@ -63,18 +63,18 @@ export function mutantsOf(
   })
 }
 
-/** Trials begin so far apart that no two of a mutant share a seed; mutants begin further apart, at one of many places. */
-const SEEDS_A_TRIAL = 1_000_000_000
+/** Seed spacing. Trials of a mutant never share a seed, and each mutant hashes to one of `PLACES` seed ranges. */
+const SEEDS_PER_TRIAL = 1_000_000_000
 export const MOST_TRIALS = 10_000
-const SEEDS_A_MUTANT = MOST_TRIALS * SEEDS_A_TRIAL
+const SEEDS_PER_MUTANT = MOST_TRIALS * SEEDS_PER_TRIAL
 const PLACES = 900
-/** The largest first seed that leaves room for all of them. */
-export const LARGEST_FIRST_SEED = SEEDS_A_TRIAL - 1
+/** The largest first seed for which all seed ranges fit. */
+export const LARGEST_FIRST_SEED = SEEDS_PER_TRIAL - 1
 
 /**
- * All trials, in the order in which they shall be done: common bugs first, very rare ones last, and among bugs of one
- * rarity a trial of each in turn, so that a measurement that ends early has something of each. The strategies search from the same seeds;
- * a control is searched by the first alone.
+ * Lists all trials in execution order, from common to very rare bugs. Bugs of equal rarity take turns, so that an
+ * interrupted measurement has results for each. All strategies use the same seeds. Controls use only the first
+ * strategy.
  */
 export function trialsOf(
   mutants: readonly Mutant[],
@@ -88,7 +88,7 @@ export function trialsOf(
       .flatMap((mutant) => {
         const { scenario, id, bug } = mutant
         const place = (mixText(mixText(0, scenario.name), id) >>> 0) % PLACES
-        const seed = firstSeed + place * SEEDS_A_MUTANT + index * SEEDS_A_TRIAL
+        const seed = firstSeed + place * SEEDS_PER_MUTANT + index * SEEDS_PER_TRIAL
         return strategies.slice(0, bug === undefined ? 1 : undefined).map((strategy) => ({
           mutant,
           strategy,

@@ -1,25 +1,25 @@
 import type { LevelFigures, TrialFigures } from './trial-figures.ts'
 
-/** What one strategy takes, over several bugs. */
+/** The cost of one strategy across several bugs. */
 export interface MedianOfBugs {
-  /** The median over the bugs of their medians of runs to the first hit; a search that missed counts at its budget. */
+  /** The median, across bugs, of the median runs to detection. A search that missed counts as its full budget. */
   readonly medianRuns: number
-  /** A bug in the middle, or before it, has a median that is only known to be so much or more: so is this one. */
+  /** Whether the median is only a lower bound, because a value at or below it is one. */
   readonly isAtLeast: boolean
-  /** Searches of all the bugs: those that have found theirs, of those that are done. */
+  /** The numbers of successful and of finished searches, across all bugs. */
   readonly found: number
   readonly done: number
 }
 
-/** What all bugs say together at one oracle level: those of which a search is done, by each of the strategies. */
+/** Statistics for one oracle, across the bugs that have a finished search for every strategy. */
 export interface OverallFigures {
   readonly bugs: number
   readonly strategy: MedianOfBugs
   /** Undefined where there is no baseline. */
   readonly baseline: MedianOfBugs | undefined
-  /** How many times fewer runs the strategy takes than the baseline: the baseline's median over the strategy's. */
+  /** The speedup: the baseline's median divided by the strategy's. */
   readonly timesFewer: number | undefined
-  /** The same ratio for each bug by itself, and the median of these. */
+  /** The median of the speedups for individual bugs. */
   readonly timesFewerBugByBug: number | undefined
 }
 
@@ -54,7 +54,7 @@ function medianOf(ofBugs: readonly TrialFigures[]): MedianOfBugs {
   const upper = medians[medians.length >> 1]!
   return {
     medianRuns: middleOf(medians),
-    // What is larger than it seems moves the middle only from below.
+    // An underestimate can change the median only if it lies at or below it.
     isAtLeast: ofBugs.some(({ medianRuns, isAtLeast }) => isAtLeast && medianRuns! <= upper),
     found: ofBugs.reduce((sum, { found }) => sum + found, 0),
     done: ofBugs.reduce((sum, { done }) => sum + done, 0),

@@ -1,26 +1,26 @@
 import type { Hit, TrialProgress } from './trial.ts'
 
-/** What some trials of one bug say together. */
+/** Statistics over the trials for one bug. */
 export interface TrialFigures {
-  /** Trials that have found it or spent their budget. Only these count. */
+  /** The number of trials that found the bug or exhausted their budget. Unfinished trials are ignored. */
   readonly done: number
   readonly found: number
-  /** Runs to the first hit, in the median trial; one that found nothing counts at its budget. Null before any is done. */
+  /** The median runs to detection, with a miss counted as the full budget. Null until a trial has finished. */
   readonly medianRuns: number | null
-  /** A trial in the middle found nothing: the median is this or more. */
+  /** Whether the median trial missed the bug, so that the median is only a lower bound. */
   readonly isAtLeast: boolean
 }
 
-/** What is said of one planted bug at one oracle level. */
+/** Statistics for one planted bug and one oracle. */
 export interface LevelFigures {
   readonly strategy: TrialFigures
   /** Undefined where there is no baseline. */
   readonly baseline: TrialFigures | undefined
-  /** How many times fewer runs the strategy takes than the baseline, in the median; undefined where one is unknown. */
+  /** The baseline's median divided by the strategy's. Undefined if either is unknown. */
   readonly timesFewer: number | undefined
 }
 
-/** The figures of trials with one budget; `hitOf` says which hit is asked for. */
+/** Summarizes trials that share a budget. `hitOf` selects the detection for the desired oracle. */
 export function trialFigures(
   trials: readonly TrialProgress[],
   budgetRuns: number,

@@ -2,18 +2,18 @@ import type { RunMode } from '../run/run.ts'
 import type { Search } from '../sweep/search.ts'
 
 /**
- * A trial is one of several independent searches for one planted bug, as the evaluation of fuzzers has it (G. Klees
- * et al., "Evaluating fuzz testing", CCS 2018): what counts is how many runs it takes to the first that shows the bug.
+ * A trial is one of several independent searches for a planted bug, measured by the number of runs until the first
+ * detection. This follows G. Klees et al., "Evaluating fuzz testing", CCS 2018.
  */
 
 /**
- * Who must notice. `internal`: any property, invariants of the nodes' states among them. `client`: only what clients
- * can see. `both`: each is counted for itself, over the same runs.
+ * What counts as a detection. `internal`: any property, including invariants on node state. `client`: only
+ * client-visible properties. `both`: measures each separately over the same runs.
  */
 export const ORACLES = ['internal', 'client', 'both'] as const
 export type Oracle = (typeof ORACLES)[number]
 
-/** The first run that showed it. */
+/** The first run that detected the bug. */
 export interface Hit {
   /** Counted from 1. */
   readonly run: number
@@ -21,30 +21,30 @@ export interface Hit {
   readonly property: string
 }
 
-/** How far a trial is, as plain data: what is needed to go on with it elsewhere. */
+/** The progress of a trial as plain data, so that another worker can resume it. */
 export interface TrialProgress {
   readonly runs: number
-  /** By any property. */
+  /** The first detection by any property. */
   readonly hit?: Hit | undefined
-  /** By a property that clients can see; never before `hit`. */
+  /** The first detection by a client-visible property. It never precedes `hit`. */
   readonly clientHit?: Hit | undefined
-  /** Runs that ended without an answer. */
+  /** The number of runs with the verdict `unknown`. */
   readonly unknown: number
 }
 
 export const UNBEGUN: TrialProgress = { runs: 0, unknown: 0 }
 
-/** A trial is over at the last hit it is after, or when its budget of runs is spent. */
+/** A trial ends when all selected oracles have detected the bug, or its budget is exhausted. */
 export function isOver({ runs, hit, clientHit }: TrialProgress, oracle: Oracle, budgetRuns: number): boolean {
   return runs >= budgetRuns || (oracle === 'internal' ? hit : clientHit) !== undefined
 }
 
-/** How its runs are made: only who asks what clients saw lets a broken run go on. */
+/** The client oracle needs runs to continue after an invariant is violated. */
 export function modeOf(oracle: Oracle): RunMode {
   return { keepGoing: oracle !== 'internal' }
 }
 
-/** Goes on for up to `count` runs with a search that is as far as the trial. */
+/** Continues a trial for up to `count` runs. `search` must be at the trial's current position. */
 export function continueTrial(search: Search, begun: TrialProgress, oracle: Oracle, count: number): TrialProgress {
   let { hit, clientHit, unknown } = begun
   const endRuns = begun.runs + count

@@ -15,9 +15,9 @@ export interface FaultPlanConstraints {
   readonly settings?: Partial<Settings>
 }
 
-/** Whether a system survives these depends on how many nodes have one, which a subset of entries cannot keep. */
-const DISKS_THAT_LIE: ReadonlySet<FaultKind> = new Set(['bit-rot', 'lost-sync', 'misdirected-write'])
-const MOST_DRAWS = 10_000
+/** A system tolerates these only on a limited number of nodes, which an arbitrary subset could exceed. */
+const DISK_DAMAGE_KINDS: ReadonlySet<FaultKind> = new Set(['bit-rot', 'lost-sync', 'misdirected-write'])
+const MAX_DRAWS = 10_000
 
 /**
  * A fast-check arbitrary of fault plans for a scenario. Run one with `executeRun(scenario, { ...planRun(scenario, 1,
@@ -35,7 +35,7 @@ function drawEntries(scenario: Scenario, constraints: FaultPlanConstraints, coun
   const { nodes, menu } = subjectOf(scenario, seed, sizes)
   const subject = { nodes, menu, calmAtMs: sizes.durationMs * scenario.calmAt, nemesis: kinds }
   const drawn: Fault[] = []
-  for (let draw = 0; drawn.length < count && draw < MOST_DRAWS; draw++) {
+  for (let draw = 0; drawn.length < count && draw < MAX_DRAWS; draw++) {
     drawn.push(...drawFaults(seed + draw, subject, 'swarm').faults.filter(anyNumberMayHappen))
   }
   return drawn
@@ -45,5 +45,5 @@ function drawEntries(scenario: Scenario, constraints: FaultPlanConstraints, coun
 }
 
 function anyNumberMayHappen(fault: Fault): boolean {
-  return fault.forGood !== true && !DISKS_THAT_LIE.has(fault.kind) && !('disk' in fault && fault.disk === 'empty')
+  return fault.forGood !== true && !DISK_DAMAGE_KINDS.has(fault.kind) && !('disk' in fault && fault.disk === 'empty')
 }

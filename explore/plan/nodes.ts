@@ -4,15 +4,15 @@ import { topologyOf } from './plan-run.ts'
 import type { RunPlan } from '../result.ts'
 import type { PlannedOperation, Scenario, Settings } from '../scenario/scenario.ts'
 
-/** The nodes of a plan by what they are for: those that hold the state, and those that ask. */
-export interface Cast {
+/** The nodes of a plan, split into those with the quorum role and the rest. */
+export interface NodeGroups {
   readonly servers: readonly NodeId[]
   readonly others: readonly NodeId[]
-  /** Those that come up with its changes of members. */
+  /** The nodes that membership changes add. */
   readonly joining: readonly NodeId[]
 }
 
-export function castOf(scenario: Scenario, plan: RunPlan, settings: Settings = plan.settings): Cast {
+export function nodeGroupsOf(scenario: Scenario, plan: RunPlan, settings: Settings = plan.settings): NodeGroups {
   const { nodes, changeMembers } = topologyOf(scenario, plan.seed, settings, plan.operations)
   const role = scenario.faults.quorumRole ?? nodes[0]?.role
   return {
@@ -24,10 +24,10 @@ export function castOf(scenario: Scenario, plan: RunPlan, settings: Settings = p
   }
 }
 
-/** Nodes by their new names; those that are left out are gone. */
+/** Maps old node names to new ones. Omitted nodes are removed. */
 export type Renaming = ReadonlyMap<NodeId, NodeId>
 
-/** The faults that still mean something where only these nodes are left, under their new names. */
+/** Renames the nodes in faults, and drops the faults that no longer have a target. */
 export function renameNodes(faults: readonly Fault[], names: Renaming): readonly Fault[] {
   const nameOf = (id: NodeId): NodeId | undefined => (id === NOTED ? NOTED : names.get(id))
   const namesOf = (ids: readonly NodeId[]): readonly NodeId[] =>
@@ -58,7 +58,7 @@ export function renameNodes(faults: readonly Fault[], names: Renaming): readonly
   })
 }
 
-/** The operations that still mean something: what names a node that is gone would ask for what cannot be. */
+/** Renames the nodes in operations, and drops the operations that mention a removed node. */
 export function renameInOperations(
   operations: readonly PlannedOperation[],
   nodes: readonly NodeId[],

@@ -14,10 +14,7 @@ import { planOperations, subjectOf } from '../scenario/topology.ts'
 
 export { planOperations, subjectOf, topologyOf } from '../scenario/topology.ts'
 
-/**
- * Networks near and far, disks fast and slow: each run has one of each, as which of two messages comes first, or whether
- * an answer beats a sync, is a matter of their ratio.
- */
+/** Each run draws one network speed and one disk speed. Their ratio decides races, such as a reply against a sync. */
 const LATENCY_SCALES = [0.3, 1, 1, 2] as const
 const SYNC_MS = [
   [0.2, 2],
@@ -49,7 +46,7 @@ export function planRun(scenario: Scenario, seed: number, settings: Settings, ch
   return isDefault ? withFewerRestarts(plan, programsOf(scenario, seed, settings)) : plan
 }
 
-/** The plan that a recipe is of. */
+/** Expands a recipe into a full plan. */
 export function planOf(scenario: Scenario, recipe: Recipe, settings: Settings): RunPlan {
   const plan = withIdleGap(scenario, {
     scenario: scenario.name,
@@ -69,7 +66,7 @@ function calmAt(scenario: Scenario, settings: Settings): number {
 function freshRecipe(scenario: Scenario, seed: number, settings: Settings, choice: PlanChoice): Recipe {
   const { nodes, menu, changeMembers } = subjectOf(scenario, seed, settings)
   const random = independentStream(seed, 'network')
-  // Who wants no faults at all gets a network that loses nothing of its own, either.
+  // An empty list of fault kinds also turns off background loss and duplication.
   const share = choice.nemesis?.length === 0 ? 0 : 1
   const loss = share * scenario.network.loss * random.pick([0, 1, 1, 3])
   const duplication = share * scenario.network.duplication * random.pick([0, 1, 1, 3])
@@ -85,7 +82,7 @@ function freshRecipe(scenario: Scenario, seed: number, settings: Settings, choic
     nemesis: choice.nemesis,
   }
   const { faults, anyOrder } = drawFaults(seed, subject, choice.strategy)
-  const network = extended(farther(scenario.network, scale), { loss, duplication })
+  const network = extended(scaleLatencies(scenario.network, scale), { loss, duplication })
   return {
     seed,
     luck: seed,
@@ -95,8 +92,8 @@ function freshRecipe(scenario: Scenario, seed: number, settings: Settings, choic
   }
 }
 
-/** Everything is so many times as far away. */
-function farther(
+/** Multiplies all latencies by `scale`. */
+function scaleLatencies(
   { latencyMs, zones, bytesPerSecond }: NetworkOptions,
   scale: number,
 ): Omit<NetworkOptions, 'loss' | 'duplication'> {

@@ -9,24 +9,24 @@ import { SentData } from './edits.ts'
 import { NotesSoFar } from './notes-so-far.ts'
 import type { Segment } from './segment.ts'
 
-/** Which events a segment has: those after `from`, up to `to` or a few more. */
+/** The events of a segment: those after `from`, up to `to` or slightly beyond. */
 export interface SegmentRange {
-  /** Its place among those that the run is split into. */
+  /** The index of the segment within the run. */
   readonly place: number
   readonly from: number
   readonly to: number
 }
 
-/** After these a node's handler ran, or its process is another. */
+/** Events that run a node's handler, or start or end its process. */
 const HANDLED: ReadonlySet<TraceKind> = new Set(['start', 'deliver', 'timer', 'peer-up', 'peer-down', 'crash', 'exit'])
 
-/** A run that is carried out turn by turn, while segments of it are captured. It keeps nothing else of what has been. */
+/** Executes a run incrementally and captures selected segments, discarding the rest of the trace. */
 export class CapturePass implements RunObserver {
   /** How many events have happened. */
   event = 0
-  /** Once it is over; without its trace. */
+  /** Set when the run ends. It has no trace. */
   result: RunResult | undefined
-  /** Hears of each event, in their order. */
+  /** Called for each event in order. */
   hear: ((event: TraceEvent) => void) | undefined
   private world!: World
   private latest!: readonly TraceEvent[]
@@ -49,7 +49,7 @@ export class CapturePass implements RunObserver {
     this.run = runInTurnsFor(this, scenario, plan, mode)
   }
 
-  /** Goes on by some hundred events. */
+  /** Advances the run by a few hundred events. */
   turn(): void {
     if (this.result !== undefined) return
     const { done, value } = this.run.next()
@@ -59,19 +59,19 @@ export class CapturePass implements RunObserver {
     this.result = { ...value, trace: undefined }
   }
 
-  /** True where this segment is being captured, or is the next. */
+  /** Whether this segment is being captured or is next. */
   isAbout({ place }: SegmentRange): boolean {
     return [this.next, ...this.captures.keys()].some((range) => range?.place === place)
   }
 
-  /** Captures these from now on, and no others; they must be yet to come. */
+  /** Replaces the segments to capture. They must not have started yet. */
   capture(ranges: Iterable<SegmentRange>): void {
     this.captures.clear()
     this.ranges = ranges[Symbol.iterator]()
     this.next = this.ranges.next().value as SegmentRange | undefined
   }
 
-  /** How many items the lists and tables of a node's state have, in the mean; not counting what is in the items. */
+  /** The mean number of collection items in a node's state, not counting nested ones. */
   get itemsOfStates(): number {
     const { nodes } = this.world
     return nodes.reduce((sum, { state }) => sum + itemsIn(state), 0) / nodes.length
@@ -83,7 +83,7 @@ export class CapturePass implements RunObserver {
     this.beginCaptures()
   }
 
-  /** It belongs to the event that it handled, though others may have followed from that at once. */
+  /** Attributes the node's state to the event that it handled, although its handler may have recorded later events. */
   handled(node: SimulatedNode): void {
     const { latest, event } = this
     let place = latest.length - 1

@@ -3,11 +3,11 @@ import type { Scenario } from '../scenario/scenario.ts'
 import { CapturePass } from './capture-pass.ts'
 import type { Segment } from './segment.ts'
 
-/** After each event the lists and tables of a node are looked through, so many items in all: about a second. */
-const MOST_ITEMS = 40_000_000
-const LEAST_EVENTS = 2_000
+/** The budget of state items to compare, summed over all events. It takes about a second. */
+const MAX_ITEMS = 40_000_000
+const MIN_EVENTS = 2_000
 
-/** A run that is known already: `length` is the number of its events. */
+/** A run that has already been executed. `length` is its number of events. */
 export interface KnownRun {
   readonly scenario: Scenario
   readonly plan: RunPlan
@@ -15,19 +15,19 @@ export interface KnownRun {
   readonly length: number
 }
 
-/** One segment from an event to the end of the run, for whoever goes through all of it. */
+/** Captures one segment from an event to the end of the run. */
 export function captureFrom(run: KnownRun, fromEvent = 0): Segment {
   return capture(run, (pass) => pass.capture([{ place: 0, from: fromEvent, to: run.length }]))
 }
 
-/** The last events up to `end` and all after it; fewer of them where the nodes' states are large. */
-export function captureEnd(run: KnownRun, end: number, mostEvents: number): Segment {
-  if (end <= mostEvents) return captureFrom(run)
+/** Captures the events shortly before `end` and all later ones. It starts later if node states are large. */
+export function captureEnd(run: KnownRun, end: number, maxEvents: number): Segment {
+  if (end <= maxEvents) return captureFrom(run)
   return capture(run, (pass) => {
-    let events = mostEvents
+    let events = maxEvents
     pass.hear = ({ number }) => {
       if (number < end - events) return
-      if (events > LEAST_EVENTS && pass.itemsOfStates * events > MOST_ITEMS) {
+      if (events > MIN_EVENTS && pass.itemsOfStates * events > MAX_ITEMS) {
         events /= 2
         return
       }
@@ -37,7 +37,7 @@ export function captureEnd(run: KnownRun, end: number, mostEvents: number): Segm
   })
 }
 
-/** What is wrong with the run is known as well, so no property is asked again. */
+/** Properties are not evaluated, because the run's violations are already known. */
 function capture({ scenario, plan, wire = false }: KnownRun, begin: (pass: CapturePass) => void): Segment {
   const captured: Segment[] = []
   const silent = { ...scenario, properties: () => [] }

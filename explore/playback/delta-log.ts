@@ -1,79 +1,78 @@
 import { decodePlain, encodeForNow } from '../../sim/encoding/encoding.ts'
 import { carryOutEdits, type Edit, type Follower, type PlainRecord } from './edits.ts'
 
-/** So many bytes of edits lie between two whole records at least, so that small records are not written out all the time. */
-const LEAST_BYTES_BETWEEN = 2_000
-/** So many changes before the one that is looked at are kept at hand. */
+/** The minimum size of the edits between two keyframes, so that small records are not stored in full too often. */
+const MIN_KEYFRAME_GAP_BYTES = 2_000
+/** How many earlier versions are cached after a seek. */
 const STEPS_BACK = 20
 
 /**
- * A record of plain data as it was after each event: its edits in bytes, and the whole record whenever the edits since
- * the last one take half as much. So it takes three times the edits at the most, and any event is a whole record and few
- * edits away.
+ * The history of a plain record, stored as encoded edits. A keyframe (a full copy) is added whenever the edits since
+ * the last one reach half its size. This bounds both memory, to about three times the edits, and the cost of a seek.
  */
 export class DeltaLog {
-  /** The events after which the record was another, ascending. */
+  /** The events that changed the record, in ascending order. */
   readonly events: number[] = []
   private readonly places: number[] = []
-  /** For each change the last whole record before it, or its own place where it is one. */
-  private readonly wholes: number[] = []
+  /** For each change, the index of the latest keyframe at or before it. */
+  private readonly keyframes: number[] = []
   private readonly store: Bytes
   private readonly follower: Follower
   private readonly copy: PlainRecord = {}
-  private wholeBytes = 0
+  private keyframeBytes = 0
   private bytesSince = 0
-  /** The records that were looked at last, one after the other. */
+  /** A cache of consecutive versions around the last lookup. */
   private near: { readonly first: number; readonly records: PlainRecord[] } = { first: 0, records: [] }
 
-  private whole: { readonly index: number; readonly record: PlainRecord } | undefined
+  private keyframe: { readonly index: number; readonly record: PlainRecord } | undefined
 
   constructor(store: Bytes, follower: Follower) {
     this.store = store
     this.follower = follower
   }
 
-  /** Takes down what the record is after an event, no earlier than those before. */
+  /** Records the value after an event. Calls must be in event order. */
   take(event: number, now: object): void {
     const edits = this.follower.follow(this.copy, now)
     if (edits.length === 0 && this.events.length > 0) return
     const index = this.events.length
-    const isWhole = index === 0 || this.bytesSince > Math.max(this.wholeBytes / 2, LEAST_BYTES_BETWEEN)
-    const bytes = encodeForNow(isWhole ? this.copy : edits)
+    const isKeyframe = index === 0 || this.bytesSince > Math.max(this.keyframeBytes / 2, MIN_KEYFRAME_GAP_BYTES)
+    const bytes = encodeForNow(isKeyframe ? this.copy : edits)
     this.events.push(event)
     this.places.push(this.store.add(bytes))
-    this.wholes.push(isWhole ? index : this.wholes[index - 1]!)
-    if (isWhole) this.wholeBytes = bytes.length
-    this.bytesSince = isWhole ? 0 : this.bytesSince + bytes.length
+    this.keyframes.push(isKeyframe ? index : this.keyframes[index - 1]!)
+    if (isKeyframe) this.keyframeBytes = bytes.length
+    this.bytesSince = isKeyframe ? 0 : this.bytesSince + bytes.length
   }
 
-  /** The record after an event; undefined before the first. What it gives is never changed. */
+  /** The record after an event, or undefined before the first. The result is never mutated. */
   at(event: number): PlainRecord | undefined {
     const index = lastUpTo(this.events, event)
     if (index < 0) return undefined
     const { near } = this
-    if (index === near.first + near.records.length && near.records.length > 0 && this.wholes[index] !== index) {
+    if (index === near.first + near.records.length && near.records.length > 0 && this.keyframes[index] !== index) {
       near.records.push(this.after(near.records.at(-1)!, index, new Set()))
-    } else if (index < near.first || index >= near.first + near.records.length) this.comeTo(index)
+    } else if (index < near.first || index >= near.first + near.records.length) this.seek(index)
     return this.near.records[index - this.near.first]
   }
 
-  /** Makes the records of a change and of some before it, as whoever looks at one often steps back. */
-  private comeTo(index: number): void {
-    const whole = this.wholes[index]!
-    const first = Math.max(whole, index - STEPS_BACK)
-    let record = this.wholeAt(whole)
+  /** Reconstructs a version and some of its predecessors, since users often step backwards. */
+  private seek(index: number): void {
+    const keyframe = this.keyframes[index]!
+    const first = Math.max(keyframe, index - STEPS_BACK)
+    let record = this.keyframeAt(keyframe)
     const own = new Set<unknown>()
-    for (let next = whole + 1; next <= first; next++) record = this.after(record, next, own)
+    for (let next = keyframe + 1; next <= first; next++) record = this.after(record, next, own)
     const records = [record]
     for (let next = first + 1; next <= index; next++) records.push(this.after(records.at(-1)!, next, new Set()))
     this.near = { first, records }
   }
 
-  /** Who steps back comes to the same one again and again. */
-  private wholeAt(index: number): PlainRecord {
-    if (this.whole?.index !== index)
-      this.whole = { index, record: decodePlain(this.store.read(this.places[index]!)) as PlainRecord }
-    return this.whole.record
+  /** Cached, because stepping backwards needs the same keyframe repeatedly. */
+  private keyframeAt(index: number): PlainRecord {
+    if (this.keyframe?.index !== index)
+      this.keyframe = { index, record: decodePlain(this.store.read(this.places[index]!)) as PlainRecord }
+    return this.keyframe.record
   }
 
   private after(record: PlainRecord, index: number, own: Set<unknown>): PlainRecord {
@@ -82,7 +81,7 @@ export class DeltaLog {
   }
 }
 
-/** The last place in an ascending list whose number is at most this one; −1 where there is none. */
+/** The index of the last value that is at most `number` in a sorted list, or −1. */
 export function lastUpTo(ascending: ArrayLike<number>, number: number): number {
   let low = 0
   let high = ascending.length
@@ -97,17 +96,17 @@ export function lastUpTo(ascending: ArrayLike<number>, number: number): number {
 const CHUNK_BYTES = 1 << 20
 const LENGTH_BYTES = 4
 
-/** Many small pieces of bytes in few large ones, which the garbage collector need not look at. */
+/** Packs many small byte arrays into a few large chunks, to reduce garbage collection. */
 export class Bytes {
   private readonly chunks: DataView[] = []
   private free = 0
 
-  /** How much memory it takes. */
+  /** The allocated memory in bytes. */
   get size(): number {
     return this.chunks.reduce((sum, { byteLength }) => sum + byteLength, 0)
   }
 
-  /** Keeps a copy; gives the place to read it from. */
+  /** Stores a copy and returns the position to pass to `read`. */
   add(bytes: Uint8Array): number {
     const needed = LENGTH_BYTES + bytes.length
     if ((this.chunks.at(-1)?.byteLength ?? 0) - this.free < needed) {

@@ -2,8 +2,8 @@ import type { PlainData } from '../../sim/machine/machine.ts'
 import { samePlain } from '../../checks/plain.ts'
 
 /**
- * What changed in plain data, so that a long run keeps changes and not whole states. A place is the way to a value from
- * the outermost record: names of fields, indexes of arrays, keys of Maps and Sets.
+ * One change to plain data, so that long runs need not store whole states. `place` is a path from the root, made of
+ * field names, array indexes and Map or Set keys.
  */
 export type Edit =
   | readonly [kind: typeof SET, place: Place, value: PlainData]
@@ -19,15 +19,15 @@ const SPLICE = 2
 export type PlainRecord = { [field: string]: PlainData }
 type Keyed = Map<PlainData, PlainData> | Set<PlainData>
 
-/** What is nested deeper is left out, so that a state which holds itself has an end. */
-const DEEPEST = 50
-const DEEPEST_IN_MESSAGES = 40
+/** Deeper data is omitted, so that cyclic states terminate. */
+const MAX_DEPTH = 50
+const MAX_MESSAGE_DEPTH = 40
 
-// ── Taking down ────────────────────────────────────────────────────────────────────────────────────────────────────
+// ── Computing edits ────────────────────────────────────────────────────────────────────────────────────────────────
 
 /**
- * What was sent in messages. Nobody changes that, so a copy of a state shares it with the original: the logs and tables of
- * servers are mostly made of it, and need no second look.
+ * Tracks the objects that were sent in messages. They are immutable, so state copies can share them and skip comparing
+ * them. Server logs and tables consist mostly of such objects.
  */
 export class SentData {
   private readonly known = new WeakSet<object>()
@@ -36,11 +36,11 @@ export class SentData {
     return this.known.has(value as object)
   }
 
-  /** Something was sent; true where it is plain data. */
+  /** Registers a sent value. Returns whether it is plain data. */
   add(value: unknown, depth = 0): boolean {
     if (typeof value !== 'object' || value === null) return typeof value !== 'function' && typeof value !== 'symbol'
     if (this.known.has(value)) return true
-    if (depth > DEEPEST_IN_MESSAGES) return false
+    if (depth > MAX_MESSAGE_DEPTH) return false
     let isPlain = isOfPlainKind(value)
     for (const item of itemsOf(value)) if (!this.add(item, depth + 1)) isPlain = false
     if (isPlain) this.known.add(value)
@@ -49,8 +49,8 @@ export class SentData {
 }
 
 /**
- * Keeps copies up to date with data that is changed in place, and says by which edits. What is no plain data is there in
- * words: who looks at a run wants to see the rest all the same.
+ * Keeps a copy in sync with data that is mutated in place, and reports the edits. Values that are not plain data are
+ * replaced by a description, so that the rest of the state can still be inspected.
  */
 export class Follower {
   private readonly sent: SentData
@@ -61,16 +61,16 @@ export class Follower {
     this.sent = sent
   }
 
-  /** The edits that bring a copy up to date, which is so afterwards. */
+  /** Updates `copy` to match `now` and returns the edits. */
   follow(copy: PlainRecord, now: object): readonly Edit[] {
     this.edits = []
     this.fields(copy, now as Record<string, unknown>)
     return this.edits
   }
 
-  /** False where a value can't be brought up to date by edits within it, and has to be replaced. */
+  /** Updates a value in place. Returns false if it has to be replaced instead. */
   private value(copy: PlainData, now: unknown): boolean {
-    if (typeof now !== 'object' || now === null || this.place.length >= DEEPEST) return Object.is(copy, leaf(now))
+    if (typeof now !== 'object' || now === null || this.place.length >= MAX_DEPTH) return Object.is(copy, leaf(now))
     if (typeof copy !== 'object' || copy === null) return false
     // What is shared must not be edited.
     if (this.sent.has(copy) || ArrayBuffer.isView(now)) return samePlain(copy, now)
@@ -107,7 +107,7 @@ export class Follower {
     return true
   }
 
-  /** Logs and queues grow and shrink at their ends: what both have in front and behind stays. */
+  /** Splices between the common prefix and suffix, since logs and queues usually change at their ends. */
   private ends(copy: PlainData[], now: readonly unknown[]): void {
     const shorter = Math.min(copy.length, now.length)
     let start = 0
@@ -120,7 +120,7 @@ export class Follower {
     this.edits.push([SPLICE, [...this.place], start, removed, items])
   }
 
-  /** Maps and Sets keep their order: false where keys changed places. */
+  /** Updates a Map or Set. Returns false if its keys were reordered. */
   private keys(copy: Keyed, now: ReadonlyMap<unknown, unknown> | ReadonlySet<unknown>): boolean {
     for (const key of now.keys()) if (typeof key === 'object' && key !== null) return samePlain(copy, now)
     for (const key of copy.keys()) {
@@ -143,7 +143,7 @@ export class Follower {
     return true
   }
 
-  /** What the copy holds from now on in a place where the data has `now`. */
+  /** Returns the copy's new value for `key`, recording any edits. */
   private next(old: PlainData, isThere: boolean, now: unknown, key: PlainData): PlainData {
     const { place } = this
     if (this.sent.has(now)) {
@@ -160,7 +160,7 @@ export class Follower {
   }
 
   private copied(value: unknown, depth: number): PlainData {
-    if (typeof value !== 'object' || value === null || depth >= DEEPEST) return leaf(value)
+    if (typeof value !== 'object' || value === null || depth >= MAX_DEPTH) return leaf(value)
     if (this.sent.has(value)) return value as PlainData
     if (ArrayBuffer.isView(value)) return (value as Uint8Array).slice()
     const inner = (item: unknown): PlainData => this.copied(item, depth + 1)
@@ -189,11 +189,11 @@ function itemsOf(value: object): Iterable<unknown> {
   return value instanceof Set ? value : Object.values(value)
 }
 
-// ── Carrying out ───────────────────────────────────────────────────────────────────────────────────────────────────
+// ── Applying edits ─────────────────────────────────────────────────────────────────────────────────────────────────
 
 /**
- * The data after these edits. What lies in `own` is changed in place, and what does not is copied on the way to a change
- * and then belongs to it, so that whoever holds the data of before keeps it.
+ * Applies edits with copy-on-write, so that earlier versions stay valid. Objects in `own` are mutated in place. Other
+ * objects on an edit's path are copied and added to `own`.
  */
 export function carryOutEdits(data: PlainRecord, edits: readonly Edit[], own: Set<unknown>): PlainRecord {
   const outermost = owned(data, own) as PlainRecord

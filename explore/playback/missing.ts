@@ -2,7 +2,7 @@ import type { History } from '../../checks/history.ts'
 import type { ClusterView, EventuallyProperty } from '../../checks/property.ts'
 import type { Playback } from './playback.ts'
 
-/** What a property that must come to hold still lacks right after an event, in a sentence; undefined where it holds. */
+/** Why a liveness property does not hold after an event, or undefined if it holds. */
 export function missingAt(
   playback: Playback,
   event: number,
@@ -13,12 +13,12 @@ export function missingAt(
   try {
     return check(view, historyAt(playback, event), memory?.())
   } catch (error) {
-    // It is written for the calm, and may not cope with what comes before: the run asks it only then.
+    // Runs evaluate the property only in the recovery phase, so it may not cope with earlier states.
     return String(error)
   }
 }
 
-/** What clients had asked and been told by then. */
+/** The client history as of this event. */
 function historyAt({ result }: Playback, event: number): History {
   return result.history
     .filter(({ invokedAtEvent = 0 }) => invokedAtEvent <= event)

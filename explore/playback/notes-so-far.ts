@@ -1,7 +1,7 @@
 import type { NodeId } from '../../sim/machine/machine.ts'
 import type { TraceEvent, TraceNote } from '../../sim/events/trace.ts'
 
-/** What nodes have noted since they last started: of each kind of note the latest event that has it. */
+/** For each node and kind of trace note, the latest event with that note since the node started. */
 export class NotesSoFar {
   private readonly ofNodes = new Map<NodeId, Map<string, TraceEvent>>()
 
@@ -15,14 +15,14 @@ export class NotesSoFar {
     this.ofNodes.set(node, known)
   }
 
-  /** In their order. */
+  /** In event order. */
   get all(): readonly TraceEvent[] {
     const events = new Set([...this.ofNodes.values()].flatMap((known) => [...known.values()]))
     return [...events].sort((a, b) => a.number - b.number)
   }
 }
 
-/** Some notes have what they tell in a field of their own. */
+/** Notes with different `role` details count as different kinds. */
 function kindOf({ event, detail }: TraceNote): string {
   const { role } = (typeof detail === 'object' && detail !== null ? detail : {}) as { readonly role?: unknown }
   return typeof role === 'string' ? `${event} ${role}` : event

@@ -7,18 +7,18 @@ import type { Scenario } from '../scenario/scenario.ts'
 import { type SegmentRange, CapturePass } from './capture-pass.ts'
 import type { CapturedMessage, NodeFrame, Segment } from './segment.ts'
 
-/** A segment has so many events that one can stand at. */
+/** The number of events that one segment serves. */
 const EVENTS_PER_SEGMENT = 10_000
-/** And so many before them, for whoever shows what has just been. */
+/** A segment also holds this many earlier events, for displaying recent history. */
 const EVENTS_BEFORE = 200
 /** Segments kept in memory, across all playbacks. */
 const MAX_SEGMENTS = 6
-const MOST_FRAMES = 8
+const MAX_FRAMES = 8
 
 export interface PlaybackOptions {
-  /** Where one will stand first. */
+  /** The event that will be viewed first. */
   readonly event?: number
-  /** Shared by playbacks that are looked at in turn. */
+  /** Lets several playbacks share one memory limit. */
   readonly cache?: SegmentCache
   readonly eventsPerSegment?: number
   /** Each message goes through its codec. */
@@ -26,25 +26,25 @@ export interface PlaybackOptions {
 }
 
 /**
- * A playback of a run: anyone can stand at any of its events, and step on and back.
+ * Gives random access to the state of a run after any event.
  *
  *     const playback = new Playback(scenario, plan)
  *     const { nodes, messages, operations, broken } = playback.at(412)
  *
- * However long the run is, only some segments of it are in memory. Any other is captured when someone wants to stand there,
- * and for that the run is carried out again. `isAtHand` tells whether it takes that, and `bring` does it turn by turn.
+ * Only a few segments are kept in memory. Others are captured on demand by repeating the run. `isAtHand` reports
+ * whether an event is cached, and `bring` loads it incrementally.
  */
 export class Playback {
   readonly plan: RunPlan
-  /** With all that was found wrong, however late; without a trace. */
+  /** The result of running to the end, even past violations. It has no trace. */
   readonly result: RunResult
   private readonly scenario: Scenario
   private readonly cache: SegmentCache
   private readonly eventsPerSegment: number
   private readonly mode: RunMode
-  /** One step is looked at from several sides. */
+  /** Cached, because several views request the same frame. */
   private readonly frames = new Map<number, Frame>()
-  /** It goes on where the next segment begins. */
+  /** Kept so that later segments can be captured without restarting the run. */
   private pass: CapturePass | undefined
   private hasPrograms = false
   private trace: Trace | undefined
@@ -55,12 +55,12 @@ export class Playback {
     this.plan = plan
     this.cache = cache
     this.eventsPerSegment = eventsPerSegment
-    // What breaks does not end it: who looks on wants to see what comes of it.
+    // Continue after a violation, so that the user can see its consequences.
     this.mode = { keepGoing: true, wire }
     this.result = this.carryOut([this.rangeFor(event)])
   }
 
-  /** How many events it has: frames go from 0, before the first, to this. */
+  /** The number of events. Frames range from 0, before the first event, to this number. */
   get length(): number {
     return this.result.events
   }
@@ -74,12 +74,12 @@ export class Playback {
     return (this.trace ??= executeRun(this.scenario, this.plan, { ...this.mode, trace: true }).trace)
   }
 
-  /** The world right after an event, everything that its handler said included. */
+  /** The state after an event, including the outputs of its handler. */
   at(event: number): Frame {
     const known = this.frames.get(event)
     if (known !== undefined) return known
     const frame = this.frameAt(event)
-    if (this.frames.size >= MOST_FRAMES) this.frames.clear()
+    if (this.frames.size >= MAX_FRAMES) this.frames.clear()
     this.frames.set(event, frame)
     return frame
   }
@@ -104,13 +104,13 @@ export class Playback {
     return number < 1 || number > this.length ? undefined : this.segmentAt(number).event(number)
   }
 
-  /** The last events up to one. */
-  eventsUpTo(event: number, most: number): readonly TraceEvent[] {
+  /** Up to `maxCount` events, ending with `event`. */
+  eventsUpTo(event: number, maxCount: number): readonly TraceEvent[] {
     const { events, from } = this.segmentAt(event)
-    return events.slice(Math.max(0, event - from - most), event - from)
+    return events.slice(Math.max(0, event - from - maxCount), event - from)
   }
 
-  /** All events that tell what nodes are by then, and others. */
+  /** Yields events up to `event`, including all whose notes describe the nodes' current status. */
   *notesUpTo(event: number): Generator<TraceEvent> {
     const { past, events, from } = this.segmentAt(event)
     yield* past
@@ -121,7 +121,7 @@ export class Playback {
     return this.cache.has(this, this.rangeFor(event).place)
   }
 
-  /** Does a part of what it takes to stand at an event; true once it is at hand. */
+  /** Does one slice of the work of loading an event's segment. Returns true once it is cached. */
   bring(event: number): boolean {
     const range = this.rangeFor(event)
     if (this.cache.has(this, range.place)) return true
@@ -138,7 +138,7 @@ export class Playback {
     return this.pass!
   }
 
-  /** Does a part of what it takes to step on or back from an event for long; true once that is at hand. */
+  /** Does one slice of the work of prefetching nearby segments. Returns true once they are cached. */
   prepare(event: number): boolean {
     const margin = this.eventsPerSegment / 4
     const near = [event + margin, event - margin].find(
@@ -147,7 +147,7 @@ export class Playback {
     return near === undefined || this.bring(near)
   }
 
-  /** Looks for the nearest event after this one, or before it, turn by turn; gives its number. */
+  /** Searches forwards or backwards for the nearest matching event, yielding between slices. Returns its number. */
   *find(event: number, by: 1 | -1, matches: (event: TraceEvent) => boolean): Generator<void, number | undefined> {
     const segment = this.segmentAt(event)
     for (let number = event + by; segment.event(number) !== undefined; number += by)
@@ -178,7 +178,7 @@ export class Playback {
     return pass.result
   }
 
-  /** What breaks does not end a run, so nobody needs to ask a second time whether something does. */
+  /** Violations do not affect the run, so later passes can skip the properties. */
   private startPass(ranges: Iterable<SegmentRange>, scenario = withoutProperties(this.scenario)): CapturePass {
     return new CapturePass({ scenario, plan: this.plan, mode: this.mode }, ranges, (range, segment) =>
       this.cache.put(this, range.place, segment),
@@ -193,7 +193,7 @@ export class Playback {
     for (let next = place; ; next++) yield this.range(next)
   }
 
-  /** Behind the last event that one can stand at it has some more, in which the messages arrive that are under way. */
+  /** The range extends 10% past the segment, to include the arrival of its in-flight messages. */
   private range(place: number): SegmentRange {
     const { eventsPerSegment } = this
     return {
@@ -208,7 +208,7 @@ function withoutProperties(scenario: Scenario): Scenario {
   return { ...scenario, properties: () => [] }
 }
 
-/** The segments that were looked at last, of any number of playbacks. */
+/** A least-recently-used cache of segments, shared between playbacks. */
 export class SegmentCache {
   private readonly segments = new Map<string, Segment>()
   private readonly playbacks = new WeakMap<Playback, number>()
@@ -249,8 +249,8 @@ export interface Frame {
   readonly atMs: number
   readonly nodes: readonly NodeFrame[]
   readonly messages: readonly CapturedMessage[]
-  /** What clients have asked and not been told yet. */
+  /** The pending client operations. */
   readonly operations: readonly Operation[]
-  /** What was found wrong by then. */
+  /** The violations so far. */
   readonly broken: readonly Violation[]
 }

@@ -3,15 +3,14 @@ import type { TraceEvent } from '../../sim/events/trace.ts'
 import { lastUpTo, type DeltaLog } from './delta-log.ts'
 
 /**
- * A segment of a run: all that it takes to stand at any of its events, and to step on and back. A step takes some
- * microseconds. What a frame holds is plain data that nobody may change; a field of a node's state that did not change
- * from one frame to the next step is mostly the same object.
+ * A captured range of events with the state after each. Stepping takes microseconds. Frames are plain data and must not
+ * be mutated, because consecutive frames usually share their unchanged fields.
  */
 export class Segment {
   /** It begins right after this event. */
   readonly from: number
   readonly events: readonly TraceEvent[]
-  /** Of what came before, the latest events that tell what nodes are: one a node and kind of note. */
+  /** From before the segment, the latest event for each node and kind of note. */
   readonly past: readonly TraceEvent[]
   private readonly logs: readonly NodeLog[]
   private readonly spans: MessageSpans
@@ -32,34 +31,34 @@ export class Segment {
     return this.events[number - this.from - 1]
   }
 
-  /** Those that there are by then, in the order they came. */
+  /** The nodes that have started by this event, in order of creation. */
   nodesAt(event: number): readonly NodeFrame[] {
     return this.logs.flatMap((log) => frameOf(log, event) ?? [])
   }
 
-  /** What is under way right after an event, in the order it was said. */
+  /** The messages in flight after an event, in sending order. */
   messagesAt(event: number): readonly CapturedMessage[] {
     return this.spans.at(event)
   }
 
-  /** The events after which a node was not what it was before, ascending. */
+  /** The events that changed a node, in ascending order. */
   changesOf(node: NodeId): readonly number[] {
     return this.logs.find(({ id }) => id === node)?.log.events ?? []
   }
 
-  /** One node alone, for whoever follows it through a long run; undefined before there is one. */
+  /** The frame of a single node, or undefined before its first start. */
   nodeAt(node: NodeId, event: number): NodeFrame | undefined {
     const log = this.logs.find(({ id }) => id === node)
     return log === undefined ? undefined : frameOf(log, event)
   }
 }
 
-/** What was taken down of a segment. */
+/** The captured data of a segment. */
 export interface SegmentData {
   readonly events: readonly TraceEvent[]
   readonly past: readonly TraceEvent[]
   readonly logs: readonly NodeLog[]
-  /** What was under way when it ended. */
+  /** The messages still in flight at its end. */
   readonly leftOver: readonly CapturedMessage[]
 }
 
@@ -74,25 +73,25 @@ function frameOf({ id, role, log }: NodeLog, event: number): NodeFrame | undefin
 export interface NodeFrame extends Omit<NodeRecord, 'timers'> {
   readonly id: NodeId
   readonly role: string
-  /** The event that made it what it is. */
+  /** The event that last changed the node. */
   readonly changedAt: number
   /** In the order they were first armed. */
   readonly timers: readonly { readonly name: string; readonly atMs: number }[]
 }
 
-/** What is taken down of a node. */
+/** The captured state of a node. */
 export interface NodeRecord {
   readonly up: boolean
   readonly paused: boolean
   /** The number of times that the node has started. */
   readonly incarnation: number
-  /** It waits for its disk, and what it said since waits with it. */
+  /** Whether a sync is in progress and holding back the node's later output. */
   readonly syncing: boolean
-  /** Whom nothing reaches that it says now. */
+  /** The nodes that its messages cannot currently reach. */
   readonly cutOffFrom: readonly NodeId[]
-  /** When each timer fires, in the world's microseconds. */
+  /** The deadline of each timer, in microseconds of global time. */
   readonly timers: ReadonlyMap<string, number>
-  /** Plain data; undefined where it is down. */
+  /** Undefined while the node is down. */
   readonly state: PlainData
 }
 
@@ -102,20 +101,20 @@ export interface NodeLog {
   readonly log: DeltaLog
 }
 
-/** A message that is under way, with what becomes of it. */
+/** An in-flight message and its eventual outcome. */
 export interface CapturedMessage {
-  /** Tells it from all others; an extra copy has the same. */
+  /** The message's sequence number, which a duplicate shares. */
   readonly number: number
   readonly from: NodeId
   readonly to: NodeId
   readonly message: Tagged
-  /** The event in which it was said. */
+  /** The event that sent it. */
   readonly saidAt: number
-  /** The event in which it arrives or is lost; undefined where the run ends before, or this comes much later. */
+  /** The event that delivers or drops it. Undefined if that is beyond the end of the run or segment. */
   readonly ends: TraceEvent | undefined
 }
 
-/** When each message was said and when it ended, in two columns, as every step looks through them. */
+/** The sending and ending event of each message, in typed arrays because every step scans them. */
 class MessageSpans {
   private readonly ending: readonly TraceEvent[]
   private readonly leftOver: readonly CapturedMessage[]

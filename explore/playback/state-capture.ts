@@ -7,10 +7,10 @@ import { Follower, type SentData } from './edits.ts'
 import { Bytes, DeltaLog } from './delta-log.ts'
 import { type NodeRecord, Segment } from './segment.ts'
 
-/** After these nodes may be paused or cut off. */
+/** Events that can pause or disconnect any node. */
 const OF_ALL: ReadonlySet<TraceKind> = new Set(['fault', 'heal', 'calm'])
 
-/** Takes down a segment of a run, from the event on at which the world stands. */
+/** Captures a segment of a run, starting at the world's current event. */
 export class StateCapture {
   private readonly world: World
   private readonly from: number
@@ -57,7 +57,7 @@ export class StateCapture {
     for (const node of nodes) this.take(node, event)
   }
 
-  /** Takes down what a node is right after an event. */
+  /** Records the state of a node after an event. */
   take(node: SimulatedNode, event: number): void {
     const { up, paused, incarnation, syncing, state, index } = node
     // Before its first start there is nothing to see.

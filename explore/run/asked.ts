@@ -3,7 +3,7 @@ import { isPromise, neverAsync } from '../../sim/machine/promise.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import { userFrame } from '../../sim/process/user-frame.ts'
 
-/** What a property says is wrong. */
+/** A failed property and its error message. */
 export interface Wrong {
   readonly property: string
   readonly wrong: string
@@ -11,23 +11,23 @@ export interface Wrong {
   readonly thrownAt?: string | undefined
 }
 
-/** A property that throws does not hold; a mistake in it that no run could mend goes on to who called. */
+/** Converts an error thrown by a property into a violation. Usage errors are rethrown. */
 export function thrownBy(property: string, error: unknown): Wrong {
   if (error instanceof UsageError) throw error
-  // By its name: this file stays apart from the checkers, of which a project may have a copy of its own.
+  // Compare by name, because a project may have its own copy of the checkers.
   if (error instanceof Error && error.name === 'ModelError')
     throw new UsageError('async-code', `the property "${property}": ${error.message}`)
-  const words = error instanceof Error ? `${error.name}: ${error.message}` : String(error)
-  return { property, wrong: `the property itself threw ${words}`, thrownAt: userFrame(error) }
+  const message = error instanceof Error ? `${error.name}: ${error.message}` : String(error)
+  return { property, wrong: `the property itself threw ${message}`, thrownAt: userFrame(error) }
 }
 
-/** What is wrong, as a check has said it. Throws where that is no sentence: nothing could be read from such an answer. */
+/** Validates the error message that a property returned. Throws if it is not a string. */
 export function sentenceOf(property: string, answer: unknown): string {
   if (typeof answer === 'string') return answer
   throw noAnswer(property, answer, 'an error message, or undefined if the property holds')
 }
 
-/** What a property of the history has answered. Throws where that is no verdict. */
+/** Validates the verdict that a history property returned. */
 export function verdictFrom(property: string, answer: unknown): Verdict {
   if (typeof answer === 'object' && answer !== null && 'verdict' in answer) {
     const given = answer as Verdict
@@ -42,14 +42,14 @@ export function verdictFrom(property: string, answer: unknown): Verdict {
   throw noAnswer(property, answer, '{ summary, operations } for a violation, or undefined')
 }
 
-/** A property gave something that is no answer. */
+/** The error for a property that returned a value of the wrong type. */
 export function noAnswer(property: string, answer: unknown, wanted: string): UsageError {
   const who = `the property "${property}"`
   if (isPromise(answer)) return neverAsync(answer, who, 'properties')
   return new UsageError('bad-property', `${who} returned ${String(answer)}; it must return ${wanted}`)
 }
 
-/** The sentence with the place behind it. */
+/** Appends the source location, if any, to a message. */
 export function withPlace(sentence: string, thrownAt: string | undefined): string {
   return thrownAt === undefined ? sentence : `${sentence}, at ${thrownAt}`
 }

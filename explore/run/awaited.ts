@@ -2,16 +2,16 @@ import type { History } from '../../checks/history.ts'
 import type { ClusterView, EventuallyProperty } from '../../checks/property.ts'
 import { sentenceOf, thrownBy, type Wrong } from './asked.ts'
 
-/** A property that is yet to hold, and what it lacked at the last look. */
+/** A pending liveness property, and why it did not hold at the last check. */
 export interface Open {
   readonly property: EventuallyProperty
   readonly memory: unknown
   missing: string
-  /** True where it has held in the calm, and is to hold again at the end. */
+  /** Whether it has held during the recovery phase, and only needs its final check. */
   hasHeld: boolean
 }
 
-/** What the calm is yet to bring. */
+/** Tracks the liveness properties during the recovery phase. */
 export class Awaited {
   open: readonly Open[]
 
@@ -24,7 +24,9 @@ export class Awaited {
     }))
   }
 
-  /** What holds is not asked again, or only at the end. A property that throws is given back, as a violation by itself. */
+  /**
+   * Evaluates the pending properties and returns those that threw. Once one holds, only `atEnd` has it checked again.
+   */
   look(view: ClusterView, history: History, isEnd: boolean): readonly Wrong[] {
     const thrown: Wrong[] = []
     this.open = this.open.filter((one) => {

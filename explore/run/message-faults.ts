@@ -3,7 +3,7 @@ import type { RunPlan, RunResult } from '../result.ts'
 
 type MessageFaults = NonNullable<RunResult['messageFaults']>
 
-/** What chance did to single messages, as faults with numbers behind those of the plan. */
+/** Converts recorded effects on individual messages into faults, with ids that follow the plan's. */
 export function messageFaults(plan: RunPlan, fates: readonly FateRecord[]): MessageFaults {
   const first = Math.max(0, ...plan.faults.map(({ id }) => id)) + 1
   return fates.map(

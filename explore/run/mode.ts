@@ -19,12 +19,12 @@ export interface RunMode {
   readonly features?: boolean
 }
 
-/** Looks on while a run is executed, and changes nothing. */
+/** Observes a run without affecting it. */
 export interface RunObserver {
-  /** The world before its first event, which keeps its trace. */
+  /** Called before the first event. Tracing is enabled. */
   readonly begins: (world: World) => void
-  /** A handler has run, and what it said was carried out. */
+  /** Called after a handler has run and its output has been processed. */
   readonly handled: (node: SimulatedNode) => void
-  /** One or more events have happened, or none where what was due was void. */
+  /** Called after each step, which may have recorded any number of events, including none. */
   readonly stepped: () => void
 }

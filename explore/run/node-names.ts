@@ -6,17 +6,17 @@ import type { RunPlan } from '../result.ts'
 import type { Scenario, Settings, Topology } from '../scenario/scenario.ts'
 import { renameNodes } from '../plan/nodes.ts'
 
-/** Anything beyond ASCII counts as one. */
+/** Any non-ASCII character counts as a letter. */
 const HAS_LETTER = /[A-Za-z\u0080-\uffff]/
 
-/** A plan that is drawn brings up no more nodes than these. */
-const MOST_SPAWNED = 48
-/** A scenario may choose other nodes for other seeds, and some plans are made from such of other seeds: so many are asked. */
+/** The maximum number of nodes that a generated plan adds. */
+const MAX_SPAWNED = 48
+/** The seeds to sample. Node names can depend on the seed, and some plans take faults from other seeds. */
 const SEEDS = Array.from({ length: 32 }, (_, index) => index + 1)
 
 /**
- * Tells names that runs of these settings know: their nodes, whoever of them has nothing to do in this run, and those
- * that a fault brings up. Most runs never ask, so nothing is reckoned before.
+ * Returns a predicate for the node names that can occur with these settings, including idle and spawned nodes. The
+ * names are computed lazily, because most runs never need them.
  */
 export function knownNames(scenario: Scenario, seed: number, settings: Settings): (id: NodeId) => boolean {
   let own: ReadonlySet<NodeId> | undefined
@@ -29,12 +29,13 @@ export function knownNames(scenario: Scenario, seed: number, settings: Settings)
   }
 }
 
-/** Other clusters of a scenario have as many nodes as this, so that a name that they know is none that is mistyped. */
+/** A name that exists in a cluster of this size is not considered a typo. */
 const LARGE = 16
 
 /**
- * For properties that ask for a node that is not there. It may be one of other runs, of later or of a larger cluster; any
- * other name throws, as the property would look at nobody, and prove nothing. What has no letter may stand for no node.
+ * Handles a property's lookup of a missing node. The node may exist later, in other runs or in a larger cluster. Any
+ * other name throws, because the property would silently check nothing. Names without letters are allowed as
+ * placeholders for "no node".
  */
 export function absentNode(
   scenario: Scenario,
@@ -65,7 +66,7 @@ function namesOf(scenario: Scenario, seeds: readonly number[], settings: Setting
 }
 
 function spawnedBy({ spawn, changeMembers, nodes }: Topology): readonly { readonly id: NodeId }[] {
-  const indices = Array.from({ length: MOST_SPAWNED }, (_, index) => index)
+  const indices = Array.from({ length: MAX_SPAWNED }, (_, index) => index)
   const node = nodes[0]?.id ?? ''
   return [
     ...(spawn === undefined ? [] : indices.map(spawn)),
@@ -73,8 +74,8 @@ function spawnedBy({ spawn, changeMembers, nodes }: Topology): readonly { readon
   ]
 }
 
-/** A plan that was kept, without what names nodes that the scenario has no more: it would hit nobody. */
-export function withoutStrangers(scenario: Scenario, plan: RunPlan): RunPlan {
+/** Removes a saved plan's references to nodes that the scenario no longer has. */
+export function withoutUnknownNodes(scenario: Scenario, plan: RunPlan): RunPlan {
   const { faults, forks = [] } = plan
   const isKnown = knownNames(scenario, plan.seed, plan.settings)
   const inForks = forks.flatMap((fork) => ('node' in fork ? [fork.node] : []))

@@ -1,21 +1,21 @@
 type Fields = Record<string, unknown>
 
 /**
- * What all objects that can be reached from one hold now, to be put back as often as wanted. They stay the same objects,
- * so closures and memories that refer to them stay right, which they would not with copies. What only a closure, a
- * private field or a WeakMap holds is out of its reach.
+ * A snapshot of all objects reachable from a root, which can be restored repeatedly. Objects are restored in place, so
+ * references from closures and property memories stay valid. State held only by a closure, a `#private` field or a
+ * WeakMap is not captured.
  */
 export class Savepoint {
   private readonly restorers: (() => void)[] = []
 
-  /** `unchanging`: objects that need not be looked into. */
+  /** Objects in `unchanging` are skipped. */
   constructor(root: object, unchanging: readonly object[] = []) {
-    const met = new Set<unknown>([root, ...unchanging])
+    const visited = new Set<unknown>([root, ...unchanging])
     const left = [root]
     for (let next = left.pop(); next !== undefined; next = left.pop()) {
       for (const held of this.save(next)) {
-        if (typeof held !== 'object' || held === null || met.has(held)) continue
-        met.add(held)
+        if (typeof held !== 'object' || held === null || visited.has(held)) continue
+        visited.add(held)
         left.push(held)
       }
     }
@@ -25,7 +25,7 @@ export class Savepoint {
     for (const restore of this.restorers) restore()
   }
 
-  /** Gives what the object holds. */
+  /** Saves one object and returns the values that it refers to. */
   private save(object: object): readonly unknown[] {
     if (ArrayBuffer.isView(object)) {
       const bytes = new Uint8Array(object.buffer, object.byteOffset, object.byteLength)
@@ -58,14 +58,14 @@ export class Savepoint {
   }
 }
 
-/** Only what has changed is written: the rest may be frozen. */
+/** Writes only the changed items, because an unchanged array may be frozen. */
 function restoreList(list: unknown[], items: readonly unknown[]): void {
   if (list.length > items.length) list.length = items.length
   for (let place = 0; place < items.length; place++)
     if (place === list.length || !Object.is(list[place], items[place])) list[place] = items[place]
 }
 
-/** Also their order. `length`: of a list with gaps. */
+/** Restores the fields and their order. `length` is given for sparse arrays. */
 function restoreFields(
   object: Fields,
   names: readonly string[],

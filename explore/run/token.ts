@@ -2,7 +2,7 @@ import { deflateSync, Inflate, strFromU8, strToU8 } from 'fflate'
 import { crc32 } from '../../sim/encoding/checksum.ts'
 import type { Fault } from '../../sim/faults/faults.ts'
 import type { Fork } from '../../sim/delivery/forks.ts'
-import { withoutStrangers } from './node-names.ts'
+import { withoutUnknownNodes } from './node-names.ts'
 import { independentStream, randomStream } from '../../sim/random/random.ts'
 import { chooserOf, planOperations } from '../scenario/topology.ts'
 import { checkScenario } from '../scenario/checked-scenario.ts'
@@ -11,10 +11,10 @@ import type { RunPlan } from '../result.ts'
 import type { NetworkOptions, PlannedOperation, Scenario, Settings } from '../scenario/scenario.ts'
 
 /**
- * A run as one line: `v2.SCENARIO.SEED.PAYLOAD`. The payload holds what differs from the run that scenario and seed
- * alone would give, the trace hash, checkpoints, and the hash of the code, deflated, with a checksum, in base64url.
+ * A replay token encodes a run in one line: `v2.SCENARIO.SEED.PAYLOAD`. The payload holds what the scenario and seed do
+ * not determine, plus the trace hash, checkpoints and code hash. It is deflated, checksummed and base64url-encoded.
  *
- * Version 1 has the same form. Its runs draw from related random streams, and so do all that are made from them.
+ * Version 1 has the same format. Its runs, and runs derived from them, use correlated random streams.
  *
  * Version 3 is written for runs with programs. In earlier versions those were recorded without scheduling choices, and
  * they are replayed that way.
@@ -45,14 +45,14 @@ export interface Checkpoints {
 
 /** A token longer than this is better kept in a file. */
 export const LONGEST_TOKEN = 2000
-const MOST_CHECKPOINTS = 16
+const MAX_CHECKPOINTS = 16
 const HASHED_EVERY = 64
-/** Of the plan as JSON; deflated it is a tenth of that, or less. */
+/** The limit on the uncompressed JSON, which is typically at least ten times the deflated size. */
 const LONGEST_PAYLOAD_BYTES = 64 * 1024 * 1024
-/** So few at a time that what they expand to is bounded as well: at most a thousand times as many. */
+/** Input is inflated in small chunks to bound memory, since each can expand about a thousandfold. */
 const INFLATED_AT_ONCE_BYTES = 4_096
-/** More than any run that people wait for. */
-const MOST = { nodes: 10_000, clients: 10_000, operations: 1_000_000 } as const
+/** Size limits beyond any practical run. */
+const SIZE_LIMITS = { nodes: 10_000, clients: 10_000, operations: 1_000_000 } as const
 
 /** Thrown for an invalid or damaged replay token. */
 export class TokenError extends Error {
@@ -60,7 +60,7 @@ export class TokenError extends Error {
 }
 
 interface Payload {
-  /** Code, trace hash, checkpoints' distance, checkpoints. */
+  /** `c`: the code hash, `h`: the trace hash, `k`: the checkpoint interval and hashes. */
   readonly c: string
   readonly h: string
   readonly k: readonly [every: number, ...hashes: readonly number[]]
@@ -70,7 +70,11 @@ interface Payload {
   readonly b?: string
   /** The scheduling is fixed, apart from the choices among the faults. */
   readonly x?: true
-  /** Settings; luck where it is not the seed; network; disk; faults; forks; calm; end; operations kept: all, or ranges of ids, or themselves. */
+  /**
+   * `s`: settings, `l`: `luck` if it differs from the seed, `n`: network, `d`: sync latency, `a`: faults, `r`: forks,
+   * `m`: start of the recovery phase, `e`: end. Operations are given as id ranges (`o`) or in full (`p`), and default
+   * to all generated ones.
+   */
   readonly s: Settings
   readonly l?: number
   readonly n: NetworkOptions
@@ -83,16 +87,18 @@ interface Payload {
   readonly p?: readonly PlannedOperation[]
 }
 
-/** Thins checkpoints out until few are left: they stay at powers of two times 64 events. */
+/** Doubles the checkpoint interval, starting from 64 events, until few enough checkpoints remain. */
 export function thinCheckpoints(all: readonly number[]): Checkpoints {
   let step = 1
-  while (all.length / step > MOST_CHECKPOINTS) step *= 2
+  while (all.length / step > MAX_CHECKPOINTS) step *= 2
   const hashes: number[] = []
   for (let index = step - 1; index < all.length; index += step) hashes.push(all[index]! & 0xffff)
   return { every: step * HASHED_EVERY, hashes }
 }
 
-/** Between which events, counted from 1, a run left the recorded one; `all` are its own checkpoints, unthinned. */
+/**
+ * The range of events, counted from 1, in which a run diverged from the recording. `all` is its full checkpoint list.
+ */
 export function divergedWithin(
   recorded: Checkpoints,
   all: readonly number[],
@@ -160,7 +166,7 @@ export function readToken(scenario: Scenario, token: string): TokenContent {
     fingerprint: value.f,
     wire: value.w === true,
     checkpoints: { every, hashes },
-    plan: withoutStrangers(scenario, {
+    plan: withoutUnknownNodes(scenario, {
       scenario: scenario.name,
       ...origin,
       luck: value.l ?? seed,
@@ -220,13 +226,15 @@ function unpack(text: string): Payload {
   const payload = parsed(inflated(packed))
   if (!isPayload(payload)) throw damaged()
   for (const name of ['nodes', 'clients', 'operations'] as const) {
-    if (payload.s[name] <= MOST[name]) continue
-    throw new TokenError(`this token asks for ${payload.s[name]} ${name}, but the limit for a run is ${MOST[name]}`)
+    if (payload.s[name] <= SIZE_LIMITS[name]) continue
+    throw new TokenError(
+      `this token asks for ${payload.s[name]} ${name}, but the limit for a run is ${SIZE_LIMITS[name]}`,
+    )
   }
   return payload
 }
 
-/** Some kilobytes may expand to gigabytes: whoever made them gets no further than the limit. */
+/** Stops at the size limit, because a small malicious token could expand to gigabytes. */
 function inflated(packed: Uint8Array): Uint8Array {
   const chunks: Uint8Array[] = []
   let length = 0
@@ -281,7 +289,7 @@ function damaged(): TokenError {
   )
 }
 
-/** What the operations of a plan are drawn from. */
+/** The inputs that determine a plan's generated operations. */
 type Origin = Pick<RunPlan, 'seed' | 'settings' | 'relatedStreams'>
 
 function drawnOperations(scenario: Scenario, { seed, settings, relatedStreams }: Origin): readonly PlannedOperation[] {
@@ -312,7 +320,7 @@ function restoreOperations(scenario: Scenario, origin: Origin, value: Payload): 
   return operations.filter(({ id }) => ranges.some(([from, to]) => id >= from && id <= to))
 }
 
-/** JSON has no Infinity; a fault that lasts for good has. */
+/** JSON cannot represent Infinity, which is the duration of some permanent faults. */
 function infinityAsText(_key: string, value: unknown): unknown {
   return value === Infinity ? '∞' : value
 }

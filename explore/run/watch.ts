@@ -10,20 +10,19 @@ import {
 import { isPromise } from '../../sim/machine/promise.ts'
 import { noAnswer, sentenceOf, thrownBy, type Wrong } from './asked.ts'
 
-/** A gate of this run. */
+/** The state of a gate during one run. */
 interface Gateway {
   readonly gate: AnyGate
-  /** The one in front of it. */
+  /** The enclosing gate. */
   readonly within: Gateway | undefined
   readonly memory: unknown
-  /** The aspects that it has opened for after this event, a bit each. */
+  /** A bit mask of the aspects for which it opened after the current event. */
   opened: number
 }
 
 /**
- * A property with what it remembers in this run.
- * Name and check are taken from the property: properties have many shapes, and these are read after every event. For
- * the same reason all are made in one place, and none by spreading another, which would give each a shape of its own.
+ * A property and its memory for one run. These objects are read after every event, so they must share one V8 hidden
+ * class. That is why they copy the property's fields and are all created by one literal, without spreading.
  */
 interface Watched<Kind extends AlwaysProperty | SometimesProperty> {
   readonly name: string
@@ -34,31 +33,31 @@ interface Watched<Kind extends AlwaysProperty | SometimesProperty> {
   times: number
 }
 
-/** Properties that follow each other behind one gate: one glance passes over them all. */
+/** Consecutive properties with the same gate, so that one test can skip them all. */
 interface Group<Kind extends AlwaysProperty | SometimesProperty> {
   readonly gateway: Gateway | undefined
   readonly members: Watched<Kind>[]
-  /** By what the gate has opened for: the members whom that concerns. */
+  /** Caches the members to evaluate for each mask of open aspects. */
   readonly concerned: Map<number, readonly Watched<Kind>[]>
 }
 
-interface Asked {
+interface PropertyGroups {
   readonly invariants: readonly Group<AlwaysProperty>[]
   readonly sightings: readonly Group<SometimesProperty>[]
 }
 
-/** Asks the `always` and `sometimes` properties of a run after each of its events, those that need to be asked. */
+/** Evaluates the `always` and `sometimes` properties after each event, skipping those whose gate is closed. */
 export class Watch {
   private readonly view: ClusterView
-  /** One that stands in front of another comes before it. */
+  /** Enclosing gates come before the gates inside them. */
   private readonly gateways: readonly Gateway[]
-  /** From this place on all stand behind another. */
+  /** All gates from this index onwards are nested. */
   private readonly outerUpTo: number
-  private readonly all: Asked
-  /** Those that have no gate: all that is left to ask after most events. */
-  private readonly ungated: Asked
-  /** The name of what is being asked. */
-  private asking = ''
+  private readonly all: PropertyGroups
+  /** The properties without a gate. After most events, only these need evaluating. */
+  private readonly ungated: PropertyGroups
+  /** The name of the property being evaluated, in case it throws. */
+  private evaluating = ''
 
   constructor(properties: readonly Property[], view: ClusterView) {
     this.view = view
@@ -81,25 +80,25 @@ export class Watch {
     this.outerUpTo = this.gateways.map(({ within }) => within).lastIndexOf(undefined) + 1
   }
 
-  /** An event may have changed a node. Gives the first invariant that does not hold, and what is wrong in a sentence. */
+  /** Evaluates the properties after an event on `changed`. Returns the first invariant that fails. */
   look(changed: NodeView): Wrong | undefined {
-    this.asking = 'a gate'
+    this.evaluating = 'a gate'
     try {
       const { invariants, sightings } = this.anyOpens(changed) ? this.all : this.ungated
       const wrong = this.firstBroken(invariants, changed)
       if (wrong === undefined && sightings.length > 0) this.count(sightings, changed)
       return wrong
     } catch (error) {
-      return thrownBy(this.asking, error)
+      return thrownBy(this.evaluating, error)
     }
   }
 
-  private firstBroken(groups: Asked['invariants'], changed: NodeView): Wrong | undefined {
+  private firstBroken(groups: PropertyGroups['invariants'], changed: NodeView): Wrong | undefined {
     for (let group = 0; group < groups.length; group++) {
       const members = concernedOf(groups[group]!)
       for (let place = 0; place < members.length; place++) {
         const { name, check, memory } = members[place]!
-        this.asking = name
+        this.evaluating = name
         const wrong = check(this.view, memory, changed)
         if (wrong !== undefined) return { property: name, wrong: sentenceOf(name, wrong) }
       }
@@ -107,12 +106,12 @@ export class Watch {
     return undefined
   }
 
-  private count(groups: Asked['sightings'], changed: NodeView): void {
+  private count(groups: PropertyGroups['sightings'], changed: NodeView): void {
     for (let group = 0; group < groups.length; group++) {
       const members = concernedOf(groups[group]!)
       for (let place = 0; place < members.length; place++) {
         const sighting = members[place]!
-        this.asking = sighting.name
+        this.evaluating = sighting.name
         const seen: unknown = sighting.check(this.view, sighting.memory, changed)
         if (seen === false) continue
         if (isPromise(seen)) throw noAnswer(sighting.name, seen, 'true or false')
@@ -121,7 +120,7 @@ export class Watch {
     }
   }
 
-  /** How often each `sometimes` property was seen, of those that were. */
+  /** How often each `sometimes` property has held. Those that never did are omitted. */
   get seen(): Record<string, number> {
     const seen = this.all.sightings.flatMap(({ members }) => members).filter(({ times }) => times > 0)
     return Object.fromEntries(seen.map(({ name, times }) => [name, times]))
@@ -141,13 +140,13 @@ export class Watch {
   }
 }
 
-const NOBODY: readonly never[] = []
+const NONE: readonly never[] = []
 
-/** Those of a group that are to be asked after this event. */
+/** The members of a group that must be evaluated after this event. */
 function concernedOf<Kind extends AlwaysProperty | SometimesProperty>(group: Group<Kind>): readonly Watched<Kind>[] {
   if (group.gateway === undefined) return group.members
   const { opened } = group.gateway
-  return opened === 0 ? NOBODY : (group.concerned.get(opened) ?? pickConcerned(group, opened))
+  return opened === 0 ? NONE : (group.concerned.get(opened) ?? pickConcerned(group, opened))
 }
 
 function pickConcerned<Kind extends AlwaysProperty | SometimesProperty>(
@@ -155,12 +154,12 @@ function pickConcerned<Kind extends AlwaysProperty | SometimesProperty>(
   opened: number,
 ): readonly Watched<Kind>[] {
   const picked = members.filter(({ aspects }) => (aspects & opened) !== 0)
-  if (concerned.size < MOST_REMEMBERED) concerned.set(opened, picked)
+  if (concerned.size < MAX_CACHED_MASKS) concerned.set(opened, picked)
   return picked
 }
 
-/** A gate of many aspects may open for ever new sets of them. */
-const MOST_REMEMBERED = 256
+/** Bounds the cache, because a gate with many aspects can produce very many masks. */
+const MAX_CACHED_MASKS = 256
 
 function grouped<Kind extends AlwaysProperty | SometimesProperty>(
   properties: readonly Kind[],
@@ -177,7 +176,7 @@ function grouped<Kind extends AlwaysProperty | SometimesProperty>(
   return groups
 }
 
-/** Made where there is none yet. */
+/** Returns the gate's state, creating it if necessary. */
 function gatewayOf(gateways: Map<AnyGate, Gateway>, gate: AnyGate): Gateway {
   const known = gateways.get(gate)
   if (known !== undefined) return known

@@ -11,8 +11,8 @@ const NOW_MS: PropertyDescriptor = {
 }
 
 /**
- * A world as its properties see it. It may be spread or wrapped like an object literal, and is none: V8 puts the getter of
- * a literal among its old objects, from where it would keep the whole world alive long after its run.
+ * The view of a world that properties receive. It can be spread like an object literal, but is a class because V8
+ * allocates a literal's getter in the old generation, which would keep the world alive long after its run.
  */
 export class WorldView implements ClusterView {
   declare readonly nowMs: number
@@ -20,9 +20,9 @@ export class WorldView implements ClusterView {
   readonly node: ClusterView['node']
   readonly truth: GroundTruth
 
-  /** `absent` is asked about a name that none of the nodes has. */
+  /** `absent` is called for an id that no node has. */
   constructor(world: World, absent: (id: NodeId) => undefined) {
-    // Not assigned at once: V8 would take the function for long-lived.
+    // If this were assigned directly to the field, V8 would treat the function as long-lived.
     const node = (id: NodeId): NodeView | undefined => world.find(id) ?? absent(id)
     this.nodes = world.nodes
     this.node = node

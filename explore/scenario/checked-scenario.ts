@@ -26,19 +26,19 @@ const settings: Fields = {
   durationMs: fits('a number of milliseconds above 0', (value) => typeof value === 'number' && value > 0),
 }
 
-/** A scenario may have settings of its own, which it reads by itself. */
+/** Unknown fields are allowed, because a scenario may define settings of its own. */
 export const someSettings = record({ optional: { ...settings, bug: aText }, open: true })
 const allSettings = record({ required: settings, optional: { bug: aText }, open: true })
 
-/** The calm must have some time left, or nothing is ever judged in it. */
-const aShareBeforeTheCalm = fits(
+/** The recovery phase must not be empty, or liveness would never be checked. */
+const aFractionBelowOne = fits(
   'a fraction of the run, at least 0 and below 1, such as 0.6',
   (value) => typeof value === 'number' && value >= 0 && value < 1,
 )
 const aShare = fits('a fraction from 0 to 1', (value) => typeof value === 'number' && value >= 0 && value <= 1)
 
 const names = listOf(aText)
-const aMostMs = fits('a number of milliseconds above 0', (value) => typeof value === 'number' && value > 0)
+const aPositiveMs = fits('a number of milliseconds above 0', (value) => typeof value === 'number' && value > 0)
 const aDuration = fits(
   'a finite number of milliseconds, 0 or more',
   (value) => Number.isFinite(value) && (value as number) >= 0,
@@ -48,12 +48,18 @@ const rates = fits(
   (value) => Array.isArray(value) && value.length === 2 && value[0] > 0 && value[0] <= 1 && value[1] >= 1,
 )
 
-/** A check for each field of a menu: the compiler misses one that is forgotten here. */
+/** The mapped type makes the compiler report a field that has no validator. */
 const menuFields: { readonly [Field in keyof FaultMenu]-?: Check } = {
   kinds: listOf(aKindOfFault),
   without: listOf(aKindOfFault),
   bounds: record({
-    optional: { clockRate: rates, clockOffsetMs: aMostMs, outageMs: aMostMs, graceMs: aDuration, idleMs: aDuration },
+    optional: {
+      clockRate: rates,
+      clockOffsetMs: aPositiveMs,
+      outageMs: aPositiveMs,
+      graceMs: aDuration,
+      idleMs: aDuration,
+    },
   }),
   roles: record({ optional: Object.fromEntries(NODE_FAULTS.map((kind) => [kind, names])) }),
   sparedRoles: names,
@@ -90,7 +96,7 @@ const common: Fields = {
   maxRecoveryMs: aDuration,
 }
 
-/** What `defineScenario` takes. */
+/** Validates the argument of `defineScenario`. */
 export const scenarioDefinition = record({
   required: {
     name: aText,
@@ -115,20 +121,20 @@ export const scenarioDefinition = record({
     defaults: someSettings,
     network: aPartOfANetwork,
     faults: faultMenu,
-    calmAt: aShareBeforeTheCalm,
+    calmAt: aFractionBelowOne,
     evidence: aShare,
     hiddenState: aFlag,
     ...common,
   },
 })
 
-/** A whole scenario, as people write it by hand: it may be an object of theirs that does other things as well. */
+/** Validates a hand-written `Scenario`, which may have additional members. */
 const wholeScenario = record({
   required: {
     name: aText,
     defaults: allSettings,
     network: aNetwork,
-    calmAt: aShareBeforeTheCalm,
+    calmAt: aFractionBelowOne,
     evidence: aShare,
     workload: aFunction,
     topology: aFunction,
@@ -148,10 +154,10 @@ const wholeScenario = record({
   open: true,
 })
 
-/** Those that were looked at, as each of their runs asks. */
+/** Scenarios that have passed validation. It is requested for every run. */
 const checked = new WeakSet<Scenario>()
 
-/** Refuses a scenario that would crash, or prove nothing: the first mistake in a sentence. */
+/** Throws a `UsageError` for the first mistake that would make a scenario crash or check nothing. */
 export function checkScenario(scenario: Scenario): void {
   if (checked.has(scenario)) return
   const { name } = scenario ?? {}
@@ -164,7 +170,7 @@ export function checkScenario(scenario: Scenario): void {
 
 const aTopology = record({ required: { nodes: listOf(aRecord) }, open: true })
 
-/** A scenario may have other nodes for other seeds: a role that some of them have is fine. */
+/** Nodes can depend on the seed, so a role is valid if any of this many seeds has it. */
 const SEEDS = 16
 
 function checkRoles(scenario: Scenario, owner: string): void {
@@ -175,7 +181,7 @@ function checkRoles(scenario: Scenario, owner: string): void {
     mustPass(aTopology, topology, 'bad-scenario', `the topology of ${owner}`)
     for (const { role } of topology.nodes) known.add(role)
   }
-  // Without any node the settings are to come from whoever runs it.
+  // If the defaults give no nodes, the caller is expected to supply the settings.
   if (known.size === 0) return
   const aRole = oneOf([...known])
   const menu = record({

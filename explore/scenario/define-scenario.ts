@@ -91,7 +91,7 @@ export interface ScenarioDefinition {
 
 const DEFAULTS: Settings = { nodes: 3, clients: 2, operations: 60, durationMs: 5000 }
 const NETWORK: NetworkOptions = { latencyMs: [1, 10], loss: 0.01, duplication: 0.01 }
-/** The last operation is asked at this share of the run: it still meets the calm, and has time to end. */
+/** The last operation starts at this fraction of the run: in the recovery phase, with time left to complete. */
 const LAST_OPERATION_AT = 0.8
 
 /**

@@ -1,6 +1,6 @@
 import type { FaultKind } from '../../sim/faults/faults.ts'
 
-/** Kinds that hit one node, which may be left to nodes of some roles. */
+/** The fault kinds that target one node, and can therefore be restricted by role. */
 export const NODE_FAULTS = [
   'kill',
   'power-loss',

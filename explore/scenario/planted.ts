@@ -12,7 +12,7 @@ export function plantedIds({ bugs = [], controls = [] }: Scenario): readonly str
   return [...bugs, ...controls].map(({ id }) => id)
 }
 
-/** What a scenario runs under unless a person says otherwise, with a bug or a control planted where an id is given. */
+/** The scenario's default settings, with the given planted bug or control enabled. */
 export function settingsWithBug({ defaults, controls = [] }: Scenario, id?: string): Settings {
   if (id === undefined) return defaults
   const { settings } = controls.find((control) => control.id === id) ?? {}

@@ -5,7 +5,7 @@ import { atOnce } from '../../sim/machine/promise.ts'
 import { independentStream } from '../../sim/random/random.ts'
 import type { FaultMenu, NodeSpec, PlannedOperation, Scenario, ScenarioInput, Settings, Topology } from './scenario.ts'
 
-/** What the clients of a run are to do. */
+/** Generates the workload of a run. */
 export function planOperations(
   scenario: Scenario,
   seed: number,
@@ -47,13 +47,13 @@ export function topologyOf(
   return atOnce(topology, `topology of ${scenario.name}`, 'scenarios')
 }
 
-/** Choices of a run by their name, the same whatever else is drawn. */
+/** Creates the run's `choose` function. Each choice depends only on the seed and its name. */
 export function chooserOf(seed: number): ScenarioInput['choose'] {
   const key = seedKey(seed)
   return (name, options) => options[draw(mixText(key, name), 0) % options.length]!
 }
 
-/** The nodes of a run, and what they survive in it. */
+/** The nodes and the effective fault model of a run. */
 export function subjectOf(
   scenario: Scenario,
   seed: number,

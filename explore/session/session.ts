@@ -4,27 +4,27 @@ import { Playback, type Frame, SegmentCache } from '../playback/playback.ts'
 import type { RunPlan } from '../result.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 
-/** What someone who looks on decides: it happens right after the event that is looked at. */
+/** A user's action in an interactive session. It takes effect right after the current event. */
 export type Decision =
   | Intervention
-  /** A client asks for this as soon as it has done what else it was to do. */
+  /** Appends an operation to a client's workload. */
   | { readonly kind: 'operation'; readonly client: number; readonly input: PlainData }
 
-/** One future: a run, and where it left the one it came from. */
+/** One version of the run, and the point at which it forked from its parent. */
 export interface Branch {
   readonly playback: Playback
-  /** Undefined for the first. */
+  /** Undefined for a branch that was not forked from another. */
   readonly from?: { readonly branch: number; readonly event: number; readonly decision: Decision } | undefined
 }
 
 /**
- * Someone looks at a run, steps through it, and decides otherwise. Each decision forks: the future that was there stays, as
- * a branch of its own. A branch is a plan, so it goes into a token and comes out of it as it was.
+ * An interactive session for stepping through a run and changing it. Each decision creates a new branch and keeps the
+ * old one. A branch is a plan, so it can be saved as a replay token.
  */
 export class Session {
   readonly branches: Branch[]
   private readonly scenario: Scenario
-  /** However many branches there are, only some segments of them are in memory. */
+  /** Shared by all branches, to bound memory. */
   private readonly cache = new SegmentCache()
   private at = 0
   private now = 0
@@ -34,7 +34,7 @@ export class Session {
     this.branches = [{ playback: this.playbackOf(plan) }]
   }
 
-  /** The place of the branch that is looked at. */
+  /** The index of the selected branch. */
   get current(): number {
     return this.at
   }
@@ -51,12 +51,12 @@ export class Session {
     return this.playback.at(this.now)
   }
 
-  /** Goes to an event; to the first or the last frame where there is none of that number. */
+  /** Moves to an event, clamped to the length of the run. */
   goTo(event: number): void {
     this.now = Math.max(0, Math.min(this.playback.length, event))
   }
 
-  /** Looks at another branch: at the event where they part, or the same where that is later in neither. */
+  /** Selects another branch, staying at the same event number if that branch is long enough. */
   show(branch: number): void {
     this.at = (branch + this.branches.length) % this.branches.length
     this.goTo(this.now)
@@ -71,7 +71,7 @@ export class Session {
     this.show(this.branches.length - 1)
   }
 
-  /** The same run with other settings, as a branch that is another from the beginning. */
+  /** Adds an independent branch with a new plan, and moves to its start. */
   begin(plan: RunPlan): void {
     this.branches.push({ playback: this.playbackOf(plan) })
     this.show(this.branches.length - 1)
@@ -83,7 +83,7 @@ export class Session {
   }
 }
 
-/** Decisions at later events are gone with that future; others at this one stay. */
+/** Adds a decision to the plan. Forks at later events are dropped, and those at this event are kept. */
 function planAfter(playback: Playback, event: number, decision: Decision): RunPlan {
   const { plan } = playback
   const forks = (plan.forks ?? []).filter(({ atEvent }) => atEvent <= event + 1)
@@ -91,7 +91,7 @@ function planAfter(playback: Playback, event: number, decision: Decision): RunPl
   if (decision.kind !== 'operation') return { ...whole, forks: [...forks, { atEvent: event + 1, ...decision }] }
   const { client, input } = decision
   const own = plan.operations.filter((operation) => operation.client === client)
-  // A millisecond later than all that is seen, so that what has happened by then stays.
+  // Schedule it after the current time and the client's other operations, so that the past is unchanged.
   const atMs = Math.max(playback.at(event).atMs, ...own.map((operation) => operation.atMs)) + 1
   const id = Math.max(-1, ...plan.operations.map((operation) => operation.id)) + 1
   return { ...whole, forks, operations: [...plan.operations, { id, client, atMs, input }] }

@@ -2,20 +2,21 @@ import type { Fault, FaultKind } from '../../sim/faults/faults.ts'
 import type { Millis, NodeId, Random } from '../../sim/machine/machine.ts'
 import { namedIn } from '../../sim/faults/unknown-nodes.ts'
 import { isCrash } from './claims.ts'
-import type { Cast } from '../plan/nodes.ts'
+import type { NodeGroups } from '../plan/nodes.ts'
 import { endOf, isTimed, toMicros } from './retime.ts'
 
-/** How long a crashed node is away, and how long a cut lasts that stands for something of no length, at most. */
+/** Candidate downtimes for a crash, and durations for a fault that replaces instantaneous ones. */
 const AWAY_MS = [1, 5, 30, 200] as const
 const CUT_MS = [50, 200, 600] as const
 
 /**
- * One plain fault in the place of several, or of one that acts by chance: within their time, and where they were or
- * elsewhere. Many lost messages are often a partition, a slow disk with a slow process a pause.
+ * Proposes one simple fault to replace several, or a probabilistic one, at about the same time and usually on the same
+ * node. For example, a partition can often replace many lost messages, and a pause can replace a slow disk and a slow
+ * process.
  */
 export function coveringFault(
   covered: readonly Fault[],
-  cast: Cast,
+  cast: NodeGroups,
   offered: ReadonlySet<FaultKind>,
   random: Random,
 ): Fault | undefined {
@@ -49,7 +50,7 @@ interface Place {
   readonly node: NodeId
 }
 
-type Form = (place: Place, cast: Cast, random: Random) => Fault
+type Form = (place: Place, cast: NodeGroups, random: Random) => Fault
 
 const kill: Form = ({ id, atMs, node }, _cast, random) => ({
   id,
@@ -63,7 +64,7 @@ const powerLoss: Form = (place, cast, random) => ({ ...kill(place, cast, random)
 
 const pause: Form = ({ id, atMs, forMs, node }) => ({ id, kind: 'pause', node, atMs, forMs })
 
-/** One server without the others; clients on either side, or on none. */
+/** Isolates one server. Each client joins either side or neither. */
 const alone: Form = ({ id, atMs, forMs, node }, cast, random) => ({
   id,
   kind: 'partition',
@@ -86,7 +87,7 @@ const oneWay: Form = ({ id, atMs, forMs, node }, cast, random) => {
   return { id, kind: 'one-way-partition', atMs, forMs, from, to }
 }
 
-/** One link that loses all. */
+/** Blocks a single directed link. */
 const silence: Form = ({ id, atMs, forMs, node }, cast, random) => {
   const [from, to] = random.pick([
     [[node], [random.pick(cast.servers)]] as const,
@@ -95,7 +96,7 @@ const silence: Form = ({ id, atMs, forMs, node }, cast, random) => {
   return { id, kind: 'one-way-partition', atMs, forMs, from, to }
 }
 
-function twoSides({ servers }: Cast, random: Random): readonly (readonly NodeId[])[] {
+function twoSides({ servers }: NodeGroups, random: Random): readonly (readonly NodeId[])[] {
   const first = servers.filter(() => random.chance(0.5))
   const left = first.length === 0 || first.length === servers.length ? servers.slice(0, servers.length >> 1) : first
   return [left, servers.filter((id) => !left.includes(id))]
@@ -103,7 +104,7 @@ function twoSides({ servers }: Cast, random: Random): readonly (readonly NodeId[
 
 function withClients(
   groups: readonly (readonly NodeId[])[],
-  { others }: Cast,
+  { others }: NodeGroups,
   random: Random,
 ): readonly (readonly NodeId[])[] {
   const sided = groups.map((group) => [...group])

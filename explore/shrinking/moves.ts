@@ -5,37 +5,37 @@ import type { Violation } from '../../checks/verdict.ts'
 import type { RunPlan, RunResult } from '../result.ts'
 import type { PlannedOperation, Scenario } from '../scenario/scenario.ts'
 import { coveringFault } from './covering.ts'
-import { type Cast, castOf, renameInOperations, renameNodes } from '../plan/nodes.ts'
+import { type NodeGroups, nodeGroupsOf, renameInOperations, renameNodes } from '../plan/nodes.ts'
 import { databasesOf } from '../plan/programs.ts'
 import type { Offer } from './offer.ts'
 import { endOf, isTimed, retimed, toMicros } from './retime.ts'
 import { isChance } from './weight.ts'
 
-/** What a step from one plan to another may know. */
+/** The information available to a shrinking move. */
 export interface Ground {
   readonly scenario: Scenario
   readonly offer: Offer
-  /** The run of the plan that the step begins with. */
+  /** The result of the plan that the move starts from. */
   readonly result: RunResult
   readonly random: Random
 }
 
-/** One step from a plan to another; undefined where it does not apply. */
-type Move = (plan: RunPlan, ground: Ground) => RunPlan | undefined
+/** Transforms a plan, or returns undefined if it does not apply. */
+type Move = (plan: RunPlan, context: Ground) => RunPlan | undefined
 
-const FEWEST_SERVERS = 3
-/** A run longer than this is worth more for being shorter: each try takes its time. */
+const MIN_SERVERS = 3
+/** Runs longer than this are worth shortening, because every attempt replays them. */
 const LONG_MS = 2000
-/** A system has settled by then, mostly: what happens to it comes afterwards. */
+/** Most systems have finished starting up by this time. */
 const ELECTED_MS = 400
-/** How often a fault that is tried by itself makes room for a plain one in its place. */
+/** The probability that a sampled fault is replaced by a simpler one. */
 const PLAINER = 0.5
-/** What led to a violation mostly happened this shortly before it. */
+/** The cause of a violation usually lies within this time before it. */
 const BEFORE_MS = 2500
-/** A plan with more faults than this is halved rather than picked at. */
+/** Above this count, faults and operations are also removed in bulk. */
 const MANY = 6
 
-/** Leaves out one fault, or of many a share of them. */
+/** Removes one or two faults, or a fraction of a long list. */
 const dropFaults: Move = (plan, { random }) => {
   const { faults } = plan
   if (faults.length === 0) return undefined
@@ -47,7 +47,7 @@ const dropFaults: Move = (plan, { random }) => {
   return { ...plan, faults: faults.filter((fault) => !dropped.has(fault)) }
 }
 
-/** Leaves out operations: one or two of few; of many a share, or some that follow each other, or all that nothing names. */
+/** Removes a random fraction of the operations, a contiguous range, or all that the violation does not name. */
 const dropOperations: Move = (plan, { random, result }) => {
   const { operations } = plan
   if (operations.length === 0) return undefined
@@ -67,7 +67,7 @@ export function namedOperations(result: RunResult): ReadonlySet<number> {
   return new Set(result.violations[0]?.operations)
 }
 
-/** Operations of clients that join late are in no plan: planned ones in their place need no fault to be asked. */
+/** Turns the operations of spawned clients into planned ones, so that the `spawn` faults can be removed. */
 const planLateOperations: Move = (plan, { random, result }) => {
   const spawned = plan.faults.filter(({ kind }) => kind === 'spawn')
   if (spawned.length === 0) return undefined
@@ -76,7 +76,7 @@ const planLateOperations: Move = (plan, { random, result }) => {
   const onlyNamed = named.size > 0 && random.chance(0.5)
   const late = result.history.filter(({ id }) => !planned.has(id) && (!onlyNamed || named.has(id)))
   const anyone = random.chance(0.5)
-  // A client asks in the order of the numbers, so the late ones get the last.
+  // Clients run operations in id order, so these keep their high ids.
   const operations = late.map(({ id, input, invokedAtMs }): PlannedOperation => ({
     id,
     client: anyone ? random.integer(0, plan.settings.clients - 1) : plan.settings.clients,
@@ -92,12 +92,12 @@ const planLateOperations: Move = (plan, { random, result }) => {
   }
 }
 
-/** What happens to some messages by chance happens to all, of one link or of one server. */
+/** Makes a probabilistic fault certain, usually narrowing it to one link or server. */
 const certain: Move = (plan, { scenario, random }) => {
   const chances = plan.faults.filter(isChance)
   if (chances.length === 0) return undefined
   const fault = random.pick(chances)
-  const { servers } = castOf(scenario, plan)
+  const { servers } = nodeGroupsOf(scenario, plan)
   const links = random.pick([
     () => ({ from: [random.pick(servers)] }),
     () => ({ to: [random.pick(servers)] }),
@@ -107,31 +107,31 @@ const certain: Move = (plan, { scenario, random }) => {
   return replaced(plan, fault, { ...fault, ...links, probability: 1 } as Fault)
 }
 
-/** One fault in the place of several near each other, or of one that acts by chance. */
+/** Replaces one or more nearby faults with a single simple one. */
 const coverFaults: Move = (plan, { scenario, offer, random }) => {
   if (plan.faults.length === 0) return undefined
   const first = random.pick(plan.faults)
   const nearest = [...plan.faults].sort((a, b) => Math.abs(a.atMs - first.atMs) - Math.abs(b.atMs - first.atMs))
-  const most = plan.faults.length > MANY ? plan.faults.length : 3
-  const covered = nearest.slice(0, random.integer(1, Math.min(most, nearest.length)))
-  const covering = coveringFault(covered, castOf(scenario, plan), offer.kinds, random)
+  const limit = plan.faults.length > MANY ? plan.faults.length : 3
+  const covered = nearest.slice(0, random.integer(1, Math.min(limit, nearest.length)))
+  const covering = coveringFault(covered, nodeGroupsOf(scenario, plan), offer.kinds, random)
   if (covering === undefined) return undefined
   return { ...plan, faults: inTime([...plan.faults.filter((fault) => !covered.includes(fault)), covering]) }
 }
 
-/** A network without luck of its own. */
+/** Turns off background loss, duplication and reordering. */
 const quietNetwork: Move = (plan) => {
   const { loss, duplication, anyOrder } = plan.network
   if (loss === 0 && duplication === 0 && anyOrder !== true) return undefined
   return { ...plan, network: withoutLuck(plan.network) }
 }
 
-/** Fewer servers: some of them, in their order, under the names of the first. */
+/** Removes random servers and renames the rest consecutively. */
 export const fewerServers: Move = (plan, { scenario, random }) => {
   const { nodes } = plan.settings
-  if (nodes <= FEWEST_SERVERS || scenario.nodesAreGiven === true) return undefined
-  const settings = { ...plan.settings, nodes: random.chance(0.7) ? FEWEST_SERVERS : nodes - 1 }
-  const [before, after] = [castOf(scenario, plan), castOf(scenario, plan, settings)]
+  if (nodes <= MIN_SERVERS || scenario.nodesAreGiven === true) return undefined
+  const settings = { ...plan.settings, nodes: random.chance(0.7) ? MIN_SERVERS : nodes - 1 }
+  const [before, after] = [nodeGroupsOf(scenario, plan), nodeGroupsOf(scenario, plan, settings)]
   const dropped = new Set<NodeId>()
   while (before.servers.length - dropped.size > after.servers.length) dropped.add(random.pick(before.servers))
   const kept = before.servers.filter((id) => !dropped.has(id))
@@ -144,17 +144,17 @@ export const fewerServers: Move = (plan, { scenario, random }) => {
   return { ...plan, settings, operations, faults: renameNodes(plan.faults, names) }
 }
 
-/** Fewer clients: those that have nothing to ask go first, then one does what two did. */
+/** Removes idle clients or, if there are none, gives one client's operations to another. */
 const fewerClients: Move = (plan, { scenario, random }) => {
   if (plan.settings.clients <= 1) return undefined
   const used = [...new Set(plan.operations.map(({ client }) => client))].sort((a, b) => a - b)
   if (used.length >= plan.settings.clients) used.splice(random.integer(0, used.length - 1), 1)
   if (used.length === 0) used.push(0)
   const settings = { ...plan.settings, clients: used.length }
-  const [before, after] = [castOf(scenario, plan), castOf(scenario, plan, settings)]
+  const [before, after] = [nodeGroupsOf(scenario, plan), nodeGroupsOf(scenario, plan, settings)]
   const place = (client: number): number => Math.max(0, used.indexOf(client))
   const databases = databasesOf(scenario, plan.seed, settings).map(({ id }) => id)
-  const clientsOf = ({ others }: Cast): readonly NodeId[] => others.filter((id) => !databases.includes(id))
+  const clientsOf = ({ others }: NodeGroups): readonly NodeId[] => others.filter((id) => !databases.includes(id))
   const unchanged = [...before.servers, ...databases]
   const names = new Map([...unchanged.map((id): [NodeId, NodeId] => [id, id]), ...joiningNames(before, after)])
   for (const [index, client] of used.entries()) {
@@ -165,19 +165,19 @@ const fewerClients: Move = (plan, { scenario, random }) => {
   return { ...plan, settings, operations, faults: renameNodes(plan.faults, names) }
 }
 
-/** A server that joins keeps its side of a partition: in no group it would be a bridge, which asks more than the plan did. */
-function joiningNames(before: Cast, after: Cast): readonly [NodeId, NodeId][] {
+/** Joining servers must keep their side of a partition. Otherwise they would bridge it, which is a harder fault. */
+function joiningNames(before: NodeGroups, after: NodeGroups): readonly [NodeId, NodeId][] {
   return before.joining.map((id, place) => [id, after.joining[place] ?? id])
 }
 
-/** Everything earlier, so that the first fault or operation comes soon after the start. */
+/** Shifts the plan so that its first fault or operation comes soon after the start. */
 export const earlier: Move = (plan, { random }) => {
   const first = Math.min(...timesOf(plan))
   const soonMs = random.pick([0, 50, 200, 400, 800]) * (0.5 + random.float())
   return first <= soonMs || first === Infinity ? undefined : retimed(plan, (atMs) => atMs - (first - soonMs))
 }
 
-/** Everything after the first fault or operation closer together. */
+/** Compresses the timeline after the first fault or operation. */
 const closer: Move = (plan, { random }) => {
   const first = Math.min(...timesOf(plan))
   const share = random.pick([0.3, 0.6, 0.8])
@@ -186,7 +186,7 @@ const closer: Move = (plan, { random }) => {
     : retimed(plan, (atMs) => (atMs < first ? atMs : first + (atMs - first) * share))
 }
 
-/** One fault a little earlier or later, or lasting longer or shorter. */
+/** Shifts one fault slightly, and sometimes changes its duration. */
 const jitter: Move = (plan, { random }) => {
   const timed = plan.faults.filter(isTimed)
   if (timed.length === 0) return undefined
@@ -203,15 +203,15 @@ function otherLength(fault: Fault, random: Random): Fault {
   return { ...fault, forMs: toMicros(Math.max(1, fault.forMs * random.pick([0.2, 0.5, 1.5, 3]))) } as Fault
 }
 
-/** One fault of a node moves to another. */
+/** Moves a node fault to a random server. */
 const elsewhere: Move = (plan, { scenario, random }) => {
   const chosen = plan.faults.filter((fault) => isTimed(fault) && 'node' in fault)
   if (chosen.length === 0) return undefined
   const fault = random.pick(chosen)
-  return replaced(plan, fault, { ...fault, node: random.pick(castOf(scenario, plan).servers) } as Fault)
+  return replaced(plan, fault, { ...fault, node: random.pick(nodeGroupsOf(scenario, plan).servers) } as Fault)
 }
 
-/** The operations around the faults, each by its client or by another. */
+/** Moves the operations close to the faults, and sometimes reassigns their clients. */
 const gather: Move = (plan, { random }) => {
   if (plan.operations.length === 0) return undefined
   const timed = plan.faults.filter(isTimed)
@@ -229,7 +229,7 @@ const gather: Move = (plan, { random }) => {
   return { ...plan, operations }
 }
 
-/** Each makes the plan smaller in some way; the first ones do so most. */
+/** Moves that make a plan smaller. Repeated entries are picked more often. */
 const SMALLER: readonly Move[] = [
   dropFaults,
   dropFaults,
@@ -247,49 +247,53 @@ const SMALLER: readonly Move[] = [
   fewerClients,
 ]
 
-/** These change where, when and by whom, so that what is left may come together all the same. */
-const ELSEWISE: readonly Move[] = [earlier, earlier, closer, closer, jitter, jitter, elsewhere, gather, gather]
+/** Moves that only change times and targets, so that the smaller plan may still trigger the bug. */
+const PERTURBATIONS: readonly Move[] = [earlier, earlier, closer, closer, jitter, jitter, elsewhere, gather, gather]
 
-/** A smaller plan, or undefined where the drawn steps do not apply. */
-export function smallerPlan(plan: RunPlan, ground: Ground): RunPlan | undefined {
-  const { random } = ground
-  let next = random.pick(SMALLER)(plan, ground)
+/** Proposes a smaller plan, or returns undefined if the chosen move does not apply. */
+export function smallerPlan(plan: RunPlan, context: Ground): RunPlan | undefined {
+  const { random } = context
+  let next = random.pick(SMALLER)(plan, context)
   if (next === undefined) return undefined
-  if (random.chance(0.3)) next = random.pick(SMALLER)(next, ground) ?? next
-  if (plan.endMs > LONG_MS && random.chance(0.7)) next = random.pick([earlier, closer])(next, ground) ?? next
-  return elsewise(next, ground)
+  if (random.chance(0.3)) next = random.pick(SMALLER)(next, context) ?? next
+  if (plan.endMs > LONG_MS && random.chance(0.7)) next = random.pick([earlier, closer])(next, context) ?? next
+  return perturb(next, context)
 }
 
-function elsewise(plan: RunPlan, ground: Ground): RunPlan {
+function perturb(plan: RunPlan, context: Ground): RunPlan {
   let next = plan
-  for (let steps = ground.random.integer(0, 2); steps > 0; steps--)
-    next = ground.random.pick(ELSEWISE)(next, ground) ?? next
+  for (let steps = context.random.integer(0, 2); steps > 0; steps--)
+    next = context.random.pick(PERTURBATIONS)(next, context) ?? next
   return next
 }
 
 /**
- * A few of a failing plan's faults and operations, of about one time, which is mostly shortly before the violation: not
- * smaller step by step, but anew from the whole. Runs of such plans are short, so many can be tried.
+ * Samples a few faults and operations of the original plan around one point in time, usually shortly before the
+ * violation. Such plans run quickly, so many can be tried.
  */
 export function fewOf(
   whole: RunPlan,
   violation: Violation,
-  most: { readonly faults: number; readonly operations: number },
-  ground: Ground,
+  limit: { readonly faults: number; readonly operations: number },
+  context: Ground,
 ): RunPlan {
-  const { random } = ground
-  const plan = random.chance(0.5) ? (fewerServers(whole, ground) ?? whole) : whole
+  const { random } = context
+  const plan = random.chance(0.5) ? (fewerServers(whole, context) ?? whole) : whole
   const timed = plan.faults.filter(isTimed)
   const before = timed.filter(({ atMs }) => atMs <= violation.atMs && atMs > violation.atMs - BEFORE_MS)
   const anchors = before.length > 0 && random.chance(0.7) ? before : timed
   const aroundMs = anchors.length > 0 ? random.pick(anchors).atMs : random.float() * violation.atMs
   const withinMs = random.pick([200, 600, 1500])
   const near = ({ atMs }: { readonly atMs: number }): boolean => Math.abs(atMs - aroundMs) < withinMs
-  const cast = castOf(ground.scenario, plan)
-  const faults = some(timed.filter(near), random.integer(Math.min(1, most.faults), most.faults), random).map((fault) =>
-    random.chance(PLAINER) ? (coveringFault([fault], cast, ground.offer.kinds, random) ?? fault) : fault,
+  const cast = nodeGroupsOf(context.scenario, plan)
+  const faults = some(timed.filter(near), random.integer(Math.min(1, limit.faults), limit.faults), random).map(
+    (fault) => (random.chance(PLAINER) ? (coveringFault([fault], cast, context.offer.kinds, random) ?? fault) : fault),
   )
-  const operations = some(alike(plan, violation, random).filter(near), random.integer(0, most.operations), random)
+  const operations = some(
+    relatedOperations(plan, violation, random).filter(near),
+    random.integer(0, limit.operations),
+    random,
+  )
   const wholeCalm = plan.endMs >= plan.settings.durationMs
   const few = {
     ...plan,
@@ -299,10 +303,10 @@ export function fewOf(
     operations,
     endMs: wholeCalm ? plan.endMs : toMicros(Math.min(plan.endMs, aroundMs + withinMs + 500)),
   }
-  return elsewise(earlier(few, ground) ?? few, ground)
+  return perturb(earlier(few, context) ?? few, context)
 }
 
-/** What is still under way or begins after a moment, early; undefined where that is nearly all there is. */
+/** Keeps what is active at or after `fromMs` and moves it to the start. Undefined if that would save little. */
 export function lastOf(plan: RunPlan, fromMs: number): RunPlan | undefined {
   if (fromMs < 2 * ELECTED_MS) return undefined
   const later = {
@@ -313,8 +317,8 @@ export function lastOf(plan: RunPlan, fromMs: number): RunPlan | undefined {
   return retimed(later, (atMs) => atMs - fromMs + ELECTED_MS)
 }
 
-/** Operations that have something in common with all that the violation names: a key, say. All, now and then. */
-function alike(plan: RunPlan, violation: Violation, random: Random): readonly PlannedOperation[] {
+/** The operations that have the input fields, such as a key, common to those in the violation. Sometimes all. */
+function relatedOperations(plan: RunPlan, violation: Violation, random: Random): readonly PlannedOperation[] {
   const named = plan.operations.filter(({ id }) => violation.operations.includes(id))
   if (named.length === 0 || random.chance(0.3)) return plan.operations
   const [first, ...others] = named.map(({ input }) => leavesOf(input))
@@ -322,7 +326,7 @@ function alike(plan: RunPlan, violation: Violation, random: Random): readonly Pl
   return plan.operations.filter(({ input }) => common.every((leaf) => leavesOf(input).has(leaf)))
 }
 
-/** The fields of an input that hold no others, each with its value. */
+/** The primitive fields of an input, as `name=value` strings. */
 function leavesOf(input: PlainData): ReadonlySet<string> {
   if (typeof input !== 'object' || input === null) return new Set([String(input)])
   return new Set(

@@ -1,8 +1,8 @@
 import type { RunPlan, RunResult } from '../result.ts'
 
 /**
- * The plan with each fault that waited for a moment in the place and at the time to which it came, and without those
- * that never did: what shrinking and people can work with. Nearly always the same run, but that must be looked at.
+ * Replaces triggered faults with their actual times and nodes, and drops those that never fired, so that the plan is
+ * easier to shrink and read. This almost always gives the same run, but callers must verify that.
  */
 export function plainPlan(plan: RunPlan, result: RunResult): RunPlan {
   const timed = plan.faults.filter(({ when }) => when === undefined)

@@ -3,8 +3,8 @@ import type { Millis } from '../../sim/machine/machine.ts'
 import type { RunPlan } from '../result.ts'
 
 /**
- * The plan with everything at other times. `move` must not put a later moment before an earlier one. The end of the
- * storm moves as well and the calm stays as long as it was, as a shorter one might end before what must come can come.
+ * Maps all times in a plan through `move`, which must be monotonic. The recovery phase moves too but keeps its length,
+ * because a shorter one could cause false liveness violations.
  */
 export function retimed(plan: RunPlan, move: (atMs: Millis) => Millis): RunPlan {
   const at = (atMs: Millis): Millis => toMicros(Math.max(0, move(atMs)))
@@ -25,12 +25,12 @@ export function retimed(plan: RunPlan, move: (atMs: Millis) => Millis): RunPlan 
   }
 }
 
-/** Whether its time says when it begins: a message has an identity, and a moment comes when it comes. */
+/** Whether `atMs` determines when the fault starts. It does not for triggers, single messages and choices. */
 export function isTimed(fault: Fault): boolean {
   return fault.when === undefined && !('message' in fault) && fault.kind !== 'choice'
 }
 
-/** When a fault ends: at once, unless it lasts. */
+/** The end time of a fault, which is its start if it has no duration. */
 export function endOf(fault: Fault): Millis {
   return 'forMs' in fault ? fault.atMs + fault.forMs : fault.atMs
 }

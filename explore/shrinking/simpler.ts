@@ -35,7 +35,7 @@ function restartPolicy(fault: Extract<Fault, { readonly kind: 'crash-in-recovery
   }
 }
 
-/** A partition that leaves one more node alone. */
+/** Variants of a partition with one node removed from its group. */
 function* fewerMembers(fault: Extract<Fault, { readonly kind: 'partition' }>): Generator<Fault> {
   for (const [index, group] of fault.groups.entries()) {
     if (group.length < 2) continue

@@ -2,9 +2,9 @@ import type { Fault } from '../../sim/faults/faults.ts'
 import { operationCount, type RunPlan, type RunResult } from '../result.ts'
 
 /**
- * What is left of a failure as one number, so that faults, operations, nodes and length are made smaller together: one
- * fault less is worth an operation more. A thing that chance decides weighs more than one that is certain, and things
- * that no report lists, such as a network that loses now and then, weigh as if it did.
+ * Weights that combine faults, operations, nodes and length into one size, so that shrinking can trade them off.
+ * Probabilistic faults weigh extra. Background loss and duplication weigh as much as faults, although reports do not
+ * list them.
  */
 const FAULT = 1000
 const OPERATION = 500
@@ -13,7 +13,7 @@ const NODE = 60
 const CLIENT = 20
 const EVENT = 0.02
 
-/** All but the length: what a rounder or shorter fault must not make worse. */
+/** The weight without the run's length. Simplifying a fault must not increase it. */
 export function coarseWeight(plan: RunPlan, result: Pick<RunResult, 'operations'>): number {
   return planWeight(plan) + OPERATION * operationCount(result)
 }
@@ -22,7 +22,7 @@ export function weightOf(plan: RunPlan, result: Pick<RunResult, 'operations' | '
   return coarseWeight(plan, result) + EVENT * result.events
 }
 
-/** The least that a run of this plan can weigh, should none of its operations be asked. */
+/** A lower bound on the weight of a run of this plan, which ignores operations and events. */
 export function planWeight({ faults, forks = [], network, settings }: RunPlan): number {
   const noise = [network.loss > 0, network.duplication > 0, network.anyOrder === true].filter(Boolean).length
   return (
@@ -33,7 +33,7 @@ export function planWeight({ faults, forks = [], network, settings }: RunPlan): 
   )
 }
 
-/** Whether it acts on some messages and not on others, as chance has it. */
+/** Whether the fault affects messages at random. */
 export function isChance(fault: Fault): boolean {
   switch (fault.kind) {
     case 'loss':

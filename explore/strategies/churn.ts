@@ -7,45 +7,45 @@ import { offeredKinds } from '../faults/fault-menu.ts'
 import { moments } from './moments.ts'
 import type { Strategy } from './strategy.ts'
 
-/** How soon after someone came to lead the next blow falls, at most: at once, or when it has work under way. */
+/** Maximum delays from an election to the next fault, from immediately to when the leader has work in progress. */
 const AFTER_MS = [5, 40, 150, 400, 800] as const
-/** How long a blow lasts that heals by itself: about as long as others need to take over, or several times that. */
+/** Fault durations, from about one failover time to several. */
 const LASTS_MS = [150, 400, 400, 900, 2000] as const
-const BACK_AFTER_MS = [2, 20, 100, 500] as const
-/** How many blows wait for a change of leadership, and how many fall at any time, so that none goes on undisturbed. */
+const RESTART_AFTER_MS = [2, 20, 100, 500] as const
+/** The numbers of faults triggered by elections, and of faults at random times that disturb a stable leader. */
 const WAITING_PATTERNS = 14
 const TIMED_PATTERNS = 6
-/** How often a leader stays half cut off for good, and how often that is tried: it must be one that may be lost. */
-const CUT_FOR_GOOD = 0.3
+/** The probability of a permanent partial partition, and the number of attempts to hit an expendable leader with it. */
+const PERMANENT_CUT_CHANCE = 0.3
 const CUTS = 3
-/** How often servers that may lose their disks do so, together with a leader. */
+/** The probability that expendable servers lose their disks while a leader fails. */
 const DISKS_LOST = 0.2
-/** How many other faults a run has beside the blows. */
+/** Candidates for the number of additional random faults. */
 const OTHERS = [0, 5, 15, 45] as const
 
 /**
- * Whoever leads is cut off, crashed, paused or slowed, and so is its successor: each blow waits for the one that took
- * over after the last. Changes of leadership are where replicated systems break, and faults at random times bring
- * about few, as most of them hit a system that is down already. Where the menu names no leader, as `moments`.
+ * Isolates, crashes, pauses or slows each leader in turn. Replicated systems tend to break during leader changes, and
+ * randomly timed faults cause few, because most hit a system that is already down. Falls back to `moments` if the fault
+ * model has no `leads` note.
  */
 export const churn: Strategy = {
   about: 'isolates, crashes or pauses successive leaders, and adds a few other faults',
   faults: (random, subject) => {
     const { leads } = subject.menu
     const kinds = offeredKinds(subject)
-    const blows = FAULT_PATTERNS.filter(({ kind }) => kinds.some((offered) => offered === kind))
-    if (leads === undefined || blows.length === 0) return moments.faults(random, subject)
+    const patterns = FAULT_PATTERNS.filter(({ kind }) => kinds.some((offered) => offered === kind))
+    if (leads === undefined || patterns.length === 0) return moments.faults(random, subject)
     const draft = new Draft(random, subject, new Set(kinds), { gathered: 0.3, favourites: true, intensities: [1] })
     const others = random.pick(OTHERS)
     for (let drawn = 0; drawn < others; drawn++) DRAW[random.pick(kinds)](draft)
-    const chosen = sample(random, blows, random.integer(1, 4))
+    const chosen = sample(random, patterns, random.integer(1, 4))
     const afterMs = random.pick(AFTER_MS)
     const strike = (atMs: Millis, occurrence: { readonly occurrence?: number }): void => {
       const blow = random.pick(chosen).draw(draft, random)
       const spares = 'node' in blow ? { spares: [...draft.untrusted] } : {}
       draft.entries.push(extended(blow, { atMs, when: { note: leads, ...occurrence, ...spares } }))
     }
-    if (random.chance(CUT_FOR_GOOD)) draft.entries.push(...cutsForGood(draft, random))
+    if (random.chance(PERMANENT_CUT_CHANCE)) draft.entries.push(...permanentCuts(draft, random))
     const times = Array.from({ length: TIMED_PATTERNS }, () => draft.at())
     for (const atMs of times) strike(atMs, {})
     if (random.chance(DISKS_LOST)) draft.entries.push(...lostDisks(draft, random.pick(times), random))
@@ -55,13 +55,13 @@ export const churn: Strategy = {
   },
 }
 
-/** A fault that takes away whoever leads, for a while. */
+/** A fault that temporarily disables the leader. */
 interface FaultPattern {
   readonly kind: Unnumbered['kind']
   readonly draw: (draft: Draft, random: Random) => Unnumbered
 }
 
-/** A cut is what happens most, and what most protocols get wrong: it stands here several times. */
+/** Partitions are listed several times, because they are the most common fault and the most often mishandled. */
 const FAULT_PATTERNS: readonly FaultPattern[] = [
   ...Array.from({ length: 5 }, () => ({ kind: 'partition' as const, draw: cut })),
   {
@@ -72,8 +72,8 @@ const FAULT_PATTERNS: readonly FaultPattern[] = [
       ...lasting(random),
     }),
   },
-  { kind: 'kill', draw: (_draft, random) => ({ kind: 'kill', node: NOTED, ...back(random) }) },
-  { kind: 'power-loss', draw: (_draft, random) => ({ kind: 'power-loss', node: NOTED, ...back(random) }) },
+  { kind: 'kill', draw: (_draft, random) => ({ kind: 'kill', node: NOTED, ...restarting(random) }) },
+  { kind: 'power-loss', draw: (_draft, random) => ({ kind: 'power-loss', node: NOTED, ...restarting(random) }) },
   {
     kind: 'crash-in-output',
     draw: (_draft, random) => ({
@@ -81,7 +81,7 @@ const FAULT_PATTERNS: readonly FaultPattern[] = [
       node: NOTED,
       power: random.chance(0.6),
       writing: random.chance(0.5),
-      ...back(random),
+      ...restarting(random),
     }),
   },
   { kind: 'pause', draw: (_draft, random) => ({ kind: 'pause', node: NOTED, ...lasting(random) }) },
@@ -103,7 +103,7 @@ const FAULT_PATTERNS: readonly FaultPattern[] = [
   },
 ]
 
-/** The leader alone, or with some of the others, and with clients that go on asking it. */
+/** Isolates the leader, possibly with a few servers and with clients that keep sending to it. */
 function cut(draft: Draft, random: Random): Unnumbered {
   const { servers, others } = draft
   const few = sample(random, servers, random.pick([0, 0, 1, (servers.length - 1) >> 1]))
@@ -117,10 +117,10 @@ function cut(draft: Draft, random: Random): Unnumbered {
 }
 
 /**
- * A leader that may be lost for good loses some of its links, or one direction of them, late in the storm, when few
- * blows are left to take it away altogether.
+ * Permanently cuts some links of an expendable leader, possibly in one direction. This comes late in the fault phase,
+ * when other faults are unlikely to depose it.
  */
-function cutsForGood(draft: Draft, random: Random): readonly Unnumbered[] {
+function permanentCuts(draft: Draft, random: Random): readonly Unnumbered[] {
   const { servers, expendable, subject } = draft
   const { leads: note, partialCutsForGood } = subject.menu
   if (expendable.length === 0 || note === undefined || partialCutsForGood !== true) return []
@@ -143,17 +143,16 @@ function cutsForGood(draft: Draft, random: Random): readonly Unnumbered[] {
   })
 }
 
-/**
- * While a leader is struck, servers that may be lost for good come back with nothing on their disks, as if the machines
- * had been replaced.
- */
+/** Restarts the expendable servers with empty disks while a leader fails, as if their hosts had been replaced. */
 function lostDisks(draft: Draft, aboutMs: Millis, random: Random): readonly Unnumbered[] {
   const { menu, nodes } = draft.subject
   const kinds = offeredKinds(draft.subject)
   return draft.expendable.flatMap((node): Unnumbered[] => {
     const role = nodes.find(({ id }) => id === node)!.role
     if (menu.emptyDiskRoles?.includes(role) !== true || !kinds.includes('kill') || draft.untrusted.has(node)) return []
-    return [{ kind: 'kill', node, disk: 'empty', ...back(random), atMs: draft.within(aboutMs + 20 * random.float()) }]
+    return [
+      { kind: 'kill', node, disk: 'empty', ...restarting(random), atMs: draft.within(aboutMs + 20 * random.float()) },
+    ]
   })
 }
 
@@ -161,6 +160,6 @@ function lasting(random: Random): { readonly atMs: Millis; readonly forMs: Milli
   return { atMs: 0, forMs: toMicros(random.pick(LASTS_MS) * (0.5 + random.float())) }
 }
 
-function back(random: Random): { readonly atMs: Millis; readonly restartAfterMs: Millis } {
-  return { atMs: 0, restartAfterMs: toMicros(random.pick(BACK_AFTER_MS) * (0.5 + random.float())) }
+function restarting(random: Random): { readonly atMs: Millis; readonly restartAfterMs: Millis } {
+  return { atMs: 0, restartAfterMs: toMicros(random.pick(RESTART_AFTER_MS) * (0.5 + random.float())) }
 }

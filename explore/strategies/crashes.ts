@@ -8,26 +8,25 @@ import { moments } from './moments.ts'
 import type { Strategy } from './strategy.ts'
 
 const CRASHES = ['power-loss', 'power-loss', 'kill', 'crash-in-output', 'crash-in-recovery'] as const
-/** How soon after the moment, at most: while what was said then is still being written, or somewhat later. */
+/** Maximum delays after the trigger, from while its writes are still in progress to somewhat later. */
 const AFTER_MS = [1, 5, 20, 100] as const
-/** The share of strikes that fall while a file gets its name, which few handlers do and many systems get wrong. */
+/** The fraction of crashes triggered by a file rename, which is rare and often implemented incorrectly. */
 const AT_A_RENAME = 0.3
-/** Which of a run's renames it is. */
-const MOST_RENAMES = 30
-const BACK_AFTER_MS = [1, 5, 30, 200] as const
-/** Every which of the moments of a name gets a crash. */
+/** The latest rename of a run that can be a trigger. */
+const MAX_RENAMES = 30
+const RESTART_AFTER_MS = [1, 5, 30, 200] as const
+/** Every nth occurrence of a note triggers a crash. */
 const STRIDES = [1, 2, 3, 5] as const
 const STRIKES = [5, 10, 20] as const
-/** A strike hits the node that wrote the note, or all servers as when a whole room loses power. */
+/** The probability of crashing all servers, as in a site outage, instead of the one that wrote the note. */
 const ALL_AT_ONCE = 0.2
-/** How often a server that may be lost comes back with an empty disk. */
+/** The probability that an expendable server restarts with an empty disk. */
 const DISK_LOST = 0.15
 const OTHERS = [0, 5, 15, 40] as const
 
 /**
- * Processes crash and rooms lose power in the very moments in which something is being written, and are back at once,
- * on disks that may be slow: what was promised before it was durable is forgotten then, and asked for again. Without
- * moments in the menu, as `moments`.
+ * Crashes one or all servers during writes, possibly on slow disks, and restarts them immediately. This exposes data
+ * that was acknowledged before it was durable. Falls back to `moments` if the fault model lists no trigger notes.
  */
 export const crashes: Strategy = {
   about: 'crashes or cuts power to one or all nodes during writes, with immediate restarts',
@@ -46,7 +45,7 @@ export const crashes: Strategy = {
     const strikes = random.pick(STRIKES)
     for (let strike = 0; strike < strikes; strike++) {
       const moment = random.chance(AT_A_RENAME)
-        ? { note: FILE_RENAMED, occurrence: random.integer(1, MOST_RENAMES) }
+        ? { note: FILE_RENAMED, occurrence: random.integer(1, MAX_RENAMES) }
         : next()
       draft.entries.push(...crashAt(draft, moment, random.pick(chosen), random))
     }
@@ -54,7 +53,7 @@ export const crashes: Strategy = {
   },
 }
 
-/** Moments with these names, and of each one after the other, with some left out. */
+/** Returns a generator of triggers on successive occurrences of these notes, at a fixed stride. */
 function successive(names: readonly string[], random: Random): () => Moment {
   const next = new Map(names.map((note) => [note, random.integer(1, 2)]))
   const stride = random.pick(STRIDES)
@@ -83,7 +82,7 @@ function crashAt(draft: Draft, when: Moment, kind: (typeof CRASHES)[number], ran
     .map((id) => crashOf(id, toMicros(atMs + random.float()), kind, when, random))
 }
 
-/** The same for a server that may be lost for good, and it comes back with nothing on its disk. */
+/** Restricts a crash to expendable servers and wipes the disk on restart. */
 function withoutDisk(draft: Draft, crash: Unnumbered, when: Moment): Unnumbered {
   const { servers, expendable, untrusted, subject } = draft
   const role = subject.nodes.find(({ id }) => id === servers[0])?.role
@@ -93,7 +92,7 @@ function withoutDisk(draft: Draft, crash: Unnumbered, when: Moment): Unnumbered 
 }
 
 function crashOf(node: NodeId, atMs: Millis, kind: (typeof CRASHES)[number], when: Moment, random: Random): Unnumbered {
-  const restartAfterMs = toMicros(random.pick(BACK_AFTER_MS) * (0.5 + random.float()))
+  const restartAfterMs = toMicros(random.pick(RESTART_AFTER_MS) * (0.5 + random.float()))
   const common = { node, atMs, when, restartAfterMs }
   switch (kind) {
     case 'power-loss':

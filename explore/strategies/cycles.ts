@@ -5,48 +5,48 @@ import { anyFaults, type FaultPattern, FAULT_PATTERNS, OPENINGS } from './fault-
 import type { Strategy } from './strategy.ts'
 import { swarm } from './swarm.ts'
 
-/** How long a blow lasts: about as long as others need to take over, or several times that. */
-const BLOW_MS = [400, 800, 1_200, 1_800] as const
-/** And the peace after it, in which all is well and clients are served. */
-const PEACE_MS = [300, 600, 1_000] as const
-/** Clients find their servers meanwhile: a blow before that takes nothing from anybody. */
-const FIRST_PEACE_MS = 600
-/** How often some other fault falls beside a blow. */
-const BESIDE = 0.5
-/** What nothing heals, as its node must stay away: it belongs to no cycle. */
-const PAST_HEALING: ReadonlySet<FaultKind> = new Set(['bit-rot', 'lost-sync', 'misdirected-write'])
+/** Fault durations, from about one failover time to several. */
+const FAULT_MS = [400, 800, 1_200, 1_800] as const
+/** Durations of the fault-free period that follows, in which clients are served. */
+const RECOVERY_MS = [300, 600, 1_000] as const
+/** Gives clients time to find their servers. An earlier fault would interrupt nothing. */
+const WARM_UP_MS = 600
+/** The probability of adding random faults to a pattern. */
+const EXTRA_FAULT_CHANCE = 0.5
+/** Disk damage keeps its node down permanently, so it cannot be part of a cycle. */
+const DISK_DAMAGE_KINDS: ReadonlySet<FaultKind> = new Set(['bit-rot', 'lost-sync', 'misdirected-write'])
 
 /**
- * Blows and peace in turn, as long as the storm lasts. Other strategies break a run in a place or two, and simulation
- * has thousands of runs; one that costs seconds of real time is to be broken as often as it can recover.
+ * Alternates faults and recovery throughout the fault phase. Simulation can afford thousands of runs with a few
+ * disruptions each, but a run that takes real seconds should be disrupted as often as it can recover.
  */
 export const cycles: Strategy = {
   about: 'kills, pauses and partitions nodes, with recovery in between; suited to real processes',
   keepsTime: true,
   faults: (random, subject) => {
-    const kinds = offeredKinds(subject).filter((kind) => !PAST_HEALING.has(kind))
+    const kinds = offeredKinds(subject).filter((kind) => !DISK_DAMAGE_KINDS.has(kind))
     if (kinds.length === 0) return swarm.faults(random, subject)
     const draft = new Draft(random, subject, new Set(kinds), { gathered: 0, favourites: false, intensities: [1] })
-    const blows = FAULT_PATTERNS.filter(({ needs }) => needs.every((kind) => kinds.includes(kind)))
-    const peaceMs = random.pick(PEACE_MS)
+    const patterns = FAULT_PATTERNS.filter(({ needs }) => needs.every((kind) => kinds.includes(kind)))
+    const recoveryMs = random.pick(RECOVERY_MS)
     const openings = subject.menu.leads === undefined ? [] : OPENINGS
-    // Taken from the end. After the openings all of them come before one comes again.
+    // A stack. After the openings, every pattern is used once before any repeats.
     let left: FaultPattern[] = openings
-      .flatMap(({ blow, share }) => (blows.includes(blow) && random.chance(share) ? [blow] : []))
+      .flatMap(({ blow, share }) => (patterns.includes(blow) && random.chance(share) ? [blow] : []))
       .reverse()
-    let fromMs = toMicros(Math.min(FIRST_PEACE_MS, subject.calmAtMs / 8) * (1 + random.float() / 2))
+    let fromMs = toMicros(Math.min(WARM_UP_MS, subject.calmAtMs / 8) * (1 + random.float() / 2))
     while (fromMs < subject.calmAtMs) {
-      if (left.length === 0) left = sample(random, blows, blows.length)
+      if (left.length === 0) left = sample(random, patterns, patterns.length)
       const blow = left.pop()!
-      const lastsMs = Math.max(random.pick(BLOW_MS) * (0.7 + 0.6 * random.float()), blow.leastMs ?? 0)
+      const lastsMs = Math.max(random.pick(FAULT_MS) * (0.7 + 0.6 * random.float()), blow.leastMs ?? 0)
       const untilMs = toMicros(Math.min(fromMs + lastsMs, subject.calmAtMs))
       const span = { fromMs, untilMs, isLast: untilMs >= subject.calmAtMs }
       const faults = blow.faults({ draft, random, kinds, span })
       draft.entries.push(...faults)
-      // What needs its time needs those who are spared to be well.
-      if (faults.length === 0 || (blow.leastMs === undefined && random.chance(BESIDE)))
+      // A pattern with a minimum duration relies on the other nodes being healthy.
+      if (faults.length === 0 || (blow.leastMs === undefined && random.chance(EXTRA_FAULT_CHANCE)))
         draft.entries.push(...anyFaults({ draft, random, kinds, span }))
-      fromMs = toMicros(untilMs + peaceMs * (0.7 + 0.6 * random.float()))
+      fromMs = toMicros(untilMs + recoveryMs * (0.7 + 0.6 * random.float()))
     }
     return draft.entries
   },

@@ -5,7 +5,7 @@ import { DRAW } from '../faults/draw-faults.ts'
 
 type DrawnKind = (typeof FAULT_KINDS)[number]
 
-/** Where a blow falls: all of its faults begin and end within the span. */
+/** The context for drawing a pattern. All its faults begin and end within `span`. */
 export interface Stage {
   readonly draft: Draft
   readonly random: Random
@@ -13,58 +13,58 @@ export interface Stage {
   readonly span: { readonly fromMs: Millis; readonly untilMs: Millis; readonly isLast: boolean }
 }
 
-/** Faults that fall together, and the kinds that they are made of. */
+/** A combination of faults, and the kinds that it requires. */
 export interface FaultPattern {
   readonly needs: readonly DrawnKind[]
-  /** It comes to nothing in less time. */
+  /** The minimum duration for the pattern to have an effect. */
   readonly leastMs?: Millis
   readonly faults: (stage: Stage) => readonly Unnumbered[]
 }
 
-/** How often a blow at one server is at the one that leads. */
+/** The probability that a fault on one server targets the leader. */
 const AT_THE_LEADER = 0.7
 const SLOW_SYNC_MS = [30, 150] as const
-/** How soon those who were killed are back, at most: at once, or when others have taken over. */
-const BACK_AFTER_MS = [20, 200, 1_000] as const
+/** Typical restart delays, from immediately to after a failover. */
+const RESTART_AFTER_MS = [20, 200, 1_000] as const
 /** Servers that crash together do not all do so in the same millisecond. */
 const SPREAD_MS = [0, 3, 30] as const
-const WHOLE_ROOM = 0.6
-const MOST_OTHERS = 3
+const ALL_SERVERS_CHANCE = 0.6
+const MAX_OTHERS = 3
 
-const ASLEEP: FaultPattern = { needs: ['partition', 'pause'], leastMs: 2_200, faults: cutOffAsleep }
+const PAUSED_LEADER: FaultPattern = { needs: ['partition', 'pause'], leastMs: 2_200, faults: isolatedAndPaused }
 const LEADER_BACK_LAST: FaultPattern = {
   needs: ['power-loss', 'slow-sync'],
   leastMs: 2_400,
-  faults: darkAndTheLeaderBackLast,
+  faults: powerLossWithLeaderLast,
 }
 
 /**
- * What a system with a leader must stand above all: a leader that was replaced behind its back, and one that was alone with
- * what it had promised. A run has time for three or four blows, so this share of runs begins with these.
+ * The two most important tests for a system with a leader: it is deposed without noticing, or it alone has stored
+ * acknowledged writes. A run fits only three or four patterns, so each of these opens the given share of runs.
  */
 export const OPENINGS: readonly { readonly blow: FaultPattern; readonly share: number }[] = [
-  { blow: ASLEEP, share: 0.9 },
+  { blow: PAUSED_LEADER, share: 0.9 },
   { blow: LEADER_BACK_LAST, share: 0.5 },
 ]
 
-/** What breaks most systems stands here several times. */
+/** The most effective patterns are listed twice. */
 export const FAULT_PATTERNS: readonly FaultPattern[] = [
   { needs: ['partition'], faults: cutOff },
   { needs: ['partition'], faults: cutOff },
-  ASLEEP,
-  ASLEEP,
+  PAUSED_LEADER,
+  PAUSED_LEADER,
   { needs: ['partition'], faults: apart },
   { needs: ['one-way-partition'], faults: oneWay },
   { needs: ['kill'], faults: killed },
   { needs: ['kill'], faults: killed },
-  { needs: ['power-loss', 'slow-sync'], faults: darkOnSlowDisks },
-  { needs: ['power-loss', 'slow-sync'], faults: darkOnSlowDisks },
+  { needs: ['power-loss', 'slow-sync'], faults: powerLossOnSlowDisks },
+  { needs: ['power-loss', 'slow-sync'], faults: powerLossOnSlowDisks },
   LEADER_BACK_LAST,
   { needs: ['pause'], faults: paused },
   { needs: [], faults: anyFaults },
 ]
 
-/** A server, with some of the others and of the clients, hears only these. */
+/** Isolates a server together with a few other servers and clients. */
 function cutOff(stage: Stage): readonly Unnumbered[] {
   const { draft, random } = stage
   const { servers, others } = draft
@@ -73,14 +73,14 @@ function cutOff(stage: Stage): readonly Unnumbered[] {
   const clients = sample(random, others, random.integer(0, others.length))
   const groups = [
     [target.node, ...without(few, [target.node]), ...clients],
-    // Clients in no group talk to all, and bring to one side what they have heard on the other.
+    // Clients in no group reach both sides, and can carry information between them.
     [...without(servers, [target.node, ...few]), ...(random.chance(0.5) ? without(others, clients) : [])],
   ]
   return [{ kind: 'partition', groups, ...lasting(stage), ...target.when }]
 }
 
-/** A server sleeps and is cut off from the others: it wakes, not knowing that it slept, while clients still ask it. */
-function cutOffAsleep(stage: Stage): readonly Unnumbered[] {
+/** Pauses and isolates a server. It resumes with stale state while clients can still reach it. */
+function isolatedAndPaused(stage: Stage): readonly Unnumbered[] {
   const { servers } = stage.draft
   const target = oneServer(stage, 1)
   const groups = [[target.node], without(servers, [target.node])]
@@ -92,12 +92,12 @@ function cutOffAsleep(stage: Stage): readonly Unnumbered[] {
   ]
 }
 
-/** Two sides, of any size. */
+/** Partitions the cluster into two sides of random sizes. */
 function apart(stage: Stage): readonly Unnumbered[] {
   return [{ kind: 'partition', groups: stage.draft.sides(), ...lasting(stage) }]
 }
 
-/** A server hears nobody, or nobody hears it. */
+/** Blocks a server's incoming or outgoing traffic with other servers. */
 function oneWay(stage: Stage): readonly Unnumbered[] {
   const { servers } = stage.draft
   const { node, when } = oneServer(stage)
@@ -105,28 +105,28 @@ function oneWay(stage: Stage): readonly Unnumbered[] {
   return [{ kind: 'one-way-partition', from, to, ...lasting(stage), ...when }]
 }
 
-/** One server, some, or all at once. */
+/** Kills one, several or all servers. */
 function killed(stage: Stage): readonly Unnumbered[] {
   const { draft, random, span } = stage
   if (random.chance(0.5)) {
     const { node, when } = oneServer(stage)
-    return [{ kind: 'kill', node, atMs: span.fromMs, ...back(stage, span.fromMs), ...when }]
+    return [{ kind: 'kill', node, atMs: span.fromMs, ...restarting(stage, span.fromMs), ...when }]
   }
   return together('kill', stage, sample(random, draft.servers, random.integer(2, draft.servers.length)), span.fromMs)
 }
 
 /**
- * Disks are slow, so that much is not durable when the power fails: in the whole room, mostly. Whoever leads is often
- * spared the slow disk: it waits for nobody but itself, and what it says to be safe is safe with it alone.
+ * Slows the disks so that much data is unsynced, then cuts power to most or all servers. The leader often keeps a fast
+ * disk: if it does not wait for its followers' syncs, it acknowledges writes that only it has stored.
  */
-function darkOnSlowDisks(stage: Stage): readonly Unnumbered[] {
+function powerLossOnSlowDisks(stage: Stage): readonly Unnumbered[] {
   const { draft, random, span } = stage
   const { servers } = draft
   const few = (servers.length >> 1) + 1
   const victims = sample(
     random,
     servers,
-    random.chance(WHOLE_ROOM) ? servers.length : random.integer(few, servers.length),
+    random.chance(ALL_SERVERS_CHANCE) ? servers.length : random.integer(few, servers.length),
   )
   const byMs = random.pick(SLOW_SYNC_MS)
   const { leads } = draft.subject.menu
@@ -140,13 +140,13 @@ function darkOnSlowDisks(stage: Stage): readonly Unnumbered[] {
 }
 
 /**
- * The power fails while new writes are durable with nobody but whoever leads, and that one comes back last: by then the
- * others have chosen another, and nobody remembers what one of them said to be safe and had not on its disk.
+ * Cuts power while recent writes are durable only on the leader, and restarts the leader last. The others elect a new
+ * one first, so any write that they acknowledged without syncing is lost.
  */
-function darkAndTheLeaderBackLast(stage: Stage): readonly Unnumbered[] {
+function powerLossWithLeaderLast(stage: Stage): readonly Unnumbered[] {
   const { draft, random, span } = stage
   const { leads } = draft.subject.menu
-  if (leads === undefined) return darkOnSlowDisks(stage)
+  if (leads === undefined) return powerLossOnSlowDisks(stage)
   const lastsMs = span.untilMs - span.fromMs
   const darkAfterMs = toMicros(lastsMs * (0.05 + 0.1 * random.float()))
   const atMs = toMicros(span.fromMs + darkAfterMs)
@@ -155,7 +155,7 @@ function darkAndTheLeaderBackLast(stage: Stage): readonly Unnumbered[] {
     return [
       // No sync that begins now ends before the power fails.
       { kind: 'slow-sync', node, byMs: toMicros(lastsMs), atMs: span.fromMs, forMs: darkAfterMs, when },
-      { kind: 'power-loss', node, atMs, restartAfterMs: BACK_AFTER_MS[0], when },
+      { kind: 'power-loss', node, atMs, restartAfterMs: RESTART_AFTER_MS[0], when },
     ]
   })
   const restartAfterMs = toMicros(span.untilMs - atMs)
@@ -172,7 +172,7 @@ function together(
   const spreadMs = random.pick(SPREAD_MS)
   return nodes.map((node) => {
     const atMs = toMicros(Math.min(aboutMs + spreadMs * random.float(), span.untilMs))
-    return { kind, node, atMs, ...back(stage, atMs) }
+    return { kind, node, atMs, ...restarting(stage, atMs) }
   })
 }
 
@@ -186,10 +186,10 @@ function paused(stage: Stage): readonly Unnumbered[] {
   return nodes.map((node) => ({ kind: 'pause', node, ...lasting(stage) }))
 }
 
-/** A few faults of any kinds, as swarms draw them, all within the span. What nothing heals comes last. */
+/** A few faults of random kinds, fitted into the span. Permanent faults are kept only in the last span. */
 export function anyFaults({ draft, random, kinds, span }: Stage): readonly Unnumbered[] {
   const before = draft.entries.length
-  const count = random.integer(1, MOST_OTHERS)
+  const count = random.integer(1, MAX_OTHERS)
   for (let drawn = 0; drawn < count; drawn++) DRAW[random.pick(kinds)](draft)
   const lastsMs = span.untilMs - span.fromMs
   return draft.entries
@@ -197,15 +197,15 @@ export function anyFaults({ draft, random, kinds, span }: Stage): readonly Unnum
     .filter(({ forGood }) => forGood !== true || span.isLast)
     .map((entry) => {
       const atMs = toMicros(span.fromMs + (0.5 * lastsMs * entry.atMs) / draft.subject.calmAtMs)
-      const mostMs = toMicros(span.untilMs - atMs)
-      if ('forMs' in entry && entry.forGood !== true) return { ...entry, atMs, forMs: Math.min(entry.forMs, mostMs) }
+      const maxMs = toMicros(span.untilMs - atMs)
+      if ('forMs' in entry && entry.forGood !== true) return { ...entry, atMs, forMs: Math.min(entry.forMs, maxMs) }
       if ('restartAfterMs' in entry && entry.restartAfterMs !== undefined)
-        return { ...entry, atMs, restartAfterMs: Math.min(entry.restartAfterMs, mostMs) }
+        return { ...entry, atMs, restartAfterMs: Math.min(entry.restartAfterMs, maxMs) }
       return { ...entry, atMs }
     })
 }
 
-/** Any server, or whoever leads when the blow falls, where the system has such a role. */
+/** Targets the current leader, if the system has one, or a random server. */
 function oneServer(
   { draft, random }: Stage,
   atTheLeader = AT_THE_LEADER,
@@ -219,8 +219,8 @@ function lasting({ span: { fromMs, untilMs } }: Stage): { readonly atMs: Millis;
   return { atMs: fromMs, forMs: toMicros(untilMs - fromMs) }
 }
 
-function back({ random, span }: Stage, atMs: Millis): { readonly restartAfterMs: Millis } {
-  const afterMs = random.pick(BACK_AFTER_MS) * (0.5 + random.float())
+function restarting({ random, span }: Stage, atMs: Millis): { readonly restartAfterMs: Millis } {
+  const afterMs = random.pick(RESTART_AFTER_MS) * (0.5 + random.float())
   return { restartAfterMs: toMicros(Math.min(afterMs, span.untilMs - atMs)) }
 }
 

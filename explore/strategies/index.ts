@@ -14,7 +14,7 @@ import { uniform } from './uniform.ts'
 
 type Single = Exclude<StrategyName, 'default' | 'guided' | 'mixed'>
 
-/** Ways of choosing what goes wrong, by name. */
+/** The fault generation strategies, by name. */
 export const STRATEGIES: { readonly [Name in Single]: Strategy } = {
   uniform,
   swarm,
@@ -27,9 +27,9 @@ export const STRATEGIES: { readonly [Name in Single]: Strategy } = {
   pos: anyOrder,
 }
 
-/** Pairs find the most for each run. The others draw what no pair has, for bugs that nobody has thought of. */
+/** `pairs` finds the most bugs per run. The other strategies cover combinations that no pair anticipates. */
 const SHARE_OF_PAIRS = 0.75
-/** Each as often as it stands here. */
+/** Repeated entries are picked more often. */
 const MIX: readonly Single[] = [
   'swarm',
   'moments',

@@ -6,7 +6,7 @@ import { DRAW } from '../faults/draw-faults.ts'
 import { offeredKinds } from '../faults/fault-menu.ts'
 import type { Strategy } from './strategy.ts'
 
-/** How many kinds a run has, and how many times one is drawn: on average as often as by the uniform baseline. */
+/** Candidates for the numbers of kinds and of faults in a run. The mean fault count matches `uniform`. */
 const KINDS = [3, 8, 27, 27] as const
 const DRAWS = [5, 15, 45, 100] as const
 const AIMS: readonly Aim[] = [
@@ -14,23 +14,23 @@ const AIMS: readonly Aim[] = [
   { gathered: 0.6, favourites: true, intensities: [1] },
 ]
 
-/** How many of a run's faults wait for a moment, and how many of the others are aimed at the last writer of a note. */
+/** Candidates for the fraction of faults that wait for a note, and of the rest that target a note's last writer. */
 const WAITING = [0, 0.1, 0.3] as const
 const AIMED = [0.2, 0.5, 0.8] as const
-/** How many faults share a moment, on average, before the next one of its name gets some. */
-const FAULTS_A_MOMENT = [1, 1, 2, 3] as const
-/** How long after the moment, at most. */
+/** The mean number of faults triggered by each occurrence of a note. */
+const FAULTS_PER_TRIGGER = [1, 1, 2, 3] as const
+/** Maximum delays after the trigger. */
 const DELAYS_MS = [0, 2, 10, 40, 150, 400, 1000] as const
-/** How often a fault hits the very node that the moment is about. */
+/** The probability that a triggered fault targets the node that wrote the note. */
 const AT_THE_NODE = 0.6
 
-/** What waits for no moment: it must hit the one disk that the plan may break, or brings up a node. */
+/** These never get a trigger: disk damage must stay on its expendable node, and `spawn` has no target. */
 const TIMED = new Set(['bit-rot', 'lost-sync', 'misdirected-write', 'spawn'])
 
 /**
- * A swarm in which many faults wait for moments of the run itself: what the machine notes as rare and interesting (an
- * election won, a snapshot begun), and then hit the node that noted it or one beside it. Faults at random times
- * mostly hit a system at rest; what is fragile is fragile for a few milliseconds around such steps.
+ * Swarm testing in which many faults are triggered by trace notes, such as a won election or a snapshot, and hit that
+ * node or another. Randomly timed faults mostly hit an idle system, while the vulnerable window around such steps lasts
+ * a few milliseconds.
  */
 export const moments: Strategy = {
   about: 'swarm testing with faults timed at trace notes, such as elections, recovery and snapshots',
@@ -53,8 +53,8 @@ export const moments: Strategy = {
 }
 
 /**
- * Few kinds or many, few faults or many. `single`: the places of faults that were drawn by themselves; those of a burst
- * belong together and stay as they are.
+ * Draws a random number of kinds and faults. `single` lists the indexes of those that are not part of a burst, since
+ * bursts must stay together.
  */
 function drawFew(random: Random, subject: PlanSubject): { readonly draft: Draft; readonly single: readonly number[] } {
   const kinds = sample(random, offeredKinds(subject), random.pick(KINDS))
@@ -70,12 +70,12 @@ function drawFew(random: Random, subject: PlanSubject): { readonly draft: Draft;
 }
 
 /**
- * Moments of a few names, one after the other: what a fault does to the first election leads to the second, where the
- * next fault waits. A moment chosen from afar would mostly never come.
+ * Generates triggers on consecutive occurrences, so that a fault at one election causes the next, where another fault
+ * waits. An arbitrary late occurrence would rarely be reached.
  */
 function successive(focus: readonly string[], random: Random): () => Moment {
   const chosen = focus.map((note) => ({ note, occurrence: 1 }))
-  const advances = 1 / random.pick(FAULTS_A_MOMENT)
+  const advances = 1 / random.pick(FAULTS_PER_TRIGGER)
   return () => {
     const { note, occurrence } = random.pick(chosen)
     for (const one of chosen) if (one.note === note && random.chance(advances)) one.occurrence = occurrence + 1
@@ -88,12 +88,12 @@ function atMoment(draft: Draft, entry: Unnumbered, moment: Moment, random: Rando
   return random.chance(AT_THE_NODE) ? aimed(draft, waiting, moment, random) : waiting
 }
 
-/** The same fault at the node that a note is by. */
+/** Retargets a fault at the node that writes the note. */
 function aimed(draft: Draft, plain: Unnumbered, moment: Moment, random: Random): Unnumbered {
   const { servers, others } = draft
   if ('node' in plain) {
     if (!servers.includes(plain.node)) return plain
-    // It may be any server: one whose disk lied must not come back, and none may lose its disk.
+    // The target can be any server, so never replace its disk, and never restart one whose disk is damaged.
     const { disk: _disk, ...rest } = plain as typeof plain & { readonly disk?: unknown }
     return extended(rest, { node: NOTED, when: extended(moment, { spares: [...draft.untrusted] }) }) as Unnumbered
   }
@@ -119,7 +119,7 @@ function aimed(draft: Draft, plain: Unnumbered, moment: Moment, random: Random):
   }
 }
 
-/** The node alone, with some of the clients, or in the place that the plan had drawn for another. */
+/** Isolates the note's writer with some clients, or substitutes it for a node in the first group. */
 function sides(
   groups: readonly (readonly NodeId[])[],
   servers: readonly NodeId[],

@@ -4,17 +4,17 @@ import { offeredKinds } from '../faults/fault-menu.ts'
 import type { Strategy } from './strategy.ts'
 import { swarm } from './swarm.ts'
 
-/** How much slower than the fastest a node is served, by its place in the order. */
+/** Latency factors that represent node priorities. */
 const FACTORS = [1, 1, 2, 4, 8] as const
-/** Of the node that falls behind all others. */
+/** The factor for a node that is demoted to the lowest priority. */
 const SLOWEST = 30
-/** How many times an order is changed: the depth of the bugs it is made for, less one. */
+/** Candidates for the number of priority changes, which is the targeted bug depth minus one. */
 const CHANGES = [1, 2, 3, 5] as const
 
 /**
- * Nodes have priorities, by which what is sent to them is fast or slow, and at a few moments one falls behind all
- * others: probabilistic concurrency testing (Burckhardt, Kothari, Musuvathi and Nagarakatte, ASPLOS 2010) for the
- * order of messages; a swarm of other faults beside it.
+ * Applies probabilistic concurrency testing (Burckhardt, Kothari, Musuvathi and Nagarakatte, ASPLOS 2010) to message
+ * order. A node's priority sets the latency of its incoming messages, and at a few points one node is demoted. Swarm
+ * faults are added.
  */
 export const priorities: Strategy = {
   about: 'swarm testing with changing node priorities that reorder messages',

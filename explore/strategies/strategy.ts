@@ -1,13 +1,13 @@
 import type { Random } from '../../sim/machine/machine.ts'
 import type { PlanSubject, Unnumbered } from '../faults/draft.ts'
 
-/** A way of choosing what goes wrong in a run: a pure function of the stream it draws from. */
+/** Generates the faults of a run, as a pure function of a random stream. */
 export interface Strategy {
-  /** One line for people. */
+  /** A one-line description for users. */
   readonly about: string
   readonly faults: (random: Random, subject: PlanSubject) => readonly Unnumbered[]
-  /** True where its outages are as long as they are to be, however long the run. */
+  /** Prevents outages from being stretched in long runs. */
   readonly keepsTime?: boolean
-  /** True where each message's latency gets a factor of its own. */
+  /** Multiplies each message's latency by a random factor. */
   readonly anyOrder?: boolean
 }

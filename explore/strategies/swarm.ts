@@ -5,13 +5,13 @@ import { DRAW } from '../faults/draw-faults.ts'
 import { offeredKinds } from '../faults/fault-menu.ts'
 import type { Strategy } from './strategy.ts'
 
-/** A run with no fault at all, now and then, shows what is wrong without any. */
+/** The fraction of runs without faults, which reveal bugs that need none. */
 const NO_FAULTS = 0.03
-/** The share of kinds a run draws: few kinds show what many would mask, many show what none does alone. */
+/** Candidates for the fraction of kinds that a run enables. Few kinds avoid masking, and many find combinations. */
 const KIND_SHARES = [0.1, 0.25, 0.5, 0.8] as const
 const AIM: Aim = { gathered: 0.6, favourites: true, intensities: [2, 4, 8, 12] }
 
-/** A draft with some of the kinds that are offered, each with some entries; undefined for a run without faults. */
+/** Draws faults from a random subset of the allowed kinds. Returns undefined for a run without faults. */
 export function drawSwarm(random: Random, subject: PlanSubject, aim: Aim = AIM): Draft | undefined {
   const offered = offeredKinds(subject)
   const share = random.pick(KIND_SHARES)

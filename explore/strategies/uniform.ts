@@ -5,8 +5,8 @@ import { offeredKinds } from '../faults/fault-menu.ts'
 import type { Strategy } from './strategy.ts'
 
 const AIM: Aim = { gathered: 0, favourites: false, intensities: [1] }
-/** As many entries on average as a swarm draws. */
-const MOST_ENTRIES = 82
+/** Gives the same mean number of faults as `swarm`. */
+const MAX_ENTRIES = 82
 
 /**
  * The baseline that every other strategy is measured against: the same kinds, as many faults and the same workload,
@@ -17,7 +17,7 @@ export const uniform: Strategy = {
   faults: (random, subject) => {
     const kinds = offeredKinds(subject)
     const draft = new Draft(random, subject, new Set(kinds), AIM)
-    const count = random.integer(0, MOST_ENTRIES)
+    const count = random.integer(0, MAX_ENTRIES)
     for (let entry = 0; entry < count; entry++) DRAW[random.pick(kinds)](draft)
     return draft.entries
   },

@@ -1,17 +1,17 @@
 /**
- * One 64-bit hash out of the hashes of consecutive runs: the polynomial h₁·Fⁿ⁻¹ + h₂·Fⁿ⁻² + … + hₙ modulo 2^64
- * (Rabin and Karp's rolling hash, over run hashes instead of letters). Order counts, the hash of one run is its own, and
- * the hash of a sweep follows from the hashes and lengths of its parts, however it was cut into them.
+ * Combines the hashes of consecutive runs as h₁·Fⁿ⁻¹ + h₂·Fⁿ⁻² + … + hₙ modulo 2^64 (Rabin and Karp's rolling hash).
+ * Order matters, and a single run keeps its own hash. A sweep's hash follows from the hashes and lengths of its parts,
+ * however it was split.
  */
 
-/** The multiplier of Knuth's MMIX generator: odd, so that no hash is lost, and of the longest period there is. */
+/** The multiplier of Knuth's MMIX generator. It is odd, so multiplying loses no bits, and has the maximum period. */
 const FACTOR = 6_364_136_223_846_793_005n
 
 /** The hash of no runs. */
 export const NO_RUNS = '0000000000000000'
 
 /**
- * The hash of runs followed by others.
+ * The hash of two consecutive sequences of runs.
  *
  * @param before 16 hex digits, as are `after` and the result
  * @param afterRuns how many runs `after` stands for
@@ -21,7 +21,7 @@ export function chainHashes(before: string, after: string, afterRuns: number): s
   return chained.toString(16).padStart(16, '0')
 }
 
-/** By squaring, modulo 2^64. */
+/** Exponentiation by squaring, modulo 2^64. */
 function power(base: bigint, exponent: number): bigint {
   let result = 1n
   let square = base

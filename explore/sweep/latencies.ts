@@ -4,7 +4,7 @@ import type { Latencies } from '../result.ts'
 /** A latency histogram in ascending order. Times are rounded up to two significant digits. */
 export type LatencyCounts = readonly (readonly [us: number, operations: number])[]
 
-/** How long the clients' operations took that ended ok. It adds up the same however the runs are grouped. */
+/** A latency histogram of successful operations. The result does not depend on how runs are grouped. */
 export class LatencyTally {
   private readonly operations = new Map<number, number>()
 
@@ -33,7 +33,7 @@ function toTwoDigits(us: number): number {
   return Math.ceil(us / unit) * unit
 }
 
-/** By nearest rank; undefined where no operation was counted. */
+/** Nearest-rank percentiles, or undefined for an empty histogram. */
 export function latenciesOf(counts: LatencyCounts): Latencies | undefined {
   const total = counts.reduce((sum, [, operations]) => sum + operations, 0)
   if (total === 0) return undefined

@@ -6,16 +6,16 @@ import { recipeOf } from '../guided/recipe.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { modeOf, type SweepRequest } from './sweep.ts'
 
-/** Runs one after the other, each chosen by what the strategy knows by then: the same from the same first seed. */
+/** A sequence of runs in which earlier results may guide later plans. The first seed determines it. */
 export interface Search {
-  /** How many runs it is past. */
+  /** The number of runs completed. */
   readonly runs: number
   next(mode?: RunMode): RunResult
 }
 
 /**
- * Opens a search at its first seed, `passed` runs on where runs don't depend on what earlier ones showed; a search
- * that learns begins at its first run all the same, and whoever opened it runs it up to there.
+ * Creates a search that skips the first `passed` runs. A guided search cannot skip, because it learns from them, so the
+ * caller must replay it up to that point.
  */
 export function openSearch(scenario: Scenario, request: SweepRequest, firstSeed: number, passed = 0): Search {
   return request.strategy === 'guided'
@@ -23,7 +23,7 @@ export function openSearch(scenario: Scenario, request: SweepRequest, firstSeed:
     : new SeedSearch(scenario, request, firstSeed, passed)
 }
 
-/** Seed by seed: no run knows of another. */
+/** Runs consecutive seeds independently. */
 class SeedSearch implements Search {
   runs: number
   private readonly scenario: Scenario
@@ -45,7 +45,7 @@ class SeedSearch implements Search {
   }
 }
 
-/** Learns from what its runs showed, after each epoch of them. */
+/** Updates its corpus from the coverage of each epoch of runs. */
 class GuidedSearch implements Search {
   runs = 0
   private readonly scenario: Scenario

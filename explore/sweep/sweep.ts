@@ -81,7 +81,6 @@ export function sweepSeeds(scenario: Scenario, request: SweepRequest, firstSeed:
   return tally.part(firstSeed)
 }
 
-/** How the runs of a sweep are made. */
 export function modeOf({ wire, strategy }: SweepRequest): RunMode {
   return { wire: wire === true, features: strategy === 'guided' }
 }
@@ -230,7 +229,7 @@ export class SweepMerge {
 
   add(part: SweepPart): void {
     this.firstSeed ??= part.firstSeed
-    // What runs showed is learned from as it comes, and not kept.
+    // Guided search consumes the coverage as it arrives, so it is not accumulated.
     this.tally.addPart({ ...part, shown: undefined })
   }
 
@@ -296,7 +295,7 @@ function addFailure(failures: Map<string, RawFailure>, failure: RawFailure): voi
   )
 }
 
-/** Milliseconds of whole microseconds, added exactly, so that the grouping of runs shows nowhere. */
+/** Rounds the sum to whole microseconds, so that it does not depend on how runs are grouped. */
 function addMicros(oneMs: number, otherMs: number): number {
   return Math.round((oneMs + otherMs) * 1000) / 1000
 }

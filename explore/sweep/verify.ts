@@ -5,7 +5,7 @@ import type { Scenario } from '../scenario/scenario.ts'
 import type { SweepRequest, SweepPart } from './sweep.ts'
 import { modeOf, Tally } from './sweep.ts'
 
-/** What is compared of one run: little enough to pass between workers. */
+/** The hashes by which runs are compared, small enough to pass between workers. */
 export interface RunPrint {
   readonly seed: number
   readonly traceHash: string
@@ -37,14 +37,14 @@ export function firstDifference(one: RunPrint, other: RunPrint): number | undefi
   return one.traceHash === other.traceHash ? undefined : length
 }
 
-/** Which handler made an event, in words: `n2 handling AppendEntries from n1`. */
+/** Reruns a seed to describe the handler of an event, such as `n2 handling AppendEntries from n1`. */
 export function handlerAt(scenario: Scenario, request: SweepRequest, seed: number, event: number): string {
   const plan = planRun(scenario, seed, request.settings, request)
   const trace = executeRun(scenario, plan, { trace: true, wire: request.wire === true }).trace!
   return handlerOf(trace.events[event - 1])
 }
 
-/** In words, what handled an event. */
+/** Describes the handler of an event. */
 export function handlerOf(found: TraceEvent | undefined): string {
   if (found === undefined) return 'the end of the run'
   const what =

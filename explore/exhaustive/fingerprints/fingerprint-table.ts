@@ -4,14 +4,14 @@ const FIRST_SLOTS = 1 << 12
 const FULL_AT = 0.6
 
 /**
- * Fingerprints, each with a number: 0 for the first, then counting. Open addressing with two 32-bit words a slot, as a
- * search of millions of states has no room for an object each.
+ * Numbers fingerprints consecutively from 0. It uses open addressing over typed arrays, because an object for each of
+ * millions of states would take too much memory.
  */
 export class FingerprintTable {
   size = 0
   private a = new Uint32Array(FIRST_SLOTS)
   private b = new Uint32Array(FIRST_SLOTS)
-  /** One more than the number; 0 where the slot is free. */
+  /** The fingerprint's number plus one, or 0 for an empty slot. */
   private numbers = new Uint32Array(FIRST_SLOTS)
 
   /** The number of a fingerprint; −1 where it is not there. */

@@ -1,25 +1,25 @@
 import { finish, mix } from '../../../sim/random/mix.ts'
 
-/** 64 bits in two words: what stands for a state, a message, a part of either. */
+/** A 64-bit hash of a state, a message or a part of one. */
 export interface Fingerprint {
   readonly a: number
   readonly b: number
 }
 
-/** How plain data is read on its way into a fingerprint. */
-export interface Reading {
-  /** Names of nodes, and what they are called instead, wherever a text is just such a name. */
+/** Options for normalizing data while it is hashed. */
+export interface HashOptions {
+  /** Replaces strings that are exactly a node's name. */
   readonly names?: ReadonlyMap<string, string> | undefined
-  /** True where the order in which a Map or a Set was filled does not count. */
+  /** Ignores the insertion order of Maps and Sets. */
   readonly unordered: boolean
-  /** An array of nothing but these names is taken for a set: a list of all servers is in no order that means anything. */
+  /** An array that holds only these names is hashed as a set, since the order of a server list is not significant. */
   readonly nodes?: ReadonlySet<string> | undefined
 }
 
 const float = new Float64Array(1)
 const words = new Uint32Array(float.buffer)
 
-/** The second word's step: other constants than `mix`, so that what collides in one word does not in the other. */
+/** The mixing step for the second word. Its constants differ from `mix`, so the two words collide independently. */
 export function mixOther(hash: number, value: number): number {
   let h = Math.imul(hash ^ Math.imul(value, 0x2c1b3c6d), 0x85ebca77)
   h = (h << 17) | (h >>> 15)
@@ -35,8 +35,8 @@ export function finishOther(hash: number): number {
   return (h ^ (h >>> 15)) >>> 0
 }
 
-/** Texts that a folder keeps the fingerprints of. */
-const MOST_TEXTS = 10_000
+/** The maximum number of cached string fingerprints. */
+const MAX_CACHED_STRINGS = 10_000
 
 function textFingerprint(text: string): Fingerprint {
   let [a, b] = [text.length, text.length]
@@ -48,20 +48,20 @@ function textFingerprint(text: string): Fingerprint {
 }
 
 /**
- * Folds plain data into 64 bits: equal data gives an equal fingerprint, whatever the order of an object's fields. The
- * order of an array counts; that of a Map or a Set as well, unless said, since a machine can see it.
+ * Hashes plain data to 64 bits. The order of object fields is ignored, but array order matters. By default so does the
+ * order of a Map or Set, because a machine can observe it.
  */
-export class Folder {
+export class Hasher {
   private a = 0
   private b = 0
-  private readonly reading: Reading
-  private readonly met: WeakSet<object> | undefined
+  private readonly reading: HashOptions
+  private readonly visited: WeakSet<object> | undefined
   private readonly texts = new Map<string, Fingerprint>()
 
-  /** Every object on the way is added to `met`. */
-  constructor(reading: Reading, met?: WeakSet<object>) {
+  /** Every object that is hashed is added to `visited`. */
+  constructor(reading: HashOptions, visited?: WeakSet<object>) {
     this.reading = reading
-    this.met = met
+    this.visited = visited
   }
 
   of(...values: readonly unknown[]): Fingerprint {
@@ -100,12 +100,12 @@ export class Folder {
     }
   }
 
-  /** The same few texts come again and again: names of fields and of nodes. */
+  /** Cached, because the same field and node names recur constantly. */
   private text(text: string): void {
     let known = this.texts.get(text)
     if (known === undefined) {
       known = textFingerprint(this.reading.names?.get(text) ?? text)
-      if (this.texts.size < MOST_TEXTS) this.texts.set(text, known)
+      if (this.texts.size < MAX_CACHED_STRINGS) this.texts.set(text, known)
     }
     this.a = mix(this.a, known.a)
     this.b = mixOther(this.b, known.b)
@@ -124,7 +124,7 @@ export class Folder {
   }
 
   private object(value: object): void {
-    this.met?.add(value)
+    this.visited?.add(value)
     if (Array.isArray(value)) {
       if (this.isSetOfNodes(value)) {
         this.sum(14, value.length, value, (item) => this.fold(item))
@@ -144,7 +144,7 @@ export class Folder {
     return nodes !== undefined && list.length > 1 && list.every((item) => typeof item === 'string' && nodes.has(item))
   }
 
-  /** As `sum`, without a function for each record: this is what most states are made of. */
+  /** `sum` specialized to avoid a closure per object, because states consist mostly of objects. */
   private record(value: Record<string, unknown>): void {
     const { a, b } = this
     const fields = Object.keys(value)
@@ -183,7 +183,7 @@ export class Folder {
     for (const item of items) fold(item)
   }
 
-  /** What is added up may come in any order. */
+  /** Hashes items independently of their order, by adding their hashes. */
   private sum<Item>(tag: number, size: number, items: Iterable<Item>, fold: (item: Item) => void): void {
     const { a, b } = this
     let [sumA, sumB] = [0, 0]
@@ -199,12 +199,12 @@ export class Folder {
   }
 }
 
-/** A running sum of fingerprints, each counted as often as it is there: the order in which they come does not count. */
+/** An order-independent hash of a multiset of fingerprints. */
 export class FingerprintSum {
   private a = 0
   private b = 0
 
-  /** `place` tells where it stands, where that counts. */
+  /** Pass `place` if the item's position matters. */
   add({ a, b }: Fingerprint, place = 0): void {
     this.a = (this.a + finish(mix(a, place))) | 0
     this.b = (this.b + finishOther(mixOther(b, place))) | 0
@@ -229,7 +229,7 @@ export function same(left: Fingerprint, right: Fingerprint): boolean {
   return left.a === right.a && left.b === right.b
 }
 
-/** True where the left one comes first in an order of all fingerprints. */
+/** Whether `left` sorts before `right`. */
 export function before(left: Fingerprint, right: Fingerprint): boolean {
   return left.a === right.a ? left.b < right.b : left.a < right.a
 }

@@ -1,21 +1,20 @@
-import type { Reading } from './fingerprint.ts'
+import type { HashOptions } from './fingerprint.ts'
 
-/** A way to call the nodes by other names: `places[index]` is the node whose name this node takes. */
+/** A permutation of node names: node `index` takes the name of node `places[index]`. */
 export interface Renaming {
   readonly places: readonly number[]
-  readonly reading: Reading
+  readonly reading: HashOptions
 }
 
 /** Beyond this the renamings cost more than they save: 5! = 120. */
-export const MOST_INTERCHANGEABLE = 5
+export const MAX_INTERCHANGEABLE = 5
 
 /**
- * All ways to exchange the names of the nodes at these places, the first of which leaves all as it is. Where no nodes
- * are interchangeable, that is the only one.
+ * All permutations of the interchangeable nodes, starting with the identity.
  *
- * A state and its image under a renaming have the same future but for the names, as long as machines treat all names
- * alike (nobody breaks a tie by them) and what is asked of whom is explored in full. So one state of each such class is
- * enough (Ip and Dill, "Better verification through symmetry", 1996); the least fingerprint stands for the class.
+ * A state and its renamed image behave alike, provided that machines treat all names equally (no tie-breaking by name)
+ * and every choice of a request's target is explored. One state of each equivalence class is therefore enough (Ip and
+ * Dill, "Better verification through symmetry", 1996). The smallest fingerprint represents the class.
  */
 export function renamingsOf(names: readonly string[], interchangeable: readonly number[]): readonly Renaming[] {
   const unordered = interchangeable.length > 0

@@ -1,12 +1,11 @@
 const NONE: ReadonlySet<object> = new Set()
 
 /**
- * Copies of plain data, so that a world can be forked: a machine changes its state in place, and properties change
- * their memory.
+ * Deep-copies plain data so that a state can be forked, since machines and properties mutate their data in place.
  *
- * Identity is kept as far as anyone can see it. One object that is there twice is there twice in the copy. What was
- * sent in a message is never copied, since nobody changes it and several nodes may hold it. And where a property
- * remembers an object of a node's state, its memory goes on with the new object when the state is copied.
+ * Observable identity is preserved, so two references to one object stay aliased. Sent objects are never copied,
+ * because they are immutable and may be shared between nodes. A reference from a property's memory into a node's state
+ * is redirected to the copy of that state.
  */
 export class Copying {
   private readonly copies = new Map<object, object>()
@@ -18,12 +17,13 @@ export class Copying {
     this.shared = shared
   }
 
-  /** The copy of a node's state. */
   state<State>(state: State): State {
     return this.copy(state, NONE) as State
   }
 
-  /** The copy of what properties remember: objects in states are remembered, not owned. */
+  /**
+   * Copies the properties' memory. Objects in `inStates` belong to nodes, so they are referenced rather than copied.
+   */
   memory<Memory>(memory: Memory, inStates: ReadonlySet<object> = NONE): Memory {
     return this.copy(memory, inStates) as Memory
   }

@@ -1,49 +1,49 @@
 import { DiskError, type Disk } from '../../../sim/machine/machine.ts'
-import { Folder, type Fingerprint } from '../fingerprints/fingerprint.ts'
+import { Hasher, type Fingerprint } from '../fingerprints/fingerprint.ts'
 
-/** The files of a disk at one moment; never changed. */
+/** An immutable snapshot of a disk's files. */
 export type Files = ReadonlyMap<string, Uint8Array>
 
 /**
- * A disk as the list of its versions, from the durable one to the one that reads see: a write adds a version, a sync
- * makes a later one the first, and a power loss leaves any of those in between. So a fork of it costs nothing.
+ * A disk as a list of versions, from the durable one to the one that reads see. A write appends a version, a sync drops
+ * earlier ones, and a power loss can leave any of them. Versions are immutable, so forking is free.
  */
 export interface DiskState {
   readonly versions: readonly Files[]
-  /** How many writes behind the first version are carried out; those after them wait behind a sync. */
+  /** How many non-durable writes have been executed. The rest wait for a sync. */
   readonly carriedOut: number
-  /** How many of them the sync under way covers. */
+  /** How many of them the sync in progress covers. */
   readonly syncing: number
 }
 
 const NOTHING = new Uint8Array(0)
-const folder = new Folder({ unordered: true })
+const hasher = new Hasher({ unordered: true })
 const known = new WeakMap<Files, Fingerprint>()
 
 export function newDisk(image: Files = new Map()): DiskState {
   return { versions: [image], carriedOut: 0, syncing: 0 }
 }
 
-/** What lies on the disk and may still come to light, in any order of the files. */
+/** Hashes every version that may still become visible, ignoring the order of files. */
 export function diskFingerprint({ versions, carriedOut, syncing }: DiskState): readonly Fingerprint[] {
-  return [folder.of(carriedOut, syncing), ...versions.map(filesFingerprint)]
+  return [hasher.of(carriedOut, syncing), ...versions.map(filesFingerprint)]
 }
 
 function filesFingerprint(files: Files): Fingerprint {
   let fingerprint = known.get(files)
   if (fingerprint === undefined) {
-    fingerprint = folder.of(files)
+    fingerprint = hasher.of(files)
     known.set(files, fingerprint)
   }
   return fingerprint
 }
 
-/** The next write that waited is carried out. */
+/** Executes the next queued write. */
 export function carryOut(disk: DiskState): DiskState {
   return { ...disk, carriedOut: disk.carriedOut + 1 }
 }
 
-/** Everything carried out so far is to become durable. */
+/** Starts a sync that covers all executed writes. */
 export function beginSync(disk: DiskState): DiskState {
   return { ...disk, syncing: disk.carriedOut }
 }
@@ -57,12 +57,12 @@ export function killed({ versions, carriedOut }: DiskState): DiskState {
   return { versions: versions.slice(0, carriedOut + 1), carriedOut, syncing: 0 }
 }
 
-/** The power failed: the first `kept` of the writes that were carried out and not durable are left. */
+/** The disk after a power loss that only the first `kept` non-durable writes survive. */
 export function powerLost({ versions }: DiskState, kept: number): DiskState {
   return newDisk(versions[kept])
 }
 
-/** A disk for one handler: reads see what was written, writes are told to `wrote`. */
+/** The disk during one handler call. Reads see earlier writes, and each write is reported to `wrote`. */
 export class DiskDraft implements Disk {
   readonly added: Files[] = []
   private files: Files

@@ -1,19 +1,16 @@
 import type { HistoryRecorder, PlainData } from '../../../sim/machine/machine.ts'
 import type { Operation } from '../../../checks/history.ts'
 
-/** An operation of a client in a world without time. */
+/** A client operation during model checking. */
 export interface SmallOperation extends Operation {
   readonly node: number
-  /** True where no end of it is recorded yet. */
+  /** Whether the operation is still pending. */
   readonly open: boolean
-  /** Ids of the operations that had ended `ok` when it was invoked: all that its place in time says to a checker. */
+  /** The ids of the operations that had succeeded before its invocation. Checkers need no other timing information. */
   readonly before: readonly number[]
 }
 
-/**
- * What clients asked and were told so far; never changed. Its clock counts invocations and returns, so that times say
- * the order in which those came and nothing else.
- */
+/** An immutable client history. Its logical clock counts invocations and returns, so times convey only order. */
 export interface SmallHistory {
   readonly operations: readonly SmallOperation[]
   readonly clock: number
@@ -21,7 +18,7 @@ export interface SmallHistory {
 
 export const EMPTY_HISTORY: SmallHistory = { operations: [], clock: 0 }
 
-/** The history as one handler of a client goes on with it. */
+/** Extends the history during one handler call. */
 export class HistoryDraft implements HistoryRecorder {
   history: SmallHistory
   /** True once an operation ended `ok`: only then can the history have become wrong. */
@@ -42,7 +39,7 @@ export class HistoryDraft implements HistoryRecorder {
   invoke(operation: number, input: PlainData): void {
     if (this.begun(operation)) throw new Error(`operation ${operation} was invoked twice`)
     const { operations, clock } = this.history
-    // After an operation whose outcome nobody knows, a client goes on as another process: one has one under way.
+    // After an unknown outcome the client continues as a new process, since each may have only one pending operation.
     const unknown = operations.filter(({ node, open, outcome }) => node === this.node && !open && outcome === 'info')
     const record: SmallOperation = {
       id: operation,
@@ -86,7 +83,7 @@ export class HistoryDraft implements HistoryRecorder {
   }
 }
 
-/** A client crashed: nobody will ever know what came of what it had under way. */
+/** Ends the pending operations of a crashed client with an unknown outcome. */
 export function afterCrash(history: SmallHistory, node: number): SmallHistory {
   if (!history.operations.some((record) => record.node === node && record.open)) return history
   return {
@@ -97,8 +94,8 @@ export function afterCrash(history: SmallHistory, node: number): SmallHistory {
   }
 }
 
-/** What two histories must have in common to be one to every checker that looks at who asked what after what. */
-export function essence({ operations }: SmallHistory): readonly unknown[] {
+/** A canonical form of the history, with only the operations and their precedence order. */
+export function canonicalHistory({ operations }: SmallHistory): readonly unknown[] {
   return [...operations]
     .sort((left, right) => left.id - right.id)
     .map(({ id, process, input, outcome, output, open, before }) => [id, process, input, outcome, output, open, before])

@@ -1,54 +1,54 @@
 import type { Tagged } from '../../../sim/machine/machine.ts'
 import type { Protocol, Transport } from '../../../sim/machine/protocol.ts'
 import type { NetworkKind } from '../bounds.ts'
-import { FingerprintSum, Folder, join, type Fingerprint, type Reading } from '../fingerprints/fingerprint.ts'
+import { FingerprintSum, Hasher, join, type Fingerprint, type HashOptions } from '../fingerprints/fingerprint.ts'
 import { FingerprintTable } from '../fingerprints/fingerprint-table.ts'
 
-/** A message on its way, one object for all that are equal. Nodes are numbers here: their places in the world. */
+/** An in-flight message. Equal messages share one object. Nodes are given by index. */
 export interface Envelope {
-  /** Counts envelopes in the order in which the search met them. */
+  /** Assigned in order of first appearance in the search. */
   readonly number: number
   readonly from: number
   readonly to: number
   readonly message: Tagged
   readonly transport: Transport
-  /** True where it waits behind what its sender sent its receiver before. */
+  /** Whether it must be delivered after earlier messages on its link. */
   readonly queued: boolean
-  /** One for each renaming of nodes; the first is that without any. */
+  /** One fingerprint for each renaming of nodes, starting with the identity. */
   readonly prints: readonly Fingerprint[]
 }
 
-/** All messages on their way; never changed. */
+/** An immutable collection of all in-flight messages. */
 export interface InFlight {
-  /** In the order of their numbers; equal ones stand beside each other. */
+  /** Messages that may arrive in any order, sorted by number so that equal ones are adjacent. */
   readonly loose: readonly Envelope[]
-  /** By sender and receiver, and then in the order they were sent. */
+  /** Ordered messages, sorted by sender, receiver and sending order. */
   readonly queued: readonly Envelope[]
 }
 
 export const NOTHING_IN_FLIGHT: InFlight = { loose: [], queued: [] }
 
-/** The post office of a world: what is on its way, by the rules of its network. */
+/** Updates the in-flight messages according to the network's delivery model. */
 export class Mail {
-  /** Objects that were sent; nobody may change them any more. */
+  /** Objects that have been sent and must no longer be mutated. */
   readonly shared = new WeakSet<object>()
   private readonly kind: NetworkKind
   private readonly protocol: Protocol
-  private readonly folders: readonly Folder[]
+  private readonly hashers: readonly Hasher[]
   private readonly names: readonly string[]
-  private readonly marking = new Folder({ unordered: false }, this.shared)
-  private readonly plain = new Folder({ unordered: false })
+  private readonly marking = new Hasher({ unordered: false }, this.shared)
+  private readonly plain = new Hasher({ unordered: false })
   private readonly table = new FingerprintTable()
   private readonly envelopes: Envelope[] = []
 
-  constructor(kind: NetworkKind, protocol: Protocol, names: readonly string[], readings: readonly Reading[]) {
+  constructor(kind: NetworkKind, protocol: Protocol, names: readonly string[], readings: readonly HashOptions[]) {
     this.kind = kind
     this.protocol = protocol
     this.names = names
-    this.folders = readings.map((reading) => new Folder(reading))
+    this.hashers = readings.map((reading) => new Hasher(reading))
   }
 
-  /** The envelope of a message that a node has just said. */
+  /** Returns the shared envelope for a message, creating it on first use. */
   envelope(from: number, to: number, message: Tagged): Envelope {
     const print = this.marking.of(from, to, message)
     const known = this.table.find(print)
@@ -61,13 +61,13 @@ export class Mail {
       message,
       transport,
       queued: this.kind === 'ordered' || transport !== 'datagram',
-      prints: this.folders.map((folder) => folder.of(this.names[from], this.names[to], message)),
+      prints: this.hashers.map((hasher) => hasher.of(this.names[from], this.names[to], message)),
     }
     this.envelopes.push(envelope)
     return envelope
   }
 
-  /** False where somebody changed the message after it was sent. */
+  /** Returns false if the message was mutated after it was sent. */
   isUnchanged({ from, to, message, number }: Envelope): boolean {
     return this.table.find(this.plain.of(from, to, message)) === number
   }
@@ -80,7 +80,7 @@ export class Mail {
     return { loose: inserted(loose, envelope, place < 0 ? loose.length : place), queued }
   }
 
-  /** After it was delivered: a duplicating network keeps it, to deliver it again. */
+  /** Removes a delivered message, unless a duplicating network may deliver it again. */
   delivered(inFlight: InFlight, envelope: Envelope): InFlight {
     return this.kind === 'duplicating' && !envelope.queued ? inFlight : this.without(inFlight, envelope)
   }
@@ -89,20 +89,20 @@ export class Mail {
     return envelope.queued ? { loose, queued: without(queued, envelope) } : { loose: without(loose, envelope), queued }
   }
 
-  /** A node went down: its messages to itself are gone, and what was in its streams both ways. */
+  /** Drops a crashed node's local messages, and its stream messages in both directions. */
   afterCrash({ loose, queued }: InFlight, node: number): InFlight {
     const isLost = ({ transport, from, to }: Envelope): boolean =>
       transport !== 'datagram' && (from === node || to === node)
     return queued.some(isLost) ? { loose, queued: queued.filter((envelope) => !isLost(envelope)) } : { loose, queued }
   }
 
-  /** What may arrive next, each once. */
+  /** The distinct messages that can be delivered next. */
   arriving({ loose, queued }: InFlight): readonly Envelope[] {
     const heads = queued.filter((envelope, index) => index === 0 || !sameFlow(envelope, queued[index - 1]!))
     return [...loose.filter((envelope, index) => envelope !== loose[index - 1]), ...heads]
   }
 
-  /** Under one of the renamings of nodes. */
+  /** Hashes the in-flight messages under one renaming of nodes. */
   fingerprint({ loose, queued }: InFlight, renaming: number): Fingerprint {
     const sum = new FingerprintSum()
     for (const { prints } of loose) sum.add(prints[renaming]!, 1)
@@ -120,7 +120,7 @@ function sameFlow(left: Envelope, right: Envelope): boolean {
   return left.from === right.from && left.to === right.to
 }
 
-/** The place behind all of its flow; flows are in the order of sender and receiver. */
+/** The insertion index after all queued messages with the same sender and receiver. */
 function behindFlow(queued: readonly Envelope[], { from, to }: Envelope): number {
   const place = queued.findIndex((other) => other.from > from || (other.from === from && other.to > to))
   return place < 0 ? queued.length : place

@@ -5,40 +5,40 @@ import type { Fingerprint } from '../fingerprints/fingerprint.ts'
 import type { SmallHistory } from './history.ts'
 import type { InFlight } from './network.ts'
 
-/** Something a node said, to be carried out in program order. */
+/** One output of a handler. Outputs take effect in program order. */
 export type Output =
   | { readonly kind: 'send'; readonly to: number; readonly message: Tagged }
   | { readonly kind: 'write' }
   | { readonly kind: 'sync' }
   | { readonly kind: 'exit'; readonly reason: string }
 
-/** A timer that is armed; in a world without time it may fire at once, or never. */
+/** An active timer. Model checking has no clock, so it may fire at any step or never. */
 export interface ArmedTimer {
   readonly key: string
   readonly timer: TimerName
 }
 
-/** A node at one moment. It is never changed: a step puts another in its place. */
+/** An immutable snapshot of a node. Each step of the node replaces it. */
 export interface Cell extends NodeView {
   readonly index: number
   readonly id: NodeId
-  /** Its process ended in good order, as it asked to. */
+  /** Whether the node exited gracefully. */
   readonly ended: boolean
   readonly machine: AnyMachine | undefined
-  /** By key. */
+  /** Sorted by key. */
   readonly timers: readonly ArmedTimer[]
-  /** How often its timers fired, where that is bounded. */
+  /** The number of timer firings, counted only if it is bounded. */
   readonly fired: number
-  /** Numbers that its incarnation drew and that are not explored. */
+  /** How many random numbers this incarnation has drawn without branching on them. */
   readonly drawn: number
   readonly disk: DiskState
   /** Outputs that wait for the sync in progress. */
   readonly backlog: readonly Output[]
-  /** One for each renaming of nodes, of everything but the disk. */
+  /** Fingerprints of everything but the disk, one for each renaming of nodes. */
   readonly prints: readonly Fingerprint[]
 }
 
-/** What has been used up of what is bounded. */
+/** How much of each fault budget has been used. */
 export interface Spent {
   readonly drops: number
   readonly duplicates: number
@@ -46,19 +46,19 @@ export interface Spent {
   readonly powerLosses: number
 }
 
-/** What the properties remember, and what stands for it, one for each renaming of nodes. */
+/** The memory of the properties, with a fingerprint for each renaming of nodes. */
 export interface Memory {
   readonly values: readonly unknown[]
-  /** A copy of them that nobody uses, where there is one. */
+  /** An unused copy of `values` that the next step can take. */
   spare: readonly unknown[] | undefined
-  /** True where an object of a node's state is remembered that was never sent. */
+  /** Whether the memory refers to an unsent object in a node's state. */
   readonly pointsIntoStates: boolean
-  /** Of what is remembered of all nodes together, without what is of each by itself. */
+  /** The fingerprint of the memories that are not kept per node. */
   readonly common: Fingerprint
   readonly prints: readonly Fingerprint[]
 }
 
-/** The whole world at one moment; never changed. */
+/** An immutable state of the whole model. */
 export interface SmallState {
   readonly cells: readonly Cell[]
   readonly inFlight: InFlight

@@ -1,20 +1,19 @@
 import type { ArmedTimer } from '../state/state.ts'
 import type { Envelope } from '../state/network.ts'
 
-/** Something that may happen next. `key` is its number: the same action has the same in every state. */
+/** A possible next step. `key` identifies the same action across all states. */
 export type Action = { readonly key: number; readonly node: number } & (
   | { readonly kind: 'deliver' | 'duplicate' | 'drop'; readonly envelope: Envelope }
   | { readonly kind: 'timeout'; readonly timer: ArmedTimer }
   | { readonly kind: 'synced' | 'restart' | 'kill' }
-  /** `kept`: how many of the writes that were not durable are left. */
+  /** `kept` is the number of non-durable writes that survive. */
   | { readonly kind: 'power loss'; readonly kept: number }
 )
 
 /**
- * True where two actions that are both possible lead to the same state in either order, and neither makes the other
- * impossible. Each of these kinds changes one node, takes away what was on its way to that node, and adds what it says,
- * so two of them at different nodes commute. Everything else (loss, duplication, crashes) draws on a common budget, or
- * on the streams of other nodes, and counts as dependent on all.
+ * Whether two enabled actions commute and neither disables the other. A local action changes one node, consumes only
+ * its input and adds its output, so local actions on different nodes are independent. Drops, duplicates and crashes
+ * share a budget or affect other nodes' streams, so they depend on everything.
  */
 export function areIndependent(left: Action, right: Action): boolean {
   return left.node !== right.node && isLocal(left) && isLocal(right)

@@ -4,11 +4,11 @@ import type { Bounds } from '../bounds.ts'
 import type { Mail } from '../state/network.ts'
 import type { Cell, SmallState } from '../state/state.ts'
 
-/** Keys of deliveries, duplicates and losses are numbers of envelopes times this, so that none is looked up. */
+/** The key of a message action is its envelope number times this, plus its kind. That avoids a lookup. */
 const KINDS = 4
 const OTHER = 3
 
-/** What may happen in a state, within the bounds. */
+/** Enumerates the actions that are enabled in a state and allowed by the bounds. */
 export class Actions {
   private readonly bounds: Bounds
   private readonly mail: Mail
@@ -21,7 +21,7 @@ export class Actions {
     this.role = role
   }
 
-  /** In the order of their keys, which is the same in every state. */
+  /** Sorted by key, so the order is consistent across states. */
   of(state: SmallState): readonly Action[] {
     const actions: Action[] = []
     this.deliveries(state, actions)

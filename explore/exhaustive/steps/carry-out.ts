@@ -5,11 +5,11 @@ import { beginSync, carryOut, completeSync, killed, type DiskState } from '../st
 import type { Envelope, InFlight, Mail } from '../state/network.ts'
 import type { ArmedTimer, Cell, Output } from '../state/state.ts'
 
-/** A cell that a step is about to finish: without fingerprints, and open to change. */
+/** A mutable cell that a step is still building. It has no fingerprints yet. */
 export type CellDraft = { -readonly [Field in keyof Omit<Cell, 'prints'>]: Cell[Field] }
 
-/** Carries out what a node said, in program order, for a cell that is being made and the messages on their way. */
-export class CarryOut {
+/** Applies a handler's outputs, in program order, to a draft cell and the in-flight messages. */
+export class OutputExecutor {
   inFlight: InFlight
   readonly cell: CellDraft
   private readonly mail: Mail
@@ -22,7 +22,7 @@ export class CarryOut {
     this.syncs = syncs
   }
 
-  /** A sync is a barrier: where it is a step of its own, what comes after it waits in the backlog. */
+  /** If syncs are separate steps, the outputs after a sync wait in the backlog. */
   all(outputs: readonly Output[]): void {
     const { cell } = this
     const backlog: Output[] = [...cell.backlog]
@@ -34,7 +34,7 @@ export class CarryOut {
     cell.backlog = backlog
   }
 
-  /** The sync under way is over. */
+  /** Completes the sync in progress and resumes the backlog. */
   synced(): void {
     const waiting = this.cell.backlog
     this.cell.disk = completeSync(this.cell.disk)
@@ -42,7 +42,7 @@ export class CarryOut {
     this.all(waiting)
   }
 
-  /** A handler threw: what it wrote before its first sync is kept, the rest is forgotten, and the node stops. */
+  /** Stops the node after its handler threw. Only the writes before the first sync are kept. */
   stop(outputs: readonly Output[]): void {
     for (const { kind } of outputs) {
       if (this.cell.disk.syncing > 0 || kind === 'sync') break
@@ -51,7 +51,7 @@ export class CarryOut {
     this.goDown(killed(this.cell.disk))
   }
 
-  /** The process is gone, with everything but its disk. */
+  /** Discards everything about the process except its disk. */
   goDown(disk: DiskState): void {
     const { cell } = this
     cell.disk = disk
@@ -96,7 +96,7 @@ export class CarryOut {
 }
 
 /** A node's next incarnation, before its first handler. */
-export function startedAnew(cell: Cell, machine: AnyMachine): Cell {
+export function nextIncarnation(cell: Cell, machine: AnyMachine): Cell {
   const timers: readonly ArmedTimer[] = []
   return { ...cell, up: true, incarnation: cell.incarnation + 1, machine, timers, backlog: [], drawn: 0 }
 }

@@ -1,19 +1,19 @@
 import type { Random } from '../../../sim/machine/machine.ts'
 import { draw, mixText, UNIT, within } from '../../../sim/random/mix.ts'
 
-/** A draw from at most so many alternatives is explored in full; from more, one stands for all. */
-const MOST_ALTERNATIVES = 8
+/** A random draw with up to this many alternatives is explored exhaustively. Larger ones use a single value. */
+const MAX_ALTERNATIVES = 8
 
 /**
- * What one handler draws, explored: it runs once for each way its draws can fall. The draws of a run follow a list of
- * decisions, and take the first alternative where the list ends; `next` moves on to the list of the next run.
+ * Enumerates the random choices of a handler, which runs once for each combination. A run follows a list of decisions
+ * and takes the first alternative beyond its end. `next` advances the list.
  */
 export class Choices {
   private decisions: number[] = []
   private alternatives: number[] = []
   private at = 0
 
-  /** One of so many alternatives. */
+  /** Returns an index below `count`. */
   choose(count: number): number {
     const at = this.at++
     if (at === this.decisions.length) {
@@ -23,7 +23,7 @@ export class Choices {
     return this.decisions[at]!
   }
 
-  /** Gets ready for the next run; false where every run has been. */
+  /** Advances to the next combination. Returns false if there is none. */
   next(): boolean {
     this.at = 0
     while (this.decisions.length > 0) {
@@ -37,14 +37,13 @@ export class Choices {
 }
 
 /**
- * A stream of random numbers for a handler whose draws are explored. A float, and an integer from a wide range, is not
- * explored: it is the same at the same place every time, and another at each draw of an incarnation (`drawn` counts
- * them), since such numbers are mostly there to be different.
+ * A `Random` that branches on small choices. Floats and integers from wide ranges are not explored, since they usually
+ * only need to be unique. They are derived from `drawn`, the incarnation's draw counter.
  */
 export function exploredRandom(choices: Choices, key: number, drawn: () => number): Random {
   const integer = (min: number, max: number): number => {
     const count = max - min + 1
-    return count <= MOST_ALTERNATIVES ? min + choices.choose(Math.max(1, count)) : within(draw(key, drawn()), min, max)
+    return count <= MAX_ALTERNATIVES ? min + choices.choose(Math.max(1, count)) : within(draw(key, drawn()), min, max)
   }
   return {
     float: () => draw(key, drawn()) * UNIT,

@@ -17,21 +17,21 @@ import { DiskDraft, type Files } from '../state/disk.ts'
 import { HistoryDraft, type SmallHistory } from '../state/history.ts'
 import type { ArmedTimer, Cell, Output } from '../state/state.ts'
 
-/** What a handler wrote to people. */
+/** A trace annotation from `ctx.note`. */
 export interface Note {
   readonly event: string
   readonly detail: PlainData
 }
 
-/** What a turn needs of its world. */
+/** The parts of the model that a handler call uses. */
 export interface TurnHost {
   placeOf(id: NodeId): number | undefined
   diskWasRead(): void
 }
 
 /**
- * One handler of one node: the context it is called with, and what it said. Time stands still, since every order of
- * events is explored whatever the clocks say; nothing is forced by buggify.
+ * The context of one handler call, which collects its outputs. Clocks stand still, because all event orders are
+ * explored regardless of time. `buggify` never fires.
  */
 export class Turn implements ClientContext<Tagged, TimerName> {
   readonly self: NodeId
@@ -40,7 +40,7 @@ export class Turn implements ClientContext<Tagged, TimerName> {
   readonly disk: Disk
   readonly outputs: Output[] = []
   readonly notes: Note[] = []
-  /** How many numbers this incarnation has drawn that are not explored. */
+  /** How many random numbers this incarnation has drawn without branching on them. */
   drawn: number
   private readonly draft: DiskDraft
   private readonly record: HistoryDraft
@@ -108,7 +108,7 @@ export class Turn implements ClientContext<Tagged, TimerName> {
     this.emit({ kind: 'exit', reason })
   }
 
-  /** The handler has returned. */
+  /** Invalidates the context once the handler has returned. */
   end(): void {
     this.over = true
   }
@@ -126,7 +126,7 @@ export class Turn implements ClientContext<Tagged, TimerName> {
     return this.record.history
   }
 
-  /** True where an operation ended `ok`. */
+  /** Whether an operation succeeded during this call. */
   get returned(): boolean {
     return this.record.returned
   }

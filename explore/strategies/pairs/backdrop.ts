@@ -1,7 +1,7 @@
 import { type FaultKind, FILE_RENAMED, NOTED } from '../../../sim/faults/faults.ts'
 import { type Draft, toMicros, type Unnumbered } from '../../faults/draft.ts'
 
-/** The half of a pair whose other half is whatever the system does meanwhile. */
+/** Background faults that combine with whatever the system is doing, rather than with a second fault. */
 export interface Backdrop {
   readonly needs: readonly FaultKind[]
   /** The share of runs that have it. */
@@ -9,36 +9,36 @@ export interface Backdrop {
   readonly faults: (draft: Draft) => readonly Unnumbered[]
 }
 
-/** As long as any outage that is drawn. */
+/** Matches the longest outage of the other generators. */
 const LONGEST_CUT_MS = 3_000
 
 export const BACKDROPS: readonly Backdrop[] = [
   { needs: ['clock-skew'], share: 0.7, faults: clocksApart },
   { needs: ['delay'], share: 0.35, faults: stragglers },
   { needs: ['partition'], share: 0.5, faults: leftBehind },
-  { needs: ['power-loss'], share: 0.6, faults: darkAtRenames },
-  { needs: ['power-loss'], share: 0.5, faults: darkAtMoments },
-  { needs: ['crash-in-output', 'power-loss'], share: 0.5, faults: darkWhileWriting },
+  { needs: ['power-loss'], share: 0.6, faults: powerLossAtRenames },
+  { needs: ['power-loss'], share: 0.5, faults: powerLossAtNotes },
+  { needs: ['crash-in-output', 'power-loss'], share: 0.5, faults: powerLossWhileWriting },
   { needs: ['disk-error'], share: 0.3, faults: failingDisks },
 ]
 
 /** No two servers agree on the time. */
 function clocksApart({ servers, random, subject }: Draft): readonly Unnumbered[] {
-  const mostMs = random.pick([500, 60_000, 60_000])
+  const maxMs = random.pick([500, 60_000, 60_000])
   return servers.map((node) => {
-    const byMs = Math.round(mostMs * (2 * random.float() - 1))
+    const byMs = Math.round(maxMs * (2 * random.float() - 1))
     return { kind: 'clock-skew', node, byMs, atMs: 0, forMs: subject.calmAtMs }
   })
 }
 
-/** Much that servers tell each other is late, while clients are as quick as ever. */
+/** Delays many messages between servers, but none of the clients'. */
 function stragglers({ servers, random, subject }: Draft): readonly Unnumbered[] {
   const delay = { shape: 'exponential', meanMs: random.pick([80, 300]) } as const
   const probability = random.pick([0.1, 0.3])
   return [{ kind: 'delay', probability, delay, from: servers, to: servers, atMs: 0, forMs: subject.calmAtMs }]
 }
 
-/** One server after the other misses what the others do for a good part of the storm, and is asked by clients all the same. */
+/** Isolates random servers in turn for long periods, while clients can still reach them. */
 function leftBehind({ servers, random, subject: { calmAtMs } }: Draft): readonly Unnumbered[] {
   const turns = random.integer(2, 4)
   return Array.from({ length: turns }, (_, turn) => {
@@ -49,17 +49,17 @@ function leftBehind({ servers, random, subject: { calmAtMs } }: Draft): readonly
   })
 }
 
-function darkAtRenames(draft: Draft): readonly Unnumbered[] {
-  return darkAt(draft, FILE_RENAMED, 8, 0.2)
+function powerLossAtRenames(draft: Draft): readonly Unnumbered[] {
+  return powerLossAt(draft, FILE_RENAMED, 8, 0.2)
 }
 
-function darkAtMoments(draft: Draft): readonly Unnumbered[] {
+function powerLossAtNotes(draft: Draft): readonly Unnumbered[] {
   const { random, subject } = draft
-  return (subject.menu.moments ?? []).flatMap((note) => (random.chance(0.3) ? darkAt(draft, note, 4, 20) : []))
+  return (subject.menu.moments ?? []).flatMap((note) => (random.chance(0.3) ? powerLossAt(draft, note, 4, 20) : []))
 }
 
-/** Also of coordinators, gateways and whoever else has a disk. */
-function darkWhileWriting(draft: Draft): readonly Unnumbered[] {
+/** Cuts each node's power during a write, including coordinators, gateways and clients. */
+function powerLossWhileWriting(draft: Draft): readonly Unnumbered[] {
   return [...draft.servers, ...draft.others].map((node) => ({
     kind: 'crash-in-output',
     node,
@@ -70,14 +70,14 @@ function darkWhileWriting(draft: Draft): readonly Unnumbered[] {
   }))
 }
 
-/** For a while any write may fail, whoever makes it and whatever it is for. */
+/** For a while, any disk operation on a server may fail. */
 function failingDisks(draft: Draft): readonly Unnumbered[] {
   const span = { atMs: draft.at(), forMs: 1_000 }
   return draft.servers.map((node) => ({ kind: 'disk-error', node, probability: 0.1, restartAfterMs: 5, ...span }))
 }
 
-/** Who has just written the note loses its power, and is back before anyone has missed it. */
-function darkAt({ random }: Draft, note: string, times: number, withinMs: number): readonly Unnumbered[] {
+/** Cuts power to the node that has just written the note, and restarts it before its peers notice. */
+function powerLossAt({ random }: Draft, note: string, times: number, withinMs: number): readonly Unnumbered[] {
   let occurrence = 0
   return Array.from({ length: times }, () => {
     occurrence += random.integer(1, 4)

@@ -2,13 +2,13 @@ import { NOTED } from '../../../sim/faults/faults.ts'
 import { type Draft, sample, toMicros, type Unnumbered } from '../../faults/draft.ts'
 import { offeredKinds } from '../../faults/fault-menu.ts'
 
-/** One server is lost for good, late in the storm, when there is something to lose. */
-export function oneLostForGood(draft: Draft): readonly Unnumbered[] {
+/** Permanently damages one server late in the fault phase, once it holds data. */
+export function permanentLoss(draft: Draft): readonly Unnumbered[] {
   const ways = [halfCutOff(draft), withoutDisk(draft)].filter((way) => way !== undefined)
   return ways.length === 0 ? [] : [draft.random.pick(ways)]
 }
 
-/** Whoever leads as the storm ends loses one direction of its links, and no further fault takes it away altogether. */
+/** Cuts one direction of the leader's links at the end of the fault phase, when no later fault will depose it. */
 function halfCutOff({ servers, random, subject }: Draft): Unnumbered | undefined {
   const { menu, calmAtMs } = subject
   if (menu.leads === undefined || menu.partialCutsForGood !== true || menu.cutsForGood === false) return undefined

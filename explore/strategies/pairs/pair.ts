@@ -2,7 +2,7 @@ import type { FaultKind } from '../../../sim/faults/faults.ts'
 import type { Millis, NodeId, Random } from '../../../sim/machine/machine.ts'
 import { type Draft, sample, toMicros, type Unnumbered } from '../../faults/draft.ts'
 
-/** Whom a pair of faults hits, and when. */
+/** The target and timing of a fault pair. */
 export interface Episode {
   readonly draft: Draft
   readonly random: Random
@@ -11,34 +11,34 @@ export interface Episode {
   readonly forMs: Millis
 }
 
-/** Faults of which each is harmless, or is noticed and mended, unless the other comes while it lasts. */
+/** Faults that a system handles individually, but may not when they overlap. */
 export interface Pair {
   readonly needs: readonly FaultKind[]
   readonly faults: (episode: Episode) => readonly Unnumbered[]
 }
 
-const BACK_AFTER_MS = [2, 10, 60] as const
-/** Time for a message and its answer. */
-const UNDER_WAY_MS = 30
+const RESTART_AFTER_MS = [2, 10, 60] as const
+/** Enough time for a round trip. */
+const ROUND_TRIP_MS = 30
 
 export const PAIRS: readonly Pair[] = [
   { needs: ['clog'], faults: heldApart },
   { needs: ['partition', 'clock-drift'], faults: cutOffWithSlowClock },
-  { needs: ['partition', 'pause'], faults: cutOffAsleep },
+  { needs: ['partition', 'pause'], faults: isolatedAndPaused },
   { needs: ['partition'], faults: cutOffWithAnother },
-  { needs: ['slow-sync', 'power-loss'], faults: darkWhileSyncing },
-  { needs: ['slow-sync', 'power-loss'], faults: allDarkWhileSyncing },
-  { needs: ['disk-error', 'power-loss'], faults: darkAfterError },
+  { needs: ['slow-sync', 'power-loss'], faults: powerLossDuringSync },
+  { needs: ['slow-sync', 'power-loss'], faults: clusterPowerLossDuringSync },
+  { needs: ['disk-error', 'power-loss'], faults: powerLossAfterError },
   { needs: ['disk-full', 'kill'], faults: killedWhileFull },
-  { needs: ['delay', 'kill'], faults: answeredInNextLife },
-  { needs: ['duplication', 'loss', 'kill'], faults: killedAmongEchoes },
+  { needs: ['delay', 'kill'], faults: repliesAfterRestart },
+  { needs: ['duplication', 'loss', 'kill'], faults: killedWithDuplication },
   { needs: ['slow-sync', 'kill'], faults: killedWhileOthersAreSlow },
-  { needs: ['clock-skew', 'kill'], faults: backAtAnotherTime },
-  { needs: ['one-way-partition', 'kill'], faults: killedUnheard },
-  { needs: ['delay', 'pause'], faults: heardWhileAsleep },
+  { needs: ['clock-skew', 'kill'], faults: restartWithClockSkew },
+  { needs: ['one-way-partition', 'kill'], faults: killedAfterLostReplies },
+  { needs: ['delay', 'pause'], faults: delayedThenPaused },
 ]
 
-/** Nothing passes between a server and the others while clients still reach it; then all arrives, long out of date. */
+/** Holds all traffic between a server and its peers, then delivers it late. Clients are unaffected. */
 function heldApart({ draft: { servers }, node, atMs, forMs }: Episode): readonly Unnumbered[] {
   return [
     { kind: 'clog', from: [node], to: servers, atMs, forMs },
@@ -46,34 +46,34 @@ function heldApart({ draft: { servers }, node, atMs, forMs }: Episode): readonly
   ]
 }
 
-/** The others have given it up before it has noticed anything itself. */
+/** The peers time the server out before its own slow clock lets it notice. */
 function cutOffWithSlowClock(episode: Episode): readonly Unnumbered[] {
   const { node, atMs, forMs } = episode
   return [cut(episode, []), { kind: 'clock-drift', node, rate: 0.5, atMs, forMs }]
 }
 
 /**
- * It falls asleep with all in order, as the answers under way still reach it. Mostly it sleeps until another has taken
- * over. It wakes to the requests of clients, not knowing that it slept, and nobody can tell it.
+ * Pauses a server just before isolating it, so that in-flight replies still reach it. It usually resumes after a
+ * failover, and handles client requests with stale state that no peer can correct.
  */
-function cutOffAsleep(episode: Episode): readonly Unnumbered[] {
+function isolatedAndPaused(episode: Episode): readonly Unnumbered[] {
   const { random, node, atMs, forMs } = episode
   const asleepMs = toMicros(forMs * (0.6 + 1.4 * random.float()))
   return [
-    cut({ ...episode, atMs: toMicros(atMs + UNDER_WAY_MS), forMs: toMicros(asleepMs + 0.4 * forMs) }, []),
+    cut({ ...episode, atMs: toMicros(atMs + ROUND_TRIP_MS), forMs: toMicros(asleepMs + 0.4 * forMs) }, []),
     { kind: 'pause', node, atMs, forMs: asleepMs, timersLast: true },
   ]
 }
 
-/** A minority goes its own way with some of the clients. */
+/** Isolates one or two servers with some of the clients. */
 function cutOffWithAnother(episode: Episode): readonly Unnumbered[] {
   const { draft, random } = episode
   const clients = sample(random, draft.others, random.integer(1, Math.max(1, draft.others.length - 1)))
   return [cut(episode, [...sample(random, draft.servers, random.integer(0, 1)), ...clients], draft.others)]
 }
 
-/** It goes on talking while nothing becomes durable. */
-function darkWhileSyncing(episode: Episode): readonly Unnumbered[] {
+/** The node keeps communicating while its sync stalls, and then loses power. */
+function powerLossDuringSync(episode: Episode): readonly Unnumbered[] {
   const { random, node, atMs, forMs } = episode
   const windowMs = toMicros(forMs * random.pick([0.2, 0.5, 1]))
   return [
@@ -82,8 +82,8 @@ function darkWhileSyncing(episode: Episode): readonly Unnumbered[] {
   ]
 }
 
-/** The same of all, each in its own time: some write what they do about those that failed before them. */
-function allDarkWhileSyncing(episode: Episode): readonly Unnumbered[] {
+/** All servers lose power at different times during slow syncs, some while reacting to the earlier failures. */
+function clusterPowerLossDuringSync(episode: Episode): readonly Unnumbered[] {
   const { draft, random, atMs, forMs } = episode
   const byMs = random.pick([30, 100])
   return draft.servers.flatMap((node) => [
@@ -93,7 +93,7 @@ function allDarkWhileSyncing(episode: Episode): readonly Unnumbered[] {
 }
 
 /** What a failed write or sync has left in the page cache looks as good as the rest, until the power fails. */
-function darkAfterError(episode: Episode): readonly Unnumbered[] {
+function powerLossAfterError(episode: Episode): readonly Unnumbered[] {
   const { random, node, atMs, forMs } = episode
   const probability = random.pick([0.2, 0.6])
   return [
@@ -102,7 +102,7 @@ function darkAfterError(episode: Episode): readonly Unnumbered[] {
   ]
 }
 
-/** It must recover from whatever a refused write has left half done. */
+/** The node must recover from whatever a failed write left half done. */
 function killedWhileFull(episode: Episode): readonly Unnumbered[] {
   const { random, node, atMs, forMs } = episode
   return [
@@ -111,8 +111,8 @@ function killedWhileFull(episode: Episode): readonly Unnumbered[] {
   ]
 }
 
-/** Answers reach a process that never asked. */
-function answeredInNextLife(episode: Episode): readonly Unnumbered[] {
+/** Delayed replies reach a restarted process that did not send the requests. */
+function repliesAfterRestart(episode: Episode): readonly Unnumbered[] {
   const { draft, node, atMs, forMs } = episode
   const delay = { shape: 'uniform', minMs: 0, maxMs: 2_000 } as const
   return [
@@ -121,8 +121,8 @@ function answeredInNextLife(episode: Episode): readonly Unnumbered[] {
   ]
 }
 
-/** While the others settle who takes over, some are heard twice and some not at all. */
-function killedAmongEchoes(episode: Episode): readonly Unnumbered[] {
+/** Duplicates and loses messages during a failover. */
+function killedWithDuplication(episode: Episode): readonly Unnumbered[] {
   const { draft, node, atMs, forMs } = episode
   const among = { from: draft.servers, to: draft.servers, atMs, forMs }
   return [
@@ -132,7 +132,7 @@ function killedAmongEchoes(episode: Episode): readonly Unnumbered[] {
   ]
 }
 
-/** Taking over lasts long enough for clients to come in between. */
+/** Slows a failover enough for client requests to arrive during it. */
 function killedWhileOthersAreSlow(episode: Episode): readonly Unnumbered[] {
   const { draft, random, atMs, forMs } = episode
   const byMs = random.pick([30, 80])
@@ -142,8 +142,8 @@ function killedWhileOthersAreSlow(episode: Episode): readonly Unnumbered[] {
   ]
 }
 
-/** What it finds on its disk seems to be from the future, or long past. */
-function backAtAnotherTime(episode: Episode): readonly Unnumbered[] {
+/** After the restart, timestamps on disk seem to be in the future or long past. */
+function restartWithClockSkew(episode: Episode): readonly Unnumbered[] {
   const { random, node, atMs, forMs } = episode
   return [
     { kind: 'clock-skew', node, byMs: random.pick([-60_000, 60_000]), atMs, forMs: toMicros(4 * forMs) },
@@ -151,8 +151,8 @@ function backAtAnotherTime(episode: Episode): readonly Unnumbered[] {
   ]
 }
 
-/** It does what clients ask, they don't hear so, and ask again when it has forgotten them. */
-function killedUnheard(episode: Episode): readonly Unnumbered[] {
+/** Loses the replies to clients, whose retries then reach a restarted server. */
+function killedAfterLostReplies(episode: Episode): readonly Unnumbered[] {
   const { draft, node, atMs, forMs } = episode
   const unheard = {
     kind: 'one-way-partition',
@@ -164,8 +164,8 @@ function killedUnheard(episode: Episode): readonly Unnumbered[] {
   return [...(draft.others.length === 0 ? [] : [unheard]), crash('kill', episode, node, atMs + unheard.forMs)]
 }
 
-/** What it has said to anyone arrives when others have long taken its place. */
-function heardWhileAsleep({ node, atMs, forMs }: Episode): readonly Unnumbered[] {
+/** The node's messages arrive long after another node has taken over. */
+function delayedThenPaused({ node, atMs, forMs }: Episode): readonly Unnumbered[] {
   const delay = { shape: 'uniform', minMs: 0, maxMs: 2_000 } as const
   const halfMs = toMicros(forMs / 2)
   return [
@@ -194,6 +194,6 @@ function crash(kind: 'kill' | 'power-loss', { random }: Episode, node: NodeId, a
     kind,
     node,
     atMs: toMicros(atMs),
-    restartAfterMs: toMicros(random.pick(BACK_AFTER_MS) * (0.5 + random.float())),
+    restartAfterMs: toMicros(random.pick(RESTART_AFTER_MS) * (0.5 + random.float())),
   }
 }

@@ -7,25 +7,26 @@ import { offeredKinds } from '../../faults/fault-menu.ts'
 import { moments } from '../moments.ts'
 import type { Strategy } from '../strategy.ts'
 import { BACKDROPS } from './backdrop.ts'
-import { oneLostForGood } from './loss.ts'
+import { permanentLoss } from './loss.ts'
 import { type Pair, PAIRS } from './pair.ts'
 
 const AIM: Aim = { gathered: 0, favourites: false, intensities: [1] }
 /** How many pairs a run has. With many a system gets little done, so most runs have few. */
 const EPISODES = [5, 5, 5, 14] as const
-/** About as long as others need to take over, and to do something. */
+/** Roughly long enough for a failover and some work after it. */
 const LASTS_MS = [350, 500, 700] as const
-/** How soon after someone came to lead, at most: at once, or when it has work under way. */
+/** Maximum delays after an election, from immediately to when the leader has work in progress. */
 const AFTER_MS = [40, 300, 600] as const
-/** Which of the notes of a name a pair waits for, at most. */
-const MOST_OCCURRENCES = 6
-/** How many faults of any kinds a run has beside. */
+/** The latest occurrence of a note that can trigger a pair. */
+const MAX_OCCURRENCES = 6
+/** Candidates for the number of additional random faults. */
 const OTHERS = [0, 3, 8] as const
 const ONE_LOST = 0.6
 
 /**
- * Faults that matter only together. Drawn one by one they seldom meet at one node within the same half second; here they
- * always do: at each new leader, at moments of the menu, and at any time. Where the menu allows no pair, as `moments`.
+ * Injects faults that matter only in combination, and that independent draws would rarely put on one node at the same
+ * time. Pairs strike new leaders, at trigger notes and at random times. Falls back to `moments` if the fault model
+ * allows no pair.
  */
 export const pairs: Strategy = {
   about: 'faults that matter only together: a slow disk and a power loss, or a partition and a slow clock',
@@ -33,7 +34,7 @@ export const pairs: Strategy = {
     const offered = allowed(PAIRS, subject)
     if (offered.length === 0) return moments.faults(random, subject)
     const kinds = offeredKinds(subject)
-    // Nothing in the draft takes a server for good, so that any may be the one that is lost in the end.
+    // The draft has no permanent losses, so that any server can be chosen for the one at the end.
     const draft = new Draft(
       random,
       extended(subject, { menu: extended(subject.menu, { lostForGood: 0 }) }),
@@ -45,11 +46,11 @@ export const pairs: Strategy = {
     for (const { share, faults } of allowed(BACKDROPS, subject))
       if (random.chance(share)) draft.entries.push(...faults(draft))
     const mayLose = (subject.menu.lostForGood ?? (draft.servers.length - 1) >> 1) > 0
-    return mayLose && random.chance(ONE_LOST) ? [...draft.entries, ...oneLostForGood(draft)] : draft.entries
+    return mayLose && random.chance(ONE_LOST) ? [...draft.entries, ...permanentLoss(draft)] : draft.entries
   },
 }
 
-/** Most pairs set one server against the others; and where the menu allows only a few, all runs would be alike. */
+/** Most pairs need several servers, and runs would be too similar if the fault model allowed only a few pairs. */
 export function suitsPairs(subject: PlanSubject): boolean {
   const { nodes, menu } = subject
   const servers = nodes.filter(({ role }) => role === (menu.quorumRole ?? nodes[0]?.role))
@@ -75,7 +76,7 @@ function drawEpisodes(draft: Draft, offered: readonly Pair[]): void {
       if (random.chance(0.3)) strike(NOTED, draft.at(), { note: leads })
       else strike(NOTED, toMicros(random.pick(AFTER_MS) * random.float()), { note: leads, occurrence: ++leaders })
     } else if (notes.length > 0 && random.chance(0.5))
-      strike(NOTED, 0, { note: random.pick(notes), occurrence: random.integer(1, MOST_OCCURRENCES) })
+      strike(NOTED, 0, { note: random.pick(notes), occurrence: random.integer(1, MAX_OCCURRENCES) })
     else strike(draft.anyone(), draft.at())
   }
 }

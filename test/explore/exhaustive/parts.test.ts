@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest'
 import { Choices, exploredRandom } from '../../../explore/exhaustive/steps/choices.ts'
 import { Copying } from '../../../explore/exhaustive/state/copy.ts'
-import { Folder, same } from '../../../explore/exhaustive/fingerprints/fingerprint.ts'
+import { Hasher, same } from '../../../explore/exhaustive/fingerprints/fingerprint.ts'
 import { FingerprintTable } from '../../../explore/exhaustive/fingerprints/fingerprint-table.ts'
 
 describe('fingerprints', () => {
-  const folder = new Folder({ unordered: false })
-  const unordered = new Folder({ unordered: true })
+  const folder = new Hasher({ unordered: false })
+  const unordered = new Hasher({ unordered: true })
   const alike = (one: unknown, other: unknown, by = folder): boolean => same(by.of(one), by.of(other))
 
   test('are equal for equal data, whatever the order of fields', () => {
@@ -27,7 +27,7 @@ describe('fingerprints', () => {
   })
 
   test('rename a node only when its name is the entire string', () => {
-    const exchanged = new Folder({
+    const exchanged = new Hasher({
       unordered: true,
       names: new Map([
         ['n1', 'n2'],
