@@ -16,7 +16,7 @@ import type { BrokerState } from './state/state.ts'
 export type BrokerConfiguration = Partial<BrokerOptions>
 
 const MIB = 1024 * 1024
-const DEFAULTS: BrokerOptions = {
+export const DEFAULTS: BrokerOptions = {
   memoryBytes: 256 * MIB,
   segmentBytes: 8 * MIB,
   flushMs: 200,
@@ -24,7 +24,7 @@ const DEFAULTS: BrokerOptions = {
   consumerTimeoutMs: 1_800_000,
 }
 
-const correctRules: Rules = {
+export const correctRules: Rules = {
   makeDurable: syncLog,
   requeue: toOldPlaces,
   settledBy: (_connection, tags) => tags,
@@ -33,6 +33,8 @@ const correctRules: Rules = {
   activeConsumers,
   isSpent: ({ state }, segment) => state.log.segments.get(segment)!.live.size === 0,
   refusesWhenFull: () => true,
+  markDead: (content, queue, reason) =>
+    reason === 'expired' ? content : { ...content, death: content.death ?? { queue, reason } },
 }
 
 /**
@@ -157,7 +159,7 @@ function resume({ state, touched }: Broker, client: NodeId): void {
   for (const { queue } of state.connections.get(client)?.consumers.values() ?? []) touched.add(queue)
 }
 
-function followUp(node: Broker): void {
+export function followUp(node: Broker): void {
   deliverAll(node)
   reclaim(node)
   watchResources(node)

@@ -131,7 +131,7 @@ function declareQueue(broker: Broker, client: NodeId, queue: Queue): Refusal | u
   return undefined
 }
 
-function contradictionIn({ kind, durable, exclusive, deliveryLimit, ...queue }: Queue): string | undefined {
+export function contradictionIn({ kind, durable, exclusive, deliveryLimit, ...queue }: Queue): string | undefined {
   if (queue.deadLetterRoutingKey !== undefined && queue.deadLetterExchange === undefined)
     return 'deadLetterRoutingKey requires deadLetterExchange'
   if (kind === 'quorum' && exclusive === true) return 'a quorum queue cannot be exclusive'
@@ -140,7 +140,7 @@ function contradictionIn({ kind, durable, exclusive, deliveryLimit, ...queue }: 
   return undefined
 }
 
-function declareBinding(broker: Broker, client: NodeId, binding: Binding): Refusal | undefined {
+export function declareBinding(broker: Broker, client: NodeId, binding: Binding): Refusal | undefined {
   const { state } = broker
   const queue = usable(broker, client, binding.queue)
   if ('code' in queue) return queue
@@ -164,7 +164,7 @@ function remove(broker: Broker, client: NodeId, { exchanges = [], queues = [] }:
 
 // ── Consumers ──────────────────────────────────────────────────────────────────────────────────────────────────
 
-function consume(broker: Broker, client: NodeId, connection: Connection, request: Consume): Refusal | undefined {
+export function consume(broker: Broker, client: NodeId, connection: Connection, request: Consume): Refusal | undefined {
   const { consumer, prefetch, noAck = false } = request
   const queue = usable(broker, client, request.queue)
   if ('code' in queue) return queue

@@ -61,7 +61,12 @@ function isLinkFree({ ctx, outgoing }: Broker, connection: Connection, client: N
   return isFree
 }
 
-function deliver(broker: Broker, queue: QueueState, { client, consumer: name }: ConsumerKey, number: number): void {
+export function deliver(
+  broker: Broker,
+  queue: QueueState,
+  { client, consumer: name }: ConsumerKey,
+  number: number,
+): void {
   const connection = broker.state.connections.get(client)!
   const consumer = connection.consumers.get(name)!
   allowDelivery(broker, queue, number)

@@ -1,11 +1,10 @@
 import { contentOfMessage, keep } from '../log/contents.ts'
 import { append, isDiskFull, noticeFull } from '../log/log.ts'
 import { messageRecord } from '../log/records.ts'
-import type { Death } from '../messages.ts'
 import { deliverFrom } from './delivery.ts'
 import { enqueue, isOverLimit, putBack, settle, takeHead, isFull } from './queue.ts'
 import { route } from './routing.ts'
-import type { Broker } from '../state/handling.ts'
+import type { Broker, DropReason } from '../state/handling.ts'
 import type { QueueState, StoredContent } from '../state/state.ts'
 
 /** Puts a message into the log and into queues; false where the disk is full. */
@@ -54,7 +53,7 @@ function dropHead(broker: Broker, queue: QueueState): void {
  * Messages leave a queue without having been dealt with: dropped, or passed on to where the queue says. False where there
  * was no room on the disk to pass one on: it goes back to its place.
  */
-export function letGo(broker: Broker, queue: QueueState, numbers: readonly number[], reason: Death['reason']): boolean {
+export function letGo(broker: Broker, queue: QueueState, numbers: readonly number[], reason: DropReason): boolean {
   const { deadLetterExchange } = queue.queue
   if (deadLetterExchange === undefined) {
     settle(broker, queue, numbers)
@@ -74,13 +73,7 @@ export function letGo(broker: Broker, queue: QueueState, numbers: readonly numbe
  * The copy is in the log before the message is gone from it. One that goes round among queues without a consumer's word is
  * dropped at its second visit.
  */
-function passOn(
-  broker: Broker,
-  { queue }: QueueState,
-  number: number,
-  exchange: string,
-  reason: Death['reason'],
-): boolean {
+function passOn(broker: Broker, { queue }: QueueState, number: number, exchange: string, reason: DropReason): boolean {
   const { state } = broker
   const content = contentOfMessage(broker, number)
   const passed = reason === 'rejected' ? [] : [...(content.passed ?? []), queue.queue]
@@ -90,9 +83,9 @@ function passOn(
     return !passed.includes(name) && !(target.queue.overflow === 'reject-publish' && isFull(target))
   })
   if (queues.length === 0) return true
-  const death = content.death ?? { queue: queue.queue, reason }
+  const marked = broker.rules.markDead(content, queue.queue, reason)
   const { isPersistent } = state.messages.get(number)!
-  const isStored = store(broker, { ...content, exchange, routingKey, death, passed }, isPersistent, queues)
+  const isStored = store(broker, { ...marked, exchange, routingKey, passed }, isPersistent, queues)
   if (isStored) state.tally.deadLettered++
   return isStored
 }

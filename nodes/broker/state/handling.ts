@@ -1,6 +1,6 @@
 import type { Context, Millis, NodeId } from '../../../sim/machine/machine.ts'
-import type { BrokerMessage, Delivered } from '../messages.ts'
-import type { BrokerState, Connection, Consumer, QueueState } from './state.ts'
+import type { BrokerMessage, Death, Delivered } from '../messages.ts'
+import type { BrokerState, Connection, Consumer, QueueState, StoredContent } from './state.ts'
 
 export type BrokerTimer =
   /** Settled messages become durable, and what the disk had no room for is tried again. */
@@ -41,7 +41,12 @@ export interface Rules {
   readonly isSpent: (broker: Broker, segment: number) => boolean
   /** True where a queue refuses a message that it has no room for. */
   readonly refusesWhenFull: (queue: QueueState) => boolean
+  /** Records in a message why it is being dead-lettered from a queue. */
+  readonly markDead: (content: StoredContent, queue: string, reason: DropReason) => StoredContent
 }
+
+/** Messages expire only in `rabbitmq()`. */
+export type DropReason = Death['reason'] | 'expired'
 
 /** A broker that handles an event. */
 export interface Broker {

@@ -3,8 +3,8 @@ import type { Binding, Exchange, Queue } from '../topology.ts'
 import { newFifo } from './fifo.ts'
 import type { BrokerState, ExchangeState, QueueState } from './state.ts'
 
-export function newExchange({ exchange, kind, durable = true }: Exchange): ExchangeState {
-  return { exchange: { exchange, kind, durable }, bindings: new Map() }
+export function newExchange({ exchange, kind, durable = true, ...rest }: Exchange): ExchangeState {
+  return { exchange: { exchange, kind, durable, ...rest }, bindings: new Map() }
 }
 
 export function newQueue(queue: Queue, owner: NodeId | null = null): QueueState {
