@@ -4,51 +4,53 @@ import type { Millis } from '../sim/machine/machine.ts'
 
 export interface ServiceInTheCalm {
   readonly calmAtMs: Millis
-  /** How long the system may need to come to rest once all is well. */
+  /** The time allowed for the system to recover after the faults end. */
   readonly settlesWithinMs: Millis
-  /** How long a client is given then. */
+  /** The time allowed for a request after that. */
   readonly answersWithinMs: Millis
-  /** True for what clients ask of the system; changes of its members are another matter. */
+  /** Selects the operations that must be served, excluding for example membership changes. */
   readonly isAsked: (input: unknown) => boolean
-  /** False for what the system, though it serves others, cannot do without the nodes that are lost for good. */
+  /** Returns false for an operation that cannot succeed because nodes were permanently lost. */
   readonly isPossible?: (input: unknown, view: ClusterView) => boolean
-  /** Such as `reads` and `writes`: each kind is owed its own service, or those that are served would hide the others. */
+  /**
+   * Classifies operations, such as `reads` and `writes`, so that successes of one kind do not hide failures of another.
+   */
   readonly kindOf?: (input: unknown) => string
   readonly word: 'operations' | 'requests'
 }
 
-/** A connection whose handshake the storm has held up may be back only so long after the last fault. */
+/** A connection whose handshake was delayed by faults can take this long to recover after the last fault. */
 export const STREAMS_BACK_WITHIN_MS = 4_000
 
-/** A simulated network loses messages in the calm too: there fewer than these may all fail by chance. */
-const FEWEST_IN_SIMULATION = 3
-/** Where others are served meanwhile it takes more to tell neglect from bad luck. */
-const FEWEST_OF_A_KIND = 8
+/** The simulated network also loses messages after the faults end, so fewer failures than this can be chance. */
+const MIN_SIMULATED_FAILURES = 3
+/** If other kinds of operations succeed, more failures are needed to rule out chance. */
+const MIN_FAILURES_PER_KIND = 8
 
 /**
- * Whoever asks in the calm is served: something ends ok, and clients do not then ask in vain up to the end, for longer
- * than the system may need to come to rest or to answer. Nothing is missing where nobody has asked for long enough; so it
- * holds when the calm begins, and is judged at its end.
+ * Clients are served in the recovery phase (the calm): some operation succeeds, and the run does not end with a streak
+ * of failures longer than the allowed recovery or response time. The property holds trivially until clients have tried
+ * for long enough, so it is checked at the end of the run.
  */
 export function clientsServedIn(service: ServiceInTheCalm): EventuallyProperty {
   const check: EventuallyProperty['check'] = (view, history) => {
     const { unserved, wasServed } = sinceLastServed(service, history)
-    const owed = possible(service, unserved, view)
-    if (!wasServed) return neverServed(service, owed, view)
-    // A real computer may stall at any time, also in the calm.
-    return isReal(view) ? undefined : (stoppedAgain(service, owed) ?? neglected(service, history, view))
+    const failed = possible(service, unserved, view)
+    if (!wasServed) return neverServed(service, failed, view)
+    // A real host can stall at any time, so skip the stricter checks there.
+    return isReal(view) ? undefined : (stoppedAgain(service, failed) ?? starvedKind(service, history, view))
   }
   return eventually('clients are served in the calm', check, { atEnd: true, clientVisible: true })
 }
 
-/** What clients have asked in the calm since they last did so with success, the latest first. */
+/** Returns the recovery phase's operations since the last successful one, newest first. */
 function sinceLastServed(
   { calmAtMs, isAsked }: ServiceInTheCalm,
   history: History,
 ): { readonly unserved: History; readonly wasServed: boolean } {
   const unserved: Operation[] = []
-  for (let place = history.length - 1; place >= 0; place--) {
-    const operation = history[place]!
+  for (let i = history.length - 1; i >= 0; i--) {
+    const operation = history[i]!
     if (operation.invokedAtMs < calmAtMs) break
     if (!isAsked(operation.input)) continue
     if (operation.outcome === 'ok') return { unserved, wasServed: true }
@@ -57,30 +59,30 @@ function sinceLastServed(
   return { unserved, wasServed: false }
 }
 
-function neverServed(service: ServiceInTheCalm, owed: History, view: ClusterView): string | undefined {
+function neverServed(service: ServiceInTheCalm, failed: History, view: ClusterView): string | undefined {
   const { calmAtMs, settlesWithinMs, answersWithinMs, word } = service
-  const isOverdue = owed.some(
+  const isOverdue = failed.some(
     ({ invokedAtMs }) => invokedAtMs >= calmAtMs + settlesWithinMs && invokedAtMs <= view.nowMs - answersWithinMs,
   )
-  if (!isOverdue || owed.length < (isReal(view) ? 1 : FEWEST_IN_SIMULATION)) return undefined
-  return `${owed.length} ${word} began in the calm and none has ended ok`
+  if (!isOverdue || failed.length < (isReal(view) ? 1 : MIN_SIMULATED_FAILURES)) return undefined
+  return `${failed.length} ${word} began in the calm and none has ended ok`
 }
 
-function stoppedAgain(service: ServiceInTheCalm, owed: History): string | undefined {
-  return goesOnInVain(service, owed, FEWEST_IN_SIMULATION)
-    ? `clients were served in the calm, and then none of ${owed.length} ${service.word} has ended ok`
+function stoppedAgain(service: ServiceInTheCalm, failed: History): string | undefined {
+  return isLastingFailure(service, failed, MIN_SIMULATED_FAILURES)
+    ? `clients were served in the calm, and then none of ${failed.length} ${service.word} has ended ok`
     : undefined
 }
 
-function neglected(service: ServiceInTheCalm, history: History, view: ClusterView): string | undefined {
+function starvedKind(service: ServiceInTheCalm, history: History, view: ClusterView): string | undefined {
   const { isAsked, kindOf } = service
   if (kindOf === undefined) return undefined
-  const inTheCalm = history.filter(({ invokedAtMs, input }) => invokedAtMs >= service.calmAtMs && isAsked(input))
-  for (const kind of new Set(inTheCalm.map(({ input }) => kindOf(input)))) {
-    const ofKind = inTheCalm.filter(({ input }) => kindOf(input) === kind)
-    const owed = possible(service, sinceLastServed(service, ofKind).unserved, view)
-    if (goesOnInVain(service, owed, FEWEST_OF_A_KIND))
-      return `others are served in the calm, but none of the last ${owed.length} ${kind} has ended ok`
+  const duringRecovery = history.filter(({ invokedAtMs, input }) => invokedAtMs >= service.calmAtMs && isAsked(input))
+  for (const kind of new Set(duringRecovery.map(({ input }) => kindOf(input)))) {
+    const ofKind = duringRecovery.filter(({ input }) => kindOf(input) === kind)
+    const failed = possible(service, sinceLastServed(service, ofKind).unserved, view)
+    if (isLastingFailure(service, failed, MIN_FAILURES_PER_KIND))
+      return `others are served in the calm, but none of the last ${failed.length} ${kind} has ended ok`
   }
   return undefined
 }
@@ -89,12 +91,16 @@ function possible({ isPossible }: ServiceInTheCalm, unserved: History, view: Clu
   return unserved.filter(({ input }) => isPossible?.(input, view) ?? true)
 }
 
-function goesOnInVain({ settlesWithinMs, answersWithinMs }: ServiceInTheCalm, owed: History, fewest: number): boolean {
-  if (owed.length < fewest) return false
-  return owed[0]!.invokedAtMs - owed.at(-1)!.invokedAtMs >= Math.max(settlesWithinMs, answersWithinMs)
+function isLastingFailure(
+  { settlesWithinMs, answersWithinMs }: ServiceInTheCalm,
+  failed: History,
+  minFailures: number,
+): boolean {
+  if (failed.length < minFailures) return false
+  return failed[0]!.invokedAtMs - failed.at(-1)!.invokedAtMs >= Math.max(settlesWithinMs, answersWithinMs)
 }
 
-/** Of real processes only the history is seen, and no node. */
+/** A run on real processes has a history but no node states. */
 function isReal({ nodes }: ClusterView): boolean {
   return nodes.length === 0
 }

@@ -1,6 +1,6 @@
 import type { Context, Disk, Millis, NodeId, Random } from '../sim/machine/machine.ts'
 
-/** A context that passes everything on to another one: for machines that change a part of what a context does. */
+/** A context that delegates to another. Subclass it to override some of the methods. */
 export class ForwardingContext<Message, Timer> implements Context<Message, Timer> {
   readonly self: NodeId
   protected readonly outer: Context<Message, Timer>

@@ -1,6 +1,6 @@
 /**
- * The same function of a text, which remembers what it gave: for what is asked for again and again and costs more than
- * looking it up. Long texts are not remembered, and short ones only until there are too many.
+ * Memoizes a function of a string. Strings longer than `characters` bypass the cache, and the cache is cleared when it
+ * reaches `texts` entries.
  */
 export function remembered<Result>(
   make: (text: string) => Result,

@@ -1,6 +1,6 @@
 import { type NodeView, sometimes, type SometimesProperty } from '../checks/property.ts'
 
-/** Seen whenever a node's count is higher than it was after its last event. Most counts are 0, most of the time. */
+/** A coverage property that is hit whenever a node's counter increases. Zero is common, so it is not stored. */
 export function risingCount(name: string, countOf: (node: NodeView) => number): SometimesProperty<Map<string, number>> {
   return sometimes(
     name,

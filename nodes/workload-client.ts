@@ -34,11 +34,11 @@ export interface WorkloadClientOptions<Message extends Tagged, Input> {
 }
 
 interface State {
-  /** The place in the workload of the operation under way, or of the next one. */
+  /** The index of the current or next operation. */
   at: number
   waiting: boolean
   attempt: number
-  /** The clock begins at 0 with each incarnation; the workload's begins this much earlier. */
+  /** The workload time at which this incarnation's clock started. */
   readonly offsetMs: Millis
 }
 
@@ -61,9 +61,9 @@ export function workloadClient<Message extends Tagged, Input extends PlainData =
     const next = operations[state.at]
     if (next !== undefined) ctx.setTimer('next', Math.max(0, next.atMs - state.offsetMs - ctx.now))
   }
-  const ask = (state: State, ctx: ClientContext<Message, Timer>): void => {
+  const sendRequest = (state: State, ctx: ClientContext<Message, Timer>): void => {
     const { id, input } = operations[state.at]!
-    // A stream an operation: taking another one away changes nothing here.
+    // Each operation has its own random stream, so removing one does not affect the others.
     const request = options.request({ id, input: input as Input })
     ctx.send(choose(ctx.random.named(`operation ${id}`)), atOnce(request, 'request of workloadClient', 'clients'))
     ctx.setTimer('timeout', timeoutMs)
@@ -97,10 +97,10 @@ export function workloadClient<Message extends Tagged, Input extends PlainData =
         state.waiting = true
         state.attempt = 1
         ctx.history.invoke(operation.id, operation.input)
-        ask(state, ctx)
+        sendRequest(state, ctx)
       } else if (state.attempt < attempts) {
         state.attempt++
-        ask(state, ctx)
+        sendRequest(state, ctx)
       } else {
         ctx.history.info(operation.id, 'no answer in time')
         finish(state, ctx)

@@ -3,13 +3,13 @@ const RADIANS = Math.PI / 180
 /** Valid coordinates converge long before this. The bound is for NaN, which never does. */
 const MAX_TERMS = 100
 
-/** In degrees. */
+/** A geographic position in degrees. */
 export interface Place {
   readonly latitude: number
   readonly longitude: number
 }
 
-/** The way between two places on a round earth, by the haversine formula. */
+/** The great-circle distance between two positions, by the haversine formula. */
 export function distanceMm(one: Place, other: Place): number {
   const parallels = cosine(one.latitude) * cosine(other.latitude)
   const share = haversine(other.latitude - one.latitude) + parallels * haversine(other.longitude - one.longitude)
@@ -25,28 +25,28 @@ function cosine(degrees: number): number {
   return sine((90 - degrees) * RADIANS)
 }
 
-/** By its Taylor series: the last bit of `Math.sin` may differ between engines, and so would sums of distances. */
+/** Uses a Taylor series, because the last bit of `Math.sin` can differ between engines and change the results. */
 function sine(angle: number): number {
-  return seriesFrom(angle, (place) => (-angle * angle) / (2 * place * (2 * place + 1)))
+  return seriesFrom(angle, (n) => (-angle * angle) / (2 * n * (2 * n + 1)))
 }
 
-/** From 0 to 1. The series is quick for a quarter of the angle. */
+/** Takes a value from 0 to 1. Computes a quarter of the angle, for which the series converges quickly. */
 function arcsine(value: number): number {
   const quarter = sineOfHalf(sineOfHalf(value))
-  const factor = (place: number): number => ((2 * place - 1) * (2 * place - 1)) / (2 * place * (2 * place + 1))
-  return 4 * seriesFrom(quarter, (place) => quarter * quarter * factor(place))
+  const factor = (n: number): number => ((2 * n - 1) * (2 * n - 1)) / (2 * n * (2 * n + 1))
+  return 4 * seriesFrom(quarter, (n) => quarter * quarter * factor(n))
 }
 
 function sineOfHalf(sineOfWhole: number): number {
   return sineOfWhole / Math.sqrt(2 * (1 + Math.sqrt(1 - sineOfWhole * sineOfWhole)))
 }
 
-/** Sums up terms, each of which is the one before it times a factor, until they change nothing. */
-function seriesFrom(first: number, factor: (place: number) => number): number {
+/** Sums a series until it converges. Term n is the previous term times `factor(n)`. */
+function seriesFrom(first: number, factor: (n: number) => number): number {
   let sum = first
   let term = first
-  for (let place = 1; place <= MAX_TERMS; place++) {
-    term *= factor(place)
+  for (let n = 1; n <= MAX_TERMS; n++) {
+    term *= factor(n)
     if (sum + term === sum) return sum
     sum += term
   }

@@ -5,15 +5,15 @@ import { stations, trips, weather } from './rows.ts'
 export const CITIES = ['montreal', 'toronto', 'washington']
 
 const YEARS = [2015, 2016, 2017]
-/** The weather of a day is dated a day late. */
+/** Trip dates. As in the real data set, each day's weather is recorded under the next date. */
 const DAYS = ['02-27', '06-30', '07-01', '12-30']
 const DAYS_AFTER = ['02-28', '07-01', '07-02', '12-31']
 const NAMES = ['Old Port', 'Market, North', 'The "Mill"', '=1+1 Street', 'Näckrosen', 'Library', 'Museum', 'Airport']
-/** Both sides of the bound among them. */
+/** Includes values on both sides of the query's threshold. */
 const RAIN = ['0.0', '12.25', '30.0', '30.01', '61.5']
 const SECONDS = ['0.0', '59.0', '660.0', '1234.5', '7200']
 
-/** What the data set has for a city, by table, with the forms of the real one: only Montreal says where stations are. */
+/** Generates a city's tables in the format of the real data set, in which only Montreal has coordinates. */
 export function madeCity(city: string, tripCount: number, random: Random): Readonly<Record<string, MadeTable>> {
   return {
     [weather.name]: {
@@ -38,18 +38,18 @@ export function madeCity(city: string, tripCount: number, random: Random): Reado
   }
 }
 
-/** The same station has another one each year. */
+/** A station's code changes every year. */
 function codeOf(year: number, station: number): number {
   return 6000 + ((station + year) % NAMES.length)
 }
 
-/** One in ten is equal to the one before it, and counts too; one in twenty says nothing, or begins nowhere. */
+/** Generates trips. One in ten repeats the previous row, and one in twenty has no duration or an unknown station. */
 function* madeTrips(count: number, random: Random): Generator<readonly string[]> {
   let last: readonly string[] | undefined
   for (let made = 0; made < count; made++) {
     if (last === undefined || !random.chance(0.1)) {
       const year = random.pick(YEARS)
-      // Some stations are liked much more in the last year.
+      // Make some stations much more popular in the last year.
       const start = random.integer(0, year === 2017 && random.chance(0.7) ? 2 : NAMES.length - 1)
       const end = random.chance(0.1) ? start : random.integer(0, NAMES.length - 1)
       const day = `${year}-${random.pick(DAYS)}`

@@ -21,7 +21,7 @@ export function bikeRidesPipeline({
   const departures = { by: query.byName, merge: query.departuresAdded }
   return {
     name: 'bike_rides',
-    // What is joined comes first, so that trips need not wait for it.
+    // Send the join tables first, so that trips need not wait for them.
     sources: [weather, stations, trips],
     stages: {
       rainy_days: { kind: 'filter', from: 'weather', where: (day: Weather) => day.rainThousandths > rainThousandths },

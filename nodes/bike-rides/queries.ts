@@ -41,7 +41,7 @@ interface Named {
   readonly name: string
 }
 
-/** An average as whole numbers: it is the same in whatever order they come. Without a count, nothing was found. */
+/** A mean kept as an integer sum and count, so that row order does not matter. A count of 0 means no match. */
 export interface Mean extends Named {
   readonly sum: number
   readonly count: number
@@ -53,12 +53,12 @@ export interface Departures extends Named {
   readonly second: number
 }
 
-/** A trip that began at a known place, or at none. */
+/** A trip with the coordinates of its start station, if known. */
 export interface Ride extends Pick<Trip, 'city' | 'year' | 'end'> {
   readonly from: Place | null
 }
 
-/** No folder, and so no city, has a slash in its name. */
+/** A slash is a safe separator, because city names are directory names. */
 export const byName = ({ city, name }: Named): string => `${city}/${name}`
 export const dayOf = ({ city, date }: Pick<Trip, 'city' | 'date'>): string => `${date} ${city}`
 export const weatherDayOf = ({ city, date, isSameDay }: Weather): string =>
@@ -69,7 +69,7 @@ export const stationOf = (station: Station): string => stationKey(station, stati
 export const startOf = (trip: Trip): string => stationKey(trip, trip.start)
 export const endOf = (ride: Omit<Ride, 'from'>): string => stationKey(ride, ride.end)
 
-/** Of two entries for one station the first by name, whichever comes first. */
+/** Picks between duplicate entries for a station by sort order, so the result does not depend on arrival order. */
 export function preferred(one: Station, other: Station): Station {
   const [text, otherText] = [one, other].map(({ name, latitude, longitude }) => [name, latitude, longitude].join())
   return text! <= otherText! ? one : other
@@ -119,7 +119,7 @@ export const isFound = ({ count }: Mean): boolean => count > 0
 export const hasDoubled = ({ first, second }: Departures): boolean => first > 0 && second >= 2 * first
 export const isFar = ({ sum, count }: Mean, farMm: number): boolean => sum > farMm * count
 
-/** The columns of each answer, by the name of its file. */
+/** The columns of each result file. */
 export const ANSWER_COLUMNS = {
   rain_duration: ['date', 'duration_sec'],
   doubled_stations: ['city', 'station', 'year_2016', 'year_2017'],
@@ -129,7 +129,7 @@ export const ANSWER_COLUMNS = {
 type Lines = readonly (readonly string[])[]
 
 export const durationLines = (means: readonly Mean[]): Lines => meanLines(means, 1)
-/** In kilometres, to the metre. */
+/** Formats distances in kilometres with three decimals. */
 export const distanceLines = (means: readonly Mean[]): Lines => meanLines(means, 1_000)
 
 function meanLines(means: readonly Mean[], unit: number): Lines {

@@ -1,11 +1,11 @@
 import { dateIn, decimalOf, textOf, thousandthsOf, wholeNumberOf } from '../tables/cells.ts'
 import { type Entity, entityOf, isRefused } from '../tables/entity.ts'
 
-/** The rows of the data set "Public Bike Sharing in North America", as far as the queries look at them. */
+/** The fields that the queries use from the data set "Public Bike Sharing in North America". */
 
 export interface Trip {
   readonly city: string
-  /** The day on which it began. */
+  /** The start date. */
   readonly date: string
   readonly year: number
   readonly start: number
@@ -13,20 +13,20 @@ export interface Trip {
   readonly durationThousandths: number
 }
 
-/** Its code changes from year to year. */
+/** A station in one year. Its code changes from year to year. */
 export interface Station {
   readonly city: string
   readonly year: number
   readonly code: number
   readonly name: string
-  /** In degrees; null where the data set does not say where it is. */
+  /** In degrees, or null if unknown. */
   readonly latitude: number | null
   readonly longitude: number | null
 }
 
 export interface Weather {
   readonly city: string
-  /** False where it is dated a day late, as in the public data set. */
+  /** False if `date` is the day after the weather occurred, as in the public data set. */
   readonly isSameDay: boolean
   readonly date: string
   readonly rainThousandths: number

@@ -3,7 +3,7 @@ import { taking } from '../pipeline/trial/plain-computation.ts'
 import * as query from './queries.ts'
 import { type Station, stations, trips, type Weather, weather } from './rows.ts'
 
-/** The plainest computation of the three answers: all rows in one place, one after the other. */
+/** The reference implementation of the three queries, which processes all rows sequentially in one process. */
 export function bikeRidesTally(configured: Partial<query.BikeRidesOptions> = {}): PlainComputation {
   const { rainThousandths, years, cities, farMm } = { ...query.PUBLISHED, ...configured }
   const isSelected = query.cityMatcher(cities)

@@ -8,11 +8,11 @@ interface Work {
 }
 
 export interface BackEndState {
-  /** How often, since its start. */
+  /** The number of queries received since startup. */
   asked: number
 }
 
-/** Answers each query after the time that its work takes, however many there are at once. */
+/** A back end that replies to each query after `workMs`, with unlimited concurrency. */
 export function backEnd(workMs: Millis): Machine<BackEndState, Message, Work> {
   return {
     start: () => ({ asked: 0 }),

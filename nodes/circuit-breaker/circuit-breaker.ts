@@ -1,28 +1,29 @@
 import type { Millis } from '../../sim/machine/machine.ts'
 
 /**
- * The circuit breaker (Nygard, "Release It!", 2007). Who has failed several times in a row is not asked any more: that
- * spares the asker the wait and the other the work. After a while one request is let through as a trial, and decides.
+ * A circuit breaker (Nygard, "Release It!", 2007). After several consecutive failures, a target gets no more requests,
+ * which saves the caller the wait and the target the work. After a while, one trial request decides whether the circuit
+ * closes again.
  *
- *     CLOSED     asked as usual, until it fails too often
- *     OPEN       not asked
- *     HALF_OPEN  one trial is under way
+ *     CLOSED     requests pass
+ *     OPEN       requests are blocked
+ *     HALF_OPEN  one trial request is in flight
  */
 interface Circuit {
   state: 'CLOSED' | 'OPEN' | 'HALF_OPEN'
-  /** In a row. */
+  /** The number of consecutive failures. */
   failures: number
   /** When the circuit opened, or the trial began. */
   sinceMs: Millis
 }
 
-/** By whom they lead to. Who has not failed since its last answer has none, and counts as CLOSED. */
+/** Circuits by target. A target with no failure since its last success has no entry and counts as CLOSED. */
 export type Circuits = Map<string, Circuit>
 
 export interface BreakerOptions {
-  /** So many in a row open the circuit. */
+  /** The number of consecutive failures that opens the circuit. */
   readonly failures: number
-  /** For so long nobody is asked; and a trial that nobody reports of counts as failed after as long. */
+  /** How long the circuit stays open. Also the time after which a trial without a result can be repeated. */
   readonly openForMs: Millis
 }
 
@@ -35,7 +36,7 @@ export function mayAsk(circuits: Circuits, to: string, nowMs: Millis, { openForM
   return circuit === undefined || circuit.state === 'CLOSED' || nowMs - circuit.sinceMs >= openForMs
 }
 
-/** To be told of each request: that to an open circuit is its trial. */
+/** Call for every request. A request on an open circuit becomes its trial. */
 export function noteRequest(circuits: Circuits, to: string, nowMs: Millis): void {
   const circuit = circuits.get(to)
   if (circuit === undefined || circuit.state === 'CLOSED') return
@@ -43,19 +44,19 @@ export function noteRequest(circuits: Circuits, to: string, nowMs: Millis): void
   circuit.sinceMs = nowMs
 }
 
-/** It answered in time. True where the circuit closes by that. */
+/** Records a success. Returns whether this closed the circuit. */
 export function noteAnswer(circuits: Circuits, to: string): boolean {
   const wasOpen = circuitState(circuits, to) !== 'CLOSED'
   circuits.delete(to)
   return wasOpen
 }
 
-/** It did not answer in time, or refused. True where the circuit opens by that, for the first time or again. */
+/** Records a timeout or an error. Returns whether this opened or reopened the circuit. */
 export function noteFailure(circuits: Circuits, to: string, nowMs: Millis, { failures }: BreakerOptions): boolean {
   const circuit = circuits.get(to) ?? { state: 'CLOSED', failures: 0, sinceMs: nowMs }
   circuits.set(to, circuit)
   circuit.failures++
-  // What was asked before the circuit opened says nothing new.
+  // A failure while the circuit is open belongs to an earlier request and must not extend the wait.
   if (circuit.state === 'OPEN' || circuit.failures < failures) return false
   circuit.state = 'OPEN'
   circuit.sinceMs = nowMs

@@ -2,7 +2,7 @@ import type { AnyMachine, Millis, NodeId } from '../../sim/machine/machine.ts'
 import { type ClientOperation, workloadClient } from '../workload-client.ts'
 import type { Message } from './messages.ts'
 
-/** Asks the front end, and gives up if it has no answer in time. */
+/** A client that sends requests to the front end and does not retry after a timeout. */
 export function impatientClient(
   frontEnd: NodeId,
   operations: readonly ClientOperation[],

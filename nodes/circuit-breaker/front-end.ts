@@ -17,9 +17,9 @@ interface Waiting {
 }
 
 export interface FrontEndState {
-  /** Requests in the order they came. The first is being worked on, and the others wait for it. */
+  /** The request queue. Only the first request is being processed. */
   readonly line: Waiting[]
-  /** The place of the back end that was asked last for the first in line. */
+  /** The index of the back end that is handling the current request. */
   asked: number
   readonly circuits: Circuits
 }
@@ -29,16 +29,16 @@ type Ctx = Context<Message, 'timeout'>
 const NEVER_OPENS: BreakerOptions = { failures: Infinity, openForMs: 0 }
 
 /**
- * Answers clients with the help of back ends. It has one worker, so that who waits for a slow back end keeps all others
- * waiting, as a pool of workers does once each of them waits.
+ * A front end that forwards requests to back ends. It has a single worker, so a slow back end delays every queued
+ * request, just as it would with an exhausted worker pool.
  */
 export function frontEnd(options: FrontEndOptions): Machine<FrontEndState, Message, 'timeout'> {
   const { backEnds, timeoutMs, breaker = NEVER_OPENS } = options
 
-  /** Asks the first back end from this place on that may be asked. */
-  const askFrom = (state: FrontEndState, ctx: Ctx, place: number): void => {
+  /** Queries the first back end from this index on whose circuit allows it. */
+  const queryFrom = (state: FrontEndState, ctx: Ctx, firstIndex: number): void => {
     const { line, circuits } = state
-    const next = backEnds.findIndex((to, at) => at >= place && mayAsk(circuits, to, ctx.now, breaker))
+    const next = backEnds.findIndex((to, at) => at >= firstIndex && mayAsk(circuits, to, ctx.now, breaker))
     if (next < 0) {
       finish(state, ctx, false)
       return
@@ -52,7 +52,7 @@ export function frontEnd(options: FrontEndOptions): Machine<FrontEndState, Messa
   const finish = (state: FrontEndState, ctx: Ctx, isServed: boolean): void => {
     const { id, client } = state.line.shift()!
     ctx.send(client, { type: 'Response', id, isServed })
-    if (state.line.length > 0) askFrom(state, ctx, 0)
+    if (state.line.length > 0) queryFrom(state, ctx, 0)
   }
 
   return {
@@ -61,9 +61,9 @@ export function frontEnd(options: FrontEndOptions): Machine<FrontEndState, Messa
       const { line, circuits } = state
       if (message.type === 'Request') {
         line.push({ id: message.id, client: from })
-        if (line.length === 1) askFrom(state, ctx, 0)
+        if (line.length === 1) queryFrom(state, ctx, 0)
       } else if (message.type === 'Answer') {
-        // An answer that comes too late is of no use, and no sign that the next one will be in time.
+        // Ignore late replies. They do not show that the back end has recovered.
         if (from !== backEnds[state.asked] || message.id !== line[0]?.id) return
         ctx.cancelTimer('timeout')
         if (noteAnswer(circuits, from)) ctx.note('closes the circuit', from)
@@ -73,7 +73,7 @@ export function frontEnd(options: FrontEndOptions): Machine<FrontEndState, Messa
     onTimer: (state, ctx) => {
       const late = backEnds[state.asked]!
       if (noteFailure(state.circuits, late, ctx.now, breaker)) ctx.note('opens the circuit', late)
-      askFrom(state, ctx, state.asked + 1)
+      queryFrom(state, ctx, state.asked + 1)
     },
   }
 }

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { protocol, type Protocol, type Schema } from '../../sim/machine/protocol.ts'
 
-/** A client asks the front end for something, and is told how that ended. */
+/** A client's request to the front end. */
 interface Request {
   readonly type: 'Request'
   readonly id: number
@@ -10,11 +10,11 @@ interface Request {
 interface Response {
   readonly type: 'Response'
   readonly id: number
-  /** False where no back end has answered in time. */
+  /** False if no back end replied in time. */
   readonly isServed: boolean
 }
 
-/** The front end asks a back end for what the client wants. */
+/** The front end's request to a back end. */
 interface Query {
   readonly type: 'Query'
   readonly id: number

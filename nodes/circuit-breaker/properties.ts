@@ -6,8 +6,8 @@ import type { FrontEndState } from './front-end.ts'
 export const FRONT_END_ROLE = 'front end'
 
 /**
- * For clients that give up after this time. It names the first that did, or was refused, and the event at which it was.
- * A client that crashed while it waited has no such event.
+ * Reports the first request that timed out or was rejected. `withinMs` must be the clients' timeout. Requests whose
+ * client crashed are ignored.
  */
 export function servedWithin(withinMs: Millis): HistoryProperty {
   const name = `clients are served within ${withinMs} ms`
@@ -37,7 +37,7 @@ export function servedWithin(withinMs: Millis): HistoryProperty {
   }
 }
 
-/** In the calm every back end is well, so that nothing speaks against the usual one any more. */
+/** The circuit to the preferred back end closes again after the faults end. */
 export function askedAgain(usual: NodeId): EventuallyProperty {
   return eventually(`${usual} is asked again once it is well`, (view) => {
     const frontEnd = view.nodes.find(({ role }) => role === FRONT_END_ROLE)?.state as FrontEndState | undefined

@@ -3,7 +3,7 @@ import { spreadsheetLines } from '../tables/csv.ts'
 import { highest, type Totals } from './queries.ts'
 import type { CatalogueEntry, Transaction } from './rows.ts'
 
-/** The columns of each answer, by the name of its file. */
+/** The columns of each result file. */
 export const ANSWER_COLUMNS = {
   query_1: ['transaction_id', 'final_amount'],
   query_2_quantity: ['year_month_created_at', 'item_name', 'sellings_qty'],
@@ -17,27 +17,27 @@ export const ANSWER_NAMES = Object.keys(ANSWER_COLUMNS) as readonly AnswerName[]
 export type AnswerRow = readonly string[]
 export type Answers = { readonly [name in AnswerName]: Iterable<AnswerRow> }
 
-/** What is shown for each id; an id that the catalogue does not have is shown as nothing. */
+/** Maps ids to labels. An unknown id gets an empty label in the results. */
 export type Catalogue = ReadonlyMap<number, string>
 
-/** Notes what is shown for an id. */
+/** Adds an entry, resolving duplicate ids with `preferredLabel`. */
 export function addToCatalogue(catalogue: Map<number, string>, { id, label }: CatalogueEntry): void {
   const known = catalogue.get(id)
   catalogue.set(id, known === undefined ? label : preferredLabel(known, label))
 }
 
-/** Of several labels the first by code unit counts, whatever the order they come in; one that says nothing counts last. */
+/** Picks the non-empty label that sorts first by code unit, so the result does not depend on row order. */
 export function preferredLabel(one: string, other: string): string {
   return one === '' || (other !== '' && other < one) ? other : one
 }
 
-/** What query 1 needs of a transaction. */
+/** The fields of a transaction that query 1 needs. */
 export type Purchase = Pick<Transaction, 'transactionId' | 'amountThousandths'>
 
-/** How many users query 4 names for each store. */
+/** The number of top customers per store in query 4. */
 export const USERS_A_STORE = 3
 
-/** By id, compared by code unit; where ids are equal, by amount. */
+/** Orders by transaction id (by code unit), then by amount. */
 export function comparePurchases(one: Purchase, other: Purchase): number {
   if (one.transactionId !== other.transactionId) return one.transactionId < other.transactionId ? -1 : 1
   return one.amountThousandths - other.amountThousandths
@@ -83,12 +83,12 @@ export function userRows(
   )
 }
 
-/** The whole file of an answer. */
+/** Formats a result as a CSV file. */
 export function answerText(name: AnswerName, rows: Iterable<AnswerRow>): string {
   return [...spreadsheetLines(ANSWER_COLUMNS[name], rows)].join('')
 }
 
-/** By key, numbers as numbers. */
+/** Sorts a map's entries by key, comparing numeric keys numerically. */
 function inOrder<Key extends string | number, Value>(map: ReadonlyMap<Key, Value>): readonly (readonly [Key, Value])[] {
   return [...map].sort(([one], [other]) => (one < other ? -1 : one > other ? 1 : 0))
 }

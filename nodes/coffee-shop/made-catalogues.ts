@@ -1,7 +1,7 @@
 import { amountText } from '../tables/cells.ts'
 import type { MadeTable } from '../tables/made-table.ts'
 
-/** What is sold, by id from 1: names as people type them, and prices in thousandths. */
+/** The products, with ids starting at 1. Some names need CSV quoting or escaping. */
 export const PRODUCTS: readonly (readonly [name: string, priceThousandths: number])[] = [
   ['Espresso', 6_000],
   ['Filter, large', 7_000],

@@ -12,18 +12,18 @@ export interface Sale {
   readonly items: readonly (readonly string[])[]
 }
 
-interface Surroundings {
+interface SaleContext {
   readonly sale: Sale
-  /** The sale before it. */
+  /** The previous sale. */
   readonly last: Sale
-  /** As `2024-02-28`. */
+  /** The sale's date, such as `2024-02-28`. */
   readonly date: string
   /** The highest id of a user in the catalogue. */
   readonly users: number
 }
 
-/** What real files have now and then, and both sides of each bound of the queries. */
-const MAKE: readonly ((around: Surroundings) => Sale)[] = [
+/** Edge cases: defects found in real files, and values on both sides of each query threshold. */
+const EDGE_CASES: readonly ((context: SaleContext) => Sale)[] = [
   ({ sale, date }) => withCell(sale, 'created_at', `${date} 05:59:59`),
   ({ sale, date }) => withCell(sale, 'created_at', `${date} 06:00:00`),
   ({ sale, date }) => withCell(sale, 'created_at', `${date} 23:00:00`),
@@ -34,27 +34,27 @@ const MAKE: readonly ((around: Surroundings) => Sale)[] = [
   ({ sale }) => withCell(sale, 'created_at', 'later, or "never"'),
   ({ sale, date }) => withCell(sale, 'created_at', `${date.slice(0, 4)}-02-30 12:00:00`),
   ({ sale }) => withCell(sale, 'user_id', 'NULL'),
-  // Nobody that the catalogue knows.
+  // A user who is not in the catalogue.
   ({ sale, users }) => withCell(sale, 'user_id', `${users + 1}.0`),
   ({ sale }) => withItem(sale, 'item_id', '99'),
   ({ sale }) => withItem(sale, 'subtotal', 'NULL'),
   ({ sale }) => withItem(sale, 'quantity', ''),
-  // Equal rows are two purchases.
+  // A duplicate row counts as a second purchase.
   ({ last }) => last,
 ]
 
-export const ODDITIES = MAKE.length
+export const ODDITIES = EDGE_CASES.length
 
-/** The sale with one oddity: numbers that follow each other give them all in turn. */
-export function withOddity(number: number, around: Surroundings): Sale {
-  return MAKE[number % ODDITIES]!(around)
+/** Applies one edge case to a sale. Consecutive numbers cycle through all of them. */
+export function withOddity(number: number, context: SaleContext): Sale {
+  return EDGE_CASES[number % ODDITIES]!(context)
 }
 
 function withCell({ transaction, items }: Sale, column: string, value: string): Sale {
   return { transaction: replaced(transaction, TRANSACTION_COLUMNS, column, value), items }
 }
 
-/** One item more, like the first but for a cell. */
+/** Adds a copy of the first item with one cell changed. */
 function withItem({ transaction, items }: Sale, column: string, value: string): Sale {
   return { transaction, items: [...items, replaced(items[0]!, ITEM_COLUMNS, column, value)] }
 }

@@ -7,14 +7,14 @@ import { PRODUCTS, STORE_COUNT } from './made-catalogues.ts'
 
 /** The sales of a month. */
 export interface SalesPlan {
-  /** As `2024-02`. */
+  /** For example `2024-02`. */
   readonly month: string
   readonly transactions: number
-  /** Buyers have ids up to this one. */
+  /** The highest user id. */
   readonly users: number
 }
 
-/** Both tables of the same sales must be made with streams that begin alike. */
+/** Generates transactions. Give `madeItems` an identically seeded stream to get the matching items. */
 export function madeTransactions(plan: SalesPlan, random: Random): MadeTable {
   return {
     columns: TRANSACTION_COLUMNS,
@@ -33,30 +33,30 @@ export function madeItems(plan: SalesPlan, random: Random): MadeTable {
   }
 }
 
-/** From a month before the years of the queries to a month after them. */
+/** The years that the queries cover, plus one month on each side. */
 export const MONTHS: readonly string[] = [
   '2023-12',
   ...['2024', '2025'].flatMap((year) => Array.from({ length: 12 }, (_, index) => `${year}-${twoDigits(index + 1)}`)),
   '2026-01',
 ]
 
-/** How many of all rows belong to a month: each has about as many. */
+/** Returns one month's share of `all` rows, spread evenly over the months. */
 export function shareOf(month: number, all: number): number {
   const { length } = MONTHS
   return Math.floor((all * (month + 1)) / length) - Math.floor((all * month) / length)
 }
 
 const DAYS_OF_MONTH = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31]
-/** Two of one price that are only sold together, and often: they tie for the best-selling product of each month. */
+/** Two popular products with the same price that always sell together, so they tie for first place. */
 const TWINS = [3, 4]
 const OTHERS = PRODUCTS.map((_, index) => index + 1).filter((id) => !TWINS.includes(id))
 const TWO_DIGITS = Array.from({ length: 60 }, (_, value) => twoDigits(value))
 
-const SALES_AN_ODDITY = 8
+const SALES_PER_EDGE_CASE = 8
 
 /**
- * Sales with the forms that the real data set has: ids of users as floats or missing, three decimals. The first two are
- * at the first and the last second of the month, and one in eight has an oddity, each in its turn.
+ * Generates sales in the format of the real data set: user ids are floats or missing, and amounts have up to three
+ * decimals. The first two fall on the first and last second of the month, and every eighth is an edge case.
  */
 function* madeSales({ month, transactions, users }: SalesPlan, random: Random): Generator<Sale> {
   const days = DAYS_OF_MONTH[Number(month.slice(5)) - 1]!
@@ -68,9 +68,9 @@ function* madeSales({ month, transactions, users }: SalesPlan, random: Random): 
     const time =
       index === 0 ? `${month}-01 00:00:00` : index === 1 ? `${month}-${days} 23:59:59` : `${date} ${clock.join(':')}`
     const sale = madeSale(time, users, random)
-    const isOdd = last !== undefined && index % SALES_AN_ODDITY === SALES_AN_ODDITY - 1
+    const isOdd = last !== undefined && index % SALES_PER_EDGE_CASE === SALES_PER_EDGE_CASE - 1
     last = isOdd
-      ? withOddity(firstOddity + Math.floor(index / SALES_AN_ODDITY), { sale, last: last!, date, users })
+      ? withOddity(firstOddity + Math.floor(index / SALES_PER_EDGE_CASE), { sale, last: last!, date, users })
       : sale
     yield last
   }

@@ -1,31 +1,31 @@
 import type { Transaction } from './rows.ts'
 
 /**
- * What the four queries keep, by what they group, and how they rank. Times are texts that compare as times do, and
- * amounts are whole thousandths, so each answer is exact and the same in whatever order the rows come.
+ * Filters, grouping keys and ranking for the four queries. Times are sortable strings and amounts are integer
+ * thousandths, so results are exact and independent of row order.
  */
 
 type Timed = Pick<Transaction, 'createdAt'>
 
 const MIN_LARGE_THOUSANDTHS = 75_000
 
-/** All queries are about 2024 and 2025. */
+/** All queries cover 2024 and 2025. */
 export function isInYears({ createdAt }: Timed): boolean {
   return createdAt >= '2024' && createdAt < '2026'
 }
 
-/** Queries 1 and 3 are about 06:00:00 to 23:00:00, both included. */
+/** Queries 1 and 3 cover 06:00:00 to 23:00:00, inclusive. */
 export function isInHours({ createdAt }: Timed): boolean {
   const time = createdAt.slice(11)
   return time >= '06:00:00' && time <= '23:00:00'
 }
 
-/** Query 1 is about amounts of at least 75. */
+/** Query 1 selects amounts of at least 75. */
 export function isLarge({ amountThousandths }: Pick<Transaction, 'amountThousandths'>): boolean {
   return amountThousandths >= MIN_LARGE_THOUSANDTHS
 }
 
-/** `2024-02`, by which query 2 groups. */
+/** The grouping key of query 2, such as `2024-02`. */
 export function monthOf({ createdAt }: Timed): string {
   return createdAt.slice(0, 7)
 }
@@ -45,14 +45,14 @@ export function addTo<Group>(groups: Map<Group, Map<number, number>>, group: Gro
   totals.set(id, exactSum(id, totals.get(id) ?? 0, value))
 }
 
-/** The total of an id with one more value. */
+/** Adds to a total, and throws if the result would lose precision. */
 export function exactSum(id: number, total: number, value: number): number {
   const sum = total + value
   if (!Number.isSafeInteger(sum)) throw new RangeError(`The total of id ${id} is too large to be exact.`)
   return sum
 }
 
-/** The ids with the highest totals, the highest first; of equal ones the lower id comes first. */
+/** Returns the `count` highest totals in descending order. Ties go to the lower id. */
 export function highest(totals: Totals, count: number): readonly (readonly [id: number, total: number])[] {
   const best: (readonly [id: number, total: number])[] = []
   for (const entry of totals) {

@@ -1,7 +1,7 @@
 import { dateIn, isMissing, textOf, thousandthsOf, timeOf, wholeNumberOf } from '../tables/cells.ts'
 import type { Entity, Refusal } from '../tables/entity.ts'
 
-/** The rows of the data set "G Coffee Shop Transaction", as far as the queries look at them. */
+/** The fields that the queries use from the data set "G Coffee Shop Transaction". */
 
 export interface Transaction {
   readonly transactionId: string
@@ -9,7 +9,7 @@ export interface Transaction {
   /** Null: a purchase without a user. */
   readonly userId: number | null
   readonly amountThousandths: number
-  /** As `2024-02-29 23:00:00`. */
+  /** For example `2024-02-29 23:00:00`. */
   readonly createdAt: string
 }
 
@@ -20,7 +20,7 @@ export interface TransactionItem {
   readonly createdAt: string
 }
 
-/** A row of a catalogue: what is shown for an id. */
+/** A row of a lookup table, which maps an id to a label. */
 export interface CatalogueEntry {
   readonly id: number
   /** The name of a product or store, the birthdate of a user. */

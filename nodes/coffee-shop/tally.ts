@@ -26,12 +26,9 @@ import {
 
 type Groups<Key> = Map<Key, Map<number, number>>
 
-/**
- * The plainest computation of the four answers: all rows in one place, in any order. Whatever computes them in another
- * way must come to the same.
- */
+/** The single-process reference implementation of the four queries. The pipeline must produce the same results. */
 export class Tally implements PlainComputation {
-  /** Users come last: millions may be known, and only a few are named. */
+  /** Users come last, so that only the few in the results have to be kept out of millions. */
   readonly tables = [
     taking(menuItems, (row) => this.menuItem(row)),
     taking(stores, (row) => this.store(row)),
@@ -79,13 +76,13 @@ export class Tally implements PlainComputation {
     addToCatalogue(this.birthdates, row)
   }
 
-  /** The users that an answer names, once all transactions are in: the birthdates of others need not be kept. */
+  /** Returns the users that appear in query 4. Call it after all transactions have been read. */
   namedUsers(): ReadonlySet<number> {
     const best = [...this.purchases.values()].flatMap((totals) => highest(totals, USERS_A_STORE))
     return new Set(best.map(([user]) => user))
   }
 
-  /** @param top how many products query 2 names for each month */
+  /** @param top The number of products per month in query 2. */
   answers(top = 1): Answers {
     return {
       query_1: purchaseRows(this.large.sort(comparePurchases)),
@@ -97,7 +94,7 @@ export class Tally implements PlainComputation {
   }
 }
 
-/** One at a time, as there may be millions. */
+/** Yields rows lazily, since there can be millions. */
 function* purchaseRows(purchases: readonly Purchase[]): Iterable<AnswerRow> {
   for (const purchase of purchases) yield purchaseRow(purchase)
 }

@@ -9,12 +9,12 @@ export interface Total {
   readonly total: number
 }
 
-/** With what a catalogue shows for the id. */
+/** A total with the label of its id. */
 export interface NamedTotal extends Total {
   readonly label: string
 }
 
-/** With what a catalogue shows for the group as well. */
+/** A user's total with the name of the store. */
 export interface Buyer extends NamedTotal {
   readonly store: string
 }
@@ -56,7 +56,7 @@ export function sum({ group, id, total }: Total, other: Total): Total {
   return { group, id, total: exactSum(id, total, other.total) }
 }
 
-/** The highest total first; of equal ones the lower id. */
+/** Orders by descending total, then by ascending id. */
 export function byRank(one: Total, other: Total): number {
   return other.total - one.total || one.id - other.id
 }
@@ -73,7 +73,7 @@ function byGroup(one: Total, other: Total): number {
   return one.group < other.group ? -1 : one.group > other.group ? 1 : 0
 }
 
-/** Of two entries for an id the one whose label is shown. */
+/** Picks between two catalogue entries with the same id. */
 export function preferred(one: CatalogueEntry, other: CatalogueEntry): CatalogueEntry {
   return preferredLabel(one.label, other.label) === one.label ? one : other
 }

@@ -8,10 +8,10 @@ export type DictionaryCommand =
   | { readonly action: 'get'; readonly key: string }
   | { readonly action: 'set'; readonly key: string; readonly value: string }
   | { readonly action: 'delete'; readonly key: string }
-  /** Compare and set: writes the value where the key holds what is expected; null expects that it holds nothing. */
+  /** Compare-and-set: writes `value` if the key holds `expected`. Null expects a missing key. */
   | { readonly action: 'cas'; readonly key: string; readonly expected: string | null; readonly value: string }
 
-/** A value by each key. */
+/** The state of the key-value store. */
 export type Dictionary = Map<string, string>
 
 /**

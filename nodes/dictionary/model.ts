@@ -1,2 +1,2 @@
-/** The dictionary as clients see it. */
+/** The dictionary's sequential specification, for linearizability checks. */
 export { foundDictionary as dictionaryModel } from '../../checks/models/found-dictionary.ts'

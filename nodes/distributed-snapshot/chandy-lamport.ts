@@ -1,27 +1,27 @@
 import type { NodeId } from '../../sim/machine/machine.ts'
 
 /**
- * A picture of all nodes as they could have been at one moment, taken while they work, by Chandy and Lamport
- * ("Distributed snapshots", TOCS 3:1, 1985). A node records its own state and sends a marker on every channel. Whoever
- * hears a marker for the first time does the same, and records what still comes on a channel until the marker comes
- * there. So a message is in the picture where its sender had sent it and its receiver had not got it.
+ * A consistent global snapshot of running nodes, by Chandy and Lamport ("Distributed snapshots", TOCS 3:1, 1985). The
+ * initiator records its state and sends a marker on every channel. Every other node does the same when it receives its
+ * first marker. Each node then records the messages on each incoming channel until that channel's marker arrives. These
+ * are the messages that were in flight in the snapshot.
  *
- * Channels must be in order and lose nothing: where one breaks, the snapshot never ends, and is to be taken anew.
+ * Channels must be reliable and FIFO. If one breaks, the snapshot never completes and must be started again.
  */
 export interface Recording<Item, Held = readonly Item[]> {
   readonly initiator: NodeId
-  /** What the node held. */
+  /** The node's recorded state. */
   readonly held: Held
-  /** What was on its way to it. */
+  /** The messages that were in flight to this node. */
   readonly onTheWay: Item[]
-  /** Channels on which the marker has not come. */
+  /** The incoming channels whose marker has not arrived yet. */
   readonly open: Set<NodeId>
 }
 
-/** Of the snapshots that are under way, by their numbers. */
+/** The recordings in progress, by snapshot id. */
 export type Recordings<Item, Held = readonly Item[]> = Map<number, Recording<Item, Held>>
 
-/** Begins to record. A marker must go on every channel before anything else does. */
+/** Starts recording. The caller must send a marker on every channel before any other message. */
 export function record<Item, Held>(
   recordings: Recordings<Item, Held>,
   snapshot: number,
@@ -32,12 +32,12 @@ export function record<Item, Held>(
   recordings.set(snapshot, { initiator, held, onTheWay: [], open: new Set(others) })
 }
 
-/** Something comes on a channel: it was on its way in each snapshot whose marker has not come there. */
+/** Adds a received message to every snapshot that is still waiting for that channel's marker. */
 export function overhear<Item>(recordings: Recordings<Item>, from: NodeId, item: Item): void {
   for (const { open, onTheWay } of recordings.values()) if (open.has(from)) onTheWay.push(item)
 }
 
-/** The marker has come on a channel. Gives the recording once it has come on all of them. */
+/** Handles a marker. Returns the finished recording once all channels have delivered theirs. */
 export function close<Item, Held>(
   recordings: Recordings<Item, Held>,
   snapshot: number,

@@ -2,7 +2,7 @@ import type { AnyMachine, Millis, NodeId } from '../../sim/machine/machine.ts'
 import { type ClientOperation, workloadClient } from '../workload-client.ts'
 import type { Message } from './messages.ts'
 
-/** Has nodes take snapshots, one for each of its operations. */
+/** A client that requests one snapshot per operation. */
 export function snapshotClient(
   servers: readonly NodeId[],
   operations: readonly ClientOperation[],

@@ -5,13 +5,13 @@ import { snapshotRules, type SnapshotRules } from './rules.ts'
 
 export interface HolderOptions {
   readonly members: readonly NodeId[]
-  /** What it holds at first. */
+  /** The node's initial items. */
   readonly items: readonly number[]
-  /** How long it keeps still between two items that it passes on. */
+  /** The range of the delay between passing items. */
   readonly passEveryMs: readonly [least: Millis, most: Millis]
 }
 
-/** A snapshot that this node gathers. */
+/** A snapshot for which this node, as initiator, collects the reports. */
 interface Gathering {
   readonly client: NodeId
   readonly awaited: Set<NodeId>
@@ -26,7 +26,7 @@ export interface HolderState {
 
 type HolderContext = Context<Message, 'pass'>
 
-/** Holds items and passes them on all the time, and takes part in snapshots of who holds what. */
+/** A node that keeps passing items to random peers and takes part in snapshots of them. */
 export function holder(
   options: HolderOptions,
   overrides: Partial<SnapshotRules> = {},

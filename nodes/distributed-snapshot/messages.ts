@@ -2,28 +2,28 @@ import { z } from 'zod'
 import type { NodeId } from '../../sim/machine/machine.ts'
 import { protocol, type Protocol, type Schema } from '../../sim/machine/protocol.ts'
 
-/** An item goes from one node to another: what makes a consistent picture of all nodes hard to take. */
+/** Transfers an item. Items in flight are what makes a consistent snapshot difficult. */
 interface Pass {
   readonly type: 'Pass'
   readonly item: number
 }
 
-/** All that was sent on this channel before it belongs to the snapshot; what comes behind it does not. */
+/** Separates the messages sent before the sender recorded its state from those sent after. */
 interface Marker {
   readonly type: 'Marker'
   readonly snapshot: number
-  /** Who gathers it. */
+  /** The node that collects the reports. */
   readonly initiator: NodeId
 }
 
-/** What one node and the channels to it held. */
+/** The items recorded on one node and its incoming channels. */
 interface Report {
   readonly type: 'Report'
   readonly snapshot: number
   readonly items: readonly number[]
 }
 
-/** From a client, and the answer. */
+/** A client's request for a snapshot. The reply is `Snapshot`. */
 interface TakeSnapshot {
   readonly type: 'TakeSnapshot'
   readonly snapshot: number
@@ -53,7 +53,7 @@ const schemas: Schemas = {
 
 const bySnapshot = (message: { readonly snapshot: number }): number => message.snapshot
 
-/** A marker must not overtake what was sent before it, nor be overtaken: it goes on the stream that the items go on. */
+/** Markers share the items' stream, so that the two cannot be reordered. */
 export function snapshotProtocol(markers: 'stream' | 'datagram' = 'stream'): Protocol<Message> {
   return protocol<Message>({
     Pass: { transport: 'stream', schema: schemas.Pass, identity: ({ item }) => item },

@@ -2,15 +2,14 @@ import type { Context, NodeId } from '../../sim/machine/machine.ts'
 import { ForwardingContext } from '../forwarding-context.ts'
 
 /**
- * Clients take no part in a snapshot, so no marker comes through them: what one node tells a client may bring about a
- * request that overtakes the marker on its way to another node, and the picture would have the effect without its cause.
- * So a node that has recorded keeps back what it says to outsiders until all have: until a marker has come on every
- * channel. This is its context meanwhile.
+ * A context that holds back messages to clients during a snapshot. Clients do not relay markers, so a reply from one
+ * node could cause a request that reaches another node before its marker. The snapshot would then contain an effect
+ * without its cause. A node that has recorded its state uses this context until all its markers have arrived.
  */
 export class OutputCommitContext<Message, Timer> extends ForwardingContext<Message, Timer> {
   private readonly keepsBack: (to: NodeId, message: Message) => boolean
 
-  /** @param keepsBack takes a message that is to be said later, or answers false */
+  /** @param keepsBack Queues a message for later and returns true, or returns false to send it now. */
   constructor(outer: Context<Message, Timer>, keepsBack: (to: NodeId, message: Message) => boolean) {
     super(outer)
     this.keepsBack = keepsBack

@@ -1,10 +1,10 @@
 import type { Recording } from './chandy-lamport.ts'
 
-/** The rules on which a consistent picture hangs, so that a planted bug is one other rule. */
+/** The decisions that consistency depends on. A planted bug replaces one of them. */
 export interface SnapshotRules {
-  /** What of a recording is reported. */
+  /** Selects the items to report from a recording. */
   readonly contents: (recording: Recording<number>) => readonly number[]
-  /** True where enough have reported. */
+  /** Whether enough nodes have reported. */
   readonly isWhole: (awaited: number, members: number) => boolean
 }
 

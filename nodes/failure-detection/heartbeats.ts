@@ -1,13 +1,13 @@
 import type { Millis } from '../../sim/machine/machine.ts'
 
 /**
- * Failure detection by heartbeats that spread by gossip (A Gossip-Style Failure Detection Service, van Renesse, Minsky
- * and Hayden, 1998; On Scalable and Efficient Distributed Failure Detectors, Gupta, Chandra and Goldszmidt, PODC 2001):
- * a member that nobody has heard a new heartbeat of for too long is suspected. A suspicion is an opinion of one node,
- * which ends with the next heartbeat; it takes nobody's membership away.
+ * Failure detection with gossiped heartbeats (A Gossip-Style Failure Detection Service, van Renesse, Minsky and Hayden,
+ * 1998; On Scalable and Efficient Distributed Failure Detectors, Gupta, Chandra and Goldszmidt, PODC 2001). A member is
+ * suspected if no new heartbeat has arrived for too long. Suspicion is local, ends with the next heartbeat, and does
+ * not change membership.
  */
 export interface Heartbeats {
-  /** When a new heartbeat of a member was last heard of, on this node's clock. */
+  /** The local time at which each member's latest heartbeat arrived. */
   readonly heardMs: Map<string, Millis>
 }
 
@@ -15,12 +15,12 @@ export function newHeartbeats(): Heartbeats {
   return { heardMs: new Map() }
 }
 
-/** A new heartbeat of the member has come, by whatever way. */
+/** Records a new heartbeat, whether it came directly or through another node. */
 export function heard(heartbeats: Heartbeats, member: string, nowMs: Millis): void {
   heartbeats.heardMs.set(member, nowMs)
 }
 
-/** From now on somebody is expected to be heard of; nothing changes for one that was expected before. */
+/** Starts tracking a member, unless it is already tracked. */
 export function expectToHear(heartbeats: Heartbeats, member: string, nowMs: Millis): void {
   if (!heartbeats.heardMs.has(member)) heartbeats.heardMs.set(member, nowMs)
 }
@@ -29,13 +29,13 @@ export function forget(heartbeats: Heartbeats, member: string): void {
   heartbeats.heardMs.delete(member)
 }
 
-/** True where nothing new was heard of the member for longer than `afterMs`. */
+/** Whether the member is untracked or has had no new heartbeat for more than `afterMs`. */
 export function isSuspected(heartbeats: Heartbeats, member: string, nowMs: Millis, afterMs: Millis): boolean {
   const heardMs = heartbeats.heardMs.get(member)
   return heardMs === undefined || nowMs - heardMs > afterMs
 }
 
-/** It did not do what it was asked for: suspected at once, until the next heartbeat. */
+/** Suspects a member until its next heartbeat, for example after a request timed out. */
 export function suspect(heartbeats: Heartbeats, member: string): void {
   heartbeats.heardMs.set(member, -Infinity)
 }

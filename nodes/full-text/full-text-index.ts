@@ -5,13 +5,13 @@ import { isUnspaced, bigramsOf } from './words.ts'
 import { InvertedIndex } from './inverted-index.ts'
 import { composed } from './compose.ts'
 
-/** A file as it is found: by the words of its name, its folder and its text. */
+/** A file that can be searched by its name, folder and text. */
 export interface IndexedFile {
   readonly id: string
   readonly name: string
-  /** With slashes between its parts, and none at its end. */
+  /** A slash-separated path with no trailing slash. */
   readonly folder: string
-  /** What people filter by, such as `pdf`. */
+  /** The file type used by filters, such as `pdf`. */
   readonly type: string
   readonly sizeBytes: number
   readonly modifiedMs: number
@@ -20,49 +20,49 @@ export interface IndexedFile {
 
 export interface SearchRequest {
   /**
-   * All must be found: words, `"a phrase"`, `prefix*`. Accents and capitals don't matter. Only the first 32 words count. A
-   * blank request finds all files that pass the filters.
+   * Words, `"a phrase"` or `prefix*`, all of which must match, ignoring accents and case. Only the first 32 words are
+   * used. A blank query matches all files that pass the filters.
    */
   readonly words: string
   readonly types?: readonly string[]
-  /** This one and those in it. */
+  /** Restricts the search to this folder and its subfolders. */
   readonly folder?: string
   readonly minimumBytes?: number
   readonly maximumBytes?: number
   readonly modifiedFromMs?: number
   readonly modifiedUntilMs?: number
-  /** How many hits are given, the best first. */
+  /** The maximum number of hits. */
   readonly limit: number
 }
 
 export interface Hit extends Omit<IndexedFile, 'text'>, Snippet {
-  /** Higher is better. It compares files of one index: a word counts more the fewer of them have it. */
+  /** Higher is better. Rare words weigh more, so scores are comparable only within one index. */
   readonly score: number
 }
 
 export interface SearchResult {
-  /** By score, equal ones by id. */
+  /** Sorted by descending score, then by id. */
   readonly hits: readonly Hit[]
-  /** Of all files found, also those beyond the limit. */
+  /** The number of matches, including those beyond the limit. */
   readonly total: number
-  /** How many words stood behind the first 32. */
+  /** The number of query words beyond the first 32. */
   readonly ignoredWords: number
 }
 
 export interface FullTextIndex {
-  /** In place of the one with the same id. */
+  /** Adds a file, replacing any with the same id. */
   add(file: IndexedFile): void
   remove(id: string): void
-  /** `isAsked`: of these files alone, by their ids; of all unless given. */
-  search(request: SearchRequest, isAsked?: (id: string) => boolean): SearchResult
+  /** Searches the files whose ids pass `isIncluded`, or all files by default. */
+  search(request: SearchRequest, isIncluded?: (id: string) => boolean): SearchResult
   readonly size: number
 }
 
 const indexes = new WeakMap<Map<string, IndexedFile>, FullTextIndex>()
 
 /**
- * The index of the files in this map, which it keeps: change them through the index alone. So a machine has plain data
- * in its state, and asks here for the index whenever it needs it; where the state was copied, the index is made anew.
+ * Returns the index for a map of files, which must then be changed only through the index. A machine keeps just the
+ * map, which is plain data, in its state. The index is cached per map and rebuilt if the state is copied.
  */
 export function fullTextIndex(files: Map<string, IndexedFile> = new Map()): FullTextIndex {
   let index = indexes.get(files)
@@ -122,12 +122,12 @@ class FileIndex implements FullTextIndex {
     this.files.delete(id)
   }
 
-  search(request: SearchRequest, isAsked: (id: string) => boolean = () => true): SearchResult {
+  search(request: SearchRequest, isIncluded: (id: string) => boolean = () => true): SearchResult {
     const { terms, ignoredWords } = queryOf(request.words)
     const patterns = terms.map(patternOf)
     const phrases = patterns.filter((_, place) => lookupsOf(terms[place]!).length > 1)
     const found = this.candidates(request.words, terms).filter(
-      ({ file }) => isAsked(file.id) && passes(file, request) && phrases.every((phrase) => hasPhrase(file, phrase)),
+      ({ file }) => isIncluded(file.id) && passes(file, request) && phrases.every((phrase) => hasPhrase(file, phrase)),
     )
     found.sort((one, other) => other.score - one.score || (one.file.id < other.file.id ? -1 : 1))
     const hits = found.slice(0, Math.max(0, request.limit)).map(({ file: { text, ...rest }, score }): Hit => {
@@ -136,7 +136,7 @@ class FileIndex implements FullTextIndex {
     return { hits, total: found.length, ignoredWords }
   }
 
-  /** Files that have all words, though perhaps not in their order. */
+  /** Returns the files that contain all the words. Phrase order is checked later. */
   private candidates(typed: string, terms: readonly Term[]): readonly Found[] {
     if (typed.trim() === '') return Array.from(this.files.values(), (file) => ({ file, score: 0 }))
     if (terms.length === 0) return []

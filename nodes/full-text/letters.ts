@@ -1,6 +1,6 @@
 /**
- * Latin, Greek and Cyrillic letters as a search reads them, without accents and in lower case: first the letter, then
- * all that are taken for it. The platform has such tables too, but they differ between versions of Node.
+ * Case and accent folding for Latin, Greek and Cyrillic. Each group is a plain lower-case letter followed by its
+ * variants. The platform's own tables are avoided because they differ between Node versions.
  */
 const FOLDED: readonly string[] = [
   'aAªÀÁÂÃÄÅàáâãäåĀāĂăĄąǍǎǞǟǠǡǺǻȀȁȂȃȦȧḀḁẠạẢảẤấẦầẨẩẪẫẬậẮắẰằẲẳẴẵẶặ bBḂḃḄḅḆḇ cCÇçĆćĈĉĊċČčḈḉ dDđĐĎďḊḋḌḍḎḏḐḑḒḓ',
@@ -23,17 +23,17 @@ const FOLDED: readonly string[] = [
   '\u0627\u0622\u0623\u0625\u0671 \u0648\u0624 \u064a\u0626',
 ]
 
-/** Letters that are taken for this one, with itself. */
+/** Maps each plain letter to itself and its variants. */
 export const VARIANTS: ReadonlyMap<string, string> = new Map(
   FOLDED.flatMap((row) => row.split(' ')).map((letters) => [letters[0]!, letters]),
 )
 
-/** The letter that this one is taken for, where it is another one. */
+/** Maps each variant to its plain letter. */
 export const PLAIN_LETTERS: ReadonlyMap<string, string> = new Map(
   [...VARIANTS].flatMap(([plain, letters]) => [...letters].map((letter) => [letter, plain])),
 )
 
-/** Letters that are also written as two. */
+/** Letters that are equivalent to a pair of letters. */
 export const DIGRAPHS: ReadonlyMap<string, string> = new Map([
   ['ß', 'ss'],
   ['æ', 'ae'],

@@ -1,25 +1,25 @@
 import { VARIANTS, DIGRAPHS } from './letters.ts'
 import { LETTERS, LONGEST_WORD, MARKS, wordsOf, isUnspaced, UNSPACED } from './words.ts'
 
-/** More words say no more about what is looked for, and each costs time. */
+/** Further words cost time but hardly narrow a search. */
 const MOST_WORDS = 32
 
-/** Words that stand one behind the other. */
+/** A single word or a phrase of consecutive words. */
 export interface Term {
   readonly words: readonly string[]
-  /** The last one may go on. */
+  /** Whether the last word matches as a prefix. */
   readonly isPrefix: boolean
 }
 
 export interface Query {
   readonly terms: readonly Term[]
-  /** How many words stood behind the first 32. */
+  /** The number of words beyond the first 32. */
   readonly ignoredWords: number
 }
 
 /**
- * What people typed: `"a phrase"`, `prefix*`, words. Signs within a word make it a phrase: `e-mail` is found as `e mail`
- * too, but not where the two stand apart.
+ * Parses a query of words, `"a phrase"` and `prefix*`. Punctuation inside a word makes it a phrase, so `e-mail` also
+ * matches `e mail`, but not the two words apart.
  */
 export function queryOf(typed: string): Query {
   const pieces = typed.replaceAll(/[“”„«»]/g, '"').match(/"[^"]*"?\*?|[^\s"]+/g) ?? []
@@ -36,7 +36,7 @@ export function queryOf(typed: string): Query {
   return { terms, ignoredWords }
 }
 
-/** Finds the term in a text as it was written, with its accents and capitals. */
+/** Builds a pattern that matches the term in the original text, with any accents and case. */
 export function patternOf({ words, isPrefix }: Term): RegExp {
   const parts = words.map((word, index) => {
     if (isUnspaced(word)) return [...word].join(`[${MARKS}]*(?:\\r?\\n)?`)

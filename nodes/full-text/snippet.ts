@@ -1,31 +1,31 @@
 import { unwrapped } from './words.ts'
 
-/** Characters; a line or two on a screen. */
+/** In characters: about one or two lines on a screen. */
 const SNIPPET_LENGTH = 200
-/** What is read before the place that was found. */
+/** The number of characters of context before the match. */
 const LEAD = 60
-/** Enough places to find a good one; a word may stand in a long file a thousand times. */
-const PLACES_EACH = 20
+/** The number of matches considered per term. A long file can have thousands. */
+const MAX_MATCHES_PER_TERM = 20
 
 export interface Snippet {
   readonly snippet: string
-  /** Where in the snippet the words stand: from, and up to, in code units. */
+  /** The ranges to highlight, in UTF-16 code units with an exclusive end. */
   readonly marked: readonly (readonly [from: number, to: number])[]
 }
 
-/** The part of the text that has most of the terms; its beginning where it has none. */
+/** Returns the excerpt that contains the most terms, or the start of the text if none match. */
 export function snippetOf(text: string, patterns: readonly RegExp[]): Snippet {
   const start = bestStart(text, patterns)
-  const piece = text.slice(start, start + SNIPPET_LENGTH)
-  const isWhole = start === 0 && piece.length === text.length
-  const snippet = unwrapped(isWhole ? piece : wholeWords(text, start, piece))
+  const excerpt = text.slice(start, start + SNIPPET_LENGTH)
+  const isWhole = start === 0 && excerpt.length === text.length
+  const snippet = unwrapped(isWhole ? excerpt : wholeWords(text, start, excerpt))
     .replaceAll(/\s+/g, ' ')
     .trim()
   return { snippet, marked: marksIn(snippet, patterns) }
 }
 
 function bestStart(text: string, patterns: readonly RegExp[]): number {
-  const places = patterns.flatMap((pattern, term) => firstPlaces(text, pattern).map((place) => ({ place, term })))
+  const places = patterns.flatMap((pattern, term) => firstMatches(text, pattern).map((place) => ({ place, term })))
   places.sort((one, other) => one.place - other.place)
   let best = { place: 0, terms: 0 }
   for (const [index, { place }] of places.entries()) {
@@ -39,27 +39,27 @@ function bestStart(text: string, patterns: readonly RegExp[]): number {
   return Math.max(0, best.place - LEAD)
 }
 
-function firstPlaces(text: string, pattern: RegExp): readonly number[] {
+function firstMatches(text: string, pattern: RegExp): readonly number[] {
   const places: number[] = []
   for (const match of text.matchAll(pattern)) {
     places.push(match.index)
-    if (places.length === PLACES_EACH) break
+    if (places.length === MAX_MATCHES_PER_TERM) break
   }
   return places
 }
 
-/** What is left of a character of two code units where a word was cut. */
-const HALF_CHARACTERS = /^[\udc00-\udfff]|[\ud800-\udbff]$/g
+/** Matches a lone surrogate left at either end of a slice. */
+const LONE_SURROGATES = /^[\udc00-\udfff]|[\ud800-\udbff]$/g
 
-/** Without the halves of words at its ends, unless it is one word. */
-function wholeWords(text: string, start: number, piece: string): string {
+/** Trims partial words from both ends of an excerpt, unless nothing would remain. */
+function wholeWords(text: string, start: number, excerpt: string): string {
   const isCutBefore = start > 0 && /\S/.test(text[start - 1]!)
-  const isCutAfter = /^\S/.test(text.slice(start + piece.length, start + piece.length + 1))
+  const isCutAfter = /^\S/.test(text.slice(start + excerpt.length, start + excerpt.length + 1))
   // In text with few spaces, such as Chinese, cutting at a distant one would remove the match itself.
-  const from = isCutBefore ? Math.max(0, piece.slice(0, LEAD).search(/\s/)) : 0
-  const lastSpace = piece.search(/\s\S*$/)
-  const to = isCutAfter && lastSpace >= piece.length - LEAD ? lastSpace : piece.length
-  return piece.slice(from, to > from ? to : piece.length).replaceAll(HALF_CHARACTERS, '')
+  const from = isCutBefore ? Math.max(0, excerpt.slice(0, LEAD).search(/\s/)) : 0
+  const lastSpace = excerpt.search(/\s\S*$/)
+  const to = isCutAfter && lastSpace >= excerpt.length - LEAD ? lastSpace : excerpt.length
+  return excerpt.slice(from, to > from ? to : excerpt.length).replaceAll(LONE_SURROGATES, '')
 }
 
 function marksIn(snippet: string, patterns: readonly RegExp[]): Snippet['marked'] {

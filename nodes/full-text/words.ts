@@ -2,9 +2,9 @@ import { PLAIN_LETTERS, DIGRAPHS } from './letters.ts'
 import { composed } from './compose.ts'
 
 /**
- * What a word is made of, as a class of a regular expression: letters and digits of all scripts, without the tables of
- * the platform, which differ between versions of Node. What is beyond ASCII belongs to words unless it is known as
- * punctuation, blank or sign. Characters of two code units, such as emoji, are signs.
+ * A regular expression class of the letters and digits of all scripts. It avoids the platform's Unicode tables, which
+ * differ between Node versions. Non-ASCII characters count as letters unless they are known punctuation, spaces or
+ * symbols. Characters outside the BMP, such as emoji, count as symbols.
  */
 export const LETTERS: string = [
   '0-9A-Za-z\\u00aa\\u00b5\\u00ba\\u00c0-\\u00d6\\u00d8-\\u00f6\\u00f8-\\u02ff\\u0370-\\u037d\\u037f-\\u0386\\u0388-\\u0481',
@@ -27,15 +27,15 @@ const WRAPPED_LINE = new RegExp(`([${UNSPACED}])\\r?\\n(?=[${UNSPACED}])`, 'g')
 const DIGRAPH = new RegExp(`[${[...DIGRAPHS.keys()].join('')}]`, 'g')
 const SOFT_HYPHEN = '\u00ad'
 
-/** Longer ones are known by their beginning: they are no words that people type, and would fill the memory. */
+/** Longer words are truncated. Users do not type them, and they would waste memory. */
 export const LONGEST_WORD = 64
 
 const BLANK = 32
 const MARK = 0
-/** What each UTF-16 code unit is read as: its plain letter, a blank between words, or a mark, which is passed over. */
+/** Maps each UTF-16 code unit to its plain letter, to BLANK (a separator) or to MARK (ignored). */
 const READ_AS: Uint16Array = readAs()
-/** So many arguments fit into a call in every engine. */
-const PIECE_LENGTH = 8192
+/** A number of call arguments that every engine supports. */
+const CHUNK_LENGTH = 8192
 
 function readAs(): Uint16Array {
   const letter = new RegExp(`[${LETTERS}]`)
@@ -134,21 +134,21 @@ function split(text: string): readonly string[] {
 }
 
 function folded(text: string): string {
-  const codes = new Uint16Array(Math.min(text.length, PIECE_LENGTH))
+  const codes = new Uint16Array(Math.min(text.length, CHUNK_LENGTH))
   let plain = ''
   let length = 0
   for (let place = 0; place < text.length; place++) {
     const code = READ_AS[text.charCodeAt(place)]!
     if (code !== MARK) codes[length++] = code
-    if (length < PIECE_LENGTH && place < text.length - 1) continue
-    // Spread, they would be copied one by one, which takes three times as long.
+    if (length < CHUNK_LENGTH && place < text.length - 1) continue
+    // `apply` is three times as fast as spreading the array.
     plain += String.fromCharCode.apply(null, codes.subarray(0, length) as unknown as number[])
     length = 0
   }
   return plain
 }
 
-/** A longer piece of a text keeps the whole text in memory, as the engine only notes where it lies. */
+/** Copies a substring. V8 stores longer substrings as slices, which keep the whole source text in memory. */
 export function owned(piece: string): string {
   return piece.length > 12 ? ` ${piece}`.slice(1) : piece
 }

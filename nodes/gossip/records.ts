@@ -1,28 +1,27 @@
 /**
- * What members of a group tell about themselves, each in a record of its own, spread by gossip: only its owner changes
- * a record, and of two the later one counts (Epidemic Algorithms for Replicated Database Maintenance, Demers et al.,
- * PODC 1987: anti-entropy by push and pull).
+ * The state that one member gossips about itself. Only the owner changes its record, and the newer version wins. This
+ * is push-pull anti-entropy (Epidemic Algorithms for Replicated Database Maintenance, Demers et al., PODC 1987).
  */
 export interface GossipRecord<Content> {
   readonly owner: string
-  /** Rises with each start of the owner. */
+  /** Increases each time the owner starts. */
   readonly generation: number
-  /** Rises with each change, and begins anew with a generation. */
+  /** Increases with each change, and restarts with each generation. */
   readonly version: number
   readonly content: Content
 }
 
-/** The latest that is known of each owner, by its name. Plain data. */
+/** The latest known record of each owner. */
 export type GossipRecords<Content> = Map<string, GossipRecord<Content>>
 
-/** What one knows, for another to find what is missing: owner, generation, version. */
+/** A summary of a node's records, from which a peer can tell what it is missing. */
 export type GossipDigest = readonly (readonly [owner: string, generation: number, version: number])[]
 
 export function digestRecords(records: ReadonlyMap<string, GossipRecord<unknown>>): GossipDigest {
   return [...records.values()].map(({ owner, generation, version }) => [owner, generation, version] as const)
 }
 
-/** The records that the one with the digest lacks, or has older. */
+/** Returns the records that are missing or outdated in a peer's digest. */
 export function recordsMissing<Content>(
   records: ReadonlyMap<string, GossipRecord<Content>>,
   digest: GossipDigest,
@@ -32,13 +31,13 @@ export function recordsMissing<Content>(
   return [...records.values()].filter((record) => isNewer(record, known.get(record.owner)))
 }
 
-/** Takes in what is newer; returns the records that changed. */
+/** Merges received records and returns those that were newer. */
 export function mergeRecords<Content>(
   records: GossipRecords<Content>,
-  heard: readonly GossipRecord<Content>[],
+  received: readonly GossipRecord<Content>[],
 ): readonly GossipRecord<Content>[] {
   const changed: GossipRecord<Content>[] = []
-  for (const record of heard) {
+  for (const record of received) {
     if (!isNewer(record, records.get(record.owner))) continue
     records.set(record.owner, record)
     changed.push(record)

@@ -32,7 +32,7 @@ export interface Dialogue<Input = any, Memory = any> {
   readonly prepare?: (memory: Memory, summaries: readonly PlainData[]) => void
 }
 
-/** The part of a client in a test that a coordinator runs. */
+/** A client's settings in a test run by a coordinator. */
 export interface Coordination {
   /** The operations of all clients, by time. As in Jepsen, a free client takes over those of a busy one. */
   readonly queue: readonly ClientOperation[]

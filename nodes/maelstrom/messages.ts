@@ -1,6 +1,6 @@
 import type { PlainData } from '../../sim/machine/machine.ts'
 
-/** The payload of one of Maelstrom's messages; what goes with it depends on its type. */
+/** The body of a Maelstrom message. Its other fields depend on its type. */
 export interface Body {
   readonly type: string
   readonly msg_id?: number
@@ -10,11 +10,11 @@ export interface Body {
   readonly [field: string]: PlainData
 }
 
-/** Errors of Maelstrom's protocol that petrel itself knows, by code. */
+/** The Maelstrom error codes that Petrel's own services return. */
 export const KEY_DOES_NOT_EXIST = 20
 export const PRECONDITION_FAILED = 22
 
-/** These say that the operation has not happened and never will. */
+/** Definite errors, which guarantee that the operation did not and will not take effect. */
 const DEFINITE = new Map([
   [1, 'node not found'],
   [10, 'not supported'],
@@ -27,7 +27,7 @@ const DEFINITE = new Map([
   [30, 'transaction conflict'],
 ])
 
-/** What an answer of the type `error` tells. */
+/** A parsed `error` response. */
 export interface Refusal {
   readonly code: number
   readonly isDefinite: boolean

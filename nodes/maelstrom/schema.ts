@@ -45,7 +45,7 @@ export function schemaError(requestType: string, body: Body, fields: ResponseFie
   return Number.isInteger(id) || isObject(id) ? undefined : 'the field "msg_id" must be an integer'
 }
 
-/** The same for `init` and `topology`, which must succeed. Maelstrom allows any fields in `init_ok`. */
+/** Like `schemaError`, for `init` and `topology`, which must succeed. Maelstrom allows any fields in `init_ok`. */
 export function setUpError(requestType: string, body: Readonly<Record<string, unknown>>): string | undefined {
   if (body['type'] !== `${requestType}_ok`) return `its type must be "${requestType}_ok"`
   return requestType === 'init' ? undefined : schemaError(requestType, body as Body, {})

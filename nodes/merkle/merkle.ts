@@ -1,34 +1,33 @@
 import { sha1OfText } from '../ring/sha1.ts'
 
 /**
- * Merkle trees over things that have a place and a digest each, the place in hexadecimal digits: the node of a prefix
- * covers all whose place begins with it, and has a child for each next digit. Two sides that hold nearly the same
- * compare a few nodes and find what differs (A Digital Signature Based on a Conventional Encryption Function, Merkle,
- * CRYPTO '87; Dynamo, section 4.7). Nodes are hashes of their children one after the other, and not sums or exclusive
- * ors of them: two things that are missing must not cancel out.
+ * Merkle trees over entries with a hexadecimal position and a digest. A node covers all positions with its prefix and
+ * has one child per next digit. Two similar replicas find their differences by comparing only a few nodes (A Digital
+ * Signature Based on a Conventional Encryption Function, Merkle, CRYPTO '87; Dynamo, section 4.7). A node hashes the
+ * concatenation of its children, because with a sum or XOR two differences could cancel out.
  */
 export type MerkleEntry = readonly [place: string, digest: string]
 
-/** One node of one side's tree, or what lies under it where that is little. */
+/** A tree node's digest or, for a leaf, its entries. */
 export type MerklePart =
   | { readonly prefix: string; readonly digest: string }
   | { readonly prefix: string; readonly entries: readonly MerkleEntry[] }
 
-/** A node with so many entries, or fewer, has no children. */
+/** A node with at most this many entries is a leaf. */
 const LEAF_ENTRIES = 4
 const DIGITS = '0123456789abcdef'
-/** What a node digest is cut to, in digits: peers compare by it, nobody is kept out by it. */
+/** Digests are truncated to this many hex digits. They detect differences and provide no security. */
 const DIGEST_DIGITS = 16
 
-/** The digest of the node of a prefix; '' where nothing lies under it. The entries must be in the order of their places. */
+/** Returns the digest of the node at `prefix`, or '' if it is empty. `entries` must be sorted by position. */
 export function merkleDigest(entries: readonly MerkleEntry[], prefix: string): string {
   const [start, end] = rangeOf(entries, prefix)
   return digestBetween(entries, start, end, prefix.length)
 }
 
 /**
- * What one side answers to a node of the other's tree: nothing where both are equal, its own entries where they are
- * few, the nodes of all children otherwise, also of those that are empty here.
+ * Compares a peer's node with the local one. Returns nothing if they are equal, the local entries if it is a leaf, and
+ * otherwise the digests of all 16 children, including empty ones.
  */
 export function compareNode(
   entries: readonly MerkleEntry[],
@@ -40,7 +39,7 @@ export function compareNode(
   return [...DIGITS].map((digit) => ({ prefix: prefix + digit, digest: merkleDigest(entries, prefix + digit) }))
 }
 
-/** What differs under a prefix, once the other side's entries are known: places that are new or other there, and here. */
+/** Compares the entries under a prefix. Returns the positions to request (`wanted`) and to send (`given`). */
 export function compareEntries(
   entries: readonly MerkleEntry[],
   prefix: string,
@@ -50,14 +49,15 @@ export function compareEntries(
   const ours = new Map(entries.slice(start, end))
   const known = new Map(theirs)
   return {
-    wanted: theirs.flatMap(([place, digest]) => (ours.get(place) === digest ? [] : [place])),
-    given: [...ours].flatMap(([place, digest]) => (known.get(place) === digest ? [] : [place])),
+    wanted: theirs.flatMap(([position, digest]) => (ours.get(position) === digest ? [] : [position])),
+    given: [...ours].flatMap(([position, digest]) => (known.get(position) === digest ? [] : [position])),
   }
 }
 
 function digestBetween(entries: readonly MerkleEntry[], start: number, end: number, depth: number): string {
   if (start === end) return ''
-  if (end - start <= LEAF_ENTRIES) return digestOf(entries.slice(start, end).map(([place, digest]) => place + digest))
+  if (end - start <= LEAF_ENTRIES)
+    return digestOf(entries.slice(start, end).map(([position, digest]) => position + digest))
   const children: string[] = []
   let from = start
   while (from < end) {
@@ -74,19 +74,19 @@ function digestOf(words: readonly string[]): string {
   return sha1OfText(words.join(' ')).slice(0, DIGEST_DIGITS)
 }
 
-/** From the first entry under the prefix to behind the last. */
+/** Returns the index range of the entries with this prefix. The end is exclusive. */
 function rangeOf(entries: readonly MerkleEntry[], prefix: string): readonly [start: number, end: number] {
-  const start = firstAtOrBehind(entries, prefix)
-  // Behind the last hexadecimal digit, so behind all that begin with the prefix.
-  return [start, firstAtOrBehind(entries, `${prefix}g`)]
+  const start = lowerBound(entries, prefix)
+  // 'g' sorts after every hex digit, and so after every position with this prefix.
+  return [start, lowerBound(entries, `${prefix}g`)]
 }
 
-function firstAtOrBehind(entries: readonly MerkleEntry[], place: string): number {
+function lowerBound(entries: readonly MerkleEntry[], position: string): number {
   let low = 0
   let high = entries.length
   while (low < high) {
     const middle = (low + high) >> 1
-    if (entries[middle]![0] < place) low = middle + 1
+    if (entries[middle]![0] < position) low = middle + 1
     else high = middle
   }
   return low

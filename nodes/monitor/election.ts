@@ -3,9 +3,9 @@ import type { Monitor, MonitorState } from './state/monitor.ts'
 import { beginWatching, endWatching } from './watching.ts'
 
 /**
- * The Bully algorithm (Elections in a Distributed Computing System, Garcia-Molina, 1982), with an epoch in every
- * message, so that what a former leader said late is told from what the present one says. No wait is without an end.
- * Monitors that can't hear each other may elect a leader on each side; what leaders do must be safe all the same.
+ * Starts an election with the Bully algorithm (Elections in a Distributed Computing System, Garcia-Molina, 1982). Every
+ * message carries an epoch, so that a former leader's delayed messages can be recognized, and every wait has a timeout.
+ * A partition can produce a leader on each side, so leaders' actions must be safe even then.
  */
 export function callElection(monitor: Monitor): void {
   const { options, state, ctx } = monitor
@@ -23,7 +23,7 @@ export function callElection(monitor: Monitor): void {
   ctx.setTimer('election', options.answerTimeoutMs)
 }
 
-/** The time for what it waits for is up: nobody higher is there, or whoever leads or was to lead is silent. */
+/** Wins if no higher monitor replied. Otherwise the current or expected leader is silent, so starts an election. */
 export function onElectionTimer(monitor: Monitor): void {
   if (monitor.state.standing === 'asking') win(monitor)
   else callElection(monitor)
@@ -48,39 +48,39 @@ export function beat(monitor: Monitor): void {
   ctx.setTimer('heartbeat', options.heartbeatMs)
 }
 
-/** A lower monitor looks for a leader. */
+/** Handles an election started by a monitor with lower priority. */
 export function onElection(monitor: Monitor, from: NodeId, epoch: number): void {
   const { state, ctx } = monitor
   if (!isLower(monitor, from)) return
-  const isNews = learnEpoch(state, epoch)
+  const isNewerEpoch = learnEpoch(state, epoch)
   ctx.send(from, { type: 'Answer', epoch: state.epoch })
-  if (state.standing === 'leading' && !isNews) ctx.send(from, { type: 'Coordinator', epoch: state.epoch })
+  if (state.standing === 'leading' && !isNewerEpoch) ctx.send(from, { type: 'Coordinator', epoch: state.epoch })
   else if (state.standing === 'leading' || state.standing === 'following') callElection(monitor)
 }
 
 export function onAnswer(monitor: Monitor, from: NodeId, epoch: number): void {
   const { state } = monitor
-  const isNews = learnEpoch(state, epoch)
+  const isNewerEpoch = learnEpoch(state, epoch)
   if (state.standing === 'leading') {
-    // A higher monitor is there after all, or this leader's time was over and it did not know.
-    if (isNews || !isLower(monitor, from)) callElection(monitor)
+    // A higher monitor is alive after all, or this leader's epoch is outdated.
+    if (isNewerEpoch || !isLower(monitor, from)) callElection(monitor)
   } else if (state.standing === 'asking' && !isLower(monitor, from)) {
     state.standing = 'answered'
     monitor.rules.awaitLeader(monitor)
   }
 }
 
-/** Whoever answered may die before it leads. */
+/** Waits with a timeout, because the monitor that replied may crash before it becomes leader. */
 export function awaitLeader({ options, ctx }: Monitor): void {
   ctx.setTimer('election', options.leaderTimeoutMs)
 }
 
-/** Another monitor says that it leads. True where this one follows it. */
+/** Handles another monitor's claim to lead. Returns whether this monitor follows it. */
 export function onLeader(monitor: Monitor, from: NodeId, epoch: number): boolean {
   const { options, rules, state, ctx } = monitor
   if (!rules.heedsLeaders(state)) return false
   if (isLower(monitor, from)) {
-    // It does not lead while a higher one is there.
+    // A lower monitor must not lead while this one is alive.
     ctx.send(from, { type: state.standing === 'leading' ? 'Coordinator' : 'Answer', epoch: state.epoch })
     return false
   }
@@ -102,7 +102,7 @@ export function isCurrent(state: MonitorState, epoch: number): boolean {
   return epoch >= state.epoch
 }
 
-/** It will call an election, and lead in a later epoch, or find out who does. */
+/** Sends the current epoch to an outdated leader, which makes it start a new election. */
 export function tellOutdated({ state, ctx }: Monitor, leader: NodeId): void {
   ctx.send(leader, { type: 'Answer', epoch: state.epoch })
 }

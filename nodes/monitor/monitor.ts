@@ -37,7 +37,7 @@ const RULES: Rules = {
 export interface MonitorConfiguration
   extends Pick<MonitorOptions, 'monitors' | 'nodes'>, Partial<Omit<MonitorOptions, 'monitors' | 'nodes'>> {}
 
-/** Watches nodes together with other monitors, of which one leads: that one revives nodes that are down. */
+/** Creates a monitor. The monitors elect a leader, which restarts nodes that are down. */
 export function monitor(
   configuration: MonitorConfiguration,
   overrides: Partial<Rules> = {},
@@ -63,7 +63,7 @@ export function monitor(
     onMessage: (state, ctx, from, message) => {
       if (health.isMessage(message) && message.type === 'health/Ping') {
         health.onMessage(state.health, ctx, from, message)
-      } else hear({ options, rules, state, ctx }, from, message)
+      } else handleMessage({ options, rules, state, ctx }, from, message)
     },
     onTimer: (state, ctx, timer) => {
       const self: Monitor = { options, rules, state, ctx }
@@ -75,13 +75,13 @@ export function monitor(
   }
 }
 
-function hear(self: Monitor, from: NodeId, message: MonitorMessage): void {
+function handleMessage(self: Monitor, from: NodeId, message: MonitorMessage): void {
   if (message.type === 'health/Ok') onOk(self, from, message.message)
   else if (message.type === 'ProcessChanged') onProcessChanged(self, from, message)
-  else if (self.options.monitors.includes(from)) hearMonitor(self, from, message)
+  else if (self.options.monitors.includes(from)) handleMonitorMessage(self, from, message)
 }
 
-function hearMonitor(self: Monitor, from: NodeId, message: MonitorMessage): void {
+function handleMonitorMessage(self: Monitor, from: NodeId, message: MonitorMessage): void {
   switch (message.type) {
     case 'Election':
       onElection(self, from, message.epoch)
@@ -93,22 +93,22 @@ function hearMonitor(self: Monitor, from: NodeId, message: MonitorMessage): void
       onLeader(self, from, message.epoch)
       break
     case 'Heartbeat':
-      if (onLeader(self, from, message.epoch)) compare(self, from, message.tallies)
+      if (onLeader(self, from, message.epoch)) syncTallies(self, from, message.tallies)
       break
     case 'Revivals':
-      takeOver(self, message.tallies)
+      mergeTallies(self, message.tallies)
       break
   }
 }
 
-/** Leader and follower come to know the same, whatever either has missed. */
-function compare(self: Monitor, leader: NodeId, tallies: readonly Tally[]): void {
-  takeOver(self, tallies)
+/** Merges the leader's restart counts, and sends back any that it is missing. */
+function syncTallies(self: Monitor, leader: NodeId, tallies: readonly Tally[]): void {
+  mergeTallies(self, tallies)
   const { state, ctx } = self
   const missing = newIn(talliesOf(tallies), [...state.tallies.values()])
   if (missing.length > 0) ctx.send(leader, { type: 'Revivals', tallies: missing })
 }
 
-function takeOver(self: Monitor, tallies: readonly Tally[]): void {
+function mergeTallies(self: Monitor, tallies: readonly Tally[]): void {
   if (learn(self, tallies)) self.rules.saveTallies(self)
 }

@@ -6,7 +6,7 @@ import type { Tally } from './messages/messages.ts'
 import type { Monitor, MonitorOptions, WatchedNode } from './state/monitor.ts'
 import { learn, oneMore, revivalsOf, settledNow, triesOf } from './state/tallies.ts'
 
-/** A new leader asks all nodes at once, and waits with a node that was revived of late as the former one would have. */
+/** Starts health checks on a new leader. Recently restarted nodes get their full backoff delay. */
 export function beginWatching(monitor: Monitor): void {
   const { options, state, ctx } = monitor
   for (const { node } of options.nodes) {
@@ -41,9 +41,9 @@ export function onOk(monitor: Monitor, from: NodeId, { id, upMs }: Ok): void {
   if (ping === undefined || watch === undefined) return
   watch.failedAttempts = 0
   if (upMs < options.settledAfterMs || triesOf(state.tallies, from) === 0) return
-  // The answer may be the last word of a process that was replaced since.
+  // The reply may be from a process that has since been replaced.
   if (ping.detail !== revivalsOf(state.tallies, from)) return
-  // Its troubles are over: should it fail again, it is revived as often as at first.
+  // The node is stable, so reset its restart count.
   watch.givenUp = false
   record(monitor, settledNow(state.tallies, from))
 }
@@ -69,8 +69,8 @@ export function mayRevive({ options }: Monitor, tries: number): boolean {
 }
 
 /**
- * A node that does not answer may hang, or be cut off, and go on later. So it is ended first, by the only one who can
- * tell that it has ended; and where that one can't be reached either, nothing happens.
+ * A silent node may be hung or partitioned and could resume. Its supervisor must therefore stop it and confirm that
+ * before a restart. If the supervisor is unreachable too, nothing happens.
  */
 export function endSuspect({ state, ctx }: Monitor, { node, supervisor }: WatchedNode): void {
   const watch = state.watches.get(node)!
@@ -86,7 +86,7 @@ export function onProcessChanged(monitor: Monitor, from: NodeId, { name, status 
   }
 }
 
-/** The suspect was seen dead: its replacement starts, once it is written down that it does. */
+/** Restarts a node that is confirmed stopped, after persisting the new restart count. */
 export function startAgain(monitor: Monitor, { node, supervisor }: WatchedNode): void {
   const { options, state, ctx } = monitor
   const watch = state.watches.get(node)!
@@ -99,7 +99,7 @@ export function startAgain(monitor: Monitor, { node, supervisor }: WatchedNode):
   ctx.send(supervisor, { type: 'StartProcess', name: node })
 }
 
-/** Written down here and told to the others before anything follows from it, so that the count outlives this leader. */
+/** Persists and broadcasts restart counts before acting on them, so that they survive a leader change. */
 function record(monitor: Monitor, tallies: readonly Tally[]): void {
   const { options, rules, ctx } = monitor
   learn(monitor, tallies)
@@ -107,7 +107,7 @@ function record(monitor: Monitor, tallies: readonly Tally[]): void {
   for (const peer of options.monitors) if (peer !== ctx.self) ctx.send(peer, { type: 'Revivals', tallies })
 }
 
-/** How long to wait behind so many revivals. */
+/** The exponential backoff after this many restarts. */
 function backoffMs({ backoffMs: [first, longest] }: MonitorOptions, tries: number): Millis {
   let waitMs = tries === 0 ? 0 : first
   for (let doubled = 1; doubled < tries && waitMs < longest; doubled++) waitMs *= 2

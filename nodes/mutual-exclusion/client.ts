@@ -2,7 +2,7 @@ import type { AnyMachine, Millis, NodeId } from '../../sim/machine/machine.ts'
 import { type ClientOperation, workloadClient } from '../workload-client.ts'
 import type { Message } from './messages.ts'
 
-/** Has nodes add the numbers of its operations to the register. */
+/** A client that asks nodes to add its operation ids to the register. */
 export function addingClient(
   servers: readonly NodeId[],
   operations: readonly ClientOperation[],

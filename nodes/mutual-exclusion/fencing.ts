@@ -4,21 +4,21 @@ import { isEarlier, isSame } from './ricart-agrawala.ts'
 
 export interface RegisterState {
   items: readonly number[]
-  /** The latest token that was seen: whoever comes with an earlier one is refused. */
+  /** The highest fencing token seen. Requests with a lower one are rejected. */
   fence: Token
 }
 
 type RegisterRequest = Extract<RegisterMessage, { readonly type: 'Read' | 'Write' }>
 
-/** The rules of fencing, so that a planted bug is one other rule. */
+/** The register's fencing decisions. A planted bug replaces one of them. */
 export interface RegisterRules {
   readonly isOver: (state: RegisterState, token: Token) => boolean
   /**
-   * True where the request would change nothing, so that it costs no sync. A holder asks again until it is answered: on a
-   * disk that is slower than that, each repetition would put the answer further off, for good.
+   * Whether the request changes nothing and needs no sync. Lock holders retry until they get a reply, so on a slow
+   * disk, syncing every retry would delay the reply forever.
    */
   readonly isRepeated: (state: RegisterState, request: RegisterRequest) => boolean
-  /** What is kept of the state over a restart. */
+  /** Selects the state to persist. */
   readonly kept: (state: RegisterState) => RegisterState
 }
 

@@ -2,28 +2,28 @@ import { z } from 'zod'
 import type { NodeId } from '../../sim/machine/machine.ts'
 import { protocol, type Protocol, type Schema } from '../../sim/machine/protocol.ts'
 
-/** Of one stay inside the lock. They are in a total order: by number, then by name. */
+/** A fencing token, which identifies one acquisition of the lock. Tokens are ordered by number, then by holder. */
 export interface Token {
   readonly number: number
   readonly holder: NodeId
 }
 
-/** May I enter? */
+/** Requests permission to enter the critical section. */
 interface Request {
   readonly type: 'Request'
   readonly number: number
 }
 
-/** Enter, as far as I am concerned. */
+/** Grants permission to enter the critical section. */
 interface Reply {
   readonly type: 'Reply'
-  /** Of the request. */
+  /** The number of the request being granted. */
   readonly number: number
 }
 
 export type LockMessage = Request | Reply
 
-/** From a client: add this to the register. */
+/** A client's request to add `id` to the register. */
 interface Add {
   readonly type: 'Add'
   readonly id: number
@@ -34,7 +34,7 @@ interface Added {
   readonly id: number
 }
 
-/** From the holder of the lock to the register, and back. */
+/** The lock holder's request to read the register. The reply is `Contents`. */
 interface Read {
   readonly type: 'Read'
   readonly token: Token
@@ -57,7 +57,7 @@ interface Written {
   readonly token: Token
 }
 
-/** A later holder was here: the time of this one is over. */
+/** Rejects a request because the register has seen a higher token. */
 interface Refused {
   readonly type: 'Refused'
   readonly token: Token

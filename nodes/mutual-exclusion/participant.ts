@@ -14,21 +14,21 @@ import {
 } from './ricart-agrawala.ts'
 
 export interface ParticipantOptions {
-  /** All who share the lock. */
+  /** All nodes that share the lock. */
   readonly members: readonly NodeId[]
-  /** What only one of them may change at a time. */
+  /** The node that stores the shared register. */
   readonly register: NodeId
   /** How long to wait for an answer before asking again. */
   readonly retryMs: Millis
   /**
-   * What has waited longer than this for its turn is dropped, as its client would be gone before the answer. After an
-   * outage the lock would otherwise stay busy with such work, while what is asked anew grows as old. Never, unless given.
+   * Drops requests that have been queued for longer than this, since their clients will have timed out. Otherwise the
+   * backlog from an outage would make every new request time out too. Default: never.
    */
   readonly dropAfterMs?: Millis
 }
 
-/** What a client asked for. */
-interface Wanted {
+/** A queued client request. */
+interface QueuedRequest {
   readonly client: NodeId
   readonly id: number
   readonly sinceMs: Millis
@@ -36,17 +36,17 @@ interface Wanted {
 
 export interface ParticipantState {
   readonly lock: Lock
-  /** The first of them is why this node asks for the lock or is inside. */
-  readonly wanted: Wanted[]
-  /** What the register was asked last and has not answered. */
+  /** The request queue. The lock is requested or held for the first item. */
+  readonly wanted: QueuedRequest[]
+  /** The pending request to the register, if any. */
   asked: RegisterMessage | null
 }
 
 type ParticipantContext = Context<Message, 'retry'>
 
 /**
- * Adds numbers to a register that can only be read and replaced: two nodes that did so at once would each lose what the
- * other adds. So each does it inside the lock.
+ * Adds numbers to a register by read-modify-write. It holds the lock meanwhile, because concurrent updates would
+ * overwrite each other.
  */
 export function participant(
   options: ParticipantOptions,
@@ -83,7 +83,7 @@ export function participant(
       ctx.send(client, { type: 'Added', id })
       end(state, ctx)
     }
-    // The client is told nothing: the write may have come to pass before somebody else was inside.
+    // Do not report a failure: an earlier attempt of the write may have succeeded.
     else if (answer.type === 'Refused') end(state, ctx)
   }
 

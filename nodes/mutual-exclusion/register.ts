@@ -7,9 +7,10 @@ const PATH = 'register'
 const FIRST: RegisterState = { items: [], fence: { number: 0, holder: '' } }
 
 /**
- * A resource that a lock protects. The lock alone can't protect it: what a holder has sent may arrive when that one has
- * crashed and the next is inside. So each request carries the token of its stay, and an earlier one than was seen is
- * refused. A read counts as well, for what it found must stay as it is until the same holder writes.
+ * A resource protected by the lock and by fencing. The lock alone is not enough, because a holder's request can arrive
+ * after it has crashed and another node has the lock. Each request therefore carries a token, and tokens below the
+ * highest seen are rejected. Reads also advance the fence, so that the value cannot change between a holder's read and
+ * its write.
  */
 export function register(overrides: Partial<RegisterRules> = {}): Machine<RegisterState, Message> {
   const rules = { ...registerRules, ...overrides }

@@ -3,30 +3,30 @@ import { readAtomically, writeAtomically } from '../storage/atomic-file.ts'
 import type { LockMessage, Token } from './messages.ts'
 
 /**
- * Mutual exclusion without a server, by Ricart and Agrawala ("An optimal algorithm for mutual exclusion in computer
- * networks", CACM 24:1, 1981). Whoever wants to enter asks all others with a number that is higher than any it has
- * seen, and enters once every one of them has replied. Who is inside, or has asked with a lower number, replies only
- * when it leaves.
+ * Distributed mutual exclusion by Ricart and Agrawala ("An optimal algorithm for mutual exclusion in computer
+ * networks", CACM 24:1, 1981). To enter, a node sends all others a request with a number higher than any it has seen,
+ * and waits for all their replies. A node that holds the lock, or has an earlier request, defers its reply until it
+ * leaves.
  *
- * The paper's network loses nothing and its nodes never stop. Here both happen: what is not replied to is asked again,
- * and a node never again asks with a number that it has seen, whatever it forgot. While a node is down nobody enters.
+ * The paper assumes no message loss and no crashes. To tolerate both, requests are retried, and a node persists an
+ * upper bound on the numbers that it has seen. No request can be granted while a node is down.
  */
 export interface Lock {
   readonly others: readonly NodeId[]
-  /** The highest number that was seen in any request, the own ones too. */
+  /** The highest request number seen, including this node's own. */
   highest: number
-  /** Durable: an incarnation before this one may have seen every number up to it, and none above. */
+  /** A persisted upper bound on `highest`, from which a restarted node continues. */
   reserved: number
-  /** The number of the own request; 0 where there is none. */
+  /** The number of this node's current request, or 0. */
   own: number
-  /** Who has not replied to it. */
+  /** The nodes that have not yet granted the current request. */
   readonly awaited: Set<NodeId>
   isInside: boolean
-  /** Requests that wait until this node leaves: who asked, with which number. */
+  /** The request numbers whose replies are deferred until this node leaves, by sender. */
   readonly deferred: Map<NodeId, number>
 }
 
-/** What the lock needs of the context of its node. */
+/** The part of a node's context that the lock uses. */
 export interface LockContext {
   readonly self: NodeId
   readonly disk: Disk
@@ -34,20 +34,20 @@ export interface LockContext {
   note(event: string): void
 }
 
-/** The rules on which exclusion hangs, so that a planted bug is one other rule. */
+/** The decisions that mutual exclusion depends on. A planted bug replaces one of them. */
 export interface LockRules {
   readonly isEarlier: (one: Token, other: Token) => boolean
   readonly hasEnough: (lock: Lock) => boolean
-  /** What becomes of those that are asked in vain, each time they are asked again. */
+  /** Called before each retry of an unanswered request. A correct node does nothing. */
   readonly whenSilent: (lock: Lock) => void
   readonly reserve: (lock: Lock, disk: Disk, number: number) => void
 }
 
 const PATH = 'lock/reserved'
-/** So many numbers are reserved at a time: a sync for each would cost more than to skip some after a crash. */
-const RESERVED_AT_ONCE = 100
+/** Numbers are reserved in blocks, because skipping some after a crash is cheaper than a sync for each. */
+const RESERVATION_SIZE = 100
 
-/** The total order of requests: by number, and by name where two have the same. */
+/** The total order of requests: by number, then by node name. */
 export function isEarlier(one: Token, other: Token): boolean {
   return one.number < other.number || (one.number === other.number && one.holder < other.holder)
 }
@@ -62,12 +62,12 @@ export const lockRules: LockRules = {
   whenSilent: () => {},
   reserve: (lock, disk, number) => {
     if (number <= lock.reserved) return
-    lock.reserved = number + RESERVED_AT_ONCE
+    lock.reserved = number + RESERVATION_SIZE
     writeAtomically(disk, PATH, lock.reserved)
   },
 }
 
-/** The lock of a node that starts, between all of `members`. */
+/** Initializes a node's lock state at startup. */
 export function openLock(members: readonly NodeId[], { self, disk }: LockContext): Lock {
   const reserved = (readAtomically(disk, PATH) as number | undefined) ?? 0
   return {
@@ -81,40 +81,41 @@ export function openLock(members: readonly NodeId[], { self, disk }: LockContext
   }
 }
 
-/** Asks all others. True where the node is inside at once, as it is alone. */
+/** Requests the lock. Returns true if it is acquired immediately, because there are no other nodes. */
 export function enter(lock: Lock, ctx: LockContext, rules = lockRules): boolean {
   lock.own = lock.highest + 1
-  see(lock, ctx, rules, lock.own)
+  observeNumber(lock, ctx, rules, lock.own)
   for (const other of lock.others) lock.awaited.add(other)
-  askAgain(lock, ctx)
-  return goIn(lock, ctx, rules)
+  sendRequests(lock, ctx)
+  return tryEnter(lock, ctx, rules)
 }
 
-/** Asks those that have not replied: the request or the reply may be lost. True where the node is inside now. */
+/** Resends the request, since it or a reply may have been lost. Returns whether the lock is now acquired. */
 export function repeatRequest(lock: Lock, ctx: LockContext, rules = lockRules): boolean {
   rules.whenSilent(lock)
-  askAgain(lock, ctx)
-  return goIn(lock, ctx, rules)
+  sendRequests(lock, ctx)
+  return tryEnter(lock, ctx, rules)
 }
 
-/** A message of another node's lock. True where this node is inside now, and was not before. */
+/** Handles a lock message. Returns whether this node has just acquired the lock. */
 export function hear(lock: Lock, ctx: LockContext, from: NodeId, message: LockMessage, rules = lockRules): boolean {
   const { number } = message
   if (message.type === 'Request') {
-    see(lock, ctx, rules, number)
-    const isBehind = lock.own > 0 && rules.isEarlier({ number: lock.own, holder: ctx.self }, { number, holder: from })
-    if (lock.isInside || isBehind) {
+    observeNumber(lock, ctx, rules, number)
+    const hasPriority =
+      lock.own > 0 && rules.isEarlier({ number: lock.own, holder: ctx.self }, { number, holder: from })
+    if (lock.isInside || hasPriority) {
       ctx.note('defers a reply')
       lock.deferred.set(from, Math.max(number, lock.deferred.get(from) ?? 0))
     } else ctx.send(from, { type: 'Reply', number })
     return false
   }
-  // A reply to an earlier request says nothing of this one.
+  // Ignore replies to earlier requests.
   if (number !== lock.own || lock.isInside || !lock.awaited.delete(from)) return false
-  return goIn(lock, ctx, rules)
+  return tryEnter(lock, ctx, rules)
 }
 
-/** Leaves, and replies to those that have waited for it. */
+/** Releases the lock and sends the deferred replies. */
 export function leave(lock: Lock, ctx: LockContext): void {
   lock.own = 0
   lock.isInside = false
@@ -123,23 +124,23 @@ export function leave(lock: Lock, ctx: LockContext): void {
   lock.deferred.clear()
 }
 
-/** Later holders have higher ones, so a resource that has seen a higher one knows that the holder's time is over. */
+/** Returns the holder's token. Later holders get higher tokens, so a resource can reject stale requests. */
 export function fencingToken({ own }: Lock, { self }: LockContext): Token {
   return { number: own, holder: self }
 }
 
-function askAgain({ own, awaited }: Lock, ctx: LockContext): void {
+function sendRequests({ own, awaited }: Lock, ctx: LockContext): void {
   for (const other of awaited) ctx.send(other, { type: 'Request', number: own })
 }
 
-function goIn(lock: Lock, ctx: LockContext, rules: LockRules): boolean {
+function tryEnter(lock: Lock, ctx: LockContext, rules: LockRules): boolean {
   if (lock.isInside || !rules.hasEnough(lock)) return false
   lock.isInside = true
   ctx.note('enters')
   return true
 }
 
-function see(lock: Lock, { disk }: LockContext, rules: LockRules, number: number): void {
+function observeNumber(lock: Lock, { disk }: LockContext, rules: LockRules, number: number): void {
   lock.highest = Math.max(lock.highest, number)
   rules.reserve(lock, disk, number)
 }

@@ -5,7 +5,7 @@ interface HeartState {
   beats: number
 }
 
-/** A node that says every so often that it lives. */
+/** A node that sends periodic heartbeats. */
 export function heart(watcher: NodeId, everyMs: Millis): Machine<HeartState, Heartbeat, 'beat'> {
   return {
     start: (ctx) => {

@@ -1,29 +1,29 @@
 import type { Millis } from '../../sim/machine/machine.ts'
 
 /**
- * The φ accrual failure detector (Hayashibara, Défago, Yared and Katayama, SRDS 2004). It tells how suspicious a silence
- * is, not whether the other is dead: if φ is 3, one silence in a thousand is as long although the other lives. What
- * is usual it learns from the gaps between the last heartbeats, for each node by itself.
+ * The φ accrual failure detector (Hayashibara, Défago, Yared and Katayama, SRDS 2004). It gives a suspicion level
+ * instead of a verdict: φ = 3 means that a live node is silent this long once in a thousand heartbeats. It learns each
+ * node's distribution from the recent intervals between its heartbeats.
  */
 export interface Arrivals {
   lastMs: Millis
-  /** The latest last. */
+  /** The recent intervals between heartbeats, oldest first. */
   readonly gapsMs: Millis[]
 }
 
 export interface Memory {
-  /** How many gaps are remembered. */
+  /** The number of intervals in the sliding window. */
   readonly gaps: number
-  /** Perfectly regular gaps would make a microsecond more suspicious: they are taken to differ by so much. */
+  /** A lower bound on the standard deviation. Without it, very regular heartbeats would make any delay suspicious. */
   readonly leastDeviationMs: Millis
 }
 
-/** Before anything is known of a node it is expected every so often, and by a quarter more or less. */
+/** Creates the initial estimate: a heartbeat every `everyMs` ± 25%. */
 export function expectArrivals(nowMs: Millis, everyMs: Millis): Arrivals {
   return { lastMs: nowMs, gapsMs: [0.75 * everyMs, 1.25 * everyMs] }
 }
 
-/** A heartbeat has come. `isUsual`: false after a silence for which the other was suspected, as that is no usual gap. */
+/** Records a heartbeat. Pass false for `isUsual` after a suspicion, to keep that interval out of the statistics. */
 export function noteArrival(arrivals: Arrivals, nowMs: Millis, { gaps }: Memory, isUsual: boolean): void {
   const { gapsMs, lastMs } = arrivals
   if (isUsual) gapsMs.push(nowMs - lastMs)
@@ -31,22 +31,22 @@ export function noteArrival(arrivals: Arrivals, nowMs: Millis, { gaps }: Memory,
   arrivals.lastMs = nowMs
 }
 
-/** After how long a silence φ is so high. */
+/** Returns the length of silence at which φ reaches `threshold`. */
 export function silenceMs(arrivals: Arrivals, threshold: number, memory: Memory): Millis {
-  const { meanMs, deviationMs } = usual(arrivals, memory)
+  const { meanMs, deviationMs } = statistics(arrivals, memory)
   return meanMs + deviationMs * deviationsOf(threshold)
 }
 
-function usual({ gapsMs }: Arrivals, { leastDeviationMs }: Memory): { meanMs: Millis; deviationMs: Millis } {
+function statistics({ gapsMs }: Arrivals, { leastDeviationMs }: Memory): { meanMs: Millis; deviationMs: Millis } {
   const meanMs = gapsMs.reduce((sum, gapMs) => sum + gapMs, 0) / gapsMs.length
   const variance = gapsMs.reduce((sum, gapMs) => sum + (gapMs - meanMs) * (gapMs - meanMs), 0) / gapsMs.length
   return { meanMs, deviationMs: Math.max(leastDeviationMs, Math.sqrt(variance)) }
 }
 
 /**
- * The gaps are taken to be normally distributed. Then φ of a silence that is longer than the mean gap by y standard
- * deviations is A + B·y + C·y², within 0.04 of the exact value up to six deviations. The exact one takes functions whose
- * last digit differs between machines.
+ * Intervals are assumed to be normally distributed. For a silence y standard deviations above the mean, φ is
+ * approximated by A + B·y + C·y², which is within 0.04 up to y = 6. The exact formula needs Math functions whose last
+ * digit differs between platforms.
  */
 const A = 0.301
 const B = 0.2616

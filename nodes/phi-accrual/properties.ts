@@ -15,7 +15,7 @@ export const noFalseAlarm: AlwaysProperty = always('nobody who lives is suspecte
   return living === undefined ? undefined : `${living.id} is suspected and lives`
 })
 
-/** Looked at whenever the watcher or anybody else does something. */
+/** A dead node is suspected within `withinMs`. Checked after every event on any node. */
 export function noticedWithin(withinMs: Millis): AlwaysProperty<Map<NodeId, Millis>> {
   return always<Map<NodeId, Millis>>(
     'who is dead is soon suspected',

@@ -2,7 +2,7 @@ import type { Context, Machine, Millis, NodeId } from '../../sim/machine/machine
 import type { Heartbeat } from './messages.ts'
 import { type Arrivals, expectArrivals, type Memory, noteArrival, silenceMs } from './phi-accrual.ts'
 
-/** How long a silence makes a node suspect: the same for all, or as φ says of each. */
+/** When to suspect a node: after a fixed timeout, or at a φ threshold. */
 export type Patience = { readonly afterMs: Millis } | ({ readonly phi: number } & Memory)
 
 export interface WatcherOptions {
@@ -23,7 +23,7 @@ export interface WatcherState {
 
 type Ctx = Context<Heartbeat, Silence>
 
-/** Suspects whoever is silent for too long, until the next heartbeat. */
+/** A failure detector that suspects a silent node until its next heartbeat. */
 export function watcher(options: WatcherOptions): Machine<WatcherState, Heartbeat, Silence> {
   const { watched, heartbeatMs, patience } = options
   return {

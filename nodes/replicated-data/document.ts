@@ -3,7 +3,7 @@ import { count, type Counter, mergeCounters, newCounter } from './types/counter.
 import { mergeRegisters, newRegister, type Register, write } from './types/register.ts'
 import { add, mergeSets, newSet, remove, type ReplicatedSet } from './types/set.ts'
 
-/** One of each kind of data that replicas can merge. */
+/** A document made of three CRDTs: a counter, a register and a set. */
 export interface Document {
   readonly likes: Counter
   readonly title: Register
@@ -17,10 +17,10 @@ export type Change =
 
 export const newDocument: Document = { likes: newCounter, title: newRegister, tags: newSet }
 
-/** How documents change and merge, so that a planted bug is one other rule. */
+/** How documents are merged and recovered. A planted bug replaces one of these. */
 export interface DocumentRules {
   readonly mergeTitles: (one: Register, other: Register) => Register
-  /** What of a node's document outlives its process. */
+  /** Returns the part of the stored document that is kept after a restart. */
   readonly kept: (document: Document, self: NodeId) => Document
 }
 

@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { protocol, type Protocol, type Schema } from '../../sim/machine/protocol.ts'
 import type { Change, Document } from './document.ts'
 
-/** From a client to any replica. */
+/** A client's change, which any replica accepts. */
 interface Request {
   readonly type: 'Request'
   readonly id: number
@@ -14,7 +14,7 @@ interface Done {
   readonly id: number
 }
 
-/** From one replica to another: all that it knows. */
+/** A replica's full state, gossiped to another replica. */
 interface Merge {
   readonly type: 'Merge'
   readonly number: number

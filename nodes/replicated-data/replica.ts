@@ -16,8 +16,8 @@ export interface ReplicaState {
 const PATH = 'document'
 
 /**
- * A replica that takes changes without asking the others, and now and then tells one of them all that it knows. What it
- * hears it writes down with its next own change: if it forgets that in a crash, it hears it again.
+ * A replica that accepts changes without coordination and periodically gossips its state to a random peer. Merged state
+ * is persisted only with the next local change, since gossip restores it after a crash.
  */
 export function replica(
   options: ReplicaOptions,

@@ -1,12 +1,12 @@
 import type { Random } from '../../sim/machine/machine.ts'
 
 /**
- * A place on a ring: lower-case hexadecimal digits, as many for each place of one ring, so that comparing texts compares
- * numbers: 40 digits for a ring of 2^160, 8 for one of 2^32.
+ * A ring position in lower-case hex. All positions of a ring have the same length, so they compare correctly as
+ * strings: 40 digits for a ring of 2^160, 8 for one of 2^32.
  */
 export type Position = string
 
-/** A token of a ring: whose it is, and where it stands. A node has as many as it is virtual nodes. */
+/** A virtual node: a position on the ring and its owner. */
 export interface Token {
   readonly position: Position
   readonly owner: string
@@ -16,9 +16,9 @@ export interface Token {
 export type Ring = readonly Token[]
 
 /**
- * The ring of these owners (Consistent Hashing and Random Trees, Karger et al., STOC 1997, section 4): each has several
- * tokens, so that what one gains or gives up is spread over many. Of two owners with the same token the one that
- * comes first by name has it everywhere.
+ * Builds a ring (Consistent Hashing and Random Trees, Karger et al., STOC 1997, section 4). Each owner has several
+ * tokens, so the keys that it gains or loses are spread over many nodes. If two owners have the same token, the smaller
+ * id gets it.
  */
 export function ringOf(owners: Iterable<{ readonly id: string; readonly tokens: readonly Position[] }>): Ring {
   const tokens: Token[] = []
@@ -31,12 +31,12 @@ export function ringOf(owners: Iterable<{ readonly id: string; readonly tokens: 
   return tokens.filter(({ position }, place) => position !== tokens[place - 1]?.position)
 }
 
-/** By code units, which for hexadecimal digits is by number. */
+/** Compares by code unit, which is numeric order for hex strings of equal length. */
 export function comparePositions(one: string, other: string): number {
   return one < other ? -1 : one > other ? 1 : 0
 }
 
-/** The place in the ring of the first token at or clockwise behind a position; behind the highest comes the lowest. */
+/** Returns the index of the first token at or after a position, wrapping around at the end. */
 export function tokenAt(ring: Ring, position: Position): number {
   let low = 0
   let high = ring.length
@@ -49,14 +49,14 @@ export function tokenAt(ring: Ring, position: Position): number {
 }
 
 /**
- * The first `count` distinct owners clockwise from a position, the owner of the position first: the preference list of
- * Dynamo (DeCandia et al., SOSP 2007, section 4.3). Fewer where the ring has fewer.
+ * Returns up to `count` distinct owners clockwise from a position. This is Dynamo's preference list (DeCandia et al.,
+ * SOSP 2007, section 4.3).
  */
 export function ownersAt(ring: Ring, position: Position, count: number): readonly string[] {
   return ownersFrom(ring, tokenAt(ring, position), count)
 }
 
-/** The same from a token on, given by its place in the ring. */
+/** Like `ownersAt`, but starts at a token index. */
 export function ownersFrom(ring: Ring, first: number, count: number): readonly string[] {
   const owners: string[] = []
   for (let step = 0; step < ring.length && owners.length < count; step++) {
@@ -66,7 +66,7 @@ export function ownersFrom(ring: Ring, first: number, count: number): readonly s
   return owners
 }
 
-/** A place on a ring of that many hexadecimal digits, drawn evenly. */
+/** Returns a uniformly random position with this many hex digits. */
 export function drawPosition(random: Random, digits: number): Position {
   let position = ''
   while (position.length < digits) position += random.integer(0, 0xffff).toString(16).padStart(4, '0')

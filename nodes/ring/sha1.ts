@@ -4,14 +4,14 @@ import { remembered } from '../remembered.ts'
 import { utf8Length, writeUtf8 } from '../../sim/encoding/utf8.ts'
 
 /**
- * SHA-1 as 40 hexadecimal digits. It places keys on a ring and tells one content from another among peers that trust each
- * other; it is no defence against someone who wants two contents to collide.
+ * SHA-1 as 40 hex digits. Used for key placement and for comparing data between trusted peers. It does not resist
+ * deliberate collisions.
  */
 export function sha1(bytes: Uint8Array): string {
   return bytesToHex(digestOf(bytes))
 }
 
-/** SHA-1 of a text in UTF-8. Replicas that compare what they hold need those of the same texts every time. */
+/** The SHA-1 of a string's UTF-8 bytes. Cached, because anti-entropy hashes the same strings repeatedly. */
 export const sha1OfText: (text: string) => string = remembered(
   (text) => {
     const bytes = new Uint8Array(utf8Length(text))

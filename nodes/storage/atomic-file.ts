@@ -2,7 +2,7 @@ import type { AnyPlainData, Disk, PlainData } from '../../sim/machine/machine.ts
 import { crc32 } from '../../sim/encoding/checksum.ts'
 import { decodePlain, encodePlain } from '../../sim/encoding/encoding.ts'
 
-/** The checksum in front of the data, in bytes. */
+/** The size of the checksum that precedes the data. */
 export const HEADER_BYTES = 4
 
 /** Thrown when a file exists but its contents are corrupted. */
@@ -39,14 +39,14 @@ export function readAtomically(disk: Disk, path: string): PlainData {
   return dataOf(bytes, path)
 }
 
-/** The bytes of a file that holds the data. */
+/** Encodes data as a file with a checksum. */
 export function fileImage(data: AnyPlainData): Uint8Array {
   const bytes = encodePlain(data, HEADER_BYTES)
   new DataView(bytes.buffer, bytes.byteOffset).setUint32(0, crc32(bytes, HEADER_BYTES))
   return bytes
 }
 
-/** The data in the bytes of a file. Throws {@link FileDamaged}. */
+/** Verifies and decodes the result of `fileImage`. Throws {@link FileDamaged}. */
 export function dataOf(bytes: Uint8Array, path: string): PlainData {
   const whole =
     bytes.length >= HEADER_BYTES &&
@@ -55,19 +55,21 @@ export function dataOf(bytes: Uint8Array, path: string): PlainData {
   return decodePlain(bytes.subarray(HEADER_BYTES))
 }
 
-/** Writes the new file beside the old one: the first half of {@link writeAtomically}, for who replaces several files. */
+/**
+ * Writes the temporary file. This is the first step of {@link writeAtomically}, for replacing several files at once.
+ */
 export function prepareFile(disk: Disk, path: string, bytes: Uint8Array): void {
   const temporary = temporaryPath(path)
   if (disk.list(temporary).includes(temporary)) disk.remove(temporary)
   disk.append(temporary, bytes)
 }
 
-/** The new file goes on: for who writes it in slices. */
+/** Appends to the temporary file, for writing it in slices. */
 export function extendFile(disk: Disk, path: string, bytes: Uint8Array): void {
   disk.append(temporaryPath(path), bytes)
 }
 
-/** Gives the new file, which must be durable by now, the name of the old one: the second half. */
+/** Renames the temporary file into place. It must already be synced. */
 export function publishFile(disk: Disk, path: string): void {
   disk.rename(temporaryPath(path), path)
 }

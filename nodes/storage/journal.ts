@@ -4,20 +4,19 @@ import { decodeBetween, encodeForNow } from '../../sim/encoding/encoding.ts'
 import { slabCopy } from '../../sim/encoding/slab.ts'
 
 /**
- * An append-only file of records, for a state that must outlive a power loss at any byte.
+ * An append-only file of records that survives a power loss at any byte.
  *
- * A record is a header and its data. The header says how long the data is, where in the file the record stands, how
- * many bytes before it were not yet synced when it was written, and a checksum (CRC-32) of all that and the data.
- * What was synced must still be there; what was not may be missing, torn, or there in part and in any order. So at
- * recovery the first place that holds no whole record is where the journal ends, unless a whole record behind it says
- * that this very place had been synced: then the disk lost what it had promised to keep, and nobody may go on as if
- * nothing had been there (Protocol-Aware Recovery, Alagappan et al., FAST 2018, section 3.3).
+ * Each record has a header with the data length, the record's offset, the number of preceding bytes that were not yet
+ * synced, and a CRC-32 of the header and data. Unsynced records can be missing, torn or persisted out of order, so
+ * recovery ends the journal at the first invalid record. But if a later valid record shows that this offset had been
+ * synced, the disk has lost durable data, and recovery fails instead of silently dropping it (Protocol-Aware Recovery,
+ * Alagappan et al., FAST 2018, section 3.3).
  */
 
-/** Length of the data, place of the record, bytes not synced before it, checksum: four bytes each, big-endian. */
+/** Four big-endian uint32 fields: data length, record offset, preceding unsynced bytes and checksum. */
 const HEADER_BYTES = 16
 
-/** Where images are put together, unless they are larger. */
+/** A reusable buffer for encoding small journals. */
 const scratch = new Uint8Array(16_384)
 
 /** An open write-ahead journal. It is plain data, so keep it in the machine's state. Lengths are in bytes. */
@@ -56,27 +55,27 @@ export interface Recovered {
 
 /** Appends a record. Call {@link syncJournal} to make it durable; several appends can share one sync. */
 export function appendRecord(journal: Journal, disk: Disk, record: AnyPlainData): void {
-  appendEncoded(journal, disk, encodedForNow(record))
+  appendEncoded(journal, disk, encodeTransient(record))
 }
 
-/** A record that is in no journal yet. */
+/** An encoded record whose header has not been filled in yet. */
 export interface EncodedRecord {
-  /** Room for a header, and the data. */
+  /** Space for the header, followed by the data. */
   readonly bytes: Uint8Array
   readonly dataChecksum: number
 }
 
-/** For a record that goes into several journals. */
+/** Encodes a record once, so that it can be appended to several journals. */
 export function encodeRecord(record: AnyPlainData): EncodedRecord {
-  const { bytes, dataChecksum } = encodedForNow(record)
+  const { bytes, dataChecksum } = encodeTransient(record)
   return { bytes: slabCopy(bytes), dataChecksum }
 }
 
 export function appendEncoded(journal: Journal, disk: Disk, record: EncodedRecord): void {
-  // A record may share its sync with those before it, and the disk may keep it and lose them.
+  // An earlier sync may still be pending, so a crash could keep this record and lose earlier ones.
   const durableLength = disk.durableLength?.(journal.path) ?? journal.syncedLength
   const bytes = withHeader(record, journal.length, Math.min(journal.syncedLength, durableLength))
-  // The disk copies them before anything else is encoded.
+  // The disk copies the bytes, so the shared buffer can be reused.
   disk.append(journal.path, bytes)
   journal.length += bytes.length
 }
@@ -97,12 +96,12 @@ export function journalImage(records: readonly AnyPlainData[], offset = 0): Uint
   return image.buffer === scratch.buffer ? image.slice() : image
 }
 
-/** The same, in bytes that hold only until the next image is made: for whoever copies them at once, as a disk does. */
+/** Like `journalImage`, but may return a shared buffer that the next call overwrites. */
 export function journalImageForNow(records: readonly AnyPlainData[], offset: number): Uint8Array {
   let image: Uint8Array = scratch
   let length = 0
   for (const record of records) {
-    const bytes = withHeader(encodedForNow(record), offset + length, offset + length)
+    const bytes = withHeader(encodeTransient(record), offset + length, offset + length)
     if (length + bytes.length > image.length) image = grown(image, length + bytes.length)
     image.set(bytes, length)
     length += bytes.length
@@ -141,7 +140,7 @@ export function recoverJournal(disk: Disk, path: string, isWhole = isWholeRecord
     if (wasSyncedBeyond(bytes, view, end)) throw new JournalDamaged(path, end)
     disk.truncate(path, end)
   }
-  // A killed process leaves records in the page cache that were never synced; nobody may build on them before they are.
+  // A killed process can leave unsynced records in the page cache. Sync them before relying on them.
   disk.sync()
   return { journal: { path, length: end, syncedLength: end }, records, offsets, durableLength, cutBytes }
 }
@@ -162,7 +161,7 @@ export function openJournal(disk: Disk, path: string): Recovered {
   )
 }
 
-/** The record that begins at an offset in the bytes of a journal. Throws {@link JournalDamaged} where there is no whole one. */
+/** Decodes the record at an offset. Throws {@link JournalDamaged} if it is not intact. */
 export function recordAt(bytes: Uint8Array, offset: number, path: string): PlainData {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
   if (!isWholeRecord(bytes, view, offset)) throw new JournalDamaged(path, offset)
@@ -170,8 +169,8 @@ export function recordAt(bytes: Uint8Array, offset: number, path: string): Plain
   return decodeBetween(bytes, start, start + view.getUint32(offset))
 }
 
-/** In bytes that hold until the next record is encoded. */
-function encodedForNow(record: AnyPlainData): EncodedRecord {
+/** Encodes into a shared buffer that the next call overwrites. */
+function encodeTransient(record: AnyPlainData): EncodedRecord {
   const bytes = encodeForNow(record, HEADER_BYTES)
   return { bytes, dataChecksum: crc32(bytes, HEADER_BYTES, bytes.length) | 0 }
 }
@@ -191,21 +190,21 @@ function putUint32(bytes: Uint8Array, at: number, value: number): void {
   bytes[at + 3] = value
 }
 
-/** Of the header without the checksum, and the data. */
+/** Covers the first three header fields and the data. */
 function checksum(bytes: Uint8Array, start: number, end: number): number {
   return (crc32(bytes, start, start + 12) ^ crc32(bytes, start + HEADER_BYTES, end)) >>> 0
 }
 
-/** True where a record with its whole length and a right checksum stands at the offset. */
+/** Whether a complete record with a valid checksum starts at this offset. */
 export function isWholeRecord(bytes: Uint8Array, view: DataView, offset: number): boolean {
   if (offset + HEADER_BYTES > bytes.length) return false
   const end = offset + HEADER_BYTES + view.getUint32(offset)
-  // The place is compared first: it makes nearly every wrong candidate cheap, and catches a record that strayed.
+  // Check the offset first: it cheaply rejects most false candidates and catches misdirected writes.
   if (view.getUint32(offset + 4) !== offset >>> 0 || end > bytes.length) return false
   return view.getUint32(offset + 12) === checksum(bytes, offset, end)
 }
 
-/** True where a whole record behind `end` says that more than `end` bytes were durable when it was written. */
+/** Whether an intact later record shows that more than `end` bytes had been synced. */
 function wasSyncedBeyond(bytes: Uint8Array, view: DataView, end: number): boolean {
   for (let offset = end + 1; offset + HEADER_BYTES <= bytes.length; offset++) {
     if (view.getUint32(offset + 4) !== offset >>> 0) continue

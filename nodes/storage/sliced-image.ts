@@ -4,7 +4,7 @@ import { encodeEntries, encodeHead, encodePlain } from '../../sim/encoding/encod
 import { slabBytes } from '../../sim/encoding/slab.ts'
 import { HEADER_BYTES } from './atomic-file.ts'
 
-/** Entries that follow each other in the file, behind what comes before them. */
+/** A section of the file: encoded leading bytes, followed by any map entries still to be encoded. */
 interface Part<Value> {
   readonly head: Uint8Array
   readonly keys: readonly Value[]
@@ -12,26 +12,26 @@ interface Part<Value> {
 }
 
 /**
- * The bytes that `fileImage` gives for a record, made in slices: first encoded, then, as the checksum in front is known,
- * put together. Plain data, to be kept in a machine's state meanwhile.
+ * An incremental version of `fileImage`. The data is first encoded in slices, and then assembled in slices once the
+ * leading checksum is known. It is plain data, so it can be kept in a machine's state.
  */
 export interface SlicedImage<Value extends PlainData = PlainData> {
   readonly parts: readonly Part<Value>[]
-  /** What is encoded next. */
+  /** The next part and map entry to encode. */
   part: number
   entry: number
   readonly pieces: Uint8Array[]
   length: number
   checksum: number
-  /** The file, as far as it is put together; null until all is encoded. */
+  /** The partly assembled file. Null until encoding is complete. */
   bytes: Uint8Array | null
   joinedPieces: number
   joinedBytes: number
 }
 
 /**
- * Of the record as it is now. A map in one of its fields is encoded in slices and may change meanwhile, as its keys and
- * values are held on to: values must be replaced, never changed. All else is encoded at once.
+ * Starts an image of the record's current contents. Top-level Maps are copied shallowly and encoded later, so their
+ * values may be replaced but not mutated meanwhile. Other fields are encoded immediately.
  */
 export function beginImage(record: { readonly [field: string]: PlainData }): SlicedImage {
   const fields = Object.keys(record).sort()
@@ -58,7 +58,7 @@ export function beginImage(record: { readonly [field: string]: PlainData }): Sli
   }
 }
 
-/** Encodes about so many bytes more, one entry beyond them at most. True once all is encoded. */
+/** Encodes another `sliceBytes`, overshooting by at most one entry. Returns true when finished. */
 export function encodeSlice(image: SlicedImage, sliceBytes: number): boolean {
   const { parts } = image
   const enough = image.length + sliceBytes
@@ -87,7 +87,7 @@ function add(image: SlicedImage, piece: Uint8Array): void {
   image.checksum = crc32(piece, 0, piece.length, image.checksum)
 }
 
-/** Once all is encoded: the next bytes of the file, about so many; none where it is whole. */
+/** After encoding, returns about `sliceBytes` more of the file, or an empty array at the end. */
 export function joinSlice(image: SlicedImage, sliceBytes: number): Uint8Array {
   const from = image.joinedBytes
   if (image.bytes === null) {

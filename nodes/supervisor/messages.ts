@@ -7,7 +7,7 @@ import type { Protocol, Schema } from '../../sim/machine/protocol.ts'
  */
 export type SupervisorMessage = StartProcess | StopProcess | ProcessChanged
 
-/** Start what the supervisor knows under this name, and keep it running. */
+/** Starts the named process and keeps it running. */
 export interface StartProcess {
   readonly type: 'StartProcess'
   readonly name: string
@@ -21,8 +21,8 @@ export interface StopProcess {
 export const PROCESS_STATUSES = ['running', 'restarting', 'stopped', 'given up', 'unknown'] as const
 
 /**
- * `running`, `stopped`: as asked. `restarting`: it ended and is started again in a while. `given up`: it ended too often.
- * `unknown`: there is no such process to start.
+ * A supervised process's status. `restarting`: it exited and will be started again. `given up`: it exited too often.
+ * `unknown`: no process has this name.
  */
 export type ProcessStatus = (typeof PROCESS_STATUSES)[number]
 
@@ -30,9 +30,9 @@ export interface ProcessChanged {
   readonly type: 'ProcessChanged'
   readonly name: string
   readonly status: ProcessStatus
-  /** Counts the starts of this name. */
+  /** How many times the process has been started. */
   readonly starts: number
-  /** Why, where it ended: `exit code 1`, `signal SIGKILL`. */
+  /** Why the process ended, such as `exit code 1` or `signal SIGKILL`. */
   readonly reason: string | null
 }
 

@@ -2,11 +2,11 @@ import type { Machine, NodeId } from '../../sim/machine/machine.ts'
 import type { SupervisorMessage } from './messages.ts'
 
 /**
- * The supervisor of a computer, for machines of other processes: it passes on what they ask for, and tells each of them
- * what becomes of the processes that it asked about.
+ * Exposes a host's supervisor to remote machines. It forwards their requests, and notifies each of status changes in
+ * the processes that it has asked about.
  *
- * @param supervisor the peer that does the work: a service of this machine's own process
- * @param starts the processes that run from the beginning
+ * @param supervisor The in-process service that manages the processes.
+ * @param starts The processes to start immediately.
  */
 export function supervisorNode(
   supervisor: NodeId,

@@ -1,25 +1,24 @@
 /**
- * What the cells of a table say, in the forms that a single cell leaves no doubt about. Undefined: the cell says
- * nothing of the kind. Forms that only the whole file explains, such as decimal commas, are put into these by whoever
- * reads the file.
+ * Parsers for table cells, which return undefined for invalid input. They accept only formats that are unambiguous in a
+ * single cell. The file reader normalizes formats that depend on the whole file, such as decimal commas.
  */
 
-/** Databases export a missing value as `NULL` or `\N`, most other programs as nothing. */
+/** Databases export a missing value as `NULL` or `\N`, and most other programs as an empty cell. */
 const MISSING = /^(?:null|\\N)?$/i
-/** Programs that know only floats write an id as `29454.0`. Fifteen digits are exact in a number. */
+/** Some programs export an id as a float, such as `29454.0`. A double holds 15 digits exactly. */
 const WHOLE_NUMBER = /^([+-]?\d{1,15})(?:\.0*)?$/
 const DECIMAL = /^([+-]?)(?=\.?\d)(\d{0,9})(?:\.(\d{0,3})0*)?$/
 /** Programs that compute with floats export 79.515 as `79.51499999999999`. */
 const FLOAT_NOISE = /^[+-]?\d{1,9}\.\d{3}(?:0{5}|9{5})\d{1,16}$/
 const ANY_DECIMAL = /^[+-]?(?=\.?\d)\d{0,9}(?:\.\d{0,24})?$/
-/** With a blank or a T; seconds, their fraction and the zone may be missing. */
+/** A date and time separated by a space or T. Seconds, their fraction and the zone are optional. */
 const TIME = /^(\d{4}-\d\d-\d\d)[ T](\d\d):(\d\d)(?::(\d\d)(?:\.(\d{0,9}?)0{0,9})?)? ?(?:Z|[+-]\d\d(?::?\d\d)?)?$/
 const DATE_LENGTH = 10
 const BLANK = 0x20
 const HYPHEN = 0x2d
 const ZERO = 0x30
 const COLON = 0x3a
-/** What the last digit of an amount is worth, by how many stand behind the point. */
+/** The value of an amount's last digit in thousandths, by number of decimals. */
 const THOUSANDTHS = [1_000, 100, 10, 1]
 const DAYS_OF_MONTH = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31]
 
@@ -27,7 +26,7 @@ export function isMissing(cell: string): boolean {
   return cell.length < 5 && MISSING.test(cell)
 }
 
-/** The text of a cell; '' where the value is missing. */
+/** Returns a cell's text, or '' if the value is missing. */
 export function textOf(cell: string): string {
   return isMissing(cell) ? '' : cell
 }
@@ -37,7 +36,7 @@ export function wholeNumberOf(cell: string): number | undefined {
   const usual = end >= 1 && end <= 15 ? digitsIn(cell, 0, end) : -1
   if (usual >= 0) return usual
   const match = WHOLE_NUMBER.exec(cell)
-  // The sum makes the 0 of '-0' an ordinary one.
+  // Adding 0 turns -0 into 0.
   return match === null ? undefined : Number(match[1]) + 0
 }
 
@@ -57,23 +56,23 @@ export function thousandthsOf(cell: string): number | undefined {
   return sign === '-' ? 0 - thousandths : thousandths
 }
 
-/** Null where the value is missing. */
+/** Returns null if the value is missing. */
 export function decimalOf(cell: string): number | null | undefined {
   if (isMissing(cell)) return null
   return ANY_DECIMAL.test(cell) ? Number(cell) : undefined
 }
 
-/** As `2024-02-29`, and only days that the calendar has. */
+/** Accepts a valid calendar date in the form `2024-02-29`. */
 export function dateOf(cell: string): string | undefined {
   return cell.length === DATE_LENGTH && beginsWithDate(cell) ? cell : undefined
 }
 
-/** The day of a cell: some exports give a date the time of midnight. */
+/** Returns the date of a date or timestamp, since some exports append midnight to dates. */
 export function dateIn(cell: string): string | undefined {
   return dateOf(cell) ?? timeOf(cell)?.slice(0, DATE_LENGTH)
 }
 
-/** Of a date as {@link dateOf} has it. */
+/** Returns the day before a date in the format of {@link dateOf}. */
 export function dayBefore(date: string): string {
   const [year, month, day] = [digitsIn(date, 0, 4), digitsIn(date, 5, 7), digitsIn(date, 8, DATE_LENGTH)]
   if (day > 1) return dateText(year, month, day - 1)
@@ -96,8 +95,8 @@ function beginsWithDate(text: string): boolean {
 }
 
 /**
- * As `2024-02-29 23:00:00`, with a fraction only where it is more than zero: texts that compare as their times do. It is
- * the time that a clock on the spot showed, so a zone behind it changes nothing.
+ * Normalizes a timestamp to the sortable form `2024-02-29 23:00:00`, with a fraction only if it is not zero. It is
+ * treated as local time, so any zone is ignored.
  */
 export function timeOf(cell: string): string | undefined {
   if (isUsualTime(cell)) return cell
@@ -126,8 +125,8 @@ function isUpTo(most: number, value: number): boolean {
 }
 
 /**
- * The number that the digits from one place up to another say; −1 where there is anything else. Cells as most files have
- * them are read with it, as patterns take several times as long.
+ * Parses the digits in [from, to), or returns −1 if there is another character. This fast path for common formats is
+ * several times faster than a regular expression.
  */
 function digitsIn(text: string, from: number, to: number): number {
   let value = 0
@@ -139,7 +138,7 @@ function digitsIn(text: string, from: number, to: number): number {
   return value
 }
 
-/** An amount as people write it, with at least one digit behind the point: `75.0`, `79.515`. */
+/** Formats an amount with one to three decimals, such as `75.0` or `79.515`. */
 export function amountText(thousandths: number): string {
   const size = Math.abs(thousandths)
   const rest = size % 1000

@@ -1,5 +1,5 @@
 const NEEDS_QUOTES = /[",;\t\r\n]|^\s|\s$/
-/** Spreadsheets take a cell that begins like this for a formula, quoted or not. */
+/** Spreadsheets treat a cell that starts with one of these as a formula, even if it is quoted. */
 const FORMULA = /^[=+\-@\t\r\n＝＋－＠]/
 const NUMBER = /^-?\d+(?:\.\d+)?$/
 
@@ -9,14 +9,14 @@ export function csvLine(cells: readonly string[]): string {
 }
 
 /**
- * The same for a file that people open in a spreadsheet: an apostrophe goes before text that would be executed there.
- * Nothing gentler stops all spreadsheets. Other programs see it too, but hardly any honest name begins like a formula.
+ * Like `csvLine`, but prevents formula injection by prefixing an apostrophe, the least invasive escape that works in
+ * all spreadsheets. Other programs see the apostrophe too, but few real names start like a formula.
  */
 export function spreadsheetLine(cells: readonly string[]): string {
   return csvLine(cells.map((text) => (FORMULA.test(text) && !NUMBER.test(text) ? `'${text}` : text)))
 }
 
-/** All lines of such a file, its columns first. */
+/** Yields the header and rows of a CSV file that is safe to open in a spreadsheet. */
 export function* spreadsheetLines(columns: readonly string[], rows: Iterable<readonly string[]>): Generator<string> {
   yield spreadsheetLine(columns)
   for (const row of rows) yield spreadsheetLine(row)

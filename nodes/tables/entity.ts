@@ -1,17 +1,17 @@
-/** What the cells of a column say. */
+/** The data type of a column. */
 export type CellKind = 'text' | 'number' | 'time'
 /**
- * Some columns are in no file. `folder`: the folder among those of the data set that the file is in, as where each city
- * has one. `flag`: a word where the person who sends the files has said so, and nothing otherwise.
+ * A cell type or a virtual column. `folder` is the data set's subdirectory that contains the file, such as a city.
+ * `flag` is non-empty if the user has set that flag.
  */
 export type ColumnKind = CellKind | 'folder' | 'flag'
 
-/** Why a row is refused, such as `created_at is no time`: rows are counted by it. */
+/** The reason for rejecting a row, such as `created_at is no time`. Rejected rows are counted by reason. */
 export type Refusal = string
 
-/** One kind of rows that a data set has, and how they are checked. */
+/** A table of a data set, with the parser for its rows. */
 export interface Entity<Row extends object> {
-  /** As its files or their folder are named. */
+  /** The name of the table's files or directory. */
   readonly name: string
   /** The columns that are needed, in the order in which `read` takes their cells. */
   readonly columns: readonly (readonly [name: string, kind: ColumnKind])[]
@@ -24,7 +24,7 @@ export function isRefused<Row extends object>(row: Row | Refusal): row is Refusa
   return typeof row === 'string'
 }
 
-/** A table with one cell for each field of its rows. One that says nothing of its kind refuses the row. */
+/** Defines a table with one column per field. A row is rejected if any cell's parser returns undefined. */
 export function entityOf<Row extends object>(
   name: string,
   fields: {

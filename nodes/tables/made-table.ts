@@ -1,4 +1,4 @@
-/** A table that is made up, with the columns and forms of the real data set. */
+/** A synthetic table with the columns and formats of the real data set. */
 export interface MadeTable {
   readonly columns: readonly string[]
   readonly rows: Iterable<readonly string[]>

@@ -5,7 +5,7 @@ import type { Message, Posting } from './messages.ts'
 /** The input of an operation, as plain data. */
 export type Transfer = { readonly postings: readonly (Posting & Readonly<Record<string, string | number>>)[] }
 
-/** Has a coordinator carry out transfers. */
+/** A client that sends transfers to a coordinator. */
 export function transferringClient(
   coordinator: NodeId,
   operations: readonly ClientOperation[],

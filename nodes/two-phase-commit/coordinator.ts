@@ -6,22 +6,22 @@ import { coordinatorRules, type CoordinatorRules } from './rules.ts'
 export interface CoordinatorOptions {
   /** How long participants may take to vote. */
   readonly voteTimeoutMs: Millis
-  /** How long to wait before a decision is told again. */
+  /** The delay before an unacknowledged commit is resent. */
   readonly retryMs: Millis
 }
 
 interface Undecided {
   readonly client: NodeId
   readonly participants: readonly NodeId[]
-  /** Who has not voted. */
+  /** The participants that have not voted yet. */
   readonly awaited: Set<NodeId>
 }
 
 export interface CoordinatorState {
-  /** Of the decisions to commit, and of those that everybody has carried out. */
+  /** Records each commit decision, and its end once all participants have acknowledged it. */
   readonly journal: Journal
   readonly undecided: Map<number, Undecided>
-  /** By committed transaction: who has not said that it is done. */
+  /** For each committed transaction, the participants that have not acknowledged it yet. */
   readonly committed: Map<number, Set<NodeId>>
 }
 
@@ -31,9 +31,8 @@ export type CoordinatorContext = Context<Message, CoordinatorTimer>
 const PATH = 'decisions'
 
 /**
- * Two-phase commit with presumed abort (Mohan, Lindsay and Obermarck, TODS 11:4, 1986): the coordinator has all
- * participants vote, and commits if everybody says yes. Only the decision to commit is written down. So a transaction
- * that it knows nothing of was aborted, or will never be committed.
+ * Two-phase commit with presumed abort (Mohan, Lindsay and Obermarck, TODS 11:4, 1986). The coordinator commits if all
+ * participants vote yes. Only commits are logged, so an unknown transaction is treated as aborted.
  */
 export function coordinator(
   options: CoordinatorOptions,
@@ -41,7 +40,7 @@ export function coordinator(
 ): Machine<CoordinatorState, Message, CoordinatorTimer> {
   const rules = { ...coordinatorRules, ...overrides }
 
-  const tellAgain = ({ committed }: CoordinatorState, ctx: CoordinatorContext): void => {
+  const resendCommits = ({ committed }: CoordinatorState, ctx: CoordinatorContext): void => {
     for (const [id, awaited] of committed)
       for (const participant of awaited) ctx.send(participant, { type: 'Decision', id, committed: true })
     if (committed.size > 0) ctx.setTimer('retry', options.retryMs)
@@ -50,14 +49,14 @@ export function coordinator(
     const { client, participants } = state.undecided.get(id)!
     state.undecided.delete(id)
     ctx.cancelTimer({ type: 'vote', id })
-    const tell = (): void => {
+    const announce = (): void => {
       for (const participant of participants) ctx.send(participant, { type: 'Decision', id, committed })
     }
     if (committed) {
       state.committed.set(id, new Set(participants))
-      rules.recordThenTell(() => record(state, ctx, ['commit', id, participants]), tell)
+      rules.recordThenTell(() => record(state, ctx, ['commit', id, participants]), announce)
       ctx.setTimer('retry', options.retryMs)
-    } else tell()
+    } else announce()
     ctx.send(client, { type: 'Transferred', id, committed })
   }
 
@@ -65,7 +64,7 @@ export function coordinator(
     start: (ctx) => {
       const { journal, records } = openJournal(ctx.disk, PATH)
       const state: CoordinatorState = { journal, undecided: new Map(), committed: decisionsIn(records) }
-      tellAgain(state, ctx)
+      resendCommits(state, ctx)
       return state
     },
     onMessage: (state, ctx, from, message) => {
@@ -91,7 +90,7 @@ export function coordinator(
       }
     },
     onTimer: (state, ctx, timer) => {
-      if (timer === 'retry') tellAgain(state, ctx)
+      if (timer === 'retry') resendCommits(state, ctx)
       else if (state.undecided.has(timer.id)) decide(state, ctx, timer.id, false)
     },
   }
@@ -109,7 +108,7 @@ function begin(
   for (const { node, account, amount } of postings) ctx.send(node, { type: 'Prepare', id, account, amount })
 }
 
-/** What is not known as committed was aborted: presumed abort. */
+/** Sends a transaction's outcome. If it is not known to be committed, it is presumed aborted. */
 function answer({ committed }: CoordinatorState, ctx: CoordinatorContext, to: NodeId, id: number): void {
   ctx.send(to, { type: 'Decision', id, committed: committed.has(id) })
 }
@@ -118,7 +117,7 @@ function finish(state: CoordinatorState, ctx: CoordinatorContext, participant: N
   const awaited = state.committed.get(id)
   if (awaited === undefined || !awaited.delete(participant) || awaited.size > 0) return
   state.committed.delete(id)
-  // Not synced: if it is lost, everybody is told again, and says again that it is done.
+  // No sync is needed: if this record is lost, the commit is just sent and acknowledged again.
   appendRecord(state.journal, ctx.disk, ['end', id])
 }
 

@@ -2,7 +2,7 @@ import { z } from 'zod'
 import type { NodeId } from '../../sim/machine/machine.ts'
 import { protocol, type Protocol, type Schema } from '../../sim/machine/protocol.ts'
 
-/** What a transfer does to one account: a negative amount is taken from it. */
+/** A transfer's effect on one account. A negative amount is a withdrawal. */
 export interface Posting {
   /** The participant that keeps the account. */
   readonly node: NodeId
@@ -10,11 +10,11 @@ export interface Posting {
   readonly amount: number
 }
 
-/** From a client. The id, which no other transfer has, is that of the transaction. */
+/** A client's transfer request. Its unique id is also the transaction id. */
 interface Transfer {
   readonly type: 'Transfer'
   readonly id: number
-  /** One for each participant at most. */
+  /** At most one posting per participant. */
   readonly postings: readonly Posting[]
 }
 
@@ -24,7 +24,7 @@ interface Transferred {
   readonly committed: boolean
 }
 
-/** From the coordinator, the first phase: can you do this, whatever happens to you from now on? */
+/** Phase one: asks a participant to promise that it can commit, even after a crash. */
 interface Prepare {
   readonly type: 'Prepare'
   readonly id: number
@@ -38,20 +38,20 @@ interface Vote {
   readonly yes: boolean
 }
 
-/** The second phase: what became of the transaction. */
+/** Phase two: announces the transaction's outcome. */
 interface Decision {
   readonly type: 'Decision'
   readonly id: number
   readonly committed: boolean
 }
 
-/** The participant has carried out that the transaction was committed, and never asks about it again. */
+/** Acknowledges a commit. The participant will never ask about the transaction again. */
 interface Done {
   readonly type: 'Done'
   readonly id: number
 }
 
-/** From a participant that has voted yes: what became of the transaction? */
+/** Sent by a participant that has voted yes, to ask for the outcome. */
 interface Inquiry {
   readonly type: 'Inquiry'
   readonly id: number
@@ -78,7 +78,7 @@ const schemas: Schemas = {
 
 const identity = (message: Message): number => message.id
 
-/** Streams, as none of these may come twice but where a node says it again. */
+/** Uses streams, because the handlers assume that the network does not duplicate messages. */
 export const commitProtocol: Protocol<Message> = protocol<Message>({
   Transfer: { transport: 'stream', schema: schemas.Transfer, identity, open: true },
   Transferred: { transport: 'stream', schema: schemas.Transferred, identity },

@@ -11,7 +11,7 @@ import {
 
 export interface ParticipantOptions {
   readonly coordinator: NodeId
-  /** Accounts and what is in them at first. */
+  /** The initial balance of each account. */
   readonly balances: Readonly<Record<string, number>>
   /** How long to wait for a decision before asking for it. */
   readonly inquireAfterMs: Millis
@@ -20,8 +20,8 @@ export interface ParticipantOptions {
 const PATH = 'ledger'
 
 /**
- * Keeps accounts, and takes part in transfers between them. Once it has voted yes it can neither commit nor abort by
- * itself, as the others may have done either: it waits for the coordinator, for as long as that is down.
+ * A participant that stores accounts. After voting yes it can neither commit nor abort by itself, since the others may
+ * have done either. It blocks for as long as the coordinator is down.
  */
 export function participant(
   options: ParticipantOptions,
@@ -31,7 +31,7 @@ export function participant(
   const rules = { ...participantRules, ...overrides }
 
   const vote = (state: ParticipantState, ctx: ParticipantContext, id: number, change: Change): void => {
-    const yes = canDo(state, change)
+    const yes = canPrepare(state, change)
     if (yes) {
       state.prepared.set(id, change)
       appendRecord(state.journal, ctx.disk, ['prepared', id, change])
@@ -59,7 +59,7 @@ export function participant(
     },
     onMessage: (state, ctx, _from, message) => {
       if (message.type === 'Prepare') vote(state, ctx, message.id, message)
-      else if (message.type === 'Decision') carryOut(state, ctx, coordinator, message.id, message.committed)
+      else if (message.type === 'Decision') applyDecision(state, ctx, coordinator, message.id, message.committed)
     },
     onTimer: (state, ctx) => {
       rules.whenInDoubt(state, (id) => {
@@ -71,15 +71,15 @@ export function participant(
   }
 }
 
-/** Where no other transfer has the account locked, and enough is in it. */
-function canDo({ balances, prepared }: ParticipantState, { account, amount }: Change): boolean {
+/** Whether the account exists, has enough funds and is not locked by another transfer. */
+function canPrepare({ balances, prepared }: ParticipantState, { account, amount }: Change): boolean {
   const balance = balances.get(account)
   if (balance === undefined || balance + amount < 0) return false
   for (const change of prepared.values()) if (change.account === account) return false
   return true
 }
 
-function carryOut(
+function applyDecision(
   state: ParticipantState,
   ctx: ParticipantContext,
   coordinator: NodeId,
@@ -91,7 +91,7 @@ function carryOut(
     settle(state, id, committed)
   }
   if (!committed) return
-  // The coordinator forgets the transaction once all are done, so nobody may come back in doubt.
+  // Sync before acknowledging, because the coordinator then forgets the transaction and would report it aborted.
   syncJournal(state.journal, ctx.disk)
   ctx.send(coordinator, { type: 'Done', id })
 }

@@ -2,9 +2,9 @@ import type { Context } from '../../sim/machine/machine.ts'
 import { type Journal, syncJournal } from '../storage/journal.ts'
 import type { Message } from './messages.ts'
 
-/** The rule of the coordinator on which atomicity hangs, so that a planted bug is another one. */
+/** The coordinator behaviour that atomicity depends on. A planted bug replaces it. */
 export interface CoordinatorRules {
-  /** Makes the decision durable before any participant hears of it. */
+  /** Makes the decision durable before sending it to any participant. */
   readonly recordThenTell: (record: () => void, tell: () => void) => void
 }
 
@@ -23,7 +23,7 @@ export interface Change {
 export interface ParticipantState {
   readonly journal: Journal
   readonly balances: Map<string, number>
-  /** Transactions that this node has voted for and does not know the end of: it is in doubt, and keeps their accounts locked. */
+  /** In-doubt transactions: this node voted yes and is waiting for the outcome. Their accounts are locked. */
   readonly prepared: Map<number, Change>
   /** Transactions that were committed here. */
   readonly committed: Set<number>
@@ -31,11 +31,11 @@ export interface ParticipantState {
 
 export type ParticipantContext = Context<Message, 'in doubt'>
 
-/** Those of a participant. */
+/** The participant behaviour that atomicity depends on. */
 export interface ParticipantRules {
-  /** Makes durable what the node votes for, before it votes. */
+  /** Makes a prepared transaction durable before voting yes. */
   readonly keepPromise: (journal: Journal, ctx: ParticipantContext) => void
-  /** What the node does when it has been in doubt for long. */
+  /** Called when a decision is overdue. */
   readonly whenInDoubt: (state: ParticipantState, inquire: (id: number) => void) => void
 }
 

@@ -1,38 +1,38 @@
 import { utf8Length } from '../../sim/encoding/utf8.ts'
 import { type Clock, clockEntries, countOf, type Dot, joinClocks, knows, withDot } from './clock.ts'
 
-/** What is written under a key: a text, or bytes. */
+/** A stored value: text or binary. */
 export type Value = string | Uint8Array
 
-/** One write: never changed, and told from all others by its dot. Null: the write took the value away. */
+/** An immutable write, identified by its dot. A null value is a tombstone. */
 export interface Version<Kept = Value> {
   readonly dot: Dot
   readonly value: Kept | null
 }
 
 /**
- * All that a replica knows of one key: the versions that no known write has replaced, and the clock of every write that
- * it knows, also of those that are replaced. Whoever has a clock has, or knows the end of, all that the clock counts.
+ * A replica's state for one key: the concurrent versions, and a clock of all writes seen. Every write in the clock is
+ * either among the versions or has been superseded.
  *
- * These are dotted version vector sets (Scalable and Accurate Causality Tracking for Eventually Consistent Stores,
- * Almeida, Baquero, Gonçalves, Preguiça and Fonte, DAIS 2014). A plain vector clock with servers as actors would make
- * two writes of two clients through one server look as if the second had seen the first.
+ * This is a dotted version vector set (Scalable and Accurate Causality Tracking for Eventually Consistent Stores,
+ * Almeida, Baquero, Gonçalves, Preguiça and Fonte, DAIS 2014). With a plain per-server vector clock, concurrent writes
+ * through one server would look as if the second had seen the first.
  *
- * Whoever keeps them may have something else in the place of a value, such as where it lies: only dots are compared.
+ * Only dots are compared, so a store can replace values with something else, such as file references.
  */
 export interface Siblings<Kept = Value> {
   readonly clock: Clock
-  /** In the order of their dots, so that equal knowledge is equal data. */
+  /** Sorted by dot, so that equal states have equal representations. */
   readonly versions: readonly Version<Kept>[]
 }
 
 export const NOTHING: Siblings<never> = { clock: new Map(), versions: [] }
 
 /**
- * A write by a server that keeps this key: it replaces what its context knows, and nothing else.
+ * Applies a write, which replaces exactly the versions that its context covers.
  *
- * @param context the clock that its client got with what it read; what it does not know becomes a sibling
- * @param actor who writes; nobody else may count under this name, and never twice from the same count
+ * @param context The clock from the client's last read. Versions that it does not cover remain as siblings.
+ * @param actor The writer. Its name must be unique, and it must never reuse a counter.
  */
 export function write<Kept>(known: Siblings<Kept>, context: Clock, actor: string, value: Kept | null): Siblings<Kept> {
   const joined = joinClocks(known.clock, context)
@@ -41,7 +41,7 @@ export function write<Kept>(known: Siblings<Kept>, context: Clock, actor: string
   return { clock: withDot(joined, dot), versions: inOrder([...kept, { dot, value }]) }
 }
 
-/** What two replicas know together: a version stays unless one of them knows that it was replaced. */
+/** Merges two replicas' states. A version is kept unless either has seen it superseded. */
 export function merge<Kept>(one: Siblings<Kept>, other: Siblings<Kept>): Siblings<Kept> {
   if (one === other) return one
   const has = ({ versions }: Siblings<Kept>, dot: Dot): boolean => versions.some((version) => isSame(version.dot, dot))
@@ -50,7 +50,7 @@ export function merge<Kept>(one: Siblings<Kept>, other: Siblings<Kept>): Sibling
   return { clock: joinClocks(one.clock, other.clock), versions: inOrder([...first, ...second]) }
 }
 
-/** True where both know the same. */
+/** Whether both have the same clock and versions. */
 export function isEqual(one: Siblings<unknown>, other: Siblings<unknown>): boolean {
   if (one === other) return true
   if (one.versions.length !== other.versions.length || one.clock.size !== other.clock.size) return false
@@ -58,12 +58,12 @@ export function isEqual(one: Siblings<unknown>, other: Siblings<unknown>): boole
   return one.versions.every(({ dot }, place) => isSame(dot, other.versions[place]!.dot))
 }
 
-/** The values that a reader is shown. */
+/** Returns the values, excluding tombstones. */
 export function valuesOf<Kept>({ versions }: Siblings<Kept>): readonly Kept[] {
   return versions.map(({ value }) => value).filter((value) => value !== null)
 }
 
-/** In bytes. */
+/** Returns a value's size in bytes. */
 export function valueLength(value: Value): number {
   return typeof value === 'string' ? utf8Length(value) : value.length
 }
@@ -73,12 +73,12 @@ export function isSameValue(one: Value, other: Value): boolean {
   return one.length === other.length && one.every((byte, place) => byte === other[place])
 }
 
-/** True where nothing but the end of values is known. */
+/** Whether no live value remains. */
 export function isTombstone({ versions }: Siblings<unknown>): boolean {
   return versions.every(({ value }) => value === null)
 }
 
-/** A text that is the same for equal knowledge, and another for any other: what a digest is made of. */
+/** Returns a canonical string of the clock and dots, for hashing. */
 export function textOf({ clock, versions }: Siblings<unknown>): string {
   const known = clockEntries(clock).map(([actor, count]) => `${actor}:${count}`)
   return `${known.join(' ')}|${versions.map(({ dot }) => `${dot.actor}:${dot.count}`).join(' ')}`

@@ -6,17 +6,17 @@ import { madeMenu, madeStores } from '../made-catalogues.ts'
 import { madeItems, madeTransactions, madeUsers } from '../made-sales.ts'
 import { menuItems, stores, transactionItems, transactions, users } from '../rows.ts'
 
-/** What a client of the coffee shop sends, made up. */
+/** Parameters for a client's synthetic data set. */
 export interface MadeSales {
   readonly months: readonly string[]
-  /** In each month. */
+  /** The number of transactions per month. */
   readonly transactions: number
   readonly users: number
-  /** True where the catalogues come behind the sales. */
+  /** Send the catalogues after the sales. */
   readonly cataloguesLast: boolean
 }
 
-/** All tables, in the order in which a client sends them. `streamOf` begins a stream of random numbers anew at each call. */
+/** Generates all tables in upload order. `streamOf` must return a fresh stream, seeded by its name, on each call. */
 export function madeTables(
   { months, cataloguesLast, ...plan }: MadeSales,
   streamOf: (name: string) => Random,

@@ -6,7 +6,7 @@ export type SnapshotBug = Bug<SnapshotRules>
 
 const CONSISTENCY = 'a snapshot holds every item once'
 
-/** The one bug that is not in the nodes, but in the channel that markers take. */
+/** This bug is in the protocol's transport for markers, not in the nodes. */
 export const UNORDERED_MARKERS = 'Q14'
 
 export const snapshotBugs: readonly SnapshotBug[] = [

@@ -11,7 +11,7 @@ function holderState(node: NodeView): HolderState | undefined {
   return node.role === 'server' ? (node.state as HolderState | undefined) : undefined
 }
 
-/** Items are neither made nor lost, so a picture that the nodes could have been in has each of them once. */
+/** Items are never created or destroyed, so a consistent snapshot contains each exactly once. */
 export function consistentSnapshots(itemCount: number): HistoryProperty {
   return inHistory('a snapshot holds every item once', (history) => {
     for (const { id, outcome, output } of history) {
@@ -26,7 +26,7 @@ export function consistentSnapshots(itemCount: number): HistoryProperty {
   })
 }
 
-/** What a sweep must have seen, or its silence means little. */
+/** Coverage properties. A passing sweep means little unless it reached these situations. */
 export const snapshotSightings: readonly SometimesProperty[] = [
   sometimes('an item was on its way when a snapshot was taken', (_view, _memory, changed) =>
     [...(holderState(changed)?.recordings.values() ?? [])].some(({ onTheWay }) => onTheWay.length > 0),

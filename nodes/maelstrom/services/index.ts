@@ -4,7 +4,7 @@ import { linTso } from './lin-tso.ts'
 import { lwwKv } from './lww-kv.ts'
 import { seqKv } from './seq-kv.ts'
 
-/** What Maelstrom offers to programs, by the name of the node that they ask. */
+/** Maelstrom's built-in services, by node name. */
 export const maelstromServices: Readonly<Record<string, () => AnyMachine>> = {
   'lin-kv': linKv,
   'seq-kv': seqKv,

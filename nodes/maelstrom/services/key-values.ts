@@ -3,7 +3,7 @@ import type { PlainData } from '../../../sim/machine/machine.ts'
 import { KEY_DOES_NOT_EXIST, PRECONDITION_FAILED, type Body } from '../messages.ts'
 import type { Answer } from './service.ts'
 
-/** What becomes of one key: an answer, and the value that it has from now on where that is another. */
+/** The result of an operation on one key: the response, and the new value if it wrote one. */
 export interface KeyOutcome {
   readonly answer: Answer
   readonly written?: { readonly value: PlainData }
@@ -14,7 +14,7 @@ export function keyOf({ key = null }: Body): string {
   return JSON.stringify(key)
 }
 
-/** One of the operations that all key-value services know; `found`: what the key holds, undefined where it is not there. */
+/** Evaluates a read, write or cas. `found` is the key's current value, or undefined if it does not exist. */
 export function onKey(request: Body, found: { readonly value: PlainData } | undefined): KeyOutcome | undefined {
   const { type, value = null, from = null, to = null } = request
   if (type === 'read') return { answer: found === undefined ? missing() : { type: 'read_ok', value: found.value } }

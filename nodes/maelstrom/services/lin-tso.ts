@@ -1,7 +1,7 @@
 import type { AnyMachine } from '../../../sim/machine/machine.ts'
 import { service } from './service.ts'
 
-/** `lin-tso`: a timestamp oracle. Each answer is one more than that before. */
+/** `lin-tso`: a timestamp oracle that returns consecutive integers. */
 export function linTso(): AnyMachine {
   return service<{ next: number }>(
     () => ({ next: 0 }),

@@ -5,14 +5,14 @@ import { service } from './service.ts'
 const REPLICAS = 5
 
 interface Replica {
-  /** Lamport's clock: each write has a time. */
+  /** The Lamport clock that timestamps writes. */
   clock: number
   readonly values: Map<string, { readonly value: PlainData; readonly at: number }>
 }
 
 /**
- * `lww-kv`: replicas that each answer for themselves, and of whose values the last written wins when they meet. Each
- * request meets one of them by chance, after two of them have met.
+ * `lww-kv`: a last-write-wins store with independent replicas. Each request first merges one random replica into
+ * another, then runs on a random replica.
  */
 export function lwwKv(): AnyMachine {
   return service<readonly Replica[]>(

@@ -3,8 +3,8 @@ import type { AnyMachine, PlainData } from '../../../sim/machine/machine.ts'
 import { keyOf, onKey } from './key-values.ts'
 import { service } from './service.ts'
 
-/** So many changes ago, at most, is the store that a client reads from. */
-const MOST_BEHIND = 32
+/** The number of recent states that a stale read can see. */
+const MAX_STALENESS = 32
 
 interface Version {
   readonly change: number
@@ -12,17 +12,17 @@ interface Version {
 }
 
 interface State {
-  /** What each key has held, with the number of the change that put it there, the latest last. */
+  /** Each key's recent values with their change numbers, oldest first. */
   readonly versions: Map<string, Version[]>
-  /** How many changes there were. */
+  /** The total number of changes. */
   changes: number
-  /** Up to which change each client has seen the store: it never goes back behind that. */
+  /** The latest change that each client has seen. It never sees an older state. */
   readonly seen: Map<string, number>
 }
 
 /**
- * `seq-kv`: a sequentially consistent store. Who only reads may be shown the past, though never an older one than
- * before; who changes something is put at the present.
+ * `seq-kv`: a sequentially consistent store. Reads can be stale, but never go back in time for one client. Writes apply
+ * to the latest state.
  */
 export function seqKv(): AnyMachine {
   return service<State>(
@@ -30,14 +30,14 @@ export function seqKv(): AnyMachine {
     (state, request, from, ctx) => {
       const key = keyOf(request)
       const versions = state.versions.get(key) ?? []
-      const oldest = Math.max(state.seen.get(from) ?? 0, state.changes - MOST_BEHIND + 1)
+      const oldest = Math.max(state.seen.get(from) ?? 0, state.changes - MAX_STALENESS + 1)
       const shown = ctx.random.integer(oldest, Math.max(oldest, state.changes))
       const then = versions.reduce<Version | undefined>(
         (last, version) => (version.change <= shown ? version : last),
         undefined,
       )
       const past = onKey(request, then)
-      // To write what was there already changes nothing, and so may be put into the past as well.
+      // A write of the existing value changes nothing, so it can be ordered in the past like a read.
       if (past?.written === undefined || (then !== undefined && samePlain(then.value, past.written.value))) {
         state.seen.set(from, shown)
         return past?.answer
@@ -45,7 +45,7 @@ export function seqKv(): AnyMachine {
       const present = onKey(request, versions.at(-1))!
       if (present.written !== undefined) {
         versions.push({ change: ++state.changes, value: present.written.value })
-        if (versions.length > MOST_BEHIND) versions.shift()
+        if (versions.length > MAX_STALENESS) versions.shift()
         state.versions.set(key, versions)
       }
       state.seen.set(from, state.changes)

@@ -1,10 +1,10 @@
 import type { AnyMachine, Context, NodeId, PlainData } from '../../../sim/machine/machine.ts'
 import type { Body } from '../messages.ts'
 
-/** What a service answers, without what makes it the answer to a message. */
+/** A response body without `in_reply_to`. */
 export type Answer = { readonly type: string; readonly [field: string]: PlainData }
 
-/** A node that only answers. What it does not understand is left without an answer, as by Maelstrom. */
+/** Creates a request-response service. As in Maelstrom, unknown requests get no response. */
 export function service<State>(
   start: () => State,
   answer: (state: State, request: Body, from: NodeId, ctx: Context<Body>) => Answer | undefined,
@@ -13,10 +13,10 @@ export function service<State>(
     start,
     onMessage: (state: State, ctx: Context<Body>, sender: NodeId, request: Body) => {
       const from = request.$src ?? sender
-      const said = answer(state, request, from, ctx)
-      if (said === undefined) return
-      const { msg_id: asked } = request
-      ctx.send(from, { ...said, ...(asked === undefined ? {} : { in_reply_to: asked }) })
+      const response = answer(state, request, from, ctx)
+      if (response === undefined) return
+      const { msg_id: requestId } = request
+      ctx.send(from, { ...response, ...(requestId === undefined ? {} : { in_reply_to: requestId }) })
     },
   }
 }

@@ -5,7 +5,7 @@ import { monitor, type MonitorConfiguration } from '../monitor.ts'
 
 export type MonitorBug = Bug<Rules>
 
-/** In the order of their ids: bugs that real systems had, and holes of the design as it was first published. */
+/** Bugs from real systems and flaws in the monitor's original design, sorted by id. */
 export const monitorBugs: readonly MonitorBug[] = [
   {
     id: 'W01',
@@ -72,7 +72,7 @@ export const monitorBugs: readonly MonitorBug[] = [
   },
 ]
 
-/** The one bug that is not the monitor's, but the watched node's. */
+/** This bug is in the watched node, not in the monitor. */
 export const HEALTH_BUG = 'as-published-health'
 
 export interface MonitorConfigurationWithBug extends MonitorConfiguration, BugOption {}

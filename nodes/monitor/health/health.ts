@@ -8,8 +8,8 @@ export interface HealthState {
 }
 
 /**
- * Answers a monitor's ping. It has no thread of its own: a ping waits in the node's one queue of events, and the answer
- * behind what the node wrote before, so neither a node that hangs nor one whose disk does is taken for a healthy one.
+ * Replies to pings from the node's own event queue, after its pending disk syncs. A node that hangs, or whose disk
+ * hangs, therefore fails its health check.
  */
 function health(): Machine<HealthState, HealthMessage> {
   return {

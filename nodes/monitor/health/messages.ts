@@ -2,7 +2,7 @@ import { z } from 'zod'
 import type { Millis } from '../../../sim/machine/machine.ts'
 import type { Schema } from '../../../sim/machine/protocol.ts'
 
-/** Are you well? */
+/** A health check request. */
 export interface Ping {
   readonly type: 'Ping'
   readonly id: number

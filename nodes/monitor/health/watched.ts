@@ -8,7 +8,7 @@ interface WatchedState {
 
 type AnyContext = Context<Tagged, TimerName>
 
-/** A machine that also answers the pings of monitors. Its protocol takes in `healthProtocol`. */
+/** Wraps a machine so that it answers health checks. Its protocol must include `healthProtocol`. */
 export function watched(machine: AnyMachine): AnyMachine {
   const health = healthPart()
   return {

@@ -3,50 +3,50 @@ import type { NodeId } from '../../../sim/machine/machine.ts'
 import type { HealthMessage } from '../health/messages.ts'
 import type { SupervisorMessage } from '../../supervisor/messages.ts'
 
-/** To every higher monitor: is any of you there? */
+/** Sent to all monitors with higher priority to find out whether any is alive. */
 export interface Election {
   readonly type: 'Election'
   readonly epoch: number
 }
 
-/** I am higher than you, or know of a later epoch than yours: you do not lead. */
+/** Tells the receiver not to lead, because the sender has a higher priority or a later epoch. */
 export interface Answer {
   readonly type: 'Answer'
   readonly epoch: number
 }
 
-/** I lead from now on. */
+/** Announces that the sender is the leader. */
 export interface Coordinator {
   readonly type: 'Coordinator'
   readonly epoch: number
 }
 
-/** I still lead, and these revivals I know of. */
+/** The leader's heartbeat, with the restart counts that it knows. */
 export interface Heartbeat {
   readonly type: 'Heartbeat'
   readonly epoch: number
   readonly tallies: readonly Tally[]
 }
 
-/** Revivals that the other monitor may not know of. */
+/** Restart counts that the receiver may be missing. */
 export interface Revivals {
   readonly type: 'Revivals'
   readonly tallies: readonly Tally[]
 }
 
 /**
- * How often one monitor has revived a node. Both numbers only grow, so the higher ones are the later ones; and each
- * monitor counts its own revivals, so none is lost where several lead.
+ * How often one monitor has restarted a node. Both counters only grow, so they merge by maximum. Each monitor counts
+ * its own restarts, so none are lost if several lead at once.
  */
 export interface Tally {
   readonly node: NodeId
   readonly by: NodeId
   readonly revivals: number
-  /** How many of them there had been when the node was last seen up for long: only those after it count. */
+  /** The value of `revivals` when the node was last stable. Only later restarts count toward the limit. */
   readonly settled: number
 }
 
-/** What monitors say to each other. */
+/** The messages between monitors. */
 export type WatchMessage = Election | Answer | Coordinator | Heartbeat | Revivals
 
 export type MonitorMessage = WatchMessage | EmbeddedMessage<'health', HealthMessage> | SupervisorMessage

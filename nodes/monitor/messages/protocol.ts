@@ -4,7 +4,7 @@ import { healthProtocol } from '../health/health.ts'
 import type { MonitorMessage, Tally, WatchMessage } from './messages.ts'
 import { watchSchemas as schemas } from './schemas.ts'
 
-/** Lengths in bytes of a header, and of a tally. */
+/** Estimated sizes in bytes of a header and a tally. */
 const HEADER = 40
 const TALLY = 40
 

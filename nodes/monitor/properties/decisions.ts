@@ -21,7 +21,7 @@ interface Model {
   epoch: number
   readonly nodes: Map<NodeId, Evidence>
   readonly pings: Map<number, { readonly to: NodeId; readonly sentMs: Millis; readonly restarts: number }>
-  /** As they were before this event. */
+  /** The restart counts before this event. */
   tallies: Tallies
 }
 
@@ -31,7 +31,7 @@ const ROUNDING_MS = 0.01
 const stateOf: typeof monitorState = (node) =>
   computerState(node)?.process?.hangs === false ? monitorState(node) : undefined
 
-/** Whether a wait ended early. Judged only in the recovery phase, because a clock fault can shorten a running timer. */
+/** Whether a wait ended early. Checked only in the recovery phase, because a clock fault can shorten a timer. */
 function endedEarly({ id, truth }: Step<MonitorState>, sinceMs: Millis, timeoutMs: Millis): boolean {
   return truth.recoveryMs() > 4 * timeoutMs && truth.clockMs(id) - sinceMs < timeoutMs - ROUNDING_MS
 }

@@ -3,7 +3,7 @@ import type { Millis } from '../../../sim/machine/machine.ts'
 import type { MonitorOptions } from '../state/monitor.ts'
 import { computerState, lifeOf, monitorState } from './looking.ts'
 
-/** Two copies of a node would both do its work, each on its own memory. */
+/** A node never runs on two hosts at once, where each copy would do its work with separate state. */
 export const neverTwice: AlwaysProperty = always('no node lives twice', (view, _memory, changed) => {
   for (const guest of computerState(changed)?.guests ?? []) {
     const home = view.node(guest)
@@ -18,7 +18,7 @@ interface Followed {
   readonly epoch: number
 }
 
-/** Whoever led is not taken for the leader again by what it said before it was replaced. */
+/** A running monitor's epoch never decreases, so delayed messages cannot reinstate a former leader. */
 export const neverBack: AlwaysProperty<Map<string, Followed>> = always(
   'no monitor goes back to an earlier epoch',
   (_view, known: Map<string, Followed>, changed) => {
@@ -38,17 +38,17 @@ export const neverBack: AlwaysProperty<Map<string, Followed>> = always(
 interface Starts {
   life: string
   startedAtMs: Millis
-  /** Revivals by each monitor since the node was last up for long. */
+  /** The restarts by each monitor since the node was last stable. */
   byMonitor: Map<string, number>
 }
 
-/** What ends soon after each start is not started for ever, whoever leads and whatever leaders forget. */
+/** A crash-looping node is restarted at most `maxRevivals` times per monitor, even across monitor restarts. */
 export function noRestartLoop({
   maxRevivals,
   settledAfterMs,
 }: Pick<MonitorOptions, 'maxRevivals' | 'settledAfterMs'>): AlwaysProperty<Map<string, Starts>> {
-  // Clocks may run twice as fast as they should, so a monitor may see it settled this much earlier.
-  const upForLongMs = settledAfterMs / 2
+  // A clock can run twice as fast, so a monitor may consider the node stable after half the time.
+  const stableAfterMs = settledAfterMs / 2
   return always(
     'no node is restarted for ever',
     (view, known: Map<string, Starts>, changed) => {
@@ -57,7 +57,7 @@ export function noRestartLoop({
       const starts = known.get(changed.id) ?? { life: '', startedAtMs: 0, byMonitor: new Map<string, number>() }
       known.set(changed.id, starts)
       const life = lifeOf(changed)
-      if (view.nowMs - starts.startedAtMs >= upForLongMs && starts.life === life) starts.byMonitor = new Map()
+      if (view.nowMs - starts.startedAtMs >= stableAfterMs && starts.life === life) starts.byMonitor = new Map()
       if (starts.life === life) return undefined
       starts.life = life
       starts.startedAtMs = view.nowMs

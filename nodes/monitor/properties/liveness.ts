@@ -1,27 +1,27 @@
 import { type ClusterView, eventually, type EventuallyProperty, type NodeView } from '../../../checks/property.ts'
 import { COMPUTER_ROLE, computerState, leadersIn, monitorState, recentRestarts } from './looking.ts'
 
-/** Looks are a tenth of a second apart. What holds at so many in a row has come to stay. */
-const STAYS_FOR_LOOKS = 8
-/** A computer that was down at so many is lost for good. */
-const LOST_AFTER_LOOKS = 10
+/** Checks run every 100 ms. A condition is stable once it has held for this many in a row. */
+const STABLE_CHECKS = 8
+/** A host that is down for this many consecutive checks counts as permanently lost. */
+const LOST_AFTER_CHECKS = 10
 
-interface Looks {
+interface Streaks {
   held: number
-  /** Looks in a row at which each computer was down. */
+  /** The number of consecutive checks for which each host has been down. */
   readonly down: Map<string, number>
 }
 
 type Check = (view: ClusterView, down: ReadonlyMap<string, number>) => string | undefined
 
-function comesToStay(name: string, check: Check, staysForLooks = STAYS_FOR_LOOKS): EventuallyProperty<Looks> {
+function eventuallyStable(name: string, check: Check, stableChecks = STABLE_CHECKS): EventuallyProperty<Streaks> {
   return eventually(
     name,
-    (view, _history, looks: Looks) => {
-      for (const { id, up } of computersIn(view)) looks.down.set(id, up ? 0 : (looks.down.get(id) ?? 0) + 1)
-      const missing = check(view, looks.down)
-      looks.held = missing === undefined ? looks.held + 1 : 0
-      return missing ?? (looks.held < staysForLooks ? 'it has come only just now' : undefined)
+    (view, _history, streaks: Streaks) => {
+      for (const { id, up } of computersIn(view)) streaks.down.set(id, up ? 0 : (streaks.down.get(id) ?? 0) + 1)
+      const missing = check(view, streaks.down)
+      streaks.held = missing === undefined ? streaks.held + 1 : 0
+      return missing ?? (streaks.held < stableChecks ? 'it has come only just now' : undefined)
     },
     { memory: () => ({ held: 0, down: new Map() }) },
   )
@@ -31,7 +31,7 @@ function notRevived(view: ClusterView, down: ReadonlyMap<string, number>, maxRev
   for (const node of computersIn(view)) {
     const state = computerState(node)
     if (state === undefined) {
-      if (down.get(node.id)! < LOST_AFTER_LOOKS) return `${node.id} is down`
+      if (down.get(node.id)! < LOST_AFTER_CHECKS) return `${node.id} is down`
     } else if (!state.isBroken) {
       const { process } = state
       if (process?.hangs === false || (process?.startedBy !== 'itself' && isGivenUp(view, node.id, maxRevivals)))
@@ -42,7 +42,7 @@ function notRevived(view: ClusterView, down: ReadonlyMap<string, number>, maxRev
   return undefined
 }
 
-/** It was revived in vain as often as it may be; so it is not the one that began with the run. */
+/** Whether a monitor has given up on the node after using all its restart attempts. */
 function isGivenUp(view: ClusterView, node: string, maxRevivals: number): boolean {
   return view.nodes
     .map(monitorState)
@@ -62,18 +62,18 @@ const notLed: Check = (view) => {
   return astray === undefined ? undefined : `${astray.id} does not follow ${highest.id}`
 }
 
-/** Whatever crashed or hangs is revived; but for what ended again and again, and what was lost with its computer. */
-export function allRevived(maxRevivals: number): EventuallyProperty<Looks> {
-  return comesToStay('every node is up again', (view, down) => notRevived(view, down, maxRevivals))
+/** Every crashed or hung process is restarted, unless it is in a crash loop or its host is permanently lost. */
+export function allRevived(maxRevivals: number): EventuallyProperty<Streaks> {
+  return eventuallyStable('every node is up again', (view, down) => notRevived(view, down, maxRevivals))
 }
 
 /** The highest monitor that runs leads, and all others follow it. */
-export const oneLeader: EventuallyProperty<Looks> = comesToStay('one monitor leads', notLed)
+export const oneLeader: EventuallyProperty<Streaks> = eventuallyStable('one monitor leads', notLed)
 
-/** The same as it is at a single moment, for people who step through a run. */
-export const atThisMoment: readonly EventuallyProperty<Looks>[] = [
-  comesToStay('every node is up', notRevived, 1),
-  comesToStay('one monitor leads', notLed, 1),
+/** Variants that need only one successful check, for stepping through a run. */
+export const atThisMoment: readonly EventuallyProperty<Streaks>[] = [
+  eventuallyStable('every node is up', notRevived, 1),
+  eventuallyStable('one monitor leads', notLed, 1),
 ]
 
 function computersIn(view: ClusterView): readonly NodeView[] {

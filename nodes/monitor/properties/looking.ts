@@ -4,17 +4,17 @@ import type { ComputerState } from '../trial/computer.ts'
 
 export const COMPUTER_ROLE = 'computer'
 
-/** What a computer is like that is up. */
+/** Returns a simulated host's state, or undefined if the node is down or has another role. */
 export function computerState(node: NodeView): ComputerState | undefined {
   return node.role === COMPUTER_ROLE ? (node.state as ComputerState | undefined) : undefined
 }
 
-/** Tells one start of the process on a computer from all others. */
+/** Returns a unique id for the current start of a host's process. */
 export function lifeOf(node: NodeView): string {
   return `${node.incarnation}/${computerState(node)?.starts}`
 }
 
-/** The monitor on a computer; undefined where there is none, or it does not run. */
+/** Returns the state of the monitor running on a host, if any. */
 export function monitorState(node: NodeView): MonitorState | undefined {
   const state = computerState(node)?.process?.state
   return state !== undefined && typeof state === 'object' && 'standing' in (state as object)

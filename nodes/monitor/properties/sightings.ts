@@ -4,7 +4,7 @@ import { computerState, leadersIn, lifeOf, monitorState } from './looking.ts'
 
 const isMonitor = (name: string | undefined): boolean => name !== undefined && /^m\d/.test(name)
 
-/** Seen once for each start by a monitor. */
+/** Creates a coverage property that counts each restart by a monitor once. */
 function revived(name: string, isWanted: (node: string) => boolean): SometimesProperty<Map<string, string>> {
   return sometimes(
     name,
@@ -19,7 +19,7 @@ function revived(name: string, isWanted: (node: string) => boolean): SometimesPr
   )
 }
 
-/** What a sweep must have seen, or its silence on the properties means little. */
+/** Coverage properties. A passing sweep means little unless it reached these situations. */
 export const monitorSightings: readonly SometimesProperty[] = [
   revived('a worker was revived', (node) => !isMonitor(node)),
   revived('a monitor was revived by another', isMonitor),
@@ -36,7 +36,7 @@ export const monitorSightings: readonly SometimesProperty[] = [
   ),
 ]
 
-/** What monitors note at rare and fragile steps: a search draws faults near them. */
+/** Trace notes that mark rare, fragile steps. The search injects faults near them. */
 export const monitorMoments: readonly string[] = [
   'calls an election',
   'leads',

@@ -50,54 +50,54 @@ export const defaultMonitorOptions: Omit<MonitorOptions, 'monitors' | 'nodes'> =
 }
 
 /**
- * The rules on which the promises hang and which real systems got wrong, each by itself, so that a planted bug is one
- * other rule. The right ones stand beside the code that they govern.
+ * Critical decisions that real systems have got wrong. Each is a separate function, so a planted bug can replace
+ * exactly one. The correct versions are defined next to the code that uses them.
  */
 export interface Rules {
-  /** True where a monitor heeds another that says it leads. */
+  /** Whether this monitor considers another's claim to lead. */
   readonly heedsLeaders: (state: MonitorState) => boolean
-  /** True where who says so in this epoch may still lead. */
+  /** Whether a leader's epoch is recent enough to accept. */
   readonly isCurrent: (state: MonitorState, epoch: number) => boolean
-  /** Whoever led in an epoch that is over hears of it. */
+  /** Notifies a leader that its epoch is outdated. */
   readonly tellOutdated: (monitor: Monitor, leader: NodeId) => void
-  /** After an answer: how long to wait for the leader to say that it leads. */
+  /** Waits for the new leader's announcement after a higher monitor has replied. */
   readonly awaitLeader: (monitor: Monitor) => void
-  /** Begins to revive a node that is down. */
+  /** Begins a restart by stopping the suspected node. */
   readonly endSuspect: (monitor: Monitor, suspect: WatchedNode) => void
-  /** True where a node may be revived once more that was so often. */
+  /** Whether a node with this many recent restarts may be restarted again. */
   readonly mayRevive: (monitor: Monitor, tries: number) => boolean
-  /** Makes durable how often nodes were revived. */
+  /** Persists the restart counts. */
   readonly saveTallies: (monitor: Monitor) => void
 }
 
-/** `following`: it has heard a leader of late. `asking`: it waits for higher monitors to answer; `answered`: for one to lead. */
+/** A monitor's election state. `asking`: waiting for higher monitors to reply. `answered`: waiting for one to lead. */
 export type Standing = 'following' | 'asking' | 'answered' | 'leading'
 
-/** Of each node that was ever revived, and each monitor that did it. */
+/** Restart counts, one per pair of node and monitor. */
 export type Tallies = ReadonlyMap<string, Tally>
 
 /** What a leader knows of a node. */
 export interface Watch {
-  /** Pings in a row that were not answered. */
+  /** The number of consecutive missed pings. */
   failedAttempts: number
-  /** Its supervisor was asked to end it, and has not said that it did. */
+  /** Whether a stop request is waiting for the supervisor's confirmation. */
   ending: boolean
-  /** It is not revived before this time. */
+  /** The earliest time of the next restart. */
   notBeforeMs: Millis
   givenUp: boolean
 }
 
 export interface MonitorState {
   standing: Standing
-  /** The latest epoch it knows: each election that is won begins one. */
+  /** The highest known epoch. Each election winner starts a new one. */
   epoch: number
   leader: NodeId | null
-  /** Nodes as the leader sees them; empty in all others. */
+  /** The health of each watched node. Empty unless this monitor leads. */
   readonly watches: Map<NodeId, Watch>
   readonly tallies: Map<string, Tally>
-  /** Of the tallies. */
+  /** Stores the restart counts. */
   journal: Journal
-  /** Each with how many revivals of its node were known when it was sent. */
+  /** Pending pings, each with its node's restart count at the time it was sent. */
   readonly pings: Requests<number>
   readonly health: HealthState
 }
@@ -106,7 +106,7 @@ export type MonitorTimer = 'heartbeat' | 'election' | 'check' | RequestTimer | E
 
 export type MonitorContext = Context<MonitorMessage, MonitorTimer>
 
-/** A monitor that handles an event: what it is made with, what it has become, and its context. */
+/** Everything that an event handler needs: the configuration, the mutable state and the context. */
 export interface Monitor {
   readonly options: MonitorOptions
   readonly rules: Rules

@@ -15,34 +15,34 @@ const PATH = 'revivals'
 
 const keyOf = ({ node, by }: Pick<Tally, 'node' | 'by'>): string => `${node} by ${by}`
 
-/** How often the node was revived since it was last up for long, whoever did it. */
+/** Counts a node's restarts by all monitors since it was last stable. */
 export function triesOf(tallies: Tallies, node: NodeId): number {
   let tries = 0
   for (const tally of tallies.values()) if (tally.node === node) tries += tally.revivals - tally.settled
   return tries
 }
 
-/** How often the node was ever revived, whoever did it. */
+/** Counts all of a node's restarts by all monitors. */
 export function revivalsOf(tallies: Tallies, node: NodeId): number {
   let revivals = 0
   for (const tally of tallies.values()) if (tally.node === node) revivals += tally.revivals
   return revivals
 }
 
-/** What changes as this monitor revives the node. */
+/** Returns the update that records one more restart by this monitor. */
 export function oneMore({ state, ctx }: Monitor, node: NodeId): readonly Tally[] {
   const tally = state.tallies.get(keyOf({ node, by: ctx.self })) ?? { node, by: ctx.self, revivals: 0, settled: 0 }
   return [{ ...tally, revivals: tally.revivals + 1 }]
 }
 
-/** What changes as the node is seen up for long. */
+/** Returns the updates that reset a stable node's recent restart count. */
 export function settledNow(tallies: Tallies, node: NodeId): readonly Tally[] {
   return [...tallies.values()]
     .filter((tally) => tally.node === node && tally.settled < tally.revivals)
     .map((tally) => ({ ...tally, settled: tally.revivals }))
 }
 
-/** Takes over what is known of the nodes that are watched here. True where that was something new. */
+/** Merges the counts of watched nodes. Returns whether anything changed. */
 export function learn({ state, options }: Pick<Monitor, 'state' | 'options'>, tallies: readonly Tally[]): boolean {
   let isNew = false
   for (const tally of newIn(state.tallies, tallies)) {
@@ -58,7 +58,7 @@ export function learn({ state, options }: Pick<Monitor, 'state' | 'options'>, ta
   return isNew
 }
 
-/** Those of the tallies that tell something which is not known. */
+/** Returns the tallies that are ahead of the known ones. */
 export function newIn(known: Tallies, tallies: readonly Tally[]): readonly Tally[] {
   return tallies.filter((tally) => {
     const { revivals, settled } = known.get(keyOf(tally)) ?? { revivals: 0, settled: 0 }
@@ -70,13 +70,12 @@ export function talliesOf(list: readonly Tally[]): Map<string, Tally> {
   return new Map(list.map((tally) => [keyOf(tally), tally]))
 }
 
-/** At this length the journal begins anew, with what is known by then. */
+/** The journal is compacted at this size. */
 const REPLACE_AT_BYTES = 64 * 1024
 
 /**
- * What is said after this waits until all tallies are durable. They go to a journal, as records that are written one soon
- * after the other share a sync: a leader that revives many nodes at once would otherwise answer no ping meanwhile, and be
- * taken for dead itself.
+ * Persists all tallies. Later messages wait for the sync. A journal is used because appends in quick succession share a
+ * sync; otherwise a leader restarting many nodes would miss its own pings and be considered dead.
  */
 export function saveTallies({ state, ctx }: Monitor): void {
   const tallies = [...state.tallies.values()] as AnyPlainData
@@ -93,19 +92,19 @@ export function saveTallies({ state, ctx }: Monitor): void {
   state.journal = { path: PATH, length: image.length, syncedLength: image.length }
 }
 
-/** The journal, and the tallies of the nodes that are still watched. */
+/** Opens the journal and recovers the tallies of the nodes that are still watched. */
 export function readTallies({
   options,
   ctx,
 }: Pick<Monitor, 'options' | 'ctx'>): Pick<MonitorState, 'journal' | 'tallies'> {
-  const { journal, records } = openWhole(ctx)
+  const { journal, records } = openOrReset(ctx)
   const tallies = (records.at(-1) ?? []) as unknown as readonly Tally[]
   const watched = new Set(options.nodes.map(({ node }) => node))
   return { journal, tallies: talliesOf(tallies.filter(({ node }) => watched.has(node))) }
 }
 
-/** A damaged journal is no reason to leave nodes unwatched: the other monitors know what it held. */
-function openWhole(ctx: MonitorContext): Recovered {
+/** Discards a corrupt journal instead of exiting, since the other monitors have the same counts. */
+function openOrReset(ctx: MonitorContext): Recovered {
   try {
     return openJournal(ctx.disk, PATH)
   } catch (error) {

@@ -2,27 +2,27 @@ import { type AnyMachine, type Context, type Millis, type NodeId, type Tagged } 
 import type { ProcessStatus } from '../../supervisor/messages.ts'
 import type { TrialMessage, Trouble } from './messages.ts'
 
-/** Who had the process started: nobody (with the computer, or by itself), an operator, or a monitor by its name. */
+/** What started the process: the host itself, an operator, or the named monitor. */
 export type StartedBy = 'itself' | 'operator' | NodeId
 
 export interface ComputerState {
-  /** The process that belongs here; undefined where it does not run. */
+  /** The host's own process, or undefined if it is not running. */
   process: { readonly state: unknown; readonly startedBy: StartedBy; hangs: boolean } | undefined
-  /** How often it was started since the computer was. */
+  /** The number of process starts since the host booted. */
   starts: number
   isBroken: boolean
-  /** Processes that belong on other computers, and were started here. */
+  /** Other hosts' processes that were wrongly started here. */
   readonly guests: Set<NodeId>
 }
 
 export interface ComputerOptions {
   readonly machine: () => AnyMachine
   /**
-   * Where nobody has started the process for so long, the computer does. Monitors need this: if all of them end at once,
-   * none is left to revive them.
+   * The host starts the process itself after it has been down for this long. Monitors need this, because if they all
+   * crash, none is left to restart them.
    */
   readonly startsAfterMs?: Millis
-  /** A planted bug: pings are answered by a thread of its own, while the process hangs. */
+  /** A planted bug: a separate thread answers pings while the process hangs. */
   readonly answersWhileHanging?: boolean
 }
 
@@ -31,12 +31,12 @@ type ComputerContext = Context<TrialMessage, ComputerTimer>
 
 const HAS_STARTED = 'computer/has started'
 const IS_BROKEN = 'computer/is broken'
-/** A broken process ends after so long. */
+/** How long a broken process runs before it crashes. */
 const BROKEN_AFTER_MS = 40
 
 /**
- * Plays a computer with one process on it, and the supervisor that starts and ends that as it is told. After a crash the
- * computer is back by itself, and the process is not.
+ * Simulates a host with one process and a supervisor that starts and stops it on request. After a crash, the host
+ * reboots but the process stays down.
  */
 export function computer(options: ComputerOptions): AnyMachine {
   const machine = options.machine()
@@ -50,7 +50,7 @@ export function computer(options: ComputerOptions): AnyMachine {
     if (state.isBroken) ctx.setTimer('computer/end', BROKEN_AFTER_MS)
   }
 
-  /** Timers that it has set are nobody's until it starts again; then it sets them anew. */
+  /** Stops the process. Its timers are ignored while it is down, and it sets them again when it restarts. */
   const endProcess = (state: ComputerState, ctx: ComputerContext): void => {
     if (state.process === undefined) return
     state.process = undefined
@@ -63,7 +63,7 @@ export function computer(options: ComputerOptions): AnyMachine {
     if (options.startsAfterMs !== undefined) ctx.setTimer('computer/start', options.startsAfterMs)
   }
 
-  const befall = (state: ComputerState, ctx: ComputerContext, trouble: Trouble): void => {
+  const injectFault = (state: ComputerState, ctx: ComputerContext, trouble: Trouble): void => {
     if (trouble === 'hang') {
       if (state.process !== undefined) state.process.hangs = true
       return
@@ -82,7 +82,7 @@ export function computer(options: ComputerOptions): AnyMachine {
     }
   }
 
-  const isHeard = ({ process }: ComputerState, message?: Tagged): boolean =>
+  const isResponsive = ({ process }: ComputerState, message?: Tagged): boolean =>
     process?.hangs === false ||
     (process !== undefined && options.answersWhileHanging === true && message?.type === 'health/Ping')
 
@@ -104,7 +104,7 @@ export function computer(options: ComputerOptions): AnyMachine {
     onMessage: (state: ComputerState, ctx: ComputerContext, from: NodeId, message: TrialMessage) => {
       switch (message.type) {
         case 'StartProcess':
-          // Every computer can start every process, be it one that lives elsewhere: who asks has to know.
+          // A host starts any process that it is asked to. The caller must make sure that it is not running elsewhere.
           if (message.name === ctx.self) startProcess(state, ctx, from)
           else state.guests.add(message.name)
           answer(state, ctx, from, message.name, 'running')
@@ -117,20 +117,20 @@ export function computer(options: ComputerOptions): AnyMachine {
           answer(state, ctx, from, message.name, 'stopped')
           break
         case 'Befall':
-          befall(state, ctx, message.trouble)
+          injectFault(state, ctx, message.trouble)
           ctx.send(from, { type: 'Befallen', id: message.id })
           break
         default:
-          if (isHeard(state, message)) machine.onMessage(state.process!.state, ctx, from, message)
+          if (isResponsive(state, message)) machine.onMessage(state.process!.state, ctx, from, message)
       }
     },
     onTimer: (state: ComputerState, ctx: ComputerContext, timer: unknown) => {
       if (timer === 'computer/start') ctx.send(ctx.self, { type: 'StartAlone' })
       else if (timer === 'computer/end') endProcess(state, ctx)
-      else if (isHeard(state)) machine.onTimer?.(state.process!.state, ctx, timer)
+      else if (isResponsive(state)) machine.onTimer?.(state.process!.state, ctx, timer)
     },
     onPeer: (state: ComputerState, ctx: ComputerContext, peer: NodeId, status: 'up' | 'down') => {
-      if (isHeard(state)) machine.onPeer?.(state.process!.state, ctx, peer, status)
+      if (isResponsive(state)) machine.onPeer?.(state.process!.state, ctx, peer, status)
     },
   }
 }

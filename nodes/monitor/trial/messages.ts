@@ -7,8 +7,8 @@ import type { MonitorMessage } from '../messages/messages.ts'
 export const TROUBLES = ['hang', 'break', 'mend'] as const
 
 /**
- * What befalls a process while its computer goes on. `hang`: it lives, and handles nothing any more. `break`: from now on
- * it ends soon after each start. `mend`: an operator puts that right, and starts it.
+ * A process fault on a healthy host. `hang`: stop handling events. `break`: crash soon after every start. `mend`: an
+ * operator fixes and starts the process.
  */
 export type Trouble = (typeof TROUBLES)[number]
 
@@ -29,7 +29,7 @@ interface Befallen {
   readonly id: number
 }
 
-/** From a computer to itself: nobody has started the process. It comes once all is done that the process had said. */
+/** Sent to self to start a process that no monitor restarted. It arrives after the old process's pending output. */
 interface StartAlone {
   readonly type: 'StartAlone'
 }

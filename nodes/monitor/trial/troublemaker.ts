@@ -8,15 +8,15 @@ export interface TroubleOperation {
 }
 
 interface State {
-  /** The place of the operation under way, or of the next one. */
+  /** The index of the current or next operation. */
   at: number
-  /** The clock begins at 0 with each incarnation; the workload's begins this much earlier. */
+  /** The workload time at which this incarnation's clock started. */
   readonly offsetMs: Millis
 }
 
 type Timer = 'next' | 'timeout'
 
-/** Has processes hang, break and be mended, one after the other. */
+/** A client that injects and repairs process faults, one at a time. */
 export function troublemaker(
   operations: readonly TroubleOperation[],
   timeoutMs: Millis,

@@ -3,7 +3,7 @@ import type { Machine } from '../../../sim/machine/machine.ts'
 import { healthPart, type HealthState } from '../health/health.ts'
 import type { HealthMessage } from '../health/messages.ts'
 
-/** A node of a pipeline, as far as monitors see it. */
+/** A stub worker that only answers health checks. */
 export function watchedWorker(): Machine<{ readonly health: HealthState }, EmbeddedMessage<'health', HealthMessage>> {
   const health = healthPart()
   return {

@@ -23,14 +23,14 @@ function inside(view: ClusterView): readonly string[] {
   return view.nodes.filter((node) => participantState(node)?.lock.isInside === true).map(({ id }) => id)
 }
 
-/** Mutual exclusion. A node that has crashed is no longer inside. */
+/** At most one live node is in the critical section. */
 export const oneInside: AlwaysProperty = always('one node is inside', (view, _memory, changed) => {
   if (participantState(changed)?.lock.isInside !== true) return undefined
   const holders = inside(view)
   return holders.length > 1 ? `${holders.join(' and ')} are inside at once` : undefined
 })
 
-/** What clients were told was added is in the register, once; nobody has replaced it with what they had read before. */
+/** Every acknowledged number is in the register exactly once, so no update was lost. */
 export const nothingLost: HistoryProperty = afterwards('what was added stays', (history, view) => {
   const register = view.nodes.find(({ role }) => role === REGISTER_ROLE)?.state as RegisterState | undefined
   if (register === undefined) return undefined
@@ -43,12 +43,12 @@ export const nothingLost: HistoryProperty = afterwards('what was added stays', (
   return items.size === register.items.length ? undefined : { summary: 'the register holds a number twice' }
 })
 
-/** Mutual exclusion needs all nodes, so in the calm, when all are up, clients are served. */
+/** Clients are served after the faults end. The lock needs all nodes, so it can block until then. */
 export function clientsServed(calm: Pick<ServiceInTheCalm, 'calmAtMs' | 'settlesWithinMs'>): EventuallyProperty {
   return clientsServedIn({ ...calm, answersWithinMs: 2_000, isAsked: () => true, word: 'requests' })
 }
 
-/** What a sweep must have seen, or its silence means little. */
+/** Coverage properties. A passing sweep means little unless it reached these situations. */
 export const exclusionSightings: readonly SometimesProperty[] = [
   sometimes('a node waits until another leaves', (_view, _memory, changed) => {
     const lock = participantState(changed)?.lock

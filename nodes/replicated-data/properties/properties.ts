@@ -22,7 +22,7 @@ function documents(view: ClusterView): readonly Document[] {
   return replicasOf(view).map(({ state }) => (state as ReplicaState).document)
 }
 
-/** Whatever each has heard in which order; of all changes, also those of the calm. */
+/** All replicas converge, regardless of delivery order, including on changes made after the faults ended. */
 export const replicasAgree: EventuallyProperty = eventually(
   'replicas agree',
   (view) => {
@@ -41,14 +41,14 @@ export const replicasAgree: EventuallyProperty = eventually(
 const changeOf = ({ input }: Operation): Change => input as Change
 const isLost = ({ outcome }: Operation): boolean => outcome === 'fail'
 
-/** Judged at the first replica, once all agree. */
+/** The converged document reflects every acknowledged change. Skipped if the replicas still differ. */
 export const nothingLost: HistoryProperty = afterwards('no change is lost', (history, view) => {
   const [document, ...others] = documents(view)
   if (document === undefined || others.some((other) => !samePlain(document, other))) return undefined
   return wrongLikes(history, document) ?? missingTag(history, document) ?? wrongTitle(history, document)
 })
 
-/** Of likes whose outcome nobody knows, each may count or not. */
+/** A like with an unknown outcome may or may not be counted. */
 function wrongLikes(history: History, { likes }: Document): Breach | undefined {
   let [least, most] = [0, 0]
   for (const operation of history) {
@@ -71,7 +71,7 @@ function wrongTitle(history: History, { title }: Document): Breach | undefined {
   return { summary: `the title is "${title.value}", which no client wrote` }
 }
 
-/** A removal takes away only what it knew, so nothing but a removal that ended later can explain that a tag is missing. */
+/** A removal affects only additions that it has seen, so it must have ended after the missing tag's addition began. */
 function missingTag(history: History, { tags }: Document): Breach | undefined {
   const removed = history.filter((operation) => changeOf(operation).action === 'untag' && !isLost(operation))
   for (const operation of history) {
@@ -86,7 +86,7 @@ function missingTag(history: History, { tags }: Document): Breach | undefined {
   return undefined
 }
 
-/** What a sweep must have seen, or its silence means little. */
+/** Coverage properties. A passing sweep means little unless it reached these situations. */
 export const replicaSightings: readonly SometimesProperty[] = [
   sometimes('two replicas were renamed at the same count', (view, _memory, changed) => {
     if (changed.role !== 'server') return false

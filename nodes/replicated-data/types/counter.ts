@@ -2,8 +2,8 @@ import type { NodeId } from '../../../sim/machine/machine.ts'
 import { type Clock, countOf, joinClocks } from '../../versions/clock.ts'
 
 /**
- * A counter that goes up and down (a PN-Counter; A comprehensive study of Convergent and Commutative Replicated Data
- * Types, Shapiro and others, 2011). Each node counts for itself, in two numbers that only grow: the higher one is the news.
+ * A PN-Counter (A comprehensive study of Convergent and Commutative Replicated Data Types, Shapiro and others, 2011).
+ * Each node has its own totals of increments and decrements. Both only grow, so they merge by maximum.
  */
 export interface Counter {
   readonly up: Clock
@@ -14,7 +14,7 @@ export const newCounter: Counter = { up: new Map(), down: new Map() }
 
 export function count(counter: Counter, self: NodeId, by: number): Counter {
   const { up, down } = counter
-  // A node that has counted nothing is in neither.
+  // Avoid creating an entry with a count of zero.
   if (by === 0) return counter
   return by < 0 ? { up, down: grown(down, self, -by) } : { up: grown(up, self, by), down }
 }

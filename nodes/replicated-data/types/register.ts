@@ -1,8 +1,8 @@
 import type { NodeId } from '../../../sim/machine/machine.ts'
 
 /**
- * A value of which the last writer wins. "Last" goes by a Lamport clock, as a node's wall clock may be behind what it has
- * read; between two that wrote at the same count, the name of the node decides.
+ * A last-writer-wins register. It uses a Lamport clock, because a node's wall clock can be behind a value that it has
+ * read. Ties are broken by node name.
  */
 export interface Register {
   readonly value: string

@@ -3,9 +3,9 @@ import { type Clock, countOf, type Dot, joinClocks, knows, withDot } from '../..
 import { isSame } from '../../versions/siblings.ts'
 
 /**
- * A set in which an addition wins over a removal that did not know of it (an OR-Set; An Optimized Conflict-free Replicated
- * Set, Bieniusa and others, 2012). Each addition is an event of a node. What one side lacks it has removed if its clock
- * knows the event, and not heard of otherwise: so removed items leave nothing behind.
+ * An add-wins OR-Set (An Optimized Conflict-free Replicated Set, Bieniusa and others, 2012). Each addition has a unique
+ * dot. A replica that lacks a dot has removed it if its clock covers the dot, and otherwise has not seen it yet. No
+ * tombstones are needed.
  */
 export interface ReplicatedSet {
   readonly known: Clock

@@ -16,12 +16,12 @@ function participantState(node: NodeView | undefined): ParticipantState | undefi
   return node?.role === 'server' ? (node.state as ParticipantState | undefined) : undefined
 }
 
-/** Of each transfer that clients asked for: whoever has part in it has committed it, or nobody has. */
+/** Each transfer is committed by all its participants or by none, consistent with the client's result. */
 export const atomicity: HistoryProperty = afterwards('a transfer is done everywhere or nowhere', (history, view) => {
   for (const { id, input, outcome } of history) {
     const { postings } = input as { readonly postings: readonly Posting[] }
     const states = postings.map(({ node }) => participantState(view.node(node)))
-    // Who is down or in doubt may still do either.
+    // The outcome is still open if a participant is down or in doubt.
     if (states.some((state) => state === undefined || state.prepared.has(id))) continue
     const done = states.filter((state) => state!.committed.has(id)).length
     const nodes = postings.map(({ node }) => node).join(' and ')
@@ -35,18 +35,18 @@ export const atomicity: HistoryProperty = afterwards('a transfer is done everywh
   return undefined
 })
 
-/** In the calm the coordinator is up, so all who wait for a decision hear it. */
+/** After the faults end, the coordinator is up, so every prepared transaction is resolved. */
 export const nobodyInDoubt: EventuallyProperty = eventually(
   'nobody stays in doubt',
   (view) => {
-    // A transfer of this moment is no doubt yet: one that stays is there at every look.
+    // This also matches transfers in normal progress, but only a stuck one matches at every check.
     const waiting = view.nodes.find((node) => (participantState(node)?.prepared.size ?? 0) > 0)
     return waiting === undefined ? undefined : `${waiting.id} does not know what became of a transfer`
   },
   { atEnd: true },
 )
 
-/** What a sweep must have seen, or its silence means little. */
+/** Coverage properties. A passing sweep means little unless it reached these situations. */
 export const commitSightings: readonly SometimesProperty[] = [
   sometimes(
     'a participant is in doubt while the coordinator is down',
