@@ -2,7 +2,7 @@ import type { Chart, ChartPoint, ChartSeries } from '../reports/charts/chart.ts'
 import type { Figure, Plotted } from '../reports/documents/json.ts'
 import { ENTRY_BYTES } from './dht/dht.ts'
 
-/** What a figure is measured against. */
+/** A reference curve drawn next to the measurements. */
 interface Reference {
   readonly name: string
   readonly at: (x: number) => number
@@ -72,7 +72,7 @@ const KINDS: readonly ChartKind[] = [
   },
 ]
 
-/** The charts in which any of the figures stands. */
+/** Builds the charts that contain at least one of the results. */
 export function chartsOf(figures: readonly Figure[]): readonly Chart[] {
   return KINDS.flatMap(({ id, references, ...rest }) => {
     const measured = measuredSeries(id, figures)

@@ -12,11 +12,11 @@ export interface BenchOptions {
   readonly only?: string
   readonly histories?: string
   readonly json?: boolean
-  /** Where a page with the charts of the figures goes. */
+  /** The path of an HTML page with charts. */
   readonly html?: string
 }
 
-/** Measures, and prints each figure as it comes. */
+/** Runs the benchmarks and prints each result as it arrives. */
 export async function benchCommand({ only, histories, json, html }: BenchOptions): Promise<number> {
   checkOutputFile(html, '--html')
   const all = benchmarks(histories)

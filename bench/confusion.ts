@@ -1,10 +1,10 @@
-/** A failure of a planted bug, and what it is taken for. */
+/** A failure of a planted bug and its fingerprint. */
 export interface Fingerprinted {
   readonly bug: string
   readonly fingerprint: string
 }
 
-/** Pairs of failures: how many there are, and how many have the same fingerprint. */
+/** `together` out of `of` pairs of failures have the same fingerprint. */
 export interface Pairs {
   readonly together: number
   readonly of: number
@@ -13,11 +13,11 @@ export interface Pairs {
 /** How well fingerprints tell planted bugs apart. */
 export interface Confusion {
   readonly bugs: readonly string[]
-  /** By bug and bug, in the order of `bugs`; half of it, the diagonal included. */
+  /** The lower triangle of the matrix, including the diagonal, in the order of `bugs`. */
   readonly pairs: readonly (readonly Pairs[])[]
-  /** Failures of one bug: all together would be perfect. */
+  /** Pairs from the same bug. Ideally all share a fingerprint. */
   readonly sameBug: Pairs
-  /** Failures of different bugs: none together would be perfect. */
+  /** Pairs from different bugs. Ideally none share a fingerprint. */
   readonly differentBugs: Pairs
 }
 
@@ -52,7 +52,7 @@ function pairsOf(left: readonly Fingerprinted[], right: readonly Fingerprinted[]
   return { together, of }
 }
 
-/** The share of pairs that are together, in percent, as a table in Markdown; a dot stands for none. */
+/** A Markdown table of the percentage of pairs that share a fingerprint. A dot means zero. */
 export function confusionTable({ bugs, pairs }: Confusion): string {
   const cell = ({ together, of }: Pairs): string =>
     of === 0 ? '' : together === 0 ? '·' : String(Math.max(1, Math.round((100 * together) / of)))

@@ -1,11 +1,10 @@
 /**
- * How well fingerprints tell the planted bugs of raft-kv apart, for docs/reference/benchmarks.md:
+ * Measures how well fingerprints distinguish the planted bugs of raft-kv, for docs/reference/benchmarks.md:
  *
  *     node dist/bench/fingerprints.js --seeds 50 --most-runs 20000 --state fingerprints.jsonl
  *
- * Of each bug the first failing seeds are shrunk; each becomes a line of the state, so that it can be ended at any time
- * and goes on from there. With `--unshrunk` they are left as they were found, which shows how the first fingerprint does
- * in a thousandth of the time.
+ * The first failing seeds of each bug are shrunk and appended to the state file, so the script can be stopped and
+ * resumed. `--unshrunk` skips shrinking and evaluates only the raw fingerprint, about 1,000 times faster.
  */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
@@ -23,11 +22,11 @@ import { confusionOf, confusionTable, type Fingerprinted, type Pairs } from './c
 interface Sample {
   readonly bug: string
   readonly seed: number
-  /** Before shrinking: property and shape. */
+  /** The fingerprint before shrinking, based on property and shape. */
   readonly raw: string
   readonly property: string
   readonly shape: string
-  /** After it, with the cause; undefined where it was left unshrunk. */
+  /** The fingerprint after shrinking, which includes the cause. Undefined with `--unshrunk`. */
   readonly refined?: string
   readonly cause?: Cause
   readonly plan?: RunPlan

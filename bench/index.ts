@@ -1,17 +1,17 @@
 import type { Figure } from '../reports/documents/json.ts'
 
-/** One measurement, and the names its figures begin with. */
+/** A benchmark. The names of its results start with `name`. */
 export interface Benchmark {
   readonly name: string
-  /** True where its figures stand in charts. */
+  /** Whether its results appear in charts. */
   readonly isDrawn?: boolean
   readonly run: () => readonly Figure[] | Promise<readonly Figure[]>
 }
 
 /**
- * The figures of docs/reference/benchmarks.md. What is to be measured cold comes first: a warm checker would flatter itself.
- * Each loads its code when it is run, so that what one figure says of memory is not about the code of others.
- * `histories` is a folder of recorded histories, without which the checker is left out.
+ * The benchmarks of docs/reference/benchmarks.md. Cold measurements come first, before the JIT warms up. Each benchmark
+ * loads its code lazily, so that memory results exclude the others. The linearizability benchmark runs only if
+ * `histories` names a folder of recorded histories.
  */
 export function benchmarks(histories: string | undefined): readonly Benchmark[] {
   return [
@@ -38,7 +38,7 @@ export function benchmarks(histories: string | undefined): readonly Benchmark[] 
       name: 'distrisearch',
       run: async () => (await import('./simulation/distrisearch.ts')).distriSearchGrowth(),
     },
-    // The figures of the hash table keep the names that they were first given.
+    // The DHT benchmarks keep their original `table-` names.
     { name: 'table-balance', isDrawn: true, run: async () => (await import('./dht/dht.ts')).dhtBalance() },
     { name: 'table-gossip', isDrawn: true, run: async () => (await import('./dht/dht.ts')).dhtGossip() },
     { name: 'table-merkle', isDrawn: true, run: async () => (await import('./dht/dht.ts')).dhtMerkle() },

@@ -7,7 +7,7 @@ export function median(values: readonly number[]): number {
   return sorted[sorted.length >> 1]!
 }
 
-/** Amount a second. */
+/** Runs `work` and divides the amount that it returns by the elapsed seconds. */
 export function rate(work: () => number): number
 export function rate(work: () => Promise<number>): Promise<number>
 export function rate(work: () => number | Promise<number>): number | Promise<number> {
@@ -18,8 +18,8 @@ export function rate(work: () => number | Promise<number>): number | Promise<num
 }
 
 /**
- * The simulator against a bare loop: rounds of both in turn, so that a machine that slows down slows both, and the
- * medians. The first round of each only warms up.
+ * Compares the simulator with a baseline loop and reports medians. Their rounds alternate, so that host load affects
+ * both equally. The first round of each is a warm-up.
  */
 export function against(
   name: string,

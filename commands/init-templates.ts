@@ -1,4 +1,4 @@
-/** The files that `petrel init` writes. Import specifiers end in `.js`, which every module resolution of TypeScript takes. */
+/** The files that `petrel init` writes. Imports end in `.js`, which every TypeScript module resolution mode accepts. */
 
 export const SYSTEM = `import {
   appendRecord, casRegister, defineScenario, linearizable, protocol, recoverJournal, syncJournal, workloadClient,

@@ -8,7 +8,7 @@ import { print, printJson } from '../runner/terminal/output.ts'
 import { CONFIG, MODULE_FOLDER, PACKAGE, SYSTEM, TEST } from './init-templates.ts'
 import { type PackageFile, type Scaffold, serviceScaffold } from './init-service.ts'
 
-/** A first scenario, its test and a configuration in someone's project; what is there already stays as it is. */
+/** Adds a starter test and its supporting files to a project. Existing files are never overwritten. */
 export async function initCommand(
   folder: string,
   options: { readonly json?: boolean; readonly service?: string | true },
@@ -62,7 +62,7 @@ function exampleScaffold(project: PackageFile | undefined): Scaffold {
   return { files: filesFor(project), packages: ['petrel', 'vitest'], commands }
 }
 
-/** A project of CommonJS gets a configuration and a folder that are ES modules all the same. */
+/** The configuration and the simulation folder are ES modules even in a CommonJS project. */
 function filesFor(project: PackageFile | undefined): readonly (readonly [path: string, text: string])[] {
   const commonJs = project !== undefined && project.type !== 'module'
   return [
@@ -79,12 +79,12 @@ function missingPackages(project: PackageFile | undefined, needed: readonly stri
   return needed.filter((name) => present[name] === undefined).map((name) => (name === 'petrel' ? ourselves() : name))
 }
 
-/** What to install petrel from: this very package, by its folder, as long as no registry has it under this name. */
+/** Petrel is not published under this name yet, so it is installed from this package's folder. */
 function ourselves(): string {
   return dirname(fileURLToPath(import.meta.resolve('petrel/package.json')))
 }
 
-/** False where the file is there already. */
+/** Returns false if the file already exists. */
 function write(path: string, text: string): boolean {
   mkdirSync(dirname(path), { recursive: true })
   try {

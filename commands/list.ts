@@ -10,7 +10,7 @@ import { loadCatalogue } from '../runner/project/catalogue.ts'
 import { print, printJson } from '../runner/terminal/output.ts'
 import { styleFor } from '../runner/terminal/style-for.ts'
 
-/** Scenarios, their planted bugs and controls. */
+/** Lists the scenarios with their planted bugs and controls. */
 export async function listCommand(options: { readonly config?: string; readonly json?: boolean }): Promise<number> {
   const { scenarios } = await loadCatalogue(options.config)
   if (options.json === true) printJson(listDocument(scenarios))

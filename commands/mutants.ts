@@ -19,7 +19,7 @@ import { styleFor } from '../runner/terminal/style-for.ts'
 
 const DEFAULT_FIRST_SEED = 1
 
-/** Measures in how many runs the search finds each planted bug; gives the exit code. */
+/** Measures how many runs it takes to find each planted bug. Returns the exit code. */
 export async function mutantsCommand(options: MutantsOptions): Promise<number> {
   const catalogue = await loadCatalogue(options.config)
   const mutants = chooseMutants(catalogue, options)
@@ -87,7 +87,7 @@ function report(measurement: Measurement, json: boolean, interrupted: boolean): 
   return { ok: ExitCode.pass, violated: ExitCode.violated, unknown: ExitCode.unknown }[figures.verdict]
 }
 
-/** Those of one system, or those that are named; otherwise all that there are. */
+/** Selects the planted bugs by `--system` and `--bugs`. Default: all. */
 function chooseMutants(catalogue: Catalogue, { system, bugs, searches, budget }: MutantsOptions): readonly Mutant[] {
   const systems = [...new Set(catalogue.scenarios.map(systemOf))]
   if (system !== undefined && !systems.includes(system)) return unknownName('system', system, systems)

@@ -5,7 +5,7 @@ import { type Command, Option } from 'commander'
 import { STRATEGY_NAMES } from '../explore/strategies/names.ts'
 import { parseCount, parseDuration, parseNemesis, parseSeed } from '../runner/terminal/arguments.ts'
 
-/** Ends a command with the code it comes to: set, not exited with, so that what was printed reaches its reader. */
+/** Sets the exit code instead of calling `process.exit`, so that pending output is flushed. */
 export async function end(code: Promise<number>): Promise<void> {
   process.exitCode = await code
 }
@@ -24,7 +24,7 @@ export const configOption = (): Option =>
   new Option('--config <file>', 'Config file or scenario file (default: the nearest petrel.config.ts)')
 export const jsonOption = (): Option => new Option('--json', 'Print the result as JSON')
 
-/** How the cells of tables are read. */
+/** Options for parsing CSV cells. */
 export const decimalsOption = (): Option =>
   new Option(
     '--decimals <sign>',
@@ -36,7 +36,6 @@ export const datesOption = (): Option =>
     'Order of day and month in the input CSV files, if dates such as 01/02/2024 are ambiguous',
   ).choices(['day-first', 'month-first'])
 
-/** What a sweep runs. */
 export function addSweepOptions(command: Command): void {
   command
     .optionsGroup(RUN_OPTIONS)
@@ -84,7 +83,6 @@ export function addSweepOptions(command: Command): void {
     .option('--wire', 'Serialize and parse every message as on a real network, to find encoding bugs')
 }
 
-/** What a sweep's failures mean and how they are told. */
 export function addReportOptions(command: Command): void {
   command
     .optionsGroup(REPORT_OPTIONS)
@@ -100,7 +98,7 @@ export function addReportOptions(command: Command): void {
     .addOption(configOption().helpGroup('Options:'))
 }
 
-/** `8080`: of the loopback interface. `0.0.0.0:8080`: where it says. */
+/** Parses `host:port`. A port alone binds to the loopback interface. */
 export function parseListenAddress(option: string): (text: string) => Address {
   return (text) => {
     try {

@@ -21,11 +21,11 @@ import type { Random } from '../sim/machine/machine.ts'
 import { type BugOption, describeBugs } from '../nodes/planted-bug.ts'
 
 const CALM_AT = 0.3
-/** From here on nobody publishes, so that workers can deal with all that there is. */
+/** Publishing stops at this fraction of the run, so that the workers can drain the queues. */
 const LAST_OPERATION_AT = 0.42
 const BROKER = 'broker'
 const WORKERS = ['w1', 'w2', 'w3']
-/** Some more often than others. */
+/** Repeated entries are drawn more often. */
 const ROUTES: readonly Route[] = ['task', 'task', 'task', 'event', 'note', 'narrow', 'fragile', 'nowhere']
 const BATCHES = [1, 1, 4]
 const BODIES = [1, 50, 400]
@@ -91,7 +91,7 @@ export const broker: Scenario = {
   topology,
   faults: {
     quorumRole: BROKER_ROLE,
-    // There is one broker, and nobody else has what its disk holds.
+    // The single broker's disk is not replicated.
     lostForGood: 0,
     cutsForGood: false,
     without: ['spawn', 'members'],

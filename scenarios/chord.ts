@@ -29,7 +29,7 @@ import { type BugOption, describeBugs } from '../nodes/planted-bug.ts'
 import { liveNeighboursStay } from '../nodes/chord/properties/suspicion.ts'
 
 const CALM_AT = 0.5
-/** The share of the calm in which the ring may still mend itself. */
+/** The ring may still be repairing itself until this fraction of the run. */
 const SETTLED_AT = 0.9
 /** The ring needs this long after the last fault, however short the run is. */
 const MIN_SETTLE_MS = 4_800
@@ -37,17 +37,17 @@ const settledAtMs = (durationMs: number): number =>
   Math.max(durationMs * SETTLED_AT, durationMs * CALM_AT + MIN_SETTLE_MS)
 const KEYS_PER_CLIENT = 4
 const WRITES = 0.5
-/** How often a client asks a node to join or to leave: each draws one of these. */
+/** The probability that an operation is a join or leave. Each client draws one of these. */
 const CHANGES = [0.04, 0.08, 0.25]
-/** Salts: with another one the same nodes lie elsewhere on the ring. */
+/** Salts that place the same nodes at different ring positions. */
 const RINGS = Array.from({ length: 64 }, (_, ring) => `ring ${ring}: `)
-/** How many nodes wait at first to be asked to join. */
+/** The fraction of nodes that start outside the ring. */
 const WAITING_SHARE = 1 / 3
 
 /** A command as plain data. */
 type PlainCommand = ChordCommand & Readonly<Record<string, string>>
 
-/** What is wrong in a run that keeps to the assumptions of Zave's proof: nobody is taken for dead who is not. */
+/** The faults allowed under the assumptions of Zave's proof, in which no live node is suspected to be dead. */
 const KINDS_UNDER_ASSUMPTIONS: readonly FaultKind[] = [
   'duplication',
   'kill',
@@ -60,7 +60,7 @@ const KINDS_UNDER_ASSUMPTIONS: readonly FaultKind[] = [
   'corruption',
 ]
 
-/** Reads of anybody's keys and writes of one's own, for a key has one writer; and now and then a node comes or goes. */
+/** A client reads any key but writes only its own, so each key has one writer. It also makes nodes join and leave. */
 function workload(
   client: number,
   count: number,
@@ -126,7 +126,7 @@ function clientOf(place: number, nodes: readonly string[], operations: readonly 
   return { id: `c${place + 1}`, role: 'client', machine: () => chordClient({ nodes, operations: own }) }
 }
 
-/** Chord: nodes join, leave and crash at once, and the ring mends itself; pairs follow it. */
+/** Chord under concurrent joins, leaves and crashes. The ring must repair itself and move keys to their owners. */
 export const chord: Scenario = {
   name: 'chord',
   about: 'Chord distributed hash table: the ring repairs itself and loses no acknowledged write',
@@ -141,7 +141,7 @@ export const chord: Scenario = {
     quorumRole: NODE_ROLE,
     emptyDiskRoles: [NODE_ROLE, 'client'],
     oldDiskRoles: ['client'],
-    // Where some links fail for good, and not others, Chord's ring has no shape to come to.
+    // Chord has no well-defined ideal ring under a permanent partial partition.
     cutsForGood: false,
     moments: chordMoments,
   },

@@ -25,24 +25,24 @@ const CALM_AT = 0.45
 const SUSPECT_AFTER_MS = 1_000
 const KEYS = ['apple', 'birch', 'cedar', 'daisy', 'elder', 'ferns', 'grass', 'hazel']
 const KEY_COUNTS = [1, 3, 8]
-/** Each client draws how much it writes; of writes, how many are deletions, and how many go by nothing that was read. */
+/** Each client draws its write fraction. Some writes are deletes, and some are blind: they carry no read context. */
 const WRITE_SHARES = [0.2, 0.5, 0.8]
 const DELETES = 0.15
 const BLIND = 0.15
-/** How often a client is an administrator for a moment. */
+/** The probability that an operation is a membership change. */
 const CHANGES = 0.06
-/** From here on nobody comes or goes, so that the ring has time to settle. */
+/** Membership changes stop at this fraction of the run, so that the ring can settle. */
 const LAST_CHANGE_AT = 0.5
-/** The first members never leave, so that enough are there to keep every key; and one of the others may be given up. */
+/** The first members never leave, so every key has enough replicas. One other node may be removed as dead. */
 const STAYING = 3
 const GIVEN_UP = 'n4'
-/** And from here on nobody asks for anything, so that replicas have time to become equal. */
+/** Operations stop at this fraction of the run, so that replicas can converge. */
 const LAST_OPERATION_AT = 0.6
-/** Rings that the first members may form. */
+/** Seeds for the ring positions of the initial members. */
 const RINGS = Array.from({ length: 256 }, (_, ring) => ring)
 /**
- * N, W, R, and how many of W must be owners: strict quorums, sloppy ones, reads that may miss the last write, and one
- * copy of each key.
+ * N, W, R and how many of the W must be owners. Covers strict and sloppy quorums, reads that can miss the last write,
+ * and a single replica.
  */
 const QUORUMS = [
   { replicas: 3, writeQuorum: 2, readQuorum: 2, ownWrites: 2 },
@@ -77,7 +77,7 @@ function workload(
   })
 }
 
-/** Of several copies of a key one may be lost: with a disk, or because a live member was given up for dead. */
+/** A run may lose one replica of a key, either with a disk or by removing a live member as dead. */
 function lossOf(choose: ScenarioInput['choose']): 'a disk' | 'a live member' | 'nothing' {
   return choose('quorums', QUORUMS).replicas === 1 ? 'nothing' : choose('loss', ['a disk', 'a live member'] as const)
 }
@@ -150,7 +150,7 @@ function topology({ settings, operations, choose, timeoutFactor = 1 }: ScenarioI
       ...servers.map(node),
       ...Array.from({ length: settings.clients }, (_, place) => client(place, operationsOf(operations, place))),
     ],
-    // Of one or two nodes none can be spared.
+    // A cluster of one or two nodes cannot lose any.
     faults: { lostForGood: lossOf(choose) === 'a disk' && settings.nodes > 2 ? 1 : 0 },
     spawn: (index) => client(settings.clients + index, lateOperations(settings.operations + settings.clients, index)),
   }
@@ -160,7 +160,7 @@ function operationsOf(operations: readonly PlannedOperation[], client: number): 
   return operations.filter((operation) => operation.client === client) as unknown as readonly DhtOperation[]
 }
 
-/** A client that joins late is in no plan: its operations have numbers behind all that are. */
+/** A spawned client is not in the plan, so its operation ids follow all planned ones. */
 function lateOperations(firstId: number, index: number): readonly DhtOperation[] {
   return Array.from({ length: LATE_OPERATIONS }, (_, place) => {
     const key = KEYS[(place >> 1) % KEYS.length]!
@@ -172,7 +172,7 @@ function lateOperations(firstId: number, index: number): readonly DhtOperation[]
   })
 }
 
-/** A key-value store on a ring: six nodes of which some come and go, three clients, reads and writes of a few keys. */
+/** A Dynamo-style store. By default three clients read and write a few keys while some of six nodes join and leave. */
 export const dhtKv: Scenario = {
   name: 'dht-kv',
   about: 'Dynamo-style key-value store: no acknowledged write is lost while nodes join and leave',

@@ -31,7 +31,8 @@ const withMarkersInOrder = defineScenario({
   bugs: describeBugs(snapshotBugs),
   faults: {
     cutsForGood: false,
-    // What leaves channels whole and in order, as the algorithm needs them: a snapshot that a crash ends is taken anew.
+    // Only faults that keep channels reliable and ordered, as the algorithm requires. A snapshot interrupted by a crash
+    // is retaken.
     kinds: [
       'loss',
       'duplication',
@@ -58,7 +59,7 @@ const withMarkersInOrder = defineScenario({
   ],
 })
 
-/** Pictures of who holds what, taken while items go from hand to hand. */
+/** Chandy-Lamport snapshots of nodes that keep passing items to each other. */
 export const distributedSnapshot: Scenario = {
   ...withMarkersInOrder,
   topology: (input) => ({

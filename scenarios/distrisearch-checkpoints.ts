@@ -13,7 +13,7 @@ const CHECKPOINTS = 10
 const SERVER_TIMEOUT_MS = 400
 const TIME_TO_RETRY_MS = 2_000
 
-/** The same nodes under the same load and the same faults, and checkpoints of all their files meanwhile. */
+/** The `distrisearch` scenario with concurrent checkpoints of all files. */
 export const distriSearchCheckpoints: Scenario = {
   ...distriSearch,
   name: 'distrisearch-checkpoints',
@@ -47,7 +47,7 @@ export const distriSearchCheckpoints: Scenario = {
       ),
     }
   },
-  // The administrator does less than the others.
+  // The administrator completes fewer operations than the other clients.
   evidence: 0.2,
   properties: (settings) => [...distriSearch.properties(settings), checkpointsAreCuts, ...checkpointSightings],
 }

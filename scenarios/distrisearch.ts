@@ -40,29 +40,29 @@ const RETRY_AFTER_MS = [40, 120]
 const SUSPECT_AFTER_MS = 1_000
 const STATUS_PROPERTIES: readonly Property[] = statusProperties(SUSPECT_AFTER_MS)
 const FILES = ['birch.txt', 'trees/cedar.txt', 'trees/old/daisy.txt']
-/** How often a client changes a file of its own, and how many of these changes are deletions. */
+/** The fraction of operations that change a client's own files, and the fraction of those that are deletes. */
 const WRITE_SHARES = [0.3, 0.6]
 const DELETES = 0.2
 const SEARCHES = 0.6
 const THOROUGH = 0.8
-/** How often a client is an administrator for a moment, up to when; the first members stay. */
+/** The probability of a membership change, when such changes stop, and how many initial members never leave. */
 const CHANGES = 0.05
 const LAST_CHANGE_AT = 0.4
 const STAYING = 3
-/** From here on nobody asks for anything, so that replicas have time to become equal. */
+/** Operations stop at this fraction of the run, so that replicas can converge. */
 const LAST_OPERATION_AT = 0.56
-/** They keep the registry, and stay as the first members do. */
+/** The nodes that replicate the registry. They never leave. */
 const VOTERS = 3
 const RINGS = Array.from({ length: 256 }, (_, ring) => ring)
 
-/** In half of the runs contents go by datagram, and what is too long for one would never arrive. */
-const MOST_BYTES_A_MESSAGE = 32_768
+/** Half of the runs send file contents by datagram, where an oversized message would never arrive. */
+const MAX_BYTES_PER_MESSAGE = 32_768
 const LATE_OPERATIONS = 20
 const LATE_EVERY_MS = 120
-/** Further late clients only search: the calm is too short for a node that leaves to hand over the files of many more. */
-const MOST_LATE_WRITERS = 10
+/** Further spawned clients only search. A leaving node could not hand over more files within the recovery phase. */
+const MAX_LATE_WRITERS = 10
 
-/** Each client has files of its own, which it uploads, changes and deletes, and looks for those of all. */
+/** Each client uploads, changes and deletes its own files, and searches those of all clients. */
 function workload(
   client: number,
   count: number,
@@ -104,13 +104,13 @@ function topology(
     gossipEveryMs: timeoutFactor * choose('gossip every', [200, 400]),
     suspectAfterMs: timeoutFactor * SUSPECT_AFTER_MS,
     choresEveryMs: choose('chores every', [100, 250]),
-    // Each compares itself with one of the others at a time: two that keep the same meet as often in a larger ring.
+    // A node repairs with one peer at a time, so larger rings need a shorter interval for replicas to meet as often.
     repairEveryMs: (timeoutFactor * 14_400) / (settings.nodes * settings.nodes),
     retryMs: timeoutFactor * choose('retry after', RETRY_AFTER_MS),
     requestTimeoutMs: timeoutFactor * choose('request timeout', [300, 800]),
     maxDigestsPerMessage: choose('digests a message', [20, 100]),
     maxItemsPerMessage: choose('items a message', [20, 100]),
-    maxBytesPerMessage: MOST_BYTES_A_MESSAGE,
+    maxBytesPerMessage: MAX_BYTES_PER_MESSAGE,
     collectAfterMs: timeoutFactor * 4_000,
     compactAfterBytes: choose('compact after', [20_000, Infinity]),
     largeValueBytes: choose('values in files above', [PIECE_BYTES - 1, Infinity]),
@@ -157,7 +157,7 @@ function topology(
       ...servers.map(node),
       ...Array.from({ length: settings.clients }, (_, place) => client(place, operationsOf(operations, place))),
     ],
-    // Of one or two voters none can be spared.
+    // A registry with one or two voters cannot lose any.
     faults: { lostForGood: voters.length > 2 ? 1 : 0 },
     spawn: (index) => client(settings.clients + index, lateOperations(settings, index)),
   }
@@ -167,12 +167,12 @@ function operationsOf(operations: readonly PlannedOperation[], client: number): 
   return operations.filter((operation) => operation.client === client) as unknown as readonly SearchOperation[]
 }
 
-/** A client that joins late is in no plan: its operations have numbers behind all that are. */
+/** A spawned client is not in the plan, so its operation ids follow all planned ones. */
 function lateOperations({ operations, clients }: Settings, index: number): readonly SearchOperation[] {
   const firstId = operations + clients + index * LATE_OPERATIONS
   return Array.from({ length: LATE_OPERATIONS }, (_, place) => {
     const file = `c${clients + index + 1}/${FILES[(place >> 1) % FILES.length]!}`
-    const uploads = place % 2 === 0 && index < MOST_LATE_WRITERS
+    const uploads = place % 2 === 0 && index < MAX_LATE_WRITERS
     const input: SearchInput = uploads
       ? { action: 'upload', file, isNumbered: true }
       : { action: 'search', isThorough: true }
@@ -192,7 +192,7 @@ const SEEN_IN_STORAGE: ReadonlySet<string> = new Set([
   'a member left',
 ])
 
-/** Files that are kept, found and given back by nodes that come and go: six nodes, three clients with files of their own. */
+/** Clients store, search and download files while nodes join and leave. */
 export const distriSearch: Scenario = {
   name: 'distrisearch',
   about: 'Replicated file store with full-text search, while nodes join and leave',
@@ -243,9 +243,9 @@ export const distriSearch: Scenario = {
     }),
     ...searchSightings,
   ],
-  // Clients spend much of the storm waiting: a share near the median run's, 0.7, would fail short sweeps by chance.
+  // Clients spend much of the fault phase waiting. A threshold near the median, 0.7, would fail short sweeps by chance.
   evidence: 0.4,
-  // The full-text index.
+  // The full-text index lives outside the machine state.
   hiddenState: true,
 }
 

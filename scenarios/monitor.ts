@@ -22,12 +22,12 @@ import { electionsFollowSilence, type Policy, restartsFollowPings } from '../nod
 import { healthyProcessesStay, uptimeIsTrue } from '../nodes/monitor/properties/processes.ts'
 
 /**
- * The calm lasts 8.8 seconds, and in it all must be up again. Where all monitors are down that takes longest: one starts by
- * itself after 2.5 seconds, and a node that was revived often before is waited for another 1.6 seconds, once a leader.
+ * All nodes must be back within the 8.8 s recovery phase. The worst case is that all monitors are down: one restarts by
+ * itself after 2.5 s, and each leader waits up to 1.6 s more for a node that has restarted often.
  */
 const CALM_AT = 0.45
 const MONITORS = ['m1', 'm2', 'm3']
-/** A twentieth of what they are in production, or less. */
+/** At most a twentieth of the production values. */
 const TIMES = {
   heartbeatMs: 50,
   leaderTimeoutMs: 250,
@@ -39,27 +39,27 @@ const TIMES = {
 const BACKOFF_MS = [100, 1_600] as const
 const MAX_REVIVALS = 6
 const POLICY: Policy = { ...TIMES, backoffMs: BACKOFF_MS, maxRevivals: MAX_REVIVALS, maxFailedAttempts: 3 }
-/** Later than the other monitors need to revive one. */
+/** Longer than the other monitors need to restart it. */
 const STARTS_AFTER_MS = 2_500
 
 const workersOf = ({ nodes }: Settings): readonly NodeId[] =>
   Array.from({ length: nodes }, (_, place) => `w${place + 1}`)
 
-interface Misfortunes {
-  /** Monitors that start by themselves where nobody has revived them for long. */
+interface FaultLimits {
+  /** Monitors that restart by themselves if no other monitor restarts them. */
   readonly startAlone: readonly NodeId[]
   /** Monitors that may hang. */
   readonly hang: readonly NodeId[]
-  /** So many computers may be lost for good. */
+  /** The number of hosts that may be lost permanently. */
   readonly lostForGood: number
 }
 
 /**
- * One monitor that works is enough, and one is needed: a monitor that hangs is revived by another. So either one of them
- * may hang and one computer be lost for good, or none hang and two be lost. Where only the lowest starts by itself, all
- * hangs on that one, and its computer comes back.
+ * At least one monitor must keep working, because only another monitor can restart a hung one. So a run has either one
+ * hung monitor and one lost host, or two lost hosts. If only the first monitor restarts by itself, everything depends
+ * on it, and its host must come back.
  */
-function misfortunes(choose: ScenarioInput['choose']): Misfortunes {
+function faultLimits(choose: ScenarioInput['choose']): FaultLimits {
   const startAlone = choose('monitors that start alone', [MONITORS, MONITORS.slice(0, 1)])
   const hang = choose('monitor that hangs', [...MONITORS.map((id) => [id]), []])
   if (startAlone.length === MONITORS.length) return { startAlone, hang, lostForGood: hang.length === 0 ? 2 : 1 }
@@ -75,10 +75,10 @@ function workload(
 ): readonly Omit<PlannedOperation, 'id' | 'client'>[] {
   const spacingMs = (settings.durationMs * CALM_AT) / count
   const workers = workersOf(settings)
-  const { hang } = misfortunes(choose)
+  const { hang } = faultLimits(choose)
   return Array.from({ length: count }, (_, place) => {
     const action = random.pick(['hang', 'hang', 'break', 'mend'] as const)
-    // What breaks a monitor for good would leave its computer to start it again and again.
+    // Only workers can be broken permanently: the host of a broken monitor would restart it forever.
     const node = random.pick(action === 'hang' ? [...workers, ...hang] : workers)
     const input: TroubleInput = { action, node }
     return { atMs: Math.round(1_000 * spacingMs * (place + random.float())) / 1_000, input: { ...input } }
@@ -87,7 +87,7 @@ function workload(
 
 function topology({ settings, operations, choose, timeoutFactor = 1 }: ScenarioInput): Topology {
   const workers = workersOf(settings)
-  const { startAlone, lostForGood } = misfortunes(choose)
+  const { startAlone, lostForGood } = faultLimits(choose)
   const times = Object.entries(TIMES).map(([name, ms]) => [name, timeoutFactor * ms])
   const configuration: MonitorConfiguration & BugOption = {
     monitors: MONITORS,
@@ -137,7 +137,7 @@ export const monitor: Scenario = {
   topology,
   faults: {
     quorumRole: COMPUTER_ROLE,
-    // A node that nobody reaches stays down.
+    // An unreachable node cannot be restarted.
     cutsForGood: false,
     without: ['spawn', 'members'],
     moments: monitorMoments,

@@ -36,10 +36,10 @@ const withoutRegister = defineScenario({
   calmAt: CALM_AT,
   bugs: describeBugs(exclusionBugs),
   faults: {
-    // While one of them is down, nobody enters.
+    // No node can enter the critical section while another is down.
     lostForGood: 0,
     cutsForGood: false,
-    // The file of a node has no second copy: on a disk that lies it stays away, and everybody waits for it.
+    // Node state is not replicated. A node with a corrupted disk stays down and blocks all others.
     without: ['spawn', 'members', 'bit-rot', 'lost-sync', 'misdirected-write'],
     moments: ['enters', 'defers a reply', 'refuses a stale token'],
   },
@@ -52,7 +52,7 @@ const withoutRegister = defineScenario({
   evidence: 0.3,
 })
 
-/** Ricart and Agrawala's lock around a register, which refuses whoever was inside before the last holder. */
+/** A Ricart-Agrawala lock around a register that rejects stale fencing tokens. */
 export const mutualExclusion: Scenario = {
   ...withoutRegister,
   topology: (input) => {

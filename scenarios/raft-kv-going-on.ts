@@ -4,8 +4,8 @@ import { entryAt, lastIndex } from '../nodes/raft/state/log.ts'
 import type { RaftState } from '../nodes/raft/state/state.ts'
 
 /**
- * How clients may go on from given servers: they find what the server that has applied most holds, which a majority
- * has agreed to; and each command that is in a log behind that may take effect yet.
+ * Builds the initial history for continuing from recorded servers. The starting values come from the server that has
+ * applied the most, since those entries are committed. Any later command in a log may still take effect.
  */
 export function raftKvGoingOn(alwaysUsed: readonly string[]): GoingOn {
   return {

@@ -40,24 +40,24 @@ import { type BugOption, describeBugs } from '../nodes/planted-bug.ts'
 
 const CALM_AT = 0.65
 const KEYS = ['x', 'y', 'z', 'u', 'v']
-/** Each client draws how much it writes and how few keys it uses: a reader beside a writer of one key sees most. */
+/** Each client draws its write fraction and key count. A reader and a writer on one key expose the most bugs. */
 const WRITE_SHARES = [0.1, 0.5, 0.5, 0.9]
 const KEY_COUNTS = [1, 2, 5]
-/** What a client writes with, set twice as often as the others; and how often a compare and set expects nothing. */
+/** The write actions, with `set` weighted double, and the probability that a compare-and-set expects no value. */
 const WRITES = ['set', 'set', 'delete', 'cas'] as const
 const EXPECTS_NOTHING = 0.3
-/** How often a client asks to change the cluster where its members change; and how many of them stay at least. */
+/** The probability of a membership change in runs that have them, and the minimum cluster size. */
 const CHANGES = 0.06
-const FEWEST_MEMBERS = 3
-/** What a client that joins late asks for by itself, and how fast. */
+const MIN_MEMBERS = 3
+/** The workload of a spawned client. */
 const LATE_OPERATIONS = 40
 const LATE_EVERY_MS = 50
 
 const schemas = raftSchemas(dictionaryCommandSchema, dictionaryAnswerSchema)
 
 /**
- * Reads and writes, about half of each, of few keys, so that they meet; each value is written once. Who compares and
- * sets expects what it wrote last itself, which holds where nobody else came between, or nothing.
+ * About equally many reads and writes on a few contended keys. Every value is unique. A compare-and-set expects either
+ * no value or the client's own last write, which matches unless another client wrote in between.
  */
 function workload(
   client: number,
@@ -83,9 +83,9 @@ function workload(
   })
 }
 
-/** In half of the runs with servers to spare, these change. */
+/** Membership changes in half of the runs that have spare servers. */
 function changesMembers(nodes: number, choose: ScenarioInput['choose']): boolean {
-  return choose('members', ['stay', 'change']) === 'change' && nodes > FEWEST_MEMBERS
+  return choose('members', ['stay', 'change']) === 'change' && nodes > MIN_MEMBERS
 }
 
 function clusterChange(random: Random, nodes: number): PlainData {
@@ -130,23 +130,23 @@ function topology({ settings, operations, choose, timeless = false, timeoutFacto
       }),
   })
   const changes = changesMembers(settings.nodes, choose)
-  // Raft as the paper has it, which does not claim to live through a cut that stays on one side only.
+  // Raft as in the paper, without PreVote or CheckQuorum. It need not stay live under a permanent one-way partition.
   const plain = !changes && choose('leader checks', ['both', 'none']) === 'none'
   const configuration: RaftServerConfiguration<Dictionary> & BugOption = {
     servers: changes ? servers.slice(0, choose('first members', [3, 4])) : servers,
     known: servers,
-    minServers: FEWEST_MEMBERS,
+    minServers: MIN_MEMBERS,
     stateMachine: dictionary,
     bug: settings.bug,
     ...timesOf(timeoutFactor),
-    // In a small world a log is short.
+    // Logs are short under model checking.
     snapshotAfterEntries: timeless ? 2 : choose('snapshot after', [10, 40, 100, Infinity]),
     snapshotSliceBytes: timeless ? Infinity : choose('bytes of a snapshot at a time', [Infinity, Infinity, 200]),
     snapshotTrailingEntries: choose('entries behind a snapshot', [0, 5, 20]),
     maxInFlightMessages: choose('messages in flight', [2, 16]),
     maxRepeatedEntries: choose('repeated entries', [0, 8]),
     sessionTtlMs,
-    // Both hang on the time since a leader was last heard of.
+    // Both depend on the time since the last message from a leader.
     preVote: !timeless && !plain,
     checkQuorum: !timeless && !plain,
   }
@@ -160,10 +160,10 @@ function topology({ settings, operations, choose, timeless = false, timeoutFacto
       ...servers.map((id) => server(id, configuration)),
       ...Array.from({ length: settings.clients }, (_, place) => client(place, operationsOf(operations, place))),
     ],
-    // Of three members one may be lost, whichever three they are by then.
+    // The cluster can shrink to any three members, which tolerate only one loss.
     ...(changes ? { faults: { lostForGood: 1 } } : {}),
-    // There a server that never hears of its removal, or that its addition was undone, holds elections for ever, and all
-    // must heed them.
+    // In plain Raft, a server that never learns of its removal, or that its addition was undone, disrupts the cluster
+    // with elections forever.
     ...(plain ? { faults: { partialCutsForGood: false, memberChanges: ['transfer'] } } : {}),
     changeMembers: ({ index, change, node }) => {
       const added = `n${settings.nodes + 1 + index}`
@@ -183,7 +183,7 @@ function topology({ settings, operations, choose, timeless = false, timeoutFacto
   }
 }
 
-/** A new server is a member before the one whose place it takes is none. */
+/** A replacement adds the new server before removing the old one. */
 function changesFor(change: MembersChange, node: NodeId, added: NodeId): readonly ClusterChange[] {
   if (change === 'transfer') return [{ action: 'transfer leadership', server: node }]
   return [
@@ -203,9 +203,9 @@ function timesOf(timeoutFactor: number): Pick<RaftOptions, 'electionTimeoutMs' |
   }
 }
 
-/** A server; the one of a rolling upgrade sends less in a message and beats faster, which no other need know. */
+/** The upgraded version sends smaller batches and faster heartbeats, which is compatible with the original. */
 function server(id: string, configuration: RaftServerConfiguration<Dictionary> & BugOption): NodeSpec {
-  // Not times 0.8: V8 keeps that product as a fraction, and at the first upgrade would compile all of Raft anew.
+  // Not `* 0.8`: V8 would store the product as a double and deoptimize all of Raft at the first upgrade.
   const heartbeatMs = (4 * configuration.heartbeatMs!) / 5
   return {
     id,
@@ -220,11 +220,11 @@ function operationsOf(operations: readonly PlannedOperation[], client: number): 
   return operations.filter((operation) => operation.client === client) as unknown as readonly ClientOperation[]
 }
 
-/** A client that joins late is in no plan: its operations have numbers behind all that are. */
+/** A spawned client is not in the plan, so its operation ids follow all planned ones. */
 function lateOperations({ operations, clients }: Settings, index: number): readonly ClientOperation[] {
   return tabulate(LATE_OPERATIONS, (place) => ({
     id: operations + clients + index * LATE_OPERATIONS + place,
-    // Nobody reads it: with it these have the shape of planned operations, for which the client was compiled.
+    // Unused, but gives these the same object shape as planned operations, for which V8 has optimized the client.
     client: clients + index,
     atMs: place * LATE_EVERY_MS,
     input: command(
@@ -252,7 +252,8 @@ export const raftKv: Scenario = {
   })),
   workload,
   topology,
-  // A server whose disk was lost stays away; one whose disk is old has forgotten what it promised, which Raft does not survive.
+  // A server that has lost its disk stays down. Servers never get an old disk, because Raft cannot tolerate forgotten
+  // votes and entries.
   faults: {
     quorumRole: 'server',
     emptyDiskRoles: ['server', 'client'],
@@ -274,7 +275,7 @@ export const raftKv: Scenario = {
     clientsServed(durationMs * CALM_AT, dictionary),
     ...raftSightings,
   ],
-  // Two runs in five end fewer than 250 operations ok: a share near the median would fail short sweeps by chance.
+  // In 40% of runs, fewer than 250 operations succeed. A threshold near the median would fail short sweeps by chance.
   evidence: 0.5,
   real: { model: dictionaryModel.name, concerns: (input) => !isClusterChange(input as object) },
 }

@@ -24,7 +24,7 @@ function drawChange(random: Random): Change {
   return { action, tag: random.pick(TAGS) }
 }
 
-/** Data that any replica changes by itself and that still comes to be the same everywhere. */
+/** CRDTs that replicas update independently and that must converge. */
 export const replicatedData: Scenario = defineScenario({
   name: 'replicated-data',
   about: 'CRDTs: a counter, a register and a set that replicas update independently and merge',
@@ -45,10 +45,10 @@ export const replicatedData: Scenario = defineScenario({
   calmAt: CALM_AT,
   bugs: describeBugs(replicaBugs),
   faults: {
-    // What only a replica that never comes back has heard is gone with it.
+    // Updates known only to a permanently lost replica would be gone.
     lostForGood: 0,
     cutsForGood: false,
-    // The file of a replica has no second copy.
+    // A replica cannot recover from a corrupted file.
     without: ['spawn', 'members', 'bit-rot', 'lost-sync', 'misdirected-write'],
   },
   properties: ({ durationMs }) => [

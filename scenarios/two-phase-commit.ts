@@ -14,21 +14,21 @@ import type { Random } from '../sim/machine/machine.ts'
 import { describeBugs } from '../nodes/planted-bug.ts'
 
 const CALM_AT = 0.4
-/** Somebody is in doubt as long as transfers go on: a client that is behind stops at this share of the run. */
+/** Some participant is always in doubt while transfers run, so late clients stop at this fraction of the run. */
 const QUIET_AT = 0.85
 const COORDINATOR = 'coordinator'
 const ACCOUNTS = ['a', 'b', 'c', 'd']
 const BALANCES = Object.fromEntries(ACCOUNTS.map((account) => [account, 100]))
-const MOST_AT_ONCE = 60
+const MAX_AMOUNT = 60
 const VOTE_TIMEOUT_MS = 200
 const RETRY_MS = 100
 const CLIENT_TIMEOUT_MS = 1_000
 
-/** Between accounts of two participants; now and then of more than there is. */
+/** A transfer between two participants, which sometimes exceeds the balance. */
 function drawTransfer(random: Random, _index: number, { nodes }: Settings): Transfer {
   const from = random.integer(1, nodes)
   const to = ((from + random.integer(0, nodes - 2)) % nodes) + 1
-  const amount = random.integer(1, MOST_AT_ONCE)
+  const amount = random.integer(1, MAX_AMOUNT)
   return {
     postings: [
       { node: `n${from}`, account: random.pick(ACCOUNTS), amount: -amount },
@@ -52,10 +52,10 @@ const withoutCoordinator = defineScenario({
   calmAt: CALM_AT,
   bugs: describeBugs(commitBugs),
   faults: {
-    // Whoever waits for a node that never comes back waits for ever.
+    // Two-phase commit blocks forever if a node is lost permanently.
     lostForGood: 0,
     cutsForGood: false,
-    // A node whose disk lies stays away, and everybody waits for it.
+    // A node with a corrupted disk stays down and blocks all others.
     without: ['spawn', 'members', 'bit-rot', 'lost-sync', 'misdirected-write'],
     moments: ['is in doubt'],
   },
@@ -74,7 +74,7 @@ const withoutCoordinator = defineScenario({
   evidence: 0.3,
 })
 
-/** Transfers between accounts that different nodes keep. */
+/** Transfers between accounts on different nodes. */
 export const twoPhaseCommit: Scenario = {
   ...withoutCoordinator,
   topology: (input) => {

@@ -10,9 +10,8 @@ import type { Figure } from '../../reports/documents/json.ts'
 import { timedCheck } from './timed-check.ts'
 
 /**
- * Recorded histories, each judged once and cold: `etcd/*.log` together, `kv/*.txt` each by itself. The verdicts are
- * counted, and beside them, as `-evidence`, what the orders and cores take when they are looked at. Reading and parsing
- * are not.
+ * Times one cold check of recorded histories: `etcd/*.log` in total and each `kv/*.txt` separately. The `-evidence`
+ * results are the additional time to compute orders and cores. Reading and parsing are excluded.
  */
 export function linearizableFigures(folder: string): readonly Figure[] {
   const etcd = readAll(join(folder, 'etcd'), '.log', (text) => readHistory(text, 'cas-register'))

@@ -16,13 +16,13 @@ import type { Random } from '../../sim/machine/machine.ts'
 import { randomStream } from '../../sim/random/random.ts'
 import { timedCheck } from './timed-check.ts'
 
-/** What clients ask of one object, and what it answers. */
+/** Generates the inputs and correct outputs for one model. */
 interface Workload<State, Input> {
   readonly name: string
   readonly model: Model<State, Input, unknown>
   readonly ask: (random: Random, serial: number) => Input
   readonly answer: (state: State, input: Input) => unknown
-  /** Where each key is an object of its own. */
+  /** Set when each key is an independent object. */
   readonly keyOf?: (input: Input) => string
 }
 
@@ -54,7 +54,7 @@ const onSet: Workload<readonly unknown[], SetInput> = {
   answer: (values, { action }) => (action === 'read' ? values : 'ok'),
 }
 
-/** Each write is of a value that nobody else writes. */
+/** Every write has a unique value. */
 const onDictionary: Workload<unknown, DictionaryInput> = {
   name: 'dictionary',
   model: dictionary,
@@ -66,7 +66,7 @@ const onDictionary: Workload<unknown, DictionaryInput> = {
   keyOf: ({ key }) => key,
 }
 
-/** Five values again and again, so that no specialist can tell whose was found: a search has to. */
+/** Reuses five values, so specialized checkers cannot match reads to writes and the general search must run. */
 const onFewValues: Workload<unknown, CasRegisterInput> = {
   name: 'few-values',
   model: casRegister,
@@ -82,9 +82,9 @@ const onFewValues: Workload<unknown, CasRegisterInput> = {
 }
 
 /**
- * Objects that a general search is slow for, as all clients work on one at once, and values are unique: how long a
- * verdict takes, and its evidence beside, once and cold, for a good history and for one in which an answer is that of another.
- * And what the general search takes where values are few; there another's answer is mostly good as well.
+ * Times the verdict and the evidence, once and cold, for a valid history and for one with a stale result. All clients
+ * work on one object with unique values, which is slow for a general search. The last workload measures the general
+ * search on few values, where a stale result is usually still valid.
  */
 export function specialistFigures(): readonly Figure[] {
   return [
@@ -126,7 +126,7 @@ interface Size {
   readonly operations: number
 }
 
-/** Each client asks again a moment after it was answered; an operation takes effect at some moment in between. */
+/** Each client starts its next operation shortly after the last returns. Operations take effect at a random time. */
 function historyOf<State, Input>(
   { name, model, ask, answer, keyOf }: Workload<State, Input>,
   { clients, operations }: Size,
@@ -154,15 +154,15 @@ function historyOf<State, Input>(
     .sort((left, right) => left.invokedAtMs - right.invokedAtMs)
 }
 
-/** In the middle, somebody is told what somebody else was told of the same key a tenth of the history before. */
+/** Replaces one result in the middle with the result for the same key from a tenth of the history earlier. */
 function withStaleAnswer<Input>(
   history: History<Input, unknown>,
   keyOf: (input: Input) => string | undefined = () => undefined,
 ): History<Input, unknown> {
-  const told = history.filter(({ output }) => output !== 'ok')
-  const middle = told.length >> 1
-  const victim = told[middle]!
-  const before = told.slice(0, middle - Math.ceil(told.length / 10) + 1)
+  const withResults = history.filter(({ output }) => output !== 'ok')
+  const middle = withResults.length >> 1
+  const victim = withResults[middle]!
+  const before = withResults.slice(0, middle - Math.ceil(withResults.length / 10) + 1)
   const stale = before.reverse().find(({ input }) => keyOf(input) === keyOf(victim.input))!.output
   return history.map((operation) => (operation === victim ? { ...operation, output: stale } : operation))
 }

@@ -3,14 +3,14 @@ import { check } from '../../checks/linearizability/linearizable.ts'
 import type { Model } from '../../checks/model.ts'
 import type { Verdict } from '../../checks/verdict.ts'
 
-/** A verdict, and how long it and, after it, its evidence took to find, in milliseconds. */
+/** A verdict, with the times taken to compute it and its evidence. */
 export interface TimedCheck {
   readonly verdict: Verdict['verdict']
   readonly verdictMs: number
   readonly evidenceMs: number
 }
 
-/** Judges a history once. Orders and cores are found when they are looked at, which is timed apart. */
+/** Checks a history once. Orders and cores are computed lazily, so they are timed separately. */
 export function timedCheck<State, Input>(
   history: History<Input, unknown>,
   model: Model<State, Input, unknown>,

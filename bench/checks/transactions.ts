@@ -6,11 +6,11 @@ import type { Figure } from '../../reports/documents/json.ts'
 const TRANSACTIONS = 1_000_000
 const PROCESSES = 20
 const ACTIVE_KEYS = 10
-/** A key is done with after so many appends, so that lists stay as short as real workloads keep them. */
-const APPENDS_A_KEY = 32
+/** A key is retired after this many appends, which keeps lists as short as in real workloads. */
+const APPENDS_PER_KEY = 32
 const LONGEST_TRANSACTION = 4
 
-/** A million transactions of a strictly serializable store of lists, judged; making them is not counted. */
+/** Times the check of a million strictly serializable list-append transactions, excluding their generation. */
 export function transactions(): readonly Figure[] {
   const history = listHistory(TRANSACTIONS)
   const startedMs = performance.now()
@@ -26,12 +26,12 @@ export function transactions(): readonly Figure[] {
   ]
 }
 
-/** What so many processes saw that append to and read lists, one to four of them at once; the same every time. */
+/** A deterministic history of `count` transactions, each with one to four appends or reads. */
 export function listHistory(count: number): TransactionHistory {
   const draw = generator()
   const store = new Map<number, number[]>()
   const history: Operation<Transaction, Transaction>[] = []
-  const underWay: (Operation<Transaction, Transaction> | undefined)[] = Array.from({ length: PROCESSES })
+  const inFlight: (Operation<Transaction, Transaction> | undefined)[] = Array.from({ length: PROCESSES })
   const active = Array.from({ length: ACTIVE_KEYS }, (_, key) => ({ key, appends: 0 }))
   let keys = ACTIVE_KEYS
   const microOperation = (): MicroOperation => {
@@ -39,17 +39,17 @@ export function listHistory(count: number): TransactionHistory {
     const { key } = active[slot]!
     if (draw(2) === 0) return ['r', key, null]
     const value = ++active[slot]!.appends
-    if (value === APPENDS_A_KEY) active[slot] = { key: keys++, appends: 0 }
+    if (value === APPENDS_PER_KEY) active[slot] = { key: keys++, appends: 0 }
     return ['append', key, value]
   }
-  for (let atMs = 0; history.length < count || underWay.some(Boolean); atMs++) {
+  for (let atMs = 0; history.length < count || inFlight.some(Boolean); atMs++) {
     const process = draw(PROCESSES)
-    const open = underWay[process]
+    const open = inFlight[process]
     if (open !== undefined) {
       open.output = open.input.map((micro) => apply(store, micro))
       open.returnedAtMs = atMs
       open.outcome = 'ok'
-      underWay[process] = undefined
+      inFlight[process] = undefined
     } else if (history.length < count) {
       const input = Array.from({ length: 1 + draw(LONGEST_TRANSACTION) }, microOperation)
       const operation: Operation<Transaction, Transaction> = {
@@ -61,7 +61,7 @@ export function listHistory(count: number): TransactionHistory {
         outcome: 'info',
       }
       history.push(operation)
-      underWay[process] = operation
+      inFlight[process] = operation
     }
   }
   return history
@@ -76,7 +76,7 @@ function apply(store: Map<number, number[]>, micro: MicroOperation): MicroOperat
   return micro
 }
 
-/** Whole numbers below a bound, from xorshift32. */
+/** Random integers below a bound, from xorshift32. */
 function generator(): (bound: number) => number {
   let state = 0x9e3779b9
   return (bound) => {

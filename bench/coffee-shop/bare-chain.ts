@@ -19,23 +19,23 @@ import { findTables } from '../../apps/pipeline/tables/find-tables.ts'
 import { type Frame, onFrames, sendFrame } from './frames.ts'
 
 /**
- * The same work as the pipeline's, by five plain processes: a client reads the files with csv-parse, a gateway checks the
- * rows, a broker writes each batch to its disk before it passes it on, one worker filters, and another keeps what comes and
- * computes the answers. Nothing is there for crashes, for several clients or for files that differ from the usual.
+ * The baseline for the pipeline: the same work in five plain processes. A client reads the files with csv-parse, a
+ * gateway validates rows, a broker persists and forwards each batch, one worker filters, and another stores the rows
+ * and computes the results. It does not handle crashes, multiple clients or unusual files.
  */
 export interface BareChain {
   readonly gatewayPort: number
   readonly brokerPort: number
   readonly data: string
-  /** For the files of the broker and of the worker that keeps. */
+  /** Holds the files of the broker and of the storing worker. */
   readonly folder: string
 }
 
 const ENTITIES: readonly Entity<object>[] = [menuItems, stores, users, transactions, transactionItems]
 const ROWS_PER_BATCH = 4_000
-const MOST_UNDER_WAY = 16
+const MAX_IN_FLIGHT = 16
 
-/** Kinds of frames: the queues of the broker, by who takes from them, and the rest. */
+/** Frame kinds: the broker's three queues, then control frames. */
 const FILTER = 1
 const KEEP = 2
 const ANSWER = 3
@@ -44,18 +44,18 @@ const CONFIRM = 5
 
 type BareBatch = readonly [table: string, rows: readonly object[]]
 
-/** A role of the chain; resolves once it is ready, and that of the client with the answers. */
+/** Starts each role and resolves when it is ready. The client resolves with the results. */
 export const bareRoles: Readonly<Record<string, (chain: BareChain) => Promise<unknown>>> = {
   broker: async ({ brokerPort, folder }) => {
     const log = new SyncedFile(join(folder, 'log'))
-    const takers = new Map<number, Socket>()
+    const consumers = new Map<number, Socket>()
     await listen(brokerPort, (socket) => {
       onFrames(socket, ({ kind, number, body }) => {
-        if (kind === TAKE_FROM) takers.set(number, socket)
+        if (kind === TAKE_FROM) consumers.set(number, socket)
         if (kind === TAKE_FROM || kind === CONFIRM) return
         log.append(body, () => {
           sendFrame(socket, CONFIRM, number)
-          sendFrame(takers.get(kind)!, kind, number, body)
+          sendFrame(consumers.get(kind)!, kind, number, body)
         })
       })
     })
@@ -78,7 +78,7 @@ export const bareRoles: Readonly<Record<string, (chain: BareChain) => Promise<un
   },
 
   'worker-1': async ({ brokerPort }) => {
-    const broker = await taker(brokerPort, FILTER, ({ number, body }) => {
+    const broker = await consumer(brokerPort, FILTER, ({ number, body }) => {
       const [table, rows] = JSON.parse(body.toString()) as BareBatch
       sendFrame(broker, KEEP, number, JSON.stringify([table, table.startsWith('transaction') ? inYears(rows) : rows]))
     })
@@ -87,7 +87,7 @@ export const bareRoles: Readonly<Record<string, (chain: BareChain) => Promise<un
   'worker-2': async ({ brokerPort, folder }) => {
     const kept = new SyncedFile(join(folder, 'kept'))
     const tally = new Tally()
-    const broker = await taker(brokerPort, KEEP, ({ number, body }) => {
+    const broker = await consumer(brokerPort, KEEP, ({ number, body }) => {
       const [table, rows] = JSON.parse(body.toString()) as BareBatch
       for (const row of rows) addTo(tally, table, row)
       kept.append(body, () => {
@@ -113,7 +113,7 @@ export const bareRoles: Readonly<Record<string, (chain: BareChain) => Promise<un
     const give = async (table: string, rows: readonly (readonly string[])[]): Promise<void> => {
       underWay.add(++sent)
       sendFrame(socket, FILTER, sent, JSON.stringify([table, rows]))
-      while (underWay.size >= MOST_UNDER_WAY)
+      while (underWay.size >= MAX_IN_FLIGHT)
         await new Promise<void>((resolve) => {
           goOn = resolve
         })
@@ -129,8 +129,8 @@ export const bareRoles: Readonly<Record<string, (chain: BareChain) => Promise<un
   },
 }
 
-/** Confirms what it is given, once it has dealt with it. */
-async function taker(port: number, queue: number, take: (frame: Frame) => void): Promise<Socket> {
+/** Consumes a queue and acknowledges each frame after handling it. */
+async function consumer(port: number, queue: number, take: (frame: Frame) => void): Promise<Socket> {
   const socket = await connected(port)
   onFrames(socket, (frame) => {
     if (frame.kind !== queue) return
@@ -154,7 +154,7 @@ function connected(port: number): Promise<Socket> {
   })
 }
 
-/** Those that wait for a sync share it. */
+/** An append-only file with group commit. */
 class SyncedFile {
   private readonly file: number
   private waiting: (() => void)[] = []
@@ -199,7 +199,7 @@ async function* rowsIn(
   if (rows.length > 0) yield rows
 }
 
-/** Ids are only sent on where an answer needs them. */
+/** Transaction ids are forwarded only when a query needs them. */
 function inYears(rows: readonly object[]): readonly object[] {
   return (rows as readonly (Transaction | TransactionItem)[])
     .filter(isInYears)

@@ -19,8 +19,8 @@ const HOST = '127.0.0.1'
 const ROLES = ['broker', 'gateway', 'worker-1', 'worker-2', 'client']
 
 /**
- * What the coffee shop's pipeline costs as processes, against a bare chain of as many, which does the same work in the same
- * minute; and what the pipeline's processes do, in shares of a profile.
+ * Compares the cost of the coffee-shop pipeline with a baseline of as many plain processes, run in alternation, and
+ * breaks down the pipeline's CPU profile.
  */
 export async function coffeeShop(): Promise<readonly Figure[]> {
   const folder = mkdtempSync(join(tmpdir(), 'petrel-bench-'))
@@ -67,7 +67,7 @@ function sharesOf(costs: readonly Cost[]): readonly Figure[] {
 
 interface ChainRun {
   readonly costs: readonly Cost[]
-  /** The first one, as a file. */
+  /** The result file of the first query. */
   readonly answer: string
 }
 

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net'
 
-/** What goes over a socket of the bare chain: a length, what kind it is, its number, and a body. */
+/** A message of the baseline chain. On the wire it is preceded by its length. */
 export interface Frame {
   readonly kind: number
   readonly number: number

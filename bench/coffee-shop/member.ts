@@ -1,4 +1,4 @@
-/** One process of a chain. It says what its work gives, and what it has cost once it is asked; it ends with its parent. */
+/** One process of a chain. It sends its result to the parent, reports its cost on request and exits with the parent. */
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { layoutOf } from '../../apps/cluster/layout.ts'

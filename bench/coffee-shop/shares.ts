@@ -1,9 +1,9 @@
 import { type Profiler, Session } from 'node:inspector/promises'
 
-/** Samples of a profile by what the process was doing. */
+/** CPU profile samples per category. */
 export type Shares = Readonly<Record<string, number>>
 
-/** By the file that was at work, or that had called what is not in a file: the first that fits. */
+/** Samples go to the first category that matches their source file. Native code counts toward its caller. */
 const WORK: readonly (readonly [name: string, files: RegExp])[] = [
   ['csv-parse', /csv-parse/],
   ['tables', /\/tables\//],
@@ -14,7 +14,7 @@ const WORK: readonly (readonly [name: string, files: RegExp])[] = [
   ['sockets', /\/runtime\/(?:net|host)\//],
 ]
 
-/** Begins to sample this process. What it returns ends that. */
+/** Starts profiling this process and returns a function that stops it. */
 export async function beginProfile(): Promise<() => Promise<Shares>> {
   const session = new Session()
   session.connect()

@@ -1,5 +1,5 @@
 /**
- * The speed of other clones against that of the first, for docs/reference/benchmarks.md. Each must be built:
+ * Compares the speed of built clones with the first one, for docs/reference/benchmarks.md:
  *
  *     node dist/bench/compare/compare.js --only raft-kv-runs --rounds 9 ../earlier .
  */
@@ -10,7 +10,7 @@ import type { Figure } from '../../reports/documents/json.ts'
 import { median } from '../measure.ts'
 import { runInTurns } from './in-turns.ts'
 
-/** Those that run in one process and wait for nothing: only they can be stopped without noticing. */
+/** Only single-process benchmarks that never wait can be suspended without affecting their results. */
 const BENCHMARKS = ['pingpong', 'gossip', 'raft-5', 'raft-kv-runs']
 
 const { values, positionals: clones } = parseArgs({
@@ -29,7 +29,7 @@ function mistake(): string | undefined {
   return unbuilt === undefined ? undefined : `${unbuilt} is not built: run \`npm ci\` there.`
 }
 
-/** The speeds of each clone, by their names. */
+/** Returns each clone's rates by benchmark name. */
 async function round(): Promise<readonly ReadonlyMap<string, number>[]> {
   const outputs = await runInTurns(clones.map((clone) => [commandOf(clone), 'bench', '--only', values.only, '--json']))
   return outputs.map((output) => {

@@ -5,11 +5,11 @@ import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { promisify } from 'node:util'
 
-/** Short beside the seconds in which a shared machine changes its speed, long beside the filling of its caches. */
+/** Shorter than the speed fluctuations of a shared host (seconds), but much longer than CPU cache warm-up. */
 const TURN_MS = 120
 const OWN_CLOCK = new URL('./own-clock.js', import.meta.url).href
 
-/** A process of Node that runs only in its turns, with all its threads. */
+/** A Node process that is suspended outside its turns. */
 class Program {
   readonly output: Promise<{ readonly stdout: string }>
   private readonly child: ChildProcess
@@ -17,11 +17,11 @@ class Program {
   private stoppedAtMs = performance.now()
   private stoppedMs = 0
 
-  constructor(words: readonly string[], file: string) {
+  constructor(args: readonly string[], file: string) {
     this.file = file
     writeFileSync(file, '0')
     const env = { ...process.env, PETREL_STOPPED_MS_FILE: file }
-    const output = promisify(execFile)(process.execPath, ['--import', OWN_CLOCK, ...words], { env })
+    const output = promisify(execFile)(process.execPath, ['--import', OWN_CLOCK, ...args], { env })
     this.output = output
     this.child = output.child
     this.child.kill('SIGSTOP')
@@ -46,13 +46,13 @@ class Program {
 }
 
 /**
- * Runs Node once for each list of arguments, one process at a time, and gives what each printed. A machine that slows down
- * slows all alike, and unlike programs in one process they share neither a heap nor a compiler. Throws where one fails.
+ * Runs one Node process per argument list in alternating time slices and returns their output. Host load then affects
+ * all equally, and they share no heap or JIT state. Throws if a process fails.
  */
 export async function runInTurns(commands: readonly (readonly string[])[]): Promise<readonly string[]> {
   const folder = mkdtempSync(join(tmpdir(), 'petrel-turns-'))
-  const programs = commands.map((words, place) => new Program(words, join(folder, String(place))))
-  // One that is stopped would stay for ever.
+  const programs = commands.map((args, place) => new Program(args, join(folder, String(place))))
+  // A suspended process would never exit by itself.
   const cleanUp = (): void => {
     for (const program of programs) program.end()
     rmSync(folder, { recursive: true, force: true })

@@ -1,4 +1,4 @@
-/** Imported before a program that runs in turns: its `performance.now` leaves out the turns of others. */
+/** Preloaded into a time-sliced program, so that `performance.now` excludes the time that it was suspended. */
 import { readFileSync } from 'node:fs'
 
 const file = process.env['PETREL_STOPPED_MS_FILE']!
@@ -9,7 +9,7 @@ performance.now = (): number => {
   for (;;) {
     const beforeMs = stoppedMs()
     const nowMs = realNow()
-    // It may be stopped between any two of these lines.
+    // Retry if the process was suspended between the two reads.
     if (stoppedMs() === beforeMs) return nowMs - beforeMs
   }
 }

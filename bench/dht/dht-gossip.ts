@@ -11,15 +11,15 @@ import type { Protocol } from '../../sim/machine/protocol.ts'
 import { World } from '../../sim/world.ts'
 
 const INTERVAL_MS = 1_000
-/** By then all nodes gossip, each at moments of its own. */
+/** By then every node is gossiping on its own schedule. */
 const WARM_UP_MS = 3_000
 const STEP_MS = 50
-const MOST_MS = 200_000
-/** Nothing else goes on in the ring. */
+const MAX_MS = 200_000
+/** Disables all other activity in the ring. */
 const NEVER_MS = 1e9
 
 const { GossipSyn, GossipAck, ...others } = dhtProtocol()
-/** Real nodes gossip by streams, which take what a thousand tell. Here each message may get lost, as a datagram does. */
+/** Real nodes gossip over streams, which fit the state of 1,000 nodes. Here messages are datagrams that can be lost. */
 const PROTOCOL: Protocol<DhtMessage> = {
   ...others,
   GossipSyn: { ...GossipSyn, sizeBytes: () => 1_000 },
@@ -29,9 +29,8 @@ const PROTOCOL: Protocol<DhtMessage> = {
 type Turn = 'round' | 'news'
 
 /**
- * How many gossip intervals it takes until all nodes know of an event that one of them took down, for as many events as
- * are asked for, each by a node of its own. The nodes are those of the table, in a ring of so many members; they gossip,
- * and do nothing else.
+ * The number of gossip intervals until all `size` DHT nodes know an event, for `events` events that each start at a
+ * different node. The nodes do nothing but gossip.
  */
 export function gossipRounds(size: number, loss: number, events: number, seed: number): readonly number[] {
   const members = Array.from({ length: size }, (_, place) => memberOf(place))
@@ -49,7 +48,7 @@ export function gossipRounds(size: number, loss: number, events: number, seed: n
   })
   const knownMs = new Map<number, number>()
   for (let atMs = WARM_UP_MS; knownMs.size < events; atMs += STEP_MS) {
-    if (atMs > MOST_MS) throw new Error(`an event does not reach all of ${size} nodes`)
+    if (atMs > MAX_MS) throw new Error(`an event does not reach all of ${size} nodes`)
     world.run(atMs)
     for (const place of authors) {
       if (!knownMs.has(place) && isKnownToAll(world, members[place]!.id)) knownMs.set(place, atMs)
@@ -70,7 +69,7 @@ function foundingEvent(member: Member, place: number): MembershipEvent {
   return { clock: place + 1, author: member.id, serial: 1, timestampMs: 0, type: 'ADD', member }
 }
 
-/** A member of the ring as it was founded that only gossips, and some time takes down an event. */
+/** A founding member that only gossips. With `hasNews`, it also records one event. */
 function gossiper(member: Member, founded: History, hasNews: boolean): Machine<DhtState, DhtMessage, Turn> {
   const options = { joinsAtStart: false, gossipEveryMs: INTERVAL_MS, suspectAfterMs: NEVER_MS }
   const setup = setupOf(options)

@@ -5,19 +5,19 @@ import { type Ring, ringOf } from '../../nodes/ring/ring.ts'
 import { freePorts } from '../../runtime/net/addresses/free-ports.ts'
 
 const READY_WITHIN_MS = 60_000
-const LOOK_MS = 100
+const POLL_MS = 100
 
-/** Nodes of one table, each a `petrel node dht-kv` of its own. */
+/** A DHT cluster with one `petrel node dht-kv` process per node. */
 export interface DhtNodes {
-  /** Whose owners are ports. */
+  /** Owners are identified by port. */
   readonly ring: Ring
   readonly ports: readonly number[]
-  /** Processor time of all of them since they began, in microseconds. */
+  /** The total CPU time of all nodes since they started. */
   cpuUs(): Promise<number>
   stop(): Promise<void>
 }
 
-/** What `GET /ring` answers, as far as it matters here. */
+/** The relevant part of the `GET /ring` response. */
 interface Members {
   readonly members: readonly { readonly uri: string; readonly tokens: readonly string[] }[]
 }
@@ -27,7 +27,7 @@ interface Node {
   log: string
 }
 
-/** Starts them, and waits until all have settled on one ring. */
+/** Starts the nodes and waits until they agree on the ring. */
 export async function startDht(count: number, tokens: number, folder: string): Promise<DhtNodes> {
   const free = await freePorts(2 * count)
   const [ports, metrics] = [free.slice(0, count), free.slice(count)]
@@ -52,7 +52,7 @@ export async function startDht(count: number, tokens: number, folder: string): P
     await Promise.all(nodes.map(({ child }) => end(child)))
   }
   try {
-    for (let waitedMs = 0; ; waitedMs += LOOK_MS) {
+    for (let waitedMs = 0; ; waitedMs += POLL_MS) {
       const { members } = await membersAt(seed)
       if (members.length === count && nodes.every(isSettled)) {
         const owners = members.map((member) => ({ id: new URL(member.uri).port, tokens: member.tokens }))
@@ -60,7 +60,7 @@ export async function startDht(count: number, tokens: number, folder: string): P
       }
       if (nodes.some(({ child }) => child.exitCode !== null)) throw new Error('a DHT node exited')
       if (waitedMs > READY_WITHIN_MS) throw new Error('the nodes did not settle on one ring')
-      await new Promise((resolve) => setTimeout(resolve, LOOK_MS))
+      await new Promise((resolve) => setTimeout(resolve, POLL_MS))
     }
   } catch (error) {
     await stop()
@@ -75,13 +75,13 @@ function started(options: readonly (string | number)[]): Node {
   })
   const node: Node = { child, log: '' }
   child.stderr!.setEncoding('utf8').on('data', (text: string) => {
-    // Of its log only changes of the ring matter; forwarded requests would pile up.
+    // Keep only the latest ring change. Log lines for forwarded requests would pile up.
     for (const line of text.split('\n')) if (/"msg":"ring (changed|settled)"/.test(line)) node.log = line
   })
   return node
 }
 
-/** Nobody is waiting for somebody else's keys. */
+/** Whether all key transfers have finished. */
 function isSettled({ log }: Node): boolean {
   return log.includes('"msg":"ring settled"')
 }
@@ -90,7 +90,7 @@ async function membersAt(url: string): Promise<Members> {
   try {
     return (await (await fetch(`${url}/ring`)).json()) as Members
   } catch {
-    // It is starting.
+    // The node is still starting.
     return { members: [] }
   }
 }

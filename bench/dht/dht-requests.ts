@@ -12,10 +12,10 @@ import { startDht, type DhtNodes } from './dht-nodes.ts'
 
 const NODES = 5
 const TOKENS = 8
-/** The default of the table. */
+/** The default of dht-kv. */
 const REPLICAS = 3
-const CLIENTS_A_NODE = 6
-const CLIENTS = NODES * CLIENTS_A_NODE
+const CLIENTS_PER_NODE = 6
+const CLIENTS = NODES * CLIENTS_PER_NODE
 const KEYS = 1_000
 const VALUE = 'v'.repeat(100)
 const ROUNDS = 5
@@ -26,9 +26,8 @@ type Way = 'owner' | 'forwarded'
 type Action = 'get' | 'put'
 
 /**
- * Requests of real clients to real nodes over HTTP: through the node that a key belongs to, and through one that keeps
- * no copy of it and passes them on; beside them a bare `node:http` server that answers with what it was sent, asked by
- * the same clients in turns with the nodes.
+ * Measures HTTP requests to real nodes, both directly to the key's owner and through a node that must forward them. The
+ * baseline is a plain `node:http` echo server, measured in alternation with the same clients.
  */
 export async function dhtRequests(): Promise<readonly Figure[]> {
   const folder = mkdtempSync(join(tmpdir(), 'petrel-bench-'))
@@ -47,7 +46,7 @@ export async function dhtRequests(): Promise<readonly Figure[]> {
 }
 
 interface Measured extends HttpMeasured {
-  /** Processor time of all who answer, a request. */
+  /** The CPU time of all servers per request. */
   readonly cpuUs: number
 }
 
@@ -59,7 +58,7 @@ interface Kind {
 }
 
 async function measure(dht: DhtNodes, echo: Echo): Promise<readonly Figure[]> {
-  // A get of a key that was never written is answered 404.
+  // Write every key first, or reads would return 404.
   await Promise.all(clientsOf(dht, 'put', 'owner').map(askOnce))
   const kinds = (['put', 'get'] as const).flatMap((action) =>
     (['owner', 'forwarded'] as const).map((way): Kind => {
@@ -99,7 +98,7 @@ async function underLoad(
   return { ...measured, cpuUs: ((await cpuUs()) - before) / measured.answers }
 }
 
-/** Medians of the rounds; beside each what the bare server reached in the same round, which comes last in it. */
+/** Medians over the rounds, compared with the echo server, which is the last measurement of each round. */
 function figuresOf(
   name: string,
   unit: string,
@@ -123,7 +122,7 @@ function figuresOf(
 function clientsOf(dht: DhtNodes, action: Action, way: Way): readonly HttpClient[] {
   return dht.ports.flatMap((port) => {
     const keys = keysAt(dht, port, way)
-    return shares(keys, CLIENTS_A_NODE).map((own) => ({ port, bodies: own.map((key) => bodyOf(action, key)) }))
+    return shares(keys, CLIENTS_PER_NODE).map((own) => ({ port, bodies: own.map((key) => bodyOf(action, key)) }))
   })
 }
 
@@ -134,7 +133,7 @@ async function askOnce({ port, bodies }: HttpClient): Promise<void> {
   }
 }
 
-/** The keys that belong to this node first; or those of which it keeps no copy. */
+/** The keys whose primary owner is this node or, for `forwarded`, those that it does not store. */
 function keysAt({ ring }: DhtNodes, port: number, way: Way): readonly string[] {
   return Array.from({ length: KEYS }, (_, place) => keyOf(place)).filter((key) => {
     const owners = ownersAt(ring, sha1OfText(key), REPLICAS)
@@ -148,7 +147,7 @@ function bodyOf(action: Action, key: string): string {
   return JSON.stringify(action === 'get' ? { type: 'GET', key } : { type: 'PUT', key, value: VALUE })
 }
 
-/** Each of so many clients has keys of its own. */
+/** Splits the keys among `count` clients. */
 function shares(keys: readonly string[], count: number): readonly (readonly string[])[] {
   return Array.from({ length: count }, (_, place) => keys.filter((_key, at) => at % count === place))
 }

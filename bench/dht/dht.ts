@@ -16,7 +16,7 @@ const DIGITS = 40
 const TOKEN_COUNTS = [1, 2, 8, 64, 256] as const
 const REPEATS = 20
 
-/** How evenly keys fall on ten nodes, and how many move when an eleventh joins, by tokens a node (DH-12). */
+/** How evenly keys spread over ten nodes, and how many move when an eleventh joins, by tokens per node. */
 export function dhtBalance(): readonly Figure[] {
   const random = randomStream(1, 'balance')
   const positions = Array.from({ length: KEYS }, (_, key) => sha1OfText(`key_${key}`))
@@ -68,10 +68,7 @@ function ownerOf(ring: Ring, position: string): string {
   return ownersAt(ring, position, 1)[0]!
 }
 
-/**
- * Intervals of gossip until every node knows an event (DH-11), in rings of so many members; so many events at a time,
- * in so many runs.
- */
+/** The ring sizes for measuring gossip propagation, with the events per run and the number of runs. */
 const GOSSIP_SIZES = [
   { nodes: 3, events: 3, runs: 7 },
   { nodes: 10, events: 10, runs: 2 },
@@ -93,7 +90,7 @@ export function dhtGossip(): readonly Figure[] {
   )
 }
 
-/** Bytes that two replicas of 10,000 keys exchange to find what differs, beside the bytes that differ (DH-22). */
+/** The bytes that two replicas of 10,000 keys exchange to find their differences, against the bytes that differ. */
 export function dhtMerkle(): readonly Figure[] {
   const entries = Array.from({ length: 10_000 }, (_, key): MerkleEntry => [
     sha1OfText(`key_${key}`),
@@ -114,7 +111,7 @@ export function dhtMerkle(): readonly Figure[] {
   })
 }
 
-/** Of a message's part: place and digest. */
+/** The size of one position and digest in a message. */
 export const ENTRY_BYTES = 60
 
 function compareAll(one: readonly MerkleEntry[], other: readonly MerkleEntry[]): { bytes: number; found: number } {
@@ -135,7 +132,7 @@ function compareAll(one: readonly MerkleEntry[], other: readonly MerkleEntry[]):
   return { bytes, found: found.size }
 }
 
-/** The middle of the draws, and how far they lie apart. */
+/** A result with the median and range of the samples. */
 function drawn(name: string, unit: string, place: Omit<Plotted, 'range'>, draws: readonly number[]): Figure {
   const sorted = [...draws].sort((one, other) => one - other)
   const range = [sorted[0]!, sorted.at(-1)!] as const

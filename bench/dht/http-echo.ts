@@ -1,13 +1,13 @@
-/** A bare `node:http` server in a process of its own, which answers with what it was sent. It ends with its parent. */
+/** A plain `node:http` echo server that runs as a child process and exits with its parent. */
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 
 const server = createServer((request, response) => {
-  const pieces: Buffer[] = []
+  const chunks: Buffer[] = []
   request.on('error', () => undefined)
-  request.on('data', (piece: Buffer) => pieces.push(piece))
+  request.on('data', (chunk: Buffer) => chunks.push(chunk))
   request.on('end', () => {
-    const body = Buffer.concat(pieces)
+    const body = Buffer.concat(chunks)
     response.writeHead(200, { 'content-type': 'application/json', 'content-length': body.length }).end(body)
   })
 })

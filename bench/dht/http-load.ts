@@ -1,9 +1,9 @@
 import { connect, type Socket } from 'node:net'
 
-/** What one client asks, over and over, over one connection that stays open. */
+/** A client that sends requests in a loop over one keep-alive connection. */
 export interface HttpClient {
   readonly port: number
-  /** JSON that is posted to `/`, one after the other and then from the first again. */
+  /** JSON bodies that are posted to `/` in rotation. */
   readonly bodies: readonly string[]
 }
 
@@ -17,8 +17,8 @@ export interface HttpMeasured {
 const END_OF_HEAD = '\r\n\r\n'
 
 /**
- * Clients that each ask again as soon as they are answered. They write and read HTTP by hand, as a real client would
- * take more of the processor than what is measured.
+ * Runs closed-loop clients. They speak HTTP directly over sockets, because a full HTTP client would use more CPU than
+ * the server being measured.
  */
 export async function httpLoad(
   clients: readonly HttpClient[],
@@ -86,7 +86,7 @@ function converse(
   }
   socket.on('error', onFailure)
   socket.on('end', () => onFailure(new Error('a connection was closed')))
-  // Answers are ASCII, so that characters count bytes.
+  // Responses are ASCII, so string length equals byte length.
   socket.setEncoding('latin1').on('data', (piece: string) => {
     text += piece
     const headEnd = text.indexOf(END_OF_HEAD)

@@ -17,7 +17,7 @@ interface Rates {
   readonly search: number
 }
 
-/** The index beside minisearch as it comes, on the same files, in turns; processor time, as others may use the machine. */
+/** Compares the index with default minisearch on the same files. Uses CPU time, because the host may be shared. */
 export function fullText(): readonly Figure[] {
   const files = Array.from({ length: FILES }, (_, number) => madeFile(number))
   const requests = Array.from({ length: SEARCHES }, (_, number) => `${madeWord(20 + number)} ${madeWord(400 - number)}`)
@@ -60,7 +60,7 @@ function processorRate<Item>(items: readonly Item[], work: (item: Item) => unkno
   return items.length / ((user + system) / 1e6)
 }
 
-/** What a hundred thousand files take in memory, and how long requests then take, in a process of their own. */
+/** Measures memory use and query time for 100,000 files in a child process. */
 export function fullTextLarge(): readonly Figure[] {
   const script = fileURLToPath(new URL('large-index-process.js', import.meta.url))
   const options = ['--expose-gc', '--max-old-space-size=8192']

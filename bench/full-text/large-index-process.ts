@@ -1,17 +1,17 @@
-/** A process of its own: indexes so many files and prints, as JSON, what they take in memory and how long requests take. */
+/** The JSON output of this child process, which indexes the given number of files and times some queries. */
 import { fullTextIndex } from '../../nodes/full-text/full-text-index.ts'
 import { median } from '../measure.ts'
 import { madeFile, madeWord } from './made-files.ts'
 
 export interface LargeIndex {
-  /** Of the heap after a collection, with the files themselves. */
+  /** Heap use after garbage collection, including the files. */
   readonly mebibytes: number
   readonly textMebibytes: number
   readonly searches: readonly { readonly what: string; readonly ms: number }[]
 }
 
 const TIMES = 5
-/** From what takes little to what takes most. */
+/** From cheapest to most expensive. */
 const REQUESTS: Readonly<Record<string, string>> = {
   rare: madeWord(50_000),
   'two-words': `${madeWord(100)} ${madeWord(300)}`,
@@ -25,7 +25,7 @@ const index = fullTextIndex()
 let textBytes = 0
 for (let number = 0; number < Number(process.argv[2]); number++) {
   const file = madeFile(number)
-  // Letters up to ÿ take a byte each.
+  // V8 stores Latin-1 text with one byte per character.
   textBytes += file.text.length
   index.add(file)
 }

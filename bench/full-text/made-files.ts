@@ -1,29 +1,26 @@
 import type { IndexedFile } from '../../nodes/full-text/full-text-index.ts'
 import { randomStream } from '../../sim/random/random.ts'
 
-const WORDS_A_FILE = 300
+const WORDS_PER_FILE = 300
 const VOCABULARY = 200_000
 const SYLLABLES = ['ca', 'sa', 'ñu', 'ré', 'to', 'mi', 'ble', 'in', 'for', 'me', 'al', 'do', 'pe', 'la', 'tra', 'ción']
 
-/**
- * Files whose words are as frequent as in real texts: the second has half as many places as the first, the third one a
- * third. The same number gives the same file in each run.
- */
+/** A deterministic synthetic file whose word frequencies follow Zipf's law, as in real text. */
 export function madeFile(number: number): IndexedFile {
   const random = randomStream(1, 'file', number)
-  const words = Array.from({ length: WORDS_A_FILE }, () => madeWord(Math.floor(VOCABULARY ** random.float())))
+  const words = Array.from({ length: WORDS_PER_FILE }, () => madeWord(Math.floor(VOCABULARY ** random.float())))
   return {
     id: `node:${number}`,
     name: `${madeWord(number)}.txt`,
     folder: `folder/${number % 100}`,
     type: 'txt',
-    sizeBytes: WORDS_A_FILE * 6,
+    sizeBytes: WORDS_PER_FILE * 6,
     modifiedMs: number,
     text: words.join(' '),
   }
 }
 
-/** The word that is the so-manyth in frequency; frequent ones are short. */
+/** The word with the given frequency rank. Frequent words are short. */
 export function madeWord(rank: number): string {
   let word = ''
   for (let left = rank; left > 0; left = Math.floor(left / SYLLABLES.length)) word += SYLLABLES[left % SYLLABLES.length]

@@ -1,7 +1,7 @@
 import type { NodeOperation } from '../../programs/node-client.ts'
 import type { Operation } from './programs.ts'
 
-// The client of a program is what its file exports by default.
+// A Node client must be the default export of its file.
 // oxlint-disable-next-line import/no-default-export
 export default async function ask({ id, input, servers }: NodeOperation<Operation>): Promise<string> {
   const write = input.action === 'set' ? { method: 'PUT', body: input.value } : {}

@@ -17,10 +17,10 @@ export interface Operation {
 
 type Protocol = 'http' | 'tcp'
 
-/** The engine compiles what it has seen often enough: the first runs take several times as long. */
+/** The first runs take several times as long, until the JIT has compiled the hot code. */
 const WARM_UP_RUNS = 100
 const RUNS = 100
-const RUNS_A_PART = 20
+const RUNS_PER_PART = 20
 
 /** The simulator's own overhead, without frameworks or faults. `services.ts` measures what users run. */
 export async function programs(): Promise<readonly Figure[]> {
@@ -46,23 +46,23 @@ function storeOf(protocol: Protocol): Scenario {
   })
 }
 
-/** Per second of processor time, so that other work on the computer counts for little. */
+/** Measures runs per CPU second, to limit the effect of other load on the host. */
 async function runsOf(protocol: Protocol): Promise<Figure> {
   const scenario = storeOf(protocol)
   const rates: number[] = []
-  for (let seed = 1; seed <= WARM_UP_RUNS + RUNS; seed += RUNS_A_PART) {
+  for (let seed = 1; seed <= WARM_UP_RUNS + RUNS; seed += RUNS_PER_PART) {
     const before = process.cpuUsage()
     await outsidePromises(() => {
-      for (let next = seed; next < seed + RUNS_A_PART; next++)
+      for (let next = seed; next < seed + RUNS_PER_PART; next++)
         mustAnswer(executeRun(scenario, planRun(scenario, next, scenario.defaults)))
     })
     const { user, system } = process.cpuUsage(before)
-    if (seed > WARM_UP_RUNS) rates.push(RUNS_A_PART / ((user + system) / 1_000_000))
+    if (seed > WARM_UP_RUNS) rates.push(RUNS_PER_PART / ((user + system) / 1_000_000))
   }
   return { name: `programs-${protocol}`, value: median(rates), unit: 'runs/s of CPU time, without faults' }
 }
 
-/** A run in which little succeeds would be a fast one. */
+/** A run in which few requests succeed would look misleadingly fast. */
 function mustAnswer({ operations, verdict }: RunResult): void {
   if (verdict !== 'ok' || operations.ok < 50) throw new Error(`only ${operations.ok} of 100 requests were answered`)
 }

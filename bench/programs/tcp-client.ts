@@ -3,7 +3,7 @@ import { connect } from 'node:net'
 import type { NodeOperation } from '../../programs/node-client.ts'
 import type { Operation } from './programs.ts'
 
-// The client of a program is what its file exports by default.
+// A Node client must be the default export of its file.
 // oxlint-disable-next-line import/no-default-export
 export default async function ask({ id, input, servers }: NodeOperation<Operation>): Promise<string> {
   const socket = connect(3000, servers[id % servers.length])

@@ -2,7 +2,7 @@ import { fork, type ChildProcess } from 'node:child_process'
 import { connect, type Socket } from 'node:net'
 import { fileURLToPath } from 'node:url'
 
-/** Round trips a second of so many clients, each with a connection and one message of so many bytes under way. */
+/** Round trips per second, where each client has its own connection and one message in flight. */
 export async function echoRate(clients: number, bytes: number, measuredMs: number): Promise<number> {
   const child = fork(fileURLToPath(new URL('./echo.js', import.meta.url)), {
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],

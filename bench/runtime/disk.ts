@@ -12,8 +12,8 @@ const WRITERS = 64
 const RECORD = 'x'.repeat(100)
 
 /**
- * Records a second that are durable in a journal: one after the other, and of 64 writers who share syncs, against a
- * bare loop of append and sync on the same disk.
+ * Durable journal records per second, for one writer and for 64 writers that share syncs. The baseline is a plain
+ * append-and-sync loop on the same disk.
  */
 export async function disk(): Promise<readonly Figure[]> {
   const folder = mkdtempSync(join(tmpdir(), 'petrel-bench-'))
@@ -40,7 +40,7 @@ export async function disk(): Promise<readonly Figure[]> {
   }
 }
 
-/** Appends with a sync each, one after the other, a second. */
+/** Sequential append-and-sync operations per second. */
 export function bareRate(path: string): number {
   const file = openSync(path, 'w')
   const bytes = new Uint8Array(RECORD.length + 16)

@@ -1,4 +1,4 @@
-/** A bare TCP echo in a process of its own: what the runtime's figures stand beside. It ends with its parent. */
+/** A plain TCP echo server, the baseline for the runtime benchmarks. It exits with its parent process. */
 import { createServer } from 'node:net'
 
 const server = createServer({ noDelay: true }, (socket) => {

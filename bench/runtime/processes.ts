@@ -7,7 +7,7 @@ const STARTS = 7
 const FEW_RUNS = 100
 const MANY_RUNS = 10_000
 
-/** How long the smallest command takes, beside Node alone. */
+/** The startup time of `petrel --version`, compared with that of Node itself. */
 export function start(): readonly Figure[] {
   const command = fileURLToPath(new URL('../../cli.js', import.meta.url))
   const pairs = Array.from({ length: STARTS }, () => ({
@@ -26,7 +26,7 @@ function startMs(args: readonly string[]): number {
   return performance.now() - startedMs
 }
 
-/** The largest resident memory of many runs against that of few; short runs, as the question is what piles up. */
+/** Compares peak memory after many runs and after few. The runs are short, because the aim is to find leaks. */
 export function memory(): readonly Figure[] {
   const few = peakMebibytes(FEW_RUNS)
   const many = peakMebibytes(MANY_RUNS)

@@ -6,13 +6,13 @@ import type { RaftOptions } from '../../nodes/raft/state/raft.ts'
 import { freePorts } from '../../runtime/net/addresses/free-ports.ts'
 import type { Slice } from './switched-tap.ts'
 
-/** What a server's process is told. */
+/** The configuration sent to a server process. */
 export interface ServerRequest {
   readonly self: string
   readonly peers: Readonly<Record<string, Address>>
   readonly dataDirectory: string
   readonly options: Partial<RaftOptions>
-  /** Where, and in slices of how many milliseconds, it is recorded and not; undefined where it never is. */
+  /** Switches recording on and off in time slices. Undefined disables recording. */
   readonly recording?: SlicedRecording | undefined
 }
 
@@ -21,11 +21,11 @@ export interface SlicedRecording {
   readonly sliceMs: number
 }
 
-/** What a server says of itself. */
+/** The statistics that a server reports. */
 export interface ServerFigures {
-  /** Processor time since it began, of itself and of the system for it, in microseconds. */
+  /** User and system CPU time since the server started. */
   readonly cpuUs: number
-  /** All so far. */
+  /** All completed time slices. */
   readonly slices: readonly Slice[]
 }
 

@@ -18,13 +18,13 @@ export interface LoadState {
   leader: NodeId
   readonly name: string
   readonly asked: Asked[]
-  /** How long each answer took, in milliseconds, of those that came after the start of the measurement. */
+  /** The latency of each response since the measurement started. */
   latenciesMs: number[]
 }
 
 /**
- * Many clients in one machine: each has one request under way and asks the next as soon as it is answered. Values are
- * 100 characters; keys are many, so that the dictionary and not a key is what is measured.
+ * Many closed-loop clients in one state machine. They spread 100-character values over 1,000 keys, so that the result
+ * does not depend on a single key.
  */
 export function load(
   servers: readonly NodeId[],

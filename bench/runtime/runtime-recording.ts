@@ -8,7 +8,7 @@ import { measure, OPTIONS, SERVERS } from './runtime-sets.ts'
 import type { Slice } from './switched-tap.ts'
 
 const SLICE_MS = 100
-/** Off, on, on, off: what drifts meets both alike. */
+/** The pattern off, on, on, off cancels out gradual drift. */
 const SLICES_PER_GROUP = 4
 const WARM_MS = 3_000
 const MEASURED_MS = 60_000
@@ -20,9 +20,9 @@ interface Cost {
 }
 
 /**
- * What recording costs: one cluster under load whose servers are recorded and not, in turns of a tenth of a second. Two
- * clusters, or longer turns, differ more by what else the machine does than by a recorder. The figures are medians over
- * groups of four turns; they count all of the servers' processes, with the system's work for them.
+ * Measures the overhead of recording by switching it on and off in 100 ms slices in one loaded cluster. With two
+ * clusters or longer slices, host noise would exceed the overhead. Results are medians over groups of four slices, and
+ * include the user and system CPU time of all servers.
  */
 export async function runtimeRecording(): Promise<readonly Figure[]> {
   const folder = mkdtempSync(join(tmpdir(), 'petrel-bench-'))
@@ -45,24 +45,24 @@ async function slicesOf(cluster: Cluster): Promise<readonly Slice[]> {
   return (await cluster.figures()).flatMap(({ slices }) => slices)
 }
 
-/** `slices` are those of all servers. */
+/** `slices` combines the slices of all servers. */
 export function figuresOf(slices: readonly Slice[]): readonly Figure[] {
   const groups = groupsOf(slices)
-  const ratios = groups.map(([bare, recorded]) => cpuASet(recorded) / cpuASet(bare))
-  const rates = groups.map(([bare, recorded]) => setsAMillisecond(recorded) / setsAMillisecond(bare))
+  const ratios = groups.map(([bare, recorded]) => cpuPerSet(recorded) / cpuPerSet(bare))
+  const rates = groups.map(([bare, recorded]) => setsPerMs(recorded) / setsPerMs(bare))
   return [
     { name: 'runtime-recording', value: median(ratios), unit: 'times the CPU time per set, with recording' },
     { name: 'runtime-recording-error', value: standardError(ratios), unit: 'standard error' },
     { name: 'runtime-recording-sets', value: median(rates), unit: 'times the sets/s, with recording' },
     {
       name: 'runtime-set-cpu',
-      value: median(groups.map(([bare]) => cpuASet(bare))),
+      value: median(groups.map(([bare]) => cpuPerSet(bare))),
       unit: 'µs of server CPU time per set, without recording',
     },
   ]
 }
 
-/** What was not recorded and what was, of each group of slices that has both. */
+/** The cost without and with recording, for each group that has both kinds of slice. */
 function groupsOf(slices: readonly Slice[]): readonly (readonly [bare: Cost, recorded: Cost])[] {
   const groups = new Map<number, readonly [Cost, Cost]>()
   for (const { number, isRecorded, cpuUs, sets, milliseconds } of slices) {
@@ -81,15 +81,15 @@ function emptyCost(): Cost {
   return { cpuUs: 0, sets: 0, milliseconds: 0 }
 }
 
-function cpuASet({ cpuUs, sets }: Cost): number {
+function cpuPerSet({ cpuUs, sets }: Cost): number {
   return cpuUs / sets
 }
 
-function setsAMillisecond({ sets, milliseconds }: Cost): number {
+function setsPerMs({ sets, milliseconds }: Cost): number {
   return sets / milliseconds
 }
 
-/** Of the median, from the distance of the quartiles, as strays are many. */
+/** The standard error of the median, estimated from the interquartile range because outliers are common. */
 function standardError(values: readonly number[]): number {
   const sorted = [...values].sort((a, b) => a - b)
   const quartile = (share: number): number => sorted[Math.floor(share * sorted.length)]!

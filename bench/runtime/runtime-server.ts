@@ -1,7 +1,4 @@
-/**
- * One server of the cluster that the runtime's figures are measured on, in a process of its own. It is told by its
- * parent what it is, says where it listens, learns where the others do, and ends with its parent.
- */
+/** A server process for the runtime benchmarks. It gets its configuration from the parent and exits with it. */
 import type { Address } from '../../sim/machine/machine.ts'
 import { dictionary } from '../../nodes/dictionary/dictionary.ts'
 import { dictionaryAnswerSchema, dictionaryCommandSchema } from '../../nodes/dictionary/schemas.ts'

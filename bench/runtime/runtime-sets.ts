@@ -11,7 +11,7 @@ import { load, type LoadState } from './runtime-load.ts'
 export const SERVERS = 5
 export const CLIENTS = 64
 
-/** As a cluster in production has them. */
+/** Production-like settings. */
 export const OPTIONS: Partial<RaftOptions> = {
   electionTimeoutMs: [500, 1_000],
   heartbeatMs: 100,
@@ -24,11 +24,11 @@ export interface Measured {
   readonly perSecond: number
   readonly p50Ms: number
   readonly p99Ms: number
-  /** Processor time of all servers for a request, in microseconds. */
+  /** The CPU time of all servers per request. */
   readonly serversUs: number
 }
 
-/** What a cluster answers while many clients ask it, from another process than the servers'. */
+/** Measures the throughput and latency of a cluster, with many clients running in this process. */
 export async function measure(
   cluster: Cluster,
   folder: string,
@@ -50,7 +50,7 @@ export async function measure(
     state.latenciesMs = []
     const startedMs = performance.now()
     await pause(measuredMs)
-    // Asking takes its time under load: answers and the clock count until the last server has told.
+    // Collecting CPU times is slow under load, so keep counting responses and time until the last server has replied.
     const serversUs = (await cpuUs(cluster)) - cpuBeforeUs
     const seconds = (performance.now() - startedMs) / 1000
     const latenciesMs = [...state.latenciesMs].sort((a, b) => a - b)

@@ -10,12 +10,12 @@ import { CLIENTS, measure, OPTIONS, SERVERS, type Measured } from './runtime-set
 const WARM_MS = 2_000
 const MEASURED_MS = 4_000
 const ECHO_MS = 2_000
-/** About what a request takes. */
+/** The approximate size of a request. */
 const MESSAGE_BYTES = 200
 
 /**
- * Real sets and gets of Raft: five servers and the clients' process on the loopback interface, group commit on; beside
- * them what a bare TCP echo and a bare loop of append and sync reach in the same minute.
+ * Measures Raft sets and gets with five server processes on loopback, using group commit. The baselines are a plain TCP
+ * echo and a plain append-and-sync loop, measured just before.
  */
 export async function runtime(): Promise<readonly Figure[]> {
   const folder = mkdtempSync(join(tmpdir(), 'petrel-bench-'))

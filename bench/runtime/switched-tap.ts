@@ -1,19 +1,19 @@
 import type { InputTap } from '../../runtime/host/incarnation/input-tap.ts'
 
-/** What a server did in one slice of time, in which it was recorded or not. */
+/** A server's statistics for one time slice. */
 export interface Slice {
-  /** Counts from the epoch, so that all servers mean the same by it. */
+  /** Counted from the Unix epoch, so that all servers agree on it. */
   readonly number: number
   readonly isRecorded: boolean
   readonly milliseconds: number
-  /** Processor time of the process, and of the system for it. */
+  /** User and system CPU time. */
   readonly cpuUs: number
   readonly sets: number
 }
 
 /**
- * A tap that is switched on and off, in slices of the wall clock: what recording costs is then compared within one
- * process, and what else the machine does meets both alike. What comes of it is no recording that could be replayed.
+ * Switches a recorder on and off in wall-clock slices, so that its overhead can be measured within one process under
+ * the same host load. The resulting recording cannot be replayed.
  */
 export class SwitchedTap {
   readonly tap: InputTap
@@ -43,7 +43,7 @@ export class SwitchedTap {
     }
   }
 
-  /** Switches from now on, between two events, and tells of each slice. `setsSoFar` is asked at its ends. */
+  /** Starts switching between events and calls `onSlice` after each slice. `setsSoFar` is sampled at the boundaries. */
   run(setsSoFar: () => number, onSlice: (slice: Slice) => void): void {
     let before = this.standing(setsSoFar)
     const turn = (): void => {
@@ -74,7 +74,7 @@ export class SwitchedTap {
   }
 }
 
-/** One of each two slices is, now the first and now the second. */
+/** Follows the pattern off, on, on, off. */
 function isRecordedIn(slice: number): boolean {
   return (((slice >> 1) ^ slice) & 1) === 1
 }

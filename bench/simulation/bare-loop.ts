@@ -1,16 +1,16 @@
 /**
- * What JavaScript can do at all: a loop over a heap of events with latency, loss and a hash, and nothing else. No
- * context, no faults, no keyed decisions, no trace. The simulator's figures are set against it in the same run.
+ * The baseline for the simulator: a loop over an event heap with latency, loss and a hash. It has no contexts, faults,
+ * keyed random decisions or trace, so it shows the best that JavaScript can do.
  */
 
-/** Events as numbers in the order of (time, sequence), as the simulator's queue has them. */
+/** A heap of numeric events, ordered by time and then sequence like the simulator's queue. */
 export class BareHeap {
   private readonly times: Float64Array
   private readonly sequences: Uint32Array
   private readonly items: Int32Array
   private size = 0
   private sequence = 0
-  /** Of the last event popped. */
+  /** The time of the last popped event. */
   atUs = 0
 
   constructor(capacity: number) {
@@ -87,7 +87,7 @@ export class BareRandom {
   }
 }
 
-/** FNV-1a over whole numbers. */
+/** FNV-1a over integers. */
 export class BareHash {
   value = 0x811c9dc5
 

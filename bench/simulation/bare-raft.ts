@@ -1,8 +1,8 @@
 import { BareHash, BareHeap, bareLatencyUs, BareRandom } from './bare-loop.ts'
 
 /**
- * Raft's messages under load in a bare loop: one leader, four followers, three clients that ask one thing at a time.
- * Nothing fails, nobody is elected, nothing is written to a disk.
+ * A baseline loop with Raft's message pattern: one leader, four followers and three closed-loop clients. It has no
+ * crashes, elections or disk writes.
  */
 
 const SERVERS = 5
@@ -149,7 +149,7 @@ class BareRaft {
   }
 }
 
-/** Carries out so many messages. */
+/** Runs the loop for the given number of messages. */
 export function bareRaft(messages: number): void {
   new BareRaft().run(messages)
 }

@@ -13,20 +13,20 @@ const SIZES = [8, 16, 32, 64, 128, 256, 512, 1024]
 const LOOKUPS = 2_000
 const LOOKUP_EVERY_MS = 5
 const FIX_FINGERS_MS = 50
-/** Nothing else goes on in the ring. */
+/** Disables all other activity in the ring. */
 const NEVER_MS = 1e9
-/** No ring takes so long to get its fingers right. */
-const MOST_MS = 60_000
+/** A generous limit for the finger tables to converge. */
+const MAX_MS = 60_000
 
-/** How many nodes a lookup asks besides the one that looks, in a ring whose fingers are right. */
+/** The number of other nodes that a lookup contacts when all finger tables are correct. */
 export interface Hops {
   readonly mean: number
-  /** No more in 99 of 100 lookups. */
+  /** The 99th percentile. */
   readonly most99: number
   readonly most: number
 }
 
-/** Lookups of as many keys, each begun at a node at random. The nodes find their fingers by themselves before. */
+/** Waits for the finger tables to converge, then looks up distinct keys from random nodes. */
 export function chordHops(size: number, lookups: number): Hops {
   const members = Array.from({ length: size }, (_, place) => `n${place + 1}`)
   const hops: number[] = []
@@ -56,16 +56,16 @@ export function chordHops(size: number, lookups: number): Hops {
   })
   const view = { nowMs: 0, nodes: world.nodes, node: (id: string) => world.find(id) }
   do {
-    if (world.nowMs > MOST_MS) throw new Error(`the finger tables of ${size} nodes did not converge`)
+    if (world.nowMs > MAX_MS) throw new Error(`the finger tables of ${size} nodes did not converge`)
     world.run(world.nowMs + 10 * FIX_FINGERS_MS)
   } while (fingersRight.check(view, [], undefined) !== undefined)
-  world.spawn({ id: 'c1', role: 'client', machine: () => asker(members, lookups) })
+  world.spawn({ id: 'c1', role: 'client', machine: () => lookupClient(members, lookups) })
   world.run(world.nowMs + LOOKUP_EVERY_MS * (lookups + 1_000))
   return summary(hops)
 }
 
-/** Asks a node at random for a key of its own, every now and then. */
-function asker(members: readonly string[], lookups: number): AnyMachine {
+/** Periodically sends a lookup for a new key to a random node. */
+function lookupClient(members: readonly string[], lookups: number): AnyMachine {
   return {
     start: (ctx) => {
       ctx.setTimer('ask', LOOKUP_EVERY_MS)
@@ -91,7 +91,7 @@ function summary(hops: readonly number[]): Hops {
   }
 }
 
-/** Against ½ log₂ N, what Stoica et al. measured (2003, section 6.3). */
+/** Compares hop counts with the ½ log₂ N measured by Stoica et al. (2003, section 6.3). */
 export function chord(): readonly Figure[] {
   return SIZES.flatMap((size) => {
     const { mean, most99 } = chordHops(size, LOOKUPS)

@@ -13,20 +13,20 @@ const SIZES = [10, 30, 100]
 const TOKENS = [1, 2, 8]
 const SEARCHES = 20
 const SEARCH_EVERY_MS = 50
-/** Until then nodes hear of each other, and the registry fills. */
+/** Time for the nodes to discover each other and fill the registry. */
 const QUIET_MS = 6_000
-/** The end of that, in which nobody asks for anything. */
+/** Idle traffic is measured during this last part of the quiet period. */
 const IDLE_MS = 2_000
 const FILES = 1_000
 const STORE_EVERY_MS = 2
-/** A node that joins has fetched long before what it is to keep. */
+/** Ample time for a joining node to fetch its records. */
 const JOIN_MS = 60_000
 
 interface Growth {
-  /** How many nodes take part in a search, the one that was asked included. */
+  /** The number of nodes involved in a search, including the coordinator. */
   readonly nodesAsked: number
   readonly searchMs: number
-  /** What a node says while nobody asks for anything. */
+  /** The message rate of one node without client requests. */
   readonly idleMessagesPerSecond: number
 }
 
@@ -36,7 +36,7 @@ interface AskerState {
   readonly tookMs: number[]
 }
 
-/** Nodes that have settled on a ring, on links of 1 to 2 ms that lose nothing, where each file is kept three times. */
+/** A settled ring with three replicas per file, on lossless links with 1 to 2 ms latency. */
 function ringOf(size: number, tokens: number, client: AnyMachine): World {
   const ids = idsOf(size)
   const disks = foundedDisks(ids, tokens, size)
@@ -93,7 +93,7 @@ function growthOf(size: number, tokens: number): Growth {
   }
 }
 
-/** Searches by a node at random, every now and then, and counts what was answered for all of the ring. */
+/** Periodically searches through a random node and records the latency of complete results. */
 function searcher(ids: readonly string[]): AnyMachine {
   return {
     start: (ctx): AskerState => {
@@ -112,7 +112,7 @@ function searcher(ids: readonly string[]): AnyMachine {
   }
 }
 
-/** Of the records that all nodes hold together, the share that moves to a node that joins. */
+/** The fraction of all records that moves to a joining node. */
 function shareMoved(size: number, tokens: number): number {
   const world = ringOf(size, tokens, uploader(idsOf(size)))
   world.run(QUIET_MS + FILES * STORE_EVERY_MS + 2_000)
@@ -133,7 +133,7 @@ function heldBy(world: World, ids: readonly string[]): number {
   return ids.reduce((sum, id) => sum + world.state<SearchNodeState>(id)!.storage.items.size, 0)
 }
 
-/** Stores small files, whose words are all that there is of them. */
+/** Stores small files that consist only of their indexed text. */
 function uploader(ids: readonly string[]): AnyMachine {
   return {
     start: (ctx) => {
@@ -159,7 +159,7 @@ function uploader(ids: readonly string[]): AnyMachine {
   }
 }
 
-/** What grows with the number of nodes, and what does not. */
+/** Measures how search cost, idle traffic and data movement scale with the number of nodes. */
 export function distriSearchGrowth(): readonly Figure[] {
   const figure = (name: string, value: number, unit: string): Figure => ({ name: `distrisearch-${name}`, value, unit })
   return SIZES.flatMap((size) => [

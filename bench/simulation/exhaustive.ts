@@ -8,8 +8,8 @@ const ROUNDS = 3
 const DEPTH = 7
 
 /**
- * Every behaviour of an election among three Raft servers, each of which times out at most once: different states a
- * second, with all properties asked after every step. The first round only warms up.
+ * Measures distinct states per second when model checking an election among three Raft servers. Each times out at most
+ * once, and all properties are evaluated after every step. The first round is a warm-up.
  */
 export function exhaustive(): readonly Figure[] {
   const settings = { nodes: 3, clients: 1, operations: 0, durationMs: 1_000 }

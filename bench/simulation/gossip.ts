@@ -4,7 +4,7 @@ import { World } from '../../sim/world.ts'
 import { BareHash, BareHeap, bareLatencyUs, BareRandom } from './bare-loop.ts'
 
 const FAN_OUT = 4
-/** A rumour begins this often, all nodes together. */
+/** The interval between new rumours across the whole cluster. */
 const EVERY_MS = 2
 
 interface Rumour {
@@ -19,7 +19,7 @@ interface State {
 
 const rumours = protocol<Rumour>({ rumour: { transport: 'datagram', identity: ({ rumour }) => rumour } })
 
-/** Tells four others of what it hears for the first time; every so often it has news of its own. */
+/** Forwards each new rumour to four peers and periodically starts its own. */
 function gossip(self: number, names: readonly string[], count: number): Machine<State, Rumour, 'news'> {
   const period = EVERY_MS * names.length
   return {
@@ -42,7 +42,7 @@ function gossip(self: number, names: readonly string[], count: number): Machine<
   }
 }
 
-/** As many rumours as give about so many messages; gives how many there were. */
+/** Spreads enough rumours for about `messages` messages and returns the actual count. */
 export function simulatedGossip(nodes: number, messages: number): number {
   const names = Array.from({ length: nodes }, (_, index) => `n${index}`)
   const count = rumoursFor(nodes, messages)
@@ -56,7 +56,7 @@ export function simulatedGossip(nodes: number, messages: number): number {
   return world.messages
 }
 
-/** The same in a bare loop: an item is a rumour and who hears it. */
+/** The baseline loop. A heap item encodes a rumour and its receiver. */
 export function bareGossip(nodes: number, messages: number): number {
   const count = rumoursFor(nodes, messages)
   const heap = new BareHeap(nodes * count * FAN_OUT + count)

@@ -1,6 +1,6 @@
 /**
- * A process of its own: steps through a long run on the screen, then writes its page, and prints how long that took in
- * processor time, and how much memory the screen took.
+ * A child process that steps through a long run in the terminal viewer and writes its HTML report. It prints the CPU
+ * times and the viewer's memory use.
  */
 import { Keeper } from '../../commands/learn/keeper.ts'
 import { Viewer } from '../../commands/learn/viewer.ts'
@@ -12,7 +12,7 @@ import { raftKv } from '../../scenarios/raft-kv.ts'
 const SIZE = { columns: 120, rows: 40 }
 const STEPS = 200
 
-/** What `long-run` tells of one length. */
+/** The measurements for one run length. */
 export interface LongRun {
   readonly events: number
   readonly openMs: number
@@ -35,7 +35,7 @@ function processorMs(work: () => void): number {
 }
 
 let viewer!: Viewer
-/** A key, and all that comes of it. */
+/** Presses a key, waits until the viewer reaches `event` and redraws. */
 function press(key: string, event: number): void {
   viewer.press(key)
   while (viewer.session.event !== event) viewer.tick()

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url'
 import type { Figure } from '../../reports/documents/json.ts'
 import type { LongRun } from './long-run-process.ts'
 
-/** How the screen and the page cope with a run of `raft-kv` that lasts so long. */
+/** Measures the terminal viewer and the HTML report on a `raft-kv` run of the given duration. */
 export function longRun(name: string, durationMs: number): readonly Figure[] {
   const script = fileURLToPath(new URL('long-run-process.js', import.meta.url))
   const { stdout } = spawnSync(process.execPath, [script, String(durationMs)], { encoding: 'utf8' })

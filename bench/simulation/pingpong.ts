@@ -5,7 +5,7 @@ import { BareHash, BareHeap, bareLatencyUs, BareRandom } from './bare-loop.ts'
 
 const BALLS = 64
 const LOSS = 0.01
-/** A ball that has not come back for so long is served again. */
+/** A ball that has not returned within this time is served again. */
 const LOST_AFTER_MS = 50
 
 interface Ball {
@@ -19,7 +19,7 @@ interface State {
 
 const balls = protocol<Ball>({ ball: { transport: 'datagram', identity: ({ ball }) => ball } })
 
-/** Both send back what they get; the one that serves also looks for balls that were lost. */
+/** Returns every ball. The serving player also replaces lost ones. */
 function player(peer: string, serves: boolean): Machine<State, Ball, 'look'> {
   return {
     start: (ctx) => {
@@ -44,7 +44,7 @@ function player(peer: string, serves: boolean): Machine<State, Ball, 'look'> {
   }
 }
 
-/** Carries out so many messages in the simulated world. */
+/** Runs the simulator for the given number of messages. */
 export function simulatedPingPong(messages: number): void {
   const world = new World({
     seed: 1,
@@ -58,7 +58,7 @@ export function simulatedPingPong(messages: number): void {
   while (world.messages < messages) world.step()
 }
 
-/** The same in a bare loop: an item is a ball and who gets it. */
+/** The baseline loop. A heap item encodes a ball and its receiver. */
 export function barePingPong(messages: number): number {
   const heap = new BareHeap(4 * BALLS)
   const random = new BareRandom()

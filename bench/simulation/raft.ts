@@ -9,12 +9,12 @@ import { bareRaft } from './bare-raft.ts'
 import { against, median, rate } from '../measure.ts'
 
 const MESSAGES = 300_000
-/** More than are ever done: the clients ask one after the other without a pause. */
+/** More than the run can complete, so the clients are never idle. */
 const OPERATIONS = 60_000
 const SECONDS_OF_RUNS = 4
-const MOST_RUNS = 1000
+const MAX_RUNS = 1000
 
-/** The real Raft machines in the simulated world: 5 servers, 3 clients, 1 % loss, nothing else wrong, no invariants. */
+/** Simulates the bundled Raft with 5 servers, 3 clients and 1% loss, without other faults or invariants. */
 export function raft5(): readonly Figure[] {
   const counts = { events: 0, operations: 0 }
   const plan = raftPlan()
@@ -37,8 +37,8 @@ export function raft5(): readonly Figure[] {
 }
 
 /**
- * Clients that ask without a pause, in a network that loses a little. A read costs less than a write, so the operations
- * come from a stream whose numbers are the same in every version.
+ * Closed-loop clients on a slightly lossy network. Reads are cheaper than writes, so the operations come from a random
+ * stream that is the same in every release.
  */
 function raftPlan(): RunPlan {
   const settings = { ...raftKv.defaults, operations: OPERATIONS, durationMs: 3_600_000 }
@@ -62,14 +62,14 @@ function simulated(plan: RunPlan, counts: { events: number; operations: number }
   return MESSAGES
 }
 
-/** Whole runs of the default scenario on one core: storm and calm, invariants, linearizability. */
+/** Complete runs of the default scenario on one core, including faults, recovery, invariants and linearizability. */
 export function raftKvRuns(): readonly Figure[] {
   const okCounts: number[] = []
   runSeeds(1, 20, okCounts)
   okCounts.length = 0
   const rates: number[] = []
   const untilMs = performance.now() + SECONDS_OF_RUNS * 1000
-  for (let seed = 1; seed <= MOST_RUNS && performance.now() < untilMs; seed += 20)
+  for (let seed = 1; seed <= MAX_RUNS && performance.now() < untilMs; seed += 20)
     rates.push(rate(() => runSeeds(seed, 20, okCounts)))
   return [
     { name: 'raft-kv-runs', value: median(rates), unit: 'runs/s' },

@@ -4,10 +4,10 @@ import { raftKv } from '../../scenarios/raft-kv.ts'
 import { median, rate } from '../measure.ts'
 
 const TASKS = 12
-const RUNS_A_TASK = 10
+const RUNS_PER_TASK = 10
 const ROUNDS = 3
 
-/** Sweeps on two workers against one. */
+/** Compares sweep throughput with two workers and with one. */
 export async function sweepScaling(): Promise<readonly Figure[]> {
   const catalogue = { configPath: undefined, scenarios: [raftKv] }
   const pools = [new WorkerPool(catalogue, 1), new WorkerPool(catalogue, 2)] as const
@@ -33,10 +33,10 @@ function runsPerSecond(pool: WorkerPool): Promise<number> {
           kind: 'sweep',
           scenario: raftKv.name,
           order: request,
-          input: { firstSeed: 1 + task * RUNS_A_TASK, count: RUNS_A_TASK },
+          input: { firstSeed: 1 + task * RUNS_PER_TASK, count: RUNS_PER_TASK },
         }),
       ),
     )
-    return TASKS * RUNS_A_TASK
+    return TASKS * RUNS_PER_TASK
   })
 }

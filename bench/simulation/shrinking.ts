@@ -8,12 +8,12 @@ import { raftKv } from '../../scenarios/raft-kv.ts'
 import { median } from '../measure.ts'
 
 /** Bugs that take longer to find are left out. */
-const MOST_RUNS = 100
-const FAILURES_A_BUG = 3
+const MAX_RUNS = 100
+const FAILURES_PER_BUG = 3
 
 /**
- * How small the failures of planted bugs become, each failing run by itself. Nobody knows the least there is: the
- * ratio is to the smallest that any failing run of the same kind ended with.
+ * Measures how small each failure of a planted bug becomes. The true minimum is unknown, so the ratio compares with the
+ * smallest result for the same fingerprint.
  */
 export function shrinking(): readonly Figure[] {
   const kinds = raftKv.bugs!.map(({ id }) => shrunkFailures(id)).filter((kind) => kind.length > 0)
@@ -33,11 +33,11 @@ export function shrinking(): readonly Figure[] {
   ]
 }
 
-/** The first failing runs of a bug that fail in one way. */
+/** Shrinks the first failing runs of a bug that share a fingerprint. */
 function shrunkFailures(bug: string): readonly Shrunk[] {
   const found: RunPlan[] = []
   let kind: string | undefined
-  for (let seed = 1; seed <= MOST_RUNS && found.length < FAILURES_A_BUG; seed++) {
+  for (let seed = 1; seed <= MAX_RUNS && found.length < FAILURES_PER_BUG; seed++) {
     const plan = planRun(raftKv, seed, { ...raftKv.defaults, bug })
     const violation = executeRun(raftKv, plan).violations[0]
     if (violation === undefined) continue
@@ -48,7 +48,7 @@ function shrunkFailures(bug: string): readonly Shrunk[] {
   return found.map((plan) => shrinkFailure(raftKv, plan, kind!))
 }
 
-/** Faults and operations, and one more, as some failures need none. */
+/** Faults plus operations, plus one because some failures need neither. */
 function sizeOf({ plan, result }: Shrunk): number {
   return 1 + plan.faults.length + result.history.length
 }

@@ -4,7 +4,7 @@ import { parseCount, parseDuration, parseNemesis, parseProgram, parseSeed } from
 import type { RunOptions } from '../run/run-options.ts'
 import { configOption, HOUR_MS, jsonOption, examples } from '../shared-options.ts'
 
-/** What `petrel chaos` was asked for. */
+/** The options of `petrel chaos`. */
 export type ChaosOptions = Omit<RunOptions, 'shard' | 'jobs' | 'config' | 'strategy'> & {
   readonly strategy: StrategyName
   readonly config?: string | undefined
@@ -12,15 +12,14 @@ export type ChaosOptions = Omit<RunOptions, 'shard' | 'jobs' | 'config' | 'strat
   readonly keep?: boolean
   /** The folder to record the servers in. */
   readonly record?: string
-  /** Where a RabbitMQ is that plays the scenario's broker. */
+  /** The URL of a RabbitMQ server that replaces the scenario's broker. */
   readonly broker?: string
-  /** The program that restarts it, and its arguments. */
+  /** The command and arguments that restart RabbitMQ. */
   readonly restartBroker?: readonly string[]
-  /** Whole nodes, asked over HTTPS by people with accounts. */
+  /** Tests complete nodes through their authenticated HTTPS API. */
   readonly https?: boolean
 }
 
-/** Adds the command with its options. */
 export function addChaos(program: Command): Command {
   return program
     .command('chaos')

@@ -16,14 +16,13 @@ import { INSTEAD } from '../../runtime/chaos/real.ts'
 import type { ChaosRun } from '../../runtime/chaos/run.ts'
 
 export interface ChaosReport {
-  /** Of each run. */
   readonly settings: Settings
   readonly json: boolean
   readonly interrupted: boolean
   readonly expectFail: boolean
   readonly strategy: StrategyName
   readonly nemesis: readonly FaultKind[] | undefined
-  /** Of whole nodes, which no simulation has. */
+  /** True for `--https` runs, which have no simulated equivalent. */
   readonly isHttps?: boolean
 }
 
@@ -33,7 +32,7 @@ interface Failure {
   readonly fingerprint: string
   readonly count: number
   readonly history: string
-  /** What runs the same plan: in simulation, or once more. */
+  /** The command that runs the same plan in simulation, or again on real processes. */
   readonly again: { readonly verb: 'simulate' | 'repeat'; readonly command: string }
 }
 
@@ -47,7 +46,7 @@ interface Outcome {
   readonly notMade: { readonly [kind: string]: number }
 }
 
-/** Prints what chaos found; gives the exit code. */
+/** Prints the results and returns the exit code. */
 export function reportChaos(scenario: Scenario, runs: readonly ChaosRun[], how: ChaosReport): number {
   const outcome = outcomeOf(scenario, runs, how)
   const exitCode = exitCodeOf(outcome, how)
@@ -102,7 +101,7 @@ function failuresOf(scenario: Scenario, runs: readonly ChaosRun[], how: ChaosRep
   return [...failures.values()]
 }
 
-/** What runs the plan of a seed in simulation, where there is one. */
+/** The command that repeats the plan of a seed, in simulation if possible. */
 function commandFor(
   { name, defaults }: Scenario,
   seed: number,

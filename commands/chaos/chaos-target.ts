@@ -1,21 +1,21 @@
 import type { Scenario, Settings } from '../../explore/scenario/scenario.ts'
 import type { ChaosRun } from '../../runtime/chaos/run.ts'
 
-/** The plan of one seed, and where its files go. */
+/** The seed and output paths of one run. */
 export interface PlannedRun {
   readonly seed: number
-  /** For the data of the nodes. */
+  /** The directory for node data. */
   readonly directory: string
-  /** The folder around it, where that is to go in the end. */
+  /** The enclosing folder, if it is to be deleted afterwards. */
   readonly temporaryFolder: string | undefined
   readonly historyFile: string
-  /** How long it may take, starting of processes and all, where that matters. */
+  /** The time limit, including process startup. */
   readonly mostMs: number
   readonly signal: AbortSignal
   readonly onProgress: (ended: number) => void
 }
 
-/** What the plans run against: servers of a scenario that take its faults, or whole nodes. */
+/** The system under test: either the servers of a scenario or complete nodes. */
 export interface ChaosTarget {
   readonly scenario: Scenario
   readonly settings: Settings

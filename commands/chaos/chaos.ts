@@ -21,7 +21,7 @@ import { chooseScenarios, rangeOf } from '../run/run-request.ts'
 import { scenarioServers } from './scenario-servers.ts'
 import type { ChaosTarget } from './chaos-target.ts'
 
-/** Runs the plans of seeds against real processes, one after the other, and reports; gives the exit code. */
+/** Runs the plan of each seed against real processes and reports the results. Returns the exit code. */
 export async function chaosCommand(name: string | undefined, options: ChaosOptions): Promise<number> {
   const names = name === undefined ? [] : [name]
   const catalogue = await loadCatalogue(options.config, names)
@@ -54,7 +54,7 @@ export async function chaosCommand(name: string | undefined, options: ChaosOptio
   }
 }
 
-/** With a folder for data and histories, locked; one that nobody asked for is gone afterwards, however the work ends. */
+/** Runs `work` with a locked folder for data and histories. A temporary folder is always removed afterwards. */
 async function withFolder<T>(options: ChaosOptions, work: (directory: string) => Promise<T>): Promise<T> {
   if (!isKept(options)) return inTemporaryFolder(work)
   const directory =
@@ -116,12 +116,12 @@ async function runAll(
   return finished
 }
 
-/** True where somebody asked for a folder that stays. */
+/** Whether the user asked to keep the folder. */
 function isKept({ directory, keep }: ChaosOptions): boolean {
   return directory !== undefined || keep === true
 }
 
-/** A history that someone will want to look at stays when the folder goes. */
+/** Copies the history out of the temporary folder if the run did not pass or was interrupted. */
 function kept(scenario: Scenario, run: ChaosRun, options: ChaosOptions, interrupted: boolean): ChaosRun {
   if (isKept(options)) return run
   if (run.verdict === 'ok' && !interrupted) return { ...run, historyFile: '' }
@@ -130,7 +130,7 @@ function kept(scenario: Scenario, run: ChaosRun, options: ChaosOptions, interrup
   return { ...run, historyFile: relative('.', historyFile) }
 }
 
-/** Without a number or a time it is one run. */
+/** Defaults to one run without `--runs` or `--time-limit`. */
 function onlyOne({ runs, timeLimit }: ChaosOptions): { readonly runs?: number } {
   return runs === undefined && timeLimit === undefined ? { runs: 1 } : {}
 }

@@ -9,7 +9,7 @@ interface BrokerOptions {
   readonly record?: string | undefined
 }
 
-/** The RabbitMQ that was asked for, if any; throws a sentence where the scenario has no use for it, or none answers. */
+/** The RabbitMQ selected with `--broker`, if any. Throws if the scenario has no broker or it is unreachable. */
 export async function brokerFor(
   { name, real }: Scenario,
   { broker: url, restartBroker: restart, record }: BrokerOptions,

@@ -14,16 +14,16 @@ import { brokerFor } from './rabbitmq.ts'
 import type { ChaosTarget } from './chaos-target.ts'
 
 /**
- * Unless given, these many times more than in simulation. Many clients with few operations each get more done than few
- * with many: each waits for its answer, however long the storm makes that.
+ * Multipliers for the simulation defaults. Each client waits for its response however long faults delay it, so many
+ * clients with few operations achieve more than a few with many.
  */
 const CLIENTS_TIMES = 10
 const OPERATIONS_TIMES = 4
-/** Ports are free when they are chosen, and another process may be quicker. */
+/** Another process can take a free port before we bind it. */
 const ATTEMPTS = 3
 const PORT_TAKEN = /EADDRINUSE|:\d+ is taken/
 
-/** The machines of a scenario, each in a process that takes the faults of the plan. */
+/** Runs each server of a scenario in its own process and applies the planned faults to it. */
 export async function scenarioServers(
   scenario: Scenario,
   catalogue: Catalogue,
@@ -74,7 +74,7 @@ function recordingOf({ record }: ChaosOptions, seed: number): string | undefined
   if (record === undefined) return undefined
   const folder = join(resolve(record), `seed-${seedText(seed)}`)
   makeFolder(resolve(record))
-  // Fails where another chaos is at it.
+  // Throws if another `petrel chaos` is using the folder.
   mkdirSync(folder)
   return folder
 }
@@ -89,7 +89,7 @@ function chaosSettings(scenario: Scenario, options: ChaosOptions): Settings {
   }
 }
 
-/** A recording among others could not be told from them. */
+/** A new recording could not be separated from existing files. */
 function refuseFull(folder: string): void {
   if (existsSync(folder) && (!statSync(folder).isDirectory() || readdirSync(folder).length > 0))
     throw new UsageError('folder-in-use', `--record ${folder}: this path is already in use. Choose a new folder.`)

@@ -7,10 +7,10 @@ import { requestOf } from '../run/run-request.ts'
 import type { ChaosOptions } from './chaos-options.ts'
 import type { ChaosTarget } from './chaos-target.ts'
 
-/** With fewer there are fewer copies, and none may be away. */
-const FEWEST_NODES = 3
+/** A smaller cluster has too few replicas to tolerate an outage. */
+const MIN_NODES = 3
 
-/** Nodes as people run them, asked by users with accounts. */
+/** Runs nodes as they are deployed, with authenticated users as clients. */
 export function wholeNodes(bare: Scenario, options: ChaosOptions): ChaosTarget {
   const scenario = overHttps(bare)
   refuseOthers(options)
@@ -31,7 +31,7 @@ export function wholeNodes(bare: Scenario, options: ChaosOptions): ChaosTarget {
   }
 }
 
-/** What only the processes of a scenario's machines can do. */
+/** Rejects options that do not apply with `--https`. */
 function refuseOthers({
   strategy,
   operations,
@@ -55,6 +55,6 @@ function refuseOthers({
   const unknown = nemesis.find((kind) => !kinds.includes(kind))
   if (unknown !== undefined)
     throw new UsageError('other-fault', `--nemesis ${unknown}: --https only supports ${kinds.join(', ')}, or none.`)
-  if (nodes !== undefined && nodes < FEWEST_NODES)
-    throw new UsageError('few-nodes', `--nodes ${nodes}: --https requires at least ${FEWEST_NODES} nodes.`)
+  if (nodes !== undefined && nodes < MIN_NODES)
+    throw new UsageError('few-nodes', `--nodes ${nodes}: --https requires at least ${MIN_NODES} nodes.`)
 }

@@ -18,32 +18,32 @@ import { compactJson } from './compact-json.ts'
 import { NOTHING_TO_JUDGE, readHistoryFile } from './history-file.ts'
 import { actionOf, hasAnswer } from '../../checks/history.ts'
 
-/** What `petrel check` was asked for. */
+/** The options of `petrel check`. */
 export interface CheckOptions {
   readonly model?: string
   readonly format?: HistoryFormat
   readonly budget?: number
   readonly consistency?: string
-  /** What the object held at first, as JSON or as text. */
+  /** The initial state, as JSON or plain text. */
   readonly initial?: string
   readonly json?: boolean
   readonly reporter?: 'terminal' | 'json' | 'junit'
   readonly outputFile?: string
-  /** Where a page with all operations goes. */
+  /** The path of an HTML page that shows all operations. */
   readonly html?: string
 }
 
-/** What is printed, and the exit code. */
+/** The report text and the exit code. */
 export interface CheckOutcome {
   readonly text: string
   readonly code: number
-  /** What is to be said beside the report. */
+  /** Warnings to print in addition to the report. */
   readonly remarks: readonly string[]
 }
 
 /**
- * Reads, judges and reports on each file. A file that is no history stops it before anything is reported; one among
- * several in which no client did anything, such as the log of a nemesis, is passed over with a remark.
+ * Reads and checks each file. An invalid file aborts before anything is reported. Among several files, one without
+ * client operations, such as a nemesis log, is skipped with a warning.
  */
 export async function checkFiles(paths: readonly string[], options: CheckOptions, style: Style): Promise<CheckOutcome> {
   const subject = subjectOf(options.model)
@@ -94,14 +94,14 @@ function subjectOf(name: string | undefined): Subject {
   return subjects.find((subject) => subject.name === name) ?? unknownName('model', name, names)
 }
 
-/** As the subject calls it. */
+/** Resolves a consistency level to the model's canonical name for it. */
 function consistencyOf(subject: Subject, name: string | undefined): string | undefined {
   if (name === undefined) return undefined
   const found = subject.consistency?.(name) ?? subject.consistencies.find((known) => known === name)
   return found ?? unknownName('consistency', name, subject.consistencies, { owner: `The model ${subject.name}` })
 }
 
-/** As the subject holds it; text that is no JSON stands for itself. */
+/** Converts `--initial` to a model state. Text that is not valid JSON is used as a string. */
 function initialOf({ name, stateOf }: Subject, text: string | undefined): unknown {
   if (text === undefined) return undefined
   if (stateOf === undefined) {
@@ -134,7 +134,7 @@ async function checkFile(path: string, subject: Subject, options: CheckOptions):
   return { name: shortest(name), subject, format, timed, history, verdict, wallMs }
 }
 
-/** Says of what a judge can't take where it stands in the file. */
+/** Runs `work` and adds the file name and line to errors about invalid input. */
 function accepted<Result>(name: string, lines: readonly number[], work: () => Result): Result {
   try {
     return work()
@@ -152,7 +152,7 @@ function codeOf(verdict: 'ok' | 'violated' | 'unknown'): number {
   return verdict === 'ok' ? ExitCode.pass : verdict === 'violated' ? ExitCode.violated : ExitCode.unknown
 }
 
-/** A path from here, where that is shorter. */
+/** Uses a relative path if it is shorter. */
 function shortest(path: string): string {
   const fromHere = relative('.', path)
   return isAbsolute(path) && fromHere.length < path.length ? fromHere : path

@@ -5,7 +5,7 @@ import { aborted, listenForInterruption } from '../../runner/terminal/interrupti
 import { print, warn } from '../../runner/terminal/output.ts'
 import { styleFor } from '../../runner/terminal/style-for.ts'
 
-/** Judges recorded histories, and reports; gives the exit code. */
+/** Checks recorded histories and prints the report. Returns the exit code. */
 export async function checkCommand(paths: readonly string[], options: CheckOptions): Promise<number> {
   void aborted(listenForInterruption().signal).then(() => {
     warn('interrupted; there is no verdict.')

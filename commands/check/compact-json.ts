@@ -1,4 +1,4 @@
-/** JSON as people read it, but for lists of numbers: an order may have a million, and they stand on one line. */
+/** Pretty-prints JSON, but keeps arrays of numbers on one line, because an order can have a million entries. */
 export function compactJson(value: unknown, indent = ''): string {
   if (typeof value !== 'object' || value === null) return JSON.stringify(value) ?? 'null'
   const inner = `${indent}  `

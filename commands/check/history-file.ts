@@ -9,29 +9,28 @@ import { TextFault } from '../../runtime/text/fault.ts'
 import { fileBytes, STANDARD_INPUT as FROM_INPUT } from '../../runtime/text/file-bytes.ts'
 import { Utf8Reader } from '../../runtime/text/utf8.ts'
 
-/** A recording and what it was read from. */
+/** A parsed history and its source. */
 export interface HistoryFile {
-  /** As people call it: the path, or `standard input`. */
+  /** The display name: the path, or `standard input`. */
   readonly name: string
   readonly format: HistoryFormat
   readonly recording: Recording
 }
 
 export const STANDARD_INPUT = '-'
-const MOST_OF_MEMORY = 0.5
+const MAX_HEAP_FRACTION = 0.5
 const MEBIBYTE = 1 << 20
-/** What the format is guessed from. */
+/** The length of the prefix used to detect the format. */
 const BEGINNING_CHARACTERS = 4096
 
 /**
- * Reads a history piece by piece, so that its size does not matter, only the number of its operations. A file that
- * was compressed by gzip is expanded on the way.
+ * Streams a history file, so that memory use depends only on the number of operations. Gzip input is decompressed.
  *
- * @throws UsageError that names the file, and the line where one is at fault.
+ * @throws UsageError with the file name and, if known, the line.
  */
 export async function readHistoryFile(path: string, format: HistoryFormat | undefined): Promise<HistoryFile> {
   const name = path === STANDARD_INPUT ? 'standard input' : path
-  if (path !== STANDARD_INPUT) refuseWhatIsNoFile(path)
+  if (path !== STANDARD_INPUT) requireFile(path)
   const reading = new Reading(name, format)
   try {
     for await (const chunk of fileBytes(path === STANDARD_INPUT ? FROM_INPUT : path)) reading.push(chunk)
@@ -41,7 +40,7 @@ export async function readHistoryFile(path: string, format: HistoryFormat | unde
   }
 }
 
-function refuseWhatIsNoFile(path: string): void {
+function requireFile(path: string): void {
   const stats = statSync(path, { throwIfNoEntry: false })
   if (stats === undefined) throw new UsageError('no-history', `There is no file ${path}.`)
   if (stats.isDirectory()) {
@@ -49,7 +48,7 @@ function refuseWhatIsNoFile(path: string): void {
   }
 }
 
-/** Thrown for a file in which no client did anything; among others it is passed over. */
+/** The error code for a file without client operations, which is skipped if there are other files. */
 export const NOTHING_TO_JUDGE = 'empty-history'
 
 class Reading {
@@ -108,12 +107,12 @@ class Reading {
 }
 
 /**
- * Said while there is memory left to say it: judging takes about as much as the operations themselves. Only the old
- * generation counts, as it is what runs out; the young one is part of V8's limit, and may be as large as the old one.
+ * Throws before memory runs out: checking needs about as much again as the operations. Only the old generation is
+ * measured, because that is what fills up. V8's heap limit also includes the young generation, which can be as large.
  */
 function refuseTooMany(linesRead: number): void {
   const limitBytes = getHeapStatistics().heap_size_limit - (resourceLimits.maxYoungGenerationSizeMb ?? 0) * MEBIBYTE
-  if (oldGenerationBytes() < limitBytes * MOST_OF_MEMORY) return
+  if (oldGenerationBytes() < limitBytes * MAX_HEAP_FRACTION) return
   const limitMebibytes = Math.round(limitBytes / MEBIBYTE)
   throw new FormatError(
     linesRead,

@@ -3,7 +3,7 @@ import { UsageError } from '../../explore/usage-error.ts'
 import type { Style } from '../../reports/text/style.ts'
 import type { CheckOptions, CheckOutcome } from './check-files.ts'
 
-/** What the thread is started with. */
+/** The `workerData` of the checking thread. */
 export interface CheckWork {
   readonly paths: readonly string[]
   readonly options: CheckOptions
@@ -17,7 +17,7 @@ export type CheckAnswer =
 
 const OUT_OF_MEMORY = 'ERR_WORKER_OUT_OF_MEMORY'
 
-/** Does the work in a thread of its own, whose memory may run out without an end to this one. */
+/** Checks in a worker thread, so that running out of memory does not crash the process. */
 export function checkInWorker(work: CheckWork): Promise<CheckOutcome> {
   const worker = new Worker(new URL('./worker.js', import.meta.url), { workerData: work })
   return new Promise((resolve, reject) => {

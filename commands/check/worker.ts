@@ -1,4 +1,4 @@
-/** The thread that reads and judges histories, so that its parent can be interrupted meanwhile. */
+/** Reads and checks histories in a worker thread, so that the main thread can still handle Ctrl-C. */
 import { parentPort, workerData } from 'node:worker_threads'
 import { UsageError } from '../../explore/usage-error.ts'
 import { checkFiles } from './check-files.ts'

@@ -10,7 +10,7 @@ import { print, warn } from '../../runner/terminal/output.ts'
 import { addressTaken } from './run-node.ts'
 import { isLoopback } from '../../runtime/net/addresses/loopback.ts'
 
-/** Serves the page and the requests of a system's client, until interrupted; gives the exit code. */
+/** Serves the web page and HTTP API of a system's client until interrupted. Returns the exit code. */
 export async function clientPage(options: SessionOptions, place: string): Promise<number> {
   const listen = parseListenAddress('--http')(place)
   const { client, name } = options.system

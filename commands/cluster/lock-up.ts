@@ -4,7 +4,9 @@ import type { Layout } from '../../apps/cluster/layout.ts'
 import { DataDirectoryInUse, type DataLock, lockDataDirectory } from '../../runtime/host/data/data-lock.ts'
 import { endWithoutDirectory } from '../lost-directory.ts'
 
-/** One `petrel up` at a time has a directory. `use` says how else to come by a system that is up there. */
+/**
+ * Ensures that only one `petrel up` uses a directory. `use` is advice on reaching the cluster that is running there.
+ */
 export async function lockUp(layout: Layout, use: string): Promise<DataLock> {
   try {
     return await lockDataDirectory(layout.up, { onWait: warn, onLost: endWithoutDirectory })

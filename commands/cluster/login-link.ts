@@ -3,19 +3,19 @@ import { readOpenNode } from '../../apps/cluster/configuration.ts'
 import type { Layout } from '../../apps/cluster/layout.ts'
 import type { AnySystem } from '../../apps/cluster/system/system.ts'
 
-/** Hears the notes of a node, and tells once, when it has joined, where whoever started it is logged in. */
+/** Returns a note listener that prints the login link once the node has joined. */
 export function tellLoginLink(
   layout: Layout,
   system: AnySystem,
   node: NodeId,
-  tell: (sentence: string) => void,
+  tell: (message: string) => void,
 ): (event: string) => void {
   if (system.membership === 'fixed' || system.access === undefined) return () => undefined
   const { access, hasJoined } = system
-  let isTold = false
+  let isPrinted = false
   return (event) => {
-    if (isTold || !hasJoined(event)) return
-    isTold = true
+    if (isPrinted || !hasJoined(event)) return
+    isPrinted = true
     const { url } = readOpenNode(layout, system, node)
     void access
       .loginLink(layout.keyFile, url)

@@ -8,14 +8,14 @@ import { formatAddress } from '../../runtime/net/addresses/address-book.ts'
 import type { ProcessChange } from '../../runtime/supervisor/supervisor.ts'
 import { printable } from '../../apps/cluster/printable.ts'
 
-/** Who reads slowly must not hold the servers up. */
+/** A slow reader must not block the servers, so lines are dropped instead. */
 const missing = (leftOut: number): string =>
   `(${plural(leftOut, 'line')} dropped because the output was not read in time)`
 const tellChange = lineOutput(process.stdout, missing)
 /** Lines of the servers' own logs. */
 export const tellLog = lineOutput(process.stderr, missing)
 
-/** What is said of a server, behind its name. */
+/** A status message, printed after the server's name. */
 export interface Words {
   readonly colour: 'green' | 'red' | 'yellow' | 'cyan'
   readonly text: string
@@ -32,12 +32,12 @@ function howEnded(reason: string): string {
   return reason === 'exit code 0' ? 'ended' : `ended (${reason})`
 }
 
-/** What people are told of a note; undefined where it is of no interest to them. */
+/** Formats a note for the user, or returns undefined to hide it. */
 type Headline = (event: string, detail: PlainData) => string | undefined
 
 function logWords(headlineOf: Headline, server: NodeId, line: LogLine): Words | undefined {
   if (line.kind === 'words') {
-    // Its name stands in front of the line already.
+    // The line is already prefixed with the server's name.
     const text = line.text.startsWith(`${server} `) ? line.text.slice(server.length + 1) : line.text
     return text === '' ? undefined : { colour: 'yellow', text }
   }

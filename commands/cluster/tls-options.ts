@@ -6,14 +6,14 @@ import { readCertificate } from '../../runtime/tls/node-certificates.ts'
 import { parseListenAddress } from '../shared-options.ts'
 
 export interface TlsOptions {
-  /** Files of the certificate that clients are shown, and of its private key. */
+  /** The certificate file presented to clients. `tlsKey` is its private key file. */
   readonly tlsCert?: string
   readonly tlsKey?: string
-  /** One more address, where only clients are served. */
+  /** An additional address that serves only clients. */
   readonly clientListen?: string
 }
 
-/** What they ask for; throws a sentence where it can't be had. */
+/** Validates the TLS flags and converts them to server options. */
 export function tlsWishes(
   system: AnySystem,
   { tlsCert, tlsKey, clientListen }: TlsOptions,

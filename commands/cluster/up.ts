@@ -36,14 +36,14 @@ export interface UpOptions extends Omit<TlsOptions, 'clientListen'> {
   readonly bug?: string
   /** Watched by the first node. */
   readonly folder?: string
-  /** A folder with a checkpoint, for a system that is set up now. */
+  /** A checkpoint folder to restore into a new cluster. */
   readonly restore?: string
   /** The folder to record all servers in. */
   readonly record?: string
   readonly verbose?: boolean
 }
 
-/** A system as processes of this machine, set up where it is not, until it is interrupted. */
+/** Runs a system as local processes until interrupted, setting it up first if necessary. */
 export async function upCommand(name: string, options: UpOptions): Promise<number> {
   const bundled = await systemOf(name)
   const layout = layoutOf(options.directory ?? defaultDirectory(name))
@@ -110,7 +110,7 @@ async function serversFor(layout: Layout, system: AnySystem, options: UpOptions)
   return servers
 }
 
-/** Ports are decided once, too, as every server's file has those of all. */
+/** Ports cannot change after setup, because every server's configuration lists them all. */
 function refuseOtherPorts(
   layout: Layout,
   system: AnySystem,
@@ -168,7 +168,7 @@ async function keepUp(
     system,
     servers,
     restarts: options.restart,
-    more: (server) => wordsFor(options, server === first),
+    more: (server) => argumentsFor(options, server === first),
     onChange: (change) => {
       say(change.name, changeWords(change))
       if (change.status === 'given up') lose(change.name)
@@ -210,8 +210,8 @@ async function keepUp(
   return signal.aborted ? ExitCode.pass : ExitCode.unavailable
 }
 
-/** What each server's process is told besides its name. */
-function wordsFor({ bug, record, folder, tlsCert, tlsKey }: UpOptions, isFirst: boolean): readonly string[] {
+/** The extra command-line arguments of a server process. */
+function argumentsFor({ bug, record, folder, tlsCert, tlsKey }: UpOptions, isFirst: boolean): readonly string[] {
   return [
     ...(folder === undefined || !isFirst ? [] : ['--folder', resolvePath(folder)]),
     ...(tlsCert === undefined ? [] : ['--tls-cert', resolvePath(tlsCert)]),

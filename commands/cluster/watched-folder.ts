@@ -2,15 +2,18 @@ import { statSync } from 'node:fs'
 import { UsageError } from '../../explore/usage-error.ts'
 import type { AnySystem, NodeRole } from '../../apps/cluster/system/system.ts'
 
-interface FolderWishes {
+interface FolderOptions {
   readonly folder?: string
   readonly role?: NodeRole
 }
 
-/** A missing folder is probably misspelt, unless a node has watched it before: then its disk is away, and the node starts. */
+/**
+ * A missing folder is probably a typo, unless a node has watched it before. Then its disk may be unmounted, and the
+ * node starts anyway.
+ */
 export function refuseFolder(
   system: AnySystem,
-  { folder, role }: FolderWishes,
+  { folder, role }: FolderOptions,
   dataDirectories: readonly string[],
 ): void {
   if (role !== undefined && (system.membership === 'fixed' || system.hasRoles !== true)) {

@@ -18,7 +18,7 @@ import { outsidePromises } from '../../programs/host/microtasks.ts'
 import { violationTitle } from '../../reports/text/violation-words.ts'
 
 export interface CorpusOptions {
-  /** The corpus, where it is not the one of the project. */
+  /** Overrides the project's corpus file. */
   readonly file?: string
   readonly config?: string
   readonly json?: boolean
@@ -30,7 +30,7 @@ export interface CorpusAddOptions extends CorpusOptions {
   readonly mostEvents?: number
 }
 
-/** Keeps the run of a token, as it is with the code of now; gives the exit code. */
+/** Replays a token with the current code and adds the run to the corpus. Returns the exit code. */
 export async function corpusAddCommand(given: string, options: CorpusAddOptions): Promise<number> {
   const run = await openToken(given, options.config)
   sendConsoleToStderr()
@@ -68,7 +68,7 @@ function entryOf(
   }
 }
 
-/** The code and the trace hash of two tokens may differ, and they name the same run all the same. */
+/** Two tokens can describe the same run even if their code and trace hashes differ. */
 function samePlan({ scenario, content }: TokenRun, other: CorpusEntry): boolean {
   try {
     return JSON.stringify(readToken(scenario, other.token).plan) === JSON.stringify(content.plan)
@@ -78,7 +78,7 @@ function samePlan({ scenario, content }: TokenRun, other: CorpusEntry): boolean 
   }
 }
 
-/** Runs everything that is kept; gives the exit code: 1 where something fails that should not. */
+/** Replays the whole corpus. Returns the exit code, which is 1 for an unexpected failure. */
 export async function corpusRunCommand(options: CorpusOptions): Promise<number> {
   const path = corpusPath(options.file, options.config)
   const lines = readCorpus(path)
@@ -108,7 +108,7 @@ const EXIT_CODES: { readonly [Outcome in CorpusOutcome]: number } = {
   'not deterministic': ExitCode.diverged,
 }
 
-/** Runs one kept line again and judges it. Throws a UsageError with its number where it means nothing here. */
+/** Replays and classifies one corpus entry. Throws a UsageError with the line number if it cannot be loaded. */
 export function keptRun(catalogue: Catalogue, path: string, { line, entry }: CorpusLine): KeptRun {
   const { scenario, content } = opened(catalogue, path, line, entry)
   const result = executeRun(scenario, content.plan, { wire: content.wire === true })
@@ -132,7 +132,6 @@ function opened(
   }
 }
 
-/** Shows what is kept. */
 export async function corpusListCommand(options: CorpusOptions): Promise<number> {
   const path = corpusPath(options.file, options.config)
   const lines = readCorpus(path)

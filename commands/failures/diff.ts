@@ -13,7 +13,7 @@ import { openToken, type TokenRun } from '../../runner/project/token-run.ts'
 import { outsidePromises } from '../../programs/host/microtasks.ts'
 
 export interface DiffOptions {
-  /** The second run, where it is the one of a seed with the first one's settings. */
+  /** Compares with the run of this seed, using the first run's settings. */
   readonly seed?: number
   readonly config?: string
   readonly json?: boolean
@@ -23,7 +23,7 @@ interface OpenRun extends ComparedRun {
   readonly token: string
 }
 
-/** Compares two runs; gives the exit code: 0 where they are the same, 1 where they differ. */
+/** Compares two runs. Returns exit code 0 if they are the same and 1 if they differ. */
 export async function diffCommand(first: string, second: string | undefined, options: DiffOptions): Promise<number> {
   if ((second === undefined) === (options.seed === undefined))
     throw new UsageError('two-runs', 'Specify two runs: two tokens or files, or one token and --seed.')
@@ -66,7 +66,7 @@ function runOf({ scenario, content, token }: TokenRun): OpenRun {
   }
 }
 
-/** The whole run of a seed, as `petrel run` would do it with these settings. */
+/** The unshrunk run of a seed, as `petrel run` would execute it with these settings. */
 function runOfSeed({ scenario, catalogue, content }: TokenRun, seed: number): OpenRun {
   const plan = planRun(scenario, seed, content.plan.settings)
   const result = executeRun(scenario, plan, { ...MODE, wire: content.wire === true })

@@ -17,7 +17,7 @@ import { openToken, shownToken, type TokenRun } from '../../runner/project/token
 import { outsidePromises } from '../../programs/host/microtasks.ts'
 import { readableTrace } from '../../reports/activity/readable.ts'
 
-/** What `petrel explore` was asked for: one intervention, or so many futures with new luck. Times in milliseconds. */
+/** The options of `petrel explore`: one intervention, or `reroll` reseeded continuations. Times are in milliseconds. */
 export interface ExploreOptions {
   readonly at: number
   readonly reroll?: number
@@ -31,11 +31,11 @@ export interface ExploreOptions {
 }
 
 const DEFAULT_FUTURES = 20
-/** The copy of a message comes this much later; a node that was brought down is back after this long. */
+/** The delay of a duplicated message, and the downtime of a crashed node. */
 const COPY_AFTER_MS = 10
 const RESTART_AFTER_MS = 200
 
-/** Forks the run of a token at an event; gives the exit code: 0, or 3 where the run is not the recorded one. */
+/** Forks the run of a token at an event. Returns exit code 0, or 3 if the replay diverges. */
 export async function exploreCommand(given: string, options: ExploreOptions): Promise<number> {
   const run = await openToken(given, options.config)
   sendConsoleToStderr()
@@ -61,7 +61,7 @@ export async function exploreCommand(given: string, options: ExploreOptions): Pr
   return ExitCode.pass
 }
 
-/** With the same code a run that is not the recorded one has no event to speak of; with other code it may be near. */
+/** Divergence with unchanged code makes event numbers meaningless. With changed code, the run may still be similar. */
 function diverged({ content, otherCode, catalogue, scenario }: TokenRun, { traceHash }: RunResult): boolean {
   if (traceHash === content.traceHash) return false
   if (!otherCode) {
@@ -100,7 +100,7 @@ function nodeOf({ scenario, content }: TokenRun, name: string): string {
   return ids.includes(name) ? name : unknownName('node', name, ids)
 }
 
-/** A stream delivers once and in order: what a copy would be there no real one makes. */
+/** A stream delivers each message once and in order, so duplicating one would be unrealistic. */
 function checkMessage({ scenario, content }: TokenRun, { trace }: RunResult, at: number, { kind }: Intervention): void {
   const { seed, settings, operations } = content.plan
   const { protocol } = topologyOf(scenario, seed, settings, operations)

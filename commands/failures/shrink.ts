@@ -23,7 +23,7 @@ export interface ShrinkOptions {
   readonly json?: boolean
 }
 
-/** Makes the failure of a token smaller; gives the exit code: 1 where there is one. */
+/** Shrinks the failure of a token. Returns the exit code, which is 1 if the run fails. */
 export async function shrinkCommand(given: string, options: ShrinkOptions): Promise<number> {
   const run = await openToken(given, options.config)
   sendConsoleToStderr()

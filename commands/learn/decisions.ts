@@ -2,7 +2,7 @@ import type { Decision, Session } from '../../explore/session/session.ts'
 import type { TraceEvent } from '../../sim/events/trace.ts'
 import { comingAt, type Coming } from '../../reports/screen/screen.ts'
 
-/** How much later a doubled or delayed message arrives; how fast a clock runs that was made fast. */
+/** The delay of a duplicated or delayed message, and the rate of a fast clock. */
 const LATER_MS = 50
 const FAST = 2
 /** A decision takes effect when the current handler is over, which may record a few more events. */
@@ -23,7 +23,7 @@ export const NOT_APPLICABLE: ReadonlyMap<string, string> = new Map([
   ['h', 'There is no partition to heal.'],
 ])
 
-/** What a key does to the run: to the chosen node, or to what was chosen of what comes next; nothing for other keys. */
+/** The decisions that a key makes for the selected node or pending event. Empty if the key does not apply. */
 export function decisionsFor(
   key: string,
   session: Session,
@@ -36,7 +36,7 @@ export function decisionsFor(
   if (ofComing !== undefined) return [ofComing]
   if (key === 'h' && frame.nodes.some(({ cutOffFrom }) => cutOffFrom.length > 0)) return [{ kind: 'mend-links' }]
   if (key === 'T') return [{ kind: 'new-luck', luck: playback.plan.luck + session.branches.length }]
-  // All that wait for the same thing get tired of it at once.
+  // Fire the timer with this name on every node.
   if (key === 'A' && coming?.kind === 'timer') {
     const alike = frame.nodes.filter(({ timers }) => timers.some(({ name }) => name === coming.timer))
     return alike.map(({ id }) => ({ kind: 'fire-timer', node: id, timer: coming.timer }))

@@ -15,7 +15,7 @@ import { fileNameOf } from '../report/page.ts'
 import { REPORT_FORMATS, type ReportFormat } from '../report/report-options.ts'
 import { savedTest } from './saved-test.ts'
 
-/** The formats to choose from, with who reads each. */
+/** The export formats, each labelled with the tool that reads it. */
 export const FORMATS: readonly { readonly format: ReportFormat; readonly words: string }[] = REPORT_FORMATS.map(
   (format) => ({
     format,
@@ -23,7 +23,7 @@ export const FORMATS: readonly { readonly format: ReportFormat; readonly words: 
   }),
 )
 
-/** Keeps what is on the screen: each time in a new file of the working folder. What it gives are sentences. */
+/** Saves or exports the current branch to a new file in the working directory, and returns messages to display. */
 export class Keeper {
   readonly scenario: Scenario
   private readonly catalogue: Catalogue
@@ -35,12 +35,12 @@ export class Keeper {
     this.folder = folder
   }
 
-  /** A test for vitest that plays the branch again. */
+  /** Writes a vitest test that replays the branch. */
   save(plan: RunPlan): readonly string[] {
     const { scenario, folder } = this
     const { run, result } = openPlan(this.catalogue, scenario, plan)
     const [violation] = result.violations
-    // What was planted stays, so that the run must go on showing it.
+    // A planted bug is never fixed, so the test expects the failure.
     const isPlanted = violation !== undefined && plan.settings.bug !== undefined
     const decisions = (plan.forks ?? []).map(forkWords)
     const text = savedTest({
@@ -61,7 +61,7 @@ export class Keeper {
     ]
   }
 
-  /** The branch as `petrel report` writes it. */
+  /** Writes the branch in a format of `petrel report`. */
   export(plan: RunPlan, format: ReportFormat): readonly string[] {
     const { run, result } = openPlan(this.catalogue, this.scenario, plan)
     const { text, remark } = documentOf(toldRun(run, result, this.shownToken(run, result)), format)
@@ -83,7 +83,7 @@ export class Keeper {
     return writeNewFile(this.folder, name, ending, pieces)
   }
 
-  /** Branches have one seed, and each has a file of its own where its token is too long for a line. */
+  /** Branches share a seed, so a token that is too long to print is saved under its trace hash. */
   private shownToken({ token }: TokenRun, { traceHash }: RunResult): string {
     return tokenForPeople(token, traceHash) + this.configOption
   }

@@ -1,6 +1,9 @@
 import type { Teaching } from './teaching.ts'
 
-/** What the last line shows, the most needed first, as a narrow window cuts it. A lesson takes some keys for itself. */
+/**
+ * The key hints for the last line, most important first because narrow terminals truncate it. A lesson overrides some
+ * keys.
+ */
 export function keysFor(lesson: Teaching | undefined, canPlay: boolean): string {
   const ofLesson = lesson?.keys
   const keys = [
@@ -13,7 +16,7 @@ export function keysFor(lesson: Teaching | undefined, canPlay: boolean): string 
   return keys.filter((words) => words !== undefined).join('  ')
 }
 
-/** All keys that work now, and then the signs of the picture. */
+/** The help screen: the available keys, then the diagram legend. */
 export function helpFor(lesson: Teaching | undefined): readonly string[] {
   const ofLesson = lesson?.keys
   const choosesNodes = lesson?.isOpen !== true

@@ -12,7 +12,7 @@ import { AutoPlay } from './auto-play.ts'
 import { Keeper } from './keeper.ts'
 import { Viewer } from './viewer.ts'
 
-/** Lists the lessons, or begins one; gives the exit code. */
+/** Lists the lessons or starts one. Returns the exit code. */
 export async function learnCommand(given: string | undefined, options: { readonly auto?: boolean }): Promise<number> {
   if (given === undefined) {
     print(listOfLessons(styleFor(process.stdout), process.stdout.columns))
@@ -41,25 +41,25 @@ export async function learnCommand(given: string | undefined, options: { readonl
   return signal === undefined ? ExitCode.pass : ExitCode.interrupted
 }
 
-/** What stands before the title in the list: the number, and the space around it. */
+/** The width of the lesson number and its padding. */
 const NUMBER_WIDTH = 6
-/** How narrow it may get what a lesson is about. */
-const LEAST_ABOUT = 20
+/** The minimum width of the description column. */
+const MIN_ABOUT_WIDTH = 20
 
-/** As wide as the terminal; a line a lesson where there is none. */
+/** Wraps to the terminal width. Without a terminal, each lesson takes one line. */
 export function listOfLessons(style: Style, columns = Infinity): string {
   const colour = colours(style)
   const titleWidth = Math.max(...[...lessons.values()].map(({ title }) => title.length))
   const aboutAt = NUMBER_WIDTH + titleWidth + 1
   const lines = [...lessons].map(([number, { title, about }]) => {
-    const words = wrap(about, Math.max(LEAST_ABOUT, columns - aboutAt))
+    const words = wrap(about, Math.max(MIN_ABOUT_WIDTH, columns - aboutAt))
     const head = `  ${String(number).padStart(2)}  ${colour.bold(title.padEnd(titleWidth))} `
     return head + words.join(`\n${' '.repeat(aboutAt)}`)
   })
   return ['Available lessons:', ...lines, '', 'Start one with: petrel learn 3'].join('\n')
 }
 
-/** All that a lesson tells, with the right answers. */
+/** Yields the full text of a lesson, choosing the correct answers. */
 export function* toldBy(viewer: Viewer, { title }: Lesson): Generator<string> {
   yield title
   for (;;) {

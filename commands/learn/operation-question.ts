@@ -9,13 +9,13 @@ import type { Question } from './prompt.ts'
 
 type Fields = { readonly [name: string]: PlainData }
 
-/** Values to pick from: those that were seen last in the plan. */
-const MOST_VALUES = 30
+/** Only this many of the most recent values in the plan are offered. */
+const MAX_VALUES = 30
 
-/** What operations of one kind have in common: all of them read, or write a value to a key. */
+/** A group of similar operations, such as all reads. */
 interface Kind {
   readonly inputs: readonly PlainData[]
-  /** The fields that differ from operation to operation; undefined where the input is no record. */
+  /** The fields that vary within the group. Undefined if the input is not an object. */
   readonly fields: readonly string[] | undefined
 }
 
@@ -28,7 +28,9 @@ export interface Asking {
   readonly decide: (decision: Decision) => void
 }
 
-/** Which operation a client is to do: its kind, each of its values, and the client. Undefined where nobody asks anything. */
+/**
+ * Prompts for the kind, values and client of a new operation. Undefined if the scenario has no operations or clients.
+ */
 export function operationQuestion(asking: Asking): Question | undefined {
   const { plan } = asking.playback
   const kinds = kindsOf(inputsOf(asking.scenario, plan))
@@ -40,7 +42,7 @@ export function operationQuestion(asking: Asking): Question | undefined {
   }
 }
 
-/** The run may have few operations, or none of some kind; the scenario knows more. */
+/** Adds the scenario's default workload, because this run may lack some kinds of operation. */
 function inputsOf(scenario: Scenario, plan: RunPlan): readonly PlainData[] {
   const { operations } = planRun(scenario, plan.seed, scenario.defaults)
   return [...operations, ...plan.operations].map(({ input }) => input)
@@ -74,7 +76,7 @@ function kindWords({ inputs, fields = ['value'] }: Kind): string {
   return fields.length === 0 ? name : `${name}, with ${fields.join(' and ')}: such as ${inputWords(example)}`
 }
 
-/** One after the other, then who does it. */
+/** Prompts for each field, then for the client. */
 function askForValues(asking: Asking, kind: Kind, chosen: Fields): void {
   const { inputs, fields } = kind
   const field = fields === undefined ? 'value' : fields.find((name) => !(name in chosen))
@@ -112,14 +114,14 @@ function clientsOf({ settings, operations }: RunPlan): readonly number[] {
   return [...new Set([...all, ...planned])].sort((a, b) => a - b)
 }
 
-/** As the history calls it, where it did anything. */
+/** The client's name in the history, if it has run an operation. */
 function nameOf({ plan, result }: Playback, client: number): string {
   const own = plan.operations.find((operation) => operation.client === client)?.id
   const process = result.history.find(({ id }) => id === own)?.process
   return process?.split('/')[0] ?? `c${client + 1}`
 }
 
-/** A text where all others are texts; otherwise what it says in JSON: a number, `null`, `[1, 2]`. */
+/** Keeps the text if all other values are strings. Otherwise tries to parse it as JSON. */
 function typedValue(text: string, others: readonly PlainData[]): PlainData {
   if (others.length > 0 && others.every((value) => typeof value === 'string')) return text
   try {
@@ -135,7 +137,7 @@ function distinct(values: readonly PlainData[]): readonly PlainData[] {
   for (const value of [...values].reverse()) {
     const words = dataWords(value)
     if (!known.has(words)) known.set(words, value)
-    if (known.size === MOST_VALUES) break
+    if (known.size === MAX_VALUES) break
   }
   return [...known.values()]
 }

@@ -1,18 +1,18 @@
-/** What is asked: one of several things, or a text where `canType` says so. */
+/** A multiple-choice question. With `canType`, it also accepts free text. */
 export interface Question {
   readonly ask: string
   readonly options: readonly string[]
   readonly canType?: boolean
-  /** The option that is marked at first; the first unless given. */
+  /** The index of the initially selected option. Default: 0. */
   readonly chosen?: number
-  /** `option` is its place; undefined where `text` was typed. */
+  /** `option` is the selected index, or undefined if `text` was typed. */
   readonly answered: (option: number | undefined, text: string) => void
 }
 
-/** So many options are to be seen at once. */
-const MOST_SHOWN = 9
+/** The number of options visible at once. */
+const MAX_SHOWN = 9
 
-/** A question on the screen, answered with a number, by going to an option, or by typing. */
+/** An on-screen question, answered by number, by moving the selection or by typing. */
 export class Prompt {
   private readonly question: Question
   private chosen: number
@@ -23,15 +23,15 @@ export class Prompt {
     this.chosen = question.chosen ?? 0
   }
 
-  /** True while letters are text. */
+  /** Whether letter keys are text input rather than commands. */
   get isTyping(): boolean {
     return this.question.canType === true
   }
 
   get story(): readonly string[] {
     const { ask, options } = this.question
-    const first = Math.max(0, Math.min(this.chosen - MOST_SHOWN + 1, options.length - MOST_SHOWN))
-    const shown = options.slice(first, first + MOST_SHOWN).map((option, place) => {
+    const first = Math.max(0, Math.min(this.chosen - MAX_SHOWN + 1, options.length - MAX_SHOWN))
+    const shown = options.slice(first, first + MAX_SHOWN).map((option, place) => {
       const index = first + place
       const isChosen = index === this.chosen && this.typed === ''
       return `${isChosen ? '>' : ' '} ${this.isTyping ? '' : `${index + 1}  `}${option}`
@@ -46,7 +46,7 @@ export class Prompt {
     return `${typed}   ${this.question.options.length === 0 ? '' : 'up/down choose  '}Enter confirm  Esc cancel`
   }
 
-  /** False once it is over. */
+  /** Returns false once the prompt is answered or cancelled. */
   press(key: string): boolean {
     const { options, answered } = this.question
     if (key === 'escape') return false

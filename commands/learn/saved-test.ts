@@ -1,12 +1,12 @@
 interface SavedTest {
   readonly name: string
   readonly token: string
-  /** The file with the scenario, where it is not the nearest configuration. */
+  /** The scenario file, if it is not the nearest configuration. */
   readonly config: string | undefined
   readonly expectFail: boolean
 }
 
-/** A test of the user's own that plays a run again. `petrel replay` finds the token in it. */
+/** The source of a test that replays a run. `petrel replay` can also read the token from it. */
 export function savedTest({ name, token, config, expectFail }: SavedTest): string {
   const options = [
     ...(config === undefined ? [] : [`config: ${literal(config)}`]),

@@ -11,27 +11,27 @@ import {
   type Tell,
 } from '../../explore/session/lesson.ts'
 
-/** Where a learner is in a lesson. It knows no terminal: keys go in, and words come out. */
+/** Tracks a learner's progress through a lesson. It takes keys and returns text, independently of the terminal. */
 export class Teaching {
   private readonly lesson: Lesson
   private readonly session: Session
   private place = -1
-  /** The branch that the lesson is about; the learner may have gone to another. */
+  /** The lesson's branch. The learner may be viewing another. */
   private branch = 0
-  /** What was said to the learner's answer; the question is over once it was right. */
+  /** Feedback on the last answer. The question stays open until the answer is correct. */
   private reply = ''
   private isAnswered = false
-  /** The place of the answer that was given last. */
+  /** The index of the last answer. */
   private given = 0
-  /** The learner has gone on from the last page to something else. */
+  /** Whether the learner has dismissed the last page. */
   private isLeft = false
-  /** A change that was chosen, and whose run is still to be made. */
+  /** A selected change whose run has not been simulated yet. */
   private chosen: Choice | undefined
   /** Shown above the page until the next key. */
   private notice: readonly string[] = []
   /** The names of the lesson's own branches, by index. */
   readonly branchNames = new Map([[0, 'original run']])
-  /** The event to play on to, and whether it still has to. */
+  /** The event that playback advances to while `isPlaying` is true. */
   target = 0
   isPlaying = false
 
@@ -70,18 +70,18 @@ export class Teaching {
     ]
   }
 
-  /** How far the run plays without showing what the lesson asks next; undefined where the learner is free. */
+  /** The event at which playback must stop to avoid revealing the next answer. Undefined if there is no limit. */
   get playsTo(): number | undefined {
     return this.isOver || this.session.current !== this.branch ? undefined : this.target
   }
 
-  /** What goes on until there is something to tell. */
+  /** The status text shown until the next page is reached. */
   get progress(): string {
     if (this.chosen === undefined) return '... press any key to skip ahead'
     return `Restarting the run with this change: ${this.chosen.text} ...`
   }
 
-  /** What keys do in the lesson now; undefined once the learner has left it. */
+  /** The lesson's key hints. Undefined once the learner has left the lesson. */
   get keys(): string | undefined {
     if (this.isLeft) return undefined
     if (this.isOnOtherBranch) return 'Enter back to the lesson'
@@ -89,7 +89,7 @@ export class Teaching {
     return this.isOpen ? `1-${optionsOf(this.step as Ask | Change).length} answer` : 'Enter continue'
   }
 
-  /** The key that leads on, for a lesson that plays by itself. */
+  /** The key that advances the lesson, for auto-play. */
   get rightKey(): string {
     const { step } = this
     if (step === undefined || !this.isOpen) return 'enter'
@@ -139,10 +139,10 @@ export class Teaching {
 
   private describe(violation: Violation): string {
     const label = propertyLabel(this.lesson.propertyLabels, violation.property)
-    return label === undefined ? wrongWords(violation) : `it violates "${label}"`
+    return label === undefined ? describeViolation(violation) : `it violates "${label}"`
   }
 
-  /** True where the key was meant for the lesson. */
+  /** Returns true if the lesson handled the key. */
   press(key: string): boolean {
     const { step } = this
     this.notice = []
@@ -153,7 +153,7 @@ export class Teaching {
       return true
     }
     if (step === undefined) {
-      // Whoever goes on from page to page with Enter must not change the run by one too many.
+      // Swallow one extra Enter, so that paging past the end does not change the run.
       const isLastPage = !this.isLeft
       this.isLeft = true
       return isLastPage && key === 'enter'
@@ -173,7 +173,7 @@ export class Teaching {
     return true
   }
 
-  /** Makes the run of a change that was chosen, which may take seconds; false where none was. */
+  /** Simulates the selected change, which may take seconds. Returns false if there is none. */
   runChosen(): boolean {
     const { chosen } = this
     if (chosen === undefined) return false
@@ -186,7 +186,7 @@ export class Teaching {
     return this.lesson.steps[this.place]
   }
 
-  /** A question waits for its answer. */
+  /** Whether a question is waiting for its answer. */
   get isOpen(): boolean {
     return this.step !== undefined && !('tell' in this.step) && !this.isAnswered
   }
@@ -196,7 +196,7 @@ export class Teaching {
     this.reply = `${isRight ? 'Right.' : 'No, try again.'} ${why}`
   }
 
-  /** The run decides whether a change helps, not the lesson. */
+  /** The simulation result, not the lesson text, decides whether a change helps. */
   private tryOut({ variant, until, why }: Choice): void {
     this.begin(variant, `with change ${this.given + 1}`)
     const { result, length } = this.session.playback
@@ -242,8 +242,8 @@ export class Teaching {
   }
 }
 
-/** "stale read" says more to a learner than that operations can't be ordered; other properties say best what is wrong. */
-function wrongWords({ operations, shape, summary }: Violation): string {
+/** For history violations, a shape such as "stale read" helps a learner more than the summary does. */
+function describeViolation({ operations, shape, summary }: Violation): string {
   return operations.length > 0 ? (shape ?? summary) : summary
 }
 

@@ -18,24 +18,24 @@ import { operationQuestion } from './operation-question.ts'
 import { Prompt, type Question } from './prompt.ts'
 import { Teaching } from './teaching.ts'
 
-/** A lesson plays on to its next event in so many steps at most. */
+/** The maximum number of animation steps to the lesson's next event. */
 const PLAY_STEPS = 40
-/** So long at a time it works, and so long it prepares what may be looked at next; keys wait meanwhile. */
+/** Time budgets per tick for background work and for prefetching. Input is blocked meanwhile. */
 const WORK_MS = 40
 const PREPARE_MS = 15
-/** A longer run takes a while to be carried out again. */
+/** Re-running more events than this takes a noticeable time. */
 const LONG_RUN = 20_000
 
-/** What takes a while is done turn by turn, once the screen has said so. */
+/** A slow task that runs in steps after its status message has been drawn. */
 interface Work {
   readonly words: string
-  /** True once it is over. */
+  /** Runs one step and returns true when finished. */
   readonly turn: () => boolean
-  /** It is done to its end, whatever key is pressed. */
+  /** Whether the task must finish even if a key is pressed. */
   readonly isForKeeps?: boolean
 }
 
-/** The screen without a terminal: keys go in, lines come out. */
+/** The interactive viewer. It takes keys and returns lines, independently of the terminal. */
 export class Viewer {
   readonly session: Session
   readonly teaching: Teaching | undefined
@@ -47,13 +47,13 @@ export class Viewer {
   coming = 0
   private isPlaying = false
   private showsHelp = false
-  /** A text that is being typed, or was: n and p stop at events that have it. */
+  /** The search text. The n and p keys stop at events that contain it. */
   private filter = ''
   private isTyping = false
   private said: readonly string[] = []
   private prompt: Prompt | undefined
   private work: Work | undefined
-  /** To make one takes a look at all operations, and each step needs it. */
+  /** Cached, because building one scans all operations and every step needs it. */
   private readonly tellings = new WeakMap<Playback, Telling>()
 
   constructor(title: string, keeper: Keeper, plan: RunPlan, lesson?: Lesson) {
@@ -65,7 +65,7 @@ export class Viewer {
     this.teaching = lesson === undefined ? undefined : new Teaching(lesson, this.session)
   }
 
-  /** False where the key ends it. */
+  /** Returns false if the key quits the viewer. */
   press(key: string): boolean {
     const isText = this.isTyping || this.prompt?.isTyping === true
     const ends = key === 'ctrl-c' || (key === 'q' && !isText)
@@ -87,7 +87,7 @@ export class Viewer {
     return true
   }
 
-  /** Time goes on; true where there is something new to see. */
+  /** Advances playback and background work. Returns true if the screen needs redrawing. */
   tick(): boolean {
     const { session, teaching, work } = this
     if (work !== undefined) return within(WORK_MS, () => this.goOn(work))
@@ -107,7 +107,7 @@ export class Viewer {
     return true
   }
 
-  /** True while a lesson plays on to what it is about to tell. */
+  /** Whether a lesson is playing toward its next page. */
   get isOnTheWay(): boolean {
     return this.teaching?.isPlaying === true
   }
@@ -147,7 +147,7 @@ export class Viewer {
     return known
   }
 
-  /** The keys that do something now. */
+  /** The hints for the currently available keys. */
   private get keys(): string {
     if (this.work !== undefined) return this.work.isForKeeps === true ? 'q quits after this' : 'Esc cancel   q quit'
     if (this.prompt !== undefined) return this.prompt.keys
@@ -254,19 +254,17 @@ export class Viewer {
     })
   }
 
-  // ── Moving ─────────────────────────────────────────────────────────────────────────────────────────────────────
-
   private step(by: 1 | -1): void {
     const { session, filter } = this
     if (filter === '') {
       this.goTo(session.event + by)
       return
     }
-    const looking = session.playback.find(session.event, by, (event) =>
+    const search = session.playback.find(session.event, by, (event) =>
       `${event.node} ${this.describe(event)}`.includes(filter),
     )
     this.begin(`Searching for "${filter}" ...`, () => {
-      const { done, value } = looking.next()
+      const { done, value } = search.next()
       if (done !== true) return false
       if (value === undefined) {
         this.isPlaying = false
@@ -283,12 +281,17 @@ export class Viewer {
     this.reach(session.playback, there, () => session.goTo(there))
   }
 
-  /** The next event that breaks a property; after the last one, the first again. */
+  /** Jumps to the next violation, wrapping around after the last. */
   private goToBreach(): void {
     const { playback, event } = this.session
-    const breaches = playback.result.violations.map(({ atEvent = playback.length }) => atEvent)
-    if (breaches.length === 0) this.said = ['This run has no violations.']
-    else this.goTo(Math.min(...(breaches.some((at) => at > event) ? breaches.filter((at) => at > event) : breaches)))
+    const violationEvents = playback.result.violations.map(({ atEvent = playback.length }) => atEvent)
+    if (violationEvents.length === 0) this.said = ['This run has no violations.']
+    else
+      this.goTo(
+        Math.min(
+          ...(violationEvents.some((at) => at > event) ? violationEvents.filter((at) => at > event) : violationEvents),
+        ),
+      )
   }
 
   private show(branch: number): void {
@@ -305,9 +308,7 @@ export class Viewer {
     })
   }
 
-  // ── What takes a while ─────────────────────────────────────────────────────────────────────────────────────────
-
-  /** What is over at once needs no words. */
+  /** Shows the status message only if the task does not finish in its first step. */
   private begin(words: string, turn: () => boolean): void {
     if (!turn()) this.work = { words, turn }
   }
@@ -320,7 +321,7 @@ export class Viewer {
     this.work = { words, turn, isForKeeps: true }
   }
 
-  /** True once it is over. What goes wrong with a file or a scenario is no reason to leave the screen. */
+  /** Runs one step and returns true when finished. Errors are displayed instead of closing the viewer. */
   private goOn(work: Work): boolean {
     let isOver = true
     try {
@@ -332,9 +333,7 @@ export class Viewer {
     return isOver
   }
 
-  // ── Asking and deciding ────────────────────────────────────────────────────────────────────────────────────────
-
-  /** The run stands still meanwhile: what is decided is decided at this event. */
+  /** Pauses playback, so that the decision applies to the current event. */
   private ask(question: Question): void {
     this.isPlaying = false
     this.prompt = new Prompt(question)
@@ -386,7 +385,7 @@ export class Viewer {
     else this.goOn(work)
   }
 
-  /** What led to this event, from message to message. */
+  /** The chain of events that caused the current one. */
   private why(): readonly string[] {
     const { playback, event } = this.session
     const lines: string[] = []
@@ -408,7 +407,7 @@ export class Viewer {
   }
 }
 
-/** Does turn after turn until it is over, which it tells, or the time is up. */
+/** Calls `turn` until it returns true or the time is up. Returns whether it finished. */
 function within(ms: number, turn: () => boolean): boolean {
   const end = performance.now() + ms
   for (;;) {

@@ -10,7 +10,7 @@ import { styleFor } from '../../runner/terminal/style-for.ts'
 import { Keeper } from './keeper.ts'
 import { Viewer } from './viewer.ts'
 
-/** Shows a run step by step; in the end it says how to come back to the branch that was looked at last. */
+/** Opens a run in the viewer. On exit, prints the command that reopens the last branch. */
 export async function watchRun(catalogue: Catalogue, scenario: Scenario, plan: RunPlan): Promise<number> {
   const { stdin, stdout } = process
   if (!stdin.isTTY || !stdout.isTTY)

@@ -2,7 +2,7 @@ import type { Command } from 'commander'
 import { addLocalOptions, type RunOptions } from '../run/run-options.ts'
 import { addReportOptions, addSweepOptions, examples } from '../shared-options.ts'
 
-/** What `petrel maelstrom` was asked for. */
+/** The options of `petrel maelstrom`. */
 export interface MaelstromRunOptions extends RunOptions {
   readonly topology?: string
   readonly consistency?: string

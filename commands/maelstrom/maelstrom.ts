@@ -12,7 +12,7 @@ import { unknownName } from '../../runner/terminal/suggest.ts'
 import { runChosen } from '../run/run.ts'
 import type { MaelstromRunOptions } from './maelstrom-options.ts'
 
-/** Runs a program with the seeds of a workload, as `petrel run` does with a scenario; gives the exit code. */
+/** Sweeps a program under a Maelstrom workload, as `petrel run` does for a scenario. Returns the exit code. */
 export async function maelstromCommand(
   workload: string,
   program: TypedProgram,

@@ -32,7 +32,7 @@ export interface PipelineClientOptions {
   readonly json?: boolean
 }
 
-/** Sends the files of a folder to a pipeline that is up, and writes its answers. */
+/** Sends the files in a folder to a running pipeline and writes the results. */
 export async function pipelineClientCommand(
   entry: PipelineEntry,
   words: readonly string[],

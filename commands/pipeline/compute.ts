@@ -21,7 +21,7 @@ export interface ComputeOptions {
 export function computeCommand(entry: PipelineEntry, options: ComputeOptions): Promise<number> {
   const { data, results, top, decimals, dates, json } = options
   return untilInterrupted(async (signal) => {
-    // Said before minutes of reading, not after.
+    // Fail now rather than after minutes of reading.
     makeResultsFolder(results)
     const system = await entry.load(settingsIn(entry, options))
     const spelling = { number: decimals, time: dates }

@@ -1,4 +1,4 @@
-/** A line of a report: what was done with how many rows of what. */
-export function counted(deed: string, rows: number, what: string): string {
-  return `${deed.padEnd(7)} ${rows.toLocaleString('en').padStart(13)}  ${what}`
+/** Formats a report line from a verb, a row count and a subject. */
+export function counted(verb: string, rows: number, what: string): string {
+  return `${verb.padEnd(7)} ${rows.toLocaleString('en').padStart(13)}  ${what}`
 }

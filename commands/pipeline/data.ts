@@ -8,11 +8,11 @@ export interface DataOptions {
   readonly seed: number
   readonly out: string
   readonly json?: boolean
-  /** How much, under the name that the pipeline gives it. */
+  /** The size option, whose name depends on the pipeline. */
   readonly [size: string]: unknown
 }
 
-/** Makes up data for the queries of a data pipeline. */
+/** Generates synthetic input for a data pipeline. */
 export function dataCommand(entry: PipelineEntry, options: DataOptions): Promise<number> {
   const { seed, out, json } = options
   return untilInterrupted(async (signal) => {

@@ -13,7 +13,7 @@ export interface PipelineNodeOptions extends BrokerFlags {
   readonly metrics?: Address
 }
 
-/** One node of a data pipeline in this process, until it is asked to end. */
+/** Runs one node of a data pipeline in this process until it is stopped. */
 export async function pipelineNodeCommand(
   entry: PipelineEntry,
   id: string,

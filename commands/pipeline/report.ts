@@ -6,18 +6,18 @@ import { type ReadCount, describeCause } from '../../apps/pipeline/tables/read-e
 import { counted } from './counted.ts'
 import type { FoundTables } from '../../apps/pipeline/tables/find-tables.ts'
 
-/** What came of a client's files. */
+/** The result of processing a client's files. */
 export interface Outcome extends FoundTables {
-  /** The folder that has the answers. */
+  /** The folder with the result files. */
   readonly results: string
-  /** By table. */
+  /** Row counts per input table. */
   readonly read: ReadonlyMap<string, ReadCount>
   readonly warnings: readonly string[]
-  /** The rows of each answer. */
+  /** Row counts per result. */
   readonly written: ReadonlyMap<string, number>
 }
 
-/** Says what was read, refused and written: in lines, or as one JSON document with `more`. */
+/** Prints the rows read, rejected and written, as text or as JSON with the extra fields in `more`. */
 export function report(
   command: string,
   { results, read, files, others, warnings, written }: Outcome,

@@ -2,7 +2,7 @@ import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { listenForInterruption } from '../../runner/terminal/interruption.ts'
 import { warn } from '../../runner/terminal/output.ts'
 
-/** The exit code of work that leaves nothing behind when Ctrl-C or SIGTERM ends it. */
+/** Runs work that removes its partial output on Ctrl-C or SIGTERM. Returns the exit code. */
 export async function untilInterrupted(work: (signal: AbortSignal) => Promise<number>): Promise<number> {
   const { signal } = listenForInterruption()
   try {

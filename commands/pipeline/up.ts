@@ -22,7 +22,7 @@ export interface PipelineUpOptions extends UpFlags {
   readonly verbose?: boolean
 }
 
-/** A data pipeline as processes of this machine, until it is interrupted: a broker, the gateway, workers and monitors. */
+/** Runs the broker, gateway, workers and monitors of a pipeline as local processes until interrupted. */
 export async function pipelineUpCommand(entry: PipelineEntry, options: PipelineUpOptions): Promise<number> {
   const { name } = entry
   const layout = layoutOf(options.directory ?? defaultDirectory(name))
@@ -77,7 +77,7 @@ async function keepUp(
       peers.get(supervisorOf(deployment, change.name))?.tell(change)
       const words = changeWords(change)
       if (words !== undefined && !isEnding) tell(width, change.name, words)
-      // A monitor may yet start what was given up here.
+      // A monitor can still restart a node that this supervisor has given up on.
       if (change.status === 'running') left.add(change.name)
       if (change.status === 'given up' && left.delete(change.name) && left.size === 0) allDown()
     },
@@ -99,7 +99,7 @@ async function keepUp(
     await Promise.race([aborted(signal), nothingLeft])
   } finally {
     isEnding = true
-    // First, so that no monitor starts anything any more.
+    // Stop in order, so that no monitor restarts a node during shutdown.
     for (const supervisor of supervisors) await supervisor?.stop()
     await cluster.close()
     endWithoutReaders()
@@ -108,7 +108,7 @@ async function keepUp(
   return signal.aborted ? ExitCode.pass : ExitCode.unavailable
 }
 
-/** What people are told of notes. Why a RabbitMQ can't be reached is said once, though every node finds out. */
+/** Formats notes for the user. A RabbitMQ connection error is printed once, although every node reports it. */
 function headlines(hasRabbitMq: boolean): (event: string, detail: PlainData) => string | undefined {
   let last: string | undefined
   return (event, detail) => {

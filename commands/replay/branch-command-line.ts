@@ -2,7 +2,7 @@ import { quoted } from '../../reports/text/quoted.ts'
 import type { RecordingBranch } from '../../runtime/recording/branch/branch-recording.ts'
 import type { BranchOptions } from './branch-options.ts'
 
-/** What stands behind `petrel replay` to show one seed of a branch again: a token would lack the recording. */
+/** The `petrel replay` arguments that repeat one seed of a branch. A token would not include the recording. */
 export function commandOf(directory: string, options: BranchOptions, branch: RecordingBranch, seed: string): string {
   const { scenario, for: durationMs, clients, operations, nemesis, machines, config } = options
   const words = [

@@ -5,7 +5,7 @@ import type { FaultKind } from '../../sim/faults/faults.ts'
 import type { Millis } from '../../sim/machine/machine.ts'
 import { type BranchPoint, parseBranchPoint } from '../../runtime/recording/branch/branch-point.ts'
 
-/** What `petrel replay DIR --branch` is asked for. */
+/** The options of `petrel replay DIR --branch`. */
 export interface BranchOptions {
   readonly branch: BranchPoint
   readonly scenario?: string
@@ -24,7 +24,7 @@ export interface BranchOptions {
 
 const HOUR_MS = 3_600_000
 
-/** What a recording that goes on in simulation may be told, beside what `replay` is told anyway. */
+/** Adds the options for continuing a recording in simulation. */
 export function addBranchOptions(replay: Command): Command {
   const option = (flags: string, about: string): Option => new Option(flags, about).helpGroup('Options for --branch:')
   return replay
@@ -81,7 +81,7 @@ const NOT_WITH_BRANCH = ['at', 'save', 'reporter'] as const
 
 type Given = Partial<BranchOptions> & { readonly [Name in (typeof NOT_WITH_BRANCH)[number]]?: unknown }
 
-/** Whether a recording is to go on. Throws a UsageError for options that only make sense in the other case. */
+/** Whether `--branch` was given. Throws a UsageError for options that belong to the other mode. */
 export function isBranch<Options extends Given>(options: Options): options is Options & BranchOptions {
   const { branch } = options
   if (branch !== undefined) {

@@ -12,22 +12,22 @@ import type { RecordingBranch } from '../../runtime/recording/branch/branch-reco
 import type { NodeMoment } from '../../runtime/recording/branch/moment.ts'
 import { petrelVersion } from '../../runner/project/version.ts'
 
-/** A kind of failure, with the run that shows it best. */
+/** A distinct failure and its representative run. */
 export interface BranchFailure {
   readonly failure: Failure
   readonly plan: RunPlan
-  /** With its trace. */
+  /** Includes the trace. */
   readonly result: RunResult
 }
 
-/** What the futures of a recording gave. */
+/** The results of all simulated continuations of a recording. */
 export interface BranchOutcome {
   readonly branch: RecordingBranch
   readonly summary: SweepSummary
   readonly failures: readonly BranchFailure[]
 }
 
-/** The failures, then where the recording was left, then what its futures were. */
+/** Reports the failures, the branch point and the sweep summary. */
 export function* branchReport(
   { branch, summary, failures }: BranchOutcome,
   style: Style,
@@ -43,7 +43,7 @@ export function* branchReport(
   yield sweepSummary(summary, style)
 }
 
-/** Of the failure that was shown last, or else of the first run. */
+/** The trace of the last reported failure, or of the first run if none failed. */
 function* traceOf({ branch, summary, failures }: BranchOutcome, style: Style): Generator<string> {
   const { scenario, settings } = branch
   const shown = failures.at(-1)

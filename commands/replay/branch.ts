@@ -26,10 +26,10 @@ import { otherCodeWords } from './replay-recording.ts'
 import { rangeOf } from '../run/run-request.ts'
 
 const DEFAULT_RUNS = 20
-/** Shrinking takes seconds each: the rest stays as it was found. */
-const MOST_SHRUNK = 3
+/** Shrinking takes seconds per failure, so further failures are reported unshrunk. */
+const MAX_SHRUNK = 3
 
-/** Lets a recording go on in simulation, seed by seed; gives the exit code. */
+/** Continues a recording in simulation once per seed. Returns the exit code. */
 export async function branchCommand(directory: string, isFolder: boolean, options: BranchOptions): Promise<number> {
   if (!isFolder)
     throw new UsageError(
@@ -99,7 +99,7 @@ async function outcomeOf(
   const wallMs = Math.round(performance.now() - startedMs)
   const failures = totals.failures.map((raw, place) => {
     progress.draw(() => `shrinking: ${place} of ${totals.failures.length} done`)
-    const isShrunk = options.shrink !== false && place < MOST_SHRUNK && !signal.aborted
+    const isShrunk = options.shrink !== false && place < MAX_SHRUNK && !signal.aborted
     return failureOf(scenario, request, raw, firstSeed, isShrunk, (seed) => commandOf(directory, options, branch, seed))
   })
   progress.clear()
@@ -115,7 +115,7 @@ function lineOf(merge: SweepMerge): Pick<Parameters<typeof progressLine>[0], 'ru
   return { runs, failures, faults: Object.values(faults).reduce((sum, count) => sum + count, 0) }
 }
 
-/** The least run that shows a failure; its command shows it again, since shrinking is as deterministic as running. */
+/** The smallest run of a failure. Its command reproduces it, because shrinking is deterministic. */
 function failureOf(
   scenario: Scenario,
   request: SweepRequest,
@@ -124,10 +124,10 @@ function failureOf(
   isShrunk: boolean,
   commandFor: (seed: string) => string,
 ): BranchFailure {
-  const least = isShrunk
+  const smallest = isShrunk
     ? shrinkAmong(scenario, plansOf(scenario, request, raw), raw.fingerprint, { nemesis: request.nemesis })
     : undefined
-  const shrunk = least && understood(scenario, least, raw.fingerprint)
+  const shrunk = smallest && understood(scenario, smallest, raw.fingerprint)
   const plan = shrunk?.plan ?? plansOf(scenario, request, raw).next().value!
   const result = executeRun(scenario, plan, { trace: true })
   return {

@@ -12,7 +12,7 @@ import type { TokenRun } from '../../runner/project/token-run.ts'
 import { payloadText } from '../../reports/activity/exchange.ts'
 import { readableTrace, redactorOf } from '../../reports/activity/readable.ts'
 
-/** Runs a token until an event has happened and prints what each node holds then. */
+/** Replays a token up to an event and prints the state of each node. */
 export function breakAt({ scenario, content }: TokenRun, event: number, json: boolean): number {
   const world = worldOf(scenario, content.plan, { trace: true, wire: content.wire === true })
   if (!world.runToEvent(event, content.plan.endMs)) {

@@ -7,7 +7,7 @@ import type { AnySystem, OpenNodeConfiguration, ServerConfiguration } from '../.
 import type { RecordedCode } from '../../runtime/recording/replay/replay-node.ts'
 import type { RecordedMachine, ReplayRecordingOptions } from '../../runtime/recording/replay/replay-recording.ts'
 
-/** How the machines of a recording are made again: by a module of the user's, or as Petrel's own systems are. */
+/** Recreates the machines of a recording from the user's module, or from the bundled systems. */
 export async function recordedCode(file: string | undefined): Promise<(recorded: RecordedMachine) => RecordedCode> {
   if (file === undefined) {
     const systems = await Promise.all((await loadSystems()).map((system) => system.withBugs()))
@@ -21,14 +21,14 @@ export async function recordedCode(file: string | undefined): Promise<(recorded:
   )
 }
 
-/** The same with the file that decides beside Petrel's own code, for a scenario's servers under chaos as well. */
+/** Like `recordedCode`, but also handles `petrel chaos` recordings and returns the user's file for the code hash. */
 export async function recordedMachines(
   file: string | undefined,
   config: string | undefined,
 ): Promise<Pick<ReplayRecordingOptions, 'codeOf' | 'codeFile'>> {
   const codeOf = await recordedCode(file)
   if (file !== undefined) return { codeOf, codeFile: file }
-  // A configuration that does not load matters only where a scenario is asked for.
+  // A configuration error matters only if the recording needs a scenario.
   const loaded = await loadCatalogue(config).catch((error: Error) => error)
   const catalogue = (): Catalogue => {
     if (loaded instanceof Error) throw loaded
@@ -50,7 +50,7 @@ function shippedCode(
       'unknown-system',
       `${self} was recorded with the system "${name}", which is not bundled. Pass the module that creates its machine with --machines FILE.`,
     )
-  // What a server of the system was made from, whichever system it is.
+  // The recorded configuration has whichever of these types its system uses.
   const made = configuration as unknown as ServerConfiguration<unknown> & OpenNodeConfiguration<unknown>
   return { machine: () => system.server({ self, ...made }), protocol: system.protocol }
 }

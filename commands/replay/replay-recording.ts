@@ -19,20 +19,20 @@ import {
 import { wordsOf } from '../../runtime/recording/replay/script.ts'
 import { styleFor } from '../../runner/terminal/style-for.ts'
 
-/** What `petrel replay` was asked for, where it was given a recording. */
+/** The options of `petrel replay` for a recording. */
 export interface ReplayRecordingOptions {
   readonly full?: boolean
-  /** The number of an event among those of all nodes, from 1. */
+  /** An event number across all nodes, starting at 1. */
   readonly at?: number
   readonly save?: string
   readonly reporter?: 'terminal' | 'json' | 'mermaid'
-  /** The module that makes the machines, where they are not Petrel's own. */
+  /** The module that creates the machines, unless they belong to a bundled system. */
   readonly machines?: string
   readonly config?: string
   readonly json?: boolean
 }
 
-/** Does again what nodes recorded, and says whether the same came of it; gives the exit code. */
+/** Replays the recorded inputs and reports whether the outputs match. Returns the exit code. */
 export async function replayRecordingCommand(directory: string, options: ReplayRecordingOptions): Promise<number> {
   refuseTokenOptions(options)
   sendConsoleToStderr()
@@ -64,7 +64,7 @@ export async function replayRecordingCommand(directory: string, options: ReplayR
   return outcome.divergence === undefined ? ExitCode.pass : ExitCode.diverged
 }
 
-/** What a replay of another version is worth, in a sentence. */
+/** The warning for a recording made with different code. */
 export function otherCodeWords({ code, here, petrel }: RecordedByOther): string {
   return `the code has changed since this was recorded (${code} with petrel ${petrel}, now ${here}). Replaying until the behaviour differs.`
 }
@@ -91,7 +91,7 @@ function printStates(at: number, last: ReplayedEvent, states: ReadonlyMap<string
     print(`${id} ${inspect(state, { depth: 6, colors, breakLength: COLUMNS, maxArrayLength: 20 })}`)
 }
 
-/** An event, a line: its number, its node and that one's clock in seconds, what came, and what came of it. */
+/** Formats an event as one line: number, node clock in seconds, node, input and outputs. */
 function rowOf(replayed: ReplayedEvent, number: number): string {
   const { self, event, outputs } = replayed
   const seconds = (event.nowUs / 1e6).toFixed(3)

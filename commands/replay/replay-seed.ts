@@ -9,7 +9,7 @@ import { outsidePromises } from '../../programs/host/microtasks.ts'
 
 export type SeedOptions = Pick<RunOptions, 'seed' | 'bug' | 'nemesis' | 'clients' | 'operations' | 'config'>
 
-/** The run of a seed as if its token had been given; undefined where what was given is no scenario's name. */
+/** Opens the run of a seed as if it were a token. Undefined if `given` is not a scenario name. */
 export async function openSeed(given: string, options: SeedOptions): Promise<TokenRun | undefined> {
   if (given.includes('.') || existsSync(given)) return undefined
   const { seed = 1, config, bug, nemesis, clients, operations } = options

@@ -1,13 +1,13 @@
 import { spawn } from 'node:child_process'
 import { warn } from '../../runner/terminal/output.ts'
 
-/** What shows a file in the program that a desktop has for it. */
+/** The command that opens a file in its default application. */
 const OPENERS: { readonly [platform: string]: readonly string[] } = {
   darwin: ['open'],
   win32: ['cmd', '/c', 'start', ''],
 }
 
-/** Shows a file in the user's browser, which `BROWSER` may name; says where the file is if none can be started. */
+/** Opens a file in `BROWSER` or the default browser. Prints the path if that fails. */
 export function openFile(path: string): Promise<void> {
   const chosen = process.env['BROWSER']
   const [command = '', ...args] = chosen ? [chosen] : (OPENERS[process.platform] ?? ['xdg-open'])

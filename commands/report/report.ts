@@ -22,7 +22,7 @@ export interface ReportOptions {
   readonly config?: string
 }
 
-/** Repeats the run of a token and writes it in the form asked for; gives the exit code. */
+/** Replays a token and writes its report in the requested format. Returns the exit code. */
 export async function reportCommand(given: string, options: ReportOptions): Promise<number> {
   const { format, open } = options
   if (open === true && format !== 'html')
@@ -49,7 +49,7 @@ export async function reportCommand(given: string, options: ReportOptions): Prom
   return ExitCode.pass
 }
 
-/** With the same code a run that is not the recorded one says nothing; with other code it is what happens now. */
+/** Divergence with unchanged code makes the report meaningless. With changed code, it shows the current behaviour. */
 function diverged({ content, otherCode, catalogue, scenario }: TokenRun, { traceHash }: RunResult): boolean {
   if (traceHash === content.traceHash) return false
   if (!otherCode) {

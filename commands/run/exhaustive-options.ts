@@ -3,7 +3,7 @@ import type { Bounds, NetworkKind } from '../../explore/exhaustive/bounds.ts'
 import { UsageError } from '../../explore/usage-error.ts'
 import { parseCount } from '../../runner/terminal/arguments.ts'
 
-/** What bounds a search over all behaviours; the other options say which scenario, and how large. */
+/** The bounds for model checking. The general run options select the scenario and its size. */
 export interface ExhaustiveOptions {
   readonly exhaustive?: boolean
   readonly depth?: number
@@ -20,7 +20,7 @@ export interface ExhaustiveOptions {
   readonly partialOrder?: boolean
 }
 
-/** The options that bound it. */
+/** The options that require `--exhaustive`. */
 export const BOUNDS = [
   'depth',
   'maxStates',
@@ -36,7 +36,6 @@ export const BOUNDS = [
   'partialOrder',
 ] as const satisfies readonly (keyof ExhaustiveOptions)[]
 
-/** All behaviours of a small world, in place of the runs of seeds. */
 export function addExhaustiveOptions(run: Command): void {
   const bound = (flags: string, about: string, most = 1_000_000_000): Option =>
     new Option(flags, about).argParser(parseCount(flags.split(' ')[0]!, 0, most))
@@ -90,7 +89,7 @@ export function addExhaustiveOptions(run: Command): void {
     .option('--partial-order', 'Enable partial-order reduction: try only one order of independent steps')
 }
 
-/** Said where a bound is given to a search that has none. */
+/** Throws if a model checking option is given without `--exhaustive`. */
 export function refuseBounds(options: ExhaustiveOptions): void {
   const given = BOUNDS.find((bound) => options[bound] !== undefined)
   if (given === undefined) return

@@ -11,12 +11,12 @@ import { BOUNDS, type ExhaustiveOptions } from './exhaustive-options.ts'
 import type { RunOptions } from './run-options.ts'
 import { chooseScenarios } from './run-request.ts'
 
-/** Larger worlds take long before they say anything; whoever wants one asks for it. */
+/** Larger models take a long time to check, so they must be requested explicitly. */
 const DEFAULT_DEPTH = 10
 const DEFAULT_TIMEOUTS = 1
-const MOST_NODES = 3
+const MAX_NODES = 3
 
-/** Explores all behaviours of each scenario in a small world, and reports; gives the exit code. */
+/** Model checks a bounded version of each scenario and reports the results. Returns the exit code. */
 export async function exhaustiveCommand(
   names: readonly string[],
   options: RunOptions & ExhaustiveOptions,
@@ -34,7 +34,7 @@ function search(scenario: Scenario, options: RunOptions & ExhaustiveOptions): Ex
   const { defaults } = scenario
   const bug = options.bug ?? defaults.bug
   const settings: Settings = {
-    nodes: options.nodes ?? Math.min(defaults.nodes, MOST_NODES),
+    nodes: options.nodes ?? Math.min(defaults.nodes, MAX_NODES),
     clients: options.clients ?? 1,
     operations: options.operations ?? 1,
     durationMs: options.duration ?? defaults.durationMs,

@@ -8,7 +8,7 @@ import { saying } from '../../runner/terminal/progress.ts'
 import { runPage } from '../report/page.ts'
 import type { ScenarioOutcome } from './scenario-outcome.ts'
 
-/** Writes the first failure as a page; the others have their tokens, for `petrel report`. */
+/** Writes the HTML report of the first failure. `petrel report` can render the others from their tokens. */
 export function writeFailurePage(catalogue: Catalogue, outcomes: readonly ScenarioOutcome[], path: string): void {
   const outcome = outcomes.find(({ failures }) => failures.length > 0)
   const first = outcome?.failures[0]

@@ -15,27 +15,27 @@ import { reportRun } from './run-reports.ts'
 import { runScenarios } from './run-scenario.ts'
 
 interface FleetOptions {
-  /** The environment's PETREL_REDIS_URL unless given. */
+  /** Default: the PETREL_REDIS_URL environment variable. */
   readonly redis?: string
   /** How long to wait for Redis to come back, in milliseconds. */
   readonly patience: number
 }
 
 export interface FleetRunCommandOptions extends FleetOptions, Omit<RunOptions, 'shard' | 'jobs'> {
-  /** Seeds a chunk. */
+  /** Seeds per chunk. */
   readonly chunk?: number
-  /** A worker that says nothing for so long is taken for dead, in milliseconds. */
+  /** A worker that is silent for this many milliseconds is considered dead. */
   readonly lostAfter: number
 }
 
-/** A chunk of so many runs takes about a second. */
-const MOST_CHUNK_RUNS = 50
+/** A chunk of this size takes about a second. */
+const MAX_CHUNK_RUNS = 50
 /** Under verification each chunk starts a thread. */
 const VERIFIED_CHUNK_RUNS = 8
-/** A short sweep is cut into about so many chunks, so that every worker gets some. */
-const LEAST_CHUNKS = 32
+/** A short sweep is split into about this many chunks, so that every worker gets some. */
+const MIN_CHUNKS = 32
 
-/** As `petrel run`, carried out by whatever workers there are at a Redis; the outcome is the same. */
+/** Gives the same result as `petrel run`, but distributes the runs to workers through Redis. */
 export async function fleetRunCommand(names: readonly string[], options: FleetRunCommandOptions): Promise<number> {
   const catalogue = await loadCatalogue(options.config, names)
   const scenarios = chooseScenarios(catalogue, names, options.bug)
@@ -63,7 +63,7 @@ export async function fleetRunCommand(names: readonly string[], options: FleetRu
 }
 
 function chunkRuns(runs: number, verify: boolean): number {
-  return verify ? VERIFIED_CHUNK_RUNS : Math.min(MOST_CHUNK_RUNS, Math.ceil(runs / LEAST_CHUNKS))
+  return verify ? VERIFIED_CHUNK_RUNS : Math.min(MAX_CHUNK_RUNS, Math.ceil(runs / MIN_CHUNKS))
 }
 
 export interface FleetWorkOptions extends FleetOptions {
@@ -71,7 +71,7 @@ export interface FleetWorkOptions extends FleetOptions {
   readonly config?: string
 }
 
-/** Works for the runs there are at a Redis until it is interrupted. */
+/** Processes runs queued in Redis until interrupted. */
 export async function fleetWorkCommand(options: FleetWorkOptions): Promise<number> {
   const catalogue = await loadCatalogue(options.config)
   const link = await openLink(redisAddress(options.redis), options.patience)

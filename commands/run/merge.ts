@@ -19,7 +19,7 @@ export type MergeOptions = Pick<
   'jobs' | 'shrink' | 'expectFail' | 'config' | 'reporter' | 'outputFile' | 'json'
 >
 
-/** Puts the shards of a sweep together and reports as the one process would that had run them all. */
+/** Merges the shards of a sweep into the report that a single process would have produced. */
 export async function mergeCommand(paths: readonly string[], options: MergeOptions): Promise<number> {
   const catalogue = await loadCatalogue(options.config)
   const files = readShards(paths)
@@ -31,7 +31,7 @@ export async function mergeCommand(paths: readonly string[], options: MergeOptio
   const progress = new ProgressLine()
   const outcomes: ScenarioOutcome[] = []
   for (const { scenario, request, merge, wallMs, isOwnCode } of merged) {
-    // What other code failed at may be no failure of this one: nothing is left to make smaller.
+    // A failure found with different code may not occur here, so it is not shrunk.
     const job = {
       catalogue,
       scenario,
@@ -48,7 +48,7 @@ export async function mergeCommand(paths: readonly string[], options: MergeOptio
   return reportRun(catalogue, outcomes, { ...options, interrupted: signal.aborted })
 }
 
-/** A scenario's parts in the order of seeds; shards run beside one another, so the longest says how long it took. */
+/** Merges a scenario's parts in seed order. Shards run in parallel, so the slowest determines the elapsed time. */
 function mergeScenario(catalogue: Catalogue, files: readonly ShardFile[], index: number) {
   const { scenario: name, code, order: request } = files[0]!.shard.scenarios[index]!
   const scenario = findScenario(catalogue, name)
@@ -63,14 +63,14 @@ function mergeScenario(catalogue: Catalogue, files: readonly ShardFile[], index:
     const bailed = request.bail === true && entry.part.failures.length > 0
     checkRange(file, entry, bailed)
     merge.add(entry.part)
-    // One process would have ended here as well.
+    // A single process would also have stopped here.
     if (bailed) break
   }
   const wallMs = Math.max(...files.map(({ shard }) => shard.scenarios[index]!.wallMs))
   return { scenario, request, merge, wallMs, isOwnCode: code === here }
 }
 
-/** A shard has run the seeds it stands for. */
+/** Throws unless the shard ran its assigned seeds. */
 function checkRange({ path, shard }: ShardFile, { scenario, part }: ScenarioShard, bailed: boolean): void {
   const wanted = shardOf({ firstSeed: shard.firstSeed, runs: shard.runs ?? Infinity }, shard)
   const begins = part.firstSeed === wanted.firstSeed || part.runs === 0

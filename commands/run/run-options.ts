@@ -7,7 +7,7 @@ import { addSweepOptions, addReportOptions, REPORT_OPTIONS, RUN_OPTIONS, example
 
 export type Reporter = 'terminal' | 'json' | 'junit' | 'github' | 'mermaid'
 
-/** What `petrel run` was asked for. Times in milliseconds. */
+/** The options of `petrel run`. Times are in milliseconds. */
 export interface RunOptions {
   readonly runs?: number
   readonly seed?: number
@@ -31,7 +31,7 @@ export interface RunOptions {
   readonly reporter?: Reporter
   readonly outputFile?: string
   readonly json?: boolean
-  /** Where the page of the first failure goes. */
+  /** The path of the HTML report for the first failure. */
   readonly html?: string
 }
 
@@ -65,7 +65,7 @@ export function addRun(program: Command): Command {
   return run
 }
 
-/** Of sweeps on this computer. */
+/** Adds the options that apply only to local sweeps. */
 export function addLocalOptions(command: Command): void {
   command
     .optionsGroup(REPORT_OPTIONS)

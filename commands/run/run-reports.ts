@@ -25,18 +25,18 @@ import { petrelVersion } from '../../runner/project/version.ts'
 import type { Reporter, RunOptions } from './run-options.ts'
 import type { ScenarioOutcome } from './scenario-outcome.ts'
 
-/** Full reports of so many kinds of failures a scenario; the summary names the rest. */
-const MOST_REPORTS = 3
+/** The number of distinct failures per scenario that get a full report. The summary lists the rest. */
+const MAX_REPORTS = 3
 
 export type ReportOptions = Pick<RunOptions, 'json' | 'reporter' | 'outputFile' | 'expectFail'> & {
   readonly interrupted: boolean
-  /** Which part of which seeds it is, where it is one. */
+  /** Set for a sharded run: the shard and the seed range of the whole sweep. */
   readonly shard?: (Shard & SweepRange) | undefined
 }
 
 /**
- * Prints what a run found, in the form asked for; into the file where there is one, and then a summary as well. Gives
- * the exit code.
+ * Prints the results in the requested format, or writes them to the output file and prints a summary. Returns the exit
+ * code.
  */
 export function reportRun(catalogue: Catalogue, outcomes: readonly ScenarioOutcome[], options: ReportOptions): number {
   const reporter = options.json === true ? 'json' : (options.reporter ?? 'terminal')
@@ -56,7 +56,6 @@ export function reportRun(catalogue: Catalogue, outcomes: readonly ScenarioOutco
   return options.interrupted ? ExitCode.interrupted : worstExitCode(codes)
 }
 
-/** What one scenario says with the exit code. */
 function exitCodeOf({ summary }: ScenarioOutcome, { interrupted, expectFail = false }: ReportOptions): number {
   if (interrupted) return ExitCode.interrupted
   if (isDiverged(summary)) return ExitCode.diverged
@@ -135,7 +134,7 @@ export function diagramOf({ result }: Pick<TracedFailure, 'result'>): string {
   return mermaidDiagram(result.trace, sliceOf(result.trace, violation), violation)
 }
 
-/** The failures, then what the sweep was, so that the verdict is the last that is read. */
+/** Prints the failures before the summary, so that the verdict comes last. */
 function terminalReport(catalogue: Catalogue, outcome: ScenarioOutcome, style: Style, exitCode: number): string {
   const { scenario, summary, failures, token } = outcome
   if (summary.runs === 0) return `${summary.scenario}: interrupted before the first run ended\n`
@@ -147,7 +146,7 @@ function terminalReport(catalogue: Catalogue, outcome: ScenarioOutcome, style: S
   }
   const shown = (one: string): string => shownToken({ token: one, catalogue, scenario })
   const reports = failures
-    .slice(0, MOST_REPORTS)
+    .slice(0, MAX_REPORTS)
     .map(({ failure, plan, result }) =>
       failureReport(storyOf({ ...failure, token: shown(failure.token) }, { ...context, plan, result }), style),
     )

@@ -10,12 +10,12 @@ import type { SweepRange } from '../../runner/sweep/sweep.ts'
 import type { RunOptions } from './run-options.ts'
 
 const DEFAULT_RUNS = 1000
-/** The same for everybody unless said, so that two people who run the same code see the same. */
+/** A fixed default, so that everyone who runs the same code gets the same results. */
 const DEFAULT_FIRST_SEED = 1
-/** Shards without a number of runs begin this far apart. */
-const SEEDS_A_SHARD = 1_000_000_000
+/** The distance between the first seeds of shards that have no run limit. */
+const SEEDS_PER_SHARD = 1_000_000_000
 
-/** The scenarios that were named; otherwise the configuration's, of those that know the bug where one is asked for. */
+/** The named scenarios, or else the configured defaults. With `--bug`, only the defaults that have that bug. */
 export function chooseScenarios(
   catalogue: Catalogue,
   names: readonly string[],
@@ -35,7 +35,7 @@ export function chooseScenarios(
   return unknownName('planted bug', bug, plantedIds(ignorant), { owner: ignorant.name })
 }
 
-/** The seeds of all shards together; without a number of runs only the time limits them. */
+/** The seed range across all shards. It is unbounded with `--time-limit` and no `--runs`. */
 export function rangeOf({ seed, runs, timeLimit }: Pick<RunOptions, 'seed' | 'runs' | 'timeLimit'>): SweepRange {
   const firstSeed = seed ?? DEFAULT_FIRST_SEED
   const count = runs ?? (timeLimit !== undefined ? Infinity : seed !== undefined ? 1 : DEFAULT_RUNS)
@@ -51,10 +51,10 @@ function checked(range: SweepRange, asked: number): SweepRange {
   )
 }
 
-/** Neighbouring seeds stay together, and the shards differ by one run at most. */
+/** Each shard gets consecutive seeds, and shard sizes differ by at most one run. */
 export function shardOf(range: SweepRange, { index, of }: Shard): SweepRange {
   if (!Number.isFinite(range.runs))
-    return checked({ ...range, firstSeed: range.firstSeed + (index - 1) * SEEDS_A_SHARD }, range.firstSeed)
+    return checked({ ...range, firstSeed: range.firstSeed + (index - 1) * SEEDS_PER_SHARD }, range.firstSeed)
   const from = Math.floor(((index - 1) * range.runs) / of)
   const to = Math.floor((index * range.runs) / of)
   if (from === to)
@@ -65,7 +65,7 @@ export function shardOf(range: SweepRange, { index, of }: Shard): SweepRange {
   return { ...range, firstSeed: range.firstSeed + from, runs: to - from }
 }
 
-/** What is asked of each of a scenario's runs. */
+/** Converts the command-line options to the request shared by all runs of a scenario. */
 export function requestOf(scenario: Scenario, options: Omit<RunOptions, 'shard' | 'jobs'>): SweepRequest {
   const { nodes, clients, operations, duration, bug, nemesis, strategy, wire, verify, bail } = options
   const [unusable] =

@@ -14,7 +14,7 @@ import { requestOf } from './run-request.ts'
 import { VANISHED } from '../../reports/divergence.ts'
 import { hasVanished } from '../../explore/run/corpus.ts'
 
-/** One scenario's sweep, wherever it is carried out. */
+/** The sweep of one scenario, run locally or on a fleet. */
 export interface ScenarioJob {
   readonly catalogue: Catalogue
   readonly scenario: Scenario
@@ -26,7 +26,7 @@ export interface ScenarioJob {
   readonly analyse?: boolean
   /** True if the seeds ran with different code, so their failures need not repeat here. */
   readonly otherCode?: boolean
-  /** Ends it early; what was found so far is the outcome. */
+  /** Stops the sweep early with partial results. */
   readonly signal: AbortSignal
 }
 
@@ -34,7 +34,7 @@ export interface ScenariosJob extends Pick<ScenarioJob, 'catalogue' | 'range' | 
   readonly options: Omit<RunOptions, 'shard' | 'jobs'>
 }
 
-/** Runs one scenario after the other, until the signal. */
+/** Runs the scenarios in sequence until done or aborted. */
 export async function runScenarios(
   scenarios: readonly Scenario[],
   { options, ...job }: ScenariosJob,
@@ -65,7 +65,7 @@ async function runScenario(job: ScenarioJob): Promise<ScenarioOutcome> {
   return outcome
 }
 
-/** What was merged, with the failures shrunk and given their tokens. */
+/** Shrinks the failures of a merged sweep and creates their tokens. */
 export async function outcomeOf(
   job: Omit<ScenarioJob, 'range'>,
   merge: SweepMerge,

@@ -13,13 +13,13 @@ import { checkOutputFile } from '../../runner/terminal/output-file.ts'
 import { reportRun } from './run-reports.ts'
 import { runScenarios } from './run-scenario.ts'
 
-/** Runs the seeds of each scenario and reports; gives the exit code. */
+/** Sweeps each scenario and reports the results. Returns the exit code. */
 export async function runCommand(names: readonly string[], options: RunOptions): Promise<number> {
   const catalogue = await loadCatalogue(options.config, names)
   return runChosen(catalogue, chooseScenarios(catalogue, names, options.bug), options)
 }
 
-/** The same with scenarios that were found. */
+/** Like `runCommand`, for scenarios that are already loaded. */
 export async function runChosen(
   catalogue: Catalogue,
   scenarios: readonly Scenario[],

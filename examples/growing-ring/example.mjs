@@ -1,6 +1,6 @@
 /**
- * A ring of real processes that grows and shrinks, asked over HTTP. Each step says what it does, and holds what comes of
- * it against what must; the first thing that is otherwise ends it with exit code 1. Nothing of it is left behind.
+ * Grows and shrinks a ring of real processes and queries it over HTTP. Each step prints what it does and checks the
+ * result. The first mismatch exits with code 1. All processes and files are cleaned up.
  */
 import { deepStrictEqual as same, ok } from 'node:assert'
 import { createHash } from 'node:crypto'
@@ -12,7 +12,7 @@ import { freePorts, RingNode, until } from './node.mjs'
 const MEGABYTE = 1_048_576
 const KEYS = Array.from({ length: 10 }, (_, place) => `key_${place + 1}`)
 const MORE_KEYS = Array.from({ length: 10 }, (_, place) => `key_${place + 11}`)
-/** Right to left, beyond the first plane, combined or not, invisible, and half a character. */
+/** Includes right-to-left text, emoji, composed and decomposed accents, invisible characters and a lone surrogate. */
 const UNUSUAL_KEYS = ['', 'مفتاح', '🐦‍⬛', 'é', 'e\u0301', '\u0000', '\u202e', '\ud83d', '<script>alert(1)</script>']
 const LONG_KEY = 'k'.repeat(MEGABYTE)
 const ALL_KEYS = [...KEYS, ...UNUSUAL_KEYS, LONG_KEY, ...MORE_KEYS]
@@ -97,7 +97,7 @@ async function answers(first, second) {
     const long = JSON.stringify({ type: 'GET', key: 'k'.repeat(2 * MEGABYTE + 1) })
     same((await node.post('/', long)).status, 413)
   }
-  // Writing again replaces.
+  // A second write replaces the value.
   same((await second.put('key_1', 'another')).status, 200)
   same(await statusAndValue(first, 'key_1'), [200, 'another'])
   same((await first.put('key_1', valueOf('key_1'))).status, 200)
@@ -141,7 +141,7 @@ async function shrinks(first, second, third) {
       (type, place) => `${type} ${nodes[(place % 3) + (place > 2 ? 1 : 0)].url}`,
     ),
   )
-  // Somebody must keep it all.
+  // The last node refuses to leave, because no other node could take its keys.
   same((await first.post('/shutdown')).status, 503)
 }
 
@@ -172,7 +172,7 @@ async function statusAndValue(node, key) {
   return [status, body.value]
 }
 
-/** All know the same members, and nobody is still waiting for somebody else's keys. */
+/** Whether all nodes agree on the members and have finished transferring keys. */
 async function settled(members) {
   for (const node of members) {
     const known = (await node.look('/ring')).members.map(({ uri }) => uri)
@@ -182,13 +182,13 @@ async function settled(members) {
   return true
 }
 
-/** Each key is held by the member that owns it, and by no other: by the first token at its SHA-1 or behind it. */
+/** Checks that each key is stored only by its owner: the node with the first token at or after the key's SHA-1. */
 async function everyKeyIsWithItsOwner(members, keys) {
   const ring = (await members[0].look('/ring')).members
     .flatMap(({ uri, tokens }) => tokens.map((token) => ({ token, uri })))
     .sort((one, other) => (one.token < other.token ? -1 : 1))
   const ownerOf = (key) => {
-    // Half a character is not UTF-8; the ring writes it as UTF-8 would write its number.
+    // A lone surrogate is not valid UTF-8, so the ring encodes its code unit as three bytes (WTF-8).
     const bytes = key === '\ud83d' ? Buffer.from([0xed, 0xa0, 0xbd]) : Buffer.from(key)
     const place = createHash('sha1').update(bytes).digest('hex')
     return (ring.find(({ token }) => token >= place) ?? ring[0]).uri

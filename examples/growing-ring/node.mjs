@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 const PETREL = join(dirname(fileURLToPath(import.meta.resolve('petrel/package.json'))), 'bin', 'petrel.js')
-const PATIENCE_MS = 60_000
+const TIMEOUT_MS = 60_000
 
 /** One node of the ring, as a process of its own. */
 export class RingNode {
@@ -18,14 +18,14 @@ export class RingNode {
   start() {
     this.log = ''
     this.process = spawn(process.execPath, [PETREL, ...this.words.map(String)], {
-      // With a channel it ends when this process does, however that comes.
+      // The IPC channel makes the node exit whenever this process does.
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
     })
     this.process.stderr.setEncoding('utf8').on('data', (text) => (this.log += text))
     this.ended = new Promise((resolve) => this.process.once('close', (code) => resolve(code)))
   }
 
-  /** What its log says, a sentence a line. */
+  /** The messages in the node's log. */
   get sentences() {
     return this.log
       .split('\n')
@@ -38,7 +38,7 @@ export class RingNode {
     return this.ended
   }
 
-  /** `curl -d BODY URL`: the status, and the answer as it is. */
+  /** Like `curl -d BODY URL`. Returns the status and the parsed body. */
   async post(path, body) {
     const response = await fetch(`${this.url}${path}`, { method: 'POST', body })
     return { status: response.status, body: JSON.parse(await response.text()) }
@@ -71,18 +71,18 @@ export class RingNode {
   }
 }
 
-/** Waits until something is so. */
-export async function until(what, isSo) {
+/** Polls until the condition holds. */
+export async function until(what, condition) {
   const startedMs = performance.now()
   for (;;) {
-    // A node that is starting, or on its way out, answers nobody.
-    if (await isSo().catch(() => false)) return
-    if (performance.now() - startedMs > PATIENCE_MS) throw new Error(`it did not come about: ${what}`)
+    // Requests fail while a node is starting or stopping.
+    if (await condition().catch(() => false)) return
+    if (performance.now() - startedMs > TIMEOUT_MS) throw new Error(`it did not come about: ${what}`)
     await new Promise((resolve) => setTimeout(resolve, 50))
   }
 }
 
-/** Ports of the loopback interface at which nobody listens now. */
+/** Finds unused loopback ports. */
 export async function freePorts(count) {
   const servers = Array.from({ length: count }, () => createServer())
   await Promise.all(servers.map((server) => new Promise((resolve) => server.listen(0, '127.0.0.1', resolve))))

@@ -6,7 +6,7 @@ import { Store } from './store.ts'
 const CLIENTS = 8
 const OPERATIONS = 60
 
-/** What clients asked of a store, all at once, and what they were told. */
+/** Runs concurrent clients against a store and returns their history. */
 async function recorded(store: Store) {
   const recorder = recordHistory<DictionaryInput, unknown>({ now: () => performance.now() })
   const client = async (name: string) => {
@@ -28,11 +28,11 @@ async function recorded(store: Store) {
   return recorder.history
 }
 
-test('the store is a map', async () => {
+test('the store is linearizable', async () => {
   expect(check(await recorded(new Store()), dictionary).verdict).toBe('ok')
 })
 
-test('a cache that forgets late is found out', async () => {
+test('detects late cache invalidation', async () => {
   const verdict = check(await recorded(new Store({ forgetsLate: true })), dictionary)
   expect(verdict.verdict).toBe('violated')
 })

@@ -1,12 +1,12 @@
-/** Any time that a network takes. */
+/** A random network delay. */
 const pause = () => new Promise<void>((resolve) => setTimeout(resolve, Math.random() * 3))
 
 export interface StoreOptions {
-  /** The bug: a value is taken out of the cache only after its writer was told that it is written. */
+  /** The bug: the cache is invalidated only after the write is acknowledged. */
   readonly forgetsLate?: boolean
 }
 
-/** Keeps values behind a network, and those that were read in a cache. */
+/** A remote store with a read cache. */
 export class Store {
   private readonly values = new Map<string, unknown>()
   private readonly cache = new Map<string, unknown>()

@@ -2,7 +2,7 @@ import { World } from 'petrel'
 import { describe, expect, test } from 'vitest'
 import { counterProtocol, counterServer, valueOf, type CounterMessage, type CounterState } from './counter.ts'
 
-/** The tests that one writes first. They pass with the bug as well. */
+/** Typical example-based tests. They pass even with the bug. */
 describe.each([{ answersEarly: false }, { answersEarly: true }])(
   'a counter that answers early: $answersEarly',
   ({ answersEarly }) => {

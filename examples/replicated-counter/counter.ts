@@ -9,7 +9,7 @@ import {
   type NodeId,
 } from 'petrel'
 
-/** A counter that every node adds to by itself: a map from each node to its own part, which all others copy. */
+/** A grow-only counter. Each node counts its own adds and gossips the counts of all nodes. */
 export type CounterMessage =
   | { readonly type: 'add'; readonly id: number }
   | { readonly type: 'added'; readonly id: number }
@@ -23,14 +23,14 @@ export const counterProtocol = protocol<CounterMessage>({
 
 export interface CounterState {
   readonly journal: Journal
-  /** Ids of the adds in the journal: a message may come twice. */
+  /** The ids of the adds in the journal, used to ignore duplicate messages. */
   readonly counted: Set<number>
   readonly parts: Map<NodeId, number>
 }
 
 export interface CounterOptions {
   readonly peers: readonly NodeId[]
-  /** The bug: a node answers before what it answers is on its disk. */
+  /** The bug: a node acknowledges an add before it is durable. */
   readonly answersEarly: boolean
 }
 
@@ -72,7 +72,7 @@ export function counterServer({
   }
 }
 
-/** What a node counts; nothing while it is down. */
+/** The counter value on a node, or 0 while it is down. */
 export function valueOf(state: CounterState | undefined): number {
   return [...(state?.parts.values() ?? [])].reduce((sum, part) => sum + part, 0)
 }

@@ -1,4 +1,4 @@
 import { defineConfig } from 'vitest/config'
 
-// The folder's tests alone, not those of the project around it, whose `node_modules` serves here as well.
+// Runs only this folder's tests, using the `node_modules` of the enclosing project.
 export default defineConfig({ cacheDir: '../../node_modules/.vite', test: { include: ['*.test.ts'] } })

@@ -10,11 +10,11 @@ const noted =
 
 interface Server {
   readonly data: ReadonlyMap<string, string>
-  /** What it remembers of each client. */
+  /** The last serial number of each client. */
   readonly sessions: ReadonlyMap<string, { readonly serial: number }>
 }
 interface Client {
-  /** What it has asked for, and was not answered yet. */
+  /** The pending request, if any. */
   readonly current: object | null
 }
 const nodeWords = (state: Server | Client): readonly string[] => {
@@ -25,7 +25,7 @@ const nodeWords = (state: Server | Client): readonly string[] => {
   ]
 }
 
-/** A session is what a server remembers of a client. Here one begins with any request, also a repeated one. */
+/** A session is the server's record of a client. In this lesson any request opens one, even a retry. */
 const server = (sessionTtlMs: number) => () => ({
   electionTimeoutMs: [100, 100] as const,
   heartbeatMs: 1_000,

@@ -16,7 +16,7 @@ interface Watcher {
   readonly arrivals: ReadonlyMap<string, unknown>
   readonly suspected: ReadonlySet<string>
 }
-/** What the watcher thinks of the others; it is the only node that thinks. */
+/** Shows which nodes the watcher suspects. Other nodes have no status. */
 const nodeWords = (state: Watcher | object): readonly string[] => {
   if (!('suspected' in state)) return []
   return [...state.arrivals.keys()].map((node) => `${node} ${state.suspected.has(node) ? 'suspected' : 'trusted'}`)

@@ -7,7 +7,7 @@ const arrived =
   ({ kind, label, peer, node }: TraceEvent) =>
     kind === 'deliver' && label === message && peer === from && node === to
 
-/** Every server keeps everything, and one is enough for a write. */
+/** Every server replicates every key, and a write needs only one acknowledgement. */
 const copies = {
   replicas: 5,
   writeQuorum: 1,

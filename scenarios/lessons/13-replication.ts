@@ -3,7 +3,7 @@ import { dhtAfterwards, dhtCluster } from './clusters/dht-cluster.ts'
 
 const NAMES = ['john', 'bill', 'jane', 'steve', 'kate', 'mary', 'paul', 'anna']
 const READS_OF_KATE = 8
-/** So many names a server has room for. */
+/** The number of names that a server can store. */
 const ROOM = 7
 
 /** A write is done once every copy has it, so that any copy can answer a read. */

@@ -8,7 +8,7 @@ const leads =
     nodes.includes(node) && notes.some(({ event }) => event === 'became leader')
 const answered = (operation: number) => (event: TraceEvent) => event.kind === 'return' && event.operation === operation
 
-/** n1 stops waiting first, and leads; the others wait so long for a leader. */
+/** n1 times out first and becomes leader. The others use the given election timeout. */
 const server = (id: string, minMs = 150, maxMs = 300) => ({
   electionTimeoutMs: id === 'n1' ? ([60, 60] as const) : ([minMs, maxMs] as const),
   preVote: false,

@@ -9,7 +9,7 @@ const received =
   ({ kind, node, label }: TraceEvent) =>
     kind === 'deliver' && node === by && label === type
 
-/** n1 leads first, and once it is cut off, n2. */
+/** n1 is the first leader, and n2 takes over when n1 is partitioned. */
 const WAITS_MS: { readonly [server: string]: number } = { n1: 100, n2: 200, n3: 400 }
 const server = (id: string) => ({
   electionTimeoutMs: [WAITS_MS[id]!, WAITS_MS[id]!] as const,

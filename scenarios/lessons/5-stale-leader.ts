@@ -6,7 +6,7 @@ const noted = (note: string, who: (node: string) => boolean) => (event: TraceEve
   who(event.node ?? '') && event.notes.some((one) => one.event === note)
 const answered = (operation: number) => (event: TraceEvent) => event.kind === 'return' && event.operation === operation
 
-/** n1 stops waiting first, and leads. A leader that is cut off goes on, as in the paper. */
+/** n1 times out first and becomes leader. As in the paper, a partitioned leader does not step down. */
 const server = (id: string) => ({
   electionTimeoutMs: id === 'n1' ? ([60, 60] as const) : ([150, 300] as const),
   preVote: false,

@@ -12,12 +12,12 @@ const receives =
     kind === 'deliver' && node === by && peer === from && label === type
 
 interface Computer {
-  /** What runs here; nothing once it was ended. */
+  /** The process on this host. Undefined once it is killed. */
   readonly process?: {
     readonly hangs: boolean
     readonly state: { readonly standing?: string; readonly leader?: string | null }
   }
-  /** What runs here and belongs on another computer. */
+  /** Processes that run here but belong on another host. */
   readonly guests: ReadonlySet<string>
 }
 const doing = ({ process }: Computer): string => {

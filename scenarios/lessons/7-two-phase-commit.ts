@@ -9,7 +9,7 @@ const receives =
 
 interface Participant {
   readonly balances: ReadonlyMap<string, number>
-  /** Transfers that it has said yes to, and does not know the end of. */
+  /** Transfers for which it has voted yes and awaits the decision. */
   readonly prepared: ReadonlyMap<number, { readonly account: string }>
 }
 const nodeWords = (state: Participant | object): readonly string[] =>

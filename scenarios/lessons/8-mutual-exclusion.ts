@@ -13,7 +13,7 @@ const receives =
 
 interface Participant {
   readonly lock: {
-    /** The number that it asks with; 0 where it does not want to go inside. */
+    /** The timestamp of its request, or 0 if it does not want the lock. */
     readonly own: number
     readonly isInside: boolean
     readonly awaited: ReadonlySet<string>

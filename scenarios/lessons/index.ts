@@ -14,7 +14,7 @@ import { lesson as gossip } from './12-gossip.ts'
 import { lesson as replication } from './13-replication.ts'
 import { lesson as circuitBreaker } from './14-circuit-breaker.ts'
 
-/** By the number that people type. */
+/** Keyed by the number passed to `petrel learn`. */
 export const lessons: ReadonlyMap<number, Lesson> = new Map([
   [1, exactlyOnce],
   [2, quorum],

@@ -26,12 +26,12 @@ export { setUpError } from '../../nodes/maelstrom/schema.ts'
 export type { WorkloadName } from './workloads/index.ts'
 export type { MaelstromParameters, MaelstromSettings } from './workloads/workload.ts'
 
-/** What a node that runs a program is made from. */
+/** The configuration of a node that runs the program. */
 export interface MaelstromNode {
   readonly id: NodeId
   /** All nodes that run the program, itself included. */
   readonly nodes: readonly NodeId[]
-  /** What it is told after its name, before anyone asks it for anything. */
+  /** The requests sent after `init` and before any client request. */
   readonly setUp: readonly Body[]
   readonly settings: Settings
   /** If true, each set-up response goes to the coordinator, which decides when the next request is due. */
@@ -55,8 +55,8 @@ const MAX_OPERATIONS = 1_000_000
 const MAX_RECOVERY_MS = 3_600_000
 
 /**
- * As Maelstrom's own: links between the nodes may fail, while clients and services are always reached, and processes
- * go on. Who asks for other faults gets them at the nodes alone, and back each time.
+ * As in Maelstrom, links between nodes can fail, clients and services are always reachable, and processes do not crash.
+ * Other faults selected by the user affect only nodes and are never permanent.
  */
 const FAULTS: FaultMenu = {
   quorumRole: 'server',
@@ -66,10 +66,10 @@ const FAULTS: FaultMenu = {
   cutsForGood: false,
 }
 
-/** Types are up to the program, and so is the size of a message: no datagram's limit holds. */
+/** The program chooses its message types and sizes, so the datagram size limit must not apply. */
 const PROTOCOL: Protocol = { '*': { transport: 'datagram', sizeBytes: () => 200 } }
 
-/** One of Maelstrom's workloads as a scenario, whatever runs the program. */
+/** Builds the scenario for a Maelstrom workload, given a factory for its nodes. */
 export function maelstromWith({ name, workload, node, defaults, faults }: MaelstromDefinition): Scenario {
   const chosen: Workload = workloads[workload]
   const settings = defaultsOf(workload, defaults ?? {})

@@ -12,14 +12,14 @@ function neighbours(
   return Object.fromEntries(nodes.map((id, place) => [id, placesOf(place, nodes.length).flatMap(at)]))
 }
 
-/** Each node has one parent and so many children, in the order of their names. */
+/** A tree with the given branching factor, filled in node order. */
 const tree = (children: number) => (nodes: readonly NodeId[]) =>
   neighbours(nodes, (place) => [
     place === 0 ? undefined : Math.floor((place - 1) / children),
     ...Array.from({ length: children }, (_, child) => place * children + child + 1),
   ])
 
-/** Maelstrom's own, by name. */
+/** The topologies that Maelstrom provides. */
 export const TOPOLOGIES: Readonly<Record<string, (nodes: readonly NodeId[]) => Neighbours>> = {
   grid: (nodes) =>
     neighbours(nodes, (place, count) => {

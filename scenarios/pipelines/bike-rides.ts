@@ -12,9 +12,9 @@ import { pipelineScenario } from './pipeline-scenario.ts'
 type MadeRides = {
   readonly seed: number
   readonly cities: readonly string[]
-  /** In each city. */
+  /** Trips per city. */
   readonly trips: number
-  /** True where trips come before what they are joined with. */
+  /** Whether trips are sent before the tables that they are joined with. */
   readonly tripsFirst: boolean
 }
 

@@ -20,34 +20,34 @@ import { describeBugs } from '../../nodes/planted-bug.ts'
 import { planOf } from '../../nodes/pipeline/declaration/plan.ts'
 import { explainTrace } from './explain-trace.ts'
 
-/** Everything that keeps something: none of them may be lost, as nobody else has what its disk holds. */
+/** The role of all stateful nodes. Their disks are not replicated, so none may be lost permanently. */
 const SERVER = 'server'
 const BROKER = 'broker'
 const GATEWAY = 'gateway'
 
 const DURATION_MS = 36_000
-/** The calm is long: where a disk takes 80 ms for a sync, and memory holds five rows, a session takes many seconds. */
+/** Recovery is long, because a session takes many seconds with 80 ms syncs and only five rows in memory. */
 const CALM_AT = 9_000 / DURATION_MS
-/** From here on no session begins, so that all can end. */
+/** No session starts after this fraction of the run, so that all can finish. */
 const LAST_OPERATION_AT = 6_900 / DURATION_MS
 
 /** A pipeline, and what its clients send. */
 export interface PipelineTrial<Input> extends Pick<Scenario, 'name' | 'about'> {
   readonly pipeline: (instances: number) => Pipeline
   readonly computation: () => PlainComputation
-  /** From a seed and little more, as it is what a failing run shows. */
+  /** Keep the input small, such as a seed and a size, because failure reports print it. */
   readonly drawInput: (random: Random) => Input
   readonly tablesOf: (input: Input) => readonly ClientTable[]
   readonly bugs: readonly PipelineBug[]
-  /** True where the gateway may lose its disk, and clients begin anew. */
+  /** Whether the gateway may lose its disk, which makes clients start over. */
   readonly losesGateway?: boolean
   /** True if the broker may lose its disk. Only then are self-checks on: their restarts would hide lost batches. */
   readonly losesBroker?: boolean
-  /** True where somebody may start another copy of a worker elsewhere, who takes the first for dead. */
+  /** Whether a second copy of a worker may be started, as if the first were wrongly considered dead. */
   readonly copiesWorkers?: boolean
 }
 
-/** Several clients at once, and everything crashes: each client must be told what a plain computation comes to. */
+/** Concurrent clients while any node can crash. Each must get the same results as a single-process computation. */
 export function pipelineScenario<Input extends { readonly [field: string]: PlainData }>(
   trial: PipelineTrial<Input>,
 ): Scenario {
@@ -106,7 +106,7 @@ function topology<Input>(trial: PipelineTrial<Input>, input: ScenarioInput): Top
     journalBytes: choose('journal', [3_000, 1_000_000]),
     heartbeatMs: timeoutFactor * choose('heartbeat', [300, 1_000]),
     backoffMs: [timeoutFactor * 10, timeoutFactor * 300],
-    // A worker that crashes again and again gives back what it could have done.
+    // Repeated worker crashes redeliver valid batches, which must not hit the limit.
     deliveryLimit: 1_000,
     selfChecks: trial.losesBroker === true,
     bug: settings.bug,
@@ -121,13 +121,13 @@ function topology<Input>(trial: PipelineTrial<Input>, input: ScenarioInput): Top
   }
   const clientOptions = { gateway: GATEWAY, window: 4, askEveryMs: timeoutFactor * 150, attempts: 1_000 }
   const rowsPerBatch = choose('rows of a client', [8, 40])
-  // They keep nothing of their own: one serves all lives of its node.
+  // These machine objects are stateless, so each can serve all incarnations of its node.
   const gateway = pipelineGatewayWithBug(pipeline, gatewayOptions)
   const workerOf = (place: number): NodeSpec => {
     const worker = pipelineWorkerWithBug(pipeline, { ...options, instance: place % settings.nodes })
     return { id: `w${place + 1}`, role: SERVER, machine: () => worker }
   }
-  // Each of them costs the sessions under way, so most runs have none.
+  // A duplicate worker aborts the active sessions, so most runs have none.
   const copies = trial.copiesWorkers === true && choose('copies of workers', [true, false, false, false])
   return {
     protocol: pipelineProtocol,

@@ -25,7 +25,7 @@ export interface DhtCluster extends LessonRun<Wish> {
   readonly variants: { readonly [name: string]: DhtConfiguration & BugOption }
   /** The keys that are stored initially. */
   readonly keys: readonly string[]
-  /** What must hold. */
+  /** The properties to check. */
   readonly properties: readonly (KnownProperty | Property)[]
   /** Returns the status text shown beside a server's name. */
   readonly shows: (server: DhtGlance) => string
@@ -50,7 +50,7 @@ const propertiesOf = ({ keys }: DhtCluster): Readonly<Record<KnownProperty, Prop
   'only what is missing is sent': onlyMissingSent,
 })
 
-/** As soon as all servers are up, and not only in the end: whoever looks on is to see when it happened. */
+/** Checked whenever all servers are up, not just at the end, so that the learner sees when a key is lost. */
 const nothingLost = (keys: readonly string[]): Property =>
   always('nothing is lost', ({ nodes }) => {
     const servers = nodes.filter(({ role }) => role === 'server').map(dhtState)
@@ -97,7 +97,7 @@ export function dhtCluster(cluster: DhtCluster): DhtLesson {
   return { ...oneRun(cluster, first!, { topology, properties }), nodeWords, areWordsBeside: true }
 }
 
-/** Few events beside those that a lesson is about. */
+/** Keeps background traffic low, so that the lesson's events stand out. */
 const quietOptions: DhtConfiguration & BugOption = {
   exitsWhenGone: false,
   tokens: 1,

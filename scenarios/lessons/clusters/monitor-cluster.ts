@@ -29,7 +29,7 @@ export interface MonitorCluster {
   readonly durationMs: number
 }
 
-/** In milliseconds. A fraction of what they are in production, and few enough messages for a class to follow. */
+/** Much shorter than in production, but with few enough messages for a class to follow. */
 const TIMES = {
   heartbeatMs: 100,
   leaderTimeoutMs: 250,

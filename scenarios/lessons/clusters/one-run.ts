@@ -18,7 +18,7 @@ export interface LessonRun<Input> {
   readonly luck?: number
 }
 
-/** Every message takes as long as the others, so that a class can follow. */
+/** Constant latency makes the run easy to follow. */
 const LATENCY_MS = 5
 const SYNC_MS = 1
 
@@ -27,10 +27,10 @@ export function names(letter: string, count: number): readonly string[] {
   return Array.from({ length: count }, (_, place) => `${letter}${place + 1}`)
 }
 
-/** A scenario for the sake of one run, with the plan of that run: nothing in the plan is drawn. */
+/** Builds a scenario with a single fixed plan. */
 export function oneRun<Input>(
   run: LessonRun<Input>,
-  /** With which it begins. */
+  /** The variant that the lesson starts with. */
   variant: string,
   { topology, properties }: Pick<Scenario, 'topology' | 'properties'>,
 ): { readonly scenario: Scenario; readonly plan: RunPlan } {

@@ -30,7 +30,7 @@ export interface RaftCluster extends LessonRun<DictionaryCommand> {
   readonly properties?: readonly Property[]
 }
 
-/** A dictionary whose `set` says only that it is done: the value that was there before would look like a wrong answer. */
+/** A dictionary whose `set` returns null, because the previous value would look like a wrong result to a learner. */
 const table: StateMachine<Dictionary, DictionaryCommand> = {
   ...dictionary,
   apply: (data, command) => {
@@ -38,13 +38,14 @@ const table: StateMachine<Dictionary, DictionaryCommand> = {
     return command.action === 'set' ? null : found
   },
 }
-const told = (input: DictionaryCommand, output: unknown): unknown => (input.action === 'set' ? undefined : output)
+const visibleOutput = (input: DictionaryCommand, output: unknown): unknown =>
+  input.action === 'set' ? undefined : output
 const tableModel: Model<string | null, DictionaryCommand> = {
   ...dictionaryModel,
-  step: (value, input, output) => dictionaryModel.step(value, input, told(input, output)),
-  register: (input, output) => dictionaryModel.register!(input, told(input, output)),
-  readOnly: (input, output) => dictionaryModel.readOnly!(input, told(input, output)),
-  describe: (input, output) => dictionaryModel.describe(input, told(input, output)),
+  step: (value, input, output) => dictionaryModel.step(value, input, visibleOutput(input, output)),
+  register: (input, output) => dictionaryModel.register!(input, visibleOutput(input, output)),
+  readOnly: (input, output) => dictionaryModel.readOnly!(input, visibleOutput(input, output)),
+  describe: (input, output) => dictionaryModel.describe(input, visibleOutput(input, output)),
 }
 
 const schemas = raftSchemas(dictionaryCommandSchema, dictionaryAnswerSchema)

@@ -8,13 +8,13 @@ export type Offsets = Readonly<Record<string, number>>
 export type Messages = Readonly<Record<string, readonly (readonly [offset: number, value: unknown])[]>>
 
 export type KafkaInput =
-  /** Answers the offset. */
+  /** Returns the offset. */
   | { readonly action: 'send'; readonly key: string; readonly value: number }
-  /** Answers a {@link Reading}: `poll` from where the client stands, `read all` from the start to the end. */
+  /** Returns a {@link Reading}. `poll` starts at the client's position, and `read all` reads the whole log. */
   | { readonly action: 'poll' | 'read all'; readonly commits?: true }
-  /** Answers the offsets that it has committed. */
+  /** Returns the offsets that it committed. */
   | { readonly action: 'commit' }
-  /** Answers the offsets that were committed. */
+  /** Returns the previously committed offsets. */
   | { readonly action: 'assign'; readonly keys?: readonly string[] }
 
 interface Reading {
@@ -24,7 +24,7 @@ interface Reading {
 
 type Ended = Operation<KafkaInput>
 
-/** Somebody was told that this message is at this offset. */
+/** An observation of a message at an offset. `told` is the operation that observed it. */
 interface Entry {
   readonly key: string
   readonly offset: number
@@ -34,7 +34,7 @@ interface Entry {
 
 const NAME = 'logs keep their messages'
 
-/** What Jepsen's checker of Kafka looks for, as far as it concerns a system without transactions. */
+/** The checks of Jepsen's Kafka workload that apply without transactions. */
 export const keepsItsLogs: HistoryProperty = {
   kind: 'history',
   name: NAME,

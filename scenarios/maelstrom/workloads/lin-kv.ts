@@ -6,14 +6,14 @@ import type { PlainData } from '../../../sim/machine/machine.ts'
 import { ANY } from '../../../nodes/maelstrom/schema.ts'
 import type { Workload } from './workload.ts'
 
-/** So many operations of a client in a row are about the same few keys. */
-const OPERATIONS_A_KEY = 15
+/** A client moves on to new keys after this many operations. */
+const OPERATIONS_PER_KEY = 15
 const KEYS = 2
 
 const dialogue: Dialogue<CasRegisterInput, null> = {
   memory: () => null,
   request: (input) => {
-    // Keys are numbers, as Maelstrom has them.
+    // Maelstrom uses numeric keys.
     const key = Number(input.key)
     if (input.action === 'read') return { type: 'read', key }
     if (input.action === 'write') return { type: 'write', key, value: input.value as PlainData }
@@ -21,7 +21,7 @@ const dialogue: Dialogue<CasRegisterInput, null> = {
   },
   responses: { read: { value: ANY }, write: {}, cas: {} },
   answer: ({ action }, body) => ({ output: action === 'read' ? body['value'] : true }),
-  // A key that is not there holds null, and so not what was expected.
+  // A missing key reads as null and fails any compare-and-set.
   refused: ({ action }, { code }) => {
     if (action === 'read' && code === KEY_DOES_NOT_EXIST) return null
     return action === 'cas' && (code === KEY_DOES_NOT_EXIST || code === PRECONDITION_FAILED) ? false : undefined
@@ -34,7 +34,7 @@ export const linKv: Workload = {
   defaults: { nodes: 3, operations: 100 },
   dialogue,
   operation: (random, { index }) => {
-    const key = `${KEYS * Math.floor(index / OPERATIONS_A_KEY) + random.integer(0, KEYS - 1)}`
+    const key = `${KEYS * Math.floor(index / OPERATIONS_PER_KEY) + random.integer(0, KEYS - 1)}`
     const value = (): number => random.integer(0, 4)
     return random.pick([
       () => ({ action: 'read', key }),

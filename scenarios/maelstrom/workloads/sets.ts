@@ -11,14 +11,14 @@ import { ANY, arrayOf } from '../../../nodes/maelstrom/schema.ts'
 import { type Metrics, sorted, type Workload } from './workload.ts'
 import { isFinal } from './final-reads.ts'
 
-/** What the two workloads call the same things. */
-interface Words {
+/** The message and field names, which differ between `broadcast` and `g-set`. */
+interface FieldNames {
   readonly add: string
   readonly value: string
   readonly values: string
 }
 
-function dialogueIn({ add, value, values }: Words): Dialogue<SetFullInput, null> {
+function dialogueIn({ add, value, values }: FieldNames): Dialogue<SetFullInput, null> {
   return {
     memory: () => null,
     request: (input) => (input.action === 'read' ? { type: 'read' } : { type: add, [value]: input.value as PlainData }),

@@ -9,9 +9,9 @@ import { KeyPool } from './key-pool.ts'
 import type { Workload } from './workload.ts'
 
 const LONGEST = 4
-/** Clients meet at a few keys, and then at others. */
+/** Clients contend on a few keys at a time, then move on to the next ones. */
 const KEYS = 3
-const TRANSACTIONS_A_KEY = 10
+const TRANSACTIONS_PER_KEY = 10
 
 const dialogue: Dialogue<Transaction, null> = {
   memory: () => null,
@@ -21,7 +21,7 @@ const dialogue: Dialogue<Transaction, null> = {
   isRead: (transaction) => transaction.every(([action]) => action === 'r'),
 }
 
-/** The same steps, with what the reads have found. */
+/** A response must repeat the steps of the request, with the results of reads filled in. */
 function isAnswerTo(asked: Transaction, answered: unknown): boolean {
   if (!Array.isArray(answered) || answered.length !== asked.length) return false
   return asked.every(([action, key], place) => {
@@ -37,7 +37,7 @@ function transactions(about: string, workload: 'list-append' | 'rw-register'): W
     defaults: { nodes: 2, operations: 100 },
     dialogue,
     operation: (random, { index, number }) => {
-      const first = KEYS * Math.floor(index / TRANSACTIONS_A_KEY)
+      const first = KEYS * Math.floor(index / TRANSACTIONS_PER_KEY)
       const length = random.integer(1, LONGEST)
       // No value is written twice to a key, also not by one transaction.
       return Array.from({ length }, (_, place): MicroOperation => {

@@ -40,17 +40,17 @@ export interface MaelstromSettings extends Settings, MaelstromParameters {
 
 export type Metrics = Readonly<Record<string, number>>
 
-/** Whose operation is drawn, and which one it is. */
+/** Identifies the operation being generated. */
 export interface Turn {
-  /** The node that the client asks. */
+  /** The node that receives the request. */
   readonly node: NodeId
   /** Counts the client's operations from 0. */
   readonly index: number
-  /** Different in each operation of a run. */
+  /** Unique within a run. */
   readonly number: number
 }
 
-/** One of Maelstrom's workloads: what is asked of programs, and what they promise. */
+/** A Maelstrom workload: its requests and the properties that a program must satisfy. */
 export interface Workload {
   readonly about: string
   readonly defaults: Pick<Settings, 'nodes' | 'operations'>
@@ -63,9 +63,9 @@ export interface Workload {
   /** The time to reserve for a final read that takes many requests. */
   readonly finalReadMs?: Millis
   readonly metrics?: (history: History) => Metrics
-  /** What each client asks in the end, when all has been quiet for long. */
+  /** The final read that each client sends after the quiet period. */
   readonly last?: (node: NodeId) => PlainData
-  /** What nodes are told once they know their name, before any client asks. */
+  /** The requests sent to nodes after `init` and before any client request. */
   readonly setUp?: (nodes: readonly NodeId[], settings: MaelstromSettings) => readonly Body[]
   readonly properties: (settings: MaelstromSettings) => readonly Property[]
 }
