@@ -1,6 +1,6 @@
 /**
- * What clients asked and what they were told: the only thing a client-visible checker looks at. It knows nothing of
- * how the history came about, so that one recorded anywhere can be judged.
+ * The requests and responses of clients, which are all that a client-visible checker reads. The format is independent
+ * of the simulator, so histories recorded elsewhere can be checked too.
  */
 
 /** `ok`: took effect. `fail`: had no effect. `info`: unknown; it may take effect at any later time, or never. */
@@ -34,19 +34,19 @@ export interface Operation<Input = unknown, Output = unknown> {
 /** Operations in the order of their invocation. */
 export type History<Input = unknown, Output = unknown> = readonly Operation<Input, Output>[]
 
-/** True where the operation was told something that must be explained: it ended ok, or failed by what it found. */
+/** Whether the operation has a result to check: it succeeded, or failed with an observed result. */
 export function hasAnswer({ outcome, observed }: Operation): boolean {
   return outcome === 'ok' || (outcome === 'fail' && observed === true)
 }
 
-/** What an operation asks for: the `action` of its input; undefined where there is none. */
+/** The `action` field of an operation's input, if any. */
 export function actionOf({ input }: Pick<Operation, 'input'>): string | undefined {
   if (typeof input !== 'object' || input === null) return undefined
   const { action } = input as { readonly action?: unknown }
   return typeof action === 'string' ? action : undefined
 }
 
-/** The values of an answer that is a whole collection: an array, a Set, or null for none; undefined for all else. */
+/** The items of a result that is an array, a Set or null (empty). Undefined for anything else. */
 export function valuesOf(answer: unknown): readonly unknown[] | undefined {
   if (answer === null) return []
   if (Array.isArray(answer)) return answer

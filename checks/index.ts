@@ -1,4 +1,4 @@
-/** Judges of histories, for any history: `import { check, dictionary } from 'petrel/checks'`. */
+/** Checkers for histories from any source: `import { check, dictionary } from 'petrel/checks'`. */
 export { check, linearizable } from './linearizability/linearizable.ts'
 export type { CheckOptions } from './linearizability/linearizable.ts'
 export { validate } from './linearizability/validate.ts'

@@ -3,31 +3,30 @@ import type { History, Operation } from './history.ts'
 import type { Model } from './model.ts'
 import { canonical, samePlain } from './plain.ts'
 
-/** More are not tried out. */
-const MOST_STATES = 16
+/** The maximum number of initial states to try. */
+const MAX_STATES = 16
 
 /** Returns a copy of a model with a different initial state. */
 export function startingAs<State, Input, Output>(
   model: Model<State, Input, Output>,
   state: State,
 ): Model<State, Input, Output> {
-  // These two say what was done to what is empty at first, unless the state is the text itself.
+  // The `collection` and `text` views assume an empty start, so drop them, unless the state is the text itself.
   const { text, collection: _collection, ...rest } = model
   const ofText = text !== undefined && typeof state === 'string' ? { text } : {}
   return { ...(model.register === undefined ? rest : model), ...ofText, init: () => state }
 }
 
 /**
- * What the object may have held before the history began, by the word of those who saw it then: who found it as it was,
- * and was under way before any change had returned. An operation that may have seen what a failed write left behind
- * does not count.
+ * Candidate initial states: those observed by operations that began before any update had returned. States that a
+ * failed write could have produced are excluded.
  */
 export function initialStatesOf<Input, Output>(
   history: History<Input, Output>,
   model: Model<any, Input, Output>,
 ): unknown[] {
   const firstChanges = new Map<string | undefined, number>()
-  // An operation without a key is about all of them.
+  // An operation without a key affects all keys.
   const isOne = history.some(({ input }) => model.key?.(input) === undefined)
   const keyOf = ({ input }: Operation<Input, Output>) => (isOne ? undefined : model.key?.(input))
   for (const operation of history) {
@@ -51,14 +50,14 @@ export function initialStatesOf<Input, Output>(
     states.set(canonical(all), all)
   }
   states.delete(canonical(model.init()))
-  return [...states.values()].slice(0, MOST_STATES)
+  return [...states.values()].slice(0, MAX_STATES)
 }
 
 function isTake<Input, Output>({ input, output }: Operation<Input, Output>, { collection }: Model<any, Input, Output>) {
   return collection !== undefined && collection.kind !== 'set' && collection.view(input, output)?.does === 'take'
 }
 
-/** What the object held when the operation took effect, as far as its answer tells all of it. */
+/** The state that an operation observed, if its result reveals all of it. */
 function stateSeenBy<Input, Output>(
   { input, output = null as Output }: Operation<Input, Output>,
   { register, text, sum, collection, holder }: Model<any, Input, Output>,
@@ -81,7 +80,7 @@ function stateSeenBy<Input, Output>(
 }
 
 function mayBeOfFailure<Input, Output>(
-  seer: Operation<Input, Output>,
+  observer: Operation<Input, Output>,
   seen: unknown,
   history: History<Input, Output>,
   model: Model<any, Input, Output>,
@@ -90,8 +89,8 @@ function mayBeOfFailure<Input, Output>(
     ({ input, outcome, observed, invokedAtMs }) =>
       outcome === 'fail' &&
       observed !== true &&
-      invokedAtMs < seer.returnedAtMs &&
-      model.key?.(input) === model.key?.(seer.input) &&
+      invokedAtMs < observer.returnedAtMs &&
+      model.key?.(input) === model.key?.(observer.input) &&
       samePlain(model.step(model.init(), input, undefined), seen),
   )
 }

@@ -4,7 +4,7 @@ import type { History } from './history.ts'
 import type { Model } from './model.ts'
 
 /**
- * An operation that a model does not know would do nothing and be right whatever it answered, so it is refused.
+ * Rejects actions that the model does not know. They would otherwise pass whatever their result.
  *
  * @throws HistoryError
  */

@@ -4,21 +4,21 @@ import type { Call, Model } from './model.ts'
 export class ModelError extends Error {
   readonly code = 'BAD_MODEL'
 
-  constructor(sentence: string) {
-    super(sentence)
+  constructor(message: string) {
+    super(message)
     this.name = 'ModelError'
   }
 }
 
-/** Throws where it is no model: the compiler does not see what runs as JavaScript. */
-export function refuseOther(model: unknown): void {
+/** Throws if the value is not a model, since JavaScript callers have no type checking. */
+export function assertModel(model: unknown): void {
   const { init, step } = Object(model) as Partial<Model>
   if (typeof init === 'function' && typeof step === 'function') return
   const found = typeof model === 'function' ? `the function ${model.name}` : JSON.stringify(model)
   throw new ModelError(`linearizable expects a model with init and step, such as casRegister, but received ${found}`)
 }
 
-/** Throws where a function of the model returns a promise: that would be taken for a state, or for a yes. */
+/** Throws if a model function returns a promise, which would be mistaken for a state or for `true`. */
 export function refuseAsync(model: Model, { input, output }: Call<any, any>): void {
   const { name, init, step, key, readOnly } = model
   const state: unknown = notPromised(init(), name, 'init')
@@ -31,7 +31,7 @@ function notPromised<Answer>(answer: Answer, model: string, method: string): Ans
   if (typeof answer !== 'object' || answer === null || !('then' in answer)) return answer
   const { then } = answer
   if (typeof then !== 'function') return answer
-  // Unheard, a rejection would end the process before this is read.
+  // An unhandled rejection would end the process before this error is shown.
   then.call(
     answer,
     () => {},

@@ -3,19 +3,18 @@ import { refuseOtherActions } from './known-actions.ts'
 import type { CollectionView, Model, RegisterView, TextView } from './model.ts'
 import { describeCall } from './describe-call.ts'
 
-/** A history and the model to judge it by. */
+/** A history and the model to check it against. */
 export interface Judged<Input, Output> {
   readonly history: History<any, Output>
   readonly model: Model<any, Input, Output>
 }
 
 /**
- * An operation that failed by what it found took no effect, and its answer must be explained all the same. Mostly the
- * model says by itself that such an answer changes nothing: a compare and set that found another value. Where it does
- * not (an enqueue that found the queue full), the operations are judged by a model of which a failure takes the answer
- * and leaves the state as it was.
+ * Prepares observed failures, which have no effect but whose result must be checked. Usually the model already treats
+ * such a result as read-only, as for a compare-and-set mismatch. Otherwise, as for an enqueue on a full queue, the
+ * model is wrapped so that a failure checks the result and keeps the state.
  *
- * @throws HistoryError where an operation has an action that the model does not know.
+ * @throws HistoryError if an operation has an action that the model does not know.
  */
 export function asObserved<Input, Output>(
   history: History<Input, Output>,
@@ -35,13 +34,15 @@ export function asObserved<Input, Output>(
   }
 }
 
-/** An operation, and whether it took no effect. */
-interface Asked<Input> {
+/** An input, tagged with whether the operation failed. */
+interface TaggedInput<Input> {
   readonly asked: Input
   readonly failed: boolean
 }
 
-function withFailures<State, Input, Output>(model: Model<State, Input, Output>): Model<State, Asked<Input>, Output> {
+function withFailures<State, Input, Output>(
+  model: Model<State, Input, Output>,
+): Model<State, TaggedInput<Input>, Output> {
   const { name, init, step, key, identity, readOnly, register, text, collection } = model
   return {
     name,

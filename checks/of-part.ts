@@ -9,7 +9,7 @@ export type PartState = (state: any) => unknown
  */
 export function ofPart<Any extends Property>(stateOf: PartState, properties: readonly Any[]): readonly Any[] {
   const gates = new Map<AnyGate, AnyGate>()
-  // Properties are asked after every event, and always of the same view: it is wrapped once.
+  // Properties get the same view after every event, so its wrapper is cached.
   let last: PartView | undefined
   const inside = (view: ClusterView): PartView => (last?.whole === view ? last : (last = new PartView(view, stateOf)))
   return properties.map((property) => {
@@ -36,7 +36,7 @@ export function ofPart<Any extends Property>(stateOf: PartState, properties: rea
   })
 }
 
-/** The same gate for all that stand behind it, so that it is still asked once. */
+/** Wraps each gate only once, so that properties which shared it still share one evaluation. */
 function gateInside(gates: Map<AnyGate, AnyGate>, inside: (view: ClusterView) => PartView, gate: AnyGate): AnyGate {
   const known = gates.get(gate)
   if (known !== undefined) return known

@@ -1,9 +1,9 @@
 /**
- * Plain data (primitives, arrays, objects, Map, Set, typed arrays) compared by content and put in words. Two values
- * are the same where their canonical texts are: the order of fields, of a Map and of a Set does not count.
+ * Compares and formats plain data (primitives, arrays, objects, Map, Set, typed arrays) by content. The order of fields
+ * and of Map and Set entries is ignored.
  */
 
-/** A text that two plain values share exactly where their contents are equal. */
+/** A serialization that is equal exactly for values with equal contents. */
 export function canonical(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value)
   if (typeof value === 'bigint') return `${value}n`
@@ -15,7 +15,7 @@ export function canonical(value: unknown): string {
   return canonicalFields(value as Readonly<Record<string, unknown>>)
 }
 
-/** Objects are most of what there is to compare, and most of them are small. */
+/** A plain loop, because small objects are by far the most common case. */
 function canonicalFields(value: Readonly<Record<string, unknown>>): string {
   const fields: string[] = []
   for (const name of Object.keys(value)) {
@@ -61,7 +61,7 @@ function sameFields(left: Record<string, unknown>, right: Record<string, unknown
 
 const LONGEST_TEXT = 40
 
-/** A value as people read it in a sentence; a long one is cut. */
+/** Formats a value for a message, truncating it if it is long. */
 export function inWords(value: unknown): string {
   const text = canonical(value)
   return text.length <= LONGEST_TEXT ? text : `${text.slice(0, LONGEST_TEXT - 1)}…`

@@ -206,7 +206,7 @@ export function afterwards(
     check: (history, view) => {
       const breach = check(history, view)
       if (breach === undefined) return { verdict: 'ok', steps: history.length }
-      // Not what was asked for, such as a promise: whoever asks refuses it, and knows how.
+      // Pass on an invalid result, such as a promise, so that the caller rejects it with a proper error.
       if (typeof breach?.summary !== 'string') return breach as unknown as Verdict
       const { summary, operations = [], because = [], expected, actual } = breach
       const comparison =

@@ -1,4 +1,4 @@
-import { circleFinding } from './circle-words.ts'
+import { cycleFinding } from './circle-words.ts'
 import { judgementOf } from '../judges/finding.ts'
 import type { Finding } from '../judges/finding.ts'
 import { asProperty } from '../judges/judge.ts'
@@ -10,7 +10,7 @@ import { OrderGraph } from './order-graph.ts'
 import type { HistoryProperty } from '../property.ts'
 import { readsFrom } from './reads-from.ts'
 import type { ReadsFrom } from './reads-from.ts'
-import { Writes, addOverwrote, addReads, circleSince } from './saturation.ts'
+import { Writes, addOverwrote, addReads, cycleSince } from './saturation.ts'
 import { ambiguityIn, registerOf, strayFinding } from './source-words.ts'
 import { stepsOf } from './steps.ts'
 import type { Step, Steps } from './steps.ts'
@@ -46,7 +46,7 @@ export function judgeCausal(given: History<any, any>, by: Model, options: Causal
   const steps = stepsOf(history, model)
   const reads = readsFrom(steps, registerOf(model, name), model.init())
   const figures = [{ name: 'operations', value: steps.steps.length }]
-  const { circle, work } = circleIn(steps, reads, level)
+  const { circle, work } = findCycle(steps, reads, level)
   const judgement = judgementOf(name, work, [strayFinding(history, model, reads), circle], figures)
   return judgement.verdict === 'ok' && reads.ambiguous.length > 0
     ? { verdict: 'unknown', steps: work, reason: ambiguityIn(name, reads), figures }
@@ -63,24 +63,24 @@ interface Search {
   readonly work: number
 }
 
-function circleIn(steps: Steps, reads: ReadsFrom, level: CausalLevel): Search {
+function findCycle(steps: Steps, reads: ReadsFrom, level: CausalLevel): Search {
   const graph = new OrderGraph(steps, reads.certain)
   addReads(graph, reads)
-  const circle = circleSince(graph, 0)
-  if (circle !== undefined) return { circle: circleFinding(circle, graph, reads), work: graph.work }
+  const circle = cycleSince(graph, 0)
+  if (circle !== undefined) return { circle: cycleFinding(circle, graph, reads), work: graph.work }
   const writes = new Writes(steps, reads)
-  if (level === 'memory') return circleOfProcesses(steps, reads, writes, graph)
+  if (level === 'memory') return findCyclePerProcess(steps, reads, writes, graph)
   const since = graph.edges.length
   for (const reader of reads.certain) addOverwrote(graph, reader, writes, reads, level === 'convergent')
-  const closed = graph.edges.length === since ? undefined : circleSince(graph, since)
-  return { circle: closed && circleFinding(closed, graph, reads), work: graph.work }
+  const closed = graph.edges.length === since ? undefined : cycleSince(graph, since)
+  return { circle: closed && cycleFinding(closed, graph, reads), work: graph.work }
 }
 
 /**
- * Each process apart: what its own reads tell about writes may tell more about others, so it goes on until nothing
- * new is told. What holds for all that a process did holds for each beginning of it.
+ * Checks each process separately, deriving write orders from its reads until a fixed point. A result for all its
+ * operations also holds for every prefix of them.
  */
-function circleOfProcesses(steps: Steps, reads: ReadsFrom, writes: Writes, causes: OrderGraph): Search {
+function findCyclePerProcess(steps: Steps, reads: ReadsFrom, writes: Writes, causes: OrderGraph): Search {
   let work = causes.work
   for (const chain of steps.chains) {
     const readers = chain.filter(({ isCertain, number }) => isCertain && reads.sources[number] !== undefined)
@@ -92,7 +92,7 @@ function circleOfProcesses(steps: Steps, reads: ReadsFrom, writes: Writes, cause
     graph.close()
     const circle = saturate(graph, readers, writes, reads)
     work += graph.work
-    if (circle !== undefined) return { circle: circleFinding(circle, graph, reads), work }
+    if (circle !== undefined) return { circle: cycleFinding(circle, graph, reads), work }
   }
   return { circle: undefined, work }
 }
@@ -102,7 +102,7 @@ function saturate(graph: OrderGraph, readers: readonly Step[], writes: Writes, r
     const since = graph.edges.length
     for (const reader of readers) addOverwrote(graph, reader, writes, reads, true)
     if (graph.edges.length === since) return undefined
-    const circle = circleSince(graph, since)
+    const circle = cycleSince(graph, since)
     if (circle !== undefined) return circle
   }
 }

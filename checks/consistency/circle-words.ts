@@ -6,25 +6,25 @@ import { INITIAL } from './reads-from.ts'
 import type { ReadsFrom, Source } from './reads-from.ts'
 import type { Step } from './steps.ts'
 
-/** What must come before what goes in a circle: told step by step, each after what it follows from. */
-export function circleFinding(circle: readonly Edge[], graph: OrderGraph, reads: ReadsFrom): Finding {
-  const proof = proofOf(circle, graph)
+/** Explains a cycle of ordering constraints step by step, with premises first. */
+export function cycleFinding(cycle: readonly Edge[], graph: OrderGraph, reads: ReadsFrom): Finding {
+  const proof = proofOf(cycle, graph)
   const operations = [...proof].flatMap(stepsIn).map(({ operation }) => operation)
   return finding(operations, (name) => {
     const sentences = proof.map((edge) => sentence(edge, reads, ({ operation }) => name(operation)))
     const last = sentences.pop()!
     return {
-      shape: shapeOf(circle, reads),
+      shape: shapeOf(cycle, reads),
       summary: `${new Set(operations).size} operations cannot be ordered`,
       because: [...sentences, `However ${last}: a contradiction`],
     }
   })
 }
 
-/** All edges that the circle rests on, each after those it follows from, the one that closes the circle last. */
-function proofOf(circle: readonly Edge[], graph: OrderGraph): readonly Edge[] {
+/** All edges that the cycle depends on, with premises first and the closing edge last. */
+function proofOf(cycle: readonly Edge[], graph: OrderGraph): readonly Edge[] {
   const proof = new Map<string, Edge>()
-  const closing = circle.at(-1)!
+  const closing = cycle.at(-1)!
   const need = (edge: Edge): void => {
     const key = `${edge.kind} ${edge.before.number} ${edge.after.number}`
     if (proof.has(key)) return
@@ -32,11 +32,11 @@ function proofOf(circle: readonly Edge[], graph: OrderGraph): readonly Edge[] {
     proof.set(key, edge)
   }
   for (const premise of premisesOf(closing, graph)) need(premise)
-  for (const edge of circle) need(edge)
+  for (const edge of cycle) need(edge)
   return [...proof.values()].sort((left, right) => rankOf(left) - rankOf(right))
 }
 
-/** Program order first; edges that were found later rest on those found earlier. */
+/** Program order comes first. Other edges depend only on edges found before them. */
 function rankOf(edge: Edge): number {
   return 'number' in edge ? (edge as NumberedEdge).number : -1
 }
@@ -53,11 +53,11 @@ function stepsIn(edge: Edge): readonly Step[] {
   return edge.kind === 'overwritten' && edge.source !== INITIAL ? [...ends, edge.source] : ends
 }
 
-function shapeOf(circle: readonly Edge[], { views }: ReadsFrom): string {
+function shapeOf(cycle: readonly Edge[], { views }: ReadsFrom): string {
   const isUpdate = ({ number }: Step): boolean =>
     views[number]!.found !== undefined && views[number]!.wrote !== undefined
-  const overwritten = circle.filter(({ kind }) => kind === 'overwritten')
-  const overwrote = circle.filter(({ kind }) => kind === 'overwrote')
+  const overwritten = cycle.filter(({ kind }) => kind === 'overwritten')
+  const overwrote = cycle.filter(({ kind }) => kind === 'overwrote')
   if (overwritten.length + overwrote.length === 0) return 'reads in a circle'
   if (overwritten.some(({ before, after }) => isUpdate(before) && isUpdate(after))) return 'lost update'
   return overwritten.length === 1 && overwrote.length === 0 ? 'stale read' : 'contradictory order of writes'

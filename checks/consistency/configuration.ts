@@ -1,15 +1,14 @@
 /**
- * A list of small numbers with one number for the whole of it, which two lists share exactly where they are equal. To
- * ask for it after a few changes costs a few looks into a table, however long the list is: the numbers stand at the
- * leaves of a tree, and each pair of neighbours has a number of its own, up to the root.
+ * An array of small integers with an id that is equal exactly for equal contents. The values are the leaves of a binary
+ * tree in which each pair of children is interned, so updating the id takes a logarithmic number of lookups per change.
  */
 export class Configuration {
   readonly length: number
-  /** Numbers of pairs: those that were seen at all, as one table for the whole tree. */
+  /** The ids of all pairs seen so far, shared by all levels of the tree. */
   private readonly pairs = new Map<number, number>()
   private readonly tree: Int32Array
   private readonly leaves: number
-  /** Places that changed since the whole was asked for; all of them may have where there are too many. */
+  /** The indexes changed since the id was last computed. If there are too many, `allChanged` is set instead. */
   private changed: number[] = []
   private allChanged = true
 
@@ -56,5 +55,5 @@ export class Configuration {
   }
 }
 
-/** Above all numbers of pairs; the square is still exact. */
+/** Larger than any pair id, and small enough that its square is a safe integer. */
 const RADIX = 67_108_864

@@ -6,16 +6,16 @@ import type { Step, Steps } from './steps.ts'
 
 export interface Interleaving {
   readonly verdict: 'ok' | 'violated' | 'unknown'
-  /** The whole order where it is ok, otherwise the longest that was found. */
+  /** A complete order if the verdict is `ok`, otherwise the longest prefix found. */
   readonly order: readonly Step[]
-  /** What the processes would have gone on with after it. */
+  /** The next step of each process after that prefix. */
   readonly stuck: readonly Step[]
-  /** The states of the objects after it, by their numbers. */
+  /** The state of each object after that prefix. */
   readonly states: readonly unknown[]
   readonly stepsTaken: number
 }
 
-/** What has been tried at one point of the search: how long the order was, and the steps that may come next. */
+/** A backtracking point: the length of the order so far, and the steps that may come next. */
 interface Frame {
   readonly length: number
   readonly candidates: readonly Step[]
@@ -23,13 +23,13 @@ interface Frame {
 }
 
 /**
- * An order of all steps that keeps that of each chain and what the graph has, and that the model accepts. Depth first,
- * with memory of where it has been; what was over first in time is tried first, as most histories are nearly in the
- * order of time. Steps that change nothing are put in order as soon as they fit: it takes nothing from what follows.
+ * Searches for a total order that respects the chains and the graph, and that the model accepts. The search is
+ * depth-first with memoization, and tries early returns first, since most histories are nearly in real-time order.
+ * Read-only steps are taken as soon as they fit, which cannot rule out any order.
  *
- * P. Gibbons and E. Korach, "Testing shared memories", 1997, show that to decide this is NP-complete.
+ * The problem is NP-complete (P. Gibbons and E. Korach, "Testing shared memories", 1997).
  *
- * @param members steps that must be in the order, `optional` those that may be.
+ * @param members the steps that the order must contain. Those in `optional` may be omitted.
  */
 export function interleave(
   steps: Steps,
@@ -45,19 +45,19 @@ export function interleave(
 class Search {
   private readonly chains: readonly (readonly Step[])[]
   private readonly deadlines: Float64Array
-  /** For each step, how many of those right before it are not in order yet; and which it is right before. */
+  /** For each step, the number of unordered direct predecessors. `followers` lists its direct successors. */
   private readonly missing: Int32Array
   private readonly followers: number[][]
   private readonly model: Model
   private readonly isMember: readonly boolean[]
   private readonly budgetSteps: number
   private readonly required: number
-  /** At first the place that each chain is at, then the number of the state of each object. */
+  /** The position in each chain, followed by the state id of each object. */
   private readonly now: Configuration
   private readonly objects: number
   private readonly values: unknown[] = []
   private readonly numbers = new Map<string, number>()
-  /** Configurations from which no order goes on to the end. */
+  /** Configurations known to be dead ends. */
   private readonly dead = new Set<number>()
   private readonly order: Step[] = []
   private readonly before: number[] = []
@@ -155,7 +155,7 @@ class Search {
     }
   }
 
-  /** Puts a step in order, if the model accepts it; one that may be left out only where it changes something. */
+  /** Appends a step if the model accepts it. An optional step is taken only if it changes the state. */
   private take(step: Step): boolean {
     this.stepsTaken += 1
     const place = this.objects + step.object

@@ -1,14 +1,14 @@
 import type { Source } from './reads-from.ts'
 import type { Step, Steps } from './steps.ts'
 
-/** That one step comes before another, and why. */
+/** An ordering constraint between two steps, with its reason. */
 export type Edge = { readonly before: Step; readonly after: Step } & (
   | { readonly kind: 'same process' }
-  /** `after` found the value that only `before` wrote. */
+  /** `after` read a value that only `before` wrote. */
   | { readonly kind: 'read from' }
-  /** `before` found the value of `source`, which `after` overwrote, as it came later than the source. */
+  /** `before` read the value of `source`, and `after` is a later write that replaced it. */
   | { readonly kind: 'overwritten'; readonly source: Source }
-  /** `reader` found the value of `after`; so `before`, which came before the reader, was overwritten by then. */
+  /** `reader` read the value of `after`, so `before`, which precedes the reader, must be the older write. */
   | { readonly kind: 'overwrote'; readonly reader: Step }
 )
 
@@ -16,13 +16,13 @@ export type Edge = { readonly before: Step; readonly after: Step } & (
 export type NumberedEdge = Edge & { readonly number: number }
 
 /**
- * What must come before what, as far as is known, over chains that are in order by themselves. For each step it keeps
- * how far in each chain the steps go that must come before it (the vector clocks of F. Mattern, "Virtual time and
- * global states of distributed systems", 1989), which say in one look whether one step comes before another.
+ * The known ordering constraints between steps, which form totally ordered chains. Each step has a vector clock over
+ * the chains, so precedence takes one lookup (F. Mattern, "Virtual time and global states of distributed systems",
+ * 1989).
  */
 export class OrderGraph {
   readonly edges: NumberedEdge[] = []
-  /** Steps over which the clocks were carried so far. */
+  /** The number of vector clocks computed so far. */
   work = 0
   private readonly steps: readonly Step[]
   private readonly chains: Steps['chains']
@@ -30,12 +30,12 @@ export class OrderGraph {
   private readonly into: NumberedEdge[][]
   private readonly clocks: Int32Array
   private readonly width: number
-  /** As of the last {@link close}: all steps that no circle comes before, each after those before it. */
+  /** As of the last {@link close}: the steps that no cycle precedes, in topological order. */
   private inOrder: readonly Step[] = []
-  /** As of the last {@link close}: steps that lie on a circle, or between two. */
-  private onCircles: ReadonlySet<Step> = new Set()
+  /** As of the last {@link close}: the steps on a cycle or between two cycles. */
+  private onCycles: ReadonlySet<Step> = new Set()
 
-  /** @param members the steps that are looked at: in each chain, those of a beginning of it. */
+  /** @param members the steps to consider. They must form a prefix of each chain. */
   constructor({ steps, chains }: Steps, members: readonly Step[]) {
     this.steps = steps
     this.chains = chains
@@ -52,14 +52,13 @@ export class OrderGraph {
     this.into[edge.after.number]!.push(numbered)
   }
 
-  /** True as of the last {@link close}. */
+  /** Reflects the edges as of the last {@link close}. */
   precedes(before: Step, after: Step): boolean {
     return this.clocks[after.number * this.width + before.chain]! > before.place
   }
 
   /**
-   * By the numbers of steps, when each had returned or one that comes after it had: in a history that was in order all
-   * the time, each took effect before its time was up.
+   * For each step, the earliest return time of it or any successor. In a linearizable history, it took effect by then.
    */
   deadlines(): Float64Array {
     const deadlines = new Float64Array(this.steps.length)
@@ -79,7 +78,7 @@ export class OrderGraph {
     return this.clocks[step.number * this.width + chain]!
   }
 
-  /** Carries the clocks over all edges; false where these go in a circle. */
+  /** Recomputes the vector clocks. Returns false if the edges contain a cycle. */
   close(): boolean {
     const missing = new Int32Array(this.steps.length)
     const out = new Map<Step, Step[]>()
@@ -106,11 +105,11 @@ export class OrderGraph {
     }
     this.work += ready.length
     this.inOrder = ready
-    this.onCircles = ready.length === count ? new Set() : this.trimmed(new Set(ready))
+    this.onCycles = ready.length === count ? new Set() : this.trimmed(new Set(ready))
     return ready.length === count
   }
 
-  /** Of the steps that are no part of `before`, those that no circle comes before are left out again. */
+  /** The steps outside `before`, without those that lead to no cycle. */
   private trimmed(before: ReadonlySet<Step>): ReadonlySet<Step> {
     const left = new Set(this.steps.filter((step) => this.isMember[step.number] && !before.has(step)))
     const followers = new Map<Step, number>([...left].map((step) => [step, 0]))
@@ -129,7 +128,7 @@ export class OrderGraph {
     return left
   }
 
-  /** The steps right before this one: in its chain, of its process, by edges; one may be there more than once. */
+  /** A step's direct predecessors, by program order and by edges. The list may contain duplicates. */
   before(step: Step): readonly Step[] {
     const previous = step.place > 0 ? this.chains[step.chain]![step.place - 1] : step.after
     const others = this.into[step.number]!.map((edge) => edge.before)
@@ -150,34 +149,33 @@ export class OrderGraph {
   }
 
   /**
-   * The fewest edges that lead from one step to another, steps of the same process in between left out; undefined where
-   * none do. An edge of the program order counts as one, however far it leads.
+   * A shortest path between two steps, or undefined. Any distance in program order counts as one edge.
    *
    * @param below only edges with lower numbers are used.
    */
   path(from: Step, to: Step, below = Infinity): readonly Edge[] | undefined {
     const outward = this.outward((edge) => edge.number < below)
-    return this.way(from, to, outward, ({ number }) => this.isMember[number]!, Infinity)
+    return this.findPath(from, to, outward, ({ number }) => this.isMember[number]!, Infinity)
   }
 
-  /** A short circle that one of the edges from `since` on closes, that edge last; there must be one. */
+  /** A short cycle that ends with an edge numbered `since` or higher. Such a cycle must exist. */
   circle(since: number): readonly Edge[] {
-    const isOnCircle = (step: Step): boolean => this.onCircles.has(step)
-    const outward = this.outward(({ before, after }) => isOnCircle(before) && isOnCircle(after))
+    const isOnCycle = (step: Step): boolean => this.onCycles.has(step)
+    const outward = this.outward(({ before, after }) => isOnCycle(before) && isOnCycle(after))
     let shortest: readonly Edge[] | undefined
     let tried = 0
     for (const edge of this.edges.slice(since)) {
-      if (!isOnCircle(edge.before) || !isOnCircle(edge.after)) continue
+      if (!isOnCycle(edge.before) || !isOnCycle(edge.after)) continue
       if (shortest !== undefined && tried++ >= CANDIDATES) break
       const atMost = shortest === undefined ? Infinity : shortest.length - 2
-      const back = edge.after === edge.before ? [] : this.way(edge.after, edge.before, outward, isOnCircle, atMost)
+      const back = edge.after === edge.before ? [] : this.findPath(edge.after, edge.before, outward, isOnCycle, atMost)
       if (back !== undefined) shortest = [...back, edge]
     }
     return shortest!
   }
 
-  /** Breadth first, through steps that may be visited, at most so many edges far. */
-  private way(
+  /** Breadth-first search through the allowed steps, up to a depth of `atMost` edges. */
+  private findPath(
     from: Step,
     to: Step,
     outward: ReadonlyMap<Step, readonly Edge[]>,
@@ -189,7 +187,7 @@ export class OrderGraph {
     const queue: Step[] = [from]
     let [length, endOfLength] = [0, 1]
     for (const [place, step] of queue.entries()) {
-      if (step === to) return wayTo(to, cameBy)
+      if (step === to) return pathTo(to, cameBy)
       if (place === endOfLength) [length, endOfLength] = [length + 1, queue.length]
       if (length >= atMost) continue
       const visit = (edge: Edge): void => {
@@ -223,10 +221,10 @@ export class OrderGraph {
   }
 }
 
-/** The shortest of the circles through so many edges is good enough. */
+/** The number of edges to try when looking for a shorter cycle. */
 const CANDIDATES = 64
 
-function wayTo(to: Step, cameBy: ReadonlyMap<Step, Edge | undefined>): readonly Edge[] {
+function pathTo(to: Step, cameBy: ReadonlyMap<Step, Edge | undefined>): readonly Edge[] {
   const way: Edge[] = []
   for (let edge = cameBy.get(to); edge !== undefined; edge = cameBy.get(edge.before)) way.unshift(edge)
   return way

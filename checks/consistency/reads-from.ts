@@ -3,28 +3,28 @@ import type { Model, RegisterView } from '../model.ts'
 import { samePlain } from '../plain.ts'
 import type { Step, Steps } from './steps.ts'
 
-/** Stands for whoever wrote the value that was there at first. */
+/** A placeholder for the writer of the initial value. */
 export const INITIAL = 'initial'
 
-/** Where a step found its value. */
+/** The writer of the value that a step read. */
 export type Source = Step | typeof INITIAL
 
-/** Who read from whom, in a history of registers. */
+/** The reads-from relation of a register history. */
 export interface ReadsFrom {
-  /** By the number of the step. */
+  /** Indexed by step number. */
   readonly views: readonly RegisterView[]
   readonly initial: unknown
-  /** Steps that took effect for certain: they were answered, or somebody found what only they wrote. */
+  /** Steps that certainly took effect: they returned, or a value that only they wrote was read. */
   readonly certain: readonly Step[]
-  /** For each step, by its number, where it found its value, if that is known. */
+  /** The source of each step's read, if known, indexed by step number. */
   readonly sources: readonly (Source | undefined)[]
-  /** Steps that found a value which nobody wrote. */
+  /** Steps that read a value that was never written. */
   readonly strays: readonly Step[]
-  /** Steps that found a value which several may have written: of these, the source is not known. */
+  /** Steps that read a value with several possible writers. */
   readonly ambiguous: readonly Step[]
 }
 
-/** Of values that were written once, the writer is known; a write without an answer took effect if it was found. */
+/** Matches reads to writes with unique values. A write with an unknown outcome took effect if its value was read. */
 export function readsFrom<Input, Output>(
   { steps }: Steps,
   register: NonNullable<Model<any, Input, Output>['register']>,

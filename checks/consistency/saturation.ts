@@ -3,7 +3,7 @@ import { INITIAL } from './reads-from.ts'
 import type { ReadsFrom, Source } from './reads-from.ts'
 import type { Step, Steps } from './steps.ts'
 
-/** The certain writes of each object, chain by chain, in the order of the chain. */
+/** The writes that certainly took effect, grouped by object and chain, in chain order. */
 export class Writes {
   private readonly lists: Map<number, Step[]>[]
 
@@ -36,7 +36,7 @@ export class Writes {
   }
 }
 
-/** How many at the beginning of a list satisfy what none does after the first that does not. */
+/** The length of the prefix that satisfies a monotonic predicate, by binary search. */
 function countWhile<Item>(list: readonly Item[], satisfies: (item: Item) => boolean): number {
   let [low, high] = [0, list.length]
   while (low < high) {
@@ -47,7 +47,7 @@ function countWhile<Item>(list: readonly Item[], satisfies: (item: Item) => bool
   return low
 }
 
-/** The graph has an edge for each step that read from another. */
+/** Adds an edge from each write to the steps that read it. */
 export function addReads(graph: OrderGraph, { certain, sources }: ReadsFrom): void {
   for (const after of certain) {
     const source = sources[after.number]
@@ -56,9 +56,8 @@ export function addReads(graph: OrderGraph, { certain, sources }: ReadsFrom): vo
 }
 
 /**
- * What a reader tells about writes that came before it. If they came after the one that it read from, the value was
- * gone by then, and the edge that says so closes a circle. Else they came before that one, where writes have one order
- * for the reader.
+ * Constrains the writes that precede a reader. One that also follows the reader's source makes the read stale, and its
+ * edge closes a cycle. With `inOneOrder`, any other must precede the source.
  */
 export function addOverwrote(
   graph: OrderGraph,
@@ -79,7 +78,7 @@ export function addOverwrote(
   }
 }
 
-/** What a reader tells about writes that came after the one it read from: they came after the reader too. */
+/** Writes that follow a reader's source must also follow the reader. */
 export function addOverwritten(graph: OrderGraph, reader: Step, writes: Writes, { sources }: ReadsFrom): void {
   const source = sources[reader.number]
   if (source === undefined) return
@@ -90,7 +89,7 @@ export function addOverwritten(graph: OrderGraph, reader: Step, writes: Writes, 
   }
 }
 
-/** Where all that was added since the graph was closed goes in a circle, that circle. */
-export function circleSince(graph: OrderGraph, since: number): ReturnType<OrderGraph['circle']> | undefined {
+/** Updates the graph's clocks, and returns a cycle if the edges from `since` onwards have created one. */
+export function cycleSince(graph: OrderGraph, since: number): ReturnType<OrderGraph['circle']> | undefined {
   return graph.close() ? undefined : graph.circle(since)
 }

@@ -1,4 +1,4 @@
-import { circleFinding } from './circle-words.ts'
+import { cycleFinding } from './circle-words.ts'
 import { finding, judgementOf } from '../judges/finding.ts'
 import type { Finding } from '../judges/finding.ts'
 import type { History } from '../history.ts'
@@ -12,7 +12,7 @@ import { OrderGraph } from './order-graph.ts'
 import type { HistoryProperty } from '../property.ts'
 import { readsFrom } from './reads-from.ts'
 import type { ReadsFrom } from './reads-from.ts'
-import { Writes, addOverwritten, addOverwrote, addReads, circleSince } from './saturation.ts'
+import { Writes, addOverwritten, addOverwrote, addReads, cycleSince } from './saturation.ts'
 import { strayFinding } from './source-words.ts'
 import { stepsOf } from './steps.ts'
 import type { Step, Steps } from './steps.ts'
@@ -87,8 +87,8 @@ function disproof(
   const writes = new Writes(steps, reads)
   addReads(graph, reads)
   for (let since = 0; ;) {
-    const circle = circleSince(graph, since)
-    if (circle !== undefined) return circleFinding(circle, graph, reads)
+    const cycle = cycleSince(graph, since)
+    if (cycle !== undefined) return cycleFinding(cycle, graph, reads)
     since = graph.edges.length
     for (const reader of reads.certain) {
       addOverwrote(graph, reader, writes, reads, true)
@@ -98,7 +98,7 @@ function disproof(
   }
 }
 
-/** Of the operations without an answer, those that somebody's answer may rest on. */
+/** The operations with an unknown outcome that another operation's result may depend on. */
 function optionalAmong({ steps }: Steps, reads: ReadsFrom | undefined): readonly Step[] {
   if (reads === undefined) return steps.filter(({ isCertain }) => !isCertain)
   const { certain, views, ambiguous } = reads
@@ -108,11 +108,11 @@ function optionalAmong({ steps }: Steps, reads: ReadsFrom | undefined): readonly
   return steps.filter((step) => !isCertain.has(step) && objects.has(step.object))
 }
 
-/** How many times the steps of the search may be spent on better evidence, and how many at least. */
+/** The budget for improving a counterexample: a multiple of the search's steps, plus a constant. */
 const EVIDENCE_FACTOR = 4
 const EVIDENCE_STEPS = 10_000
 
-/** What is known to come first keeps wrong orders short. Without it, one may be found that shows more. */
+/** Derived constraints end failing orders early. Searching without them may give a longer, more informative prefix. */
 function furthestOf(steps: Steps, reads: ReadsFrom, found: Interleaving, model: Model): Interleaving {
   const graph = new OrderGraph(steps, reads.certain)
   graph.close()
@@ -125,18 +125,18 @@ function idsOf(order: readonly Step[]): readonly number[] {
   return order.map(({ operation }) => operation.id)
 }
 
-const TOLD_AT_MOST = 4
+const MAX_LISTED = 4
 
 function stuckFinding({ order, stuck }: Interleaving, count: number, model: Model): Finding {
-  const told = stuck.slice(0, TOLD_AT_MOST)
+  const listed = stuck.slice(0, MAX_LISTED)
   return finding(
-    told.map(({ operation }) => operation),
+    listed.map(({ operation }) => operation),
     (name) => {
-      const heads = told.map(
+      const heads = listed.map(
         (step) =>
           `${step.operation.process} with ${name(step.operation)} (${describeCall(model, step.input, step.output)})`,
       )
-      const more = stuck.length > told.length ? `, and ${stuck.length - told.length} more processes` : ''
+      const more = stuck.length > listed.length ? `, and ${stuck.length - listed.length} more processes` : ''
       return {
         shape: 'no possible order',
         summary: `${order.length} of ${count} operations can be ordered, and then no more`,

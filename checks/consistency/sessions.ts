@@ -24,7 +24,7 @@ const NAME = 'sessions'
 
 const ALL: readonly Guarantee[] = ['read your writes', 'monotonic reads', 'monotonic writes', 'writes follow reads']
 
-/** What a breach of each looks like. */
+/** The violation shape for each guarantee. */
 const SHAPES: Readonly<Record<Guarantee, string>> = {
   'read your writes': 'own write not read',
   'monotonic reads': 'read went back',
@@ -50,14 +50,14 @@ export function judgeSessions(given: History<any, any>, by: Model, options: Sess
   const steps = stepsOf(history, model)
   const reads = readsFrom(steps, registerOf(model, name), model.init())
   let work = 0
-  const circleOf = (...some: readonly Guarantee[]): Finding | undefined => {
+  const cycleOf = (...some: readonly Guarantee[]): Finding | undefined => {
     const graph = new VersionGraph(steps, reads, new Set(some))
     work += graph.size
-    const circle = graph.circle()
-    return circle && circleFinding(circle, reads)
+    const cycle = graph.circle()
+    return cycle && cycleFinding(cycle, reads)
   }
-  const alone = guarantees.map((guarantee) => circleOf(guarantee))
-  const together = alone.every((found) => found === undefined) ? circleOf(...guarantees) : undefined
+  const alone = guarantees.map((guarantee) => cycleOf(guarantee))
+  const together = alone.every((found) => found === undefined) ? cycleOf(...guarantees) : undefined
   const figures = [{ name: 'operations', value: steps.steps.length }]
   const judgement = judgementOf(name, work, [strayFinding(history, model, reads), ...alone, together], figures)
   return judgement.verdict === 'ok' && reads.ambiguous.length > 0
@@ -70,16 +70,16 @@ export function sessions(model: Model, options: SessionOptions = {}): HistoryPro
   return asProperty(NAME, (history, given) => judgeSessions(history, model, given), options, false)
 }
 
-function circleFinding(circle: readonly Relation[], reads: ReadsFrom): Finding {
-  const kinds = ALL.filter((guarantee) => circle.some(({ kind }) => kind === guarantee))
-  const steps = circle.flatMap((relation) => [
+function cycleFinding(cycle: readonly Relation[], reads: ReadsFrom): Finding {
+  const kinds = ALL.filter((guarantee) => cycle.some(({ kind }) => kind === guarantee))
+  const steps = cycle.flatMap((relation) => [
     ...[relation.older, relation.newer].filter((version) => version !== INITIAL),
     ...('first' in relation ? [relation.first, relation.second] : []),
   ])
   return finding(
     steps.map(({ operation }) => operation),
     (name) => {
-      const sentences = circle.map((relation) => sentence(relation, reads, ({ operation }) => name(operation)))
+      const sentences = cycle.map((relation) => sentence(relation, reads, ({ operation }) => name(operation)))
       const last = sentences.pop()!
       return {
         shape: kinds.length === 1 ? SHAPES[kinds[0]!] : kinds.join(' against '),

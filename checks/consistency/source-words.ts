@@ -7,15 +7,15 @@ import type { ReadsFrom } from './reads-from.ts'
 
 type Register = NonNullable<Model['register']>
 
-/** How a model's operations look at a register; these judges need to know who read from whom. */
-export function registerOf(model: Model, judge: string): Register {
+/** Returns the model's register view, which these checkers need for the reads-from relation. Throws if it has none. */
+export function registerOf(model: Model, checker: string): Register {
   if (model.register !== undefined) return model.register
   throw new TypeError(
-    `${judge} requires a register model, but ${model.name} is not one. Use register, cas-register or dictionary`,
+    `${checker} requires a register model, but ${model.name} is not one. Use register, cas-register or dictionary`,
   )
 }
 
-/** A value was read that nobody wrote, or nobody who succeeded; undefined where there is none. */
+/** Reports a read of a value that was never written, or only by a failed write. */
 export function strayFinding(
   history: History<any, any>,
   model: Model,
@@ -46,7 +46,7 @@ export function strayFinding(
   )
 }
 
-/** Why a history is not judged in which values were written more than once. */
+/** The reason for an `unknown` verdict when written values are not unique. */
 export function ambiguityIn(name: string, { ambiguous, views }: ReadsFrom): string {
   const { operation, number } = ambiguous[0]!
   const words = inWords(views[number]!.found)

@@ -3,8 +3,8 @@ import type { History, Operation } from '../history.ts'
 import type { Call, Model } from '../model.ts'
 
 /**
- * An operation in the order of its process. Chains are what is in order by itself: the answered operations of a
- * process, and each operation without an answer alone, as it may take effect at any later time.
+ * An operation with its position in program order. A chain is a totally ordered sequence: either a process's completed
+ * operations, or a single operation with an unknown outcome, which may take effect at any later time.
  */
 export interface Step extends Call {
   readonly operation: Operation
@@ -13,9 +13,9 @@ export interface Step extends Call {
   readonly chain: number
   /** Its place in the chain, counted from 0. */
   readonly place: number
-  /** The step of its process before it, for one without an answer; its chain has none. */
+  /** For an operation with an unknown outcome, the preceding step of its process, which is in another chain. */
   readonly after: Step | undefined
-  /** True where it took effect for certain. */
+  /** Whether it certainly took effect. */
   readonly isCertain: boolean
   /** The number of the object it touches. */
   readonly object: number
@@ -25,11 +25,11 @@ export interface Steps {
   /** In the order of their invocation. */
   readonly steps: readonly Step[]
   readonly chains: readonly (readonly Step[])[]
-  /** The keys of the objects, by their numbers; undefined where there is one without a name. */
+  /** The key of each object, by number. Undefined for an unnamed object. */
   readonly objects: readonly (string | undefined)[]
 }
 
-/** Operations that failed are left out, but for those that tell what they found. */
+/** Converts a history to steps. Failed operations are omitted unless they have an observed result. */
 export function stepsOf<Input, Output>(history: History<Input, Output>, model: Model<any, Input, Output>): Steps {
   const operations = history.filter((operation) => operation.outcome === 'info' || hasAnswer(operation))
   const keys = operations.map(({ input }) => model.key?.(input))

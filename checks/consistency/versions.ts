@@ -6,18 +6,18 @@ import type { Step, Steps } from './steps.ts'
 
 export type Guarantee = 'read your writes' | 'monotonic reads' | 'monotonic writes' | 'writes follow reads'
 
-/** That one version of an object is no newer than another, and why. A version is called by who wrote it. */
+/** A constraint that one version is no newer than another, with its reason. Versions are identified by their writer. */
 export type Relation = { readonly older: Source; readonly newer: Source } &
   /** A process read or wrote the older by its operation `first`, and the newer by `second`. */
   (
     | { readonly kind: Guarantee; readonly first: Step; readonly second: Step }
-    /** Nothing is older than what was there at first. */
+    /** The initial version precedes all others. */
     | { readonly kind: 'initial' }
     /** `newer` is an update that found `older`. */
     | { readonly kind: 'update' }
   )
 
-/** The operation that a link stands for: where it leaves a version the first of two, where it leads to one the other. */
+/** An edge. Its `step` is the relation's `first` if it leaves a version, and its `second` if it enters one. */
 interface Link {
   readonly to: number
   readonly kind: Relation['kind']
@@ -28,9 +28,9 @@ interface Link {
 const SO_FAR = undefined
 
 /**
- * Versions, and what the guarantees say about their order. A process that wrote many versions of an object and read
- * many then, would give a relation for each pair; so there are nodes between: each version written leads to a node, the
- * node to the next of its kind, and to each version that is read while it is the last.
+ * The version order that the session guarantees imply. Relating each of a process's writes to each later read would
+ * take quadratic space, so edges pass through a chain of summary nodes. Each write leads to a new summary node, and the
+ * latest summary node leads to each version read.
  */
 export class VersionGraph {
   private readonly versions: (Source | undefined)[] = []
@@ -78,7 +78,7 @@ export class VersionGraph {
     return this.links.length
   }
 
-  /** A circle through two versions or more, a short one; undefined where there is none. */
+  /** A short cycle through at least two versions, if there is one. */
   circle(): readonly Relation[] | undefined {
     const graph = new GraphBuilder(this.size)
     for (const [from, links] of this.links.entries()) for (const { to } of links) graph.edge(from, to, WW)
@@ -87,27 +87,27 @@ export class VersionGraph {
     for (const [node, version] of this.versions.entries()) {
       if (version === SO_FAR) continue
       const other = seen.get(component[node]!)
-      if (other !== undefined) return this.circleThrough(other, component)
+      if (other !== undefined) return this.cycleThrough(other, component)
       seen.set(component[node]!, node)
     }
     return undefined
   }
 
-  private circleThrough(version: number, component: Int32Array): readonly Relation[] {
+  private cycleThrough(version: number, component: Int32Array): readonly Relation[] {
     const members = component.map((of) => (of === component[version] ? 1 : 0))
-    const there = this.ways(version, members)
+    const there = this.searchFrom(version, members)
     const others = [...there.keys()].filter((node) => node !== version && this.versions[node] !== SO_FAR)
     let shortest: readonly number[] | undefined
     for (const other of others.slice(0, CANDIDATES)) {
-      const back = wayTo(version, this.ways(other, members))
-      const way = [...wayTo(other, there), ...back.slice(1)]
-      if (shortest === undefined || way.length < shortest.length) shortest = way
+      const back = pathTo(version, this.searchFrom(other, members))
+      const path = [...pathTo(other, there), ...back.slice(1)]
+      if (shortest === undefined || path.length < shortest.length) shortest = path
     }
     return this.relations(shortest!)
   }
 
-  /** For each node that the first leads to, nearest first, the node before it. */
-  private ways(from: number, members: Int32Array): ReadonlyMap<number, number> {
+  /** A breadth-first search tree from `from`, as a map from each node to its parent. */
+  private searchFrom(from: number, members: Int32Array): ReadonlyMap<number, number> {
     const cameFrom = new Map<number, number>([[from, from]])
     for (const node of cameFrom.keys()) {
       for (const { to } of this.links[node]!) if (members[to] === 1 && !cameFrom.has(to)) cameFrom.set(to, node)
@@ -115,12 +115,12 @@ export class VersionGraph {
     return cameFrom
   }
 
-  private relations(way: readonly number[]): readonly Relation[] {
+  private relations(path: readonly number[]): readonly Relation[] {
     const relations: Relation[] = []
     let first: Step | undefined
     let older: Source | undefined
-    for (const [place, node] of way.slice(0, -1).entries()) {
-      const { to, kind, step } = this.links[node]!.find((link) => link.to === way[place + 1])!
+    for (const [place, node] of path.slice(0, -1).entries()) {
+      const { to, kind, step } = this.links[node]!.find((link) => link.to === path[place + 1])!
       older = this.versions[node] ?? older
       first = this.versions[node] === SO_FAR ? first : step
       const newer = this.versions[to]
@@ -132,16 +132,16 @@ export class VersionGraph {
   }
 }
 
-/** The shortest of the circles through so many versions, the nearest, is good enough. */
+/** The number of nearby versions to try when looking for the shortest cycle. */
 const CANDIDATES = 16
 
-function wayTo(to: number, cameFrom: ReadonlyMap<number, number>): readonly number[] {
-  const way = [to]
+function pathTo(to: number, cameFrom: ReadonlyMap<number, number>): readonly number[] {
+  const path = [to]
   for (let node = to; cameFrom.get(node) !== node;) {
     node = cameFrom.get(node)!
-    way.unshift(node)
+    path.unshift(node)
   }
-  return way
+  return path
 }
 
 /** What one process has read and written of one object. */
@@ -165,7 +165,7 @@ class Session {
   write(step: Step, version: number): void {
     this.follow('monotonic writes', step, version)
     this.follow('writes follow reads', step, version)
-    // One without an answer may take effect after what its process did next.
+    // A write with an unknown outcome may take effect after its process's later operations.
     if (!step.isCertain) return
     this.collect('read your writes', step, version)
     this.collect('monotonic writes', step, version)

@@ -1,15 +1,15 @@
 import { excerpt, FormatError } from './lines.ts'
 import type { EventType, RecordedEvent } from './recording.ts'
 
-/** What the nemesis did: its values are anything. */
+/** Nemesis lines are skipped, because their values have no fixed format. */
 const NEMESIS = /^INFO\s+jepsen\.util - :nemesis\s/
 const LINE = /^INFO\s+jepsen\.util - (\d+)\s+:(invoke|ok|fail|info)\s+:(read|write|cas)\s+(.+)$/
 const PAIR = /^\[(-?\d+|nil) (-?\d+|nil)\]$/
 const TIMED_OUT = ':timed-out'
 
 /**
- * The log that Jepsen writes of a compare-and-set register on etcd. It has no times. A cas that failed without having
- * timed out found another value than it expected.
+ * Parses a line of Jepsen's log for an etcd compare-and-set register, which has no timestamps. A `cas` that fails
+ * without a timeout counts as a mismatch.
  */
 export function etcdEvent(content: string, line: number): RecordedEvent | undefined {
   if (NEMESIS.test(content)) return undefined

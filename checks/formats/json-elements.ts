@@ -1,4 +1,4 @@
-import { DEEPEST, FormatError, LONGEST_LINE } from './lines.ts'
+import { MAX_DEPTH, FormatError, LONGEST_LINE } from './lines.ts'
 
 const code = (character: string) => character.charCodeAt(0)
 const [QUOTE, BACKSLASH, LINE_FEED, COMMA] = [code('"'), code('\\'), code('\n'), code(',')]
@@ -7,12 +7,12 @@ const CLOSING = new Set([code('}'), code(']')])
 const isBlank = (character: number) => character <= 32 || character === 0xfeff
 
 /**
- * Cuts a JSON array that comes in pieces into its elements, whatever lines they are on; or JSON values that follow one
- * another with nothing in between. Only brackets and strings are looked at: the rest is up to who parses them.
+ * Splits a streamed JSON array, or concatenated JSON objects, into elements regardless of line breaks. It tracks only
+ * brackets and strings, and leaves validation to the caller.
  */
 export class JsonElementReader {
   private readonly visit: (content: string, line: number) => void
-  private pieces: string[] = []
+  private chunks: string[] = []
   private pending = 0
   private line = 1
   private startedAt = 1
@@ -59,7 +59,7 @@ export class JsonElementReader {
     else if (character === QUOTE) this.inString = false
   }
 
-  /** True where an element begins; the array around them is taken, and what is between them passed over. */
+  /** Returns true if the character starts an element. Consumes separators and the enclosing brackets. */
   private begins(character: number): boolean {
     if (isBlank(character) || (character === COMMA && this.place === 'array')) return false
     if (this.place === 'before' && character === code('[')) this.place = 'array'
@@ -76,19 +76,19 @@ export class JsonElementReader {
 
   private enter(): void {
     this.depth++
-    if (this.depth > DEEPEST + 1) throw new FormatError(this.line, `values are nested more than ${DEEPEST} deep`)
+    if (this.depth > MAX_DEPTH + 1) throw new FormatError(this.line, `values are nested more than ${MAX_DEPTH} deep`)
   }
 
   private keep(piece: string): void {
-    this.pieces.push(piece)
+    this.chunks.push(piece)
     this.pending += piece.length
     if (this.pending <= LONGEST_LINE) return
     throw new FormatError(this.startedAt, `the event exceeds the limit of ${LONGEST_LINE} characters`)
   }
 
   private finish(): void {
-    const content = this.pieces.join('')
-    this.pieces = []
+    const content = this.chunks.join('')
+    this.chunks = []
     this.pending = 0
     this.visit(content, this.startedAt)
   }

@@ -1,10 +1,10 @@
 import { JsonElementReader } from './json-elements.ts'
-import { DEEPEST, excerpt, FormatError, LineReader } from './lines.ts'
+import { MAX_DEPTH, excerpt, FormatError, LineReader } from './lines.ts'
 import { Pairing } from './pairing.ts'
 import type { EventType, HistoryParser, RecordedCall, RecordedOperation, Recording } from './recording.ts'
 import { WholeOperations } from './whole-operations.ts'
 
-/** A line as JSON has it, once its fields are known to be of the right types. */
+/** A parsed line whose field types have been validated. */
 export interface JsonLine {
   readonly type: EventType
   readonly process: string | number
@@ -21,9 +21,9 @@ export interface JsonLine {
   readonly returned?: number | null
 }
 
-/** An array, or an object that has nothing more on its first line. */
+/** Detects multi-line JSON: an array, or an opening brace alone on its line. */
 const MANY_LINES = /^\s*(?:\[|\{[ \t\r]*\n)/
-const TELLING = /^\s*(?:[^\s{]|\{[ \t\r]*(?:\n|\S))/
+const REVEALS_LAYOUT = /^\s*(?:[^\s{]|\{[ \t\r]*(?:\n|\S))/
 
 const ANY = () => true
 const isNumber = (value: unknown) => typeof value === 'number'
@@ -58,16 +58,17 @@ const FIELDS: ReadonlyMap<string, Field> = new Map<string, Field>([
 ])
 
 /**
- * One JSON object a line, in one of two forms. Either a line for each end of an operation, in their order:
+ * One JSON object a line, in one of two forms. Either one line per invocation and completion, in order:
  * `{"type":"invoke","process":"c1","f":"write","key":"x","value":1,"time":12.5}`, later `{"type":"ok","process":"c1"}`;
- * or one for each operation, in any order: `{"type":"ok","process":"c1","f":"read","key":"x","output":1,"invoked":20,"returned":21.5}`.
- * Times are in milliseconds. The objects may as well be the elements of an array, or stand on several lines each.
+ * or one for each operation, in any order:
+ * `{"type":"ok","process":"c1","f":"read","key":"x","output":1,"invoked":20,"returned":21.5}`. Times are in
+ * milliseconds. The objects may also be elements of an array, or span several lines.
  */
 export class JsonlParser implements HistoryParser {
   private readonly pairing = new Pairing()
   private readonly whole = new WholeOperations()
   private reader: LineReader | JsonElementReader | undefined
-  /** The first characters, until they tell whether each line is an object. */
+  /** Buffers the input until it is clear whether each line is one object. */
   private beginning = ''
   private form: 'events' | 'operations' | undefined
   private lastTimeMs = -Infinity
@@ -78,7 +79,7 @@ export class JsonlParser implements HistoryParser {
       return
     }
     this.beginning += text
-    if (TELLING.test(this.beginning)) this.begin()
+    if (REVEALS_LAYOUT.test(this.beginning)) this.begin()
   }
 
   end(): Recording {
@@ -149,13 +150,13 @@ function recordOf(content: string, line: number): JsonLine {
   if (typeof record !== 'object' || record === null || Array.isArray(record)) {
     throw new FormatError(line, `expected a JSON object, found ${excerpt(content)}`)
   }
-  if (mayBeDeep(content) && isDeeper(record, DEEPEST)) {
-    throw new FormatError(line, `values are nested more than ${DEEPEST} deep`)
+  if (mayBeDeep(content) && isDeeper(record, MAX_DEPTH)) {
+    throw new FormatError(line, `values are nested more than ${MAX_DEPTH} deep`)
   }
   for (const [name, value] of Object.entries(record)) {
     const field = FIELDS.get(name)
     if (field === undefined) {
-      refuseTypingError(name, record, line)
+      rejectMisspelling(name, record, line)
       continue
     }
     if (!field.fits(value)) {
@@ -169,13 +170,13 @@ function recordOf(content: string, line: number): JsonLine {
   return record as JsonLine
 }
 
-/** What else a line tells does not matter, unless it is a known field in disguise that would then be missing. */
-function refuseTypingError(name: string, record: object, line: number): void {
+/** Unknown fields are ignored, unless they look like a misspelling of a known field that is absent. */
+function rejectMisspelling(name: string, record: object, line: number): void {
   const meant = [...FIELDS.keys()].find((known) => !Object.hasOwn(record, known) && isNearly(name, known))
   if (meant !== undefined) throw new FormatError(line, `unknown field "${name}"; did you mean "${meant}"?`)
 }
 
-/** The same but for one letter that is another, too many or missing, or two that changed places. */
+/** Whether two names differ by one substitution, insertion, deletion or transposition. */
 function isNearly(name: string, known: string): boolean {
   if (name.length < 3 || Math.abs(name.length - known.length) > 1) return false
   let same = 0
@@ -185,13 +186,13 @@ function isNearly(name: string, known: string): boolean {
   return isSwapped || left.slice(1) === right.slice(1) || left.slice(1) === right || left === right.slice(1)
 }
 
-/** A value that is nested so deep has as many brackets: most lines need no closer look. */
+/** Counts brackets, a cheap test that lets most lines skip the depth check. */
 function mayBeDeep(content: string): boolean {
-  if (content.length <= 2 * DEEPEST) return false
+  if (content.length <= 2 * MAX_DEPTH) return false
   let brackets = 0
   for (let at = 0; at < content.length; at++) {
     const character = content[at]
-    if ((character === '[' || character === '{') && ++brackets > DEEPEST) return true
+    if ((character === '[' || character === '{') && ++brackets > MAX_DEPTH) return true
   }
   return false
 }
@@ -205,7 +206,7 @@ const LONG_NUMBER = /\d{16}/
 const NUMBERS = /-?\d[\d.eE+-]*/g
 const WHOLE_NUMBER = /^-?\d{16,}$/
 
-/** Two numbers that JSON cannot tell apart would be taken for one. */
+/** Rejects integers that JSON parsing would round, since distinct values could become equal. */
 function refuseInexact(content: string, line: number): void {
   if (!LONG_NUMBER.test(content)) return
   for (const [digits] of outsideStrings(content).matchAll(NUMBERS)) {
@@ -215,7 +216,7 @@ function refuseInexact(content: string, line: number): void {
   }
 }
 
-/** What is left of a line of JSON without its strings. By hand, as a regular expression runs out of stack on long ones. */
+/** Removes the strings from a line of JSON. A regular expression would overflow the stack on long ones. */
 function outsideStrings(content: string): string {
   const parts: string[] = []
   let from = 0
@@ -232,7 +233,7 @@ function endOfString(content: string, quote: number): number {
   return end
 }
 
-/** An odd number of backslashes stands before it. */
+/** Whether an odd number of backslashes precedes the position. */
 function isEscaped(content: string, at: number): boolean {
   let before = at
   while (content[before - 1] === '\\') before--
@@ -242,13 +243,13 @@ function isEscaped(content: string, at: number): boolean {
 function callOf(record: JsonLine, line: number): RecordedCall {
   const { f, key, value = null, input } = record
   if (input !== undefined)
-    return { ...wordsOf(input), ...(f === undefined ? {} : { f }), ...(key === undefined ? {} : { key }), input }
+    return { ...callFromInput(input), ...(f === undefined ? {} : { f }), ...(key === undefined ? {} : { key }), input }
   if (f === undefined) throw new FormatError(line, 'the operation has no name. Add "f" or "input"')
   return key === undefined ? { f, value } : { f, key, value }
 }
 
-/** An input that is a record names its operation in `action` or `f`. */
-function wordsOf(input: unknown): RecordedCall {
+/** An object input names its operation in `action` or `f`. */
+function callFromInput(input: unknown): RecordedCall {
   const record: { readonly [field: string]: unknown } = typeof input === 'object' ? { ...input } : {}
   const f = [record['action'], record['f']].find((name) => typeof name === 'string')
   return { f: (f as string | undefined) ?? '', key: record['key'], value: record['value'] ?? null }

@@ -2,10 +2,10 @@ import { LineReader } from './lines.ts'
 import { Pairing } from './pairing.ts'
 import type { HistoryParser, RecordedEvent, Recording } from './recording.ts'
 
-/** What a line says; undefined where that is no client's doing. Throws {@link FormatError} where it says nothing. */
+/** Parses one line. Returns undefined for non-client events, and throws a {@link FormatError} for invalid lines. */
 export type EventOfLine = (content: string, line: number) => RecordedEvent | undefined
 
-/** A history with a line for each end of an operation, whose order counts. */
+/** Parses a history with one line per invocation or completion, in order. */
 export class LineHistoryParser implements HistoryParser {
   private readonly pairing = new Pairing()
   private readonly reader: LineReader

@@ -13,16 +13,16 @@ export class FormatError extends Error {
   }
 }
 
-/** What is longer is no line of a history, and is refused before it fills the memory. In characters. */
+/** The maximum line length in characters, which keeps invalid input from exhausting memory. */
 export const LONGEST_LINE = 64 * 1024 * 1024
 
-/** What is nested deeper is no value of a history, and is refused before it is looked through. */
-export const DEEPEST = 256
+/** The maximum nesting depth of a value. */
+export const MAX_DEPTH = 256
 
-/** Cuts a text that comes in pieces into lines. Blank ones are passed over, and counted. */
+/** Splits streamed text into lines. Blank lines are skipped but counted. */
 export class LineReader {
   private readonly visit: (content: string, line: number) => void
-  private pieces: string[] = []
+  private chunks: string[] = []
   private pending = 0
   private line = 1
 
@@ -44,16 +44,16 @@ export class LineReader {
     if (this.pending > 0) this.finish()
   }
 
-  private keep(piece: string): void {
-    this.pieces.push(piece)
-    this.pending += piece.length
+  private keep(chunk: string): void {
+    this.chunks.push(chunk)
+    this.pending += chunk.length
     if (this.pending <= LONGEST_LINE) return
     throw new FormatError(this.line, `the line exceeds the limit of ${LONGEST_LINE} characters`)
   }
 
   private finish(): void {
-    const content = (this.pieces.length === 1 ? this.pieces[0]! : this.pieces.join('')).trim()
-    this.pieces = []
+    const content = (this.chunks.length === 1 ? this.chunks[0]! : this.chunks.join('')).trim()
+    this.chunks = []
     this.pending = 0
     if (content !== '') this.visit(content, this.line)
     this.line++
@@ -62,7 +62,7 @@ export class LineReader {
 
 const LONGEST_EXCERPT = 60
 
-/** The beginning of what was found, for a sentence that says what is wrong with it. */
+/** Truncates input for an error message. */
 export function excerpt(text: string): string {
   return text.length <= LONGEST_EXCERPT ? text : `${text.slice(0, LONGEST_EXCERPT - 1)}…`
 }

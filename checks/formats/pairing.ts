@@ -3,14 +3,14 @@ import type { RecordedEvent, RecordedOperation, Recording } from './recording.ts
 import { canonical, samePlain } from '../plain.ts'
 
 /**
- * Makes operations of the events of a file, whose order counts: events are numbered by their lines, and a time that
- * is before the one of the event above it counts as the same.
+ * Pairs invocations with completions. File order is authoritative: events are numbered by line, and a timestamp that
+ * goes backwards is raised to the previous one.
  */
 export class Pairing {
   private readonly operations: RecordedOperation[] = []
   private readonly lines: number[] = []
-  private readonly underWay = new Map<string, number>()
-  /** Processes that drain a queue, and note each dequeue of it as an operation of its own. */
+  private readonly pending = new Map<string, number>()
+  /** Processes inside a `drain` that record each of its dequeues as a separate operation. */
   private readonly draining = new Map<string, number>()
   private timed = true
   private lastEvent = 0
@@ -32,7 +32,7 @@ export class Pairing {
   }
 
   private invoke({ line, process, call }: RecordedEvent): void {
-    const other = this.underWay.get(process)
+    const other = this.pending.get(process)
     if (other !== undefined && isDrain(this.operations[other]!) && call.f !== DRAIN) this.draining.set(process, other)
     else if (other !== undefined) {
       throw new FormatError(
@@ -40,7 +40,7 @@ export class Pairing {
         `process ${process} still has a pending operation from line ${this.lines[other]}. Record concurrent operations under different processes`,
       )
     }
-    this.underWay.set(process, this.operations.length)
+    this.pending.set(process, this.operations.length)
     this.lines.push(line)
     this.operations.push({
       id: this.operations.length,
@@ -57,7 +57,7 @@ export class Pairing {
   }
 
   private finish({ line, type, process, call, error, observed, strayResult }: RecordedEvent): void {
-    const index = this.underWay.get(process)
+    const index = this.pending.get(process)
     if (index === undefined) {
       throw new FormatError(line, `process ${process} has no pending operation to complete with "${type}"`)
     }
@@ -79,10 +79,10 @@ export class Pairing {
     if (key === undefined && endKey !== undefined) Object.assign(operation.input, { key: endKey })
     const drain = this.draining.get(process)
     this.draining.delete(process)
-    if (drain === undefined) this.underWay.delete(process)
-    else this.underWay.set(process, drain)
+    if (drain === undefined) this.pending.delete(process)
+    else this.pending.set(process, drain)
     operation.outcome = type as 'ok' | 'fail' | 'info'
-    // The value is mostly said twice: one copy of a long one is enough.
+    // The completion usually repeats the argument, so share one copy.
     operation.output = call.value === value ? value : call.value
     operation.returnedAtMs = this.lastTimeMs
     operation.returnedAtEvent = this.lastEvent

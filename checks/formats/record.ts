@@ -44,18 +44,18 @@ export function recordHistory<Input = unknown, Output = unknown>(
   options: RecorderOptions = {},
 ): Recorder<Input, Output> {
   const operations: Operation<Input, Output>[] = []
-  const underWay = new Set<string>()
+  const pending = new Set<string>()
   const lines: string[] = []
   let events = 0
   let lastMs = -Infinity
-  const tell = (line: object): void => {
+  const emit = (line: object): void => {
     const text = JSON.stringify(line, jsonValue)
     lines.push(text)
     options.onLine?.(text)
   }
   const tick = (): { readonly event: number; readonly atMs: number; readonly time: { readonly time?: number } } => {
     events++
-    // A clock of the day may be put back.
+    // A wall clock can jump backwards.
     const now = options.now && (lastMs = Math.max(lastMs, options.now()))
     return { event: events, atMs: now ?? events, time: now === undefined ? {} : { time: now } }
   }
@@ -65,12 +65,12 @@ export function recordHistory<Input = unknown, Output = unknown>(
     },
     jsonl: () => lines.map((line) => `${line}\n`).join(''),
     invoke: (process, input) => {
-      if (underWay.has(process)) {
+      if (pending.has(process)) {
         throw new RangeError(
           `Process ${process} already has a pending operation. Complete it first, or use a different process.`,
         )
       }
-      underWay.add(process)
+      pending.add(process)
       const { event, atMs, time } = tick()
       const operation: Operation<Input, Output> = {
         id: operations.length,
@@ -82,20 +82,20 @@ export function recordHistory<Input = unknown, Output = unknown>(
         invokedAtEvent: event,
       }
       operations.push(operation)
-      tell({ type: 'invoke', process, input, ...time })
-      return new OpenCall(operation, (type, words) => {
-        underWay.delete(process)
+      emit({ type: 'invoke', process, input, ...time })
+      return new OpenCall(operation, (type, details) => {
+        pending.delete(process)
         const end = tick()
         operation.outcome = type
         operation.returnedAtMs = end.atMs
         operation.returnedAtEvent = end.event
-        tell({ type, process, ...words, ...end.time })
+        emit({ type, process, ...details, ...end.time })
       })
     },
   }
 }
 
-type Finish = (type: Operation['outcome'], words: object) => void
+type Finish = (type: Operation['outcome'], details: object) => void
 
 class OpenCall<Output> implements RecordedEnd<Output> {
   private readonly operation: Operation<unknown, Output>
@@ -125,14 +125,14 @@ class OpenCall<Output> implements RecordedEnd<Output> {
     this.operation.reason = reason
   }
 
-  private end(type: Operation['outcome'], words: object): void {
+  private end(type: Operation['outcome'], details: object): void {
     if (this.ended) throw new RangeError(`The operation of process ${this.operation.process} has already completed.`)
     this.ended = true
-    this.finish(type, words)
+    this.finish(type, details)
   }
 }
 
-/** What JSON has no form for: Sets and Maps as lists. */
+/** A JSON replacer that writes Sets and Maps as arrays, and bigints as strings. */
 function jsonValue(_name: string, value: unknown): unknown {
   if (value instanceof Set || value instanceof Map) return [...value]
   return typeof value === 'bigint' ? String(value) : value

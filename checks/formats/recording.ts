@@ -1,6 +1,6 @@
 import type { Operation } from '../history.ts'
 
-/** What a file says about one end of an operation. */
+/** Whether an event is an invocation, or which outcome it reports. */
 export type EventType = 'invoke' | 'ok' | 'fail' | 'info'
 
 /** An invocation as written in a history file, before a model interprets it. */
@@ -31,16 +31,16 @@ export interface Recording {
   readonly timed: boolean
 }
 
-/** One event of a file that has a line for each end of an operation. */
+/** One invocation or completion in a history file. */
 export interface RecordedEvent {
   readonly line: number
   readonly type: EventType
   readonly process: string
-  /** Of an end, its value and which operation it ends; "" where it does not say. */
+  /** For a completion, its result and operation name. The name is "" if the file omits it. */
   readonly call: RecordedCall
   readonly timeMs: number | undefined
   readonly error: string | undefined
-  /** Of a `fail` that tells something: see {@link Operation}. */
+  /** Marks a `fail` whose result should be checked. See {@link Operation}. */
   readonly observed?: boolean | undefined
   readonly strayResult?: string | undefined
 }

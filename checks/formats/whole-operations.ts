@@ -1,7 +1,7 @@
 import { FormatError } from './lines.ts'
 import type { RecordedOperation, Recording } from './recording.ts'
 
-/** Operations of a file that has a line for each, in any order: their times count. */
+/** Collects operations from a file with one line each, in any order, and sorts them by time. */
 export class WholeOperations {
   private readonly found: { readonly operation: Omit<RecordedOperation, 'id'>; readonly line: number }[] = []
 
@@ -20,7 +20,7 @@ export class WholeOperations {
   }
 }
 
-/** A process works on one operation at a time, but what became of an `info` may stay open. */
+/** A process may have only one pending operation, not counting those with an unknown outcome. */
 function refuseOverlaps(
   sorted: readonly { readonly operation: Omit<RecordedOperation, 'id'>; readonly line: number }[],
 ) {

@@ -2,7 +2,7 @@ import { counted, finding, judgementOf } from './finding.ts'
 import type { Finding } from './finding.ts'
 import { hasAnswer } from '../history.ts'
 import type { History, Operation } from '../history.ts'
-import { asking } from './input.ts'
+import { withActions } from './input.ts'
 import { asProperty } from './judge.ts'
 import type { Judgement, JudgeOptions } from './judge.ts'
 import { inWords } from '../plain.ts'
@@ -31,7 +31,7 @@ const NAME = 'bank'
  */
 export function judgeBank(history: History<any, any>, options: BankOptions = {}): Judgement {
   const { name = NAME, allowNegative = false } = options
-  const concerned = asking<BankInput>(history, 'transfer', 'read')
+  const concerned = withActions<BankInput>(history, 'transfer', 'read')
   const reads = concerned
     .filter((operation) => operation.input.action === 'read' && hasAnswer(operation))
     .map((operation): Reading => ({ operation, balances: balancesIn(operation.output) }))
@@ -63,7 +63,7 @@ export function bank(options: BankOptions = {}): HistoryProperty {
 
 interface Reading {
   readonly operation: Operation<BankInput>
-  /** Undefined where the answer is none. */
+  /** Undefined if the result is not a valid set of balances. */
   readonly balances: ReadonlyMap<unknown, number> | undefined
 }
 

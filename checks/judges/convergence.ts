@@ -5,7 +5,7 @@ import { hasAnswer } from '../history.ts'
 import type { History, Operation } from '../history.ts'
 import { identity } from './identity.ts'
 import { actionOf, valuesOf } from '../history.ts'
-import { asking } from './input.ts'
+import { withActions } from './input.ts'
 import { asProperty } from './judge.ts'
 import type { Judgement, JudgeOptions } from './judge.ts'
 import { returnTime, seconds } from '../linearizability/evidence/sentences.ts'
@@ -34,7 +34,7 @@ const NAME = 'convergence'
  */
 export function judgeConvergence(history: History<any, any>, options: ConvergenceOptions = {}): Judgement {
   const { name = NAME, keepsAdded = false } = options
-  const reads = asking<ConvergenceInput>(history, 'read')
+  const reads = withActions<ConvergenceInput>(history, 'read')
   const calmAtMs = options.calmAtMs ?? lastUpdateMs(history)
   const replicas = new Map(reads.map((read) => [identity(replicaOf(read)), replicaOf(read)]))
   const last = new Map<unknown, Operation<ConvergenceInput>>()

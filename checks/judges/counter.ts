@@ -1,7 +1,7 @@
 import { counted, finding, judgementOf } from './finding.ts'
 import type { Finding } from './finding.ts'
 import type { History } from '../history.ts'
-import { asking, numberIn } from './input.ts'
+import { withActions, numberIn } from './input.ts'
 import { asProperty } from './judge.ts'
 import type { Judgement, JudgeOptions } from './judge.ts'
 import { entriesOf } from '../linearizability/calls/entry.ts'
@@ -24,7 +24,7 @@ const NAME = 'counter-bounds'
  * checker, and take linear time to compute.
  */
 export function judgeCounterBounds(history: History<any, any>, { name = NAME }: JudgeOptions = {}): Judgement {
-  const entries = entriesOf(asking<CounterBoundsInput>(history, 'add', 'read'))
+  const entries = entriesOf(withActions<CounterBoundsInput>(history, 'add', 'read'))
   const bounded = boundsOfReads(entries)
   const outside = (isOutside: (read: BoundedRead) => boolean) => bounded.filter(isOutside)
   const wrong = outside(({ found }) => typeof found !== 'number')
@@ -53,7 +53,7 @@ interface BoundedRead {
   readonly most: number
 }
 
-/** Walks over all invocations and returns in their order. */
+/** Computes the bounds of each read in one pass over the invocations and returns. */
 function boundsOfReads(entries: readonly Entry<CounterBoundsInput, unknown>[]): BoundedRead[] {
   const ends = new Array<Entry<CounterBoundsInput, unknown> | undefined>(2 * entries.length)
   for (const entry of entries) {

@@ -3,13 +3,13 @@ import { identity } from './identity.ts'
 import { valuesOf } from '../history.ts'
 import { inWords, samePlain } from '../plain.ts'
 
-const TOLD_AT_MOST = 3
+const MAX_LISTED = 3
 
 /**
- * How two contents differ, a phrase for each difference and at most a few of them: `only T1 has 4, 5`,
- * `"x" is 1 in T1 and 2 in T2`. Contents are collections (arrays, Sets), fields (Maps, objects), or single values.
+ * Describes the first few differences between two collections, maps, objects or single values, such as `only T1 has 4,
+ * 5` or `"x" is 1 in T1 and 2 in T2`.
  *
- * @param names what the two are called.
+ * @param names the labels of the two values.
  */
 export function differences(left: unknown, right: unknown, names: readonly [string, string]): readonly string[] {
   const [leftValues, rightValues] = [valuesOf(left), valuesOf(right)]
@@ -37,13 +37,13 @@ function ofCollections(
   names: readonly [string, string],
 ): readonly string[] {
   const only = [beyond(left, right), beyond(right, left)]
-  const told = only.flatMap((values, side) =>
+  const phrases = only.flatMap((values, side) =>
     values.length === 0 ? [] : [`only ${names[side === 0 ? 0 : 1]} has ${listed(values)}`],
   )
-  return told.length > 0 ? told : [`${names[0]} and ${names[1]} have the same values in another order`]
+  return phrases.length > 0 ? phrases : [`${names[0]} and ${names[1]} have the same values in another order`]
 }
 
-/** What is more often in the one than in the other. */
+/** The multiset difference `values − others`. */
 function beyond(values: readonly unknown[], others: readonly unknown[]): readonly unknown[] {
   const counts = new Map<unknown, number>()
   for (const other of others) counts.set(identity(other), (counts.get(identity(other)) ?? 0) + 1)
@@ -59,15 +59,15 @@ function ofFields(
   right: ReadonlyMap<unknown, Field>,
   [leftName, rightName]: readonly [string, string],
 ): readonly string[] {
-  const told: string[] = []
+  const phrases: string[] = []
   for (const [key, { name, value }] of left) {
     const other = right.get(key)
-    if (other === undefined) told.push(`only ${leftName} has ${inWords(name)}`)
+    if (other === undefined) phrases.push(`only ${leftName} has ${inWords(name)}`)
     else if (!samePlain(value, other.value)) {
-      told.push(`${inWords(name)} is ${inWords(value)} in ${leftName} and ${inWords(other.value)} in ${rightName}`)
+      phrases.push(`${inWords(name)} is ${inWords(value)} in ${leftName} and ${inWords(other.value)} in ${rightName}`)
     }
   }
-  for (const [key, { name }] of right) if (!left.has(key)) told.push(`only ${rightName} has ${inWords(name)}`)
-  const more = told.length - TOLD_AT_MOST
-  return more > 0 ? [...told.slice(0, TOLD_AT_MOST), `there are ${more} more differences`] : told
+  for (const [key, { name }] of right) if (!left.has(key)) phrases.push(`only ${rightName} has ${inWords(name)}`)
+  const more = phrases.length - MAX_LISTED
+  return more > 0 ? [...phrases.slice(0, MAX_LISTED), `there are ${more} more differences`] : phrases
 }

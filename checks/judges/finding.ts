@@ -3,27 +3,27 @@ import type { Figure, Judgement } from './judge.ts'
 import { inWords } from '../plain.ts'
 import type { Violation } from '../verdict.ts'
 
-/** One kind of breach, told at its first example. */
+/** One kind of violation, described by its first example. */
 export interface Finding extends Pick<Violation, 'shape' | 'summary' | 'because'> {
-  /** T1 first. */
+  /** The operations that the text calls T1, T2 and so on. */
   readonly operations: readonly Operation[]
 }
 
-/** An operation's name in sentences: `T1`. */
+/** Returns an operation's label in messages, such as `T1`. */
 export type Naming = (operation: Operation) => string
 
-/** Names the operations T1, T2 … in the order of their invocation, and has the finding told with these names. */
+/** Labels the operations T1, T2, … in invocation order, and builds the finding's text with those labels. */
 export function finding(
   operations: readonly Operation[],
-  tell: (name: Naming) => Pick<Violation, 'shape' | 'summary' | 'because'>,
+  describe: (name: Naming) => Pick<Violation, 'shape' | 'summary' | 'because'>,
 ): Finding {
   const ordered = [...new Set(operations)].sort(
     (left, right) => left.invokedAtMs - right.invokedAtMs || left.id - right.id,
   )
-  return { ...tell((operation) => `T${ordered.indexOf(operation) + 1}`), operations: ordered }
+  return { ...describe((operation) => `T${ordered.indexOf(operation) + 1}`), operations: ordered }
 }
 
-/** `violated` where anything was found, one violation for each finding, the earliest first; `ok` otherwise. */
+/** Builds a verdict with one violation per finding, earliest first, or `ok` if there are none. */
 export function judgementOf(
   property: string,
   steps: number,
@@ -35,7 +35,7 @@ export function judgementOf(
   return { verdict: 'violated', steps, violations: violations.sort((left, right) => left.atMs - right.atMs), figures }
 }
 
-function violationOf(property: string, { operations, ...told }: Finding): Violation {
+function violationOf(property: string, { operations, ...description }: Finding): Violation {
   const ended = operations.filter(({ returnedAtMs }) => returnedAtMs !== Infinity)
   const last = ended.reduce<Operation | undefined>(
     (latest, operation) => (latest === undefined || operation.returnedAtMs > latest.returnedAtMs ? operation : latest),
@@ -43,21 +43,21 @@ function violationOf(property: string, { operations, ...told }: Finding): Violat
   )
   return {
     property,
-    ...told,
+    ...description,
     operations: operations.map(({ id }) => id),
     atMs: last?.returnedAtMs ?? operations.at(-1)?.invokedAtMs ?? 0,
     atEvent: last === undefined ? operations.at(-1)?.invokedAtEvent : last.returnedAtEvent,
   }
 }
 
-/** `1 element`, `3 elements`. */
+/** Formats a count: `1 element`, `3 elements`. */
 export function counted(count: number, noun: string, plural = `${noun}s`): string {
   return `${count} ${count === 1 ? noun : plural}`
 }
 
 const LISTED_AT_MOST = 5
 
-/** `4, 7, 9`; of many, the first few. */
+/** Formats the first few values: `4, 7, 9`. */
 export function listed(values: readonly unknown[]): string {
   const words = values.slice(0, LISTED_AT_MOST).map(inWords).join(', ')
   return values.length <= LISTED_AT_MOST ? words : `${words} and ${values.length - LISTED_AT_MOST} more`

@@ -1,7 +1,7 @@
 import { canonical } from '../plain.ts'
 
-/** What a Map or a Set may tell plain values apart by: the same for equal contents, another for different ones. */
+/** A Map or Set key that compares plain values by content. */
 export function identity(value: unknown): unknown {
-  // The mark in front keeps texts that a client wrote apart from those that stand for an object.
+  // The prefix distinguishes a serialized object from a client's string with the same text.
   return typeof value === 'object' && value !== null ? `\u0000${canonical(value)}` : value
 }

@@ -2,8 +2,8 @@ import { actionOf } from '../history.ts'
 import type { History, Operation } from '../history.ts'
 import { HistoryError } from '../history-error.ts'
 
-/** Operations with one of these actions, and no others. */
-export function asking<Input extends { readonly action: string }>(
+/** The operations with one of these actions. */
+export function withActions<Input extends { readonly action: string }>(
   history: History<any, any>,
   ...actions: readonly Input['action'][]
 ): Operation<Input>[] {

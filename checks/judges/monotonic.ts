@@ -2,7 +2,7 @@ import { counted, finding, judgementOf } from './finding.ts'
 import type { Finding } from './finding.ts'
 import type { History } from '../history.ts'
 import { identity } from './identity.ts'
-import { asking } from './input.ts'
+import { withActions } from './input.ts'
 import { asProperty } from './judge.ts'
 import type { Judgement, JudgeOptions } from './judge.ts'
 import { entriesOf } from '../linearizability/calls/entry.ts'
@@ -27,7 +27,7 @@ const NAME = 'monotonic'
 /** Checks that no read returns less than a read that completed before it began. */
 export function judgeMonotonic(history: History<any, any>, options: MonotonicOptions = {}): Judgement {
   const { name = NAME, among = 'everyone' } = options
-  const reads = entriesOf(asking<MonotonicInput>(history, 'read')).filter(({ output }) => output !== undefined)
+  const reads = entriesOf(withActions<MonotonicInput>(history, 'read')).filter(({ output }) => output !== undefined)
   const wrong = reads.filter(({ output }) => typeof output !== 'number')
   const back = decreases(
     reads.filter(({ output }) => typeof output === 'number'),
@@ -51,7 +51,7 @@ export function monotonic(options: MonotonicOptions = {}): HistoryProperty {
 
 type Decrease = readonly [earlier: Entry, later: Entry]
 
-/** Each read that found less than one before it, with the one before it that had found most. */
+/** Pairs each read that went backwards with the highest read that had completed before it. */
 function decreases(reads: readonly Entry<MonotonicInput, unknown>[], among: 'everyone' | 'process'): Decrease[] {
   const groups = new Map<unknown, Entry[]>()
   for (const read of reads) {

@@ -2,7 +2,7 @@ import { counted, finding, judgementOf, listed } from './finding.ts'
 import { hasAnswer } from '../history.ts'
 import type { History, Operation } from '../history.ts'
 import { identity } from './identity.ts'
-import { asking } from './input.ts'
+import { withActions } from './input.ts'
 import { asProperty } from './judge.ts'
 import type { Judgement, JudgeOptions } from './judge.ts'
 import { returnTime } from '../linearizability/evidence/sentences.ts'
@@ -18,7 +18,7 @@ const NAME = 'unique-ids'
 
 /** Checks that no id is returned twice. Operations without a response are ignored. */
 export function judgeUniqueIds(history: History<any, any>, { name = NAME }: JudgeOptions = {}): Judgement {
-  const generated = asking<UniqueIdsInput>(history, 'generate')
+  const generated = withActions<UniqueIdsInput>(history, 'generate')
   const answered = generated.filter(hasAnswer)
   const givenTo = new Map<unknown, Operation[]>()
   for (const operation of answered) {

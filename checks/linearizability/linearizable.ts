@@ -5,8 +5,8 @@ import type { History } from '../history.ts'
 import type { Model } from '../model.ts'
 import { asObserved } from '../observed.ts'
 import type { HistoryProperty } from '../property.ts'
-import { refuseAsync, refuseOther } from '../model-error.ts'
-import { Trial } from './trial.ts'
+import { refuseAsync, assertModel } from '../model-error.ts'
+import { KeyCheck } from './trial.ts'
 import type { Order, Verdict, Violation } from '../verdict.ts'
 
 export interface CheckOptions {
@@ -21,9 +21,9 @@ export interface CheckOptions {
 }
 
 const BUDGET_STEPS = 5_000_000
-/** What each key may take at first, or its even share, so that a hard key does not hide the violation of an easy one. */
+/** The maximum budget of each key's first turn, so that a hard key does not hide a violation in an easy one. */
 const FIRST_SLICE_STEPS = 5000
-/** How much more it may take each time it has its turn again. */
+/** The factor by which the budget grows with each round. */
 const SLICE_GROWTH = 4
 
 /**
@@ -47,10 +47,10 @@ export function check<Input, Output>(
 ): Verdict {
   const { name = 'linearizable', budgetSteps = BUDGET_STEPS, concerns, orders = true } = options
   const concerned = concerns === undefined ? history : history.filter(({ input }) => concerns(input))
-  const judged = asObserved(concerned, model)
-  const entries = entriesOf(judged.history)
-  if (entries[0] !== undefined) refuseAsync(judged.model, entries[0])
-  const trials = [...byKey(entries, judged.model)].map(([key, ofKey]) => new Trial(key, ofKey, judged.model))
+  const prepared = asObserved(concerned, model)
+  const entries = entriesOf(prepared.history)
+  if (entries[0] !== undefined) refuseAsync(prepared.model, entries[0])
+  const trials = [...byKey(entries, prepared.model)].map(([key, ofKey]) => new KeyCheck(key, ofKey, prepared.model))
   const budget = { stepsLeft: budgetSteps }
   let slice = Math.min(FIRST_SLICE_STEPS, Math.floor(budgetSteps / Math.max(1, trials.length)))
   for (let open = trials; open.length > 0; slice *= SLICE_GROWTH) {
@@ -74,10 +74,7 @@ export function check<Input, Output>(
   return orders ? ok(steps, () => trials.flatMap((trial) => trial.order() ?? [])) : { verdict: 'ok', steps }
 }
 
-/*
- * Evidence is found when it is first looked at: who only asks whether a history holds, as shrinking does a thousand
- * times over, does not wait for cores that nobody reads.
- */
+/* Evidence is computed lazily, so that callers which need only the verdict, such as shrinking, do not pay for it. */
 
 function ok(steps: number, find: () => readonly Order[]): Verdict {
   let found: readonly Order[] | undefined
@@ -106,7 +103,7 @@ function violated(steps: number, find: () => Violation[]): Verdict {
  * budget is 5 million model steps.
  */
 export function linearizable(model: Model, options: CheckOptions = {}): HistoryProperty {
-  refuseOther(model)
+  assertModel(model)
   const name = options.name ?? 'linearizable'
   return {
     kind: 'history',
@@ -118,7 +115,7 @@ export function linearizable(model: Model, options: CheckOptions = {}): HistoryP
   }
 }
 
-/** Everything is one object where an operation touches all keys. */
+/** Groups operations by key. If any has no key, the whole history is one group. */
 function byKey<Input, Output>(
   entries: readonly Entry<Input, Output>[],
   model: Model<any, Input, Output>,

@@ -13,19 +13,19 @@ import type { Specialist, SpecialistVerdict } from './specialist.ts'
 import { specialists } from './specialists/index.ts'
 import type { Order, Verdict, Violation } from '../verdict.ts'
 
-/** To make a violation small may take this many steps, and this many times those that the verdict took. */
+/** The budget for minimizing a violation: a constant, plus a multiple of the steps that the verdict took. */
 const EVIDENCE_STEPS = 50_000
 const EVIDENCE_FACTOR = 10
 
 /**
- * The operations of one key on trial: first before the specialists, and then a search that takes turns with others.
- * What the search can't settle in its first turn may be an answer that nothing explains, which is looked for then.
+ * The check of one key. It tries the type-specific checkers, then a search that takes turns with other keys. If the
+ * first turn is inconclusive, it tries the refuters before continuing.
  */
-export class Trial<Input = unknown, Output = unknown> {
+export class KeyCheck<Input = unknown, Output = unknown> {
   private readonly key: string | undefined
   private readonly entries: readonly Entry<Input, Output>[]
   private readonly model: Model<any, Input, Output>
-  /** The same object, as what it is easiest to judge. */
+  /** An equivalent model that may be easier to check. */
   private readonly simpler: Model<any, Input, Output>
   private special: SpecialistVerdict<Input, Output> | undefined
   private operations: Operations<Input, Output> | undefined
@@ -45,7 +45,7 @@ export class Trial<Input = unknown, Output = unknown> {
     return this.special?.verdict ?? this.found?.verdict ?? 'unknown'
   }
 
-  /** Goes on for some steps, while it is undecided. */
+  /** Continues an undecided check for up to `sliceSteps`. */
   proceed(budget: Budget, sliceSteps: number): void {
     const before = budget.stepsLeft
     if (!this.search) this.special = firstAnswer(specialists, this.entries, this.simpler)
@@ -63,7 +63,7 @@ export class Trial<Input = unknown, Output = unknown> {
       budget.stepsLeft += slice.stepsLeft
     }
     this.steps += before - budget.stepsLeft
-    // A search is large, and what it found holds on to what is still needed.
+    // Release the search's memory. The result retains whatever it still needs.
     if (this.verdict !== 'unknown') this.search = undefined
   }
 
@@ -73,7 +73,7 @@ export class Trial<Input = unknown, Output = unknown> {
     return order && { key: this.key, order: order.map(({ operation }) => operation.id) }
   }
 
-  /** Undefined unless it was condemned. */
+  /** Undefined unless the verdict is `violated`. */
   violation(name: string, budgetSteps: number): Violation | undefined {
     if (this.verdict !== 'violated') return undefined
     const budget = { stepsLeft: Math.min(budgetSteps, EVIDENCE_STEPS + EVIDENCE_FACTOR * this.steps) }
@@ -83,12 +83,12 @@ export class Trial<Input = unknown, Output = unknown> {
     return { property, ...violationOf(core, this.entries, calls, this.found?.blocked) }
   }
 
-  /** How far it came. */
+  /** The progress of the search, for an `unknown` verdict. */
   reached() {
     return { key: this.key, ordered: this.found?.ordered ?? 0, of: this.found?.of ?? this.entries.length }
   }
 
-  /** A specialist's core has nothing to spare, but answers of writes may still be forgotten. */
+  /** A type-specific checker's core is already minimal, but the results of its writes may still be dropped. */
   private core(budget: Budget): readonly Entry<Input, Output>[] {
     if (this.special?.verdict !== 'violated') {
       const core = minimalCore(this.laidOut(), this.found!.blocked, budget, this.steps)
@@ -109,8 +109,8 @@ function firstAnswer<Input, Output>(
   entries: readonly Entry<Input, Output>[],
   model: Model<any, Input, Output>,
 ): SpecialistVerdict<Input, Output> | undefined {
-  for (const judge of judges) {
-    const verdict = judge(entries, model)
+  for (const checker of judges) {
+    const verdict = checker(entries, model)
     if (verdict) return verdict
   }
   return undefined

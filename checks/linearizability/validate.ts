@@ -16,8 +16,8 @@ export function validate<Input, Output>(
   model: Model<any, Input, Output>,
   orders: readonly Order[],
 ): string | undefined {
-  const judged = asObserved(history, model)
-  return replayed(entriesOf(judged.history), judged.model, orders)
+  const prepared = asObserved(history, model)
+  return replayed(entriesOf(prepared.history), prepared.model, orders)
 }
 
 function replayed<Input, Output>(

@@ -1,7 +1,7 @@
 import type { Model } from '../model.ts'
 import { inWords } from '../plain.ts'
 
-/** What is asked of a dictionary whose every answer is the value that was found. */
+/** An operation on a dictionary that always returns the previous value. */
 export type FoundDictionaryInput =
   | { readonly action: 'get'; readonly key: string }
   | { readonly action: 'set'; readonly key: string; readonly value: string }
@@ -12,8 +12,8 @@ type Value = string | null
 type Input = FoundDictionaryInput
 
 /**
- * The dictionary as clients see it: each key a register of its own that holds null at first. Every answer is the value
- * that was found, also that of a write, so that a command executed twice shows by its answer.
+ * A dictionary whose keys are independent registers, initially null. Every operation, including a write, returns the
+ * previous value, which exposes commands that were executed twice.
  */
 export const foundDictionary: Model<Value, FoundDictionaryInput, unknown> = {
   name: 'found-dictionary',
@@ -26,10 +26,10 @@ export const foundDictionary: Model<Value, FoundDictionaryInput, unknown> = {
   key: ({ key }) => key,
   readOnly: (input, output) => input.action === 'get' || (output !== undefined && setsNothing(input, output)),
   register: (input, output) => {
-    // Always the same two fields: a judge asks for them for each operation of each run.
+    // Always return the same object shape, because this is called for every operation of every run.
     if (input.action === 'get' || (output !== undefined && setsNothing(input, output)))
       return { found: output, wrote: undefined }
-    // With its answer unknown, a compare and set hangs on what it must have found.
+    // A compare-and-set that succeeded or has an unknown result is conditional on its expected value.
     if (input.action === 'cas') return { found: input.expected, wrote: input.value }
     return { found: output, wrote: written(input) }
   },
@@ -40,7 +40,7 @@ function written(input: Exclude<Input, { readonly action: 'get' }>): Value {
   return input.action === 'delete' ? null : input.value
 }
 
-/** A compare and set that found something else. */
+/** Whether this is a compare-and-set that failed on a mismatch. */
 function setsNothing(input: Input, output: unknown): boolean {
   return input.action === 'cas' && output !== input.expected
 }

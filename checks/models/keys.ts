@@ -1,9 +1,9 @@
-/** Undefined is no value in JSON, nor in an answer: written, it is null. */
+/** Writing undefined stores null, because neither JSON nor a known result can be undefined. */
 export function held(value: unknown): unknown {
   return value === undefined ? null : value
 }
 
-/** ` x` for an object called x, nothing where the history has one object only. */
+/** Formats a key with a leading space, or returns "" if there is none. */
 export function ofKey(key: string | undefined): string {
   return key === undefined ? '' : ` ${key}`
 }

@@ -28,10 +28,10 @@ export const kv: Model<string, KvInput, unknown> = {
     if (input.action !== 'get') return { does: input.action, text: input.value }
     if (output === undefined) return { does: 'get', text: undefined }
     const text = output ?? ''
-    // An answer that is no string is none of this map: only the step can say so.
+    // A result that is not a string has no text view, so `step` has to reject it.
     return typeof text === 'string' ? { does: 'get', text } : undefined
   },
-  /** While a put is in the state it begins the text, and while an append is, its text is in the state. */
+  /** A read observes a put only if it starts with the value, and an append only if it contains it. */
   observes: ({ input, output }, { input: written }) => {
     if (input.action !== 'get' || output === undefined || written.action === 'get') return false
     if (written.action === 'delete') return true

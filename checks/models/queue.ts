@@ -20,13 +20,13 @@ function view(input: Input, output: unknown): CollectionView {
   return output === null ? { does: 'find empty' } : { does: 'take', value: output }
 }
 
-/** What both have in common: each takes from one end, and adds to its end or to the same. */
-function line<Asked extends Input>(
+/** The shared model of queues and stacks, which differ only in the end that they remove from. */
+function sequenceModel<ModelInput extends Input>(
   name: string,
   actions: readonly string[],
   kind: Collection['kind'],
   taken: (values: readonly unknown[]) => number,
-): Model<readonly unknown[], Asked, unknown> {
+): Model<readonly unknown[], ModelInput, unknown> {
   return {
     name,
     actions,
@@ -54,7 +54,7 @@ function line<Asked extends Input>(
  * A FIFO queue, initially empty. `dequeue` returns the value, or null if the queue is empty, so null cannot be
  * enqueued. The result of `enqueue` is ignored.
  */
-export const queue: Model<readonly unknown[], QueueInput, unknown> = line(
+export const queue: Model<readonly unknown[], QueueInput, unknown> = sequenceModel(
   'queue',
   ['enqueue', 'dequeue'],
   'queue',
@@ -62,7 +62,7 @@ export const queue: Model<readonly unknown[], QueueInput, unknown> = line(
 )
 
 /** A stack, initially empty. `pop` returns the value, or null if the stack is empty. */
-export const stack: Model<readonly unknown[], StackInput, unknown> = line(
+export const stack: Model<readonly unknown[], StackInput, unknown> = sequenceModel(
   'stack',
   ['push', 'pop'],
   'stack',

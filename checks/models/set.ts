@@ -11,20 +11,20 @@ export type SetInput = (
 ) & { readonly key?: string | undefined }
 
 function view(input: SetInput, output: unknown): CollectionView | undefined {
-  const told = typeof output === 'boolean' ? output : undefined
+  const result = typeof output === 'boolean' ? output : undefined
   switch (input.action) {
     case 'add':
-      return { does: 'insert', value: input.value, wasIn: told === undefined ? undefined : !told }
+      return { does: 'insert', value: input.value, wasIn: result === undefined ? undefined : !result }
     case 'remove':
-      return { does: 'remove', value: input.value, wasIn: told }
+      return { does: 'remove', value: input.value, wasIn: result }
     case 'contains':
-      return { does: 'look up', value: input.value, isIn: told }
+      return { does: 'look up', value: input.value, isIn: result }
     case 'read':
       return viewOfRead(output)
   }
 }
 
-/** An answer that is no list is none of a set: only the step can say so. */
+/** A result that is not a collection has no view, so `step` has to reject it. */
 function viewOfRead(output: unknown): CollectionView | undefined {
   if (output === undefined) return { does: 'read all', values: undefined }
   const values = valuesOf(output)

@@ -5,7 +5,7 @@ import { cycleFinding } from './cycles/explain.ts'
 import { Findings } from './levels/findings.ts'
 import type { Finding } from './levels/findings.ts'
 import { knotsOf, membersOf } from './graph/knots.ts'
-import { DefinitionJudge } from './definitions/by-definition.ts'
+import { DefinitionChecker } from './definitions/by-definition.ts'
 import { isolationLevel, ruledOutBy, standingOf } from './levels/levels.ts'
 import { Observer } from './history/observed.ts'
 import { orderFinding } from './definitions/explain-order.ts'
@@ -79,15 +79,15 @@ export function checkTransactions(history: TransactionHistory, options: Transact
       : inferFromRegisters(table, findings, options.assume ?? {}, options.initial ?? null)
   const dependencies = inference.builder.edges
   const { knots, steps, isCut } = findCycles(table, findings, inference, budgetSteps)
-  // Of lists the order of versions is known, but for the last ones, so that only cycles can be wrong.
+  // For lists, the version order is known except for the last appends, so only cycles need further checking.
   const parts = workload === 'list-append' ? membersOf(knots) : [committedIn(table)]
-  const judge = new DefinitionJudge(new Observer(table, inference), parts, workload === 'list-append')
+  const checker = new DefinitionChecker(new Observer(table, inference), parts, workload === 'list-append')
   const found = findings.names.flatMap((name) => [name, ...findings.marksOf(name)])
-  const own = ruledOutBy(found).has(consistency) ? undefined : judge.judge(consistency, budgetSteps)
-  const standing = standingOf(judge.ruledOut(found))
+  const own = ruledOutBy(found).has(consistency) ? undefined : checker.judge(consistency, budgetSteps)
+  const standing = standingOf(checker.ruledOut(found))
   if (own?.verdict === 'violated') orderFinding(own.core(), consistency, findings, table, inference)
   const anomalies = anomaliesOf(findings, table, options.name ?? consistency)
-  const beside = { steps: steps + judge.steps, consistency, anomalies, ...standing }
+  const beside = { steps: steps + checker.steps, consistency, anomalies, ...standing }
   const forbidden = anomalies.filter(
     ({ name }) => name === 'no-order' || ruledOutBy([name, ...findings.marksOf(name)]).has(consistency),
   )
@@ -102,7 +102,7 @@ export function checkTransactions(history: TransactionHistory, options: Transact
   return { verdict: 'ok', undecided: undecidedInWords(consistency, own.isCut, budgetSteps), ...beside }
 }
 
-/** Names what goes in a circle by what is known of who came before whom. */
+/** Finds and classifies the cycles in the dependency graph. */
 function findCycles(table: TransactionTable, findings: Findings, inference: Inference, budgetSteps: number) {
   addTimeEdges(inference.builder, table)
   const graph = inference.builder.build()

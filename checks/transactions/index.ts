@@ -1,4 +1,4 @@
-/** Judges of transactions: which level of isolation a history of transactions keeps to. */
+/** Checks histories of transactions against isolation levels. */
 export { checkTransactions, isolated } from './check-transactions.ts'
 export type { Anomaly, TransactionOptions, TransactionVerdict } from './check-transactions.ts'
 export type { AnomalyName } from './levels/anomalies.ts'

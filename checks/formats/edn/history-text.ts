@@ -5,13 +5,12 @@ import { EdnReader } from './reader.ts'
 
 const LINE = /^(?<process>[^\s:[{]+|:\S+)\s+:(?<type>invoke|ok|fail|info)\s+(?<f>:\S+)(?:\s+(?<rest>.*))?$/
 
-/** How a line of it begins, for telling the format. */
+/** Matches the start of a `history.txt` line, for format detection. */
 export const HISTORY_TEXT_BEGINNING = /^\[?\s*(?:[^\s:[{("#;]+|:\S+)\s+:(?:invoke|ok|fail|info)\s+:/
 
 /**
- * Jepsen's `history.txt`: a line for each end of an operation, with its process, type, function, value, and an error
- * where there is one; or the same as a vector a line. The values are EDN. It has no times. What the nemesis did, whose
- * process is a keyword, is passed over.
+ * Parses a line of Jepsen's `history.txt`: process, type, function, EDN value and optional error, possibly in brackets.
+ * The format has no timestamps. Nemesis events, whose process is a keyword, are skipped.
  */
 export function historyTextEvent(content: string, line: number): RecordedEvent | undefined {
   const { process, type, f, rest } = LINE.exec(withoutBrackets(content))?.groups ?? {}
@@ -34,7 +33,7 @@ function withoutBrackets(content: string): string {
   return content.startsWith('[') && content.endsWith(']') ? content.slice(1, -1).trim() : content
 }
 
-/** The first form, and what stands behind it. */
+/** The first EDN form is the value, and any text after it is the error. */
 function valueAndError(text: string, line: number): { readonly value: unknown; readonly error: string | undefined } {
   const reader = new EdnReader()
   reader.push(text)

@@ -15,11 +15,11 @@ const HASH = '#'.charCodeAt(0)
 
 const NANOSECONDS_PER_MILLISECOND = 1e6
 const TYPES: ReadonlySet<unknown> = new Set([':invoke', ':ok', ':fail', ':info'])
-/** Stands for the process where none is named. */
+/** The process name for histories that specify none. */
 const ONLY_CLIENT = 'client'
 const EXPECTED = 'expected a map such as {:process 0, :type :invoke, :f :read, :value nil}'
 
-/** The fields that count, as they were read. */
+/** The raw values of the relevant fields of an event. */
 class Fields {
   process: unknown = undefined
   type: unknown = undefined
@@ -41,10 +41,10 @@ function keep(fields: Fields, name: unknown, value: unknown): void {
 }
 
 /**
- * Jepsen's `history.edn`: a map for each end of an operation, one a line or all in a vector, with `:process`, `:type`
- * and `:f`, mostly `:value`, and sometimes `:time` in nanoseconds, `:error`, and a `:key` of its own. What clients did
- * has a number or a string for its process; that of the nemesis is a keyword, and is passed over. Where no map has any,
- * all are of one client. Other fields don't matter.
+ * Parses Jepsen's `history.edn`: one map per invocation or completion, optionally inside a vector. It reads `:process`,
+ * `:type`, `:f`, `:value`, `:time` (nanoseconds), `:error` and `:key`, and ignores other fields. Client processes are
+ * numbers or strings; nemesis events have a keyword and are skipped. If no event has a process, all belong to one
+ * client.
  */
 export class EdnHistoryParser implements HistoryParser {
   private readonly reader = new EdnReader()
@@ -52,12 +52,12 @@ export class EdnHistoryParser implements HistoryParser {
   private readonly processes = new Map<number, string>()
   /** Undefined before the first event. */
   private hasProcesses: boolean | undefined
-  /** The names of the last map's fields: those of the next are mostly the same. */
+  /** The field names of the previous map, which usually predict those of the next. */
   private readonly names: string[] = []
-  /** Where the reader is: `bare` where no vector is around the events. */
+  /** The position relative to the enclosing vector, or `bare` if there is none. */
   private place: 'before' | 'bare' | 'inside' | 'after' = 'before'
   private closing = RIGHT_SQUARE
-  /** A form that is cut off is tried again when twice as much of it is there, so that a long one takes linear time. */
+  /** An incomplete form is retried only once the buffer has doubled, so that long forms parse in linear time. */
   private nextTryAt = 0
 
   push(text: string): void {
@@ -88,7 +88,7 @@ export class EdnHistoryParser implements HistoryParser {
     }
   }
 
-  /** One event, or a bracket around them; false at the end. */
+  /** Reads one event or one enclosing bracket. Returns false at the end of the input. */
   private next(): boolean {
     const { reader } = this
     const here = reader.peek()
@@ -136,7 +136,7 @@ export class EdnHistoryParser implements HistoryParser {
     })
   }
 
-  /** Up to and with the bracket that closes the map. */
+  /** Reads the fields of a map, including its closing brace. */
   private fields(): Fields {
     const { reader, names } = this
     const fields = new Fields()
@@ -158,14 +158,14 @@ export class EdnHistoryParser implements HistoryParser {
   }
 }
 
-/** What an operation with these fields asks, or is answered. */
+/** Converts an event's fields to a call, unpacking an independent-key tuple. */
 export function callOf({ f, key, value }: Pick<Fields, 'f' | 'key' | 'value'>): RecordedCall {
   const name = f === undefined ? 'txn' : nameIn(f)
   if (value instanceof Tuple) return { f: name, key: value.key, value: value.value }
   return key === undefined ? { f: name, value } : { f: name, key, value }
 }
 
-/** True for a number, or a string that is no keyword: the nemesis is one. */
+/** Clients are numbers or strings. Keywords such as `:nemesis` are not clients. */
 function isClient(process: unknown): process is number | string {
   return typeof process === 'number' || (typeof process === 'string' && !process.startsWith(':'))
 }

@@ -1,6 +1,6 @@
-import { DEEPEST, FormatError } from '../lines.ts'
+import { MAX_DEPTH, FormatError } from '../lines.ts'
 
-/** Thrown where the text ends in the middle of a form, and more of it may come. */
+/** Thrown when the buffered text ends inside a form and more input may follow. */
 export const CUT = { cut: true } as const
 
 /** `#jepsen.independent.Tuple [key value]`: a value with the key of the object it belongs to. */
@@ -58,23 +58,25 @@ const CHARACTERS: ReadonlyMap<string, string> = new Map([
 ])
 
 /**
- * Reads forms of EDN (github.com/edn-format/edn) from a text that comes in pieces: nil is null; keywords and symbols
- * are their text, `:read`; whole numbers beyond 2⁵³ are bigints; vectors and lists are arrays, sets Sets, maps Maps; a
- * tag is dropped, but for that of a {@link Tuple}.
+ * A streaming reader for EDN (github.com/edn-format/edn). `nil` becomes null, keywords and symbols become strings
+ * (`:read`), and integers beyond 2⁵³ become bigints. Vectors and lists become arrays, sets Sets and maps Maps. Tags are
+ * dropped, except for {@link Tuple}.
  */
 export class EdnReader {
   private text = ''
   private at = 0
   private complete = false
   private depth = 0
-  /** Items of the vectors that are open: an array that grows by itself takes more than twice the memory of a slice. */
+  /**
+   * The items of all open vectors. Slicing them from one stack takes less than half the memory of growing each array.
+   */
   private readonly stack: unknown[] = []
   private top = 0
-  /** Up to where line breaks were counted, and how many there were. */
+  /** The offset up to which lines have been counted, and the line number there. */
   private countedTo = 0
   private line = 1
 
-  /** What was read is forgotten, the rest goes before the new piece. */
+  /** Appends a chunk and discards the text that has been consumed. */
   push(text: string): void {
     if (this.at > 0) {
       this.lineAt(this.at)
@@ -84,7 +86,7 @@ export class EdnReader {
     this.at = 0
   }
 
-  /** No more pieces will come. */
+  /** Signals the end of the input. */
   close(): void {
     this.complete = true
   }
@@ -93,19 +95,19 @@ export class EdnReader {
     return this.at
   }
 
-  /** Characters that were not read. */
+  /** The number of unread characters. */
   get rest(): number {
     return this.text.length - this.at
   }
 
-  /** Goes back, in what {@link push} has not forgotten. */
+  /** Returns to a position taken since the last {@link push}. */
   rewind(position: number): void {
     this.at = position
     this.depth = 0
     this.top = 0
   }
 
-  /** The line of a position, which may not be before the last one asked for. */
+  /** The line number at a position. Positions must not decrease between calls. */
   lineAt(position: number): number {
     for (let next = this.text.indexOf('\n', this.countedTo); next !== -1 && next < position;) {
       this.line++
@@ -115,11 +117,11 @@ export class EdnReader {
     return this.line
   }
 
-  refuse(sentence: string): never {
-    throw new FormatError(this.lineAt(this.at), sentence)
+  refuse(message: string): never {
+    throw new FormatError(this.lineAt(this.at), message)
   }
 
-  /** Over blanks, commas, comments and discarded forms; the code of what stands there, NaN at the end of a whole text. */
+  /** Skips whitespace, commas, comments and discarded forms. Returns the next character code, or NaN at the end. */
   peek(): number {
     for (;;) {
       const here = this.text.charCodeAt(this.at)
@@ -135,7 +137,7 @@ export class EdnReader {
     }
   }
 
-  /** Takes one character, which {@link peek} has seen. */
+  /** Consumes the character that {@link peek} returned. */
   take(): void {
     this.at++
   }
@@ -162,7 +164,7 @@ export class EdnReader {
     return this.atom(here)
   }
 
-  /** The text up to the next delimiter; a keyword begins with a colon. It may be guessed, to save the cutting out. */
+  /** Reads up to the next delimiter. A correct `guess` is returned as is, which avoids allocating a string. */
   token(guess?: string): string {
     const { text } = this
     const from = this.at
@@ -223,7 +225,7 @@ export class EdnReader {
 
   private enter(): void {
     this.depth++
-    if (this.depth > DEEPEST) this.refuse(`forms are nested more than ${DEEPEST} deep`)
+    if (this.depth > MAX_DEPTH) this.refuse(`forms are nested more than ${MAX_DEPTH} deep`)
   }
 
   private leave(): void {
@@ -310,7 +312,7 @@ export class EdnReader {
     }
   }
 
-  /** The last position of the escape sequence. */
+  /** Decodes an escape sequence into `parts` and returns the position of its last character. */
   private escapeInto(parts: string[], position: number): number {
     const { text } = this
     const letter = text.charAt(position)
@@ -360,7 +362,7 @@ function atomOf(token: string): unknown {
   return /^[+-]?\d+(?:\.\d*)?(?:[eE][+-]?\d+)?M?$/.test(token) ? Number(token.replace('M', '')) : token
 }
 
-/** A long slice keeps the whole text it was cut from in memory: it gets one of its own. */
+/** Copies a long slice, which in V8 would otherwise keep its whole parent string alive. */
 function owned(slice: string): string {
   return slice.length < SHORTEST_SLICE ? slice : ` ${slice}`.slice(1)
 }

@@ -5,86 +5,86 @@ import { excerpt, FormatError } from '../lines.ts'
 import type { RecordedCall, RecordedOperation, Recording } from '../recording.ts'
 import { recordedResult } from './recorded-result.ts'
 
-/** One kind of operation: how files call it, and what it is to a model. */
-export interface Word {
-  /** The `action` of the model's input, unless it becomes another. */
+/** Maps one kind of operation in history files to a model's input and output. */
+export interface ActionSpec {
+  /** The `action` of the model's input, unless `becomes` overrides it. */
   readonly action: string
   readonly becomes?: string
-  /** How files call it; the action itself is always understood. */
+  /** Other names that files may use for the action. */
   readonly alias?: readonly string[]
-  /** The input's other fields: none; the value itself; or the items of a vector, or the fields of a map. */
+  /** The input's other fields. A single one takes the whole value, and several are taken from a vector or map. */
   readonly fields?: readonly string[]
-  /** Fields that an input may have besides. */
+  /** Fields that may be omitted. */
   readonly optional?: readonly string[]
-  /** What the model makes of the fields; a sentence on what they must be where they don't fit. */
+  /** Validates and converts the fields. For invalid ones, returns a description of what was expected. */
   readonly refine?: (fields: Fields) => Fields | string
-  /** The answer of one that ended ok, out of the value in the file; that there is none, unless given. */
+  /** Converts the recorded value of a successful operation to its output. Default: no output. */
   readonly answer?: (value: unknown, call: RecordedCall) => unknown
   /** True if the operation does nothing but return true or false, so that any other result would go unchecked. */
   readonly isPredicate?: boolean
-  /** The answer of one that failed and tells something; undefined where it tells nothing. */
+  /** The observed output of a failed operation, or undefined if the failure reveals nothing. */
   readonly failure?: (operation: RecordedOperation) => unknown
 }
 
 export type Fields = { readonly [field: string]: unknown }
 
-/** How the operations of a recording read as those of one kind of object. */
+/** Describes how to translate a recording for one model. */
 export interface Dialect {
-  readonly words: readonly Word[]
-  /** What more the input has: the process, where it matters who asked. */
+  readonly words: readonly ActionSpec[]
+  /** Additional input fields, such as the process for models that depend on the caller. */
   readonly more?: (operation: RecordedOperation) => Fields
-  /** Operations that there is no word for are kept as they are; without it they are refused. */
+  /** Keeps unknown operations instead of rejecting them. */
   readonly keepsOthers?: boolean
-  /** What has many objects, so that every operation must say which. */
+  /** Requires every operation to have a key. */
   readonly needsKey?: boolean
-  /** The field that names the object; `key` unless given. */
+  /** The input field that holds the key. Default: `key`. */
   readonly keyField?: string
 }
 
 /**
- * A recording as a history that a model or a judge understands.
+ * Translates a recording into a history for a model or checker.
  *
- * @throws FormatError with the line of an operation that the dialect has no word for.
+ * @throws FormatError with the line number, if the dialect does not support an operation.
  */
 export function translate(recording: Recording, dialect: Dialect): History<any, any> {
   const { operations, lines } = recording
-  const words = wordsByName(dialect)
+  const words = specsByName(dialect)
   const hasTuples = valuesAreTuples(operations, words)
   return operations.map((operation, index) => translateOne(operation, dialect, words, lines[index]!, hasTuples))
 }
 
-function wordsByName({ words }: Dialect): ReadonlyMap<string, Word> {
-  return new Map(words.flatMap((word) => [word.action, ...(word.alias ?? [])].map((name) => [name, word] as const)))
+function specsByName({ words }: Dialect): ReadonlyMap<string, ActionSpec> {
+  return new Map(words.flatMap((spec) => [spec.action, ...(spec.alias ?? [])].map((name) => [name, spec] as const)))
 }
 
 function translateOne(
   operation: RecordedOperation,
   dialect: Dialect,
-  words: ReadonlyMap<string, Word>,
+  words: ReadonlyMap<string, ActionSpec>,
   line: number,
   hasTuples: boolean,
 ): Operation<any, any> {
   const call = hasTuples ? callInTuple(operation.input) : operation.input
-  const word = words.get(call.f) ?? otherWord(call, dialect, words, line)
+  const spec = words.get(call.f) ?? specForUnknown(call, dialect, words, line)
   const result =
-    word.answer === undefined ? operation.output : recordedResult(operation, line, word.fields === undefined)
+    spec.answer === undefined ? operation.output : recordedResult(operation, line, spec.fields === undefined)
   const output = hasTuples ? valueInTuple(result) : result
-  if (word.isPredicate === true && operation.outcome === 'ok' && typeof output !== 'boolean')
+  if (spec.isPredicate === true && operation.outcome === 'ok' && typeof output !== 'boolean')
     throw new FormatError(
       line,
       `the result of "${call.f}" must be true or false, not ${excerpt(canonical(output ?? null))}`,
     )
-  const fields = fieldsOf(word, call, line)
-  const refined = word.refine === undefined ? fields : word.refine(fields)
+  const fields = fieldsOf(spec, call, line)
+  const refined = spec.refine === undefined ? fields : spec.refine(fields)
   if (typeof refined === 'string') throw new FormatError(line, `"${call.f}" needs ${refined}`)
-  const input: { action: string; [field: string]: unknown } = { action: word.becomes ?? word.action }
+  const input: { action: string; [field: string]: unknown } = { action: spec.becomes ?? spec.action }
   const key = keyOf(call, dialect, line)
   if (key !== undefined) input[dialect.keyField ?? 'key'] = key
   if (dialect.more !== undefined) Object.assign(input, dialect.more(operation))
   Object.assign(input, refined)
   const { outcome } = operation
-  const told = outcome === 'fail' ? toldByFailure(operation, output, word) : undefined
-  // Field by field: copied by `...`, a million of them take several times as long, and each look at them as well.
+  const observed = outcome === 'fail' ? observedOutput(operation, output, spec) : undefined
+  // Copied field by field, because objects made by spreading are several times slower to create and to read.
   return {
     id: operation.id,
     process: operation.process,
@@ -92,15 +92,20 @@ function translateOne(
     invokedAtMs: operation.invokedAtMs,
     returnedAtMs: operation.returnedAtMs,
     outcome,
-    output: outcome === 'ok' ? word.answer?.(output === undefined ? null : output, call) : told,
-    observed: told === undefined ? undefined : true,
+    output: outcome === 'ok' ? spec.answer?.(output === undefined ? null : output, call) : observed,
+    observed: observed === undefined ? undefined : true,
     reason: operation.reason,
     invokedAtEvent: operation.invokedAtEvent,
     returnedAtEvent: operation.returnedAtEvent,
   }
 }
 
-function otherWord({ f }: RecordedCall, dialect: Dialect, words: ReadonlyMap<string, Word>, line: number): Word {
+function specForUnknown(
+  { f }: RecordedCall,
+  dialect: Dialect,
+  words: ReadonlyMap<string, ActionSpec>,
+  line: number,
+): ActionSpec {
   if (dialect.keepsOthers === true) return { action: f, fields: ['value'] }
   const known = [...new Set([...words.values()].map(({ action }) => action))].join(', ')
   throw new FormatError(line, `the model has no operation "${excerpt(f)}". Supported operations: ${known}`)
@@ -114,7 +119,7 @@ function keyOf({ f, key, input }: RecordedCall, dialect: Dialect, line: number):
   return undefined
 }
 
-function fieldsOf({ fields = [], optional = [] }: Word, { f, value, input }: RecordedCall, line: number): Fields {
+function fieldsOf({ fields = [], optional = [] }: ActionSpec, { f, value, input }: RecordedCall, line: number): Fields {
   if (isRecord(input)) {
     const given = optional.filter((field) => input[field] !== undefined)
     return pick([...fields, ...given], (field) => input[field], f, line)
@@ -147,7 +152,7 @@ function pick(
   )
 }
 
-function toldByFailure(operation: RecordedOperation, output: unknown, { answer, failure }: Word): unknown {
+function observedOutput(operation: RecordedOperation, output: unknown, { answer, failure }: ActionSpec): unknown {
   if (failure !== undefined) return failure(operation)
   return operation.observed === true && output !== undefined ? answer?.(output, operation.input) : undefined
 }
@@ -157,10 +162,10 @@ function isRecord(value: unknown): value is { readonly [field: string]: unknown 
 }
 
 /**
- * Jepsen's independent keys: the value of every operation is a pair of key and value. They look like any vector of
- * two, so all must fit: reads begin with `[key nil]`, and what has two fields of its own has a vector for a value.
+ * Detects Jepsen's independent keys, where every value is a `[key value]` pair. Those look like any two-item vector, so
+ * all operations must fit: reads are invoked with `[key nil]`, and two-argument operations nest a vector.
  */
-function valuesAreTuples(operations: readonly RecordedOperation[], words: ReadonlyMap<string, Word>): boolean {
+function valuesAreTuples(operations: readonly RecordedOperation[], words: ReadonlyMap<string, ActionSpec>): boolean {
   return (
     operations.length > 0 &&
     operations.every(({ input: { f, key, value, input } }) => {

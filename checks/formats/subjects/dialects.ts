@@ -1,28 +1,28 @@
 import { canonical } from '../../plain.ts'
-import type { Dialect, Fields, Word } from './dialect.ts'
+import type { Dialect, Fields, ActionSpec } from './dialect.ts'
 import type { RecordedOperation } from '../recording.ts'
 
-/** What a read found: the value as it is. */
+/** Uses the recorded value unchanged. */
 export const asFound = (value: unknown) => value
 
-/** What an operation answers that tells whether it worked: only true or false tell, and not a repeated argument. */
-const asTold = (value: unknown, call: { readonly value: unknown }) =>
+/** The success flag of an operation. Only a boolean counts, and not if it merely repeats the argument. */
+const asSuccessFlag = (value: unknown, call: { readonly value: unknown }) =>
   typeof value === 'boolean' && value !== call.value ? value : undefined
 
-/** A list of all values, in whatever the file has it. */
+/** Converts a Set or null to an array. */
 export const asList = (value: unknown) => (value instanceof Set ? [...value] : value === null ? [] : value)
 
-export const READ: Word = { action: 'read', alias: ['r', 'get'], answer: asFound }
-const WRITE: Word = { action: 'write', alias: ['w', 'set', 'put'], fields: ['value'] }
+export const READ: ActionSpec = { action: 'read', alias: ['r', 'get'], answer: asFound }
+const WRITE: ActionSpec = { action: 'write', alias: ['w', 'set', 'put'], fields: ['value'] }
 
 const MISMATCH = /mismatch|did-not-succeed|precondition|not-equal|cas-failed/i
 
-/** A compare and set fails for many reasons; only one of them says what it found. */
+/** A compare-and-set can fail for many reasons, but only a mismatch reveals anything about the value. */
 function mismatch({ observed, reason = '' }: RecordedOperation): false | undefined {
   return observed === true || (observed === undefined && MISMATCH.test(reason)) ? false : undefined
 }
 
-const COMPARE_AND_SET: Word = {
+const COMPARE_AND_SET: ActionSpec = {
   action: 'cas',
   alias: ['compare-and-set', 'compare-and-swap', 'compareAndSet'],
   fields: ['expected', 'next'],
@@ -39,18 +39,20 @@ function textValue(fields: Fields): Fields {
   return { value: textOf(fields['value']) }
 }
 
-/** The map holds strings; whoever wrote other values wrote their text. */
+/** The `kv` model holds strings, so other values are converted to text. */
 function textOf(value: unknown): string {
   if (value === null || value === undefined) return ''
   return typeof value === 'string' ? value : canonical(value)
 }
 
 const EMPTY = /empty|exhausted/i
-/** In place of a value: there was none left. */
+/** Jepsen's marker for an empty queue. */
 const isExhausted = (value: unknown) => value === ':exhausted' || value === 'exhausted'
 
-/** Takes one: null says that there was none, and so does a failure that was observed, unless it says what it took. */
-function take(action: string, alias: readonly string[]): Word {
+/**
+ * A dequeue or pop. Its output is null if the collection was empty, as it is for an observed failure without a value.
+ */
+function take(action: string, alias: readonly string[]): ActionSpec {
   return {
     action,
     alias,
@@ -63,10 +65,10 @@ function take(action: string, alias: readonly string[]): Word {
   }
 }
 
-/** Null is the answer of an empty one. */
+/** Null cannot be inserted, because it is the result for an empty collection. */
 const notNull = (fields: Fields) => (fields['value'] === null ? 'a value that is not null' : fields)
 
-export const ENQUEUE: Word = {
+export const ENQUEUE: ActionSpec = {
   action: 'enqueue',
   alias: ['push', 'send', 'add', 'offer'],
   fields: ['value'],
@@ -74,12 +76,12 @@ export const ENQUEUE: Word = {
 }
 export const DEQUEUE = take('dequeue', ['pop', 'receive', 'poll', 'take'])
 
-/** Takes all that is left; where each dequeue of it was noted by itself, it answers only that nothing is left. */
-export const DRAIN: Word = { action: 'drain', answer: (value) => (isExhausted(value) ? [] : asList(value)) }
+/** Removes all remaining values. If each dequeue was recorded separately, the result is just the "exhausted" marker. */
+export const DRAIN: ActionSpec = { action: 'drain', answer: (value) => (isExhausted(value) ? [] : asList(value)) }
 
 const refused = ({ observed }: RecordedOperation) => (observed === true ? false : undefined)
-export const ACQUIRE: Word = { action: 'acquire', alias: ['lock'], answer: asTold, failure: refused }
-export const RELEASE: Word = { action: 'release', alias: ['unlock'], answer: asTold, failure: refused }
+export const ACQUIRE: ActionSpec = { action: 'acquire', alias: ['lock'], answer: asSuccessFlag, failure: refused }
+export const RELEASE: ActionSpec = { action: 'release', alias: ['unlock'], answer: asSuccessFlag, failure: refused }
 
 export const registerDialect: Dialect = { words: [READ, WRITE] }
 export const casRegisterDialect: Dialect = { words: [READ, WRITE, COMPARE_AND_SET] }
@@ -102,7 +104,7 @@ export const dictionaryDialect: Dialect = {
   ],
 }
 
-/** Every answer is the value that was found, also that of a write. */
+/** Every operation, including a write, returns the previous value. */
 export const foundDictionaryDialect: Dialect = {
   needsKey: true,
   words: [
@@ -115,9 +117,9 @@ export const foundDictionaryDialect: Dialect = {
 
 export const setDialect: Dialect = {
   words: [
-    { action: 'add', alias: ['insert'], fields: ['value'], answer: asTold },
-    { action: 'remove', alias: ['delete'], fields: ['value'], answer: asTold },
-    { action: 'contains', alias: ['member', 'has'], fields: ['value'], answer: asTold, isPredicate: true },
+    { action: 'add', alias: ['insert'], fields: ['value'], answer: asSuccessFlag },
+    { action: 'remove', alias: ['delete'], fields: ['value'], answer: asSuccessFlag },
+    { action: 'contains', alias: ['member', 'has'], fields: ['value'], answer: asSuccessFlag, isPredicate: true },
     { action: 'read', alias: ['r'], answer: asList },
   ],
 }

@@ -1,17 +1,17 @@
-import type { Dialect, Fields, Word } from './dialect.ts'
+import type { Dialect, Fields, ActionSpec } from './dialect.ts'
 import { ACQUIRE, amountOf, asFound, asList, DEQUEUE, DRAIN, ENQUEUE, READ, RELEASE } from './dialects.ts'
 
-/** A record, in whatever the file has it: the keys of an EDN map are keywords. */
+/** Converts an EDN map with keyword keys to an object. Other values are unchanged. */
 function asRecord(value: unknown): unknown {
   if (!(value instanceof Map)) return value
   const fields = [...value].map(([name, field]) => [String(name).replace(/^:/, ''), field] as const)
   return Object.fromEntries(fields)
 }
 
-const READ_ALL: Word = { action: 'read', alias: ['r'], answer: asList }
-const ADD_VALUE: Word = { action: 'add', alias: ['insert'], fields: ['value'] }
+const READ_ALL: ActionSpec = { action: 'read', alias: ['r'], answer: asList }
+const ADD_VALUE: ActionSpec = { action: 'add', alias: ['insert'], fields: ['value'] }
 
-/** How the operations of files read as those of the judges, by the name of the judge. */
+/** The dialect for each checker, by name. */
 export const judgeDialects: ReadonlyMap<string, Dialect> = new Map<string, Dialect>([
   ['bank', { words: [{ action: 'transfer', fields: ['from', 'to', 'amount'], refine: amountOf }, READ] }],
   ['convergence', { words: [READ_ALL], keyField: 'replica', keepsOthers: true }],
@@ -54,7 +54,7 @@ export const judgeDialects: ReadonlyMap<string, Dialect> = new Map<string, Diale
   ['unique-ids', { words: [{ action: 'generate', alias: ['next', 'new-id'], answer: asFound }] }],
 ])
 
-/** A value that is a record with its own value, as receives answer them, is that record. */
+/** A sent object with a `value` field is treated as a whole delivery, in the form that receives return. */
 function recordSent(fields: Fields): Fields {
   const sent = asRecord(fields['value'])
   const isRecord = typeof sent === 'object' && sent !== null && 'value' in sent

@@ -8,29 +8,29 @@ import type { Dialect } from './dialect.ts'
 import { judgeDialects } from './judge-dialects.ts'
 import type { Subject } from './subject.ts'
 
-/** The judges that are no search for an order, as what a recording can be judged as. */
+/** The checkers that need no order search, wrapped for use with recorded histories. */
 export const judgeSubjects: readonly Subject[] = JUDGES.flatMap((listed) => {
   const dialect = judgeDialects.get(listed.name)
-  return dialect === undefined ? [] : [judged(listed, dialect)]
+  return dialect === undefined ? [] : [toSubject(listed, dialect)]
 })
 
-/** Judges that know keys by themselves. */
+/** Checkers that handle keys themselves. */
 const WITH_KEYS: ReadonlySet<string> = new Set(['exactly-once', 'monotonic', 'mutex', 'convergence'])
 
-function judged({ name, about, judge }: ListedJudge, dialect: Dialect): Subject {
+function toSubject({ name, about, judge }: ListedJudge, dialect: Dialect): Subject {
   return {
     name,
     about,
     operations: dialect.words.map(({ action }) => action),
     consistencies: [name],
     read: (recording) => translate(recording, dialect),
-    judge: (history) => (WITH_KEYS.has(name) ? judge(history) : judgeEachKey(history, name, judge)),
+    judge: (history) => (WITH_KEYS.has(name) ? judge(history) : checkEachKey(history, name, judge)),
     describe,
   }
 }
 
-/** Objects of different keys are judged apart, and told as one. */
-function judgeEachKey(history: History<any, any>, name: string, judge: ListedJudge['judge']): Verdict {
+/** Checks each key separately and merges the verdicts. */
+function checkEachKey(history: History<any, any>, name: string, judge: ListedJudge['judge']): Verdict {
   const byKey = new Map<string | undefined, Operation<any, any>[]>()
   for (const operation of history) {
     const key: string | undefined = operation.input.key

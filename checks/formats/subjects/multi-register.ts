@@ -47,7 +47,7 @@ function nameOf(register: unknown): string {
   return typeof register === 'string' ? register.replace(/^:/, '') : canonical(register)
 }
 
-/** Names that belong together, each group by the name that was its first. */
+/** A union-find structure over register names. */
 class Groups {
   private readonly parents = new Map<string, string>()
 

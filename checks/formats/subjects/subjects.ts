@@ -60,18 +60,20 @@ function linearizable(model: Model, dialect: Dialect, about: string): Subject {
     judge: (history, options) => {
       const asked = weaker.find(({ name }) => name === options.consistency)
       const budget = options.budgetSteps === undefined ? {} : { budgetSteps: options.budgetSteps }
-      const judge: Judge = (some, begun) =>
+      const judge: Checker = (some, begun) =>
         asked === undefined ? check(some, begun, budget) : asked.judge(some, begun, budget)
-      return judgedFromStart(history, model, options.initial, judge)
+      return checkFromInitialStates(history, model, options.initial, judge)
     },
     describe: model.describe,
   }
 }
 
-type Judge = (history: History<any, any>, model: Model) => Verdict
+type Checker = (history: History<any, any>, model: Model) => Verdict
 
-/** Nobody says in a history what was there before it: where the usual beginning can't be, another may explain all. */
-function judgedFromStart(history: History<any, any>, model: Model, initial: unknown, judge: Judge): Verdict {
+/**
+ * Histories do not record the initial state, so if the default one fails, this tries others inferred from the history.
+ */
+function checkFromInitialStates(history: History<any, any>, model: Model, initial: unknown, judge: Checker): Verdict {
   if (initial !== undefined) return judge(history, startingAs(model, initial))
   const verdict = judge(history, model)
   if (verdict.verdict !== 'violated') return verdict
@@ -84,7 +86,7 @@ function judgedFromStart(history: History<any, any>, model: Model, initial: unkn
     const other = judge(history, begun)
     if (other.verdict === 'ok') return Object.assign(other, { initial: state })
     if (other.verdict !== 'unknown' || open !== undefined) continue
-    // What is wrong only with the usual beginning proves nothing while another is undecided.
+    // A violation that depends on the default initial state proves nothing while another state is undecided.
     if (verdict.violations.every((violation) => judge(operationsOf(violation, history), begun).verdict === 'ok')) {
       const reason = `the history is invalid from the default initial state, and could not be checked from ${inWords(state)}: ${other.reason}`
       open = { ...other, reason }
@@ -93,7 +95,9 @@ function judgedFromStart(history: History<any, any>, model: Model, initial: unkn
   return open ?? verdict
 }
 
-/** Those of a key in conflict, which refute most beginnings sooner than all. Undefined where there are no others. */
+/**
+ * The operations on the violation's key, which refute most initial states quickly. Undefined if there is only one key.
+ */
 function operationsOfKey(violation: Violation, history: History<any, any>, { key }: Model) {
   const [first] = operationsOf(violation, history)
   if (key === undefined || first === undefined || history.some(({ input }) => key(input) === undefined))
@@ -107,7 +111,7 @@ function operationsOf({ operations }: Violation, history: History<any, any>): Hi
   return history.filter(({ id }) => ids.has(id))
 }
 
-/** A state of the model is mostly the value itself. */
+/** Converts a user's value to a model state, or describes the expected value. */
 function stateIn({ name, text, sum, collection }: Model, value: unknown): { readonly state: unknown } | string {
   if (text !== undefined) return { state: value === null ? '' : typeof value === 'string' ? value : canonical(value) }
   if (sum !== undefined && !Number.isSafeInteger(value)) return 'a whole number'

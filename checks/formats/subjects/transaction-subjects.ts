@@ -11,7 +11,7 @@ import type { RecordedOperation, Recording } from '../recording.ts'
 import type { Subject } from './subject.ts'
 import { hasResultsInValues, recordedResult } from './recorded-result.ts'
 
-/** Transactions as what a recording can be judged as. */
+/** The transactional workloads that recorded histories can be checked against. */
 export const transactionSubjects: readonly Subject[] = [
   transactional('list-append', 'transactions that read lists and append to them'),
   transactional('rw-register', 'transactions that read and write registers'),
@@ -39,10 +39,10 @@ function transactional(
       }
     },
     read: transactionsOf,
-    // Lists are empty at first. Of registers this is what each of them held.
+    // Lists always start empty. For registers, the value applies to each of them.
     ...(workload === 'rw-register' ? { stateOf: (value: unknown) => ({ state: value }) } : {}),
     judge: (history, { budgetSteps, consistency, initial }) =>
-      judgedFromStart(history as TransactionHistory, {
+      checkFromInitialValues(history as TransactionHistory, {
         workload,
         ...(budgetSteps === undefined ? {} : { budgetSteps }),
         consistency: consistency ?? usual,
@@ -52,8 +52,8 @@ function transactional(
   }
 }
 
-/** Where registers can't have begun with null, another value that was read at first may explain all. */
-function judgedFromStart(history: TransactionHistory, options: TransactionOptions): TransactionVerdict {
+/** If a read returned a value that was never written, retries with that as the initial value. */
+function checkFromInitialValues(history: TransactionHistory, options: TransactionOptions): TransactionVerdict {
   const verdict = checkTransactions(history, options)
   if (options.initial !== undefined || !verdict.anomalies.some(({ name }) => name === 'garbage-read')) return verdict
   const initial = firstValueOf(history)

@@ -20,40 +20,41 @@ export interface AuditOptions {
   readonly keyless?: boolean
 }
 
-/** What is wrong. Inputs and outputs are numbers, counted from 0 in the order in which they were told. */
+/** The problems found. Inputs and outputs are identified by their index in order of recording. */
 export interface AuditReport {
   readonly lost: readonly number[]
-  /** `first` is the output that the input had come out as. */
+  /** `first` is the original delivery, and `again` the duplicate. */
   readonly doubled: readonly { readonly input: number; readonly first: number; readonly again: number }[]
   readonly altered: readonly { readonly input: number; readonly output: number }[]
-  /** Nobody sent it, or somebody did who failed. */
+  /** Deliveries that were never sent, or whose send failed. */
   readonly unexpected: readonly { readonly output: number; readonly failed: number | undefined }[]
-  /** Inputs: `late` was sent before `early`, and came out after it. */
+  /** Pairs of inputs where `late` was sent before `early` but delivered after it. */
   readonly outOfOrder: readonly { readonly early: number; readonly late: number }[]
 }
 
 const NONE = -1
 
 /**
- * The books on what was sent against what came out. Records are told one at a time, in any mixture of both sides; kept
- * are a row of numbers for each that was sent, and the few that did not come out as they should. Of records that are
- * alike, the first to come out counts for the first that was sent.
+ * Matches delivered records against sent ones incrementally, in any interleaving. It stores each sent record with a few
+ * numbers, but only those deliveries that do not match. Identical records are matched first in, first out.
  */
 export class DeliveryAudit {
-  /** What was sent, by its number. */
+  /** The sent records. */
   readonly inputs: Delivery[] = []
-  /** What came out, by its number, where it was not what was sent. */
+  /** The deliveries that do not match a sent record, by index. */
   readonly oddOutputs = new Map<number, Delivery>()
   private outputCount = 0
   private readonly options: AuditOptions
   private readonly certain: boolean[] = []
-  private readonly cameOutAs: number[] = []
-  /** The first of all inputs that are alike stands for them; at its place are the last, and the next to come out. */
+  private readonly deliveredAs: number[] = []
+  /**
+   * Identical inputs form a linked list. `alike` gives its head, which indexes its tail and its next undelivered input.
+   */
   private readonly alike = new Map<unknown, number>()
   private readonly nextAlike: number[] = []
   private readonly lastAlike: number[] = []
   private readonly awaited: number[] = []
-  /** Inputs that another is like. */
+  /** Inputs that are identical to another input. */
   private readonly twins = new Set<number>()
   private readonly failed = new Map<unknown, number>()
   private surplus: { readonly output: number; readonly delivery: Delivery }[] = []
@@ -67,21 +68,21 @@ export class DeliveryAudit {
     return this.outputCount
   }
 
-  /** True where another input is like it, so that it may be the other that came out. */
+  /** Whether an identical input exists, which makes it ambiguous which of them was delivered. */
   hasTwin(input: number): boolean {
     return this.twins.has(input)
   }
 
   outputOf(input: number): number | undefined {
-    const output = this.cameOutAs[input]
+    const output = this.deliveredAs[input]
     return output === NONE ? undefined : output
   }
 
-  /** @param outcome `info` where nobody knows whether it was sent, `fail` where it was not. */
+  /** @param outcome `info` if the record may have been sent, `fail` if it was not. */
   send(delivery: Delivery, outcome: Outcome = 'ok'): void {
     const input = this.inputs.push(delivery) - 1
     this.certain.push(outcome === 'ok')
-    this.cameOutAs.push(NONE)
+    this.deliveredAs.push(NONE)
     this.nextAlike.push(NONE)
     this.lastAlike.push(input)
     this.awaited.push(input)
@@ -107,21 +108,21 @@ export class DeliveryAudit {
     if (!this.match(delivery, output)) this.surplus.push({ output, delivery })
   }
 
-  /** @param hidden how many records may have come out unseen: so many missing ones are not taken for lost. */
+  /** @param hidden how many records may have been delivered unobserved. Up to that many may be missing. */
   report(hidden = 0): AuditReport {
     const { mode = 'exactly-once' } = this.options
     this.surplus = this.surplus.filter(({ output, delivery }) => !this.match(delivery, output))
     for (const { output, delivery } of this.surplus) this.oddOutputs.set(output, delivery)
-    const strangers = this.surplus.filter(({ delivery }) => !this.alike.has(this.identityOf(delivery)))
+    const unsent = this.surplus.filter(({ delivery }) => !this.alike.has(this.identityOf(delivery)))
     const missing = this.missing()
-    const replaced = replacements(missing, strangers, this.inputs)
+    const replaced = replacements(missing, unsent, this.inputs)
     const gone = missing.filter((input) => !replaced.has(input))
     const instead = new Set(replaced.values())
     return {
       lost: mode === 'at-most-once' || gone.length <= hidden ? [] : gone,
       doubled: mode === 'at-least-once' ? [] : this.repeated(),
       altered: [...this.altered, ...[...replaced].map(([input, output]) => ({ input, output }))],
-      unexpected: strangers.flatMap(({ output, delivery }) =>
+      unexpected: unsent.flatMap(({ output, delivery }) =>
         instead.has(output) ? [] : [{ output, failed: this.failed.get(this.identityOf(delivery)) }],
       ),
       outOfOrder: this.options.order === 'none' ? [] : this.overtaken(),
@@ -140,7 +141,7 @@ export class DeliveryAudit {
     const input = first === undefined ? NONE : this.awaited[first]!
     if (input === NONE) return false
     this.awaited[first!] = this.nextAlike[input]!
-    this.cameOutAs[input] = output
+    this.deliveredAs[input] = output
     const { key, value } = this.inputs[input]!
     const isSame = samePlain(delivery.value, value) && (this.options.keyless === true || samePlain(delivery.key, key))
     if (delivery.id !== undefined && !isSame) {
@@ -151,24 +152,24 @@ export class DeliveryAudit {
   }
 
   /**
-   * What was sent for certain and did not come out. Of records that are alike it cannot be told which one came out, so
-   * what was perhaps sent and came out stands for one that was sent for certain.
+   * Acknowledged inputs that were not delivered. Identical records are interchangeable, so the delivery of an
+   * unacknowledged one can count for an acknowledged one.
    */
   private missing(): number[] {
     const spare = new Map<number, number>()
     return this.inputs.flatMap((delivery, input) => {
-      if (this.certain[input] !== true || this.cameOutAs[input] !== NONE) return []
+      if (this.certain[input] !== true || this.deliveredAs[input] !== NONE) return []
       const first = this.alike.get(this.identityOf(delivery))!
-      const left = spare.get(first) ?? this.uncertainThatCameOut(first)
+      const left = spare.get(first) ?? this.uncertainDelivered(first)
       spare.set(first, left - 1)
       return left > 0 ? [] : [input]
     })
   }
 
-  private uncertainThatCameOut(first: number): number {
+  private uncertainDelivered(first: number): number {
     let count = 0
     for (let input = first; input !== NONE; input = this.nextAlike[input]!) {
-      if (this.certain[input] !== true && this.cameOutAs[input] !== NONE) count += 1
+      if (this.certain[input] !== true && this.deliveredAs[input] !== NONE) count += 1
     }
     return count
   }
@@ -176,15 +177,15 @@ export class DeliveryAudit {
   private repeated(): AuditReport['doubled'] {
     return this.surplus.flatMap(({ output, delivery }) => {
       const first = this.alike.get(this.identityOf(delivery))
-      return first === undefined ? [] : [{ input: first, first: this.cameOutAs[first]!, again: output }]
+      return first === undefined ? [] : [{ input: first, first: this.deliveredAs[first]!, again: output }]
     })
   }
 
-  /** Of records that are alike and did not all come out, nobody knows which did, and so what they overtook. */
+  /** Identical records of which only some were delivered. It is unknown which, so their order cannot be checked. */
   private uncertainTwins(): ReadonlySet<number> {
     const found = new Set<number>()
     for (const twin of this.twins) {
-      if (this.cameOutAs[twin] !== NONE || found.has(twin)) continue
+      if (this.deliveredAs[twin] !== NONE || found.has(twin)) continue
       const first = this.alike.get(this.identityOf(this.inputs[twin]!))!
       for (let input = first; input !== NONE; input = this.nextAlike[input]!) found.add(input)
     }
@@ -193,7 +194,7 @@ export class DeliveryAudit {
 
   private overtaken(): AuditReport['outOfOrder'] {
     const inputOf = new Int32Array(this.outputCount).fill(NONE)
-    for (const [input, output] of this.cameOutAs.entries()) if (output !== NONE) inputOf[output] = input
+    for (const [input, output] of this.deliveredAs.entries()) if (output !== NONE) inputOf[output] = input
     const latest = new Map<unknown, number>()
     const found: { early: number; late: number }[] = []
     const uncertain = this.uncertainTwins()
@@ -211,16 +212,16 @@ export class DeliveryAudit {
 }
 
 /**
- * Records without ids that are missing, and records that nobody sent, as many of the same key: taken one by one, each
- * is what became of the other.
+ * Detects altered records without ids. If a key has equally many missing and unexpected records, they are paired in
+ * order.
  */
 function replacements(
   missing: readonly number[],
-  strangers: readonly { readonly output: number; readonly delivery: Delivery }[],
+  unsent: readonly { readonly output: number; readonly delivery: Delivery }[],
   inputs: readonly Delivery[],
 ): ReadonlyMap<number, number> {
   const replaced = new Map<number, number>()
-  if (strangers.length === 0) return replaced
+  if (unsent.length === 0) return replaced
   const lines = new Map<unknown, { readonly missing: number[]; readonly strange: number[] }>()
   const lineOf = ({ key, id }: Delivery) => {
     if (key === undefined || id !== undefined) return undefined
@@ -229,7 +230,7 @@ function replacements(
     return line
   }
   for (const input of missing) lineOf(inputs[input]!)?.missing.push(input)
-  for (const { output, delivery } of strangers) lineOf(delivery)?.strange.push(output)
+  for (const { output, delivery } of unsent) lineOf(delivery)?.strange.push(output)
   for (const line of lines.values()) {
     if (line.missing.length !== line.strange.length) continue
     for (const [place, input] of line.missing.entries()) replaced.set(input, line.strange[place]!)

@@ -10,11 +10,10 @@ interface Passage {
 }
 
 /**
- * Records that came out after one that was sent later, where both orders are certain: an operation came before another
- * that was invoked after its return, and what one receive answers is in the order of its answer. Of
- * records that are alike it is not known which came out when, so they are left out.
+ * Finds records delivered after one that was sent later. Both orders must be certain: the operations did not overlap,
+ * or the records are in the same batch. Identical records are skipped, because they cannot be told apart.
  *
- * @param senders the operations of the inputs, `receivers` those of the outputs.
+ * @param senders the operation of each input. `receivers` has that of each output.
  */
 export function overtakenInTime(
   audit: DeliveryAudit,
@@ -35,7 +34,7 @@ export function overtakenInTime(
   return [...lines.values()].flatMap(overtakenInLine)
 }
 
-/** Of all that had been received when one was about to be, the one whose send was invoked last decides. */
+/** Compares each record with the latest-sent record among those received before it. */
 function overtakenInLine(passages: readonly Passage[]): { early: number; late: number }[] {
   const byReceive = [...passages].sort(
     (left, right) => left.received.invokedAtMs - right.received.invokedAtMs || left.output - right.output,
@@ -61,7 +60,7 @@ function laterSent(left: Passage | undefined, right: Passage): Passage {
   return left === undefined || right.sent.invokedAtMs > left.sent.invokedAtMs ? right : left
 }
 
-/** A send that nobody knows about may have taken effect at any later time. */
+/** An operation with an unknown outcome may take effect at any later time, so it precedes nothing. */
 function isBefore(left: Operation, right: Operation): boolean {
   return left.outcome === 'ok' && left.returnedAtMs < right.invokedAtMs
 }

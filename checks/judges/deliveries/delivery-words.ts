@@ -3,31 +3,31 @@ import { counted, listed } from '../finding.ts'
 import { inWords } from '../../plain.ts'
 import type { Violation } from '../../verdict.ts'
 
-/** How sentences call what was sent and what came out: by operations (`T1`), or by places (`input 3`). */
+/** How messages refer to inputs and outputs: by operation (`T1`) or by position (`input 3`). */
 export interface DeliveryNames {
   readonly input: (input: number) => string
   readonly output: (output: number) => string
 }
 
-/** One kind of breach at its first example; the sentences are made when it is known how all are called. */
-export interface DeliveryBreach {
+/** The first example of one kind of violation. Its text is built once the names are known. */
+export interface DeliveryViolation {
   readonly inputs: readonly number[]
   readonly outputs: readonly number[]
   readonly tell: (names: DeliveryNames) => Pick<Violation, 'shape' | 'summary' | 'because'>
 }
 
-export function breachesOf(report: AuditReport, audit: DeliveryAudit): readonly DeliveryBreach[] {
-  const breaches = [
+export function violationsOf(report: AuditReport, audit: DeliveryAudit): readonly DeliveryViolation[] {
+  const violations = [
     lost(report, audit),
     doubled(report, audit),
     altered(report, audit),
     unexpected(report, audit),
     outOfOrder(report, audit),
   ]
-  return breaches.flatMap((breach) => (breach === undefined ? [] : [breach]))
+  return violations.flatMap((violation) => (violation === undefined ? [] : [violation]))
 }
 
-function words({ id, key, value }: Delivery): string {
+function describeDelivery({ id, key, value }: Delivery): string {
   const of = key === undefined ? '' : ` of ${inWords(key)}`
   return `${inWords(value)}${of}${id === undefined ? '' : ` (id ${inWords(id)})`}`
 }
@@ -36,7 +36,7 @@ function valuesOf(audit: DeliveryAudit, inputs: readonly number[]): string {
   return listed(inputs.map((input) => audit.inputs[input]!.id ?? audit.inputs[input]!.value))
 }
 
-function lost({ lost: missing }: AuditReport, audit: DeliveryAudit): DeliveryBreach | undefined {
+function lost({ lost: missing }: AuditReport, audit: DeliveryAudit): DeliveryViolation | undefined {
   const [input] = missing
   if (input === undefined) return undefined
   return {
@@ -46,17 +46,17 @@ function lost({ lost: missing }: AuditReport, audit: DeliveryAudit): DeliveryBre
       shape: 'lost record',
       summary: `${counted(missing.length, 'record')} never came out: ${valuesOf(audit, missing)}`,
       because: [
-        `${names.input(input)} sent ${words(audit.inputs[input]!)}`,
+        `${names.input(input)} sent ${describeDelivery(audit.inputs[input]!)}`,
         `However it never came out: a contradiction`,
       ],
     }),
   }
 }
 
-function doubled({ doubled: repeated }: AuditReport, audit: DeliveryAudit): DeliveryBreach | undefined {
-  const [breach] = repeated
-  if (breach === undefined) return undefined
-  const { input, first, again } = breach
+function doubled({ doubled: repeated }: AuditReport, audit: DeliveryAudit): DeliveryViolation | undefined {
+  const [violation] = repeated
+  if (violation === undefined) return undefined
+  const { input, first, again } = violation
   const inputs = [...new Set(repeated.map((one) => one.input))]
   return {
     inputs: [input],
@@ -65,7 +65,7 @@ function doubled({ doubled: repeated }: AuditReport, audit: DeliveryAudit): Deli
       shape: 'doubled record',
       summary: `${counted(inputs.length, 'record')} came out more often than sent: ${valuesOf(audit, inputs)}`,
       because: [
-        `${names.input(input)} sent ${words(audit.inputs[input]!)}`,
+        `${names.input(input)} sent ${describeDelivery(audit.inputs[input]!)}`,
         `It came out as ${names.output(first)}`,
         `However it came out again, as ${names.output(again)}: a contradiction`,
       ],
@@ -73,10 +73,10 @@ function doubled({ doubled: repeated }: AuditReport, audit: DeliveryAudit): Deli
   }
 }
 
-function altered({ altered: changed }: AuditReport, audit: DeliveryAudit): DeliveryBreach | undefined {
-  const [breach] = changed
-  if (breach === undefined) return undefined
-  const { input, output } = breach
+function altered({ altered: changed }: AuditReport, audit: DeliveryAudit): DeliveryViolation | undefined {
+  const [violation] = changed
+  if (violation === undefined) return undefined
+  const { input, output } = violation
   return {
     inputs: [input],
     outputs: [output],
@@ -87,19 +87,19 @@ function altered({ altered: changed }: AuditReport, audit: DeliveryAudit): Deliv
         changed.map((one) => one.input),
       )}`,
       because: [
-        `${names.input(input)} sent ${words(audit.inputs[input]!)}`,
-        `However ${names.output(output)} is ${words(audit.oddOutputs.get(output)!)} in its place: a contradiction`,
+        `${names.input(input)} sent ${describeDelivery(audit.inputs[input]!)}`,
+        `However ${names.output(output)} is ${describeDelivery(audit.oddOutputs.get(output)!)} in its place: a contradiction`,
       ],
     }),
   }
 }
 
-function unexpected({ unexpected: strange }: AuditReport, audit: DeliveryAudit): DeliveryBreach | undefined {
-  const [breach] = strange
-  if (breach === undefined) return undefined
-  const { output, failed } = breach
+function unexpected({ unexpected: strange }: AuditReport, audit: DeliveryAudit): DeliveryViolation | undefined {
+  const [violation] = strange
+  if (violation === undefined) return undefined
+  const { output, failed } = violation
   const values = strange.map((one) => audit.oddOutputs.get(one.output)!.value)
-  const what = words(audit.oddOutputs.get(output)!)
+  const what = describeDelivery(audit.oddOutputs.get(output)!)
   return {
     inputs: failed === undefined ? [] : [failed],
     outputs: [output],
@@ -117,10 +117,10 @@ function unexpected({ unexpected: strange }: AuditReport, audit: DeliveryAudit):
   }
 }
 
-function outOfOrder({ outOfOrder: overtaken }: AuditReport, audit: DeliveryAudit): DeliveryBreach | undefined {
-  const [breach] = overtaken
-  if (breach === undefined) return undefined
-  const { early, late } = breach
+function outOfOrder({ outOfOrder: overtaken }: AuditReport, audit: DeliveryAudit): DeliveryViolation | undefined {
+  const [violation] = overtaken
+  if (violation === undefined) return undefined
+  const { early, late } = violation
   const [sooner, later] = [audit.outputOf(early)!, audit.outputOf(late)!]
   const lateOnes = overtaken.map((one) => one.late)
   return {
@@ -130,8 +130,8 @@ function outOfOrder({ outOfOrder: overtaken }: AuditReport, audit: DeliveryAudit
       shape: 'out of order',
       summary: `${counted(overtaken.length, 'record')} came out after one that was sent later: ${valuesOf(audit, lateOnes)}`,
       because: [
-        `${names.input(late)} sent ${words(audit.inputs[late]!)} before ${names.input(early)} sent ${words(audit.inputs[early]!)}`,
-        `However ${words(audit.inputs[early]!)} came out first, as ${names.output(sooner)}, and the other after it, as ${names.output(later)}: a contradiction`,
+        `${names.input(late)} sent ${describeDelivery(audit.inputs[late]!)} before ${names.input(early)} sent ${describeDelivery(audit.inputs[early]!)}`,
+        `However ${describeDelivery(audit.inputs[early]!)} came out first, as ${names.output(sooner)}, and the other after it, as ${names.output(later)}: a contradiction`,
       ],
     }),
   }

@@ -1,12 +1,12 @@
 import { DeliveryAudit } from './delivery-audit.ts'
 import type { AuditOptions, AuditReport, Delivery } from './delivery-audit.ts'
 import { overtakenInTime } from './delivery-order.ts'
-import { breachesOf } from './delivery-words.ts'
+import { violationsOf } from './delivery-words.ts'
 import { finding, judgementOf } from '../finding.ts'
 import type { History, Operation, Outcome } from '../../history.ts'
 import { hasAnswer } from '../../history.ts'
 import { valuesOf } from '../../history.ts'
-import { asking } from '../input.ts'
+import { withActions } from '../input.ts'
 import { asProperty } from '../judge.ts'
 import type { Figure, Judgement, JudgeOptions } from '../judge.ts'
 import type { HistoryProperty } from '../../property.ts'
@@ -28,7 +28,7 @@ const NAME = 'exactly-once'
  */
 export function judgeExactlyOnce(history: History<any, any>, options: ExactlyOnceOptions = {}): Judgement {
   const { name = NAME, mode, order } = options
-  const operations = asking<ExactlyOnceInput>(history, 'send', 'receive')
+  const operations = withActions<ExactlyOnceInput>(history, 'send', 'receive')
   const keyless = options.keyless ?? !operations.some((operation) => deliveriesIn(operation).some(hasKey))
   const audit = new DeliveryAudit({ mode, keyless, order: 'none' })
   const senders: Operation<ExactlyOnceInput>[] = []
@@ -51,7 +51,7 @@ export function judgeExactlyOnce(history: History<any, any>, options: ExactlyOnc
   }
   const books = audit.report(inBatches && hidden > 0 ? Infinity : hidden)
   const report = order === 'none' ? books : { ...books, outOfOrder: overtakenInTime(audit, senders, receivers, order) }
-  const findings = breachesOf(report, audit).map(({ inputs, outputs, tell }) =>
+  const findings = violationsOf(report, audit).map(({ inputs, outputs, tell }) =>
     finding([...inputs.map((input) => senders[input]!), ...outputs.map((output) => receivers[output]!)], (nameOf) =>
       tell({ input: (input) => nameOf(senders[input]!), output: (output) => nameOf(receivers[output]!) }),
     ),
@@ -64,7 +64,7 @@ export function exactlyOnce(options: ExactlyOnceOptions = {}): HistoryProperty {
   return asProperty(NAME, judgeExactlyOnce, options, false, ['send', 'receive'])
 }
 
-/** Receives stand where they returned. */
+/** All sends, followed by the receives in order of return. */
 function inOrderOfReceipt(operations: readonly Operation<ExactlyOnceInput>[]): readonly Operation<ExactlyOnceInput>[] {
   const sends = operations.filter(({ input }) => input.action === 'send')
   const receives = operations.filter(({ input }) => input.action === 'receive')
@@ -131,7 +131,7 @@ export class DeliveryJudge {
     const report = audit.report()
     const named = (side: string, place: number, delivery: NamedDelivery | undefined): string =>
       delivery?.source === undefined ? `${side} ${place + 1}` : `${side} ${place + 1} (${delivery.source})`
-    const findings = breachesOf(report, audit).map(({ tell }) => ({
+    const findings = violationsOf(report, audit).map(({ tell }) => ({
       operations: [],
       ...tell({
         input: (input) => named('input', input, audit.inputs[input]),

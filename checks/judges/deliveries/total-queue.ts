@@ -4,7 +4,7 @@ import { hasAnswer } from '../../history.ts'
 import type { History, Operation } from '../../history.ts'
 import { identity } from '../identity.ts'
 import { valuesOf } from '../../history.ts'
-import { asking } from '../input.ts'
+import { withActions } from '../input.ts'
 import { asProperty } from '../judge.ts'
 import type { Judgement, JudgeOptions } from '../judge.ts'
 import { returnTime } from '../../linearizability/evidence/sentences.ts'
@@ -33,7 +33,7 @@ const NAME = 'total-queue'
  */
 export function judgeTotalQueue(history: History<any, any>, options: TotalQueueOptions = {}): Judgement {
   const { name = NAME, allowDuplicates = true } = options
-  const concerned = asking<TotalQueueInput>(history, 'enqueue', 'dequeue', 'drain')
+  const concerned = withActions<TotalQueueInput>(history, 'enqueue', 'dequeue', 'drain')
   const values = tally(concerned)
   const missing = values.filter(({ certain, taken }) => certain > taken.length)
   const lostCount = sum(missing, ({ certain, taken }) => certain - taken.length)
@@ -69,9 +69,9 @@ interface Tally {
   readonly value: unknown
   /** Enqueues that may have taken effect. */
   readonly put: Operation[]
-  /** How many of them did for certain. */
+  /** How many of them were acknowledged. */
   certain: number
-  /** Dequeues and drains it came out of, one of these more than once where it came out of it so often. */
+  /** The dequeues and drains that returned the value, once per occurrence. */
   readonly taken: Operation[]
   /** Enqueues that failed. */
   readonly failed: Operation[]

@@ -4,9 +4,8 @@ import type { Entry } from '../../linearizability/calls/entry.ts'
 import type { MutexInput } from './mutex-input.ts'
 
 /**
- * Grants whose token is not above that of a grant before. Which grant came first is known where the certain parts of
- * the holds lie one after the other, as the holds themselves then do, and where one had been answered when the other
- * was asked for; of two grants with the same token it does not matter.
+ * Finds grants whose token is not higher than an earlier grant's. One grant is earlier if its certain holding period
+ * comes first, or if it returned before the other was requested. Equal tokens are a violation in either order.
  */
 export function tokensOutOfOrder(holds: readonly Hold[]): Pair[] {
   const withToken = holds.filter(({ token }) => token !== undefined)
@@ -75,7 +74,7 @@ export function tokenOf({ input }: Entry): number {
   return (input as { readonly token: number }).token
 }
 
-/** Writes that were accepted with a token that no grant had, where each grant's answer is known. */
+/** Accepted writes whose token was never granted. Checked only if the results of all acquires are known. */
 export function unknownTokens(entries: readonly Entry<MutexInput, unknown>[], holds: readonly Hold[]): Entry[] {
   const acquires = entries.filter(({ input }) => input.action === 'acquire')
   if (acquires.some(({ output }) => output === undefined) || holds.every(({ token }) => token === undefined)) return []

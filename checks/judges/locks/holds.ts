@@ -1,41 +1,41 @@
 import type { Entry } from '../../linearizability/calls/entry.ts'
 import type { Grant, MutexInput } from './mutex-input.ts'
 
-/** The time in which somebody holds a lock for certain. */
+/** A period in which a process certainly holds a lock. */
 export interface Hold {
   readonly acquire: Entry<MutexInput, unknown>
-  /** What ended it: a release, or where there are leases another acquire; undefined where nothing did. */
+  /** The release or lease renewal that ended it, if any. */
   readonly release: Entry<MutexInput, unknown> | undefined
   readonly token: number | undefined
-  /** In milliseconds, and its place among all invocations and returns; it begins with a return. */
+  /** The return of the acquire, as a time and as a rank among all invocations and returns. */
   readonly from: End
   readonly until: End
 }
 
 interface End {
   readonly atMs: number
-  /** Undefined for the end of a lease, which is at no event of the history. */
+  /** Undefined for a lease expiry, which is not an event in the history. */
   readonly rank: number | undefined
 }
 
-/** @param entries those of one lock, in the order of their invocation. */
+/** @param entries the operations on one lock, in invocation order. */
 export function holdsOf(entries: readonly Entry<MutexInput, unknown>[], leaseMs: number): Hold[] {
   const holds: Hold[] = []
-  const underWay = new Map<string, Entry<MutexInput, unknown>>()
+  const holding = new Map<string, Entry<MutexInput, unknown>>()
   const end = (acquire: Entry<MutexInput, unknown>, release: Entry<MutexInput, unknown> | undefined): void => {
     holds.push(holdOf(acquire, release, leaseMs))
-    underWay.delete(acquire.operation.process)
+    holding.delete(acquire.operation.process)
   }
   for (const entry of entries) {
     const { process } = entry.operation
-    const held = underWay.get(process)
+    const held = holding.get(process)
     if (entry.input.action === 'acquire' && entry.output !== undefined) {
       if (held !== undefined) end(held, hasLease(held, leaseMs) ? entry : undefined)
-      underWay.set(process, entry)
+      holding.set(process, entry)
     }
     if (entry.input.action === 'release' && held !== undefined) end(held, entry)
   }
-  for (const acquire of underWay.values()) end(acquire, undefined)
+  for (const acquire of holding.values()) end(acquire, undefined)
   return holds
 }
 
@@ -59,7 +59,7 @@ function holdOf(
   }
 }
 
-/** A process that has a lease may ask for the lock again while it holds it: that is how leases are prolonged. */
+/** A process renews a lease by acquiring the lock again while it holds it. */
 function hasLease(acquire: Entry, leaseMs: number): boolean {
   return (grantOf(acquire).leaseMs ?? leaseMs) !== Infinity
 }
@@ -69,7 +69,7 @@ export function grantOf({ output }: Entry): Grant {
   return typeof output === 'object' && output !== null ? (output as Grant) : {}
 }
 
-/** Earliest first, by when they certainly began; those whose lease had run out by then are none. */
+/** Sorts holds by their start, omitting those whose lease had expired before the acquire returned. */
 export function inOrder(holds: readonly Hold[]): Hold[] {
   return holds
     .filter(({ from, until }) => until.atMs >= from.atMs)
@@ -78,7 +78,7 @@ export function inOrder(holds: readonly Hold[]): Hold[] {
 
 export type Pair = readonly [first: Hold, second: Hold]
 
-/** Holds that began while another lasted, with the one that lasts longest of those before. */
+/** Pairs each hold that began during another with the earlier hold that ends last. */
 export function overlapping(holds: readonly Hold[]): Pair[] {
   const found: Pair[] = []
   let longest: Hold | undefined
@@ -89,15 +89,15 @@ export function overlapping(holds: readonly Hold[]): Pair[] {
   return found
 }
 
-/** Ends at the same millisecond are told apart by their places, where both have one. */
+/** Compares by rank where possible, which also orders events in the same millisecond. */
 function isBefore(left: End, right: End): boolean {
   if (left.rank !== undefined && right.rank !== undefined) return left.rank < right.rank
   return left.atMs < right.atMs
 }
 
 /**
- * Releases by those who cannot have held the lock. With leases there are none: who lost the lock without knowing may
- * still release it. Nor are there any by who got no answer to an acquire, which may have taken effect since.
+ * Finds releases by processes that cannot have held the lock. This is skipped with leases, since a holder may not know
+ * that its lease has expired, and for processes with an acquire whose outcome is unknown.
  */
 export function releasedUnheld(entries: readonly Entry<MutexInput, unknown>[], leaseMs: number): Entry[] {
   if (entries.some((entry) => entry.input.action === 'acquire' && hasLease(entry, leaseMs))) return []

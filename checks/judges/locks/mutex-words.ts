@@ -6,7 +6,7 @@ import type { Hold, Pair } from './holds.ts'
 import type { Entry } from '../../linearizability/calls/entry.ts'
 import { invocationTime, returnTime, seconds } from '../../linearizability/evidence/sentences.ts'
 
-/** What is wrong with a lock, each kind of breach at its first example. */
+/** Formats lock violations, each kind by its first example. */
 
 export function bothHeld(pairs: readonly Pair[]): Finding | undefined {
   const [first] = pairs

@@ -1,7 +1,7 @@
 import { judgementOf } from '../finding.ts'
 import type { History } from '../../history.ts'
 import { HistoryError } from '../../history-error.ts'
-import { asking } from '../input.ts'
+import { withActions } from '../input.ts'
 import { asProperty } from '../judge.ts'
 import type { Judgement, JudgeOptions } from '../judge.ts'
 import { staleWrites, tokensOutOfOrder, unknownTokens } from './fencing.ts'
@@ -31,7 +31,7 @@ const NAME = 'mutex'
  */
 export function judgeMutex(history: History<any, any>, options: MutexOptions = {}): Judgement {
   const { name = NAME, leaseMs = Infinity } = options
-  const concerned = asking<MutexInput>(history, 'acquire', 'release', 'write')
+  const concerned = withActions<MutexInput>(history, 'acquire', 'release', 'write')
   const entries = entriesOf(concerned.filter(({ outcome, output }) => outcome !== 'fail' && output !== false))
   const findings = [...byLock(entries).values()].flatMap((ofLock) => {
     const holds = holdsOf(ofLock, leaseMs)

@@ -7,29 +7,29 @@ export type SetFullInput =
   /** Returns all elements, as an array or a Set. */
   | { readonly action: 'read' }
 
-/** What became of one value. */
+/** The history of one value in the set. */
 export interface Element {
   readonly value: unknown
-  /** Who added it; undefined where nobody did who may have succeeded. */
+  /** Its add. Undefined if none may have succeeded. */
   readonly add: Entry | undefined
-  /** Whose return made it certain that it is in the set, by an answer to the add or by reading it. */
+  /** The add or read whose return first proved that the value is in the set. */
   known: Entry | undefined
-  /** Of the reads that saw it, and of those that did not, the one invoked last. */
+  /** The last-invoked reads that did and did not contain it. */
   lastPresent: Entry | undefined
   lastAbsent: Entry | undefined
 }
 
 export interface Followed {
   readonly elements: ReadonlyMap<unknown, Element>
-  /** Values that a read had twice, and the first read that had. */
+  /** Values that appeared twice in one read, with the first such read. */
   readonly twice: ReadonlyMap<Element, Entry>
   readonly steps: number
 }
 
 /**
- * What the adds and the reads tell about each value that was added or read.
+ * Collects the history of each value that was added or read.
  *
- * @param entries in the order of their invocation, `reads` those of them that answered a collection.
+ * @param entries in invocation order. `reads` are those that returned a collection.
  */
 export function follow(entries: readonly Entry<SetFullInput, unknown>[], reads: readonly Entry[]): Followed {
   const elements = new Map<unknown, Element>()
@@ -61,8 +61,8 @@ export function follow(entries: readonly Entry<SetFullInput, unknown>[], reads: 
 }
 
 /**
- * Finds for each element the last read that missed it. Going back from the last read, an element is looked at as long
- * as reads have it and once more, so the work is that of going over the answers.
+ * Finds the last read that omitted each element. Scanning backwards drops an element at its first omission, so the work
+ * is linear in the size of the results.
  */
 function missed(reads: readonly Entry[], elements: ReadonlyMap<unknown, Element>): number {
   let undecided = [...elements.values()]

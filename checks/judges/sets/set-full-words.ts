@@ -7,7 +7,7 @@ import { invocationTime, returnTime } from '../../linearizability/evidence/sente
 import { inWords } from '../../plain.ts'
 import type { Element, SetFullInput } from './elements.ts'
 
-/** What is wrong with the reads of a set, each kind of breach at its first example. */
+/** Formats set violations, each kind by its first example. */
 
 export function misread(reads: readonly Entry[]): Finding | undefined {
   const [read] = reads
@@ -19,8 +19,8 @@ export function misread(reads: readonly Entry[]): Finding | undefined {
   }))
 }
 
-/** @param operations all of them, also those that failed: a value may be that of one. */
-export function uncalledFor(
+/** @param operations includes failed operations, since a failed add may be the value's source. */
+export function neverAdded(
   elements: readonly Element[],
   operations: readonly Operation<SetFullInput>[],
 ): Finding | undefined {

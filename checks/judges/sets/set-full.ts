@@ -1,5 +1,5 @@
 import { valuesOf } from '../../history.ts'
-import { asking } from '../input.ts'
+import { withActions } from '../input.ts'
 import { judgementOf } from '../finding.ts'
 import type { History } from '../../history.ts'
 import { follow, isLost, isStable, isStale } from './elements.ts'
@@ -9,7 +9,7 @@ import type { Figure, Judgement, JudgeOptions } from '../judge.ts'
 import { entriesOf } from '../../linearizability/calls/entry.ts'
 import type { Entry } from '../../linearizability/calls/entry.ts'
 import type { HistoryProperty } from '../../property.ts'
-import { doubled, lost, misread, stale, uncalledFor } from './set-full-words.ts'
+import { doubled, lost, misread, stale, neverAdded } from './set-full-words.ts'
 
 export interface SetFullOptions extends JudgeOptions {
   /** Requires each read to contain every value known to be in the set when the read began. */
@@ -28,7 +28,7 @@ const NAME = 'set-full'
  */
 export function judgeSetFull(history: History<any, any>, options: SetFullOptions = {}): Judgement {
   const { name = NAME, fresh = false } = options
-  const concerned = asking<SetFullInput>(history, 'add', 'read')
+  const concerned = withActions<SetFullInput>(history, 'add', 'read')
   const entries = entriesOf(concerned)
   const reads = entries.filter(({ input, output }) => input.action === 'read' && output !== undefined)
   const isReadable = ({ output }: Entry): boolean => valuesOf(output) !== undefined
@@ -40,7 +40,7 @@ export function judgeSetFull(history: History<any, any>, options: SetFullOptions
   const strange = all.filter(({ add, known }) => add === undefined || (known?.returned ?? Infinity) < add.invoked)
   const findings = [
     misread(reads.filter((read) => !isReadable(read))),
-    uncalledFor(strange, concerned),
+    neverAdded(strange, concerned),
     doubled(twice),
     lost(lostOnes),
     fresh ? stale(staleOnes) : undefined,
@@ -65,7 +65,7 @@ export function setFull(options: SetFullOptions = {}): HistoryProperty {
   return asProperty(NAME, judgeSetFull, options, false, ['read'])
 }
 
-/** How long after it was known each was missed for the last time, 0 where never: the median and what is above it. */
+/** Percentiles of how long after its confirmation each value was last missing from a read (0 if never). */
 function latencies(stable: readonly Element[]): Figure[] {
   if (stable.length === 0) return []
   const sorted = stable

@@ -3,10 +3,10 @@ import type { CollectionView, Model, RegisterView } from '../../model.ts'
 import { samePlain } from '../../plain.ts'
 
 /**
- * Where all operations are about one value of a set, the set is a register that holds whether the value is in it, and
- * far more can be left out of a core than of a set: all before what was certainly the last change.
+ * If all operations concern one value of a set, models it as a boolean register. That gives much smaller
+ * counterexamples, because everything before the last certain write can be dropped.
  *
- * @returns the model as it is for all other operations.
+ * @returns the original model if this does not apply.
  */
 export function asRegister<Input, Output>(
   model: Model<any, Input, Output>,
@@ -22,9 +22,9 @@ export function asRegister<Input, Output>(
 }
 
 /**
- * A text to which nobody appended is a register of whole texts, whatever they have in common.
+ * Models a string that is never appended to as a register, even if its values overlap.
  *
- * @returns the model as it is for all other operations.
+ * @returns the original model if this does not apply.
  */
 export function asWholeTexts<Input, Output>(
   model: Model<any, Input, Output>,
@@ -67,7 +67,7 @@ export function registerView(view: CollectionView): RegisterView {
   }
 }
 
-/** A change that found it done already changes nothing. */
+/** An insert or remove that was redundant is only a read. */
 function changes(found: boolean | undefined, to: boolean): RegisterView {
   if (found === undefined) return { wrote: to }
   return found === to ? { found } : { found, wrote: to }

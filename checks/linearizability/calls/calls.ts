@@ -1,36 +1,35 @@
 import type { Entry } from './entry.ts'
 import type { Model } from '../../model.ts'
 
-/** No state: the operation could not have had this answer. */
+/** Returned instead of a state if the model rejects the operation's result. */
 export const REFUSED = -1
 
-/** Where there is no value. */
+/** The id that stands for no value. */
 export const NOTHING = -1
 
-/** What a model says of a call, once and for all. */
+/** Cached facts about a call. */
 export interface CallFacts {
-  /** Calls that may do the same, whatever they answer, share it: those with one input, or that write one value. */
+  /** An id shared by calls that can have the same effect: those with the same input, or the same written value. */
   readonly deed: number
   readonly readOnly: boolean
-  /** True where it replaces the state whatever it was. */
+  /** Whether it overwrites the state without reading it. */
   readonly blind: boolean
-  /** On a register, the numbers of the values it found, did not find, and wrote; {@link NOTHING} for none. */
+  /** For a register, the ids of the values read, ruled out and written, or {@link NOTHING}. */
   readonly found: number
   readonly foundNot: number
   readonly wrote: number
 }
 
 /**
- * The calls on one object, numbered from 0 so that equal ones have one number, and what the model says of each, asked
- * once; and states numbered alike, so that a step from one to the next is a matter of numbers, however often a search
- * makes it.
+ * Interns the calls and states of one object as integers from 0 and caches the model's answers, so that a search step
+ * works only on numbers.
  */
 export interface Calls<State = unknown, Input = unknown, Output = unknown> {
   readonly model: Model<State, Input, Output>
   readonly initial: number
   readonly numberOf: (entry: Entry<Input, Output>) => number
   readonly factsAt: (call: number) => CallFacts
-  /** The number of a value, equal values having the same. */
+  /** The id of a value. Equal values have the same id. */
   readonly valueNumber: (value: unknown) => number
   readonly stateAt: (state: number) => State
   /** The number of the state after the call, or {@link REFUSED}. */

@@ -3,7 +3,7 @@ import type { History, Operation } from '../../history.ts'
 import { HistoryError } from '../../history-error.ts'
 import type { Call } from '../../model.ts'
 
-/** An operation as a checker sees it: its call, and its two places in the one order of all invocations and returns. */
+/** An operation prepared for checking, with the ranks of its invocation and return among all such events. */
 export interface Entry<Input = unknown, Output = unknown> extends Call<Input, Output> {
   readonly operation: Operation<Input, Output>
   /** Counted from 0. */
@@ -18,11 +18,11 @@ export function precedes(left: Entry, right: Entry): boolean {
 }
 
 /**
- * The operations of a history that may have taken effect, in the order of their invocation. Operations that failed
- * are left out, but for those that tell what they found; an answer of `undefined` counts as `null`, as undefined means that nobody knows the answer.
+ * The operations of a history that may have taken effect, in the order of their invocation. Failed operations are
+ * omitted unless they have an observed result. A result of `undefined` becomes `null`, because undefined means unknown.
  *
  * Invocations and returns are ordered by time. Where two have the same time, the trace's events decide if the history
- * has them; otherwise the operations count as concurrent, which never condemns a good history.
+ * has them; otherwise the operations count as concurrent, which never rejects a valid history.
  *
  * @throws HistoryError where an operation has no outcome or no times, or returned before it was invoked.
  */
@@ -46,20 +46,20 @@ export function entriesOf<Input, Output>(history: History<Input, Output>): Entry
   return entries
 }
 
-/** What is wrong with its outcome or its times, in a sentence. */
+/** Returns an error message if the operation's outcome or times are invalid. */
 function faultOf(operation: Operation): string | undefined {
   const { outcome, invokedAtMs, returnedAtMs } = operation
   if (outcome !== 'ok' && outcome !== 'info' && outcome !== 'fail') {
     return `its outcome must be "ok", "fail" or "info", not ${JSON.stringify(outcome)}`
   }
-  // Not so of times that are no numbers.
+  // Both comparisons are false for NaN and for missing times.
   if (hasAnswer(operation) ? returnedAtMs >= invokedAtMs : invokedAtMs >= -Infinity) return undefined
   return returnedAtMs < invokedAtMs
     ? `it returned at ${returnedAtMs}, before it was invoked at ${invokedAtMs}; give times of a clock that never goes back`
     : 'it needs the times of its invocation and of its return in milliseconds'
 }
 
-/** All entries are made here, so that the engine sees one kind of object. */
+/** All entries are created here, so that they share one V8 hidden class. */
 function entryOf<Input, Output>(
   operation: Operation<Input, Output>,
   output: Output | undefined,
@@ -74,11 +74,9 @@ function answerOf<Output>(operation: Operation<unknown, Output>): Output | undef
   return operation.output === undefined ? (null as Output) : operation.output
 }
 
-/*
- * Both give invocations and returns in order, each as twice the operation's index, and one more for its return.
- */
+/* Both sorts below encode an invocation as `2 * index` and a return as `2 * index + 1`. */
 
-/** By the trace's events, where all have theirs and the times agree with them: sorted as plain numbers. */
+/** A fast numeric sort by trace event. Undefined unless all event numbers are present and agree with the times. */
 function endsByEvent(operations: History): Int32Array | undefined {
   const count = 2 * operations.length
   const keys = new Float64Array(count)
@@ -105,12 +103,12 @@ function endsByEvent(operations: History): Int32Array | undefined {
   return ends
 }
 
-/** True where the event's number and another below `count` fit into one number. */
+/** Whether the event number can be packed with an index below `count` into a safe integer. */
 function isExact(event: number | undefined, count: number): event is number {
   return Number.isInteger(event) && event! >= 0 && (event! + 1) * count <= Number.MAX_SAFE_INTEGER
 }
 
-/** By time; at the same time an invocation comes before a return, unless all have events that tell. */
+/** Sorts by time. Ties are broken by trace event if all operations have one, and otherwise invocations come first. */
 function endsByTime(operations: History): readonly number[] {
   const numbered = operations.every(
     (operation) =>
@@ -131,7 +129,7 @@ function endsByTime(operations: History): readonly number[] {
     invocations.push(invocation)
     if (isReturn) returns.push(invocation + 1)
   })
-  // Two runs that are nearly in order each: few comparisons are left to the sort.
+  // Both halves are nearly sorted already, so this needs few comparisons.
   return [...invocations, ...returns].sort((left, right) => {
     const [leftTime, rightTime] = [times[left]!, times[right]!]
     if (leftTime !== rightTime) return leftTime < rightTime ? -1 : 1
@@ -139,7 +137,7 @@ function endsByTime(operations: History): readonly number[] {
   })
 }
 
-/** What was known when the return of rank `cut` had come: operations then under way are open, their answers unknown. */
+/** The history up to the return with rank `cut`. Operations pending at that point get an unknown outcome. */
 export function entriesUpTo<Input, Output>(
   entries: readonly Entry<Input, Output>[],
   cut: number,
@@ -152,7 +150,7 @@ export function entriesUpTo<Input, Output>(
   return known
 }
 
-/** The same with its answer forgotten. */
+/** A copy of the entry with an unknown result. */
 export function withoutAnswer<Input, Output>({
   operation,
   invoked,

@@ -5,10 +5,7 @@ import { canonical } from '../../plain.ts'
 import type { Model } from '../../model.ts'
 import { States } from './states.ts'
 
-/**
- * The calls on an object of any kind: those with the same input and the same answer are equal, and each step that the
- * model has taken is kept in a table.
- */
+/** The call table for any model. Calls with equal inputs and outputs share an id, and model steps are memoized. */
 export class ModelCalls<State = unknown, Input = unknown, Output = unknown> implements Calls<State, Input, Output> {
   readonly model: Model<State, Input, Output>
   readonly initial: number
@@ -18,7 +15,7 @@ export class ModelCalls<State = unknown, Input = unknown, Output = unknown> impl
   private readonly numbers = new Map<number, number>()
   private readonly examples: Entry<Input, Output>[] = []
   private readonly facts: CallFacts[] = []
-  /* The table: open addressing, a row of (state, call, state after). A state of -1 marks a row that is free. */
+  /* An open-addressing table of (state, call, next state) rows. A state of -1 marks a free row. */
   private table = new Int32Array(3 * FIRST_ROWS).fill(-1)
   private rows = FIRST_ROWS
   private filled = 0
@@ -32,7 +29,7 @@ export class ModelCalls<State = unknown, Input = unknown, Output = unknown> impl
   numberOf(entry: Entry<Input, Output>): number {
     const input = this.inputNumber(entry.input)
     const output = entry.output === undefined ? 0 : this.values.numberOf(entry.output) + 1
-    const pair = input * MOST_VALUES + output
+    const pair = input * MAX_VALUES + output
     let number = this.numbers.get(pair)
     if (number === undefined) {
       number = this.examples.push(entry) - 1
@@ -80,7 +77,7 @@ export class ModelCalls<State = unknown, Input = unknown, Output = unknown> impl
     return { deed, readOnly, blind: false, found: NOTHING, foundNot: NOTHING, wrote: NOTHING }
   }
 
-  /** Where the step stands in the table, or belongs. */
+  /** The row that holds this step, or the free row where it belongs. */
   private rowOf(state: number, call: number): number {
     const { table } = this
     const mask = this.rows - 1
@@ -101,16 +98,15 @@ export class ModelCalls<State = unknown, Input = unknown, Output = unknown> impl
   }
 }
 
-/** Answers are numbered below it, and a pair of numbers below 2^53. */
-const MOST_VALUES = 0x4000000
+/** An upper bound on output ids, chosen so that a pair of ids fits in 53 bits. */
+const MAX_VALUES = 0x4000000
 
 /** A power of two. */
 const FIRST_ROWS = 64
 
 /**
- * A text that inputs share only if they are equal. Most inputs are small objects of primitives, made by the same code,
- * with fields in the same order: for them it is put together faster than a canonical text. Two that are equal but have
- * different texts only cost a search some steps.
+ * A key that only equal inputs share. It is faster than `canonical` for small objects, because it does not sort their
+ * fields. Equal inputs with different field orders get different keys, which only costs some search steps.
  */
 function textOf(input: unknown): string {
   if (typeof input !== 'object' || input === null || Array.isArray(input)) return canonical(input)

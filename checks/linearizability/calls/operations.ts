@@ -2,15 +2,12 @@ import type { Calls } from './calls.ts'
 import { entriesUpTo, withoutAnswer } from './entry.ts'
 import type { Entry } from './entry.ts'
 
-/** Returned: for an operation that may take effect at any later time, or never. */
+/** The return rank of an operation that may take effect at any later time, or never. */
 export const NEVER = 0x7fffffff
 
 const UNKNOWN = -1
 
-/**
- * One object's operations in the order of their invocation, with what a search needs of them side by side in arrays:
- * there operations are numbers, and nothing is asked twice.
- */
+/** One object's operations in invocation order, stored in parallel arrays so that a search can work with indexes. */
 export class Operations<Input = unknown, Output = unknown> {
   readonly entries: readonly Entry<Input, Output>[]
   readonly calls: Calls<any, Input, Output>
@@ -36,7 +33,7 @@ export class Operations<Input = unknown, Output = unknown> {
     return this.entries.length
   }
 
-  /** The number of its call, which is found out when it is first asked for. */
+  /** The call id of an operation, computed lazily. */
   callAt(index: number): number {
     const known = this.numbers[index]!
     if (known !== UNKNOWN) return known
@@ -48,7 +45,7 @@ export class Operations<Input = unknown, Output = unknown> {
     return this.returned[left]! < this.invoked[right]!
   }
 
-  /** These alone, in their order. */
+  /** The subset with these indexes. */
   only(indexes: readonly number[]): Operations<Input, Output> {
     const entries: Entry<Input, Output>[] = []
     for (let place = 0; place < indexes.length; place++) entries.push(this.entries[indexes[place]!]!)
@@ -57,7 +54,7 @@ export class Operations<Input = unknown, Output = unknown> {
     return some
   }
 
-  /** The same with the answer of one of them forgotten. */
+  /** A copy in which one operation's result is unknown. */
   forgetting(index: number): Operations<Input, Output> {
     const entries = this.entries.slice()
     entries[index] = withoutAnswer(entries[index]!)
@@ -67,7 +64,7 @@ export class Operations<Input = unknown, Output = unknown> {
     return same
   }
 
-  /** What was known when the return of rank `cut` had come. */
+  /** The history up to the return with rank `cut`. */
   upTo(cut: number): Operations<Input, Output> {
     const entries = entriesUpTo(this.entries, cut)
     const beginning = new Operations(entries, this.calls)

@@ -4,15 +4,15 @@ import type { Entry } from './entry.ts'
 import type { Model } from '../../model.ts'
 import { States } from './states.ts'
 
-/** What a call does to a register, in numbers of values. */
+/** A call's effect on a register, in value ids. */
 interface RegisterFacts extends CallFacts {
-  /** True where it finds out only when it takes effect whether it writes, and nobody knows. */
+  /** Whether it is a conditional write with an unknown result. */
   readonly open: boolean
 }
 
 /**
- * The calls on a register: its states are the values, and what each call found and wrote is all there is to know, so
- * that no step asks the model.
+ * The call table for a register. States are values, and steps follow from what each call read and wrote, without
+ * calling the model.
  */
 export class RegisterCalls<State = unknown, Input = unknown, Output = unknown> implements Calls<State, Input, Output> {
   readonly model: Model<State, Input, Output>
@@ -35,9 +35,9 @@ export class RegisterCalls<State = unknown, Input = unknown, Output = unknown> i
     const foundNot = this.valueOrNothing(view.foundNot)
     const wrote = this.valueOrNothing(view.wrote)
     const open = entry.output === undefined && found !== NOTHING
-    // Each value's number is below MOST_VALUES, and so is a pair's.
-    const pair = numberIn(this.pairs, (found + 1) * MOST_VALUES + wrote + 1)
-    const number = numberIn(this.numbers, (2 * pair + (open ? 1 : 0)) * MOST_VALUES + foundNot + 1)
+    // Value ids and pair ids are both below MAX_VALUES.
+    const pair = numberIn(this.pairs, (found + 1) * MAX_VALUES + wrote + 1)
+    const number = numberIn(this.numbers, (2 * pair + (open ? 1 : 0)) * MAX_VALUES + foundNot + 1)
     if (number === this.facts.length) {
       const blind = wrote !== NOTHING && found === NOTHING && foundNot === NOTHING
       this.facts.push({ deed: wrote, readOnly: wrote === NOTHING, blind, found, foundNot, wrote, open })
@@ -69,7 +69,7 @@ export class RegisterCalls<State = unknown, Input = unknown, Output = unknown> i
   }
 }
 
-const MOST_VALUES = 0x2000000
+const MAX_VALUES = 0x2000000
 
 function numberIn(numbers: Map<number, number>, key: number): number {
   const known = numbers.get(key)

@@ -6,7 +6,7 @@ import type { Budget } from '../search/moves.ts'
 import { Operations } from '../calls/operations.ts'
 import { Problem } from '../search/problem.ts'
 
-/** The beginning of an order that nothing could continue. */
+/** A partial order of operations that cannot be extended. */
 export interface DeadEnd<Input = unknown, Output = unknown> {
   readonly order: readonly Entry<Input, Output>[]
   readonly state: unknown
@@ -19,11 +19,11 @@ export interface DeadEnds<Input = unknown, Output = unknown> {
   readonly blocked: Entry<Input, Output> | undefined
 }
 
-const MOST = 4
+const MAX_DEAD_ENDS = 4
 
 /**
- * How far orders of a condemned history come: the longest, and a few others that end in other states, the longer first
- * and of the same length the one that was found first. Makes sense for few operations only.
+ * The longest partial linearizations of an invalid history, each ending in a different state. Ties keep their order of
+ * discovery. Practical only for a few operations.
  */
 export function deadEndsOf<Input, Output>(
   entries: readonly Entry<Input, Output>[],
@@ -35,8 +35,8 @@ export function deadEndsOf<Input, Output>(
   new DepthFirst(moves as Moves, (way, ordered, state) => {
     const same = best.findIndex((other) => other.state === state)
     if (same >= 0 && best[same]!.ordered >= ordered) return
-    if (same < 0 && best.length === MOST && best.at(-1)!.ordered >= ordered) return
-    if (same >= 0 || best.length === MOST) best.splice(same, 1)
+    if (same < 0 && best.length === MAX_DEAD_ENDS && best.at(-1)!.ordered >= ordered) return
+    if (same >= 0 || best.length === MAX_DEAD_ENDS) best.splice(same, 1)
     best.push({ way: way(), ordered, state })
     best.sort((left, right) => right.ordered - left.ordered)
   }).run(budget)

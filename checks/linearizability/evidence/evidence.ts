@@ -4,14 +4,14 @@ import type { Entry } from '../calls/entry.ts'
 import { explain } from './explain.ts'
 import type { Violation } from '../../verdict.ts'
 
-/** Steps for a search of a core, for each of its operations: after them it is known well enough how far orders come. */
+/** The search budget per operation of a core, which is enough to find useful partial orders. */
 const STEPS_EACH = 10
 
 /**
- * What there is to say of a core: why it has no order, in words, when that was certain, and how far orders came.
+ * Builds the violation for a core (a minimal non-linearizable subset): its explanation, time and partial orders.
  *
- * @param all the operations of the same key.
- * @param blocked the first return that no order of all gets past, where it is known; else that of the core.
+ * @param all the operations on the same key.
+ * @param blocked the first return that no order of the whole history gets past, if known. Default: that of the core.
  */
 export function violationOf<Input, Output>(
   core: readonly Entry<Input, Output>[],

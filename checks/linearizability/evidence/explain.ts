@@ -8,24 +8,22 @@ import { contradictionInWords, orderInWords, returnTime } from './sentences.ts'
 import type { Violation } from '../../verdict.ts'
 import { describeCall } from '../../describe-call.ts'
 
-/** What a violation says beside its property and its time. */
+/** The descriptive fields of a violation. */
 export interface Explanation extends Pick<Violation, 'shape' | 'summary' | 'because'> {
-  /** T1 first. */
+  /** The operations that the text calls T1, T2 and so on. */
   readonly entries: readonly Entry[]
 }
 
 /** Up to this many operations a person can see for themselves that no order holds. */
 const SMALL_CORE = 8
-/** Above it the relation is not looked for: it would be slow, and its proof too long to read. */
+/** Larger cores get no precedence proof, which would be slow to find and too long to read. */
 const LARGEST_RELATION = 40
 
 /**
- * Why a minimal core cannot be ordered, in words, and what kind of breach it is. T1, T2 … are the operations in the
- * order of their invocation.
+ * Explains and classifies why a minimal core cannot be ordered. Operations are labelled T1, T2, … in invocation order.
  *
- * @param core a minimal core.
- * @param all the operations of the same object, for what happened after the core.
- * @param longest the longest beginning of an order of the core.
+ * @param all the operations on the same object, including those after the core.
+ * @param longest the longest partial order of the core.
  */
 export function explain<Input, Output>(
   core: readonly Entry<Input, Output>[],
@@ -57,7 +55,7 @@ export function explain<Input, Output>(
   return unordered(core, model, longest)
 }
 
-/** The first write of the value that was invoked when all of the core had come. */
+/** The first write of the value that was invoked after all operations of the core. */
 function laterWriter<Input, Output>(
   core: readonly Entry[],
   all: readonly Entry<Input, Output>[],
@@ -97,7 +95,9 @@ function cannotBeOrdered(count: number): string {
   return count === 1 ? '1 operation cannot be ordered' : `${count} operations cannot be ordered`
 }
 
-/** No short proof: how far an order goes, and the first operation that does not fit. */
+/**
+ * The fallback when there is no short proof: shows the longest partial order and the first operation that does not fit.
+ */
 function unordered<Input, Output>(
   core: readonly Entry<Input, Output>[],
   model: Model<any, Input, Output>,
@@ -128,7 +128,7 @@ function unordered<Input, Output>(
   }
 }
 
-/** In a core, answers that came later or need not be known are set aside; those that the order does not fit. */
+/** A core omits results that came later or are not needed. This names those that the shown order contradicts. */
 function leftOpen<Input, Output>(
   order: readonly Entry<Input, Output>[],
   name: (entry: Entry<Input, Output>) => string,

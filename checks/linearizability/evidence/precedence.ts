@@ -3,29 +3,29 @@ import type { Entry } from '../calls/entry.ts'
 import type { Model, RegisterView } from '../../model.ts'
 import { samePlain } from '../../plain.ts'
 
-/** Stands for whoever wrote the value that was there before any operation. */
+/** A placeholder for the writer of the initial value. */
 export const INITIAL = -1
 
-/** A step of a proof; operations are numbers in the list that was given, premises are numbers of earlier steps. */
+/** A step of a proof. Operations are indexes of entries, and premises are indexes of earlier steps. */
 export type Step = Edge | Exclusion
 
 /** One operation must come before another. */
 export type Edge = { readonly before: number; readonly after: number; readonly premises: readonly number[] } & (
   | { readonly kind: 'real time' }
-  /** `after` found the value that only `before` can have written. */
+  /** `after` read a value that only `before` can have written. */
   | { readonly kind: 'read from' }
-  /** `before` found the value of `source`, which `after` overwrote, as it came later than the source. */
+  /** `before` read the value of `source`, and `after` is a later write that replaced it. */
   | { readonly kind: 'overwritten'; readonly source: number }
-  /** `reader` found the value of `after`; so `before`, which came before the reader, was overwritten by then. */
+  /** `reader` read the value of `after`, so `before`, which precedes the reader, must be the older write. */
   | { readonly kind: 'overwrote'; readonly reader: number }
 )
 
-/** The reader cannot have found what this writer wrote. */
+/** A proof that the reader did not read from this writer. */
 export interface Exclusion {
   readonly kind: 'excluded'
   readonly reader: number
   readonly writer: number
-  /** Who overwrote it before the reader came; undefined where the writer came after the reader. */
+  /** The write that replaced the value before the read. Undefined if the writer came after the reader. */
   readonly overwriter: number | undefined
   readonly premises: readonly number[]
 }
@@ -33,18 +33,17 @@ export interface Exclusion {
 export interface Precedence {
   readonly views: readonly RegisterView[]
   readonly steps: readonly Step[]
-  /** An operation that found a value which nobody wrote. */
+  /** An operation that read a value that was never written. */
   readonly unwritten: number | undefined
-  /** Numbers of edges that lead from an operation back to itself; the last was found last. */
+  /** The indexes of the edges that form a cycle, ending with the one that closed it. */
   readonly cycle: readonly number[] | undefined
 }
 
 /**
- * What must come before what, for operations on one register: from real time, from who read whose value, and from
- * that no other write lies between a write and who reads from it. The last leaves a choice (the other write is earlier
- * or later); a choice is taken as soon as one side of it is impossible, and nothing is guessed. So a cycle is a proof
- * that no order exists, while no cycle proves nothing. Compare P. Gibbons and E. Korach, "Testing shared memories",
- * 1997, on histories in which it is known who read from whom.
+ * Derives ordering constraints on one register from real time, reads-from, and the rule that no write lies between a
+ * write and its reader. That rule allows two positions for the other write, and is applied only once one is impossible.
+ * A cycle therefore proves a violation, but its absence proves nothing. Compare P. Gibbons and E. Korach, "Testing
+ * shared memories", 1997, on histories with a known reads-from relation.
  */
 export function precedenceOf<Input, Output>(
   entries: readonly Entry<Input, Output>[],
@@ -59,14 +58,14 @@ class Propagation {
   private readonly entries: readonly Entry[]
   private readonly views: readonly RegisterView[]
   private readonly steps: Step[] = []
-  /** Numbers of the edges that lead from each operation. */
+  /** The indexes of each operation's outgoing edges. */
   private readonly edges: number[][]
-  /** 1 in row `before`, column `after` where edges lead from the one to the other. */
+  /** The transitive closure: 1 at row `before`, column `after` if a path connects them. */
   private readonly leads: Uint8Array
   /** For each operation the writers whose value it may have found, and the steps that excluded others. */
   private readonly sources: number[][]
   private readonly exclusions: number[][]
-  /** Operations that certainly took effect: they returned, or somebody found what only they wrote. */
+  /** Operations that certainly took effect: they returned, or a value that only they wrote was read. */
   private readonly certain: boolean[]
   private cycle: number[] | undefined
 
@@ -109,7 +108,7 @@ class Propagation {
     return { views, steps, unwritten, cycle: this.cycle }
   }
 
-  /** All that follows from what this operation found. */
+  /** Derives the constraints that follow from this operation's read. */
   private follow(reader: number): void {
     this.exclude(reader)
     const [source, second] = this.sources[reader]!
@@ -133,7 +132,7 @@ class Propagation {
     }
   }
 
-  /** Strikes out sources that cannot be, but never the last: the contradiction it leads to says more. */
+  /** Removes impossible sources except the last one, whose contradiction makes a better explanation. */
   private exclude(reader: number): void {
     const sources = this.sources[reader]!
     for (const writer of sources.slice()) {
@@ -173,7 +172,7 @@ class Propagation {
     return number
   }
 
-  /** All that leads to the one leads to all that the other leads to. */
+  /** Updates the transitive closure for a new edge. */
   private close(before: number, after: number): void {
     const { leads } = this
     const size = this.entries.length
@@ -189,7 +188,7 @@ class Propagation {
     return before === INITIAL || before === after || this.leads[before * this.entries.length + after] === 1
   }
 
-  /** The fewest edges that lead from one operation to another that they lead to. */
+  /** A shortest path between two operations. One must exist. */
   private path(from: number, to: number): number[] {
     if (from === INITIAL || from === to) return []
     const cameBy = new Map<number, number>([[from, -1]])

@@ -4,7 +4,7 @@ import { inWords } from '../../plain.ts'
 import { INITIAL } from './precedence.ts'
 import type { Precedence, Step } from './precedence.ts'
 
-/** A cycle of what must come before what, in sentences: first what each step follows from, and the contradiction last. */
+/** Explains a cycle of ordering constraints, with premises first and the contradiction last. */
 export function contradictionInWords(
   precedence: Precedence,
   entries: readonly Entry[],
@@ -29,25 +29,22 @@ export function seconds(milliseconds: number, digits = 3): string {
   return (milliseconds / 1000).toFixed(digits)
 }
 
-/** An order that is longer is told by its end. */
+/** Longer orders are abbreviated to their last few operations. */
 const LONGEST_ORDER = 12
 const END_OF_ORDER = 8
 
-/** Operations by their names, in order: `T1 < T2`; of many the last. */
+/** Formats an order as `T1 < T2`, abbreviating a long one. */
 export function orderInWords(names: readonly string[]): string {
   if (names.length <= LONGEST_ORDER) return names.join(' < ')
   return `of ${names.length} operations, the last of them ${names.slice(-END_OF_ORDER).join(' < ')}`
 }
 
-/**
- * When it returned, in seconds; the number of the event where the history has no times, as numbers of events then stand
- * for them.
- */
+/** Formats the return time in seconds, or as an event number if the history has no timestamps. */
 export function returnTime(operation: Operation, digits = 3): string {
   return isTimed(operation) ? seconds(operation.returnedAtMs, digits) : `event ${operation.returnedAtEvent}`
 }
 
-/** When it was invoked, in the same way. */
+/** Like `returnTime`, for the invocation. */
 export function invocationTime(operation: Operation, digits = 3): string {
   return isTimed(operation) ? seconds(operation.invokedAtMs, digits) : `event ${operation.invokedAtEvent}`
 }
@@ -56,7 +53,7 @@ function isTimed({ invokedAtMs, returnedAtMs, invokedAtEvent, returnedAtEvent = 
   return invokedAtMs !== invokedAtEvent || returnedAtMs !== returnedAtEvent
 }
 
-/** That one had returned when another was invoked, with as many digits as tell the times apart. */
+/** States that one operation returned before another was invoked, with enough digits to distinguish the times. */
 export function realTimeInWords(earlierName: string, earlier: Operation, laterName: string, later: Operation): string {
   const digits = seconds(earlier.returnedAtMs) === seconds(later.invokedAtMs) ? 6 : 3
   return `${earlierName} returned at ${returnTime(earlier, digits)} and ${laterName} was invoked at ${invocationTime(later, digits)}`

@@ -5,8 +5,7 @@ import { impossibleState } from './states.ts'
 import { impossibleSum } from './sums.ts'
 
 /**
- * They never find that a history is good, only that one answer can have come from nothing that was asked, in whatever
- * order: a value that nobody can have written, a lock given back by who never had it. A search would try out all the
- * orders before it knew.
+ * Checks that can only refute a history, by finding a result that is impossible in any order: for example, a value that
+ * was never written, or a lock released by a non-holder. A search would have to try every order to prove that.
  */
 export const refuters: readonly Specialist[] = [impossibleValue, impossibleMember, impossibleSum, impossibleState]

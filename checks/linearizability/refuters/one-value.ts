@@ -8,36 +8,36 @@ import { search } from '../search/search.ts'
 import type { Specialist } from '../specialist.ts'
 import { ValueNumbers } from '../specialists/value-numbers.ts'
 
-/** Steps that one value may take, and how many operations may be looked at for all of them. */
+/** The search budget per value, and the maximum number of operations examined across all values. */
 const STEPS_EACH = 10_000
-const MOST_LOOKS = 1_000_000
+const MAX_EXAMINED = 1_000_000
 
 /**
- * A collection of which what was done to one value has no order by itself: taken more often than it was put in, found
- * in it though nobody had added it. Of an order for all operations, those on one value are an order for that value.
+ * Refutes a collection's history if the operations on a single value cannot be linearized, for example if it is removed
+ * more often than inserted. Any valid order of the whole would also be valid for that value.
  */
 export const impossibleMember: Specialist = (entries, { collection, readOnly }) => {
   if (collection === undefined) return undefined
   const views = entries.map(({ input, output }) => collection.view(input, output))
-  // What has no view may do anything to any value, unless it does nothing.
-  const isStrange = ({ input, output }: (typeof entries)[0], index: number) =>
+  // An operation without a view could affect any value, unless it is read-only.
+  const isOpaque = ({ input, output }: (typeof entries)[0], index: number) =>
     views[index] === undefined && readOnly?.(input, output) !== true
-  if (entries.some(isStrange)) return undefined
+  if (entries.some(isOpaque)) return undefined
   const members = new Members(entries, collection)
-  let looks = 0
+  let examined = 0
   for (let value = 0; value < members.count; value++) {
     const part = members.entriesOf(value)
-    looks += part.length
-    if (looks > MOST_LOOKS) return undefined
+    examined += part.length
+    if (examined > MAX_EXAMINED) return undefined
     const model: Model = collection.kind === 'set' ? members.presence(value) : members.copies()
     const calls = callsOf(model)
     const { verdict, blocked } = search(part, calls, { stepsLeft: STEPS_EACH })
     if (verdict !== 'violated') continue
-    // Where an answer tells nothing of this value, it is told all the same: the whole collection may hang on it.
+    // Restore results that are irrelevant to this value, because the full collection model may depend on them.
     const asItWas = (entry: (typeof part)[0]) =>
       entry.returned === Infinity ? entry : part.find(({ operation }) => operation === entry.operation)!
     const core = () => minimalCore(new Operations(part, calls), blocked, { stepsLeft: STEPS_EACH }).map(asItWas)
-    return { verdict, steps: looks, core }
+    return { verdict, steps: examined, core }
   }
   return undefined
 }
@@ -46,7 +46,7 @@ class Members<Input, Output> {
   private readonly numbers = new ValueNumbers()
   private readonly view: Collection<Input, Output>['view']
   private readonly byValue: Entry<Input, Output>[][] = []
-  /** Those that tell of every value, or may have taken any. */
+  /** Operations that observe all values, or may have removed any. */
   private readonly ofAll: Entry<Input, Output>[] = []
 
   constructor(entries: readonly Entry<Input, Output>[], { view }: Collection<Input, Output>) {
@@ -65,12 +65,12 @@ class Members<Input, Output> {
     return this.numbers.count
   }
 
-  /** What was done to the value, and what tells of all of them, in the order of their invocation. */
+  /** The operations that may involve this value, in invocation order. */
   entriesOf(value: number): Entry<Input, Output>[] {
     return [...(this.byValue[value] ?? []), ...this.ofAll].sort((left, right) => left.invoked - right.invoked)
   }
 
-  /** Of a set: whether the value is in it, as a register. */
+  /** For a set: models the value's membership as a register. */
   presence(value: number): Model<boolean, Input, Output> {
     return {
       name: 'whether a value is in a set',
@@ -86,7 +86,7 @@ class Members<Input, Output> {
     }
   }
 
-  /** Of a queue or stack: how many of the value are in it. */
+  /** For a queue or stack: models the number of copies of the value. */
   copies(): Model<number, Input, Output> {
     return {
       name: 'how many of a value are in a collection',

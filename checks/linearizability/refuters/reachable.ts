@@ -4,8 +4,8 @@ import type { Specialist } from '../specialist.ts'
 import { ValueNumbers } from '../specialists/value-numbers.ts'
 
 /**
- * A register of which somebody found a value that nobody can have written by then: one that was never there, or that
- * only those write who found another that was never there. Time: that of looking at each operation once.
+ * Refutes a register history in linear time if a read returned a value that cannot have been written by then. That
+ * includes values written only by conditional updates whose expected value is itself impossible.
  */
 export const impossibleValue: Specialist = (entries, { register, init }) => {
   if (register === undefined) return undefined
@@ -20,9 +20,9 @@ export const impossibleValue: Specialist = (entries, { register, init }) => {
 class Values {
   private readonly views: readonly RegisterView[]
   private readonly numbers = new ValueNumbers()
-  /** For each value, the rank from which on it can have been there. */
+  /** For each value, the earliest rank at which the register can hold it. */
   private readonly since: number[] = []
-  /** For each value that has not been there yet, those who would replace it. */
+  /** For each value that is not yet reachable, the conditional updates that expect it. */
   private readonly waiting: number[][] = []
 
   constructor(views: readonly RegisterView[], initial: unknown) {
@@ -30,7 +30,7 @@ class Values {
     this.since[this.numbers.numberOf(initial)] = -1
   }
 
-  /** Of those who returned and found what cannot have been there by then, the one who returned first. */
+  /** The earliest-returning operation that read an impossible value. */
   firstMisled(entries: readonly Entry[]): number | undefined {
     for (let operation = 0; operation < entries.length; operation++) this.invoke(operation, entries[operation]!.invoked)
     let first: number | undefined
@@ -44,7 +44,7 @@ class Values {
     return first
   }
 
-  /** The misled, and all who would have written what it found, had they found what they needed. */
+  /** That operation and, transitively, the conditional updates that would have written the value it read. */
   involved(misled: number, entries: readonly Entry[]): number[] {
     const { returned } = entries[misled]!
     const writers = new Map<number, number[]>()
@@ -70,7 +70,7 @@ class Values {
     else (this.waiting[needed] ??= []).push(operation)
   }
 
-  /** From now on it can be there, and so can what others make of it. */
+  /** Marks a value as reachable from this rank, along with the values that conditional updates derive from it. */
   private arrive(value: number, rank: number): void {
     const arrived = [value]
     for (const each of arrived) {

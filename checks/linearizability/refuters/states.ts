@@ -2,14 +2,14 @@ import { REFUSED } from '../calls/calls.ts'
 import { callsOf } from '../calls/calls-of.ts'
 import type { Specialist } from '../specialist.ts'
 
-/** What has more states, or any that are no plain values, is another kind of object, and they may grow without end. */
-const MOST_STATES = 200
-/** Of the model, in all. */
-const MOST_STEPS = 100_000
+/** The check gives up beyond this many states, or at a non-primitive state, since the state space may be infinite. */
+const MAX_STATES = 200
+/** The maximum total number of model steps. */
+const MAX_STEPS = 100_000
 
 /**
- * An object of few states, such as a lock, in none of which an answer could have been given, though each operation may
- * take effect as often as it likes.
+ * For objects with few states, such as a lock: refutes a result that is impossible in every reachable state, even if
+ * each operation may be repeated freely.
  */
 export const impossibleState: Specialist = (entries, model) => {
   if (model.register ?? model.collection ?? model.text ?? model.sum) return undefined
@@ -22,7 +22,7 @@ export const impossibleState: Specialist = (entries, model) => {
   for (const state of states) {
     if (typeof calls.stateAt(state) === 'object' && calls.stateAt(state) !== null) return undefined
     for (const call of numbers) {
-      if (++steps > MOST_STEPS || states.size > MOST_STATES) return undefined
+      if (++steps > MAX_STEPS || states.size > MAX_STATES) return undefined
       const after = calls.step(state, call)
       if (after === REFUSED) continue
       accepted.add(call)

@@ -2,14 +2,11 @@ import type { Entry } from '../calls/entry.ts'
 import type { SumView } from '../../model.ts'
 import type { Specialist } from '../specialist.ts'
 
-/** More sums than these are not told apart. */
-const MOST_SUMS = 4096
-const MOST_LOOKS = 2_000_000
+/** The subset-sum search gives up beyond this many distinct sums. */
+const MAX_SUMS = 4096
+const MAX_STEPS = 2_000_000
 
-/**
- * A counter of which somebody found a number that none of the additions under way, in whatever order, can have made of
- * all that were over.
- */
+/** Refutes a counter read that is not the sum of all completed additions and some subset of the concurrent ones. */
 export const impossibleSum: Specialist = (entries, { sum, init }) => {
   if (sum === undefined) return undefined
   const views = entries.map(({ input, output }) => sum(input, output))
@@ -20,7 +17,7 @@ export const impossibleSum: Specialist = (entries, { sum, init }) => {
   let steps = 0
   for (const reader of readers) {
     steps += entries.length
-    if (steps > MOST_LOOKS) return undefined
+    if (steps > MAX_STEPS) return undefined
     if (canFind(reader, entries, views as SumView[], init() as number)) continue
     const { returned } = entries[reader]!
     const isAddition = ({ invoked }: Entry, operation: number) => invoked < returned && views[operation]!.added !== 0
@@ -42,16 +39,16 @@ function canFind(reader: number, entries: readonly Entry[], views: readonly SumV
     if (entries[operation]!.returned < invoked) certain += amount
     else open.push(amount)
   }
-  const least = open.reduce((total, amount) => total + Math.min(amount, 0), certain)
-  const most = open.reduce((total, amount) => total + Math.max(amount, 0), certain)
-  return found >= least && found <= most && isSum(found - certain, open)
+  const min = open.reduce((total, amount) => total + Math.min(amount, 0), certain)
+  const max = open.reduce((total, amount) => total + Math.max(amount, 0), certain)
+  return found >= min && found <= max && isSum(found - certain, open)
 }
 
-/** True where some of the amounts make the total, or where that is too much to find out. */
+/** Whether a subset of the amounts adds up to the total. Also true if that is too expensive to decide. */
 function isSum(total: number, amounts: readonly number[]): boolean {
   let sums = new Set([0])
   for (const amount of amounts) {
-    if (sums.size > MOST_SUMS) return true
+    if (sums.size > MAX_SUMS) return true
     sums = new Set([...sums, ...[...sums].map((sum) => sum + amount)])
   }
   return sums.has(total)

@@ -8,18 +8,17 @@ import type { Operations } from '../calls/operations.ts'
 import { Search } from './search.ts'
 import { isSmall, SmallSearch } from './small.ts'
 
-/** An attempt to leave some out may take this many times the steps that the beginning took, and always a few. */
+/** The budget of each removal attempt: a multiple of the steps needed to refute the prefix, with a minimum. */
 const ATTEMPT_FACTOR = 2
 const ATTEMPT_STEPS = 2000
 
 /**
- * The least of a history that is still not linearizable: first the shortest beginning in time, with what was under way
- * at its end left open; then, of that, operations are left out as long as the rest is condemned without them, until
- * none can be. Every one left out is one that {@link Rest} allows, so that the rest condemns the whole. Where the
- * budget runs out on the way, the least so far.
+ * Finds a core: a minimal subset of the history that is not linearizable. It takes the shortest failing prefix, then
+ * removes operations while the rest still fails. {@link Rest} allows only removals after which a failure still implies
+ * that the whole history fails. If the budget runs out, the smallest subset so far is returned.
  *
- * @param blocked the first return that no order of all of them gets past, where it is known.
- * @param steps those that the verdict took.
+ * @param blocked the first return that no order gets past, if known.
+ * @param steps the number of steps that the verdict took.
  */
 export function minimalCore<Input, Output>(
   operations: Operations<Input, Output>,
@@ -28,25 +27,25 @@ export function minimalCore<Input, Output>(
   steps = 0,
 ): readonly Entry<Input, Output>[] {
   const before = budget.stepsLeft
-  const beginning =
-    blocked === undefined ? halvedBeginning(operations, budget) : shortestBeginning(operations, blocked, budget)
+  const prefix =
+    blocked === undefined ? bisectedPrefix(operations, budget) : shortestPrefix(operations, blocked, budget)
   const searched = before - budget.stepsLeft
-  return withoutNeedless(beginning, budget, searched > 0 ? searched : steps)
+  return withoutNeedless(prefix, budget, searched > 0 ? searched : steps)
 }
 
-/** The same for operations that are few and condemned already. */
+/** Minimizes a small set of operations that is already known to fail. */
 export function withoutNeedless<Input, Output>(
-  condemned: Operations<Input, Output>,
+  failing: Operations<Input, Output>,
   budget: Budget,
   steps = 0,
 ): readonly Entry<Input, Output>[] {
   const attempts = new Attempts(budget, Math.max(ATTEMPT_STEPS, ATTEMPT_FACTOR * steps))
-  const core = leaveOut(condemned, attempts)
+  const core = leaveOut(failing, attempts)
   const forgetful = forgetAnswers(core, attempts)
   return (forgetful === core ? core : leaveOut(forgetful, attempts)).entries
 }
 
-/** Asks whether some of the operations are condemned by themselves, each time within as many steps. */
+/** Tests whether subsets of the operations fail, with the same step limit for each attempt. */
 class Attempts {
   private readonly budget: Budget
   private readonly steps: number
@@ -69,13 +68,14 @@ class Attempts {
 }
 
 /**
- * Many at once while that goes well, and fewer where it does not: as if one at a time, the earliest first, with far
- * fewer searches. Compare A. Zeller and R. Hildebrandt, "Simplifying and isolating failure-inducing input", 2002.
+ * Removes chunks that grow after a success and shrink after a failure. This equals removing operations one by one,
+ * earliest first, with far fewer searches. Compare A. Zeller and R. Hildebrandt, "Simplifying and isolating
+ * failure-inducing input", 2002.
  */
-function leaveOut<Input, Output>(condemned: Operations<Input, Output>, attempts: Attempts): Operations<Input, Output> {
-  const rest = new Rest(condemned as Operations)
-  /** 1 where without it the rest has an order, and then less of the rest has one too. */
-  const needed = new Uint8Array(condemned.count)
+function leaveOut<Input, Output>(failing: Operations<Input, Output>, attempts: Attempts): Operations<Input, Output> {
+  const rest = new Rest(failing as Operations)
+  /** 1 if the rest is linearizable without this operation, which then also holds for any smaller subset. */
+  const needed = new Uint8Array(failing.count)
   let left = rest.present()
   for (let length = Infinity; left.length < length;) {
     length = left.length
@@ -83,21 +83,21 @@ function leaveOut<Input, Output>(condemned: Operations<Input, Output>, attempts:
     for (let at = 0; at < left.length;) {
       const dropped = rest.leaveOut(candidatesOf(left, at, at + size, needed))
       const less = dropped.length === 0 ? left : rest.present()
-      if (dropped.length > 0 && attempts.condemn(condemned as Operations, less)) {
+      if (dropped.length > 0 && attempts.condemn(failing as Operations, less)) {
         at = keptBefore(left, at + size, rest)
         left = less
         rest.settle(less)
         size *= 2
       } else {
         rest.takeBack(dropped)
-        // What goes together is needed together.
+        // Operations that can only be removed together are all needed.
         if (size === 1 || dropped.length === 1) for (const index of dropped) needed[index] = 1
         if (size === 1 || dropped.length <= 1) at += size
         size = Math.max(1, size >> 1)
       }
     }
   }
-  return condemned.only(left)
+  return failing.only(left)
 }
 
 function candidatesOf(left: readonly number[], from: number, to: number, needed: Uint8Array): number[] {
@@ -115,8 +115,8 @@ function keptBefore(left: readonly number[], end: number, rest: Rest): number {
 }
 
 /**
- * Where a write also answers what it found, the answer is forgotten if the rest is condemned without it: else each
- * write would stay for the sake of the next. An order for the whole is one for the whole with fewer answers known.
+ * Discards the results of read-modify-write operations that the failure does not depend on. Otherwise each write would
+ * be kept because the next one read it. This is sound, since a valid order stays valid with fewer known results.
  */
 function forgetAnswers<Input, Output>(
   operations: Operations<Input, Output>,
@@ -130,7 +130,7 @@ function forgetAnswers<Input, Output>(
     const { input, output } = operations.entries[index]!
     const { found, wrote } = operations.calls.factsAt(operations.callAt(index))
     if (output === undefined || found === NOTHING || wrote === NOTHING) continue
-    // A compare and set hangs on what it finds, answered or not.
+    // A compare-and-set depends on the current value even if its result is unknown.
     if (model.register(input, undefined).found !== undefined) continue
     const rest = core.forgetting(index)
     if (attempts.condemn(rest as Operations, all)) core = rest
@@ -138,8 +138,8 @@ function forgetAnswers<Input, Output>(
   return core
 }
 
-/** Before the return that no order gets past, all is in order; at it or at one of the next returns it no longer is. */
-function shortestBeginning<Input, Output>(
+/** The shortest failing prefix, which ends at the blocked return or at a later one. */
+function shortestPrefix<Input, Output>(
   operations: Operations<Input, Output>,
   blocked: Entry<Input, Output>,
   budget: Budget,
@@ -147,15 +147,15 @@ function shortestBeginning<Input, Output>(
   if (canDoNoMoreUnanswered(operations, blocked.returned)) return operations.upTo(blocked.returned)
   const cuts = operations.returned.filter((returned) => returned !== NEVER && returned >= blocked.returned).sort()
   for (const cut of cuts) {
-    const beginning = operations.upTo(cut)
-    if (new Search(beginning, 'depth first').run(budget).verdict === 'violated') return beginning
+    const prefix = operations.upTo(cut)
+    if (new Search(prefix, 'depth first').run(budget).verdict === 'violated') return prefix
     if (budget.stepsLeft <= 0) break
   }
   return operations
 }
 
-/** The same where it is not known how far orders come, as each beginning of a good one is good. */
-function halvedBeginning<Input, Output>(
+/** Finds the shortest failing prefix by bisection, since every prefix of a linearizable history is linearizable. */
+function bisectedPrefix<Input, Output>(
   operations: Operations<Input, Output>,
   budget: Budget,
 ): Operations<Input, Output> {
@@ -164,16 +164,16 @@ function halvedBeginning<Input, Output>(
   let [good, bad] = [-1, cuts.length]
   while (bad - good > 1 && budget.stepsLeft > 0) {
     const middle = (good + bad) >> 1
-    const beginning = operations.upTo(cuts[middle]!)
-    if (new Search(beginning, 'with foresight').run(budget).verdict === 'violated') {
-      shortest = beginning
+    const prefix = operations.upTo(cuts[middle]!)
+    if (new Search(prefix, 'with foresight').run(budget).verdict === 'violated') {
+      shortest = prefix
       bad = middle
     } else good = middle
   }
   return shortest
 }
 
-/** True where what is under way at this rank can do no more while nobody knows its answer than it can with it. */
+/** Whether discarding the results of the operations pending at this rank allows them no additional behaviour. */
 function canDoNoMoreUnanswered<Input, Output>(operations: Operations<Input, Output>, rank: number): boolean {
   const { calls, entries, invoked, returned } = operations
   for (let index = 0; index < operations.count && invoked[index]! < rank; index++) {

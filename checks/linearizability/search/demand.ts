@@ -2,23 +2,23 @@ import { NOTHING } from '../calls/calls.ts'
 import type { Problem } from './problem.ts'
 import type { Used } from './used.ts'
 
-/** True where the operation is in order already. */
+/** Whether an operation has already been linearized. */
 export type IsOrdered = (operation: number) => boolean
 
 /**
- * Which values of a register are still asked for, and whether somebody can still write them in time. A value that is
- * replaced while one who must find it is left, and nobody who could write it again, is a dead end: to see that at once
- * and not when the answer is due saves all the orders of what is under way in between.
+ * Tracks which register values must still be read, and whether they can still be written in time. Overwriting a value
+ * that a remaining read needs, with no writer left to restore it, is a dead end. Detecting that immediately avoids
+ * trying all orders of the operations in between.
  */
 export class Demand {
   private readonly problem: Problem
   private readonly used: Used
-  /** By value: who must find it, and who certainly writes it, as numbers in the order of returns. */
+  /** For each value, its readers and its completed writers, numbered in order of return. */
   private readonly finders: number[][] = []
   private readonly writers: number[][] = []
   /** By value, for each place in `writers`: the earliest invocation from there on. */
   private readonly earliest: number[][] = []
-  /** By value, in their order: when those were invoked that crashed, and may have written it. */
+  /** For each value, the sorted invocation ranks of its writes with an unknown outcome. */
   private readonly crashed: number[][] = []
 
   constructor(problem: Problem, used: Used) {
@@ -42,9 +42,9 @@ export class Demand {
   }
 
   /**
-   * True where somebody must still find the value, which is not there, and nobody can write it before they return.
+   * Whether a remaining read needs this overwritten value, and no write can restore it before that read returns.
    *
-   * @param first the first return that is not explained: those before it are all in order.
+   * @param first the first operation, in order of return, that has not been linearized.
    */
   isMissing(value: number, first: number, usedUp: number, isOrdered: IsOrdered): boolean {
     const finder = this.firstLeft(this.finders[value], first, isOrdered)
@@ -54,7 +54,7 @@ export class Demand {
   }
 
   private firstLeft(operations: readonly number[] = [], first: number, isOrdered: IsOrdered): number | undefined {
-    for (let place = placeFrom(operations, first); place < operations.length; place++) {
+    for (let place = lowerBound(operations, first); place < operations.length; place++) {
       if (!isOrdered(operations[place]!)) return operations[place]
     }
     return undefined
@@ -63,7 +63,7 @@ export class Demand {
   private hasWriter(value: number, first: number, by: number, finder: number, isOrdered: IsOrdered): boolean {
     const writers = this.writers[value] ?? []
     const earliest = this.earliest[value] ?? []
-    for (let place = placeFrom(writers, first); place < writers.length && earliest[place]! < by; place++) {
+    for (let place = lowerBound(writers, first); place < writers.length && earliest[place]! < by; place++) {
       const writer = writers[place]!
       if (writer !== finder && this.problem.invokedAt(writer) < by && !isOrdered(writer)) return true
     }
@@ -78,12 +78,12 @@ export class Demand {
   }
 }
 
-/** The first place with a number that is not less; the numbers are in order. */
-function placeFrom(numbers: readonly number[], least: number): number {
+/** The index of the first number that is at least `min` in a sorted list. */
+function lowerBound(numbers: readonly number[], min: number): number {
   let [low, high] = [0, numbers.length]
   while (low < high) {
     const middle = (low + high) >> 1
-    if (numbers[middle]! < least) low = middle + 1
+    if (numbers[middle]! < min) low = middle + 1
     else high = middle
   }
   return low

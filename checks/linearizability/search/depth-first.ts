@@ -2,25 +2,25 @@ import { OWN, STATE, USED } from './moves.ts'
 import type { Budget, Moves } from './moves.ts'
 import { Visited } from './visited.ts'
 
-/** What a search has to say so far; undefined while it may go on. */
+/** The verdict of a search, or undefined if it has not finished. */
 export type Ending = 'ok' | 'violated' | undefined
 
 /**
- * Goes on from one configuration as long as it can, and back where it cannot: quick to find one of many orders.
- * J. Wing and C. Gong, "Testing and verifying concurrent objects", 1993, section 4; with memory, G. Lowe, "Testing for
- * linearizability", 2017, sections 4 and 5.
+ * A backtracking search, which is fast when many valid orders exist. See J. Wing and C. Gong, "Testing and verifying
+ * concurrent objects", 1993, section 4; for the memoization, G. Lowe, "Testing for linearizability", 2017, sections 4
+ * and 5.
  */
 export class DepthFirst {
   private readonly moves: Moves
   private readonly visited: Visited
-  private readonly onDeadEnd: ((way: () => number[], ordered: number, state: number) => void) | undefined
-  /** The configurations on the way to the current one, each with the next move to try from it. */
+  private readonly onDeadEnd: ((path: () => number[], ordered: number, state: number) => void) | undefined
+  /** The stack of configurations, each with the next move to try from it. */
   private rows: Int32Array
   private at = 0
   private deeper = true
 
-  /** @param onDeadEnd told where a way cannot be continued, with the moves that led there. */
-  constructor(moves: Moves, onDeadEnd?: (way: () => number[], ordered: number, state: number) => void) {
+  /** @param onDeadEnd called at each dead end, with the moves that led to it. */
+  constructor(moves: Moves, onDeadEnd?: (path: () => number[], ordered: number, state: number) => void) {
     this.moves = moves
     this.onDeadEnd = onDeadEnd
     this.visited = new Visited(moves.stride - USED, moves.used)
@@ -39,7 +39,7 @@ export class DepthFirst {
         this.at += moves.stride
         this.deeper = true
       } else {
-        if (this.deeper && this.onDeadEnd) this.tell(this.onDeadEnd)
+        if (this.deeper && this.onDeadEnd) this.reportDeadEnd(this.onDeadEnd)
         this.deeper = false
         this.at -= moves.stride
       }
@@ -49,12 +49,12 @@ export class DepthFirst {
 
   /** The moves that led to the current configuration. */
   way(): number[] {
-    const way: number[] = []
-    for (let at = 0; at < this.at; at += this.moves.stride) way.push(this.rows[at + OWN]! - 1)
-    return way
+    const path: number[] = []
+    for (let at = 0; at < this.at; at += this.moves.stride) path.push(this.rows[at + OWN]! - 1)
+    return path
   }
 
-  /** Makes the row after the current one by its next move; false where it has none left. */
+  /** Writes the next unvisited successor into the following row. Returns false if there is none. */
   private tryNext(): boolean {
     const { at, moves, visited } = this
     const to = at + moves.stride
@@ -68,7 +68,7 @@ export class DepthFirst {
     return false
   }
 
-  private tell(onDeadEnd: NonNullable<typeof this.onDeadEnd>): void {
+  private reportDeadEnd(onDeadEnd: NonNullable<typeof this.onDeadEnd>): void {
     onDeadEnd(() => this.way(), this.moves.ordered(this.rows, this.at), this.rows[this.at + STATE]!)
   }
 

@@ -3,7 +3,7 @@ import { FIRST, OWN, USED } from './moves.ts'
 import type { Budget, Moves } from './moves.ts'
 import { Visited } from './visited.ts'
 
-/** Configurations in which the same return is the first that is not explained. */
+/** The configurations that have the same first unlinearized return. */
 interface Level {
   rows: Int32Array
   count: number
@@ -11,18 +11,18 @@ interface Level {
 }
 
 /**
- * Goes from return to return, with all configurations at once in which the returns so far are explained: just-in-time
- * linearization, G. Lowe, "Testing for linearizability", 2017, section 7. It sees every configuration that can be
- * reached but needs to remember those of few returns, and meets those with the fewest crashed operations used up first.
+ * Just-in-time linearization (G. Lowe, "Testing for linearizability", 2017, section 7): advances from return to return
+ * with all configurations that are consistent so far. It visits every reachable configuration but stores only a few
+ * levels, and first reaches those that use the fewest crashed operations.
  */
 export class JustInTime {
   private readonly moves: Moves
   private readonly levels = new Map<number, Level>()
   private first = 0
-  /** The row of the current level that is looked at, and the next move to try from it. */
+  /** The current row within the level, and the next move to try from it. */
   private row = 0
   private move = 0
-  /** How each configuration came about: the one before, and the move; its number is in its row. */
+  /** The parent of each configuration and the move that produced it, indexed by the number stored in its row. */
   private parents = new Int32Array(FIRST_ROWS)
   private made = new Int32Array(FIRST_ROWS)
   private nodes = 0
@@ -50,14 +50,14 @@ export class JustInTime {
     }
   }
 
-  /** The moves that lead to the configuration in which all is in order. */
+  /** The moves that lead to the complete linearization. */
   way(): number[] {
     const way: number[] = []
     for (let node = this.last; this.parents[node]! >= 0; node = this.parents[node]!) way.push(this.made[node]!)
     return way.reverse()
   }
 
-  /** Makes the next move from the current row, or goes to the next row; true where all is in order. */
+  /** Tries the current row's next move, or advances to the next row. Returns true once the order is complete. */
   private tryNext(level: Level): boolean {
     const { moves, scratch } = this
     const { stride } = moves
@@ -100,7 +100,7 @@ export class JustInTime {
     return this.nodes++
   }
 
-  /** Forgets the current level; undefined where no configuration is further. */
+  /** Discards the current level and returns the next, if there is one. */
   private nextLevel(): Level | undefined {
     this.levels.delete(this.first)
     this.row = 0

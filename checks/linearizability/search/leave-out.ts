@@ -4,36 +4,32 @@ import { NEVER } from '../calls/operations.ts'
 import type { Operations } from '../calls/operations.ts'
 
 /**
- * Operations that have no order, of which some are left out, but none that could make an order out of none.
+ * A non-linearizable set of operations from which some can be removed, but only if that cannot create a violation.
  *
- * An operation may be left out where an order for the rest exists whenever one exists for the rest with it. Let L be
- * one with it; the operation is taken out of L, and what remains must be an order for the rest.
+ * A removal is sound if any valid order L of the set stays valid without the operation. Removing a read-only operation
+ * leaves the states in L unchanged. Removing a write changes them up to the next write, so no operation in between may
+ * observe it. On a register, an observer is a read of the value, a successful compare-and-set that expects it, or a
+ * failed one that expects another value. (A crashed one that had no effect in L is assumed never to take effect.) An
+ * operation cannot be in between if it returned before the write was invoked, or if another write separates them in
+ * real time. Values need not be unique: any possible observer prevents the removal.
  *
- * If it is read-only, the states in L stay as they were. Otherwise states differ from its place in L up to the next
- * operation that replaces its effect, and nobody in between can have needed the effect, as nobody may observe it. On
- * a register: a read in between would have found the value, a compare and set that succeeded would have expected it,
- * one that failed would not have found something else. (One that crashed, and did nothing in L, is taken never to
- * take effect.) Whoever returned before the operation was invoked is not in between, nor is anyone before whom, in
- * real time, another write replaced the effect. Values need not be unique: whoever found the value and may be in
- * between counts as an observer.
- *
- * Of a collection, all operations on one value may be left out together: what L does to the other values it does
- * without them, and takes that crashed, and took one of these values in L, are taken never to take effect.
+ * For a collection, all operations on one value can be removed together, since L treats the other values the same
+ * without them. Crashed removals that took this value in L are assumed never to take effect.
  */
 export class Rest {
   private readonly operations: Operations
-  /** Those that are not left out for good, in their order; of these, 1 in `left` where one is left out for now. */
+  /** The operations that have not been removed permanently, in order. `left` has 1 for those removed tentatively. */
   private indexes: readonly number[]
   private readonly left: Uint8Array
   private readonly readOnly: Uint8Array
-  /* On a register, the numbers of the values that each operation found, did not find, and wrote. */
+  /* For a register, the ids of the values that each operation read, ruled out and wrote. */
   private readonly found: Int32Array
   private readonly foundNot: Int32Array
   private readonly wrote: Int32Array
   private readonly initial: number
   /** Collections: the value that each operation is about; NOTHING for none. */
   private readonly elements: Int32Array | undefined
-  /** Collections: how many tell of all values, so that none can be left out while they are there. */
+  /** Collections: the number of remaining operations that observe all values. They prevent removing any value. */
   private wholes = 0
 
   constructor(operations: Operations) {
@@ -58,7 +54,7 @@ export class Rest {
     if (calls.model.collection) this.elements = this.elementsOf()
   }
 
-  /** Those that are there, in their order. */
+  /** The remaining operations, in order. */
   present(): readonly number[] {
     const rest: number[] = []
     for (let place = 0; place < this.indexes.length; place++) {
@@ -72,9 +68,9 @@ export class Rest {
   }
 
   /**
-   * Leaves out as many of these as may be. Those that only look go first, and then the last first, as it is later ones
-   * that observe what earlier ones did. The last write of a value that somebody read stays for the reader's sake: a
-   * stale value is not one that nobody wrote.
+   * Tentatively removes as many candidates as is sound: reads first, then the others from last to first, since later
+   * operations observe earlier ones. The only write of a value that was read is kept, so that a stale read is not
+   * reported as a value that was never written.
    */
   leaveOut(candidates: readonly number[]): number[] {
     const dropped: number[] = []
@@ -82,7 +78,7 @@ export class Rest {
       const index = candidates[place]!
       if (this.readOnly[index] === 1 && this.left[index] === 0) this.drop(index, dropped)
     }
-    // Only where an observer went, another can go that could not before.
+    // Only removing an observer can make another removal possible.
     for (let again = true; again;) {
       again = false
       for (let place = candidates.length - 1; place >= 0; place--) {
@@ -100,7 +96,7 @@ export class Rest {
     }
   }
 
-  /** What is left out now is so for good; the rest, in its order. */
+  /** Makes the tentative removals permanent. `rest` lists the remaining operations in order. */
   settle(rest: readonly number[]): void {
     this.indexes = rest
   }
@@ -126,7 +122,7 @@ export class Rest {
     return true
   }
 
-  /** On a register: nobody may observe it. */
+  /** Whether the operation can be removed because no remaining one may observe it. */
   private mayGo(index: number): boolean {
     const { observes, register } = this.operations.calls.model
     if (observes) return this.isUnobservedBy(index, observes)
@@ -160,7 +156,7 @@ export class Rest {
     return true
   }
 
-  /** When, at the latest, another write had certainly come after this one. */
+  /** The rank by which another write had certainly replaced this one. */
   private replacedAt(writer: number): number {
     const { left, wrote, indexes } = this
     const { invoked, returned } = this.operations
@@ -174,7 +170,7 @@ export class Rest {
     return replaced
   }
 
-  /** True where nobody else is there who may have written what the reader found. */
+  /** Whether no other remaining operation can have written the value that the reader saw. */
   private isLastSource(writer: number, reader: number): boolean {
     const { left, wrote, indexes } = this
     const written = wrote[writer]!
@@ -214,5 +210,5 @@ export class Rest {
   }
 }
 
-/** In place of an element: it tells of all values. */
+/** The element id of an operation that observes all values. */
 const WHOLE = -2

@@ -5,15 +5,15 @@ import type { Entry } from '../calls/entry.ts'
 import type { CrashedKind, Problem } from './problem.ts'
 import { Used } from './used.ts'
 
-/** Steps that may still be made; shared by all that a verdict needs. */
+/** The remaining search steps, shared by all the work for one verdict. */
 export interface Budget {
   stepsLeft: number
 }
 
 /*
- * A row: a word that the search uses as it likes; 1 where a crashed operation led here and nothing has observed it; and
- * the configuration, which is the crashed operations used up, the first return not explained, the state, and bits of
- * the open operations that are in order.
+ * The layout of a row. `OWN` is for the search's own use. `UNOBSERVED` is 1 if the last move was a crashed operation
+ * that nothing has observed. The rest is the configuration: the crashed operations used, the first unlinearized return,
+ * the state, and a bit for each pending operation that has been linearized.
  */
 export const OWN = 0
 const UNOBSERVED = 1
@@ -23,22 +23,23 @@ export const STATE = 4
 const BITS = 5
 
 /**
- * How a search gets from one configuration to the next: each puts one more operation in order, and after it all that
- * then fit and change nothing. Configurations are rows of 32-bit integers in an array of the search's.
+ * The transitions of a linearizability search. A move linearizes one operation, followed by all read-only operations
+ * that then fit. Configurations are rows in an Int32Array that the search owns. A "crashed" operation is one with an
+ * unknown outcome.
  *
- * Five things keep them few. An operation that changes nothing is put in order as soon as it fits: to do so never takes
- * anything from what follows. Of open operations with the same call the one that returns first goes first, as the two
- * could change places in any order that has them the other way round. Of crashed operations with the same input the
- * earliest is used first, so that only their number counts; and none is used while an open operation would do the same,
- * with which it could change places too. A crashed operation is not used where a blind write follows at once: it could
- * as well never have taken effect.
+ * Five rules prune the search:
+ * - A read-only operation is linearized as soon as it fits, which never rules out an order.
+ * - Of pending operations with the same call, the first to return goes first, since they could be swapped.
+ * - Of crashed operations with the same input, the earliest is used first, so only their count matters.
+ * - A crashed operation is not used while a pending one would have the same effect.
+ * - A crashed operation is never followed directly by a blind write, since it might as well not have happened.
  */
 export class Moves<Input = unknown, Output = unknown> {
   readonly problem: Problem<Input, Output>
   readonly used = new Used()
   /** How many words a row has. */
   readonly stride: number
-  /** How many returns were explained at best. */
+  /** The largest number of returns that any partial order got past. */
   furthest = 0
   budget: Budget = { stepsLeft: 0 }
   private readonly calls: Calls<any, Input, Output>
@@ -52,8 +53,8 @@ export class Moves<Input = unknown, Output = unknown> {
   }
 
   /**
-   * From now on, a move after which an answer to come cannot be explained is not made, where the object is a register.
-   * Then {@link furthest} no longer tells how far orders come.
+   * For a register, starts pruning moves that make a later result impossible. {@link furthest} then no longer gives the
+   * longest partial order.
    */
   lookAhead(): void {
     if (this.calls.model.register !== undefined) this.demand ??= new Demand(this.problem as Problem, this.used)
@@ -87,19 +88,19 @@ export class Moves<Input = unknown, Output = unknown> {
       : this.useCrashed(rows, from, move - openCount, to)
   }
 
-  /** True where every operation that returned is in order. */
+  /** Whether every completed operation has been linearized. */
   isDone(rows: Int32Array, at: number): boolean {
     return rows[at + FIRST] === this.problem.required
   }
 
-  /** How many operations are in order. */
+  /** The number of completed operations that have been linearized. */
   ordered(rows: Int32Array, at: number): number {
     let count = rows[at + FIRST]!
     for (let word = at + BITS; word < at + this.stride; word++) count += bitsSet(rows[word]!)
     return count
   }
 
-  /** The operations that a way of moves puts in order, and the state after them. */
+  /** Replays a sequence of moves, and returns the resulting order and state. */
   follow(way: readonly number[]): { readonly order: readonly Entry<Input, Output>[]; readonly state: unknown } {
     const log: Entry<Input, Output>[] = []
     const { stride, budget } = this
@@ -150,7 +151,7 @@ export class Moves<Input = unknown, Output = unknown> {
     return !this.isHopeless(rows, from, to)
   }
 
-  /** True where the value that was replaced is still asked for, and cannot come again in time. */
+  /** Whether the overwritten value must still be read and cannot be written again in time. */
   private isHopeless(rows: Int32Array, from: number, to: number): boolean {
     const before = rows[from + STATE]!
     if (this.demand === undefined || before === rows[to + STATE]) return false
@@ -162,7 +163,7 @@ export class Moves<Input = unknown, Output = unknown> {
     return this.demand.isMissing(before, first, rows[to + USED]!, isOrdered)
   }
 
-  /** True where an open operation with the same call, that returns earlier, is not in order yet. */
+  /** Whether an unlinearized pending operation has the same call and returns earlier. */
   private hasTwin(rows: Int32Array, from: number, operation: number): boolean {
     const { open, openFrom, calls } = this.problem
     const first = rows[from + FIRST]!
@@ -174,7 +175,7 @@ export class Moves<Input = unknown, Output = unknown> {
     return false
   }
 
-  /** True where an open operation that is not in order yet would do the same now. */
+  /** Whether an unlinearized pending operation would have the same effect now. */
   private hasRival(rows: Int32Array, from: number, { deed, found }: CrashedKind, after: number): boolean {
     const { open, openFrom, calls } = this.problem
     const first = rows[from + FIRST]!
@@ -189,7 +190,7 @@ export class Moves<Input = unknown, Output = unknown> {
     return false
   }
 
-  /** Puts what changes nothing in order, if any, and moves on to the first return that is not explained yet. */
+  /** Linearizes the read-only operations that fit and advances `FIRST`. Returns whether there were any. */
   private settle(rows: Int32Array, at: number): boolean {
     const { problem } = this
     const { openFrom, required, readOnly, calls, seats } = problem

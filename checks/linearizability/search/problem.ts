@@ -6,24 +6,23 @@ import { numbersBy } from './sorting.ts'
 
 /** Crashed operations with equal calls: only how many of them took effect can matter. */
 export interface CrashedKind {
-  /** The earliest first, as numbers in the list that was given. */
+  /** Operation indexes, earliest first. */
   readonly members: number[]
   readonly call: number
   readonly blind: boolean
   readonly deed: number
-  /** The value that it must find to do anything; or NOTHING. */
+  /** The value that it requires in order to take effect, or NOTHING. */
   readonly found: number
 }
 
 /**
  * One object's operations, laid out for a search.
  *
- * Searches take operations in the order of their returns. While the first return that is not yet explained is that
- * of operation f, every operation that returned before is in order, and of the rest only those open at that return can
- * be. So a set of ordered operations is f and a bit for each open operation. Bits are given out like seats: taken at
- * the invocation, free again after the return.
+ * Operations are numbered in order of return. If f is the first that has not been linearized, only operations pending
+ * at its return can have been linearized beyond it. A linearized set is therefore f plus one bit per pending operation.
+ * An operation occupies its bit position ("seat") from its invocation to its return.
  *
- * Calls and seats are found out as far as the search comes: a history that breaks early is condemned early.
+ * Calls and seats are computed lazily, so a history that fails early is rejected quickly.
  */
 export class Problem<Input = unknown, Output = unknown> {
   readonly operations: Operations<Input, Output>
@@ -31,7 +30,7 @@ export class Problem<Input = unknown, Output = unknown> {
   readonly required: number
   /** The rank of each return. */
   readonly returned: Int32Array
-  /** The call of each that was invoked before the last return that was laid out. */
+  /** The call id of each operation that has been laid out. */
   readonly calls: Int32Array
   readonly readOnly: Uint8Array
   readonly seats: Int32Array
@@ -41,10 +40,10 @@ export class Problem<Input = unknown, Output = unknown> {
   readonly openFrom: Int32Array
   /** Operations that may or may not have taken effect, by their earliest invocations. */
   readonly crashed: CrashedKind[] = []
-  /** How many of their kinds there are at the return of each operation. */
+  /** The number of crashed kinds that have been invoked by each return. */
   readonly kindsAt: Int32Array
   private readonly byReturn: Int32Array
-  /** For each in the list that was given its number in the order of returns; -1 where it never returned. */
+  /** Maps an operation's index to its number in order of return, or -1 if it never returned. */
   private readonly placeOf: Int32Array
   private readonly kinds = new Map<number, CrashedKind>()
   private readonly free: number[] = []
@@ -71,7 +70,7 @@ export class Problem<Input = unknown, Output = unknown> {
       this.placeOf[index] = operation
       this.returned[operation] = returned[index]!
     }
-    this.seatCount = this.mostOpen()
+    this.seatCount = this.maxConcurrency()
     this.calls = new Int32Array(required)
     this.readOnly = new Uint8Array(required)
     this.seats = new Int32Array(required)
@@ -94,14 +93,14 @@ export class Problem<Input = unknown, Output = unknown> {
     return this.operations.invoked[this.byReturn[operation]!]!
   }
 
-  /** Those that may take effect at any later time, or never, as numbers in the list that was given. */
+  /** The indexes of the operations with an unknown outcome. */
   crashedIndexes(): number[] {
     const indexes: number[] = []
     this.placeOf.forEach((place, index) => place < 0 && indexes.push(index))
     return indexes
   }
 
-  /** Lays out all up to the return of this operation. */
+  /** Lays out everything up to this operation's return. */
   reach(first: number): void {
     while (this.laidOut <= first) this.layOut(this.laidOut++)
   }
@@ -155,17 +154,17 @@ export class Problem<Input = unknown, Output = unknown> {
     this.crashed.push(kind)
   }
 
-  /** The most operations that are open at once and return. */
-  private mostOpen(): number {
+  /** The maximum number of completed operations that overlap. */
+  private maxConcurrency(): number {
     const { invoked, count } = this.operations
-    let most = 0
+    let max = 0
     let open = 0
     let next = 0
     for (let first = 0; first < this.required; first++) {
       for (; next < count && invoked[next]! < this.returned[first]!; next++) if (this.placeOf[next]! >= 0) open += 1
-      if (open > most) most = open
+      if (open > max) max = open
       open -= 1
     }
-    return most
+    return max
   }
 }

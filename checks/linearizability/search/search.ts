@@ -11,20 +11,19 @@ export interface SearchResult<Input = unknown, Output = unknown> {
   readonly verdict: 'ok' | 'violated' | 'unknown'
   /** The order that was found; only where the verdict is ok. */
   readonly order?: () => readonly Entry<Input, Output>[]
-  /** The first return that no order gets past; only where the verdict is violated, and it was found on the way. */
+  /** For a violation, the first return that no order gets past, if the search determined it. */
   readonly blocked?: Entry<Input, Output> | undefined
-  /** How many returns were explained at best, of how many. */
+  /** The number of returns that the longest partial order got past, out of `of`. */
   readonly ordered: number
   readonly of: number
 }
 
-/** The first turn is the depth-first search's alone: most histories need no more. */
+/** In a `race`, the depth-first search gets the whole first turn, which is enough for most histories. */
 export type Strategy = 'race' | 'depth first' | 'just in time' | 'with foresight'
 
 /**
- * Whether the operations of one object can be put in an order that the model accepts, in which each comes between its
- * invocation and its return. Two searches take turns: depth-first finds an order soon where there are many, and just
- * in time does not lose itself where an early choice was wrong.
+ * Searches for a linearization of one object's operations. Two algorithms take turns: depth-first search is fast when
+ * many orders exist, and just-in-time linearization does not get stuck behind an early wrong choice.
  */
 export class Search<Input = unknown, Output = unknown> {
   private readonly moves: Moves<Input, Output>
@@ -39,7 +38,7 @@ export class Search<Input = unknown, Output = unknown> {
     if (strategy === 'with foresight') this.moves.lookAhead()
   }
 
-  /** Goes on until the budget is spent; the verdict is unknown where there is none yet. */
+  /** Continues the search. Returns `unknown` if the budget runs out first. */
   run(budget: Budget): SearchResult<Input, Output> {
     const alone = this.strategy !== 'race' || this.turns++ === 0
     if (!alone && !this.moves.looksAhead) this.lookAhead()
@@ -56,13 +55,13 @@ export class Search<Input = unknown, Output = unknown> {
     return { verdict: 'unknown', ...this.progress() }
   }
 
-  /** Few histories need it, and it is worth beginning anew. */
+  /** Restarts with look-ahead pruning. Few histories need it, but for those it repays the restart. */
   private lookAhead(): void {
     this.moves.lookAhead()
     if (this.moves.looksAhead) this.depthFirst = undefined
   }
 
-  /** Runs one of the two with all of the budget or with half. */
+  /** Runs one of the two algorithms with all or half of the budget. */
   private turn(racer: DepthFirst | JustInTime, budget: Budget, all: boolean): SearchResult<Input, Output> | undefined {
     const turn = { stepsLeft: all ? budget.stepsLeft : budget.stepsLeft >> 1 }
     budget.stepsLeft -= turn.stepsLeft
@@ -80,7 +79,7 @@ export class Search<Input = unknown, Output = unknown> {
 }
 
 /**
- * A whole search at once.
+ * Runs a search in a single turn.
  *
  * @param entries in the order of their invocation.
  */

@@ -3,42 +3,41 @@ import { NEVER } from '../calls/operations.ts'
 import type { Operations } from '../calls/operations.ts'
 import type { Budget } from './moves.ts'
 
-/** A set of operations is a number with a bit for each, and a configuration that set and a state in one number. */
-const MOST_OPERATIONS = 30
-/** Here crashed operations are not counted by kinds, so many of them would be too many. */
-const MOST_CRASHED = 8
+/** A set of operations is a bit mask, which is packed with a state id into one number. */
+const MAX_OPERATIONS = 30
+/** This search does not group crashed operations by kind, so it can handle only a few. */
+const MAX_CRASHED = 8
 const SETS = 0x40000000
 
-/** True for so few operations that preparing a large search would take longer than searching them. */
+/** Whether there are so few operations that setting up the full search would take longer than searching them. */
 export function isSmall({ returned }: Operations, some: readonly number[]): boolean {
-  if (some.length > MOST_OPERATIONS) return false
+  if (some.length > MAX_OPERATIONS) return false
   let crashed = 0
   for (let place = 0; place < some.length; place++) if (returned[some[place]!] === NEVER) crashed += 1
-  return crashed <= MOST_CRASHED
+  return crashed <= MAX_CRASHED
 }
 
 /**
- * The verdict alone, on few operations: depth-first with memory, with nothing prepared, and in the same arrays again.
+ * A memoized depth-first search for a few operations. It returns only a verdict, and reuses its arrays between runs.
  *
- * Three things keep it short, as they do a large search: what changes nothing is put in order as soon
- * as it fits; of operations with the same call the one that was invoked and returns first goes first; and a crashed one
- * is not used where it changes nothing, or where a blind write follows at once.
+ * It prunes like the full search: read-only operations are linearized as soon as they fit, equal calls keep their
+ * order, and a crashed operation is skipped if it changes nothing or a blind write follows directly.
  */
 export class SmallSearch {
   private operations!: Operations
   private budget!: Budget
   private count = 0
-  private readonly numbers = new Int32Array(MOST_OPERATIONS)
-  /** For each operation those that must be in order before it. */
-  private readonly earlier = new Int32Array(MOST_OPERATIONS)
+  private readonly numbers = new Int32Array(MAX_OPERATIONS)
+  /** For each operation, a mask of those that must be linearized before it. */
+  private readonly earlier = new Int32Array(MAX_OPERATIONS)
   /** For each operation those with the same call that go before it. */
-  private readonly twins = new Int32Array(MOST_OPERATIONS)
+  private readonly twins = new Int32Array(MAX_OPERATIONS)
   private required = 0
   private readOnly = 0
   private blind = 0
   private readonly visited = new Set<number>()
 
-  /** @param some the numbers of those that it is about, in the order of their invocation. */
+  /** @param some the indexes of the operations to check, in invocation order. */
   run(operations: Operations, some: readonly number[], budget: Budget): 'ok' | 'violated' | 'unknown' {
     this.operations = operations
     this.budget = budget
@@ -78,10 +77,10 @@ export class SmallSearch {
   }
 
   /**
-   * True where the rest can follow on this set, in any order, from this state. Of operations in the order of their
-   * invocation, those after the first that has to wait for others have to wait for them too.
+   * Whether the remaining operations can be linearized after the set `before`, from this state. Operations are in
+   * invocation order, so once one is blocked by a predecessor, all later ones are too.
    *
-   * @param crashed true where a crashed operation came last.
+   * @param crashed whether the last linearized operation was a crashed one.
    */
   private explore(before: number, state: number, crashed: boolean): boolean {
     const { count, numbers, earlier, readOnly, budget } = this

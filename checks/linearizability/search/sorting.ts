@@ -1,7 +1,6 @@
 /**
- * The numbers 0 to `count` - 1 in the order of their keys, those with equal keys as they are. Keys are whole numbers of
- * at least 0; multiplied by the count, they must be exact. A sort of plain numbers is several times faster than one that
- * compares by a function.
+ * Stably sorts the indexes below `count` by key. Keys must be non-negative integers whose product with `count` is a
+ * safe integer. Sorting packed numbers is several times faster than using a comparator.
  */
 export function numbersBy(count: number, key: (number: number) => number): Int32Array {
   const packed = new Float64Array(count)
@@ -12,7 +11,7 @@ export function numbersBy(count: number, key: (number: number) => number): Int32
   return numbers
 }
 
-/** A copy in the order of such keys. */
+/** A sorted copy, with the same requirements on keys as `numbersBy`. */
 export function sortedBy<Item>(items: readonly Item[], key: (item: Item) => number): Item[] {
   const numbers = numbersBy(items.length, (number) => key(items[number]!))
   const sorted: Item[] = []

@@ -1,19 +1,19 @@
-/** Kinds are numbered below it, and a pair of numbers below 2^53. */
-const MOST_KINDS = 0x1000000
+/** An upper bound on kind ids, chosen so that a pair of ids fits in 53 bits. */
+const MAX_KINDS = 0x1000000
 
 /**
- * Which crashed operations a configuration has used up: how many of each kind. Each such collection has a number, from
- * 0 for none, so that a configuration holds one word of it, however many kinds there are.
+ * Interns the multisets of crashed operations that configurations have used, so that each takes a single word. Id 0 is
+ * the empty multiset.
  */
 export class Used {
-  /** The kinds in a collection, in order, each as often as it was used. */
+  /** Each multiset as a sorted list of kinds, with repetitions. */
   private readonly collections: (readonly number[])[] = [[]]
   private readonly numbers = new Map<string, number>([['', 0]])
   private readonly more = new Map<number, number>()
 
   /** The collection with one more of this kind. */
   with(collection: number, kind: number): number {
-    const way = collection * MOST_KINDS + kind
+    const way = collection * MAX_KINDS + kind
     const known = this.more.get(way)
     if (known !== undefined) return known
     const kinds = withOne(this.collections[collection]!, kind)
@@ -54,7 +54,7 @@ export class Used {
   }
 }
 
-/** The kinds, which are in order, with one more in its place. */
+/** Inserts a kind into a copy of a sorted list. */
 function withOne(kinds: readonly number[], kind: number): number[] {
   const more: number[] = []
   let place = 0

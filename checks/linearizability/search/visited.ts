@@ -1,9 +1,8 @@
 import type { Used } from './used.ts'
 
 /**
- * Configurations that a search has been to. One is a row of 32-bit integers: first which crashed operations it has used
- * up, then a key, which is compared exactly. One that has used no more of any kind can do all that another with the
- * same key can, so the other need not be looked at.
+ * The set of visited configurations. A row holds the id of the crashed operations used, followed by a key. Among rows
+ * with the same key, one that has used a subset of another's crashed operations subsumes it.
  */
 export class Visited {
   private readonly used: Used
@@ -13,7 +12,7 @@ export class Visited {
   private heads: Int32Array
   private count = 0
 
-  /** @param words how long a row is. */
+  /** @param words the length of a row. */
   constructor(words: number, used: Used) {
     this.words = words
     this.used = used
@@ -22,7 +21,7 @@ export class Visited {
     this.heads = new Int32Array(2 * FIRST_CAPACITY)
   }
 
-  /** False where the row at `offset`, or one at least as good, has been added before. */
+  /** Adds the row at `offset`. Returns false if an existing row equals or subsumes it. */
   add(source: Int32Array, offset: number): boolean {
     if (this.count === this.next.length) this.grow()
     const bucket = hash(source, offset, this.words) & (this.heads.length - 1)
@@ -60,7 +59,7 @@ export class Visited {
 /** A power of two. */
 const FIRST_CAPACITY = 32
 
-/** Of the key alone. */
+/** Hashes only the key, skipping the first word. */
 function hash(words: Int32Array, offset: number, count: number): number {
   let mixed = 0
   for (let word = 1; word < count; word++) {

@@ -2,7 +2,7 @@ import { entriesUpTo } from '../calls/entry.ts'
 import type { Entry } from '../calls/entry.ts'
 import type { SpecialistVerdict } from '../specialist.ts'
 
-/** What is found out about some operations: an order for them, or a few that have none. Undefined: nothing. */
+/** A valid order, a core that proves there is none, or undefined if the checker cannot decide. */
 export type Outcome<Input, Output> =
   | { readonly order: () => readonly Entry<Input, Output>[] }
   | { readonly core: readonly Entry<Input, Output>[] }
@@ -10,20 +10,17 @@ export type Outcome<Input, Output> =
 
 export type Decide<Input, Output> = (some: readonly Entry<Input, Output>[]) => Outcome<Input, Output>
 
-/** Operations that may be left out of a core together, if the rest is condemned without them: it then condemns all. */
+/** Splits a core into groups that are sound to remove: if the rest still fails, so does the whole history. */
 export type Parts<Input, Output> = (
   core: readonly Entry<Input, Output>[],
 ) => readonly (readonly Entry<Input, Output>[])[]
 
-/** To find the earliest core, so many operations may be looked at, and twice as many as the history has. */
-const LOOKS = 400_000
-/** A longer core stays as it is. */
+/** The budget of operations to examine for the earliest core, in addition to twice the history's length. */
+const MAX_EXAMINED = 400_000
+/** Larger cores are not minimized. */
 const LARGEST_CORE = 60
 
-/**
- * The verdict on the operations; if they are condemned, with a core that is complete as early as can be, and that has
- * no part to spare.
- */
+/** Runs a type-specific check. For a violation, the core ends as early as possible and is minimized. */
 export function verdictOf<Input, Output>(
   entries: readonly Entry<Input, Output>[],
   decide: Decide<Input, Output>,
@@ -37,8 +34,8 @@ export function verdictOf<Input, Output>(
 }
 
 /**
- * The shortest beginning in time that is condemned, with what was under way at its end left open: first by strides back
- * from the end of the known core, which often is the earliest, and then by halving. In a long history that ends sooner.
+ * Finds the core of the shortest failing prefix. It gallops back from the end of the known core, which is often the
+ * earliest already, and then bisects. The budget may stop it early on a long history.
  */
 function earliestCore<Input, Output>(
   entries: readonly Entry<Input, Output>[],
@@ -46,18 +43,18 @@ function earliestCore<Input, Output>(
   decide: Decide<Input, Output>,
 ): readonly Entry<Input, Output>[] {
   let core = known
-  let looks = 0
+  let examined = 0
   const end = completedAt(core)
   const cuts = Float64Array.from(
     entries.filter(({ returned }) => returned <= end).map(({ returned }) => returned),
   ).sort()
   let [good, bad] = [-1, cuts.length - 1]
   let stride = 1
-  while (bad - good > 1 && looks < LOOKS + 2 * entries.length) {
+  while (bad - good > 1 && examined < MAX_EXAMINED + 2 * entries.length) {
     const cut = stride === 0 ? (good + bad) >> 1 : Math.max(good + 1, bad - stride)
-    const beginning = entriesUpTo(entries, cuts[cut]!)
-    looks += beginning.length
-    const outcome = decide(beginning)
+    const prefix = entriesUpTo(entries, cuts[cut]!)
+    examined += prefix.length
+    const outcome = decide(prefix)
     if (outcome === undefined || 'order' in outcome) {
       good = cut
       stride = 0
@@ -81,7 +78,7 @@ function smallerCore<Input, Output>(
   parts: Parts<Input, Output>,
 ): readonly Entry<Input, Output>[] {
   let core = whole
-  /** The first of each part without which the rest was not condemned: then less of the rest is not either. */
+  /** The first entry of each part without which the rest passed. Any smaller subset would pass without it too. */
   const needed = new Set<Entry<Input, Output>>()
   for (let length = Infinity; core.length < length && core.length <= LARGEST_CORE;) {
     length = core.length

@@ -5,7 +5,7 @@ import type { Specialist } from '../specialist.ts'
 import { lifoStack } from './collections/stack.ts'
 import { textOfPieces } from './texts/text.ts'
 
-/** The most usual first. */
+/** The type-specific checkers, most commonly applicable first. */
 export const specialists: readonly Specialist[] = [
   uniqueWriteRegister,
   textOfPieces,

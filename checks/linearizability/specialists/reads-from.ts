@@ -2,30 +2,30 @@ import { NOTHING } from '../calls/calls.ts'
 import type { Entry } from '../calls/entry.ts'
 import type { RegisterFacts } from './register-facts.ts'
 
-/** Stands for whoever wrote the value that was there before any operation. */
+/** A placeholder for the writer of the initial value. */
 export const INITIAL = -1
 /** Stands for no operation at all. */
 export const NOBODY = -2
 
-/** Who found whose value on one register. Operations are numbers in the list of entries. */
+/** The reads-from relation of one register. Operations are indexes of entries. */
 export interface ReadsFrom {
-  /** For each operation who wrote what it found: a number, INITIAL, or NOBODY where it tells of no certain writer. */
+  /** For each operation, the writer that it read from: an index, INITIAL, or NOBODY if there is no certain one. */
   readonly source: Int32Array
-  /** 1 where it writes. */
+  /** 1 for operations that write. */
   readonly writes: Uint8Array
-  /** 1 where it certainly took effect: it returned, or one that certainly did found what it wrote. */
+  /** 1 if the operation certainly took effect: it returned, or another certain operation read its value. */
   readonly certain: Uint8Array
-  /** Where it is certain though it crashed: who found what it wrote. */
+  /** For a crashed write that certainly took effect, the operation that read its value. */
   readonly observer: Int32Array
-  /** Operations that returned, change nothing, and don't tell whose value they found. */
+  /** Completed read-only operations whose source is unknown. */
   readonly loose: readonly number[]
-  /** The first operation that certainly took effect and found a value that nobody wrote; NOBODY where there is none. */
+  /** The first certain operation that read a value that was never written, or NOBODY. */
   readonly unwritten: number
 }
 
 /**
- * Undefined where one that writes found a value with several writers. A value that is written often but found by nobody
- * is no hindrance.
+ * Returns undefined if an update read a value that has several writers. Repeated values that are never read do not
+ * matter.
  */
 export function readsFromOf(entries: readonly Entry[], facts: RegisterFacts): ReadsFrom | undefined {
   const relation = new Relation(entries, facts)
@@ -37,7 +37,7 @@ export function readsFromOf(entries: readonly Entry[], facts: RegisterFacts): Re
 
 const SEVERAL = -3
 
-/** For each value who wrote it. */
+/** The writer of each value. */
 function writersOf({ wrote, initial, valueCount }: RegisterFacts): Int32Array {
   const writers = new Int32Array(valueCount).fill(NOBODY)
   writers[initial] = INITIAL
@@ -72,7 +72,7 @@ class Relation implements ReadsFrom {
     }
   }
 
-  /** The operation took effect; so did whoever wrote what it found, and whoever wrote what that one found, and so on. */
+  /** Marks the chain of writes that this operation read from as having taken effect. */
   ascertain(operation: number): void {
     for (let reader = operation; ;) {
       const writer = this.writerFor(reader)

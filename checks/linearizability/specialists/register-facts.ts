@@ -5,20 +5,20 @@ import { ValueNumbers } from './value-numbers.ts'
 
 export type RegisterOf<Input, Output> = NonNullable<Model<unknown, Input, Output>['register']>
 
-/** What operations on one register found and wrote, as numbers of values; {@link NOTHING} where they did not. */
+/** The ids of the values that each register operation read, ruled out and wrote, or {@link NOTHING}. */
 export interface RegisterFacts {
   readonly found: Int32Array
   readonly foundNot: Int32Array
   readonly wrote: Int32Array
-  /** The number of the value that was there before any operation. */
+  /** The id of the initial value. */
   readonly initial: number
-  /** Numbers are below it. */
+  /** All ids are below this. */
   readonly valueCount: number
 }
 
 /**
- * Undefined where an operation returned and it cannot be told whether it wrote, or whose value it found and replaced:
- * where clients write few values again and again, that shows after a few operations.
+ * Returns undefined if it is ambiguous whether a completed operation wrote, or which write it replaced. In histories
+ * that reuse a few values, this is detected after a few operations.
  */
 export function registerFactsOf<Input, Output>(
   entries: readonly Entry<Input, Output>[],
@@ -49,7 +49,7 @@ export function registerFactsOf<Input, Output>(
   return { found, foundNot, wrote, initial, valueCount: values.count }
 }
 
-/** Which values were written more than once, and found by one that replaced them. */
+/** Detects values that are written more than once and also read by an update. */
 class Updates {
   isAmbiguous = false
   private readonly writers: number[] = []

@@ -4,7 +4,7 @@ import { canonical } from '../../plain.ts'
 export class ValueNumbers {
   private readonly primitives = new Map<unknown, number>()
   private readonly objects = new Map<string, number>()
-  /** Numbers are below it. */
+  /** The number of distinct values so far. */
   count = 0
 
   numberOf(value: unknown): number {

@@ -5,10 +5,10 @@ import type { Dependency } from '../history/inference.ts'
 import type { Path } from '../graph/paths.ts'
 import type { TransactionTable } from '../history/table.ts'
 
-/** Each transaction once; each edge leads to the next transaction, the last to the first. */
+/** A simple cycle: each edge leads to the next transaction, and the last one back to the first. */
 export type Cycle = readonly Dependency[]
 
-/** The name of what a cycle is made of. */
+/** Classifies a cycle by the kinds of its edges. */
 export function nameOf(cycle: Cycle): CycleAnomalyName {
   const has = (kind: number): boolean => cycle.some((edge) => edge.kind === kind)
   const suffix = has(REALTIME) ? '-realtime' : has(PROCESS) ? '-process' : ''
@@ -16,18 +16,18 @@ export function nameOf(cycle: Cycle): CycleAnomalyName {
 }
 
 function dependencyName(cycle: Cycle): CycleName {
-  const skips = cycle.filter(({ kind }) => kind === RW).length
-  if (skips === 1) return 'G-single'
-  if (skips === 0) return cycle.some(({ kind }) => kind === WR) ? 'G1c' : 'G0'
+  const antiDependencies = cycle.filter(({ kind }) => kind === RW).length
+  if (antiDependencies === 1) return 'G-single'
+  if (antiDependencies === 0) return cycle.some(({ kind }) => kind === WR) ? 'G1c' : 'G0'
   const isAdjacent = cycle.some(({ kind }, at) => kind === RW && cycle[(at + 1) % cycle.length]!.kind === RW)
   return isAdjacent ? 'G2-item' : 'G-nonadjacent'
 }
 
 /**
- * The cycles that a closed path is made of, each through a transaction once. Each edge is of the least kind that there
- * is between its transactions: what follows from data needs no clock.
+ * Splits a closed path into simple cycles. Where several edges connect two transactions, data dependencies are
+ * preferred, because they do not rely on timing.
  *
- * @param mask the kinds of edges that count.
+ * @param mask the edge kinds to consider.
  */
 export function cyclesOf(
   path: Path,
@@ -53,7 +53,7 @@ export function cyclesOf(
   )
 }
 
-/** Edges between transactions, those through joints as one. */
+/** Collapses paths through joints into single edges between transactions. */
 function hopsOf(path: Path, { targets, kinds, causes, transactions, offsets }: Graph): Dependency[] {
   const hops: Dependency[] = []
   let source = sourceOf(path[0]!, offsets)

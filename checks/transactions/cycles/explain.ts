@@ -6,7 +6,7 @@ import type { Dependency, Inference } from '../history/inference.ts'
 import { realTimeInWords } from '../../linearizability/evidence/sentences.ts'
 import type { TransactionTable } from '../history/table.ts'
 
-/** Adds a cycle, told from its earliest transaction on: T1 < T2, T2 < T3, and so on back to T1. */
+/** Reports a cycle, starting from its earliest transaction: T1 < T2, T2 < T3, and so on back to T1. */
 export function cycleFinding(
   cycle: Cycle,
   findings: Findings,
@@ -27,7 +27,7 @@ export function cycleFinding(
   })
 }
 
-/** True where data alone make the cycle, it has an anti-dependency, and one transaction at most only reads. */
+/** Whether the cycle has only data edges, including an anti-dependency, and at most one read-only transaction. */
 function isOfUpdates(cycle: Cycle, { transactions }: TransactionTable): boolean {
   const kinds = new Set(cycle.map(({ kind }) => kind))
   if (!kinds.has(RW) || kinds.has(PROCESS) || kinds.has(REALTIME)) return false

@@ -14,18 +14,18 @@ import type { TransactionTable } from '../history/table.ts'
 export interface CycleSearch {
   readonly cycles: readonly Cycle[]
   readonly steps: number
-  /** True where a knot may hold a cycle of a worse kind than those found in it. */
+  /** Whether the budget ran out, so that a more severe cycle may have been missed. */
   readonly isCut: boolean
 }
 
-/** So many edges of a knot are tried, and the shortest cycle is taken. */
+/** The number of edges per component to try when looking for the shortest cycle. */
 const TRIES = 64
-/** Once there is a cycle, a shorter one is looked for up to so many steps. */
+/** The step budget for finding a shorter cycle once one is known. */
 const STEPS_TO_SHORTEN = 1_000_000
-/** So many cycles of a name are looked for. */
-const CYCLES_OF_A_NAME = 8
+/** The maximum number of cycles to find for each anomaly. */
+const CYCLES_PER_ANOMALY = 8
 
-/** What a kind of cycle is made of, and which edge is in each of them. */
+/** A cycle type: the edge kinds that it may use (`mask`), and the kind that it must contain (`through`). */
 interface Pattern {
   readonly name: CycleAnomalyName
   readonly cycle: CycleName
@@ -43,21 +43,21 @@ const KINDS: Readonly<Record<CycleName, { readonly mask: number; readonly throug
   'G2-item': { mask: WW | WR | RW, through: RW },
 }
 
-/** In the order in which they are looked for: what needs no clock first, and of that the worst first. */
+/** In search order: cycles without timing edges first, and the most severe first within each group. */
 const PATTERNS: readonly Pattern[] = SUFFIXES.flatMap((suffix) =>
   CYCLES.map((cycle) => ({
     name: `${cycle}${suffix}` as const,
     cycle,
     mask: KINDS[cycle].mask | TIME_KINDS[suffix],
-    // Once there is none without, any cycle through an edge of time will do, except where one skip is asked for.
+    // Cycles without timing edges were found earlier, so start from one, unless an anti-dependency is required.
     through: suffix === '' || KINDS[cycle].through === RW ? KINDS[cycle].through : TIME_EDGE[suffix],
   })),
 )
 
 /**
- * Names what is wrong in each knot: short cycles, and of each kind one for a knot. A kind is only looked for where the
- * knot has no cycle that counts as one of that kind already. Each is found in time linear in the knot, except cycles
- * with a single anti-dependency, for which paths are looked for one by one, as far as the steps allow.
+ * Finds one short cycle of each type in each strongly connected component ("knot"), skipping types that an earlier
+ * cycle implies. Each search is linear in the component's size, except for G-single, which tries anti-dependencies one
+ * by one within the budget.
  *
  * A. Adya, "Weak Consistency", 1999, section 4; Kingsbury and Alvaro, 2020, section 6.1.
  */
@@ -66,13 +66,13 @@ export class KnotSearch {
   private readonly table: TransactionTable
   private readonly plain: Searched
   private doubled: Searched | undefined
-  /** Of each knot, what it has and all that counts as. */
+  /** For each component, the anomalies found and those that they imply. */
   private readonly found: Set<string>[]
   private readonly counts = new Map<CycleAnomalyName, number>()
   private readonly cycles: Cycle[] = []
   private readonly budgetSteps: number
   private componentSteps = 0
-  private vainSteps = 0
+  private wastedSteps = 0
   private isCut = false
 
   constructor(knots: Knots, table: TransactionTable, budgetSteps: number) {
@@ -95,11 +95,11 @@ export class KnotSearch {
   }
 
   private isLookedFor({ name }: Pattern): boolean {
-    return (this.counts.get(name) ?? 0) < CYCLES_OF_A_NAME
+    return (this.counts.get(name) ?? 0) < CYCLES_PER_ANOMALY
   }
 
   private look(pattern: Pattern): void {
-    const searched = pattern.cycle === 'G-nonadjacent' ? this.withoutTwoSkips() : this.plain
+    const searched = pattern.cycle === 'G-nonadjacent' ? this.withoutAdjacentAntiDependencies() : this.plain
     const components = componentsOf(searched.graph, pattern.mask)
     this.componentSteps += searched.graph.targets.length
     this.found.forEach((names, knot) => {
@@ -113,15 +113,15 @@ export class KnotSearch {
     })
   }
 
-  /** The shortest of a few cycles of the pattern in a knot, of those that are not of a kind that it is known to have. */
+  /** The shortest of a few matching cycles in a component, ignoring types that it is already known to have. */
   private shortest(knot: number, pattern: Pattern, searched: Searched, components: Components): Cycle | undefined {
     const { graph, transactionOf } = this.knots
     const stepsAtMost = this.steps + STEPS_TO_SHORTEN
     let best: Cycle | undefined
     let tries = 0
     for (const candidate of this.candidates(knot, pattern, searched, components)) {
-      // Only with one skip may there be no way back, so that only here many may be looked for in vain.
-      if (pattern.cycle === 'G-single' && this.vainSteps >= this.budgetSteps) {
+      // Only G-single candidates can lack a return path, so only they can waste many steps.
+      if (pattern.cycle === 'G-single' && this.wastedSteps >= this.budgetSteps) {
         this.isCut = true
         return best
       }
@@ -136,7 +136,7 @@ export class KnotSearch {
     return best
   }
 
-  /** Edges that may be in a cycle of the pattern; first those that are in a small one, if they are in any. */
+  /** The edges that may lie on a matching cycle, those likely to give a short one first. */
   private candidates(
     knot: number,
     { through, cycle, mask }: Pattern,
@@ -150,7 +150,7 @@ export class KnotSearch {
         if (graph.kinds[edge] !== through) continue
         const target = graph.targets[edge]!
         const [from, to] = isDoubled ? [2 * target + 1, 2 * source] : [target, source]
-        // Components are numbered against the direction of edges, and nearly against time.
+        // Components are numbered in reverse topological order, which is roughly reverse time order.
         const back = of[from]! - of[to]!
         if (cycle === 'G-single' ? back < 0 : back !== 0) continue
         const span = cycle === 'G-single' ? back : sizes[of[to]!]!
@@ -160,7 +160,7 @@ export class KnotSearch {
     return candidates.sort((left, right) => left.span - right.span)
   }
 
-  /** The edge, and a shortest way back from its end to its source; as edges of the knots' graph. */
+  /** The edge followed by a shortest path back to its source, as edges of `knots.graph`. */
   private pathBack(
     { edge, from, to }: Candidate,
     mask: number,
@@ -170,17 +170,17 @@ export class KnotSearch {
     const stepsBefore = finder.steps
     const path = finder.shortest(from, to, mask, { of, lowest: of[to]!, highest: of[from]! })
     if (path === undefined) {
-      this.vainSteps += finder.steps - stepsBefore
+      this.wastedSteps += finder.steps - stepsBefore
       return undefined
     }
     return [edge, ...(isDoubled ? path.map((step) => graph.causes[step]!) : path)]
   }
 
   /**
-   * Each vertex twice: as reached by an anti-dependency, from where none leads on, and as reached by anything else. A
-   * cycle there is one without two anti-dependencies in a row. Causes are the edges of the graph itself.
+   * Builds a graph whose cycles have no two consecutive anti-dependencies. Each vertex gets a second copy, which
+   * anti-dependencies enter but cannot leave. An edge's cause is its index in the original graph.
    */
-  private withoutTwoSkips(): Searched {
+  private withoutAdjacentAntiDependencies(): Searched {
     if (this.doubled !== undefined) return this.doubled
     const { vertices, transactions, offsets, targets, kinds } = this.knots.graph
     const builder = new GraphBuilder(2 * transactions)
@@ -206,18 +206,18 @@ function hasEdge({ offsets, targets, kinds }: Graph, source: number, target: num
   return false
 }
 
-/** An edge, and its ends in the graph that is searched for a way back. */
+/** An edge, and the endpoints of the return path to search for. */
 interface Candidate {
   readonly edge: number
   readonly from: number
   readonly to: number
-  /** How far the way back may lead; -1 where it is a single edge. */
+  /** An estimate of the return path's length, or -1 if it is a single edge. */
   readonly span: number
 }
 
 interface Searched {
   readonly graph: Graph
   readonly finder: PathFinder
-  /** True where vertices stand for those of the knots' graph twice. */
+  /** Whether the graph has two copies of each original vertex. */
   readonly isDoubled: boolean
 }

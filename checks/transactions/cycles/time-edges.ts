@@ -3,11 +3,9 @@ import type { GraphBuilder } from '../graph/graph.ts'
 import type { TransactionTable } from '../history/table.ts'
 
 /**
- * Adds what comes before what because of time: in a process, what was asked after an answer; and overall, what was
- * invoked when another had returned. Only a transaction that ended `ok` comes before others: nobody knows when one
- * without an answer takes effect. Some five edges a transaction, however many run side by side: all that returned
- * between two invocations lead into a joint, which leads to what is invoked until the next return, and to the next
- * joint.
+ * Adds process-order and real-time edges. Only `ok` transactions precede others, since one with an unknown outcome may
+ * take effect at any time. Joints keep this to about five edges per transaction: consecutive returns lead into one
+ * joint, which leads to the following invocations and to the next joint.
  */
 export function addTimeEdges(builder: GraphBuilder, table: TransactionTable): void {
   const lastOfProcess = new Int32Array(table.operations.length).fill(-1)

@@ -9,37 +9,37 @@ import type { Kind } from './order-in-time.ts'
 import { searchOrders } from './version-search.ts'
 import { windowsOf } from '../history/windows.ts'
 
-export type LevelJudgement =
+export type LevelResult =
   | { readonly verdict: 'ok' }
-  /** With a few transactions that no order explains, found when they are asked for. */
+  /** `core` computes a small set of transactions that has no valid order. */
   | { readonly verdict: 'violated'; readonly core: () => Observed }
-  /** Nothing speaks against it, but the steps ran out, or there were too many transactions to look at all together. */
+  /** No violation was found, but the budget ran out or there were too many transactions to check together. */
   | { readonly verdict: 'unknown'; readonly isCut: boolean }
 
-/** The levels that hold where each transaction took a snapshot, and there is an order of these in real time. */
+/** The levels that strong snapshot isolation implies. */
 const OF_SNAPSHOTS = withWeaker('strong-snapshot-isolation')
-/** Steps for an order in real time, for each transaction. */
+/** The step budget per transaction for finding a real-time order. */
 const STEPS_IN_TIME = 20
-/** Steps for all levels that were not asked about. */
+/** The step budget for all levels other than the requested one. */
 const STEPS_BESIDE = 250_000
-/** Steps for finding fewer transactions that no order explains: so many times those that it took to find the first. */
+/** The budget for minimizing a violation, as a multiple of the steps needed to find it. */
 const CORE_FACTOR = 50
 
-/** Says whether what was seen can have come about under a level, by looking for an order that its definition allows. */
-export class DefinitionJudge {
+/** Checks an isolation level by searching for an order that satisfies its definition. */
+export class DefinitionChecker {
   steps = 0
   private readonly observer: Observer
   private readonly parts: readonly (readonly number[])[]
   private readonly isCircular: boolean
-  private readonly known = new Map<Definition, LevelJudgement>()
+  private readonly known = new Map<Definition, LevelResult>()
 
-  /** Whether there is an order in real time, where it is known. */
+  /** Caches whether a real-time order of each kind was found. */
   private readonly inTime = new Map<Kind, boolean>()
 
   /**
-   * @param parts transactions that can be judged apart from all others.
-   * @param isCircular true where each part goes in a circle, and all orders of versions are known but those of the last
-   * ones: then cycles have been looked for already, wherever they are all that a level forbids.
+   * @param parts groups of transactions that can be checked independently.
+   * @param isCircular whether each part is strongly connected and the version order is known except for the last
+   * writes. Levels that forbid only cycles have then been checked already.
    */
   constructor(observer: Observer, parts: readonly (readonly number[])[], isCircular: boolean) {
     this.isCircular = isCircular
@@ -49,20 +49,18 @@ export class DefinitionJudge {
     this.parts = parts
   }
 
-  judge(level: IsolationLevel, budgetSteps: number): LevelJudgement {
+  judge(level: IsolationLevel, budgetSteps: number): LevelResult {
     const definition = DEFINITIONS[level]
     if (definition === undefined || (this.isCircular && isOfCycles(definition))) return { verdict: 'ok' }
     const known = this.known.get(definition)
     if (known !== undefined) return known
     const isInTime = this.hasOrder('serial') || (OF_SNAPSHOTS.has(level) && this.hasOrder('snapshot'))
-    const judgement: LevelJudgement = isInTime
-      ? { verdict: 'ok' }
-      : this.judgeParts(definition, this.steps + budgetSteps)
-    this.known.set(definition, judgement)
-    return judgement
+    const result: LevelResult = isInTime ? { verdict: 'ok' } : this.checkParts(definition, this.steps + budgetSteps)
+    this.known.set(definition, result)
+    return result
   }
 
-  /** The levels that do not hold by what was found, or by their definitions, as far as few steps tell. */
+  /** The levels that the anomalies rule out, or that a search with a small budget refutes. */
   ruledOut(found: readonly (AnomalyName | Mark)[]): ReadonlySet<IsolationLevel> {
     const stepsAtMost = this.steps + STEPS_BESIDE
     const violated: IsolationLevel[] = []
@@ -76,7 +74,7 @@ export class DefinitionJudge {
     return ruledOutBy(found, violated)
   }
 
-  /** True where an order is found that is as the strictest level asks that the kind is of. */
+  /** Whether a real-time order of this kind is found, which satisfies the strictest level of that kind. */
   private hasOrder(kind: Kind): boolean {
     const known = this.inTime.get(kind)
     if (known !== undefined) return known
@@ -87,12 +85,12 @@ export class DefinitionJudge {
     return isFound
   }
 
-  private judgeParts(definition: Definition, stepsAtMost: number): LevelJudgement {
-    let isWhole = true
+  private checkParts(definition: Definition, stepsAtMost: number): LevelResult {
+    let isComplete = true
     for (const part of this.parts) {
       const all = new Set(part)
       const windows = windowsOf(part)
-      isWhole &&= windows.length === 1
+      isComplete &&= windows.length === 1
       for (const window of windows) {
         if (this.steps > stepsAtMost) return { verdict: 'unknown', isCut: true }
         const observed = this.observer.among(window, all)
@@ -102,10 +100,10 @@ export class DefinitionJudge {
         if (verdict === 'unknown') return { verdict, isCut: true }
       }
     }
-    return isWhole ? { verdict: 'ok' } : { verdict: 'unknown', isCut: false }
+    return isComplete ? { verdict: 'ok' } : { verdict: 'unknown', isCut: false }
   }
 
-  /** As few of the transactions as still have no order: halves, quarters and so on are left out where they can be. */
+  /** Minimizes a failing set of transactions by removing halves, quarters and so on. */
   private coreOf(observed: Observed, part: ReadonlySet<number>, definition: Definition, steps: number): Observed {
     let core = observed
     let stepsLeft = CORE_FACTOR * steps

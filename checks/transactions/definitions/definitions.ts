@@ -1,27 +1,26 @@
 import type { IsolationLevel } from '../levels/levels.ts'
 
 /**
- * What a level asks of the order of transactions and of versions, beside what no reader may find at all: there must be
- * an order in which nothing comes before itself, with these in it. A transaction that wrote a version comes before
- * whoever read it. What else there is, each field says.
+ * The ordering constraints of an isolation level, apart from its directly forbidden reads. The level holds if some
+ * version order makes them acyclic. A writer always precedes its readers, and the fields add further constraints.
  */
 export interface Definition {
   /**
-   * `one`: a transaction has one place in the order. `snapshot`: one where it read and a later one where it wrote.
-   * `each`: one for each thing it did, and behind them the one that others see.
+   * A transaction's points in the order. `one`: a single point. `snapshot`: a read point and a later commit point.
+   * `each`: one per micro-operation, followed by the commit.
    */
   readonly places: 'one' | 'snapshot' | 'each'
-  /** Which place of a transaction comes after whoever wrote the version before its own. */
+  /** Which of a transaction's points must follow the commit of the version that it overwrites. */
   readonly overwrites: 'commit' | 'snapshot' | 'write'
-  /** Of whom it counts that they came before whoever overwrote what they had read: anti-dependencies. */
+  /** Which transactions must precede the overwriter of a version that they read (anti-dependencies). */
   readonly misses: 'nobody' | 'writers' | 'everybody'
   /**
-   * Whose writes a read must not be older than. `past`: of all that came before. `causes`: of those from whom the reader
-   * read, from whom these did, and so on. `sources`: of those from whom it read; `sources so far`: had read by then.
-   * `overwritten`: of those whose version of the same key the reader overwrote.
+   * The transactions whose writes a read must reflect. `past`: all earlier ones. `causes`: those that the reader
+   * transitively read from. `sources`: those that it read from directly. `sources so far`: those that it had read from
+   * by then. `overwritten`: those whose version of the same key it overwrote.
    */
   readonly sees: 'nobody' | 'past' | 'causes' | 'sources' | 'sources so far' | 'overwritten'
-  /** Who else comes before whom: what a process did earlier, or all that had returned. */
+  /** Also requires process order or real-time order. */
   readonly time?: 'process' | 'realtime'
 }
 
@@ -30,7 +29,7 @@ const CONSISTENT: Definition = { ...COMMITTED, sees: 'past' }
 const SNAPSHOT: Definition = { places: 'snapshot', overwrites: 'snapshot', misses: 'everybody', sees: 'past' }
 const SERIAL: Definition = { places: 'one', overwrites: 'commit', misses: 'everybody', sees: 'past' }
 
-/** None for levels that say nothing of reads: of those the graph of writes alone decides. */
+/** Undefined for levels that do not constrain reads. The write dependencies alone decide those. */
 export const DEFINITIONS: Readonly<Record<IsolationLevel, Definition | undefined>> = {
   'read-uncommitted': undefined,
   'read-committed': COMMITTED,

@@ -9,8 +9,8 @@ import { inWords } from '../../plain.ts'
 import type { TransactionTable } from '../history/table.ts'
 import { keyInWords } from '../history/transaction.ts'
 
-/** What each level asks of transactions that have no order, the rest of a sentence that begins `However it asks that`. */
-const ASKS: Readonly<Record<IsolationLevel, string>> = {
+/** The requirement of each level, worded to follow "requires that" in an explanation. */
+const REQUIREMENTS: Readonly<Record<IsolationLevel, string>> = {
   'read-uncommitted': 'writes are totally ordered',
   'read-committed': 'no transaction reads from a later one',
   'monotonic-atomic-view':
@@ -40,7 +40,7 @@ const ASKS: Readonly<Record<IsolationLevel, string>> = {
   'strict-serializable': 'transactions appear to run one at a time, in real-time order',
 }
 
-/** Adds that some transactions have no order, with all that they tell of each other. */
+/** Reports transactions that have no valid order, with the constraints between them. */
 export function orderFinding(
   core: Observed,
   level: IsolationLevel,
@@ -65,11 +65,11 @@ export function orderFinding(
   findings.add('no-order', members, () => [
     ...new Set(reads.map(readSentence).filter((sentence) => sentence !== undefined)),
     ...timeSentences(core, level, table, name),
-    `However ${level} requires that ${ASKS[level]}, and no order satisfies this: a contradiction`,
+    `However ${level} requires that ${REQUIREMENTS[level]}, and no order satisfies this: a contradiction`,
   ])
 }
 
-/** Who came before whom in time, where the level speaks of it: each with the next one after it only. */
+/** Describes the process or real-time order, if the level uses it, omitting pairs that follow by transitivity. */
 function timeSentences(
   { members, isEarlier }: Observed,
   level: IsolationLevel,

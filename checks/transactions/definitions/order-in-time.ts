@@ -1,30 +1,29 @@
 import { INITIAL } from '../history/observed.ts'
 import type { Observed } from '../history/observed.ts'
 
-/** What a transaction does to registers, in numbers of versions. */
+/** The versions that a transaction reads and writes. */
 interface Task {
   readonly reads: readonly number[]
   readonly writes: readonly number[]
 }
 
-/** What may come next, the best first, and how much of it was tried: a transaction, or its commit as `~transaction`. */
+/** A backtracking point. Candidates are transactions, or commits encoded as `~transaction`, with the best first. */
 interface Frame {
   readonly candidates: readonly number[]
   next: number
 }
 
 /**
- * `serial`: one transaction after the other. `snapshot`: each reads at one moment and writes at a later one, and no two
- * that write a key are under way at once.
+ * `serial`: transactions run one at a time. `snapshot`: each reads at one point and commits later, and writers of the
+ * same key do not overlap.
  */
 export type Kind = 'serial' | 'snapshot'
 
 /**
- * Whether the transactions can have come in an order of the kind that keeps to real time: the strictest that there is of
- * it, so that all weaker levels hold as well. Each is put in order as soon as it fits, who returned first before others.
- * That needs a few looks at each where a store was in order, however long the history is.
+ * Searches for a serial or snapshot order that respects real time. Finding one proves all weaker levels too. The search
+ * is greedy, earliest return first, so a correct history of any length takes a few steps per transaction.
  *
- * @returns undefined where no order was found within the steps; there may be one.
+ * @returns undefined if the budget ran out.
  */
 export function hasOrderInTime(observed: Observed, kind: Kind, budgetSteps: number): boolean | undefined {
   return new OrderSearch(observed, kind).run(budgetSteps)
@@ -33,11 +32,11 @@ export function hasOrderInTime(observed: Observed, kind: Kind, budgetSteps: numb
 class OrderSearch {
   private readonly tasks: readonly Task[]
   private readonly keyOf: number[] = []
-  /** Of each version, how many that read it are still to come. */
+  /** The number of remaining readers of each version. */
   private readonly readersLeft: number[] = []
   /** The version of each key now. */
   private readonly current: number[]
-  /** Those that have read and not yet written, and the keys that they will write. */
+  /** The transactions that have begun but not committed, and the keys that they will write. */
   private readonly open = new Set<number>()
   private readonly isTaken: Uint8Array
   private readonly kind: Kind
@@ -90,7 +89,7 @@ class OrderSearch {
     return true
   }
 
-  /** A commit takes nothing from the others once it fits, nor does one that only reads. */
+  /** A possible commit or read-only transaction never rules out an order, so it needs no alternatives. */
   private frame(): Frame {
     for (const member of this.open) if (this.canCommit(member, 0)) return { candidates: [~member], next: 0 }
     const candidates = this.waiting.next().filter((member) => this.canBegin(member))
@@ -107,7 +106,7 @@ class OrderSearch {
     )
   }
 
-  /** Nobody else needs what it overwrites. */
+  /** Whether no other transaction still has to read a version that this one overwrites. */
   private canCommit(member: number, own: number): boolean {
     const { reads, writes } = this.tasks[member]!
     return writes.every((version) => {
@@ -166,7 +165,7 @@ class OrderSearch {
   }
 }
 
-/** Those that have not begun by invocation, and those that have not ended by return. */
+/** The transactions that have not begun, by invocation, and those that have not finished, by return. */
 class Waiting {
   private readonly observed: Observed
   readonly invoked: Links
@@ -189,7 +188,7 @@ class Waiting {
     this.returned = new Links(byReturn)
   }
 
-  /** All that nobody who has not come yet had returned before; who returned first comes first. */
+  /** The transactions that no unfinished one precedes in real time, earliest return first. */
   next(): number[] {
     const [first] = this.returned.from()
     if (first === undefined) return []
@@ -202,7 +201,7 @@ class Waiting {
   }
 }
 
-/** A list that forgets items and takes them back in the opposite order (D. Knuth, "Dancing links", 2000). */
+/** A linked list whose removals can be undone in reverse order (D. Knuth, "Dancing links", 2000). */
 class Links {
   private readonly before: Int32Array
   private readonly after: Int32Array

@@ -9,7 +9,7 @@ export interface Search {
   readonly steps: number
 }
 
-/** Of two versions, that one was taken to be the older; and what had been taken to be so before. */
+/** A guessed order of two versions, linked to the previous guess. */
 interface Choice {
   readonly older: Version
   readonly newer: Version
@@ -17,9 +17,8 @@ interface Choice {
 }
 
 /**
- * Whether some order of the versions of each key, and of the transactions, is as the definition of a level asks. What
- * follows from what is known is added until nothing more does; then two versions whose order is still open are taken to
- * be in the one order, and if that leads nowhere in the other.
+ * Searches for version and transaction orders that satisfy a level's definition. It propagates constraints to a fixed
+ * point, then guesses the order of two versions and backtracks on a contradiction.
  */
 export function searchOrders(observed: Observed, definition: Definition, budgetSteps: number): Search {
   const places = new Places(observed, definition)
@@ -53,7 +52,7 @@ export function searchOrders(observed: Observed, definition: Definition, budgetS
   }
 }
 
-/** Adds all choices up to the last; false where that cannot be. */
+/** Adds a chain of guesses to the order. Returns false on a contradiction. */
 function isAdded(order: ClosedOrder, places: Places, last: Choice): boolean {
   for (let choice: Choice | undefined = last; choice !== undefined; choice = choice.before) {
     if (!places.follow(order, choice.older, choice.newer)) return false
@@ -61,20 +60,20 @@ function isAdded(order: ClosedOrder, places: Places, last: Choice): boolean {
   return true
 }
 
-/** A version of a key, as a place in the order: behind all that came before it, and before all that came after it. */
+/** A version's points in the order: `after` follows all older versions, and `before` precedes all newer ones. */
 interface Version {
   readonly write: ObservedWrite
   readonly after: number
   readonly before: number
 }
 
-/** Where each transaction has its places in the order. */
+/** Assigns each transaction its points in the order. */
 class Places {
   count = 0
   readonly commits: number[] = []
   readonly firsts: number[] = []
   readonly versions = new Map<number, readonly Version[]>()
-  /** In the order of the reads. */
+  /** The point of each read in `Observed.reads`. */
   readonly reads: readonly number[]
   private readonly ofOperations: ReadonlyMap<number, number>[] = []
 
@@ -104,18 +103,18 @@ class Places {
     }
   }
 
-  /** False where it cannot be. */
+  /** Orders two versions. Returns false on a contradiction. */
   follow(order: ClosedOrder, older: Version, newer: Version): boolean {
     return order.add(older.before, newer.after)
   }
 }
 
-/** What a reader has to know of, where that depends on the order of versions. */
+/** The visibility rules that depend on the version order. */
 const MATTERS: ReadonlySet<Definition['sees']> = new Set(['past', 'overwritten'])
 
-/** What follows from what, until nothing more does. */
+/** Propagates ordering constraints to a fixed point. */
 class Rules {
-  /** Pairs of versions, and pairs of a read and a version, that were looked at. */
+  /** The number of version pairs and read-version pairs examined. */
   steps = 0
   private readonly observed: Observed
   private readonly definition: Definition
@@ -124,8 +123,8 @@ class Rules {
   private readonly isWriter: readonly boolean[]
   private readonly readFrom = new Map<number, number>()
   private readonly pairs: readonly (readonly [Version, Version])[]
-  /** How many of them there are. */
-  private readonly looks: number
+  /** The number of such pairs in one pass. */
+  private readonly pairsPerPass: number
 
   constructor(observed: Observed, definition: Definition, places: Places) {
     this.observed = observed
@@ -142,10 +141,10 @@ class Rules {
       versions.flatMap((first, at) => versions.slice(at + 1).map((second) => [first, second] as const)),
     )
     const versionsOf = (key: number): number => places.versions.get(key)?.length ?? 0
-    this.looks = observed.reads.reduce((sum, { key }) => sum + versionsOf(key), this.pairs.length)
+    this.pairsPerPass = observed.reads.reduce((sum, { key }) => sum + versionsOf(key), this.pairs.length)
   }
 
-  /** Adds what is known from the start; false where it cannot be. */
+  /** Adds the initial constraints. Returns false on a contradiction. */
   begin(order: ClosedOrder): boolean {
     const { observed, places, definition } = this
     const inTurn = places.firsts.every((first, member) => {
@@ -168,7 +167,7 @@ class Rules {
 
   private inTime(order: ClosedOrder, time: 'process' | 'realtime'): boolean {
     const { firsts, commits } = this.places
-    // The last first, before which nothing is known yet that would have to be told as well.
+    // Go backwards, so that each transaction has no predecessors yet whose closure would need updating.
     for (let first = commits.length - 1; first >= 0; first--) {
       const isRight = firsts.every(
         (place, second) =>
@@ -187,13 +186,13 @@ class Rules {
     })
   }
 
-  /** Adds all that follows; false where something would come before itself. */
+  /** Adds all implied constraints. Returns false if they form a cycle. */
   follow(order: ClosedOrder): boolean {
     for (let before = -1; before !== order.changes;) {
       before = order.changes
-      this.steps += this.looks
+      this.steps += this.pairsPerPass
       for (const [first, second] of this.pairs) {
-        // If the one cannot come behind the other it comes before it.
+        // If one version cannot follow the other, it must precede it.
         if (order.has(first.after, second.before) && !this.places.follow(order, first, second)) return false
         if (order.has(second.after, first.before) && !this.places.follow(order, second, first)) return false
       }
@@ -208,7 +207,7 @@ class Rules {
     const versions = places.versions.get(read.key)
     if (versions === undefined) return true
     const found = versions.find(({ write }) => write.writer === read.source)
-    // What came right behind what its writer had read comes before all that is newer.
+    // The reader's own write directly follows the version that it read, so it precedes all other newer versions.
     const own =
       definition.sees === 'overwritten' ? versions.find(({ write }) => write.writer === read.reader) : undefined
     const counts = definition.misses === 'everybody' || (definition.misses === 'writers' && this.isWriter[read.reader]!)
@@ -249,9 +248,9 @@ class Rules {
     return this.readFrom.get(writer * this.observed.members.length + reader) ?? Infinity
   }
 
-  /** Two versions of a key of which it is still open which is the older one. */
+  /** Two versions of a key whose order is still undecided. */
   undecided(order: ClosedOrder): readonly [Version, Version] | undefined {
-    // Where it does not matter to any reader, what is open can be in any order that goes with the rest.
+    // If no read depends on the version order, any topological order will do.
     if (!MATTERS.has(this.definition.sees) && this.definition.misses === 'nobody') return undefined
     return this.pairs.find(
       ([first, second]) => !order.has(first.before, second.after) && !order.has(second.before, first.after),

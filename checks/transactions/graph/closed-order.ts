@@ -1,11 +1,8 @@
-/**
- * What comes before what among a few nodes, always with all that follows from it: a row of bits for each node says
- * which others come after it.
- */
+/** A transitively closed partial order on a small number of nodes, stored as one bit set of successors per node. */
 export class ClosedOrder {
-  /** Words of bits that were written so far. */
+  /** A measure of the work done, mostly in words written. */
   steps = 0
-  /** How often something was added that did not follow already. */
+  /** The number of added edges that were not already implied. */
   changes = 0
   private readonly nodes: number
   private readonly words: number
@@ -21,7 +18,7 @@ export class ClosedOrder {
     return (this.rows[before * this.words + (after >>> 5)]! & (1 << (after & 31))) !== 0
   }
 
-  /** False where the other way round is known, or both are the same: then nothing changes. */
+  /** Adds an edge. Returns false, and changes nothing, if it would create a cycle. */
   add(before: number, after: number): boolean {
     this.steps += 1
     if (before === after || this.has(after, before)) return false

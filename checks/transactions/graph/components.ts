@@ -4,7 +4,7 @@ import type { Graph } from './graph.ts'
 /** Strongly connected components: two vertices share one exactly where a cycle goes through both. */
 export interface Components {
   readonly count: number
-  /** Of each vertex. Where an edge leads from one component to another, the other's number is smaller. */
+  /** The component of each vertex. Edges between components always lead to a lower number. */
   readonly of: Int32Array
   /** How many vertices each has. */
   readonly sizes: Int32Array
@@ -23,7 +23,7 @@ export function componentsOf(graph: Graph, mask: number): Components {
   const allowed = mask | PASS
   const component = new Int32Array(vertices).fill(-1)
   const sizes: number[] = []
-  // The number of a vertex in the order of discovery, and the smallest that it reaches; 0 where it was not seen yet.
+  // Each vertex's discovery index and low-link, or 0 if it has not been visited.
   const found = new Int32Array(vertices)
   const lowest = new Int32Array(vertices)
   const nextEdge = new Int32Array(vertices)

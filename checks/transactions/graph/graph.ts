@@ -1,35 +1,34 @@
 /**
- * What must come before what, as a directed graph of numbers. The first vertices are transactions; behind them come
- * joints, through which many edges pass that would otherwise be one for each pair: an edge into a joint is of a kind,
- * and goes on from there by edges that only pass.
+ * The dependency graph. Its first vertices are transactions, and the rest are joints: auxiliary vertices that avoid one
+ * edge per pair in many-to-many relations. The edge into a joint carries the kind, and `PASS` edges lead out of it.
  */
 
-/** Kinds of edges, each a bit. A. Adya, "Weak Consistency", 1999, section 3.2; and what clients can tell of time. */
+/** Edge kinds as bit flags: the dependencies of A. Adya, "Weak Consistency", 1999, section 3.2, and timing edges. */
 export const WW = 1
-/** Reads what the other wrote. */
+/** The target read what the source wrote. */
 export const WR = 2
-/** Read what the other overwrote: an anti-dependency. */
+/** An anti-dependency: the target overwrote what the source read. */
 export const RW = 4
-/** One after the other in the same process. */
+/** The target follows the source in the same process. */
 export const PROCESS = 8
-/** One had returned when the other was invoked. */
+/** The source returned before the target was invoked. */
 export const REALTIME = 16
-/** Out of a joint: belongs to the edge that led into it. */
+/** Leaves a joint, continuing the edge that entered it. */
 export const PASS = 32
 
 /** Edges by vertex: those of `vertex` are from `offsets[vertex]` up to `offsets[vertex + 1]`. */
 export interface Graph {
   readonly vertices: number
-  /** Vertices below are transactions, those from there on are joints. */
+  /** The number of transaction vertices. The remaining vertices are joints. */
   readonly transactions: number
   readonly offsets: Int32Array
   readonly targets: Int32Array
   readonly kinds: Uint8Array
-  /** What it follows from, for explanations: a write's number, or -1. */
+  /** For explanations: the write that gave rise to each edge, or -1. */
   readonly causes: Int32Array
 }
 
-/** Collects edges; grows as they come. */
+/** Collects edges in growable arrays. */
 export class GraphBuilder {
   private readonly transactions: number
   private vertices: number
@@ -39,7 +38,7 @@ export class GraphBuilder {
   private causes: Int32Array
   private kinds: Uint8Array
 
-  /** @param expected how many edges there may be; more are no harm. */
+  /** @param expected the initial edge capacity. */
   constructor(transactions: number, expected = 1024) {
     this.transactions = transactions
     this.vertices = transactions
@@ -49,7 +48,7 @@ export class GraphBuilder {
     this.kinds = new Uint8Array(expected)
   }
 
-  /** How many edges there are by now. */
+  /** The number of edges added so far. */
   get edges(): number {
     return this.count
   }
@@ -66,7 +65,7 @@ export class GraphBuilder {
     this.causes[this.count++] = cause
   }
 
-  /** The graph of all edges; of a vertex, in the order in which they came. */
+  /** Builds the graph. Each vertex's edges keep their insertion order. */
   build(): Graph {
     const { count, sources, vertices } = this
     const offsets = new Int32Array(vertices + 1)

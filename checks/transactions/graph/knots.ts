@@ -3,20 +3,19 @@ import { GraphBuilder, PASS, PROCESS, REALTIME, RW, WR, WW } from './graph.ts'
 import type { Graph } from './graph.ts'
 
 /**
- * What is left of a graph when everything is taken away that no cycle goes through: its strongly connected components
- * of two vertices or more, here called knots.
+ * The part of a graph that lies on cycles: its strongly connected components with several vertices, called knots here.
  */
 export interface Knots {
   readonly graph: Graph
-  /** The transaction that each of the graph's first vertices stands for: knot by knot, and by time in each. */
+  /** The transaction of each non-joint vertex, grouped by knot and sorted by time within each. */
   readonly transactionOf: Int32Array
-  /** The first vertex of each knot, and behind the last the number of transactions in all. */
+  /** The first vertex of each knot, followed by the total number of transactions. */
   readonly firstOf: Int32Array
 }
 
 /**
- * The knots of a graph, the one with the earliest transaction first. Edges of the order in a process are hung on joints
- * of their own, so that one of them leads to everything that the process did later, as one in time does.
+ * Extracts the knots, ordered by their earliest transaction. Process edges are routed through joints, so that one edge
+ * reaches all later transactions of the process, as a real-time edge does.
  */
 export function knotsOf(graph: Graph): Knots | undefined {
   const components = componentsOf(graph, WW | WR | RW | PROCESS | REALTIME)
@@ -52,7 +51,7 @@ export function membersOf(knots: Knots | undefined): readonly (readonly number[]
   ])
 }
 
-/** The edges that stay in one component, among the given vertices, which are numbered anew in their order. */
+/** The subgraph of edges that stay within a component, with the given vertices renumbered in order. */
 function withinKnots(graph: Graph, component: Int32Array, vertices: readonly number[], transactions: number): Graph {
   const { offsets, targets, kinds, causes } = graph
   const numberOf = new Map(vertices.map((vertex, number) => [vertex, number]))

@@ -1,7 +1,7 @@
 import { PASS } from './graph.ts'
 import type { Graph } from './graph.ts'
 
-/** A path by its edges: numbers in the graph's lists, those that only pass among them. */
+/** A path as a list of edge indexes, including `PASS` edges. */
 export type Path = readonly number[]
 
 /** Which vertices a path may go through, by their component. */
@@ -11,7 +11,7 @@ export interface Bounds {
   readonly highest: number
 }
 
-/** Finds shortest paths in one graph, again and again, in arrays that are used again. */
+/** Finds shortest paths in one graph, reusing its arrays between searches. */
 export class PathFinder {
   /** Edges looked at so far. */
   steps = 0
@@ -19,7 +19,7 @@ export class PathFinder {
   private readonly distances: Int32Array
   private readonly edgeTo: Int32Array
   private readonly sourceOf: Int32Array
-  /** A distance counts only where the search is the present one. */
+  /** The search that last reached each vertex. Distances from earlier searches are stale. */
   private readonly searchOf: Int32Array
   private search = 0
 
@@ -32,10 +32,9 @@ export class PathFinder {
   }
 
   /**
-   * A path from one vertex to another with the fewest edges that do not only pass, by breadth-first search; undefined
-   * where there is none.
+   * A shortest path by breadth-first search, or undefined if there is none. `PASS` edges have length 0.
    *
-   * @param mask the kinds of edges that count.
+   * @param mask the edge kinds to follow.
    */
   shortest(from: number, to: number, mask: number, bounds: Bounds): Path | undefined {
     const { offsets, targets, kinds } = this.graph
@@ -45,7 +44,7 @@ export class PathFinder {
     let level = [from]
     for (let distance = 0; level.length > 0; distance++) {
       const next: number[] = []
-      // Joints are put behind the level that they belong to while it is gone through.
+      // `PASS` edges append to the current level while it is being scanned.
       for (let at = 0; at < level.length; at++) {
         const vertex = level[at]!
         if (this.distances[vertex] !== distance) continue

@@ -1,13 +1,12 @@
 import { canonical, samePlain } from '../../plain.ts'
 import type { Key, TransactionHistory } from './transaction.ts'
 
-/** What stores put where nothing was written yet. A single register that held one of these is no accident. */
+/** Common default values. These are plausible as an initial value even if only one register returned them. */
 const EMPTY: readonly unknown[] = [0, '', false, [], {}]
 
 /**
- * The value that all registers may have held at first: the only one that was read though nobody wrote it, by a transaction
- * that began before any write of that register had ended. Undefined where there is none, or where it is one odd value
- * of one register, which is more likely to be wrong.
+ * Infers the registers' initial value: the only unwritten value that was read before any write to its register
+ * completed. Undefined if there is none, or if it is an unusual value in a single register, which is more likely a bug.
  */
 export function firstValueOf(history: TransactionHistory): unknown {
   const written = new Set<string>()

@@ -2,17 +2,17 @@ import type { GraphBuilder } from '../graph/graph.ts'
 import type { TransactionTable } from './table.ts'
 import type { Writes } from './writes.ts'
 
-/** What a workload's analysis hands to the search for cycles, beside the edges and the direct findings. */
+/** The dependencies and version order that a workload's analysis has inferred. */
 export interface Inference {
   readonly builder: GraphBuilder
   /** Why one transaction comes before the other, the rest of a sentence that begins `T1 < T2, because`. */
   readonly reason: (edge: Dependency, name: (transaction: number) => string) => string
   readonly writes: Writes
-  /** Of each micro-operation the write whose version it read, or one of INITIAL and NO_SOURCE. */
+  /** For each micro-operation, the write that it read from, or INITIAL or NO_SOURCE. */
   readonly sources: Int32Array
-  /** Of two writes of a key, the one with the smaller rank made the older version; of equal ranks nobody knows. */
+  /** Orders the writes of a key, oldest first. Equal ranks mean that the order is unknown. */
   readonly rankOf: (write: number) => number
-  /** Pairs of writes of a key of which the first made the older version, beside what ranks say. */
+  /** Pairs of writes whose order is known in addition to the ranks. */
   readonly follows: readonly (readonly [older: number, newer: number])[]
 }
 
@@ -21,31 +21,30 @@ export interface Dependency {
   readonly source: number
   readonly target: number
   readonly kind: number
-  /** The write that it follows from: of the target where it is overwritten, of the source where it is read. */
+  /** The write behind the edge: the source's for `WR`, and otherwise the target's. */
   readonly cause: number
 }
 
-/** Transactions that come before others for a reason of one kind. */
+/** A source for `allBefore`, with the kind of its edges. */
 export interface Before {
   readonly transaction: number
   readonly kind: number
 }
 
-/** A transaction that comes after others because of a write of its own. */
+/** A target for `allBefore`, with the write that causes its edges. */
 export interface After {
   readonly transaction: number
   readonly write: number
 }
 
-/** Up to this many edges are worth no joints. */
+/** Up to this many edges are added directly, without joints. */
 const FEW_EDGES = 64
 
 /**
- * Each of the first comes before each of the others, but none before itself. So many pairs take an edge each only
- * where they are few; otherwise the later ones are hung on two chains of joints, of which one leads to all those before
- * a place and the other to all those from there on, so that a transaction that is among both can step around itself.
+ * Connects every source to every target except itself. For large sets, the targets are attached to two chains of
+ * joints, one for prefixes and one for suffixes, so that a transaction in both sets can skip itself.
  *
- * @param after each transaction once.
+ * @param after must not repeat a transaction.
  */
 export function allBefore(
   builder: GraphBuilder,
@@ -78,7 +77,7 @@ export function allBefore(
   }
 }
 
-/** Room for two edges of each micro-operation, and for those of time. */
+/** Estimates two edges per micro-operation, plus the timing edges. */
 export function expectedEdges({ keyOf, operations }: TransactionTable): number {
   return 2 * keyOf.length + 5 * operations.length + 16
 }

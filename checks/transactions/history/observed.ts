@@ -1,50 +1,50 @@
 import type { Inference } from './inference.ts'
 import type { TransactionTable } from './table.ts'
 
-/** Stands for whoever wrote what a key held at first. */
+/** A placeholder for the writer of a key's initial value. */
 export const INITIAL = -1
-/** Of a read that tells nothing of others: not answered, or of what the transaction wrote itself. */
+/** The source of a read whose result is unknown or comes from its own transaction. */
 export const NO_SOURCE = -2
 
-/** A read of what another transaction wrote, or of what was there at first. Transactions are called by their place. */
+/** A read of another transaction's write or of the initial value. Transactions are indexes into `members`. */
 export interface ObservedRead {
   readonly reader: number
   /** Its place in the transaction. */
   readonly place: number
   readonly key: number
-  /** Who wrote it, or INITIAL. */
+  /** The writing transaction, or INITIAL. */
   readonly source: number
 }
 
-/** That a transaction left a version of a key. */
+/** A version of a key that a transaction committed. */
 export interface ObservedWrite {
   readonly writer: number
   /** The place of its last write of the key. */
   readonly place: number
-  /** A version with a smaller rank is an older one; of equal ranks nobody knows. */
+  /** Lower ranks are older. Equal ranks mean that the order is unknown. */
   readonly rank: number
 }
 
-/** Transactions that took effect, and what is known of them, in a form in which every order of them can be tried. */
+/** Committed transactions and the known facts about them, prepared for an order search. */
 export interface Observed {
-  /** Their numbers in the table, by time. */
+  /** Their indexes in the transaction table, in invocation order. */
   readonly members: readonly number[]
   readonly reads: readonly ObservedRead[]
   /** By key. */
   readonly writes: ReadonlyMap<number, readonly ObservedWrite[]>
-  /** Writes of a key of which the first made the older version for a reason of its own. */
+  /** Pairs of writes whose order is known in addition to the ranks. */
   readonly follows: readonly (readonly [key: number, older: ObservedWrite, newer: ObservedWrite])[]
-  /** True where the first had ended when the other was asked for, by the same process or by anybody. */
+  /** Whether `first` returned before `second` was invoked. For `process`, they must also share a process. */
   readonly isEarlier: (first: number, second: number, time: 'process' | 'realtime') => boolean
-  /** A number that is smaller for who returned earlier; Infinity for no answer. */
+  /** The rank of the return, or Infinity if the outcome is unknown. */
   readonly returned: (member: number) => number
 }
 
-/** Tells what is known of some transactions among themselves. */
+/** Extracts the known facts about a subset of the transactions. */
 export class Observer {
   private readonly table: TransactionTable
   private readonly inference: Inference
-  /** Of each transaction the place of its invocation among all ends, and that of its return; none is Infinity. */
+  /** The ranks of each transaction's invocation and return. A missing return is Infinity. */
   private ends: { readonly invoked: Float64Array; readonly returned: Float64Array } | undefined
 
   constructor(table: TransactionTable, inference: Inference) {
@@ -53,8 +53,8 @@ export class Observer {
   }
 
   /**
-   * Of transactions in the part that are no members, reads are left out, so that whatever order explains the part
-   * explains the members as well. What was written outside the part came before all that is written in it.
+   * Omits reads from non-members within `part`, so that any valid order of the part is valid for the members too.
+   * Writes from outside the part are treated as initial values.
    */
   among(members: readonly number[], part: ReadonlySet<number>): Observed {
     const { table, inference } = this

@@ -7,19 +7,19 @@ import type { Transaction, TransactionHistory, Workload } from './transaction.ts
 /** The transactions of a history by number, in the order of their invocation, with keys as numbers. */
 export interface TransactionTable {
   readonly operations: readonly Operation<Transaction, Transaction>[]
-  /** What each did: with what its reads found, where that is known. */
+  /** The micro-operations of each, including read results if they are known. */
   readonly transactions: readonly Transaction[]
-  /** A number of the process of each. */
+  /** The process number of each. */
   readonly processOf: Int32Array
   /** True for those that ended `ok`. */
   readonly isOk: Uint8Array
   /** True for those whose reads are known. */
   readonly answered: Uint8Array
-  /** True for those that surely took effect: that ended `ok`, or of which somebody saw something. */
+  /** 1 for those that certainly committed: they ended `ok`, or one of their writes was read. */
   readonly committed: Uint8Array
-  /** Twice a number for its invocation, one more for its return, in their order; see `endsInOrder`. */
+  /** The invocations and returns in order, encoded as by `endsInOrder`. */
   readonly ends: Int32Array
-  /** The keys, each once, in the order in which they first came. */
+  /** The distinct keys, in order of first appearance. */
   readonly keys: readonly unknown[]
   /** The key of each micro-operation; those of transaction `number` begin at `firstMicro[number]`. */
   readonly keyOf: Int32Array
@@ -28,7 +28,7 @@ export interface TransactionTable {
 
 const WRITE_ACTION = { 'list-append': 'append', 'rw-register': 'w' } as const
 
-/** @throws HistoryError where an operation is no transaction of the workload. */
+/** @throws HistoryError if an operation is not a valid transaction for the workload. */
 export function tableOf(history: TransactionHistory, workload: Workload): TransactionTable {
   const { operations, ends } = byInvocation(history)
   const transactions = operations.map((operation) => transactionOf(operation, workload))
@@ -52,12 +52,12 @@ export function tableOf(history: TransactionHistory, workload: Workload): Transa
   return { operations, transactions, processOf, isOk, answered, committed: isOk.slice(), ends, keys, keyOf, firstMicro }
 }
 
-/** The numbers of those that took effect. */
+/** The indexes of the committed transactions. */
 export function committedIn({ committed }: TransactionTable): readonly number[] {
   return [...committed.keys()].filter((transaction) => committed[transaction] === 1)
 }
 
-/** Numbers things in the order in which they first come, from 0. */
+/** Assigns ids from 0 in order of first appearance, and calls `first` for each new value. */
 function numbering(first: (thing: unknown) => void): (thing: unknown) => number {
   const numbers = new Map<unknown, number>()
   return (thing) => {

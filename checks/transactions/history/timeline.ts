@@ -4,10 +4,9 @@ import type { History } from '../../history.ts'
 const MOVES_PER_ELEMENT = 64
 
 /**
- * Sorts in place. The ends of operations come nearly in order, so that insertion takes a few moves each; a list in
- * disorder is sorted as any other.
+ * Sorts in place by insertion, which is fast for nearly ordered events, and falls back to a general sort.
  *
- * @param difference positive where the first belongs behind the second; never 0.
+ * @param difference a comparator that never returns 0.
  */
 export function sortNearlySorted(list: Int32Array, difference: (left: number, right: number) => number): void {
   let movesLeft = MOVES_PER_ELEMENT * list.length
@@ -22,11 +21,10 @@ export function sortNearlySorted(list: Int32Array, difference: (left: number, ri
 }
 
 /**
- * All invocations, and the returns of operations that ended `ok`, in one order. An end is twice the operation's place
- * in the history, and one more for its return.
+ * Sorts all invocations and the returns of `ok` operations, encoded as `2 * index` and `2 * index + 1`.
  *
- * They are ordered by time; where two have the same time, by the events of the trace, if the history has them.
- * Otherwise invocations come first: then the operations count as concurrent, which never condemns a good history.
+ * Ties in time are broken by trace event, if available. Otherwise invocations come first, which treats the operations
+ * as concurrent and never rejects a valid history.
  */
 export function endsInOrder(history: History): Int32Array {
   const times = new Float64Array(2 * history.length)
@@ -50,7 +48,7 @@ export function endsInOrder(history: History): Int32Array {
   return merged(invocations, sortedReturns, difference)
 }
 
-/** The events of the trace at all ends that count, if there are events at all of them. */
+/** The trace event numbers of the invocations and returns, or undefined if any is missing. */
 function eventsOf(history: History): Float64Array | undefined {
   const isNumbered = history.every(
     ({ outcome, invokedAtEvent, returnedAtEvent }) =>

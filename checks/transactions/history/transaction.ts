@@ -27,7 +27,7 @@ export type TransactionHistory = History<Transaction, Transaction>
 /** `list-append`: append-only lists. `rw-register`: read-write registers. */
 export type Workload = 'list-append' | 'rw-register'
 
-/** A key or value in words: a plain name stands without quotes. */
+/** Formats a key or value, without quotes if it is a simple name. */
 export function plainWord(value: unknown): string {
   return typeof value === 'string' && /^:?\w[\w-]*$/.test(value) ? value : inWords(value)
 }
@@ -48,7 +48,7 @@ export function describeTransaction(input: Transaction, output?: Transaction): s
     .join(', ')
 }
 
-/** What a Map can tell apart by content: primitives as they are, everything else by its canonical text. */
+/** A Map key that compares by content: the primitive itself, or else its canonical text. */
 export function identityOf(value: unknown): unknown {
   return typeof value === 'object' && value !== null ? `plain ${canonical(value)}` : value
 }

@@ -1,7 +1,7 @@
-/** More transactions than these are not looked at together, as all pairs of them are kept. */
+/** The maximum number of transactions to check together, since that takes quadratic memory. */
 export const TOGETHER = 1_000
 
-/** Transactions by time, so many at once that they can be looked at together; each half of them comes twice. */
+/** Splits transactions into windows of the maximum size that overlap by half. */
 export function windowsOf(transactions: readonly number[]): readonly (readonly number[])[] {
   if (transactions.length <= TOGETHER) return [transactions]
   const windows: (readonly number[])[] = []

@@ -2,7 +2,7 @@ import { HistoryError } from '../../history-error.ts'
 import type { TransactionTable } from './table.ts'
 import { identityOf, keyInWords, plainWord } from './transaction.ts'
 
-/** Who wrote each value of each key; a write has a number. */
+/** Numbers all writes, and indexes them by key and value. */
 export class Writes {
   readonly count: number
   readonly keyOf: Int32Array
@@ -12,7 +12,7 @@ export class Writes {
   readonly nextOf: Int32Array
   /** The place in the transaction. */
   readonly placeOf: Int32Array
-  /** The writes of each key, one key behind the other: those of `key` begin at `firstOf[key]`. */
+  /** The writes grouped by key. Those of `key` start at `firstOf[key]`. */
   private readonly byKey: Int32Array
   private readonly firstOf: Int32Array
   private readonly indices = new Map<number, ReadonlyMap<unknown, number>>()
@@ -56,7 +56,7 @@ export class Writes {
     return this.table.transactions[this.writerOf[write]!]![this.placeOf[write]!]![2]
   }
 
-  /** Of each key that the transaction wrote, its last write. */
+  /** The transaction's last write to each key. */
   lastOf(transaction: number): readonly number[] {
     let [low, high] = [0, this.count]
     while (low < high) {
@@ -82,9 +82,9 @@ export class Writes {
   }
 
   /**
-   * The key's writes by the identity of their values. It is made anew each time.
+   * Builds a new index of the key's writes by value.
    *
-   * @throws HistoryError where a value was written twice: then nobody could tell which of them was read.
+   * @throws HistoryError if a value was written twice, which would make reads of it ambiguous.
    */
   indexOf(key: number): ReadonlyMap<unknown, number> {
     const index = new Map<unknown, number>()
@@ -92,7 +92,7 @@ export class Writes {
       const write = this.byKey[at]!
       const identity = identityOf(this.valueOf(write))
       const other = index.get(identity)
-      // A write that was aborted may be tried again with the same value: then the value is the later one's.
+      // An aborted write may be retried with the same value, which then belongs to the retry.
       if (other === undefined || this.failed(other)) index.set(identity, write)
       else if (!this.failed(write)) this.refuse(other, write)
     }

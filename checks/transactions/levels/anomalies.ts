@@ -1,13 +1,12 @@
 /**
- * What may be wrong between transactions, by the names of the literature: A. Adya, "Weak Consistency", 1999, sections
- * 3.2 and 4; K. Kingsbury and P. Alvaro, "Elle: Inferring Isolation Anomalies from Experimental Observations", 2020,
- * section 6. The worst come first.
+ * Transaction anomalies, most severe first. The names follow A. Adya, "Weak Consistency", 1999, sections 3.2 and 4, and
+ * K. Kingsbury and P. Alvaro, "Elle: Inferring Isolation Anomalies from Experimental Observations", 2020, section 6.
  */
 
-/** Cycles of dependencies, by what they are made of. */
+/** Dependency cycles, classified by their edge kinds. */
 export type CycleName = 'G0' | 'G1c' | 'G-single' | 'G-nonadjacent' | 'G2-item'
 
-/** `-process`: the cycle needs the order within a process; `-realtime`: it needs the order in time. */
+/** The suffix marks a cycle that includes process-order or real-time edges. */
 export type CycleAnomalyName = CycleName | `${CycleName}-process` | `${CycleName}-realtime`
 
 export type DirectAnomalyName =
@@ -26,10 +25,10 @@ export type DirectAnomalyName =
 export type AnomalyName = DirectAnomalyName | CycleAnomalyName
 
 /**
- * What some cases of an anomaly are beside, without a name of their own.
+ * Additional classifications of some anomalies, which are not reported separately.
  *
  * - `G-update`: a cycle with anti-dependencies in which at most one transaction only reads (Adya, 1999, section 4.2.1).
- * - `own-write`: a transaction did not read what it had written itself, which no history does at any level.
+ * - `own-write`: a transaction did not read its own write, which every level forbids.
  */
 export type Mark = 'G-update' | 'own-write'
 
@@ -83,8 +82,8 @@ export const ANOMALIES: readonly AnomalyName[] = [
 ]
 
 /**
- * Which anomalies are, by definition, also others. A dependency cycle is one that needs less than a cycle in a process
- * needs, and that less than one in time; a cycle with one anti-dependency is one without two in a row, and so on.
+ * The anomalies that each one implies. `impliedBy` adds the implications between cycles: a plain cycle also counts as
+ * its `-process` and `-realtime` variants, G-single counts as G-nonadjacent, and so on.
  */
 const ALSO: Readonly<Partial<Record<AnomalyName, readonly AnomalyName[]>>> = {
   'incompatible-order': ['G1a'],
@@ -93,7 +92,7 @@ const ALSO: Readonly<Partial<Record<AnomalyName, readonly AnomalyName[]>>> = {
   'lost-update': ['G2-item'],
 }
 
-/** The cycles that a cycle of this name counts as, beside those with a suffix. */
+/** The cycle types that each one implies, apart from suffixed variants. */
 const CYCLE_ALSO: Readonly<Record<CycleName, readonly CycleName[]>> = {
   G0: ['G1c'],
   G1c: [],
@@ -106,7 +105,7 @@ export function isMark(name: AnomalyName | Mark): name is Mark {
   return name === 'G-update' || name === 'own-write'
 }
 
-/** The anomaly and all that it counts as. */
+/** The anomaly and all that it implies. */
 export function impliedBy(name: AnomalyName): ReadonlySet<AnomalyName> {
   const all = new Set<AnomalyName>()
   const add = (anomaly: AnomalyName): void => {
@@ -122,14 +121,14 @@ export function impliedBy(name: AnomalyName): ReadonlySet<AnomalyName> {
   return all
 }
 
-/** The cycle's name without its suffix, and the suffix; none for what is no cycle. */
+/** Splits a cycle's name into its type and suffix. Empty for other anomalies. */
 function partsOf(name: AnomalyName): readonly (readonly [CycleName, (typeof SUFFIXES)[number]])[] {
   return CYCLES.flatMap((cycle) =>
     SUFFIXES.filter((suffix) => name === `${cycle}${suffix}`).map((suffix) => [cycle, suffix] as const),
   )
 }
 
-/** In a few words: `read skew`, `stale read skew` … for a cycle with a suffix what it needs beside. */
+/** A short description such as `read skew`, including the ordering that a suffixed cycle relies on. */
 export function meaningOf(name: AnomalyName): string {
   const [parts] = partsOf(name)
   if (parts === undefined) return MEANING[name as DirectAnomalyName]

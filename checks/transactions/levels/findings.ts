@@ -1,35 +1,35 @@
 import { ANOMALIES } from './anomalies.ts'
 import type { AnomalyName, Mark } from './anomalies.ts'
 
-/** One case of an anomaly. */
+/** One occurrence of an anomaly. */
 export interface Finding {
   readonly name: AnomalyName
-  /** Numbers of transactions; sentences call them T1, T2 …, in this order. */
+  /** The transactions that the explanation calls T1, T2 and so on. */
   readonly transactions: readonly number[]
-  /** Why, a sentence each. */
+  /** The explanation, one sentence per step. */
   readonly because: readonly string[]
 }
 
-/** So many cases of an anomaly are told; the rest are counted. */
-const TOLD = 8
+/** The number of occurrences reported for each anomaly. The rest are only counted. */
+const MAX_REPORTED = 8
 
-/** Collects what is found wrong; the first cases of each anomaly are kept. */
+/** Counts anomalies and keeps the first few occurrences of each. */
 export class Findings {
   private readonly kept = new Map<AnomalyName, Finding[]>()
   private readonly counts = new Map<AnomalyName, number>()
   private readonly marks = new Map<AnomalyName, Set<Mark>>()
 
-  /** `because` is only asked where the case will be told. */
+  /** `because` is called only if the occurrence is kept. */
   add(name: AnomalyName, transactions: readonly number[], because: () => readonly string[]): void {
     const count = this.count(name)
     this.counts.set(name, count + 1)
-    if (count >= TOLD) return
+    if (count >= MAX_REPORTED) return
     const kept = this.kept.get(name) ?? []
     kept.push({ name, transactions, because: because() })
     this.kept.set(name, kept)
   }
 
-  /** Some case of the anomaly is this beside. */
+  /** Records an additional classification for an occurrence of the anomaly. */
   mark(name: AnomalyName, mark: Mark): void {
     this.marks.set(name, (this.marks.get(name) ?? new Set()).add(mark))
   }

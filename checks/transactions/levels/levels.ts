@@ -2,8 +2,8 @@ import { impliedBy, isMark } from './anomalies.ts'
 import type { AnomalyName, Mark } from './anomalies.ts'
 
 /**
- * Levels of isolation, each with the levels that it implies and the anomalies that it forbids beside theirs. What a level
- * forbids that has no name of its own, `DEFINITIONS` say.
+ * Isolation levels, each with the levels that it implies and the anomalies that it additionally forbids. `DEFINITIONS`
+ * covers the requirements that correspond to no named anomaly.
  *
  * - Adya: A. Adya, "Weak Consistency", 1999, and A. Adya, B. Liskov and P. O'Neil, "Generalized isolation level
  *   definitions", 2000: PL-1 up to PL-3, PL-CS, PL-2L, PL-MSR, PL-2+, PL-FCV, PL-SI, PL-2.99, PL-3U, PL-SS.
@@ -115,7 +115,7 @@ export interface Standing {
   readonly mayHold: readonly IsolationLevel[]
 }
 
-/** What is left to say of the levels, once it is known which of them do not hold. */
+/** Summarizes a set of refuted levels by its weakest members and the strongest remaining levels. */
 export function standingOf(ruledOut: ReadonlySet<IsolationLevel>): Standing {
   const weakest = [...ruledOut].filter((level) => !definitionOf(level).implies.some((weaker) => ruledOut.has(weaker)))
   const holding = ISOLATION_LEVELS.filter((level) => !ruledOut.has(level))
@@ -126,7 +126,7 @@ export function standingOf(ruledOut: ReadonlySet<IsolationLevel>): Standing {
   }
 }
 
-/** The levels that do not hold if this was found, and if these do not hold either; in the order of the levels. */
+/** The levels refuted by these anomalies or by the already refuted `others`, weakest first. */
 export function ruledOutBy(
   found: readonly (AnomalyName | Mark)[],
   others: readonly IsolationLevel[] = [],

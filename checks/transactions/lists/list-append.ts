@@ -11,8 +11,8 @@ import { keyInWords } from '../history/transaction.ts'
 import { Writes } from '../history/writes.ts'
 
 /**
- * What lists that grow at their end tell of the transactions that appended to them and read them: the order of
- * versions, from it the dependencies, and what is wrong by itself. Kingsbury and Alvaro, 2020, section 4.
+ * Infers the version order, dependencies and non-cycle anomalies of a list-append history (Kingsbury and Alvaro, 2020,
+ * section 4).
  */
 export function inferFromLists(table: TransactionTable, findings: Findings): Inference {
   const writes = new Writes(table)
@@ -38,7 +38,7 @@ export function inferFromLists(table: TransactionTable, findings: Findings): Inf
   orders.forEach((order, key) => {
     const last = writesInOrder(builder, writes, order)
     const later = unobserved.get(key)
-    // Of lists that contradict each other none tells what came after it.
+    // If reads of the key contradict each other, unobserved appends cannot be ordered after them.
     if (later === undefined || disputed.has(key)) return
     const writer: Before[] = last < 0 ? [] : [{ transaction: writes.writerOf[last]!, kind: WW }]
     allBefore(builder, [...writer, ...(lastReaders.get(key) ?? [])], later, PASS)
@@ -60,13 +60,13 @@ export function inferFromLists(table: TransactionTable, findings: Findings): Inf
   }
 }
 
-/** The place of a version in its key's order; what nobody saw comes after all of it. */
+/** The position of a version in its key's order. Unobserved writes come last. */
 function rankIn({ writes }: ListOrder, write: number): number {
   const place = writes.indexOf(write)
   return place < 0 ? Infinity : place
 }
 
-/** The first version at or behind a place, or -1. */
+/** The first version at or after a position, or -1. */
 function nextVersion({ writes }: ListOrder, place: number): number {
   for (let at = place; at < writes.length; at++) if (writes[at]! >= 0) return writes[at]!
   return -1
@@ -78,7 +78,7 @@ function versionBefore({ writes }: ListOrder, place: number): number {
   return -1
 }
 
-/** Adds an edge for each version that follows another. The last version, or -1. */
+/** Adds `WW` edges between consecutive versions. Returns the last version, or -1. */
 function writesInOrder(builder: GraphBuilder, { writerOf }: Writes, { writes }: ListOrder): number {
   let last = -1
   for (const write of writes) {
@@ -90,8 +90,8 @@ function writesInOrder(builder: GraphBuilder, { writerOf }: Writes, { writes }: 
 }
 
 /**
- * By key, what took effect but is in no list that was read: it came after all that is. Of each transaction its last
- * write of the key.
+ * The committed appends that no read contains, by key. They follow all observed ones. Only a transaction's last append
+ * to each key is listed.
  */
 function unobservedWrites(
   { committed }: TransactionTable,
@@ -129,7 +129,7 @@ function reasonOf(
   const order = orders[key]!
   const place = order.writes.indexOf(cause)
   const before = versionBefore(order, place < 0 ? order.writes.length : place)
-  // In lists that contradict each other it may be another one that tells.
+  // If reads contradict each other, the edge may come from a different list than this one.
   const isOwn = before >= 0 && writes.writerOf[before] === source
   const own = inWords(
     writes.valueOf(isOwn ? before : writes.lastOf(source).find((write) => writes.keyOf[write] === key)!),

@@ -4,13 +4,13 @@ import type { TransactionTable } from '../history/table.ts'
 import { identityOf, keyInWords } from '../history/transaction.ts'
 import type { Writes } from '../history/writes.ts'
 
-/** The order of a key's versions, as far as anyone saw it: the longest list that was read. */
+/** The observed version order of a key, given by the longest list that was read. */
 export interface ListOrder {
   readonly key: number
   readonly values: readonly unknown[]
-  /** Who read it; -1 where nobody read more than the empty list. */
+  /** The transaction that read it, or -1 if only empty lists were read. */
   readonly reader: number
-  /** Of each element the write that put it there; -1 where none did that may have, or for the second time. */
+  /** The write of each element, or -1 if it is aborted, unwritten or a duplicate. */
   readonly writes: readonly number[]
   /** The place of the first element whose transaction was aborted, and of the first that nobody wrote; or Infinity. */
   readonly firstAborted: number
@@ -19,26 +19,23 @@ export interface ListOrder {
 
 export interface ListOrders {
   readonly orders: readonly ListOrder[]
-  /**
-   * Lists that contradict the order of their key, by the read that found them; see `readName`. They are orders as well,
-   * of which each tells of its own elements.
-   */
+  /** Lists that contradict their key's order, indexed by `readName`. Each still orders its own elements. */
   readonly contradictory: ReadonlyMap<string, ListOrder>
 }
 
 const EMPTY: readonly unknown[] = []
 
-/** What a read of a list found. */
+/** The result of a list read, with null as the empty list. */
 export function listOf(found: unknown): readonly unknown[] {
   return (found as readonly unknown[] | null | undefined) ?? EMPTY
 }
 
-/** A read, as one text: its transaction and its place there. */
+/** Identifies a read by its transaction and position. */
 export function readName(reader: number, place: number): string {
   return `${reader} ${place}`
 }
 
-/** True where the first elements of both lists are the same. */
+/** Whether the first `length` elements of both lists are equal. */
 export function beginAlike(left: readonly unknown[], right: readonly unknown[], length: number): boolean {
   for (let place = 0; place < length; place++) {
     const value = left[place]
@@ -48,8 +45,7 @@ export function beginAlike(left: readonly unknown[], right: readonly unknown[], 
 }
 
 /**
- * How long a list is that was read, without what the reader appended itself at its end: a transaction sees its own
- * appends before they have their place among those of others.
+ * The length of a read without the reader's own trailing appends, which it sees before their final position is decided.
  */
 export function lengthFromOthers(
   table: TransactionTable,
@@ -77,8 +73,8 @@ function appends(
 
 /**
  * The order of each key's versions. A list holds the whole past of its key, so that the longest that was read gives an
- * order of all that it holds (Kingsbury and Alvaro, 2020, section 4.2.2, "traceable" objects). Transactions nobody
- * knows about, of which some list holds a write, are marked as committed.
+ * order of all that it holds (Kingsbury and Alvaro, 2020, section 4.2.2, "traceable" objects). A transaction with an
+ * unknown outcome is marked as committed if one of its appends was read.
  */
 export function listOrders(table: TransactionTable, writes: Writes, findings: Findings): ListOrders {
   const longest: (readonly unknown[])[] = table.keys.map(() => EMPTY)
@@ -106,7 +102,7 @@ export function listOrders(table: TransactionTable, writes: Writes, findings: Fi
     if (!disputed.has(key) || beginAlike(found, order.values, length)) return
     const find = (value: unknown): number => writes.find(key, value)
     contradictory.set(readName(reader, place), orderOf(key, found.slice(0, length), reader, table, writes, find))
-    tellContradiction(table, findings, read, order)
+    reportContradiction(table, findings, read, order)
   })
   return { orders, contradictory }
 }
@@ -167,7 +163,7 @@ function markCommitted(write: number, { committed }: TransactionTable, writes: W
   if (write >= 0 && !writes.failed(write)) committed[writes.writerOf[write]!] = 1
 }
 
-function tellContradiction(
+function reportContradiction(
   { keys }: TransactionTable,
   findings: Findings,
   { reader, key, found }: ListRead,
@@ -190,7 +186,7 @@ export function checkOrders(
   for (const order of contradictory.values()) checkOwnOrder(order, keyInWords(keys[order.key]), writes, findings)
   orders.forEach((order, key) => {
     const keyWord = keyInWords(keys[key])
-    // Elements that are no version are aborted, unwritten, or there for the second time.
+    // -1 marks an element that is aborted, unwritten or a duplicate.
     if (order.writes.includes(-1)) checkRepeated(order, keyWord, findings)
     if (order.firstAborted < Infinity) checkBuiltOnAborted(order, key, keyWord, writes, findings)
     checkOwnOrder(order, keyWord, writes, findings)
@@ -224,7 +220,7 @@ function checkBuiltOnAborted(
   ])
 }
 
-/** What one transaction appended must be in a list in its order. */
+/** Checks that a transaction's appends appear in the order in which it made them. */
 function checkOwnOrder(
   { values, reader, writes: versions }: ListOrder,
   keyWord: string,

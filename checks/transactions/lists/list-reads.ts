@@ -8,7 +8,7 @@ import { keyInWords } from '../history/transaction.ts'
 import type { MicroOperation } from '../history/transaction.ts'
 import type { Writes } from '../history/writes.ts'
 
-/** Is told which version of a key a transaction read, what it had appended itself at the end taken away. */
+/** Receives the version of a key that a transaction read, excluding its own trailing appends. */
 export type VisitVersion = (
   reader: number,
   key: number,
@@ -20,9 +20,9 @@ export type VisitVersion = (
   },
 ) => void
 
-/** Looks at each read: what is wrong with it by itself, and which version it saw. */
+/** Checks each read for non-cycle anomalies and determines the version that it saw. */
 export class ListReads {
-  /** Of each micro-operation the write whose version it read, or one of INITIAL and NO_SOURCE. */
+  /** For each micro-operation, the write that it read from, or INITIAL or NO_SOURCE. */
   readonly sources: Int32Array
   private readonly table: TransactionTable
   private readonly writes: Writes
@@ -33,13 +33,13 @@ export class ListReads {
   private readonly touchedBy: Int32Array
   private readonly readBy: Int32Array
   private readonly appendedBy: Int32Array
-  /** By key: what its last reader found, and how much of the order that was; -1 where it contradicts the order. */
+  /** By key: the result of the last read, and its length within the version order, or -1 if it contradicts that. */
   private readonly lastFound: (readonly unknown[])[]
   private readonly versionLength: Int32Array
-  /** By key the first of its versions, of which it has one more than its order is long; and who updated a version. */
+  /** The first version id of each key, which has one per list length, and the transaction that updated each version. */
   private readonly firstVersion: Int32Array
   private readonly updatedBy: Int32Array
-  /** The last transaction of which a lost update was told. */
+  /** The last transaction for which a lost update was reported. */
   private lastUpdate = -1
 
   constructor(table: TransactionTable, writes: Writes, findings: Findings, found: ListOrders) {
@@ -89,7 +89,7 @@ export class ListReads {
     this.update(number, key)
   }
 
-  /** The transaction read a version and appends to it, or the other way round. */
+  /** Checks for a lost update when a transaction both reads and appends to a key. */
   private update(number: number, key: number): void {
     const length = this.versionLength[key]!
     if (length < 0) return
@@ -117,8 +117,8 @@ export class ListReads {
     }
     const order = this.orders[key]!
     const length = lengthFromOthers(this.table, read)
-    if (length > order.firstAborted) this.tellAborted(read, order.values[order.firstAborted])
-    if (length > order.firstUnwritten) this.tellUnwritten(read, order.values[order.firstUnwritten])
+    if (length > order.firstAborted) this.reportAborted(read, order.values[order.firstAborted])
+    if (length > order.firstUnwritten) this.reportUnwritten(read, order.values[order.firstUnwritten])
     const last = length > 0 ? order.writes[length - 1]! : -1
     this.sources[this.table.firstMicro[reader]! + place] = length === 0 ? INITIAL : last < 0 ? NO_SOURCE : last
     this.versionLength[key] = length
@@ -128,7 +128,7 @@ export class ListReads {
     visit(reader, key, { length, last })
   }
 
-  /** What it appended itself must not be there twice, nor among what comes from others as well. */
+  /** Checks that the reader's own appends appear only once in the list. */
   private checkOwnOnce({ reader, key, found }: ListRead, length: number): void {
     const isFirst = (value: unknown, place: number) => found.findIndex((other) => samePlain(other, value)) === place
     const twice = found.slice(length).find((value, own) => !isFirst(value, length + own))
@@ -139,21 +139,21 @@ export class ListReads {
     ])
   }
 
-  /** No place in the order: only the last element tells whom it came after. */
+  /** This read does not fit the version order, so only its last element gives a dependency. */
   private readContradictory(read: ListRead, visit: VisitVersion): void {
     const { reader, key, found } = read
     const writes = found.map((value) => this.writes.find(key, value))
     const aborted = writes.findIndex((write) => write >= 0 && this.writes.failed(write))
-    if (aborted >= 0) this.tellAborted(read, found[aborted])
+    if (aborted >= 0) this.reportAborted(read, found[aborted])
     const unwritten = writes.indexOf(-1)
-    if (unwritten >= 0) this.tellUnwritten(read, found[unwritten])
+    if (unwritten >= 0) this.reportUnwritten(read, found[unwritten])
     const last = writes[lengthFromOthers(this.table, read) - 1] ?? -1
     if (last < 0 || this.writes.failed(last)) return
     this.checkIntermediate(read, last)
     visit(reader, key, { length: -1, last })
   }
 
-  /** Does it see what the same transaction read and appended before? */
+  /** Checks that a read reflects the transaction's own earlier reads and appends. */
   private checkInternal({ reader, place, key, found }: ListRead): void {
     const transaction = this.table.transactions[reader]!
     const first = this.table.firstMicro[reader]!
@@ -197,14 +197,14 @@ export class ListReads {
     ])
   }
 
-  private tellAborted({ reader, key, found }: ListRead, value: unknown): void {
+  private reportAborted({ reader, key, found }: ListRead, value: unknown): void {
     this.findings.add('G1a', [reader, this.writes.writerOf[this.writes.find(key, value)]!], () => [
       `T1 read ${inWords(found)} in ${this.keyWord(key)}, of which T2 appended ${inWords(value)}`,
       'However T2 was aborted',
     ])
   }
 
-  private tellUnwritten({ reader, key, found }: ListRead, value: unknown): void {
+  private reportUnwritten({ reader, key, found }: ListRead, value: unknown): void {
     this.findings.add('garbage-read', [reader], () => [
       `T1 read ${inWords(found)} in ${this.keyWord(key)}`,
       `However nobody appended ${inWords(value)} there`,

@@ -6,13 +6,13 @@ import { keyInWords } from '../history/transaction.ts'
 import type { Writes } from '../history/writes.ts'
 
 /**
- * Versions of registers have numbers: that of the write, or, for what a register held at first, the number of writes
- * and that of the key in addition.
+ * A transaction's access to one register. A version's id is its write's number, or `writes.count + key` for the initial
+ * value.
  */
 export interface RegisterUse {
   readonly transaction: number
   readonly key: number
-  /** The version that it found before it wrote any; -1 where it did not read, or nobody can tell. */
+  /** The version read before its first write, or -1 if there is none or it is unknown. */
   readonly read: number
   /** The last version that it wrote, or -1. */
   readonly written: number
@@ -30,7 +30,7 @@ function forEachRead(
   })
 }
 
-/** Marks transactions nobody knows about as committed where somebody read what they wrote. */
+/** Marks a transaction with an unknown outcome as committed if one of its writes was read. */
 export function markRead(table: TransactionTable, writes: Writes): void {
   forEachRead(table, (_reader, key, value) => {
     const write = writes.find(key, value)
@@ -41,21 +41,21 @@ export function markRead(table: TransactionTable, writes: Writes): void {
 /** What a transaction did with a register so far. */
 interface Progress {
   readonly use: RegisterUse
-  /** What it should read there next, and the version that this is; -1 where nobody can tell. */
+  /** The value that its next read should return, and that value's version, or -1 if unknown. */
   readonly value: unknown
   readonly version: number
 }
 
-/** Looks at each transaction: what it did with each register, and what is wrong with it by itself. */
+/** Summarizes each transaction's register accesses and checks them for non-cycle anomalies. */
 export class RegisterReads {
-  /** Of each micro-operation the write whose version it read, or one of INITIAL and NO_SOURCE. */
+  /** For each micro-operation, the write that it read from, or INITIAL or NO_SOURCE. */
   readonly sources: Int32Array
   private readonly table: TransactionTable
   private readonly writes: Writes
   private readonly findings: Findings
   private readonly initial: unknown
 
-  /** @param initial what every register held at first. */
+  /** @param initial the initial value of every register. */
   constructor(table: TransactionTable, writes: Writes, findings: Findings, initial: unknown) {
     this.table = table
     this.writes = writes
@@ -107,7 +107,7 @@ export class RegisterReads {
     return version < 0 ? NO_SOURCE : version < this.writes.count ? version : INITIAL
   }
 
-  /** The version, or -1. */
+  /** Checks a read and returns its version, or -1 if it has no valid one. */
   private read(reader: number, key: number, value: unknown): number {
     const { writes, findings } = this
     if (samePlain(value, this.initial)) return writes.count + key

@@ -24,14 +24,14 @@ export interface RegisterAssumptions {
   readonly linearizableKeys?: boolean
 }
 
-/** Why a version follows another: a bit each. */
+/** Bit flags for the reasons why one version follows another. */
 export const FOLLOWS_INITIAL = 1
 export const FOLLOWS_READ = 2
 export const FOLLOWS_IN_PROCESS = 4
 export const FOLLOWS_IN_TIME = 8
 const EVERY_REASON = FOLLOWS_INITIAL | FOLLOWS_READ | FOLLOWS_IN_PROCESS | FOLLOWS_IN_TIME
 
-/** Which version follows which, the versions numbered as in `RegisterUse`. No edge of a key whose versions turn in a circle. */
+/** The known version order, with ids as in `RegisterUse`. Keys whose versions form a cycle get no edges. */
 export function versionGraph(
   table: TransactionTable,
   writes: Writes,
@@ -56,14 +56,14 @@ export function versionGraph(
   for (const { key, written } of uses) {
     if (written >= 0 && hasEarlier[written] === 0) builder.edge(writes.count + key, written, FOLLOWS_INITIAL)
   }
-  return withoutCircles(builder.build(), table, writes, findings)
+  return withoutCycles(builder.build(), table, writes, findings)
 }
 
 type Follow = (earlier: number, later: number, reason: number) => void
 
 /**
- * Who read from somebody, who had read from somebody else, and so on, wrote after all of them. Of long histories only
- * transactions that are near each other in time are looked at together.
+ * A transaction's writes follow those of every transaction that it transitively read from. Long histories are processed
+ * in windows.
  */
 function followPaths(table: TransactionTable, writes: Writes, uses: readonly RegisterUse[], follow: Follow): void {
   const readsOf = new Map<number, number[]>()
@@ -113,8 +113,8 @@ function followInProcess({ operations }: TransactionTable, uses: readonly Regist
 }
 
 /**
- * Of each key those who returned last are remembered: who was invoked when another of them had returned takes the
- * other's place.
+ * Keeps a frontier of the latest completed accesses to each key. An access replaces those that returned before it was
+ * invoked.
  */
 function followInTime({ ends }: TransactionTable, uses: readonly RegisterUse[], follow: Follow): void {
   const usesOf = new Map<number, RegisterUse[]>()
@@ -138,7 +138,7 @@ function followInTime({ ends }: TransactionTable, uses: readonly RegisterUse[], 
   }
 }
 
-function withoutCircles(graph: Graph, table: TransactionTable, writes: Writes, findings: Findings): Graph {
+function withoutCycles(graph: Graph, table: TransactionTable, writes: Writes, findings: Findings): Graph {
   const components = componentsOf(graph, EVERY_REASON)
   if (components.count === graph.vertices) return graph
   const keyOf = (version: number): number => (version < writes.count ? writes.keyOf[version]! : version - writes.count)
@@ -151,9 +151,9 @@ function withoutCircles(graph: Graph, table: TransactionTable, writes: Writes, f
   }
   for (const [key, versions] of circular) {
     const reasons = reasonsAmong(versions, graph, components.of)
-    // Who read from each other in a circle is a G1c, and wrote in some order nevertheless.
+    // A cycle of reads alone is reported as G1c. Its writes still happened in some order.
     if ((reasons & (FOLLOWS_IN_PROCESS | FOLLOWS_IN_TIME)) === 0) continue
-    tellCircle(key, versions, reasons, table, writes, findings)
+    reportCycle(key, versions, reasons, table, writes, findings)
   }
   const builder = new GraphBuilder(graph.vertices)
   for (let version = 0; version < graph.vertices; version++) {
@@ -165,7 +165,7 @@ function withoutCircles(graph: Graph, table: TransactionTable, writes: Writes, f
   return builder.build()
 }
 
-/** Of all edges that close the circles. */
+/** The combined reasons of all edges within the cycles. */
 function reasonsAmong(versions: readonly number[], graph: Graph, componentOf: ArrayLike<number>): number {
   let reasons = 0
   for (const version of versions) {
@@ -184,7 +184,7 @@ function reasonsInWords(reasons: number): string {
   return words.join(' and ')
 }
 
-function tellCircle(
+function reportCycle(
   key: number,
   versions: readonly number[],
   reasons: number,

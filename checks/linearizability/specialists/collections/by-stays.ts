@@ -4,7 +4,7 @@ import { partsOf } from './collection-core.ts'
 import { type Outcome, verdictOf } from '../earliest.ts'
 import { type Stays, staysOf } from './stays.ts'
 
-/** A specialist for one kind of collection, which is decided by when each value was in it. */
+/** Builds a queue or stack checker that works on the period that each value spent in the collection. */
 export function byStays(
   kind: 'queue' | 'stack',
   decide: <Input, Output>(stays: Stays, entries: readonly Entry<Input, Output>[]) => Outcome<Input, Output>,

@@ -5,8 +5,9 @@ import type { Stay, Stays } from './stays.ts'
 import { ValueNumbers } from '../value-numbers.ts'
 
 /**
- * All operations of some values, and some that found nothing. Where a value is among them that a crashed operation may
- * have taken, those that were invoked before all was over are added, and values inserted before it, which compete with it.
+ * Builds a core from the operations on some values and some empty results. If a crashed removal may have taken one of
+ * the values, the core also gets the crashed removals invoked before its end, and the earlier values that compete for
+ * them.
  */
 export function coreOfStays<Input, Output>(
   values: readonly Stay[],
@@ -32,8 +33,8 @@ export function coreOfStays<Input, Output>(
 }
 
 /**
- * What may be left out of a core together: all operations of one value; one that found nothing; a crashed one that was
- * invoked when all others had returned. In an order without them every other answer is as it was.
+ * The groups that can be removed from a core without affecting other results: all operations on one value, one empty
+ * result, or a crashed operation invoked after all others had returned.
  */
 export function partsOf<Input, Output>(
   core: readonly Entry<Input, Output>[],

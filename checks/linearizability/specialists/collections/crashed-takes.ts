@@ -2,30 +2,29 @@ import type { Entry } from '../../calls/entry.ts'
 import { NOBODY } from '../reads-from.ts'
 import type { Stay, Stays } from './stays.ts'
 
-/** An order for values with these windows, or some conflicts, each of which excludes an order. */
+/** Either a valid order for the current windows, or conflicts that each rule one out. */
 export type Attempt = { readonly order: () => readonly number[] } | { readonly conflicts: readonly Conflict[] }
 
-/** Values, and operations that found nothing, that by themselves have no order. */
+/** Values and empty results that cannot be ordered together. */
 export interface Conflict {
   readonly values: readonly Stay[]
   readonly empties: readonly number[]
 }
 
-/** Values that all attempts together may go through, and the least number of attempts. */
+/** The budget of values examined across all attempts, and the minimum number of attempts allowed. */
 const VALUES = 300_000
 const ATTEMPTS = 20
 
 /**
- * Finds which values the crashed operations took, so that there is an order.
+ * Searches for an assignment of values to crashed removals under which an order exists.
  *
- * At first all values that nobody is known to have taken stay for good. Where that is a conflict, one of those in it must
- * have gone, and earlier than was supposed: each is tried, at the latest time that makes a difference. A value goes when
- * some crashed operation has been invoked, and by any time no more values have gone than crashed operations have been
- * invoked. So every choice that leaves room for an order is reached, and where all that was tried leads to conflicts,
- * these together exclude an order whatever was taken. What is tried first is to settle all conflicts at once.
+ * Initially, every value without a known removal stays forever. A conflict means that one of its values must have left
+ * earlier, so each is tried at the latest time that makes a difference. At any time, no more values may have left than
+ * crashed removals have been invoked. This reaches every feasible assignment, so if all attempts fail, their conflicts
+ * together prove a violation. The first candidate tries to resolve all conflicts at once.
  *
- * @param attempt looks at the windows of the values; wider ones never lead to a conflict that narrower ones do not.
- * @returns undefined where too many attempts would be needed.
+ * @param attempt checks the values' current windows. Widening a window must never add a conflict.
+ * @returns undefined if too many attempts are needed.
  */
 export function withCrashedTakes(
   stays: Stays,
@@ -58,7 +57,9 @@ export function withCrashedTakes(
   }
 }
 
-/** For each staying value the crashed operation from whose invocation on it may go; with none it stays for good. */
+/**
+ * For each remaining value, the index of the crashed removal after whose invocation it may leave. Out of range: never.
+ */
 type Levels = readonly number[]
 
 class Choices {
@@ -74,12 +75,12 @@ class Choices {
     this.indices = new Map(stays.staying.map((stay, index) => [stay, index]))
   }
 
-  /** Whether a value of the conflict may be gone sooner or later. */
+  /** Whether the conflict involves a value whose removal time can still be chosen. */
   matterFor({ values }: Conflict): boolean {
     return values.some((stay) => this.indices.has(stay))
   }
 
-  /** Sets the windows. Those who may go first get the operations that were invoked first. */
+  /** Sets the removal windows, giving the earliest crashed removals to the values that may leave first. */
   settle(levels: Levels): void {
     const { staying, crashedTakes, end } = this.stays
     const byLevel = [...staying.keys()].sort((left, right) => levels[left]! - levels[right]!)
@@ -92,7 +93,10 @@ class Choices {
     }
   }
 
-  /** With one value of the conflict gone so much earlier that its going compares differently with something there. */
+  /**
+   * The assignments in which one value of the conflict leaves just early enough to change its order within the
+   * conflict.
+   */
   alternatives(levels: Levels, { values, empties }: Conflict): readonly Levels[] {
     const marks = [
       ...values.flatMap(({ insertTo, takeTo }) => [insertTo, takeTo]),
@@ -112,13 +116,13 @@ class Choices {
     return found
   }
 
-  /** With one value of each conflict gone earlier, where that is possible. */
+  /** Makes one value of every conflict leave earlier, where possible. */
   leap(levels: Levels, conflicts: readonly Conflict[]): Levels {
     return conflicts.reduce((reached, conflict) => this.alternatives(reached, conflict).at(-1) ?? reached, levels)
   }
 }
 
-/** Whether there are enough crashed operations for the values that are gone by any time. */
+/** Whether enough crashed removals have been invoked for the values that have left by each point. */
 function isPossible(levels: Levels, never: number): boolean {
   const gone = levels.filter((level) => level < never).sort((left, right) => left - right)
   return gone.every((level, index) => level >= index)

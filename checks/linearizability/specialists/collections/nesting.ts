@@ -3,7 +3,7 @@ import { Coverage, Minima } from './range-trees.ts'
 import { numbersBy } from '../../search/sorting.ts'
 import type { Stay } from './stays.ts'
 
-/** Something done to a stack, at a moment halfway between two ranks. */
+/** A push or pop, at a time halfway between two ranks. */
 export interface Move {
   readonly stay: Stay
   readonly does: 'insert' | 'take'
@@ -11,36 +11,36 @@ export interface Move {
 }
 
 export interface Nest {
-  /** In their order; worth nothing where there is something without a root. */
+  /** The moves in order. Meaningless unless `rootless` is empty. */
   readonly moves: readonly Move[]
-  /** Values that together are in the stack without a pause, while none of them can be below all others. */
+  /**
+   * Conflicts: values that together keep the stack non-empty, although none of them can be at the bottom throughout.
+   */
   readonly rootless: readonly (readonly Stay[])[]
 }
 
 /**
- * Insertions and takings of values, each within its window, last in, first out; and the stack is empty at each moment at
- * which no value is certainly in it.
+ * Schedules pushes and pops within their windows in LIFO order, leaving the stack empty whenever no value is certainly
+ * in it.
  *
- * @param sure values that certainly are in the stack for some time: from the end of the insertion's window to the
- * beginning of the taking's. Values that need not be can come and go at one moment, whatever else is in the stack.
+ * @param sure the values that are certainly in the stack for some time, from the end of their push window to the start
+ * of their pop window. Any other value can be pushed and popped at one instant.
  *
- * Where no value is certainly there, the stack can be emptied: of an order in which it is not, let those values go then
- * that must be gone later, and let those come then that came earlier than they must; both in the order of the stack.
- * So stretches in which always some value is certainly there can be looked at one by one. Within a stretch the stack is
- * never empty, so one value, the root, comes first and goes last: it can come before any other must have come, that is
- * before the stretch begins, and can go after it ends. Any value that can will do: in an order with another root, no
- * value must have come before the stretch begins, and so all that come before can come at that moment, in the same
- * order; all that go after its end can go at that moment; and then the root's time can be widened beyond all others'.
- * Below the root, what is left falls into stretches again.
+ * If no value is certainly present at some time, any valid order can be changed to have an empty stack then, by
+ * advancing pops and postponing pushes in stack order. Each stretch in which some value is always present can therefore
+ * be solved separately. The stack is never empty within a stretch, so one value, the root, is pushed first and popped
+ * last. Its windows must allow a push before the stretch and a pop after it. Any such value works: in an order with
+ * another root, all earlier pushes can move to the start of the stretch and all later pops to its end, and the new root
+ * can then enclose them. Removing the root splits the rest into smaller stretches.
  *
- * Linearizability of stacks by values that can be taken away: U. Mathur and Z. Lee, "Efficient decrease-and-conquer
- * linearizability monitoring", 2025; the choice of the value, and the stretches, are of our own making.
+ * Checking stacks by removing values is from U. Mathur and Z. Lee, "Efficient decrease-and-conquer linearizability
+ * monitoring", 2025. The choice of the value and the stretches are our own.
  */
 export function nest(sure: readonly Stay[], yielding: ReadonlySet<Stay>): Nest {
   return new Nesting(sure, yielding).run()
 }
 
-/** A range of gaps between places, of which some may be bare. */
+/** A range of gaps between positions, some of which may be uncovered. */
 interface Range {
   readonly from: number
   readonly to: number
@@ -49,17 +49,22 @@ interface Range {
 class Nesting implements Nest {
   private readonly sure: readonly Stay[]
   private readonly yielding: ReadonlySet<Stay>
-  /** Ends of insertions' windows and beginnings of takings', in order: the places. Who it is of, and which it is. */
+  /**
+   * The positions: ends of push windows and starts of pop windows, sorted. Each holds a value's index, plus the count
+   * for a pop.
+   */
   private readonly ofPlace: Int32Array
   private readonly beginOf: Int32Array
   private readonly endOf: Int32Array
-  /** The gap after each place: how many values that are left are certainly there. */
+  /** For the gap after each position, the number of remaining values that are certainly present. */
   private readonly coverage: Coverage
-  /** At the place where a value begins: when it can come, until that is before the beginning of its stretch … */
+  /** Values move through three trees, at their first position. `early` holds the earliest push time of each. */
   private readonly early: Minima
-  /** … then when it must be gone at last, negative, until that is after the end of its stretch … */
+  /** Once a value can be pushed before its stretch, `late` holds its negated latest pop time. */
   private readonly late: Minima
-  /** … and then 0: it can be the root. Stretches only become smaller, so it can from then on. */
+  /**
+   * Once it can also be popped after its stretch, `roots` holds 0. Stretches only shrink, so it remains a valid root.
+   */
   private readonly roots: Minima
   readonly moves: Move[] = []
   readonly rootless: (readonly Stay[])[] = []
@@ -111,7 +116,7 @@ class Nesting implements Nest {
     return this
   }
 
-  /** A value of the stretch that can be below all others, taken out of all that is left; undefined where there is none. */
+  /** Removes and returns a value that can be at the bottom throughout the stretch, if there is one. */
   private takeRoot({ from, to }: Range): number | undefined {
     const [begin, end] = [this.rankAt(from), this.rankAt(to)]
     for (let place = this.early.firstBelow(begin, from, to); place !== -1;) {
@@ -130,7 +135,7 @@ class Nesting implements Nest {
     return this.ofPlace[place]!
   }
 
-  /** Notes a conflict, and goes on as if the value that may yield were not there; false where there is no such value. */
+  /** Records a conflict and removes one of its `yielding` values in order to continue. Returns false if it has none. */
   private takeYielding(stretch: Range): boolean {
     const chain = this.chain(stretch)
     this.rootless.push(chain)
@@ -150,7 +155,7 @@ class Nesting implements Nest {
     this.coverage.cover(place, this.endOf[this.ofPlace[place]!]!, -1)
   }
 
-  /** The fewest values of a stretch that leave no gap in it. Each of them is no root of the stretch, nor of theirs. */
+  /** A minimal set of values that covers the stretch. None of them can be its root, so they form a conflict. */
   private chain({ from, to }: Range): readonly Stay[] {
     const left: Stay[] = []
     for (let place = from; place < to; place++) {

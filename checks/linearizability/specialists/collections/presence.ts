@@ -2,13 +2,13 @@ import { sortedBy } from '../../search/sorting.ts'
 import type { Stay } from './stays.ts'
 
 /**
- * When something certainly is in the collection, whatever the order: each value from the return of its insertion to the
- * invocation of its taking. Moments are halfway between the ranks of invocations and returns, of which no two are equal.
+ * The periods in which the collection is certainly non-empty. A value is certainly present from the return of its
+ * insertion to the invocation of its removal. Points in time lie halfway between ranks, which are all distinct.
  */
 export class Presence {
-  /** Values that certainly are in it for some time, by when that begins. */
+  /** The values that are certainly present for some time, sorted by its start. */
   private readonly sure: readonly Stay[]
-  /** When spans without a gap begin and end, in order. */
+  /** The starts and ends of the merged periods, in order. */
   private readonly begins: number[] = []
   private readonly ends: number[] = []
 
@@ -28,7 +28,7 @@ export class Presence {
     }
   }
 
-  /** The first moment between two ranks at which nothing needs to be there; undefined where there is none. */
+  /** The first time between two ranks at which the collection can be empty, if any. */
   gapBetween(from: number, to: number): number | undefined {
     let [low, high] = [0, this.ends.length]
     while (low < high) {
@@ -41,7 +41,7 @@ export class Presence {
     return moment < to ? moment : undefined
   }
 
-  /** The fewest values of which at each moment between two ranks, without a gap, one is certainly there. */
+  /** A minimal set of values whose certain presence covers the interval between two ranks. */
   chainBetween(from: number, to: number): Stay[] {
     const chain: Stay[] = []
     let next = 0

@@ -11,14 +11,14 @@ import { inBothOrders } from './two-orders.ts'
 import type { Windows } from './two-orders.ts'
 
 /**
- * A first-in-first-out queue into which no value that anybody took was inserted twice. There is an order unless one of
- * these is found: a value taken twice, before it was inserted, or without that; two values of which one was certainly
- * inserted first and the other certainly taken first; an operation that found the queue empty while at each moment some
- * value was certainly in it. Compare T. Henzinger, A. Sezgin and V. Vafeiadis, "Aspect-oriented linearizability proofs",
- * 2013, section 3, and A. Bouajjani, M. Emmi, C. Enea and J. Hamza, "On reducing linearizability to state reachability",
- * 2015. That no more is needed, {@link orderOf} shows by making an order. Time: that of sorting.
+ * Checks a FIFO queue whose dequeued values are unique. The history is linearizable unless a value is dequeued twice or
+ * without an earlier enqueue, two values are certainly dequeued in reverse order, or a dequeue finds the queue empty
+ * while it certainly is not. Compare T. Henzinger, A. Sezgin and V. Vafeiadis, "Aspect-oriented linearizability
+ * proofs", 2013, section 3, and A. Bouajjani, M. Emmi, C. Enea and J. Hamza, "On reducing linearizability to state
+ * reachability", 2015. {@link orderOf} proves these conditions sufficient by constructing an order. Takes O(n log n)
+ * time.
  *
- * What a crashed operation took is not known; {@link assignCrashedTakes} shows how that is settled.
+ * See {@link assignCrashedTakes} for dequeues with an unknown outcome.
  */
 export const fifoQueue: Specialist = byStays('queue', decide)
 
@@ -41,14 +41,14 @@ function decide<Input, Output>(stays: Stays, entries: readonly Entry<Input, Outp
 }
 
 /**
- * Crashed takings, the first invoked first, get the values that nobody else took, the first certainly inserted first;
- * what is left over stays. If any choice leaves room for an order, this one does. The choice only decides when the taking
- * of each value can begin, and what stays is taken at the very end. Let x be certainly inserted before y is, and the
- * taking of x begin later than that of y; now let them change places. What must not be taken before y, as it was inserted
- * after it, was inserted after x too, and so was not taken before x's former beginning, which is now y's. And something
- * is certainly in the queue at no more moments than before, as they were all x's.
+ * Assigns the values without a known dequeue to the crashed dequeues, matching the earliest completed enqueue to the
+ * earliest invocation. Crashed dequeues count as returning after all other operations, and leftover values as dequeued
+ * later still.
  *
- * They are taken to have returned when all others had, and what stays is taken later still.
+ * If any assignment allows an order, this one does. An assignment only decides when each dequeue can begin. Suppose
+ * that x's enqueue ends before y's but its dequeue begins later, and swap the dequeues. A value enqueued after y was
+ * also enqueued after x, so it already followed the dequeue that y now has. The queue is not certainly non-empty for
+ * any longer either, since x used to cover that time.
  */
 function assignCrashedTakes({ staying, crashedTakes, end }: Stays, entries: readonly Entry[]): void {
   const byInsertion = sortedBy(staying, ({ insertTo }) => insertTo)
@@ -65,7 +65,7 @@ function assignCrashedTakes({ staying, crashedTakes, end }: Stays, entries: read
   }
 }
 
-/** Two values: the first certainly inserted before the second was, and the second certainly taken before the first. */
+/** Finds two values that were certainly enqueued in one order and certainly dequeued in the other. */
 function invertedPair(stays: readonly Stay[]): readonly [Stay, Stay] | undefined {
   const byBeginning = sortedBy(stays, ({ insertFrom }) => insertFrom)
   const byEnd = sortedBy(stays, ({ insertTo }) => insertTo)
@@ -81,14 +81,14 @@ function invertedPair(stays: readonly Stay[]): readonly [Stay, Stay] | undefined
 }
 
 /**
- * An order, where there is no contradiction. An operation that found nothing is put at a moment at which no value is
- * certainly there; to both windows it is that moment. So it contradicts no value: one that it follows by insertion and
- * precedes by taking would certainly be there, and the other way round, a value would be taken before it was inserted.
+ * Constructs an order for a history without conflicts. An empty result is treated as a value whose two windows are one
+ * instant at which the queue can be empty. It conflicts with no value, since that value would either be certainly
+ * present then, or be dequeued before its enqueue.
  *
- * In the order of both windows, each insertion is done as soon as it and those before it have been invoked, each taking
- * when it or one after it is about to return. So both are done in this order and within their windows. And each value is
- * inserted before it is taken: else the taking of a later value z (or its own) would be over before the insertion of an
- * earlier value w (or its own) had begun, and so would be over before the taking of w begins: z would not come later.
+ * Given a sequence that respects both windows, each enqueue happens as early and each dequeue as late as the sequence
+ * allows, which keeps both within their windows. Each value is also enqueued before it is dequeued. Otherwise the
+ * dequeue of some z at or after it would end before the enqueue of some w at or before it begins, and hence before w's
+ * dequeue begins, so z could not follow w.
  */
 function orderOf({ list, empties }: Stays, moments: readonly number[]): number[] {
   const things: Windows[] = [...list, ...moments.map(atMoment)]

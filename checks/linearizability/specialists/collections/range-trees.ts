@@ -1,9 +1,9 @@
-/** Numbers in a row, each of which can be set; finds the first in a range that is below a bound. */
+/** A segment tree with point updates that finds the first value below a bound in a range. */
 export class Minima {
   private readonly leaves: number
   private readonly least: Float64Array
 
-  /** All are infinite at first. */
+  /** All values start as Infinity. */
   constructor(count: number) {
     this.leaves = powerOfTwoFrom(count)
     this.least = new Float64Array(2 * this.leaves).fill(Infinity)
@@ -21,10 +21,10 @@ export class Minima {
     return this.least[this.leaves + index]!
   }
 
-  /** The first index from `from`, before `to`; -1 where there is none. */
+  /** The first index in [from, to) whose value is below `bound`, or -1. */
   firstBelow(bound: number, from: number, to: number): number {
     let node = this.leaves + from
-    // Upwards to the right, until a subtree that has one; then down to its leftmost.
+    // Climb to the right until a subtree has a match, then descend to its leftmost match.
     while (this.least[node]! >= bound) {
       while ((node & 1) === 1) node >>= 1
       if (node === 0) return -1
@@ -35,10 +35,10 @@ export class Minima {
   }
 }
 
-/** How often each place of a row is covered by ranges that are laid on it and taken off again. */
+/** A segment tree that counts how many ranges cover each position. */
 export class Coverage {
   private readonly leaves: number
-  /** By how much a subtree as a whole is covered, and the least that its children add. */
+  /** The count that applies to a whole subtree, and the minimum that its children add to it. */
   private readonly whole: Int32Array
   private readonly least: Int32Array
 
@@ -48,12 +48,12 @@ export class Coverage {
     this.least = new Int32Array(2 * this.leaves)
   }
 
-  /** Adds `times` to the places from `from` on, before `to`. */
+  /** Adds `times` to the positions in [from, to). */
   cover(from: number, to: number, times: 1 | -1): void {
     this.coverWithin(1, 0, this.leaves, from, to, times)
   }
 
-  /** The first place from `from` on, before `to`, that nothing covers; -1 where there is none. */
+  /** The first uncovered position in [from, to), or -1. */
   firstBare(from: number, to: number): number {
     return this.firstBareWithin(1, 0, this.leaves, from, to)
   }

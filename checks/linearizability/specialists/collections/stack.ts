@@ -13,9 +13,9 @@ import { numbersBy } from '../../search/sorting.ts'
 import type { Stay, Stays } from './stays.ts'
 
 /**
- * A last-in-first-out stack into which no value that anybody took was inserted twice. There is an order if and only if
- * the values can be nested (see {@link nest}), and each operation that found the stack empty has a moment at which no
- * value is certainly in it; for nesting leaves the stack empty at every such moment. Time: that of sorting.
+ * Checks a stack whose popped values are unique, in O(n log n) time. The history is linearizable exactly if the values
+ * can be nested (see {@link nest}) and each empty result overlaps a time at which no value is certainly present, since
+ * nesting leaves the stack empty at all such times.
  */
 export const lifoStack: Specialist = byStays('stack', decide)
 
@@ -46,13 +46,13 @@ function attemptOf({ list, staying, empties }: Stays, entries: readonly Entry[])
   return { order: () => merged(moves, others) }
 }
 
-/** What happens at one moment and leaves the stack as it was. */
+/** Operations that happen at one instant and together leave the stack unchanged. */
 interface Other {
   readonly moment: number
   readonly operations: readonly number[]
 }
 
-/** At one moment, first values go, then happens what leaves the stack as it was, and then values come. */
+/** Merges by time. At equal times, pops come first, then the neutral operations, then pushes. */
 function merged(moves: readonly Move[], others: readonly Other[]): number[] {
   const byMoment = numbersBy(others.length, (other) => 2 * others[other]!.moment)
   const order: number[] = []

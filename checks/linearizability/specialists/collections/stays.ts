@@ -3,14 +3,14 @@ import type { Collection, CollectionView } from '../../../model.ts'
 import { NOBODY } from '../reads-from.ts'
 import { ValueNumbers } from '../value-numbers.ts'
 
-/** One value in a queue or stack: when it can have come, and when it can have gone. Operations are numbers of entries. */
+/** The time that one value spends in a queue or stack. Operations are indexes of entries. */
 export interface Stay {
   readonly inserted: number
-  /** Who took it; NOBODY where it is not known that anybody did. */
+  /** The operation that removed it, or NOBODY if none is known. */
   taken: number
   /**
-   * The windows of its insertion and of its taking, in ranks of invocations and returns. Its insertion was over when its
-   * taking was, and its taking began after its insertion did; the windows are cut accordingly.
+   * The windows of its insertion and removal, as ranks. They are clipped so that the insertion neither starts nor ends
+   * after the removal does.
    */
   readonly insertFrom: number
   readonly insertTo: number
@@ -18,32 +18,32 @@ export interface Stay {
   takeTo: number
 }
 
-/** What happened to a queue or stack, from the view of its values. */
+/** The history of a queue or stack, organized by value. */
 export interface Stays {
   /** In the order of the insertions' invocation. */
   readonly list: readonly Stay[]
-  /** Of those, the ones of which it is not known that anybody took them, though their insertion returned. */
+  /** The values with a completed insertion and no known removal. */
   readonly staying: readonly Stay[]
-  /** Operations that returned and had found nothing. */
+  /** Removals that found the collection empty. */
   readonly empties: readonly number[]
-  /** Operations that crashed: each may have taken one value, or none. In the order of their invocation. */
+  /** Removals with an unknown outcome, in invocation order. Each took at most one value. */
   readonly crashedTakes: readonly number[]
-  /** After the ranks of all invocations and returns. */
+  /** A rank after all invocations and returns. */
   readonly end: number
-  /** True where values were left out, as it is not known which insertion of theirs was whose: an order proves nothing. */
+  /** Whether values with several insertions were omitted. Finding an order then does not prove linearizability. */
   readonly isPartial: boolean
 }
 
-/** Operations that by themselves have no order. */
+/** Operations that cannot be linearized together. */
 export interface Contradiction {
   readonly contradiction: readonly number[]
 }
 
 /**
- * Undefined where an operation has no view, or returned without an answer.
+ * Groups operations by value. Returns undefined if one has no collection view, or completed without a result.
  *
- * An insertion that crashed and whose value nobody took counts as one that never took effect: out of an order with it,
- * the value can be taken away, and what is left of the collection is ordered as before.
+ * A crashed insertion whose value was never removed is assumed not to have taken effect, since any valid order stays
+ * valid without it.
  */
 export function staysOf<Input, Output>(
   entries: readonly Entry<Input, Output>[],
@@ -64,7 +64,7 @@ class Sorting {
   private readonly entries: readonly Entry[]
   private readonly views: readonly CollectionView[]
   private readonly numbers = new ValueNumbers()
-  /** By the number of its value. */
+  /** Indexed by value id. */
   private readonly inserted: number[] = []
   private readonly taken: number[] = []
   private readonly empties: number[] = []
@@ -95,7 +95,7 @@ class Sorting {
     return this.stays()
   }
 
-  /** False for null and undefined, which as answers mean something else. */
+  /** Returns false for null and undefined, which as results mean "empty" and "unknown". */
   private addInsertion(operation: number, value: unknown): boolean {
     if (value === undefined || value === null) return false
     const number = this.numbers.numberOf(value)

@@ -1,6 +1,6 @@
 import { numbersBy } from '../../search/sorting.ts'
 
-/** Two windows of time of one thing, such as the insertion and the taking of a value; from first to last moment. */
+/** Two inclusive time windows of one item, such as the insertion and the removal of a value. */
 export interface Windows {
   readonly insertFrom: number
   readonly insertTo: number
@@ -9,29 +9,29 @@ export interface Windows {
 }
 
 /**
- * Things in an order that both windows allow: where one's window ends before another's begins, it comes first. There is
- * one unless two things contradict each other: by one window the first comes before the second, by the other after it.
- * For let there be a circle, each before the next by one of its windows, as short as can be and longer than two. No
- * window counts twice in a row, as the two steps would be one. So somewhere w comes before x by insertion, x before y
- * by taking, and y before z by insertion. If w's insertion ends no later than y's, w comes before z, and the circle was
- * not the shortest. Otherwise y's ends before w's, thus before x's begins, and x and y contradict each other.
+ * Sorts items so that one comes first whenever either of its windows ends before the other item's begins.
  *
- * The first of what is left is one that no other precedes: both windows begin before any other ends. Everything that is
- * ready is found by going through the windows' beginnings once, so that the time is that of sorting.
+ * Such an order exists unless the two windows order some pair in opposite ways. Suppose that a shortest cycle has more
+ * than two items. Its steps alternate between windows, since each order is transitive. So w precedes x by insertion, x
+ * precedes y by removal, and y precedes z by insertion. If w's insertion ends no later than y's, then w precedes z,
+ * which gives a shorter cycle. Otherwise y's insertion ends before x's begins, so x and y are an opposed pair.
  *
- * @returns numbers of things. Moments are whole numbers or halves.
+ * An item is ready when both its windows begin before any remaining one ends. One pass over the sorted windows finds
+ * all of them, so this takes O(n log n) time.
+ *
+ * @returns the indexes of the items. Times must be multiples of 0.5.
  */
-export function inBothOrders(things: readonly Windows[]): Int32Array {
-  const count = things.length
-  const insertions = new Frontier(count, (thing) => [things[thing]!.insertFrom, things[thing]!.insertTo])
-  const takings = new Frontier(count, (thing) => [things[thing]!.takeFrom, things[thing]!.takeTo])
+export function inBothOrders(items: readonly Windows[]): Int32Array {
+  const count = items.length
+  const insertions = new Frontier(count, (item) => [items[item]!.insertFrom, items[item]!.insertTo])
+  const takings = new Frontier(count, (item) => [items[item]!.takeFrom, items[item]!.takeTo])
   const order = new Int32Array(count)
   const isFree = new Uint8Array(count)
   let found = 0
-  const free = (thing: number) => {
-    const isSecond = isFree[thing] === 1
-    if (isSecond) order[found++] = thing
-    isFree[thing] = 1
+  const free = (item: number) => {
+    const isSecond = isFree[item] === 1
+    if (isSecond) order[found++] = item
+    isFree[item] = 1
   }
   insertions.advance(free)
   takings.advance(free)
@@ -44,29 +44,29 @@ export function inBothOrders(things: readonly Windows[]): Int32Array {
   return order
 }
 
-/** What begins before anything that is left ends. */
+/** Tracks the items whose window begins before any remaining window ends. */
 class Frontier {
-  private readonly from: (thing: number) => number
-  private readonly to: (thing: number) => number
+  private readonly from: (item: number) => number
+  private readonly to: (item: number) => number
   private readonly byBeginning: Int32Array
   private readonly byEnd: Int32Array
   private readonly isRemoved: Uint8Array
   private begun = 0
   private ended = 0
 
-  constructor(count: number, window: (thing: number) => readonly [from: number, to: number]) {
-    this.from = (thing) => 2 * window(thing)[0]
-    this.to = (thing) => 2 * window(thing)[1]
+  constructor(count: number, window: (item: number) => readonly [from: number, to: number]) {
+    this.from = (item) => 2 * window(item)[0]
+    this.to = (item) => 2 * window(item)[1]
     this.byBeginning = numbersBy(count, this.from)
     this.byEnd = numbersBy(count, this.to)
     this.isRemoved = new Uint8Array(count)
   }
 
-  remove(thing: number): void {
-    this.isRemoved[thing] = 1
+  remove(item: number): void {
+    this.isRemoved[item] = 1
   }
 
-  advance(free: (thing: number) => void): void {
+  advance(free: (item: number) => void): void {
     const { byBeginning, byEnd, isRemoved } = this
     while (this.ended < byEnd.length && isRemoved[byEnd[this.ended]!] === 1) this.ended += 1
     if (this.ended === byEnd.length) return

@@ -3,31 +3,31 @@ import { INITIAL, NOBODY } from '../reads-from.ts'
 import type { ReadsFrom } from '../reads-from.ts'
 
 /**
- * Operations that follow on one another in every order: a write, those that read its value, the compare and set that
- * found it, those that read what that one wrote, and so on. No other write fits in between.
+ * Operations that no other write can separate in any order: a write, its readers, the compare-and-set that replaced its
+ * value, that one's readers, and so on.
  */
 export interface Block {
-  /** Whose write it begins with; INITIAL for the value that was there before any operation. */
+  /** The first write, or INITIAL for the block of the initial value. */
   readonly root: number
-  /** When the first of its operations returned, and which that is. */
+  /** The earliest return in the block, and its operation. */
   readonly firstReturn: number
   readonly firstReturned: number
-  /** When the last of its operations was invoked, and which that is. */
+  /** The latest invocation in the block, and its operation. */
   readonly lastInvocation: number
   readonly lastInvoked: number
 }
 
-/** Who follows on whom. Arrays have one element for the initial value, and then one for each operation. */
+/** The successors of each write. Index 0 is the initial value, and operation i is at index i + 1. */
 interface Successors {
-  /** Who found its value and wrote another; NOBODY where nobody did. */
+  /** The update that read and replaced its value, or NOBODY. */
   readonly update: Int32Array
-  /** The first of those who found its value and wrote none. */
+  /** Its first read-only reader. */
   readonly firstRead: Int32Array
-  /** Of one who read, the next who read the same. */
+  /** For a reader, the next reader of the same write. */
   readonly nextRead: Int32Array
-  /** Writers that found no value. */
+  /** The blind writes. */
   readonly roots: readonly number[]
-  /** Two who both found one value and wrote another; empty where there are none. */
+  /** Two updates that both replaced the same write, or empty. */
   readonly rivals: readonly number[]
 }
 
@@ -39,7 +39,7 @@ export interface Blocks {
   readonly operationsOf: (block: Block) => readonly number[]
 }
 
-/** All that certainly took effect and is not loose, in blocks. */
+/** Groups the operations that certainly took effect into blocks, except reads whose source is unknown. */
 export function blocksOf(entries: readonly Entry[], readsFrom: ReadsFrom): Blocks {
   const successors = successorsOf(readsFrom)
   const operationsOf = ({ root }: Block) => operationsFrom(root, successors)
@@ -53,9 +53,9 @@ export function blocksOf(entries: readonly Entry[], readsFrom: ReadsFrom): Block
     if (conflict !== undefined) return { list, conflict, operationsOf }
     list.push(spanOf(root, operations, entries))
   }
-  // Each stands on another: updates that go round in a circle.
-  const onCircle = reached.findIndex((isReached, operation) => isReached === 0 && isPart(operation, readsFrom))
-  return { list, conflict: onCircle === -1 ? [] : [onCircle], operationsOf }
+  // Operations that no root reaches depend on a cycle of updates.
+  const onCycle = reached.findIndex((isReached, operation) => isReached === 0 && isPart(operation, readsFrom))
+  return { list, conflict: onCycle === -1 ? [] : [onCycle], operationsOf }
 }
 
 function isPart(operation: number, { certain, source, writes }: ReadsFrom): boolean {
@@ -95,8 +95,8 @@ function operationsFrom(root: number, { update, firstRead, nextRead }: Successor
 }
 
 /**
- * Two operations of a block of which the first in the block's order was invoked when the second had returned. Readers of
- * one value are in the order of their invocation, so that they never contradict each other.
+ * Finds two operations whose order in the block contradicts real time. Readers of one value are in invocation order, so
+ * they never conflict with each other.
  */
 function outOfOrder(operations: readonly number[], entries: readonly Entry[]): readonly number[] | undefined {
   let earliest = NOBODY

@@ -5,11 +5,11 @@ import type { RegisterFacts } from '../register-facts.ts'
 import { numbersBy } from '../../search/sorting.ts'
 
 /**
- * The order with each loose operation at the first place that real time, its answer, and the places of the loose ones
- * before it allow; undefined where one finds no place.
+ * Inserts each loose operation at the first position that real time, its result and the earlier insertions allow.
+ * Returns undefined if one does not fit.
  *
- * @param order operations, by number, in an order that is correct without the loose ones.
- * @param loose operations that returned and change nothing, in any order.
+ * @param order a valid order of the other operations.
+ * @param loose completed read-only operations whose source is unknown, in any order.
  */
 export function withLoose(
   order: readonly number[],
@@ -19,7 +19,7 @@ export function withLoose(
 ): number[] | undefined {
   const values = valuesAlong(order, facts)
   const latest = latestPlaces(order, entries)
-  /** How many operations of the order come before it, for all that have a place by now. */
+  /** For each operation placed so far, the earliest position in `order` at which a successor can be inserted. */
   const places = new Int32Array(entries.length).fill(NOBODY)
   order.forEach((operation, place) => {
     places[operation] = place + 1
@@ -45,7 +45,7 @@ export function withLoose(
   return whole
 }
 
-/** What the register holds after none of the order, after the first, and so on. */
+/** The register's value after each prefix of the order, starting with the empty one. */
 function valuesAlong(order: readonly number[], { wrote, initial }: RegisterFacts): readonly number[] {
   let value = initial
   const values = [value]
@@ -56,7 +56,7 @@ function valuesAlong(order: readonly number[], { wrote, initial }: RegisterFacts
   return values
 }
 
-/** How many of the order can come before an operation that returned at a rank: those up to the first invoked later. */
+/** Maps a return rank to the latest valid position: just before the first operation that was invoked after it. */
 function latestPlaces(order: readonly number[], entries: readonly Entry[]): (returned: number) => number {
   const firstFrom = new Int32Array(entries.length + 1).fill(order.length)
   order.forEach((operation, place) => {

@@ -13,18 +13,15 @@ import type { Specialist } from '../../specialist.ts'
 import { byZone } from './zones.ts'
 
 /**
- * A register on which it is known who read whose value, as no value that is read was written twice: P. Gibbons and
- * E. Korach, "Testing shared memories", 1997, section 4, with compare and set (which they call read-modify-write) and
- * crashed operations. Time: that of sorting.
+ * Checks a register whose read values were each written once, in O(n log n) time. This is section 4 of P. Gibbons and
+ * E. Korach, "Testing shared memories", 1997, with compare-and-set (their read-modify-write) and crashed operations.
  *
- * A crashed operation counts as one that returns at the end of time if its value was found by another that certainly
- * took effect, and else as one that never took effect: taken out of an order, it leaves its predecessor's value in its
- * place, and nobody looked in between. (A failed compare and set may have looked; see below.)
+ * A crashed write counts as returning at infinity if an operation that certainly took effect read its value. Otherwise
+ * it is assumed not to have happened, which no read can detect (but a failed compare-and-set might; see below).
  *
- * What changes nothing and leaves open whose value it found (a compare and set that did not find what it expected, a
- * read of a value that was written twice) is left out at first. Without it there must be an order too; if there is none,
- * that is the verdict. If it fits into the order that was found, all is well; if not, there might be another order, and
- * the specialist has no answer.
+ * Read-only operations with an unknown source, such as a failed compare-and-set or a read of a repeated value, are
+ * omitted at first. A violation without them is final. Otherwise they are inserted into the order found. If they do not
+ * fit, another order might work, so this checker gives no verdict.
  */
 export const uniqueWriteRegister: Specialist = (entries, { register, init }) => {
   if (register === undefined) return undefined
@@ -48,23 +45,23 @@ function decide<Input, Output>(
   return { order: () => outcome.order().map(entryOf) }
 }
 
-/** Operations are numbers in the list of entries. */
+/** Like `Outcome`, with operations as indexes of entries. */
 export type RegisterOutcome =
   | { readonly order: () => readonly number[] }
   | { readonly core: readonly number[] }
   | undefined
 
-/** An order for the operations, or a few that have none; undefined where a value that was read was written twice. */
+/** Returns an order or a core, or undefined if the reads-from relation is too ambiguous to decide. */
 export function decideRegister(entries: readonly Entry[], facts: RegisterFacts): RegisterOutcome {
   const readsFrom = readsFromOf(entries, facts)
   if (readsFrom === undefined) return undefined
-  const condemned = (conflict: readonly number[]) => ({ core: coreOf(conflict, readsFrom) })
-  if (readsFrom.unwritten !== NOBODY) return condemned([readsFrom.unwritten])
+  const violated = (conflict: readonly number[]) => ({ core: coreOf(conflict, readsFrom) })
+  if (readsFrom.unwritten !== NOBODY) return violated([readsFrom.unwritten])
   const blocks = blocksOf(entries, readsFrom)
-  if (blocks.conflict.length > 0) return condemned(blocks.conflict)
+  if (blocks.conflict.length > 0) return violated(blocks.conflict)
   const zones = byZone(blocks.list)
   if ('conflict' in zones) {
-    return condemned(zones.conflict.flatMap(({ firstReturned, lastInvoked }) => [firstReturned, lastInvoked]))
+    return violated(zones.conflict.flatMap(({ firstReturned, lastInvoked }) => [firstReturned, lastInvoked]))
   }
   const order = () => zones.flatMap((block) => blocks.operationsOf(block))
   if (readsFrom.loose.length === 0) return { order }
@@ -73,8 +70,8 @@ export function decideRegister(entries: readonly Entry[], facts: RegisterFacts):
 }
 
 /**
- * The operations, and those they stand on: who wrote what they found, and, for one that crashed, who found what it
- * wrote. All else can be taken out of an order: reads as they change nothing, writes as nobody that is left found them.
+ * Extends a conflict with the writes that it read from and, for crashed writes, the reads that prove they happened.
+ * Other reads change nothing and other writes are not observed, so they can be omitted.
  */
 function coreOf(conflict: readonly number[], { source, observer }: ReadsFrom): number[] {
   const core = new Set<number>()
@@ -88,7 +85,7 @@ function coreOf(conflict: readonly number[], { source, observer }: ReadsFrom): n
   return [...core].sort((left, right) => left - right)
 }
 
-/** Each operation of which nobody in the core found what it wrote. */
+/** The operations whose written value, if any, is not read within the core. */
 function parts<Input, Output>(
   core: readonly Entry<Input, Output>[],
   register: RegisterOf<Input, Output>,

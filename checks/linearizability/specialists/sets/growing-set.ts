@@ -3,12 +3,11 @@ import type { Member, Members } from './members.ts'
 import type { Finding, Placed } from './timeline.ts'
 
 /**
- * A set into which each value is put once at most, from which none is taken, and of which some operations told all that
- * is in it. Such a reading comes after another if it has more values, as none are taken out; and a value that one has and
- * the other has not came in between. So all have a level: first the values of the smallest reading, then the readings of
- * just these, then the values that the next larger has besides, and so on; last the values of no reading. Whatever is on
- * a lower level must come before all that is on a higher one. That is possible unless something on a lower level begins
- * after something on a higher one has ended: each is put as early as it and the levels below allow.
+ * Checks a grow-only set with unique values and whole-set reads. A larger read must follow a smaller one, and the
+ * values that it adds were inserted in between. That gives each operation a level: the values of the smallest read,
+ * then the reads of exactly those, then the next read's new values, and so on, with unread values last. Lower levels
+ * must precede higher ones. Placing each operation as early as possible achieves that, unless one begins after an
+ * operation on a higher level has ended.
  */
 export function growingSet(members: Members, entries: readonly Entry[]): Finding {
   const readings = nestedReadings(members)
@@ -31,27 +30,27 @@ export function growingSet(members: Members, entries: readonly Entry[]): Finding
   return 'conflict' in finding ? finding : { placed: [...placed, ...finding.placed] }
 }
 
-/** What must be done between two ranks, by the word of the witnesses. */
+/** An operation that must take effect between two ranks, as the `witnesses` prove. */
 interface Task {
   readonly operation: number
   readonly level: number
   readonly from: number
   readonly to: number
   readonly witnesses: readonly number[]
-  /** Undefined for a reading. */
+  /** Undefined for a read. */
   readonly member: Member | undefined
 }
 
 interface Reading {
   readonly operation: number
   readonly values: readonly number[]
-  /** Odd; the values that are new to it have the level before. */
+  /** An odd number. The values that first appear in this read are one level lower. */
   readonly level: number
 }
 
-/** The readings by their size; a conflict where one has a value never put in, or two have each what the other lacks. */
+/** Sorts reads by size. Returns a conflict if one has a value that was never inserted, or two are not nested. */
 function nestedReadings({ list, readings }: Members): readonly Reading[] | { readonly conflict: readonly number[] } {
-  /** For each value, who looked at it last. */
+  /** For each value, the last read seen to contain it. */
   const seenBy = new Int32Array(list.length).fill(-1)
   const bySize: { readonly operation: number; readonly values: readonly number[] }[] = []
   for (const { operation, values } of readings) {
@@ -81,7 +80,7 @@ function nestedReadings({ list, readings }: Members): readonly Reading[] | { rea
   return nested
 }
 
-/** For each value the level on which it comes. */
+/** The level of each value's insertion. */
 function levelsOf({ list }: Members, readings: readonly Reading[]): Int32Array {
   const unread = (readings.at(-1)?.level ?? -1) + 1
   const levels = new Int32Array(list.length).fill(unread)
@@ -91,7 +90,7 @@ function levelsOf({ list }: Members, readings: readonly Reading[]): Int32Array {
   return levels
 }
 
-/** When the value was put in; undefined where it was not, or crashed and need not have been. */
+/** The window of a value's insertion. Undefined if there is none, or it crashed and was never observed. */
 function insertionOf(
   member: Member,
   level: number,
@@ -110,7 +109,7 @@ function insertionOf(
   return from < to ? { operation, level, from, to, witnesses, member } : { conflict: witnesses }
 }
 
-/** Each task as early as it and those on lower levels allow, unless that is too late for one of them. */
+/** Places each task as early as its window and the lower levels allow, or returns a conflict. */
 function inTime(
   tasks: readonly Task[],
   readings: readonly Reading[],
@@ -136,13 +135,13 @@ function inTime(
   return { placed }
 }
 
-/** Who tells that the one insertion comes before the other; readings tell that of themselves. */
+/** The read that proves the order of two insertions. None is needed if either task is itself a read. */
 function between(below: Task, above: Task, readings: readonly Reading[]): readonly number[] {
   if (below.member === undefined || above.member === undefined) return []
   return [readings.find(({ level }) => level > below.level)!.operation]
 }
 
-/** At one moment lower levels come first; on each, before an insertion those that found the value not, after it who did. */
+/** Breaks ties in time by level, leaving room for negative lookups before an insertion and positive ones after it. */
 function rankOf(level: number): number {
   return 3 * level + 1
 }

@@ -2,29 +2,29 @@ import type { Entry } from '../../calls/entry.ts'
 import type { Collection } from '../../../model.ts'
 import { ValueNumbers } from '../value-numbers.ts'
 
-/** What happened to one value of a set. Operations are numbers of entries. */
+/** The operations on one value of a set, as indexes of entries. */
 export interface Member {
   readonly value: unknown
-  /** Those that put it in, unless it was in it. */
+  /** Insertions that did not report the value as already present. */
   readonly insertions: number[]
-  /** Those that took it out, and those that took it out unless it was not in it. */
+  /** Removals that certainly found the value, and removals that may not have. */
   readonly removals: number[]
   readonly triedRemovals: number[]
-  /** Those that returned and changed nothing, but found it in the set, or found it not. */
+  /** Completed read-only operations that found the value present, or absent. */
   readonly foundIn: number[]
   readonly foundOut: number[]
 }
 
-/** What happened to a set. */
+/** The history of a set, organized by value. */
 export interface Members {
   readonly list: readonly Member[]
-  /** Operations that returned and told of all values, by number in the list; undefined for a value that was never put in. */
+  /** Completed whole-set reads. Values are indexes into `list`, or undefined if no other operation mentions them. */
   readonly readings: readonly { readonly operation: number; readonly values: readonly (number | undefined)[] }[]
-  /** Operations that returned, change nothing, and tell nothing. */
+  /** Completed operations that neither change nor reveal anything. */
   readonly idle: readonly number[]
 }
 
-/** Undefined where an operation has no view, or is none of a set. */
+/** Groups operations by value. Returns undefined if any is not a set operation. */
 export function membersOf<Input, Output>(
   entries: readonly Entry<Input, Output>[],
   { view }: Collection<Input, Output>,

@@ -3,11 +3,10 @@ import type { Member, Members } from './members.ts'
 import type { Finding, Placed } from './timeline.ts'
 
 /**
- * Each value by itself: a set is linearizable where each of its values is (M. Herlihy and J. Wing, "Linearizability",
- * 1990, section 3.1). One that is put in once at most, and taken out once at most, has few courses: it was never in it;
- * it came and stayed; it came and went; or it was to be taken out before it came. Whoever found it did so between its
- * coming and its going, which sets a latest moment to the one and an earliest to the other. These leave most room for
- * those that found it not.
+ * Checks each value separately, which is sufficient by locality (M. Herlihy and J. Wing, "Linearizability", 1990,
+ * section 3.1). A value with at most one insertion and one removal has four cases: never inserted, inserted, inserted
+ * and removed, or inserted after an ineffective removal. Positive lookups give the latest time for the insertion and
+ * the earliest for the removal. Choosing those leaves the most room for negative lookups.
  */
 export function separateMembers({ list, idle }: Members, entries: readonly Entry[]): Finding {
   const placed = idle.map((operation) => ({ operation, moment: entries[operation]!.invoked + 0.5, rank: BEFORE }))
@@ -21,7 +20,7 @@ export function separateMembers({ list, idle }: Members, entries: readonly Entry
   return { placed }
 }
 
-/** Ranks at one moment. */
+/** Tie-breaking ranks for operations at the same time. */
 const BEFORE = 0
 const COMES = 1
 const IS_IN = 2
@@ -33,7 +32,7 @@ class Courses {
   private readonly entries: readonly Entry[]
   private readonly insertion: number | undefined
   private readonly removal: number | undefined
-  /** The last invoked of those that found it, or found it not, and the first returned of those that found it. */
+  /** The last-invoked and first-returned positive lookups, and the last-invoked negative one. */
   private readonly lastFoundIn: number | undefined
   private readonly firstFoundIn: number | undefined
   private readonly lastFoundOut: number | undefined
@@ -53,7 +52,7 @@ class Courses {
     this.lastFoundOut = foundOut.at(-1)
   }
 
-  /** All that the operations leave open, each either placed in time or refuted. */
+  /** Evaluates each applicable case, giving either a placement or a conflict. */
   all(): readonly Finding[] {
     const { insertion, removal } = this
     const mayBeNone = (operation: number | undefined) =>
@@ -76,7 +75,7 @@ class Courses {
     return { placed: this.placedOut(Infinity, Infinity, tried) }
   }
 
-  /** It came, after it was taken out in vain where it was, and was in it from then on. */
+  /** The case in which the value is inserted and stays, possibly after the ineffective removal `inVain`. */
   private stays(insertion: number, inVain: number | undefined): Finding {
     const from = this.latest([insertion, inVain, this.lastFoundOut])
     const to = this.earliest([insertion, this.firstFoundIn])
@@ -103,7 +102,7 @@ class Courses {
     return { placed }
   }
 
-  /** Those that found it not, before it came or after it went. */
+  /** Places the negative lookups before the insertion or after the removal. */
   private placedOut(comes: number, goes: number, others: readonly number[]): Placed[] {
     return [...this.member.foundOut, ...others].map((operation) => {
       const moment = this.invoked(operation) + 0.5

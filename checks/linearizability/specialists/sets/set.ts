@@ -10,9 +10,8 @@ import type { Specialist } from '../../specialist.ts'
 import { inOrderOfMoments } from './timeline.ts'
 
 /**
- * A set into which each value was put once at most, and from which each was taken once at most, if nobody asked for all
- * values; then each value is judged by itself. Where some did, a set from which nothing was taken. Time: that of sorting
- * the operations and of reading all answers.
+ * Checks a set whose values are each inserted and removed at most once. Without whole-set reads, each value is checked
+ * separately. With them, there must be no removals. Takes O(n log n) time plus the size of the results.
  */
 export const onceInsertedSet: Specialist = (entries, { collection }) => {
   if (collection?.kind !== 'set') return undefined

@@ -1,28 +1,28 @@
 import type { TextView } from '../../../model.ts'
 
-/** Stands for pieces where a text can be cut in more than one way. */
+/** The result for a string that can be split in more than one way. */
 export const SEVERAL_WAYS = 'several ways'
 
-/** Pieces; undefined where the text is made of something that nobody wrote. */
+/** The pieces of a string, or undefined if it cannot be built from the written values. */
 export type Cut = readonly string[] | typeof SEVERAL_WAYS | undefined
 
 /**
- * Cuts texts into the pieces that they were made of: first one that was put or appended, then appended ones. Pieces may
- * begin with one another, as `v1` and `v10`, as long as each text can be cut in one way only.
+ * Splits strings into the written values ("pieces") that formed them: one put or append, followed by appends. A piece
+ * may be a prefix of another, like `v1` and `v10`, as long as the split is unique.
  */
 export class Cutter {
   private readonly beginnings: ReadonlySet<string>
   private readonly appended: ReadonlySet<string>
-  /** How long appended pieces are. */
+  /** The distinct lengths of the appended pieces. */
   private readonly lengths: readonly number[]
-  /** How long pieces are that were put or appended. */
+  /** The distinct lengths of all pieces. */
   private readonly sizes: readonly number[]
-  /** True where no piece begins with another: then the first that fits is the one. */
+  /** If no piece is a prefix of another, greedy matching is enough. */
   private readonly isPrefixFree: boolean
   private readonly known = new Map<string, Cut>()
-  /** The text that was cut last: what is cut next mostly begins with it. */
+  /** The last string that was split, which is usually a prefix of the next. */
   private latest = ''
-  /** For each place in it, in how many ways the text before can be cut (2 for more), and the last piece's length. */
+  /** For each of its prefixes, the number of possible splits (capped at 2) and the length of the last piece. */
   private readonly ways: number[] = [1]
   private readonly last: number[] = [0]
   private latestPieces: readonly string[] = []
@@ -35,7 +35,7 @@ export class Cutter {
     this.lengths = [...new Set([...appended].map(({ length }) => length))].sort((left, right) => left - right)
   }
 
-  /** For all that was put and appended; undefined where a piece is empty. */
+  /** Creates a splitter for all put and appended values. Returns undefined if one is empty. */
   static of(views: readonly TextView[]): Cutter | undefined {
     const beginnings = new Set<string>()
     const appended = new Set<string>()
@@ -48,12 +48,12 @@ export class Cutter {
 
   cut(text: string): Cut {
     if (this.known.has(text)) return this.known.get(text)
-    const pieces = this.isPrefixFree ? this.cutAtOnce(text) : this.cutAnew(text)
+    const pieces = this.isPrefixFree ? this.cutGreedily(text) : this.cutExhaustively(text)
     this.known.set(text, pieces)
     return pieces
   }
 
-  private cutAtOnce(text: string): Cut {
+  private cutGreedily(text: string): Cut {
     const continues = text.startsWith(this.latest)
     const pieces = continues ? [...this.latestPieces] : []
     for (let at = continues ? this.latest.length : 0; at < text.length;) {
@@ -67,7 +67,7 @@ export class Cutter {
     return pieces
   }
 
-  private cutAnew(text: string): Cut {
+  private cutExhaustively(text: string): Cut {
     const { ways, last } = this
     for (let end = text.startsWith(this.latest) ? this.latest.length + 1 : 1; end <= text.length; end++) {
       const isBeginning = this.sizes.includes(end) && this.beginnings.has(text.slice(0, end))

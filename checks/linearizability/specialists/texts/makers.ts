@@ -3,24 +3,24 @@ import type { Cutter } from './cutter.ts'
 import type { Entry } from '../../calls/entry.ts'
 import type { TextView } from '../../../model.ts'
 
-/** Who made a text, piece by piece; or a few operations of which it is certain that they contradict each other. */
+/** The writer of each piece of a string, or operations that contradict each other. */
 export type Made = Known | { readonly conflict: readonly number[] }
 
 interface Known {
   readonly pieces: readonly number[]
-  /** True where several made the same, and time told which was meant: see {@link Makers.involved}. */
+  /** Whether timing was needed to choose between writers of the same piece. See {@link Makers.involved}. */
   readonly isInferred: boolean
 }
 
-/** Who made the pieces of texts; where several made the same, who it must have been. */
-export class Makers {
+/** Identifies the operation that wrote each piece of a string, using timing if several wrote the same value. */
+export class Writers {
   private readonly entries: readonly Entry[]
   private readonly views: readonly TextView[]
   private readonly byText = new Map<string, number[]>()
   private readonly cutter: Cutter
-  /** Texts of which each piece was made by one alone. */
+  /** Cached results for strings whose pieces each have a single writer. */
   private readonly certain = new Map<string, Known>()
-  /** Puts by their returns: when each returned, and the latest invocation of it and those before. */
+  /** The sorted return ranks of the puts, and the running maximum of their invocation ranks. */
   private readonly putsReturned: number[] = []
   private readonly putsInvoked: number[] = []
 
@@ -32,8 +32,8 @@ export class Makers {
     for (let index = 0; index < views.length; index++) {
       const { does, text } = views[index]!
       if (does === 'get') continue
-      const makers = this.byText.get(text)
-      if (makers) makers.push(index)
+      const writers = this.byText.get(text)
+      if (writers) writers.push(index)
       else this.byText.set(text, [index])
       if (does === 'put' && entries[index]!.returned !== Infinity) puts.push(entries[index]!)
     }
@@ -47,7 +47,10 @@ export class Makers {
     }
   }
 
-  /** Who made the text that was read; undefined where it could have been these or those. The same text, the same answer. */
+  /**
+   * The writers of a string that was read, or undefined if they are ambiguous. Cached results are shared between
+   * readers.
+   */
   of(reader: number, text: string): Made | undefined {
     const known = this.certain.get(text)
     if (known) return known
@@ -57,11 +60,11 @@ export class Makers {
     const found: number[] = []
     const doubtful: number[] = []
     for (let place = 0; place < pieces.length; place++) {
-      const makers = this.byText.get(pieces[place]!)
-      if (makers === undefined) return { conflict: [reader] }
-      if (makers.length > 1) doubtful.push(place)
-      else if (place > 0 && this.views[makers[0]!]!.does === 'put') return { conflict: [reader] }
-      found.push(makers.length > 1 ? UNCERTAIN : makers[0]!)
+      const writers = this.byText.get(pieces[place]!)
+      if (writers === undefined) return { conflict: [reader] }
+      if (writers.length > 1) doubtful.push(place)
+      else if (place > 0 && this.views[writers[0]!]!.does === 'put') return { conflict: [reader] }
+      found.push(writers.length > 1 ? UNCERTAIN : writers[0]!)
     }
     if (doubtful.length > 0) return this.inferred(reader, text, pieces, found, doubtful)
     const made = { pieces: found, isInferred: false }
@@ -69,7 +72,7 @@ export class Makers {
     return made
   }
 
-  /** Where several made a piece: who it must have been for this reader. */
+  /** Resolves the pieces that have several writers, for this reader. */
   private inferred(
     reader: number,
     text: string,
@@ -80,9 +83,9 @@ export class Makers {
     for (let count = Infinity; doubtful.length > 0 && doubtful.length < count;) {
       count = doubtful.length
       for (const place of doubtful.splice(0)) {
-        const [maker, other] = this.possible(reader, found, place, this.byText.get(pieces[place]!)!)
-        if (maker === undefined) return { conflict: this.involved(reader, text) }
-        if (other === undefined) found[place] = maker
+        const [writer, other] = this.possible(reader, found, place, this.byText.get(pieces[place]!)!)
+        if (writer === undefined) return { conflict: this.involved(reader, text) }
+        if (other === undefined) found[place] = writer
         else doubtful.push(place)
       }
     }
@@ -94,35 +97,35 @@ export class Makers {
     return pieces === undefined || pieces === SEVERAL_WAYS ? [] : pieces
   }
 
-  /** The operations by which it is known who made the pieces of a text that was read. */
+  /** The operations that justify the choice of writers for a string that was read. */
   involved(reader: number, text: string): number[] {
     const { invoked, returned } = this.entries[reader]!
-    const makers = this.piecesOf(text).flatMap((piece) => this.byText.get(piece)!)
+    const writers = this.piecesOf(text).flatMap((piece) => this.byText.get(piece)!)
     const replaced = this.lastReplaced(invoked)
     const put = this.entries.findIndex((entry) => entry.invoked === replaced)
-    return [reader, ...makers.filter((maker) => this.entries[maker]!.invoked < returned), ...(put < 0 ? [] : [put])]
+    return [reader, ...writers.filter((writer) => this.entries[writer]!.invoked < returned), ...(put < 0 ? [] : [put])]
   }
 
   /**
-   * Those who did not come too early (a later put had replaced all by then, or what stands before it was not there yet)
-   * or too late (it was read already, or what stands after it was there).
+   * The writers that are neither too early (before a later put or a preceding piece) nor too late (after the read or a
+   * following piece).
    */
-  private possible(reader: number, found: readonly number[], place: number, makers: readonly number[]): number[] {
+  private possible(reader: number, found: readonly number[], place: number, writers: readonly number[]): number[] {
     let earliest = this.lastReplaced(this.entries[reader]!.invoked)
     let latest = this.entries[reader]!.returned
     for (let other = 0; other < found.length; other++) {
-      const maker = found[other]!
-      if (maker === UNCERTAIN) continue
-      const { invoked, returned } = this.entries[maker]!
+      const writer = found[other]!
+      if (writer === UNCERTAIN) continue
+      const { invoked, returned } = this.entries[writer]!
       if (other < place) earliest = Math.max(earliest, invoked)
       if (other > place) latest = Math.min(latest, returned)
     }
     const possible: number[] = []
-    for (let choice = 0; choice < makers.length; choice++) {
-      const maker = makers[choice]!
-      const { invoked, returned } = this.entries[maker]!
-      if (returned < earliest || invoked >= latest || found.includes(maker)) continue
-      if (place === 0 || this.views[maker]!.does === 'append') possible.push(maker)
+    for (let choice = 0; choice < writers.length; choice++) {
+      const writer = writers[choice]!
+      const { invoked, returned } = this.entries[writer]!
+      if (returned < earliest || invoked >= latest || found.includes(writer)) continue
+      if (place === 0 || this.views[writer]!.does === 'append') possible.push(writer)
     }
     return possible
   }

@@ -1,29 +1,31 @@
 import type { Cutter } from './cutter.ts'
 import type { Entry } from '../../calls/entry.ts'
-import { Makers } from './makers.ts'
+import { Writers } from './makers.ts'
 import type { TextView } from '../../../model.ts'
 
-/** Stands for whoever wrote the text that was there before any operation. */
+/** A placeholder for the writer of the initial string. */
 export const BEGINNING = -1
 
-/** Which pieces texts are made of; operations and the pieces they made are numbers in the list that was given. */
+/**
+ * The decomposition of the strings that were read. A piece is identified by the index of the operation that wrote it.
+ */
 export interface Pieces {
-  /** A few operations that contradict each other; empty where each piece was always read after the same one. */
+  /** Operations that contradict each other. Empty if every piece always had the same predecessor. */
   readonly conflict: readonly number[]
   /** The pieces of the text that was read. */
   of(reader: number): readonly number[]
   lastOf(reader: number): number
-  /** Operations by which it is known who made its pieces, where others made the same. */
+  /** The operations that justify the choice among several writers of a piece. */
   knownBy(reader: number): readonly number[]
-  /** What every reader of the piece found before it; undefined where nobody read it. */
+  /** The piece that precedes this one in every read, or undefined if it was never read. */
   beforeOf(piece: number): number | undefined
-  /** The first who read the piece, if anybody did. */
+  /** The first read that contains the piece, if any. */
   witnessOf(piece: number): readonly number[]
 }
 
-/** Takes the texts that were read apart; undefined where a piece was made twice and either could be meant. */
+/** Decomposes all strings that were read. Returns undefined if the writer of some piece is ambiguous. */
 export function piecesOf(entries: readonly Entry[], views: readonly TextView[], cutter: Cutter): Pieces | undefined {
-  const reading = new Reading(views, new Makers(entries, views, cutter))
+  const reading = new Reading(views, new Writers(entries, views, cutter))
   return reading.isCertain || reading.conflict.length > 0 ? reading : undefined
 }
 
@@ -31,17 +33,17 @@ class Reading implements Pieces {
   isCertain = true
   readonly conflict: readonly number[]
   private readonly views: readonly TextView[]
-  private readonly makers: Makers
+  private readonly writers: Writers
   private readonly texts: (readonly number[])[] = []
   private readonly inferred: boolean[] = []
   private readonly before: (number | undefined)[] = []
   private readonly witness: number[] = []
-  /** Texts that were looked at: another reader of the same adds nothing. */
+  /** Strings that have been processed. Further reads of them add no information. */
   private readonly compared = new Set<readonly number[]>()
 
-  constructor(views: readonly TextView[], makers: Makers) {
+  constructor(views: readonly TextView[], writers: Writers) {
     this.views = views
-    this.makers = makers
+    this.writers = writers
     this.conflict = this.readAll()
   }
 
@@ -54,7 +56,7 @@ class Reading implements Pieces {
   }
 
   knownBy(reader: number): readonly number[] {
-    return this.inferred[reader] === true ? this.makers.involved(reader, this.views[reader]!.text!) : []
+    return this.inferred[reader] === true ? this.writers.involved(reader, this.views[reader]!.text!) : []
   }
 
   beforeOf(piece: number): number | undefined {
@@ -69,7 +71,7 @@ class Reading implements Pieces {
     for (let reader = 0; reader < this.views.length; reader++) {
       const { does, text } = this.views[reader]!
       if (does !== 'get' || text === undefined) continue
-      const made = this.makers.of(reader, text)
+      const made = this.writers.of(reader, text)
       if (made === undefined) this.isCertain = false
       if (made === undefined) continue
       if ('conflict' in made) return made.conflict
@@ -83,7 +85,7 @@ class Reading implements Pieces {
     return []
   }
 
-  /** Notes what came before what; who contradicts it, if anybody does. */
+  /** Records each piece's predecessor. Returns the conflicting reads, if any. */
   private compare(reader: number, pieces: readonly number[]): readonly number[] {
     let before = BEGINNING
     for (let place = 0; place < pieces.length; place++) {

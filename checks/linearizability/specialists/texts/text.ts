@@ -12,12 +12,12 @@ import type { RegisterOutcome } from '../registers/register.ts'
 import type { Specialist } from '../../specialist.ts'
 
 /**
- * A text to which pieces are put and appended of which it is certain who made them (each is unique, or time tells), so
- * that a text that was read tells by whom it was made, in which order. Then it is a register that holds the last piece: a put writes its own; an append whose piece was read is a
- * compare and set from the piece before it to its own; one that nobody read is a write that nobody found, since only
- * other writes that nobody found can come between it and the next put. So the specialist for registers decides.
+ * Checks a string with put and append, if each piece's writer can be identified by value or timing. A read then reveals
+ * the order of its writes, which reduces the string to a register that holds the last piece. A put is a write, and an
+ * append that was read is a compare-and-set from the previous piece. An unread append is an unobserved write, since
+ * only other unobserved writes can follow it before the next put.
  *
- * Time: that of sorting, and of reading all the texts once.
+ * Takes O(n log n) time plus the total length of the strings read.
  */
 export const textOfPieces: Specialist = (entries, model) => {
   const { text } = model
@@ -37,7 +37,7 @@ export const textOfPieces: Specialist = (entries, model) => {
 
 type TextOf<Input, Output> = NonNullable<Model<unknown, Input, Output>['text']>
 
-/** Undefined where one of them does something else than a text can. */
+/** Returns undefined if any entry is not a string operation. */
 function viewsOf<Input, Output>(entries: readonly Entry<Input, Output>[], text: TextOf<Input, Output>) {
   const views: TextView[] = []
   for (const { input, output } of entries) {
@@ -48,7 +48,7 @@ function viewsOf<Input, Output>(entries: readonly Entry<Input, Output>[], text: 
   return views
 }
 
-/** A text that is not "" at first is one that was `put` before anything else began; no order and no core shows that. */
+/** A non-empty initial string is modelled as a `put` before the history, which is omitted from orders and cores. */
 function decide<Input, Output>(
   entries: readonly Entry<Input, Output>[],
   text: TextOf<Input, Output>,
@@ -65,7 +65,7 @@ function decide<Input, Output>(
   return 'core' in outcome ? { core: among(outcome.core) } : { order: () => among(outcome.order()) }
 }
 
-/** The same, after one more that had returned before any of them was invoked. Only its times count. */
+/** Prepends a placeholder entry that returns before all others are invoked. Only its ranks matter. */
 function behindOne(entries: readonly Entry[]): readonly Entry[] {
   const later = entries.map((entry) => ({ ...entry, invoked: entry.invoked + 2, returned: entry.returned + 2 }))
   return [{ ...entries[0]!, invoked: 0, returned: 1 }, ...later]
@@ -79,7 +79,7 @@ function decideViews(entries: readonly Entry[], views: readonly TextView[], cutt
   return outcome !== undefined && 'core' in outcome ? { core: withWitnesses(outcome.core, views, pieces) } : outcome
 }
 
-/** Values are pieces: the text at the beginning has the number 0, and what an operation made the operation's plus one. */
+/** Register values are pieces: 0 for the initial string, and otherwise the writer's index plus one. */
 function registerFacts(views: readonly TextView[], pieces: Pieces): RegisterFacts {
   const found = new Int32Array(views.length).fill(NOTHING)
   const wrote = new Int32Array(views.length).fill(NOTHING)
@@ -95,8 +95,8 @@ function registerFacts(views: readonly TextView[], pieces: Pieces): RegisterFact
 }
 
 /**
- * With each operation those without which its view would be another: for a text that was read who made its pieces, and by
- * whom that is known; for a piece the first who read it, or else nobody could tell what came before it.
+ * Extends a core with the operations that justify its register view: for a read, the writers of its pieces and the
+ * evidence for them; for an append, the first read that shows its predecessor.
  */
 function withWitnesses(core: readonly number[], views: readonly TextView[], pieces: Pieces): number[] {
   const all = new Set<number>()
@@ -111,7 +111,7 @@ function withWitnesses(core: readonly number[], views: readonly TextView[], piec
   return [...all].sort((left, right) => left - right)
 }
 
-/** Each read, and each write of a piece that is in no text that was read, so that it is no matter who made which. */
+/** The removable operations: reads, and writes whose value appears in no read. */
 function parts<Input, Output>(core: readonly Entry<Input, Output>[], text: TextOf<Input, Output>) {
   const views = viewsOf(core, text) ?? []
   const read = views.flatMap((view) => (view.does === 'get' && view.text !== undefined ? [view.text] : []))
