@@ -17,7 +17,7 @@ const CHART: Chart = {
   ],
 }
 
-test('figures stand in the chart that they name, beside what they are measured against', () => {
+test('results are plotted in their chart together with its reference curves', () => {
   const plotted = (series: string, x: number) => ({ chart: 'hops', series, x })
   const charts = chartsOf([
     { name: 'a', value: 1.15, unit: 'hops', plotted: plotted('mean', 8) },
@@ -56,19 +56,19 @@ test('figures stand in the chart that they name, beside what they are measured a
   ])
 })
 
-test('a page of charts needs nothing but itself, runs nothing, and says in a table what it draws', () => {
+test('a chart page is self-contained, has no scripts and repeats its data in a table', () => {
   const page = chartPage('Charts', 'About', [CHART])
   expect(page).not.toMatch(/<(?:script|link|img|iframe)\b|https?:/)
   expect(page).toContain("default-src 'none'")
   expect(page).toContain('&lt;/title&gt;&lt;img src=x onerror=&quot;1&quot;&gt;')
-  // A point that has a place on a logarithmic axis is drawn, and says its value; the table has the others too.
+  // Zero cannot be drawn on a logarithmic axis, so it appears only in the table.
   expect(page.match(/<path class="point" d="[^"]*"><title>/g)).toHaveLength(3)
   expect(page).toContain(': 11, from 10 to 12</title>')
   expect([...page.matchAll(/<th scope="col">(\d+)<\/th>/g)].map(([, x]) => x)).toEqual(['0', '1', '10', '100'])
   expect(page).not.toContain('NaN')
 })
 
-test('a linear scale begins at zero and has round marks; a logarithmic one has powers of ten', () => {
+test('a linear scale starts at zero with round ticks, and a logarithmic one uses powers of ten', () => {
   const linear = scaleOf({ label: '', scale: 'linear' }, [0.4, 3.23], 100, 0)
   expect(linear.marks).toEqual([0, 0.5, 1, 1.5, 2, 2.5, 3, 3.5])
   expect([linear.at(0), linear.at(3.5)]).toEqual([100, 0])

@@ -9,13 +9,13 @@ const failures = [
   { bug: 'B', fingerprint: '3' },
 ]
 
-test('every pair of failures counts once, by whether it is one bug and one fingerprint', () => {
+test('counts each pair of failures once, by shared bug and shared fingerprint', () => {
   const { sameBug, differentBugs } = confusionOf(failures)
   expect(sameBug).toEqual({ together: 1, of: 4 })
   expect(differentBugs).toEqual({ together: 1, of: 6 })
 })
 
-test('the table has the share of pairs that are together, in percent', () => {
+test('the table shows the percentage of pairs that share a fingerprint', () => {
   expect(confusionTable(confusionOf(failures))).toBe(
     ['| | A | B |', '|---|---:|---:|', '| A | 33 |  |', '| B | 17 | · |'].join('\n'),
   )

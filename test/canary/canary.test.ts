@@ -21,11 +21,11 @@ function codeLines(): readonly number[] {
 }
 
 describe('the canary', () => {
-  test('does not compile on any line, together with the deterministic folders', () => {
+  test('has a compile error on every line under the deterministic configuration', () => {
     expect([...errorsByLine()]).toEqual(codeLines().map((line) => [line, 1]))
   })
 
-  test('notices Node’s types where something brings them in', () => {
+  test("mostly compiles once Node's types are included", () => {
     expect(errorsByLine('--types', 'node').size).toBeLessThan(codeLines().length / 2)
   })
 

@@ -1,4 +1,4 @@
-// No line below this one may compile where the deterministic folders are compiled: see canary.test.ts.
+// Every line below must fail to compile under the deterministic configuration. See canary.test.ts.
 setTimeout(() => 1, 1)
 setInterval(() => 1, 1)
 setImmediate(() => 1)

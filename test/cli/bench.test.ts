@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { temporaryFolder } from '../support/temp-folder.ts'
 import { petrel, petrelJson } from './support/petrel.ts'
 
-test('a figure is measured by itself, and stands beside a bare loop of the same run', () => {
+test('--only runs one benchmark together with its baseline', () => {
   const { schema, command, figures } = petrelJson(temporaryFolder(), ['bench', '--only', 'pingpong'])
   expect({ schema, command }).toEqual({ schema: 1, command: 'bench' })
   expect(figures.map(({ name, unit }: { name: string; unit: string }) => [name, unit])).toEqual([
@@ -14,7 +14,7 @@ test('a figure is measured by itself, and stands beside a bare loop of the same 
   for (const { value } of figures) expect(value).toBeGreaterThan(0)
 })
 
-test('recorded histories are judged where a folder of them is given, and asked for where not', () => {
+test('the linearizability benchmark requires a valid --histories folder', () => {
   const log = [
     'INFO  jepsen.util - 0\t:invoke\t:write\t1',
     'INFO  jepsen.util - 0\t:ok\t:write\t1',
@@ -30,7 +30,7 @@ test('recorded histories are judged where a folder of them is given, and asked f
   expect(petrel(folder, ['bench', '--histories', 'nowhere', '--only', 'linearizable'])).toMatchObject({ status: 64 })
 })
 
-test('figures that make a line are drawn as charts on a page; where there are none, that is said before measuring', () => {
+test('--html writes charts and rejects benchmarks that have none', () => {
   const folder = temporaryFolder()
   const { figures } = petrelJson(folder, ['bench', '--only', 'table-merkle', '--html', 'charts.html'])
   expect(figures[1]).toMatchObject({ name: 'table-merkle-1-of-10000', plotted: { chart: 'merkle', x: 60 } })

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { temporaryFolder } from '../support/temp-folder.ts'
 import { petrel, petrelJson } from './support/petrel.ts'
 
-test('data is made in a folder for each city, and answered from', () => {
+test('generates data per city and computes results from it', () => {
   const folder = temporaryFolder()
   const made = petrelJson(folder, ['data', 'bike-rides', '--trips', '3000', '--out', 'rides'])
   expect(made).toMatchObject({ command: 'data', written: { trips: 3000, stations: 72, weather: 36 } })
@@ -19,7 +19,7 @@ test.each([
   ['client', 'bike-rides', '--top', '2'],
   ['client', 'coffee-shop', '--weather-same-day'],
   ['client', 'raft-kv', '--weather-same-day'],
-])('petrel %s %s %s is refused: it means nothing there', (...args) => {
+])('petrel %s %s %s is rejected as not applicable', (...args) => {
   const { status, stderr } = petrel(temporaryFolder(), args)
   expect({ status, stderr }).toEqual({
     status: 64,

@@ -20,14 +20,14 @@ test('chaos runs a plan against real processes, keeps the history, and leaves no
   expect(checked).toMatchObject({ status: 0, stderr: '' })
 }, 60_000)
 
-test('nodes of the table come and go as processes, and are looked into in the end', () => {
+test('chaos runs dht-kv as real processes and lists the properties that it cannot check', () => {
   const words = ['--nodes', '4', '--clients', '3', '--operations', '60', '--duration', '3s', '--seed', '2', '--json']
   const { stdout } = petrel(temporaryFolder(), ['chaos', 'dht-kv', ...words])
   const document = JSON.parse(stdout)
   expect(document).toMatchObject({ command: 'chaos', scenario: 'dht-kv', runs: 1, failures: [] })
   expect(document).toMatchObject({ verdict: 'ok' })
   expect(document.operations.ok).toBeGreaterThan(0)
-  // What must hold at each moment only simulation can see.
+  // Invariants that must hold after every event can be checked only in simulation.
   expect(document.notJudged).toEqual([
     'no two writes have one dot',
     'no request goes round for ever',
@@ -48,9 +48,9 @@ test('nodes of the table come and go as processes, and are looked into in the en
 }, 90_000)
 
 // Processes are found through /proc.
-describe.runIf(process.platform === 'linux')('whoever ends it', () => {
+describe.runIf(process.platform === 'linux')('stopping chaos', () => {
   for (const signals of [['SIGINT'], ['SIGINT', 'SIGINT'], ['SIGTERM']] as const)
-    test(`by ${signals.join(' and ')} leaves no process, and nothing but what was found`, async () => {
+    test(`with ${signals.join(' and ')} leaves no processes and only the history file`, async () => {
       const folder = temporaryFolder()
       const place = { TMPDIR: join(folder, 'tmp') }
       mkdirSync(place.TMPDIR)
@@ -61,10 +61,11 @@ describe.runIf(process.platform === 'linux')('whoever ends it', () => {
         signals,
         () => processesOf(place.TMPDIR) >= 5,
       )
-      // After the report Node takes itself down and hears no signal: a second one ends it then, which shells call 130 too.
+      // After the report, Node removes its signal handlers. A second signal then kills it, which shells also report as
+      // 130.
       const mayComeLate = signals.length > 1 && ended.stdout !== ''
       expect(mayComeLate ? [130, 'SIGINT'] : [130]).toContain(ended.status ?? ended.signal)
-      // What nothing was seen of did not pass.
+      // An interrupted run must not be reported as a pass.
       expect(ended.stdout).not.toMatch(/PASS|exit 0/)
       await expect.poll(() => processesOf(place.TMPDIR), { timeout: 10_000 }).toBe(0)
       expect(readdirSync(place.TMPDIR)).toEqual([])
@@ -72,7 +73,7 @@ describe.runIf(process.platform === 'linux')('whoever ends it', () => {
     }, 90_000)
 })
 
-test('what chaos recorded replays without divergence; cut short, damaged or beside another it is refused', () => {
+test('a chaos recording replays without divergence, and damaged recordings or reused folders are rejected', () => {
   const folder = temporaryFolder()
   const arguments_ = [...SHORT, '--seed', '5', '--record', 'recording']
   expect(petrel(folder, arguments_)).toMatchObject({ status: 0 })
@@ -104,7 +105,7 @@ test('what chaos recorded replays without divergence; cut short, damaged or besi
   })
 }, 90_000)
 
-test('a folder that cannot be is a sentence', () => {
+test('reports an unusable data or recording folder', () => {
   const folder = temporaryFolder({ file: '' })
   expect(petrel(folder, ['chaos', 'raft-kv', '--directory', 'file/within'])).toMatchObject({
     status: 69,
@@ -117,23 +118,22 @@ test('a folder that cannot be is a sentence', () => {
   expect(readdirSync(folder)).toEqual(['file'])
 })
 
-test('a scenario that is not there is a sentence and exit 64', () => {
+test('an unknown scenario gets a suggestion and exit code 64', () => {
   const { status, stderr } = petrel(temporaryFolder(), ['chaos', 'raft-vk'])
   expect({ status, stderr }).toEqual({ status: 64, stderr: expect.stringContaining('raft-kv') })
 })
 
-/** Servers that have data below a folder: their command line says so, where the system shows it. */
-/** The servers, and those that wait to be one. */
+/** Counts the active and spare server processes that use this TMPDIR. */
 function processesOf(temporary: string): number {
   return readdirSync('/proc').filter(
     (id) =>
       /^\d+$/.test(id) &&
-      told(id, 'cmdline').includes('server-process.js') &&
-      told(id, 'environ').includes(`TMPDIR=${temporary}\0`),
+      readProc(id, 'cmdline').includes('server-process.js') &&
+      readProc(id, 'environ').includes(`TMPDIR=${temporary}\0`),
   ).length
 }
 
-function told(id: string, file: 'cmdline' | 'environ'): string {
+function readProc(id: string, file: 'cmdline' | 'environ'): string {
   try {
     return readFileSync(`/proc/${id}/${file}`, 'utf8')
   } catch {

@@ -9,7 +9,7 @@ const line = (fields: object) => `${JSON.stringify(fields)}\n`
 const call = (process: string, input: object, output: unknown, invoked: number, returned: number) =>
   line({ type: 'ok', process, input, output, invoked, returned })
 
-/** A stale read of x by carol, an open write of y, and strings that try to get out of the page. */
+/** A stale read of x by carol, a pending write of y, and strings that attempt HTML injection. */
 const HOSTILE = '</script><img src=x onerror="problems.push(1)">\u2028<!--'
 const STALE =
   call('alice', { action: 'set', key: 'x', value: 1 }, null, 0, 1000) +
@@ -25,22 +25,22 @@ function pageOf(files: Readonly<Record<string, string>>, model: string): string 
   return join(folder, 'page.html')
 }
 
-/** What a script in the page answered, where nothing went wrong in it. */
+/** Evaluates a script in the page and expects no page errors. */
 function ask(page: string, script: string): unknown {
   const { value, problems } = inBrowser(page, script) as { readonly value: unknown; readonly problems: unknown }
   expect(problems).toEqual([])
   return value
 }
 
-test('a page needs nothing but itself', () => {
+test('the page is self-contained', () => {
   const html = readFileSync(pageOf({ 'stale.jsonl': STALE }, 'dictionary'), 'utf8')
   expect(html).not.toMatch(/<(?:link|img|iframe)\b|\bimport\b *[('"]|https?:/)
   expect(html.match(/<\/script>/g)).toHaveLength(2)
   expect(html).toContain("default-src 'none'")
 })
 
-describe.skipIf(!hasBrowser)('the page of a timeline', { timeout: 120_000 }, () => {
-  test('says what is wrong, shows it, and goes where one clicks; hostile strings stay strings', () => {
+describe.skipIf(!hasBrowser)('the timeline page', { timeout: 120_000 }, () => {
+  test('explains and draws the violation, selects on click and escapes hostile strings', () => {
     const page = pageOf({ 'stale.jsonl': STALE }, 'dictionary')
     const answer = ask(
       page,
@@ -58,12 +58,12 @@ describe.skipIf(!hasBrowser)('the page of a timeline', { timeout: 120_000 }, () 
     expect(answer.third).toMatch(/^T3, process carol: read x -> 1 · ok · key x · from 6\.000000 s to 7\.000000 s$/)
     expect(answer.searched).toEqual(['0 found', answer.third])
     expect(answer.images).toBe(0)
-    // The colours of operations in conflict, and of others.
+    // The colours of conflicting and ordinary operations.
     expect(answer.before['#7aa7e8']).toBeGreaterThan(100)
     expect(answer.before['#b9c7d8']).toBeGreaterThan(100)
   })
 
-  test('goes through operations by keys, and over all keys with a search', () => {
+  test('supports keyboard navigation and searching across all keys', () => {
     const page = pageOf({ 'stale.jsonl': STALE }, 'dictionary')
     expect(
       ask(
@@ -96,7 +96,7 @@ describe.skipIf(!hasBrowser)('the page of a timeline', { timeout: 120_000 }, () 
     })
   })
 
-  test('of a good history shows an order that explains it; of several files the one that is chosen', () => {
+  test('shows a valid order for a passing history and switches between files', () => {
     const good =
       call('a', { action: 'set', key: 'x', value: 1 }, null, 0, 10) + call('b', { action: 'get', key: 'x' }, 1, 5, 20)
     const page = pageOf({ 'good.jsonl': good, 'stale.jsonl': STALE }, 'dictionary')
@@ -116,7 +116,7 @@ describe.skipIf(!hasBrowser)('the page of a timeline', { timeout: 120_000 }, () 
     expect((answer as { points: number }).points).toBeGreaterThan(10)
   })
 
-  test('of thirty thousand operations is searched and drawn as any other', () => {
+  test('draws and searches 30,000 operations', () => {
     let many = ''
     for (let at = 0; at < 30_000; at++) {
       many += call(`p${at % 20}`, { action: 'set', key: `k${at % 7}`, value: at }, null, at, at + 15)

@@ -16,10 +16,10 @@ const GOOD = call(1, 'write', 1, 1) + call(2, 'read', null, 1)
 const STALE = call(1, 'write', 1, 1) + call(1, 'write', 2, 2) + call(2, 'read', null, 1)
 const LOG = `INFO  jepsen.util - 0\t:invoke\t:write\t1\nINFO  jepsen.util - 0\t:ok\t:write\t1\n`
 
-describe('a verdict', () => {
+describe('petrel check', () => {
   const folder = sharedFolder({ 'good.jsonl': GOOD, 'stale.jsonl': STALE, 'etcd.log': LOG })
 
-  test('is told by the exit code, and why in words and as a timeline', () => {
+  test('reports a violation with exit code 1, an explanation and a timeline', () => {
     const { status, stdout, stderr } = petrel(folder, ['check', 'stale.jsonl', '--model', 'register'])
     expect({ status, stderr }).toEqual({ status: 1, stderr: '' })
     expect(stdout).toMatch(/^FAIL stale\.jsonl as register +3 operations/)
@@ -28,7 +28,7 @@ describe('a verdict', () => {
     expect(stdout).toMatch(/^ {4}1 {2}├──T1───┤ +├──T2───┤$/m)
   })
 
-  test('of several files has a line each, and the worst is the exit code', () => {
+  test('prints a line per file and exits with the worst code', () => {
     const { status, stdout } = petrel(folder, ['check', 'etcd.log', 'stale.jsonl', 'good.jsonl', '--model', 'register'])
     expect(stdout).toMatch(/^PASS etcd\.log/m)
     expect(stdout).toMatch(/^FAIL stale\.jsonl/m)
@@ -36,7 +36,7 @@ describe('a verdict', () => {
     expect(status).toBe(1)
   })
 
-  test('is a JSON document on request, of which a page and a report can be made in the same run', () => {
+  test('supports JSON, HTML and JUnit output', () => {
     const options = ['--html', 'page.html', '--reporter', 'junit', '--output-file', 'report.xml']
     const files = ['check', 'stale.jsonl', '--model', 'register']
     expect(petrelJson(folder, [...files, '--html', 'page.html'])).toMatchObject({
@@ -53,17 +53,17 @@ describe('a verdict', () => {
     expect(readFileSync(join(folder, 'report.xml'), 'utf8')).toContain('<failure message="3 operations cannot')
   })
 
-  test('of the standard input is the same', () => {
+  test('reads standard input', () => {
     const piped = petrel(folder, ['check', '-', '--model', 'register'], {}, GOOD)
     expect(piped).toMatchObject({ status: 0, stdout: expect.stringMatching(/^PASS standard input/) })
   })
 
-  test('of the standard input that gzip compressed is the same', () => {
+  test('reads gzip-compressed standard input', () => {
     const piped = petrel(folder, ['check', '-', '--model', 'register'], {}, gzipSync(GOOD))
     expect(piped).toMatchObject({ status: 0, stdout: expect.stringMatching(/^PASS standard input/) })
   })
 
-  test('is not told by halves: a file that is no history is exit 64, and nothing is printed of the others', () => {
+  test('exits with 64 and prints no results if any file is invalid', () => {
     const { status, stdout, stderr } = petrel(
       folder,
       ['check', 'good.jsonl', '-', '--model', 'register'],
@@ -78,7 +78,7 @@ describe('a verdict', () => {
   })
 })
 
-test('a history that does not fit into the memory there is gets a sentence with its line', () => {
+test('a history that does not fit in memory is reported with the line reached', () => {
   const folder = temporaryFolder({ 'large.jsonl': GOOD.repeat(100_000) })
   const { status, stdout, stderr } = petrel(folder, ['check', 'large.jsonl', '--model', 'register'], {
     NODE_OPTIONS: '--max-old-space-size=48',
@@ -87,12 +87,12 @@ test('a history that does not fit into the memory there is gets a sentence with 
   expect(stderr).toMatch(/large\.jsonl, line \d+: the history is too large to check/)
 })
 
-test('a file that never ends is left by an interruption, with exit 130', async () => {
+test('Ctrl-C interrupts endless input with exit code 130', async () => {
   const child = spawn(process.execPath, [join(ROOT, 'dist', 'cli.js'), 'check', '-', '--model', 'register'])
   let stderr = ''
   child.stderr.on('data', (text: Buffer) => (stderr += text.toString()))
   child.stdin.on('error', () => undefined)
-  // The first write is taken once the command reads, which is when it listens for interruptions.
+  // The write completes once the command is reading, and by then it has installed its signal handler.
   child.stdin.write(GOOD.repeat(100_000), () => child.kill('SIGINT'))
   const status = await new Promise((resolve) => child.on('close', resolve))
   expect({ status, stderr }).toEqual({ status: 130, stderr: 'petrel: interrupted; there is no verdict.\n' })

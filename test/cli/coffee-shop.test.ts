@@ -8,7 +8,7 @@ const folder = sharedFolder()
 const DATA = ['data', 'coffee-shop', '--transactions', '500', '--out', 'sales']
 const COMPUTE = ['compute', 'coffee-shop', '--data', 'sales', '--results', 'answers']
 
-test('data is made, and answered from', () => {
+test('generates data and computes results from it', () => {
   const made = petrelJson(folder, DATA)
   expect(made).toMatchObject({ schema: 1, command: 'data', written: { transactions: 500, stores: 10 } })
   const { status, stdout, stderr } = petrel(folder, COMPUTE)
@@ -29,7 +29,7 @@ test('data is made, and answered from', () => {
   )
 })
 
-test('the report as JSON has the same figures', () => {
+test('the JSON report accounts for every row', () => {
   const { read, refused, notRead, written } = petrelJson(folder, [...COMPUTE, '--top', '3'])
   const lost = refused.filter(({ entity }: { entity: string }) => entity === 'transactions')
   const rows = lost.reduce((sum: number, one: { rows: number }) => sum + one.rows, 0)
@@ -37,7 +37,7 @@ test('the report as JSON has the same figures', () => {
   expect({ notRead, products: written.query_2_profit }).toEqual({ notRead: [], products: 72 })
 })
 
-test('tables that are not read are told, and change nothing', () => {
+test('unused tables are reported and do not change the results', () => {
   const before = petrelJson(folder, COMPUTE)
   writeFiles(folder, { 'sales/vouchers.csv': 'voucher_id\n1\n', 'sales/notes.md': 'mine' })
   const { status, stderr } = petrel(folder, COMPUTE)
@@ -60,7 +60,7 @@ test.each([
   [['compute', 'coffee-shop', '--data', '.', '--results', 'notes.md'], /--results notes\.md cannot be created/],
   [['compute', 'coffee-shop', '--data', '.', '--results', 'x', '--top', 'all'], /--top all: expected an integer/],
   [['compute', 'coffee-shop', '--data', '.'], /required option '--results/],
-])('a mistake gets a sentence and exit 64: %j', (args, sentence) => {
+])('invalid input gets an error message and exit code 64: %j', (args, sentence) => {
   const own = temporaryFolder({ 'notes.md': 'mine' })
   const { status, stdout, stderr } = petrel(own, args)
   expect(stderr).toMatch(sentence)

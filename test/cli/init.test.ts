@@ -9,8 +9,8 @@ const MODULES = '{ "type": "module", "devDependencies": { "petrel": "*", "vitest
 
 test.each([
   ['an empty folder', {}],
-  ['a project of CommonJS', { 'package.json': '{ "devDependencies": { "vitest": "*" } }' }],
-])('in %s, what it writes compiles, its test passes and its scenario runs', (_where, files) => {
+  ['a CommonJS project', { 'package.json': '{ "devDependencies": { "vitest": "*" } }' }],
+])('in %s, the generated files compile, pass their test and define a scenario', (_where, files) => {
   const folder = temporaryFolder(files)
   expect(petrel(folder, ['init'])).toMatchObject({
     status: 0,
@@ -38,7 +38,7 @@ test.each([
   expect(petrel(folder, ['list']).stdout).toMatch(/^register/)
 })
 
-test('it overwrites nothing and says what it left and what to run next', () => {
+test('init overwrites nothing and lists the kept files and the next commands', () => {
   const folder = temporaryFolder({ 'package.json': MODULES, 'petrel.config.ts': '// mine' })
   const document = petrelJson(folder, ['init'])
   expect(document).toMatchObject({

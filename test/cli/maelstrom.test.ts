@@ -8,21 +8,17 @@ import { petrel, petrelJson } from './support/petrel.ts'
 
 const solution = readFileSync(join(ROOT, 'test/programs/maelstrom/solutions/echo.js'), 'utf8')
 
-test(
-  'a program runs with a workload, and its failure is replayed from the token until it is mended',
-  { timeout: 120_000 },
-  () => {
-    const folder = temporaryFolder({ 'echo.js': solution })
-    const run = ['maelstrom', 'echo', './echo.js', '--runs', '1', '--no-shrink', '--json', '--', 'buggy']
-    const [failure] = petrelJson(folder, run).failures
-    expect(failure.summary).toContain('came back as')
-    expect(petrel(folder, ['replay', failure.token])).toMatchObject({ status: 1 })
-    writeFileSync(join(folder, 'echo.js'), solution.replace("=== 'buggy'", "=== 'never'"))
-    const mended = petrel(folder, ['replay', failure.token])
-    expect(mended).toMatchObject({ status: 0 })
-    expect(mended.stdout).toContain('GONE')
-  },
-)
+test("a Maelstrom program's failure replays from its token until the program is fixed", { timeout: 120_000 }, () => {
+  const folder = temporaryFolder({ 'echo.js': solution })
+  const run = ['maelstrom', 'echo', './echo.js', '--runs', '1', '--no-shrink', '--json', '--', 'buggy']
+  const [failure] = petrelJson(folder, run).failures
+  expect(failure.summary).toContain('came back as')
+  expect(petrel(folder, ['replay', failure.token])).toMatchObject({ status: 1 })
+  writeFileSync(join(folder, 'echo.js'), solution.replace("=== 'buggy'", "=== 'never'"))
+  const mended = petrel(folder, ['replay', failure.token])
+  expect(mended).toMatchObject({ status: 0 })
+  expect(mended.stdout).toContain('GONE')
+})
 
 test.each([
   [['eco', './echo.js'], 'Did you mean echo?'],

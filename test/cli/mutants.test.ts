@@ -4,7 +4,9 @@ import { describe, expect, test } from 'vitest'
 import { temporaryFolder } from '../support/temp-folder.ts'
 import { interrupted, petrel, petrelJson } from './support/petrel.ts'
 
-/** Dice that break in one run of `brokenOneIn`; in one run of `noticedOneIn` of those, who asks in the end notices. */
+/**
+ * A project whose scenario violates an invariant at a known rate, and visibly to clients in a fraction of those runs.
+ */
 function diceFolder(options: { readonly brokenControl?: boolean; readonly says?: boolean } = {}): string {
   return temporaryFolder({
     'petrel.config.mjs': `
@@ -48,7 +50,7 @@ interface Reported {
 const GAMES = ['mutants', '--system', 'games'] as const
 
 describe('planted bugs of a scenario in petrel.config', () => {
-  test('are found in about as many runs as they must be', () => {
+  test('are found in about the statistically expected number of runs', () => {
     const folder = diceFolder()
     const { status, stdout } = petrel(folder, [...GAMES, '--bugs', 'D1', '--jobs', '1'])
     expect(stdout).toMatch(/^PASS mutants/)
@@ -70,14 +72,14 @@ describe('planted bugs of a scenario in petrel.config', () => {
       baselineFound: 20,
       properties: { wholeness: 20 },
     })
-    // In half of all searches the first hit comes within 8 runs where one in 12 hits, within 33 where one in 48 does.
+    // The median first hit is run 8 at a rate of 1 in 12, and run 33 at a rate of 1 in 48.
     expect(bugs[0].internal.medianRuns).toBeGreaterThan(2)
     expect(bugs[0].internal.medianRuns).toBeLessThan(24)
     expect(bugs[0].clientVisible.medianRuns).toBeGreaterThan(11)
     expect(bugs[0].clientVisible.medianRuns).toBeLessThan(99)
   })
 
-  test('are all looked for unless some are named, and on the controls nothing is found', () => {
+  test('are all searched for by default, and the controls report nothing', () => {
     const folder = diceFolder()
     const { bugs, controls } = petrelJson(folder, [...GAMES, '--searches', '2', '--jobs', '1'])
     expect(bugs.map(({ id }: { readonly id: string }) => id)).toEqual(['D1'])
@@ -95,13 +97,13 @@ describe('planted bugs of a scenario in petrel.config', () => {
     expect(alone.bugs[0]).toMatchObject({ searches: 5, done: 5, budget: 60 })
   })
 
-  test('are measured in ranges of seeds of their own: with another first seed it takes another number of runs', () => {
+  test('take a different number of runs with another first seed', () => {
     const folder = diceFolder()
     const [one, other] = ['1', '2000'].map((seed) => petrelJson(folder, [...GAMES, '--bugs', 'D1', '--seed', seed]))
     expect(other.runs).not.toBe(one.runs)
   })
 
-  test('by invariants alone take fewer runs, as each search ends sooner', () => {
+  test('take fewer runs with the internal oracle, which ends searches sooner', () => {
     const folder = diceFolder()
     const [both, internal] = ['both', 'internal'].map((oracle) =>
       petrelJson(folder, [...GAMES, '--bugs', 'D1', '--no-baseline', '--oracle', oracle]),
@@ -112,14 +114,14 @@ describe('planted bugs of a scenario in petrel.config', () => {
     expect(internal.runs).toBeLessThan(both.runs)
   })
 
-  test('that a search misses in its budget make the measurement fail: exit 1', () => {
+  test('cause exit code 1 when a search misses them within its budget', () => {
     const folder = diceFolder()
     const { status, stdout } = petrel(folder, [...GAMES, '--bugs', 'D1', '--budget', '1'])
     expect(stdout).toContain('not every search found D1 (exit 1)')
     expect(status).toBe(1)
   })
 
-  test('are no answer where the time was too short for all of them: exit 2', () => {
+  test('cause exit code 2 when the time limit ends the measurement early', () => {
     const folder = diceFolder()
     const long = ['--bugs', 'correct', '--budget', '1000000000', '--time-limit', '1ms', '--jobs', '1'] as const
     const { status, stdout } = petrel(folder, [...GAMES, ...long])
@@ -129,14 +131,14 @@ describe('planted bugs of a scenario in petrel.config', () => {
   })
 })
 
-test('a control that is reported makes the measurement fail: exit 1', () => {
+test('a violation in a control causes exit code 1', () => {
   const folder = diceFolder({ brokenControl: true })
   const { status, stdout } = petrel(folder, [...GAMES, '--searches', '3'])
   expect(stdout).toMatch(/control +C1 of dice: .*REPORTED 3\s+times, first wholeness/)
   expect(status).toBe(1)
 })
 
-test('a measurement that was interrupted goes on where it was, and ends as one that was not', async () => {
+test('an interrupted measurement resumes and gives the same result as an uninterrupted one', async () => {
   const folder = diceFolder({ says: true })
   const args = [...GAMES, '--searches', '2', '--budget', '1000', '--jobs', '1'] as const
   const first = await interrupted(folder, [...args, '--state', 'state.jsonl'])
@@ -144,13 +146,13 @@ test('a measurement that was interrupted goes on where it was, and ends as one t
   expect(first.stdout).toContain('completed searches')
   const whole = petrelJson(folder, args)
   expect({ ...petrelJson(folder, [...args, '--state', 'state.jsonl']), wallMs: 0 }).toEqual({ ...whole, wallMs: 0 })
-  // From a measurement that is through nothing is run again.
+  // A finished measurement runs nothing again.
   const lines = readFileSync(join(folder, 'state.jsonl'), 'utf8')
   expect({ ...petrelJson(folder, [...args, '--state', 'state.jsonl']), wallMs: 0 }).toEqual({ ...whole, wallMs: 0 })
   expect(readFileSync(join(folder, 'state.jsonl'), 'utf8')).toBe(lines)
 })
 
-test('figures of other code are shown where all are there, and not added to', () => {
+test('results from different code are shown if complete, but never extended', () => {
   const folder = diceFolder()
   const args = [...GAMES, '--bugs', 'D1', '--state', 'state.jsonl'] as const
   petrel(folder, args)
@@ -167,7 +169,7 @@ test('figures of other code are shown where all are there, and not added to', ()
   expect(readFileSync(join(folder, 'state.jsonl'), 'utf8')).toBe(kept)
 })
 
-test('half as a majority (R14) is found in Raft by every search, and clients see it, too', () => {
+test("every search finds Raft's wrong quorum size (R14) as a client-visible violation", () => {
   const document = petrelJson(temporaryFolder(), ['mutants', '--system', 'raft', '--bugs', 'R14', '--searches', '3'])
   expect(document).toMatchObject({ verdict: 'ok', bugs: [{ id: 'R14', system: 'raft', found: 3 }] })
   expect(document.bugs[0].clientVisible.found).toBe(3)

@@ -6,7 +6,7 @@ import { spawnSync } from '../support/child-process.ts'
 
 const NO_SYNC = 'if (!options.skipsSync) syncJournal(state.journal, ctx.disk)'
 
-test('a scenario in place of a token shows the run of a seed, also where it passes, and without faults', () => {
+test('a scenario name instead of a token shows the trace of a seed, even if it passes', () => {
   const { status, stdout } = petrel(sharedProject(), ['replay', 'register', '--seed', '5', '--nemesis', 'none'])
   expect(stdout).toMatch(/^ *#1 /)
   expect(stdout).not.toMatch(/ (?:kill|partition)\b/)
@@ -14,12 +14,12 @@ test('a scenario in place of a token shows the run of a seed, also where it pass
   expect(status).toBe(0)
 })
 
-test('a run without faults has a network that loses nothing', () => {
+test('--nemesis none also disables background packet loss', () => {
   const { stdout } = petrel(sharedProject(), ['run', 'register', '--runs', '20', '--nemesis', 'none'])
   expect(stdout).toMatch(/^ +loss +· /m)
 })
 
-test('the printed line works in a shell, whatever the scenario is called', { timeout: 120_000 }, () => {
+test('the printed replay command works in a shell for any scenario name', { timeout: 120_000 }, () => {
   const folder = freshProject()
   editMachine(folder, "name: 'register'", `name: "bob's own.store"`)
   const { stdout } = petrel(folder, ['run', '--bug', 'skips-sync', '--bail', '--no-shrink'])
@@ -41,7 +41,7 @@ describe('the token of a failure', () => {
     token = petrelJson(folder, ['run', '--bug', 'skips-sync', '--runs', '40']).failures[0].token
   })
 
-  test('gives the same trace hash in another process, and its violation: exit 1', () => {
+  test('reproduces the trace hash and violation in another process, with exit code 1', () => {
     const { status, stdout } = petrel(folder, ['replay', token])
     expect(stdout).toContain('VIOLATED linearizable')
     expect(stdout).toMatch(/the same run: trace hash [0-9a-f]{16}, as recorded/)
@@ -50,7 +50,7 @@ describe('the token of a failure', () => {
     expect(document).toMatchObject({ outcome: 'reproduced', otherCode: false, traceHash: document.recordedTraceHash })
   })
 
-  test('is taken from a file as well', () => {
+  test('can be read from a file', () => {
     writeFiles(folder, { 'failure.token': `${token}\n` })
     expect(petrelJson(folder, ['replay', 'failure.token']).outcome).toBe('reproduced')
     writeFiles(folder, {
@@ -69,7 +69,7 @@ describe('the token of a failure', () => {
     })
   })
 
-  test('stops at an event and shows what each node holds', () => {
+  test('can be stopped at an event to show the state of each node', () => {
     const { stdout, status } = petrel(folder, ['replay', token, '--at', '1'])
     expect(stdout).toMatch(/^#1 .*n1 starts/)
     expect(stdout).toContain('n1 (server, incarnation 1) {')
@@ -79,16 +79,16 @@ describe('the token of a failure', () => {
     expect(petrel(folder, ['replay', token, '--at', '99999']).stderr).toMatch(/has only \d+ events/)
   })
 
-  test('can be shrunk once more and prints the whole trace', () => {
+  test('can be shrunk again or replayed with its full trace', () => {
     expect(petrelJson(folder, ['shrink', token])).toMatchObject({ command: 'shrink', verdict: 'violated' })
     expect(petrel(folder, ['replay', token, '--full']).stdout).toMatch(/#1 +0\.000 +n1 +n1 starts/)
   })
 
-  test('is a diagram for Mermaid', () => {
+  test('can be rendered as a Mermaid diagram', () => {
     expect(petrel(folder, ['replay', token, '--reporter', 'mermaid']).stdout).toMatch(/^sequenceDiagram\n/)
   })
 
-  test('says what became of it with other code: 1 still there, 0 gone', () => {
+  test('exits with 1 if the violation survives a code change and with 0 if it is gone', () => {
     const other = freshProject()
     editMachine(other, 'interface State', '/** Another comment. */\ninterface State')
     const still = petrel(other, ['replay', token])
@@ -98,7 +98,7 @@ describe('the token of a failure', () => {
     expect(petrel(other, ['replay', token])).toMatchObject({ status: 0, stdout: expect.stringContaining('GONE') })
   })
 
-  test('diverges where the code no longer does what is asked: exit 3, with the interval', () => {
+  test('exits with 3 and an event range when changed code diverges', () => {
     const other = freshProject()
     editMachine(
       other,
@@ -111,7 +111,7 @@ describe('the token of a failure', () => {
   })
 })
 
-test('a saved run places a divergence at its event and names the handler', () => {
+test('a saved run locates a divergence at its exact event and handler', () => {
   const folder = freshProject()
   const { token } = petrelJson(folder, ['run', '--seed', '7'])
   expect(petrel(folder, ['replay', token, '--save', 'run.json']).status).toBe(0)
@@ -123,11 +123,11 @@ test('a saved run places a divergence at its event and names the handler', () =>
   )
   const { stdout, status } = petrel(folder, ['replay', 'run.json'])
   expect(stdout).toMatch(/but not the same contents\n  the first difference is at event #\d+: n1 handling ask from c\d/)
-  // What a node notes is no part of the trace hash: it is the same run all the same.
+  // Notes are not part of the trace hash, so this still counts as the same run.
   expect(status).toBe(0)
 })
 
-test('the token of a run that passed can be replayed as well: exit 0', () => {
+test('the token of a passing run replays with exit code 0', () => {
   const folder = freshProject()
   const { token } = petrelJson(folder, ['run', '--seed', '7'])
   expect(petrel(folder, ['replay', token])).toMatchObject({
@@ -136,7 +136,7 @@ test('the token of a run that passed can be replayed as well: exit 0', () => {
   })
 })
 
-test('the same code that gives another run is not deterministic: exit 3', () => {
+test('divergence with unchanged code is reported as non-determinism with exit code 3', () => {
   const folder = randomProject()
   const { token } = petrelJson(folder, ['run', '--seed', '1'])
   expect(petrel(folder, ['replay', token])).toMatchObject({
@@ -145,7 +145,7 @@ test('the same code that gives another run is not deterministic: exit 3', () => 
   })
 })
 
-test('what a machine logs is seen under replay', () => {
+test('replay shows the console output of machines', () => {
   const folder = freshProject()
   editMachine(folder, 'const { id, input } = message', "const { id, input } = message\n      console.log('asked', id)")
   const { token } = petrelJson(folder, ['run', '--seed', '7'])

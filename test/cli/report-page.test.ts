@@ -7,7 +7,7 @@ import { openPage, type BrowserPage } from '../support/browser-session.ts'
 import { hasBrowser } from './support/browser.ts'
 import { petrel, type Outcome } from './support/petrel.ts'
 
-/** Clients write what tries to get out of the page. */
+/** A value that attempts HTML injection. */
 const HOSTILE = '</script><img src=x onerror=alert(1)>'
 
 const folder = mkdtempSync(join(tmpdir(), 'petrel-page-'))
@@ -25,7 +25,7 @@ beforeAll(() => {
   run = petrel(folder, [...order, '--html', 'page.html'])
 }, 120_000)
 
-test('a page needs nothing but itself', () => {
+test('the page is self-contained', () => {
   expect(run).toMatchObject({ status: 1, stderr: expect.stringContaining('page.html: open it in a browser') })
   const html = readFileSync(path, 'utf8')
   expect(html).not.toMatch(/<(?:link|img|iframe)\b|\bimport\b *[('"]|https?:/)
@@ -33,7 +33,7 @@ test('a page needs nothing but itself', () => {
   expect(html).toContain("default-src 'none'")
 })
 
-/** The page when it is drawn, with no problem so far. */
+/** Opens the page and waits until it has rendered. */
 async function open(hash = ''): Promise<BrowserPage> {
   const page = await openPage(`${pathToFileURL(path).href}${hash}`)
   await page.evaluate(`new Promise((resolve) => {
@@ -46,8 +46,8 @@ async function open(hash = ''): Promise<BrowserPage> {
 const text = (page: BrowserPage, selector: string) => page.evaluate(`document.querySelector('${selector}').textContent`)
 const cursor = (page: BrowserPage) => page.evaluate('Number(/ev=(\\d+)/.exec(location.hash)[1])')
 
-describe.skipIf(!hasBrowser)('the page of a run', { timeout: 120_000 }, () => {
-  test('shows the cause without scrolling; what users write stays text', async () => {
+describe.skipIf(!hasBrowser)('the HTML report', { timeout: 120_000 }, () => {
+  test('shows the cause without scrolling and escapes user text', async () => {
     const page = await open()
     expect(await text(page, '#verdict')).toBe('FAIL')
     expect(await text(page, '#conflict')).toContain(HOSTILE)
@@ -62,7 +62,7 @@ describe.skipIf(!hasBrowser)('the page of a run', { timeout: 120_000 }, () => {
     expect(page.requested).toEqual([expect.stringMatching(/^file:/)])
   })
 
-  test('is used with the keyboard alone', async () => {
+  test('can be used with the keyboard alone', async () => {
     const page = await open()
     const end = Number(await cursor(page))
     await page.press('1')
@@ -90,7 +90,7 @@ describe.skipIf(!hasBrowser)('the page of a run', { timeout: 120_000 }, () => {
     expect(page.problems).toEqual([])
   })
 
-  test('an address brings back what was looked at', async () => {
+  test('restores its view from the URL', async () => {
     const page = await open('#ev=5&hide=c2&all=1&q=node%3An1')
     expect(await cursor(page)).toBe(5)
     expect(await text(page, '#heads')).not.toContain('c2')
@@ -100,7 +100,7 @@ describe.skipIf(!hasBrowser)('the page of a run', { timeout: 120_000 }, () => {
     expect(page.problems).toEqual([])
   })
 
-  test('only the lines in sight are in the page', async () => {
+  test('renders only the visible rows', async () => {
     const page = await open('#all=1')
     const all = Number(await page.evaluate("Number(document.querySelector('.line').getAttribute('aria-setsize'))"))
     expect(all).toBeGreaterThan(100)

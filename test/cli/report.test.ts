@@ -24,7 +24,7 @@ beforeAll(() => {
 }, 120_000)
 
 describe('petrel report', { timeout: 120_000 }, () => {
-  test('writes a history that petrel check judges like the run', () => {
+  test('writes a history that gets the same verdict from petrel check', () => {
     const { status, stdout } = petrel(folder, [
       'report',
       'failure.txt',
@@ -38,7 +38,7 @@ describe('petrel report', { timeout: 120_000 }, () => {
     expect(petrelJson(folder, ['check', 'h.jsonl', '--model', 'register']).verdict).toBe('violated')
   })
 
-  test('prints the document alone', () => {
+  test('prints only the document to standard output', () => {
     const { status, stdout } = petrel(folder, ['report', 'failure.txt', '--format', 'perfetto'])
     expect(status).toBe(0)
     expect(JSON.parse(stdout).traceEvents.length).toBeGreaterThan(100)
@@ -53,7 +53,7 @@ describe('petrel report', { timeout: 120_000 }, () => {
     expect(petrel(folder, [...order, '--format', 'edn']).stderr).toContain('--open only works with HTML')
   })
 
-  test('says what is wrong with what it was given', () => {
+  test('rejects an invalid format, output path or token', () => {
     const unknown = petrel(folder, ['report', 'failure.txt', '--format', 'pdf'])
     expect([unknown.status, unknown.stderr]).toEqual([64, expect.stringContaining('Allowed choices are')])
     const nowhere = petrel(folder, ['report', 'failure.txt', '--format', 'edn', '--output-file', 'no/where.edn'])

@@ -7,7 +7,7 @@ import { ROOT } from '../support/compiler.ts'
 const STATIC_IMPORT = /^(?:import|export) (?:[^'"`;]*? from )?["']([^"']+)["'];$/gm
 const BUILT = join(ROOT, 'dist')
 
-/** All that is loaded before the first line of a built file runs: files of the project, and names of packages. */
+/** The project files and packages that a built file imports statically, directly or indirectly. */
 function loadedBy(entry: string): { readonly files: ReadonlySet<string>; readonly packages: ReadonlySet<string> } {
   const files = new Set<string>()
   const packages = new Set<string>()
@@ -24,15 +24,15 @@ function loadedBy(entry: string): { readonly files: ReadonlySet<string>; readonl
   return { files, packages }
 }
 
-test('the command line loads no more than it takes to know the command, so that the small ones start fast', () => {
+test('the CLI loads only its argument parser and option definitions at startup', () => {
   const { files, packages } = loadedBy('cli.js')
   expect([...packages]).toEqual(['commander'])
-  // Each command brings the list of its options.
+  // Every command contributes an options file.
   const others = [...files].filter((path) => !path.endsWith('options.js'))
   expect(others.length).toBeLessThan(30)
 })
 
-test('a benchmark loads no code of the others', () => {
+test('petrel bench loads benchmarks lazily', () => {
   expect(loadedBy('bench/command.js').files).toContain('bench/index.js')
   expect([...loadedBy('bench/command.js').files].filter((path) => /^(nodes|checks)\//.test(path))).toEqual([])
 })

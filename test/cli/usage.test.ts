@@ -62,7 +62,7 @@ test('help and version exit with 0', async () => {
   })
 })
 
-test('a throw of user code outside of machines is exit 70, its stack only on request', () => {
+test('user code that throws outside a machine exits with 70 and shows its stack only on request', () => {
   const folder = temporaryFolder({
     'petrel.config.mjs': `export default { scenarios: [{
       name: 'broken', about: '', defaults: { nodes: 1, clients: 1, operations: 1, durationMs: 10 },

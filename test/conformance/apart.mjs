@@ -1,4 +1,4 @@
-// A node in a process of its own, which can be paused as a whole: it tells the test what it hears.
+// A node in a separate process, so that it can be paused. It reports the events that it receives to the test.
 import { hostMachine } from '../../dist/runtime/index.js'
 
 const { self, peers, dataDirectory } = JSON.parse(process.argv[2])

@@ -4,32 +4,29 @@ import { WORLDS } from './worlds.ts'
 
 const BYTES_PER_SECOND = 100_000
 
-describe.each(WORLDS)('in %s a narrow link', (_name, newStage) => {
-  test.each(['datagram', 'stream'] as const)(
-    'takes the time of its bytes for each %s, one after the other',
-    async (type) => {
-      const stage = newStage()
-      let saidMs = 0
-      const tookMs: number[] = []
-      const messages = range(3).map((n): Word => ({ type, n, text: 'x'.repeat(20_000) }))
-      await stage.begin({
-        b: { onMessage: (ctx, { n }, from) => ctx.send(from, { type: 'datagram', n }) },
-        a: {
-          start: (ctx) => ctx.setTimer('say', 20),
-          onTimer: (ctx: StageContext) => {
-            saidMs = ctx.now
-            for (const message of messages) ctx.send('b', message)
-          },
-          onMessage: (ctx) => void tookMs.push(ctx.now - saidMs),
+describe.each(WORLDS)('with %s, a low-bandwidth link', (_name, newStage) => {
+  test.each(['datagram', 'stream'] as const)('delays each %s message by its size, one at a time', async (type) => {
+    const stage = newStage()
+    let saidMs = 0
+    const tookMs: number[] = []
+    const messages = range(3).map((n): Word => ({ type, n, text: 'x'.repeat(20_000) }))
+    await stage.begin({
+      b: { onMessage: (ctx, { n }, from) => ctx.send(from, { type: 'datagram', n }) },
+      a: {
+        start: (ctx) => ctx.setTimer('say', 20),
+        onTimer: (ctx: StageContext) => {
+          saidMs = ctx.now
+          for (const message of messages) ctx.send('b', message)
         },
-      })
-      stage.change({ kind: 'bandwidth', bytesPerSecond: BYTES_PER_SECOND, from: ['a'], id: 1, atMs: 0, forMs: 1e6 })
-      await stage.until(() => tookMs.length === 3)
-      for (const [place, ms] of tookMs.entries()) expect(ms).toBeGreaterThanOrEqual(200 * (place + 1))
-    },
-  )
+        onMessage: (ctx) => void tookMs.push(ctx.now - saidMs),
+      },
+    })
+    stage.change({ kind: 'bandwidth', bytesPerSecond: BYTES_PER_SECOND, from: ['a'], id: 1, atMs: 0, forMs: 1e6 })
+    await stage.until(() => tookMs.length === 3)
+    for (const [place, ms] of tookMs.entries()) expect(ms).toBeGreaterThanOrEqual(200 * (place + 1))
+  })
 
-  test('carries a message that takes longer than any silence may last', async () => {
+  test('delivers a message that takes longer than the idle timeout', async () => {
     const stage = newStage()
     await stage.begin({
       b: {},

@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest'
 import { range } from './stage.ts'
 import { WORLDS } from './worlds.ts'
 
-describe.each(WORLDS)('in %s', (_name, newStage) => {
-  test('what is said on a stream just before the end arrives, and then the stream is down', async () => {
+describe.each(WORLDS)('with %s', (_name, newStage) => {
+  test('stream messages sent just before exit arrive before the stream goes down', async () => {
     const stage = newStage()
     await stage.begin({
       b: {},
@@ -24,7 +24,7 @@ describe.each(WORLDS)('in %s', (_name, newStage) => {
     ])
   })
 
-  test('what a node says as it starts again arrives, though its peer knew it before', async () => {
+  test('a message sent on restart reaches a peer that knew the previous incarnation', async () => {
     const stage = newStage()
     await stage.begin({
       b: {},

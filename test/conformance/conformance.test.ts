@@ -4,12 +4,15 @@ import { loopbackStage } from './loopback.ts'
 import { simulatedStage } from './simulated.ts'
 import { bytes, codeOf, news, numbersIn, range, textOf, type StageContext } from './stage.ts'
 
-/** What a machine may rely on, in whichever world it runs. Who is talked to is named first: it is there first. */
+/**
+ * Guarantees that hold both in simulation and in the real runtime. Receivers are listed first, so that they start
+ * first.
+ */
 describe.each([
   ['the simulated world', simulatedStage],
   ['real sockets and disks', loopbackStage],
-] as const)('in %s', (_name, newStage) => {
-  test('what a handler says to one peer on a stream arrives in the order it was said', async () => {
+] as const)('with %s', (_name, newStage) => {
+  test('stream messages to one peer arrive in send order', async () => {
     const stage = newStage()
     await stage.begin({
       b: {},
@@ -20,7 +23,7 @@ describe.each([
     expect(stage.heard('a')).toEqual(['start 1', 'up b'])
   })
 
-  test('messages to oneself come through the queue, one at a time, never within the handler', async () => {
+  test('messages from a node to itself are queued and never delivered inside a handler', async () => {
     const stage = newStage()
     await stage.begin({
       a: {
@@ -48,7 +51,7 @@ describe.each([
     expect(heard.indexOf('local 1 from a')).toBeLessThan(heard.indexOf('local 3 from a'))
   })
 
-  test('what is said behind a sync waits for it while the node goes on; reads see all that was said', async () => {
+  test('outputs after a sync wait for it, while reads see all writes', async () => {
     const stage = newStage()
     await stage.begin({
       a: {
@@ -66,7 +69,7 @@ describe.each([
     expect(stage.heard('a')).toEqual(['start 1', 'one two', 'local 1 from a', 'local 2 from a'])
   })
 
-  test('appends that meet behind a sync keep their order, and each is told when it is durable', async () => {
+  test('appends queued behind a sync keep their order and are each confirmed when durable', async () => {
     const stage = newStage()
     await stage.begin({
       a: {
@@ -87,7 +90,7 @@ describe.each([
     expect(stage.heard('a').at(-1)).toBe('log ends with 50')
   })
 
-  test('timers are put off, cancelled, told apart by what they say, and never early', async () => {
+  test('timers can be rescheduled and cancelled, are keyed by content and never fire early', async () => {
     const stage = newStage()
     const set = new Map<string, number>()
     const arm = (ctx: StageContext, name: string, ms: number): void => {
@@ -126,7 +129,7 @@ describe.each([
     ])
   })
 
-  test('a range of a timer is drawn anew each time, both ends included', async () => {
+  test('a timer with a range draws a new delay each time', async () => {
     const stage = newStage()
     let armedAt = 0
     const waits: number[] = []
@@ -162,7 +165,7 @@ describe.each([
     expect(looks[0]![0]).toBeLessThan(1_000)
   })
 
-  test('a stream that breaks is down at both ends; what is said while it is down is gone, and it comes back', async () => {
+  test('a broken stream goes down at both ends, drops messages meanwhile and reconnects', async () => {
     const stage = newStage()
     let n = 0
     const tick = (ctx: StageContext): void => {
@@ -183,7 +186,7 @@ describe.each([
     expect(numbers.length).toBeLessThan(numbers.at(-1)!)
   })
 
-  test('a peer that is killed is down, and up again once it is back', async () => {
+  test('a killed peer is reported down, then up after its restart', async () => {
     const stage = newStage()
     const tick = (ctx: StageContext): void => {
       ctx.send('b', { type: 'stream', n: 0 })
@@ -199,7 +202,7 @@ describe.each([
     expect(second.slice(0, 2)).toEqual(['start 2', 'up a'])
   })
 
-  test('an outbox has a bound: who says more than is taken hears that the stream is down', async () => {
+  test('overflowing the outbox takes the stream down', async () => {
     const stage = newStage()
     await stage.begin({
       b: {},
@@ -216,7 +219,7 @@ describe.each([
     expect(numbersIn(stage, 'b').length).toBeLessThan(5_000)
   })
 
-  test('a message that does not fit its schema is dropped at the edge, and so is one to nobody', async () => {
+  test('messages that fail their schema or have an unknown destination are dropped', async () => {
     const stage = newStage()
     await stage.begin({
       b: {},
@@ -259,7 +262,7 @@ describe.each([
     expect(found!.length).toBeGreaterThan('found '.length)
   })
 
-  test('a new incarnation has its disk and nothing else: no timers, no messages to oneself, a clock from 0', async () => {
+  test('a new incarnation keeps only its disk, without timers, local messages or elapsed time', async () => {
     const stage = newStage()
     await stage.begin({
       a: {
@@ -287,7 +290,7 @@ describe.each([
     expect(second[1]).toMatch(/^kept!* true$/)
   })
 
-  test('a machine that exits has what it said before carried out, and nothing after', async () => {
+  test('exit completes earlier outputs and discards later ones', async () => {
     const stage = newStage()
     await stage.begin({
       b: { onMessage: (ctx, { n }, from) => ctx.send(from, { type: 'datagram', n: n + 1 }) },
@@ -310,36 +313,33 @@ describe.each([
 
   test.each([
     ['throws', () => new Error('a bug')],
-    ['finds an invariant broken', () => new InvariantError('a bug')],
-  ])(
-    'a handler that %s keeps what it wrote before its first sync, says nothing, and ends the node',
-    async (_how, error) => {
-      const stage = newStage()
-      await stage.begin({
-        b: {},
-        a: {
-          start: (ctx, say) => {
-            say(`found ${textOf(ctx, 'log')}`)
-            if (ctx.disk.list().length === 0) ctx.send('a', { type: 'local', n: 1 })
-          },
-          onMessage: (ctx) => {
-            ctx.disk.append('log', bytes('one '))
-            ctx.send('b', { type: 'datagram', n: 1 })
-            ctx.disk.append('log', bytes('two'))
-            ctx.disk.sync()
-            ctx.disk.append('log', bytes('three'))
-            throw error()
-          },
+    ['violates an invariant', () => new InvariantError('a bug')],
+  ])('a handler that %s sends nothing and stops the node', async (_how, error) => {
+    const stage = newStage()
+    await stage.begin({
+      b: {},
+      a: {
+        start: (ctx, say) => {
+          say(`found ${textOf(ctx, 'log')}`)
+          if (ctx.disk.list().length === 0) ctx.send('a', { type: 'local', n: 1 })
         },
-      })
-      await stage.until(() => stage.ended('a') !== undefined)
-      await stage.pass()
-      expect(stage.ended('a')).toContain('a bug')
-      expect(stage.heard('b')).toEqual(['start 1'])
-    },
-  )
+        onMessage: (ctx) => {
+          ctx.disk.append('log', bytes('one '))
+          ctx.send('b', { type: 'datagram', n: 1 })
+          ctx.disk.append('log', bytes('two'))
+          ctx.disk.sync()
+          ctx.disk.append('log', bytes('three'))
+          throw error()
+        },
+      },
+    })
+    await stage.until(() => stage.ended('a') !== undefined)
+    await stage.pass()
+    expect(stage.ended('a')).toContain('a bug')
+    expect(stage.heard('b')).toEqual(['start 1'])
+  })
 
-  test('a disk has files by path, copies what it is given, and says which file is missing', async () => {
+  test('the disk stores files by path, copies buffers and throws ENOENT for missing files', async () => {
     const stage = newStage()
     await stage.begin({
       a: {
@@ -367,7 +367,7 @@ describe.each([
     expect(stage.heard('a').slice(1)).toEqual(['b: one..si', 'ENOENT', 'ENOENT', 'ENOENT', 'c: undefined one..si!'])
   })
 
-  test('a context must not be kept, and rare paths are a matter of simulation', async () => {
+  test('a context throws when used outside its handler', async () => {
     const stage = newStage()
     let kept: StageContext | undefined
     await stage.begin({

@@ -7,7 +7,7 @@ import { loopbackStage } from './loopback.ts'
 import { simulatedStage } from './simulated.ts'
 import { bytes, codeOf, textOf, type Stage } from './stage.ts'
 
-/** A full disk takes what still fits, and refuses the rest. What is written over needs no room. */
+/** Imitates a full disk, which writes what fits and rejects the rest. Overwriting needs no space. */
 const room = { bytes: Infinity }
 const { writeSync } = fs
 fs.writeSync = ((fd: number, content: Uint8Array, start: number, length: number, place: number) => {
@@ -32,8 +32,8 @@ const all = (disk: Disk): string =>
 describe.each([
   ['the simulated world', simulatedStage],
   ['real disks', () => loopbackStage(() => (room.bytes = ROOM_BYTES))],
-] as const)('in %s', (_name, newStage) => {
-  /** Lets a machine work on a disk that has just become full, and again after it was killed and restarted. */
+] as const)('with %s', (_name, newStage) => {
+  /** Runs `work` on a disk that has just filled up, and reports its files before and after a restart. */
   const onFullDisk = async (work: (disk: Disk, say: (words: string) => void) => void): Promise<readonly string[]> => {
     room.bytes = Infinity
     const stage: Stage = newStage()
@@ -69,15 +69,15 @@ describe.each([
 
   test.each([
     ['an append', (disk: Disk) => disk.append('log', bytes('abcdefghijkl'))],
-    ['a write over what is there, and beyond', (disk: Disk) => disk.write('log', 5, bytes('abcdefghijkl'))],
-    ['a write behind a gap', (disk: Disk) => disk.write('log', 15, bytes('abcdefghijkl'))],
+    ['an overwrite that extends the file', (disk: Disk) => disk.write('log', 5, bytes('abcdefghijkl'))],
+    ['a write after a gap', (disk: Disk) => disk.write('log', 15, bytes('abcdefghijkl'))],
     ['a new file', (disk: Disk) => disk.append('new/file', bytes('abcdefghijkl'))],
-  ])('%s that a full disk refuses has written nothing, also after a restart', async (_what, write) => {
+  ])('%s that a full disk rejects leaves no data, even after a restart', async (_what, write) => {
     const heard = await onFullDisk((disk, say) => say(codeOf(() => write(disk))))
     expect(heard).toEqual(['ENOSPC', 'now log=0123456789', 'again log=0123456789'])
   })
 
-  test('what needs no room is done on a full disk: truncating, renaming, removing', async () => {
+  test('truncate, rename and remove work on a full disk', async () => {
     const heard = await onFullDisk((disk, say) => {
       say(codeOf(() => disk.append('log', bytes('abcdefghijkl'))))
       disk.truncate('log', 4)
@@ -87,7 +87,7 @@ describe.each([
     expect(await onFullDisk((disk) => disk.remove('log'))).toEqual(['now ', 'again '])
   })
 
-  test('a file that is replaced as a whole stays as it was where the disk is full', async () => {
+  test('an atomic replacement on a full disk keeps the old file', async () => {
     room.bytes = Infinity
     const stage: Stage = newStage()
     let isFull = false
@@ -136,7 +136,7 @@ describe.each([
   })
 })
 
-test('what waited behind a sync and has no room on a real disk is written in no part, and ends the node', async () => {
+test('a queued write that does not fit on a real disk leaves no data and stops the node', async () => {
   room.bytes = 'one'.length + ROOM_BYTES
   const stage = loopbackStage()
   await stage.begin({

@@ -9,7 +9,7 @@ import { temporaryFolder } from '../support/temp-folder.ts'
 import { machineOf, words, type Handlers, type Stage } from './stage.ts'
 import { fork, type ChildProcess } from '../support/child-process.ts'
 
-/** An outer limit for what comes about sooner or later; no test depends on how long anything takes. */
+/** A generous timeout. No test depends on actual durations. */
 const LONGEST_MS = 20_000
 /** Longer than any timer that a test expects not to fire. */
 const MARKER_DELAY_MS = 50
@@ -20,7 +20,7 @@ interface Player {
   readonly id: NodeId
   readonly handlers: Handlers
   readonly heard: string[]
-  /** Undefined in a process of its own. */
+  /** Undefined for a node in a separate process. */
   readonly links: InjectedLinkFaults | undefined
   incarnation: number
   node: HostedMachine | undefined
@@ -28,7 +28,7 @@ interface Player {
   onMarker?: () => void
 }
 
-/** Hosted machines on the loopback interface, with disks in a temporary folder. Nothing of them is left afterwards. */
+/** Real nodes on the loopback interface with disks in a temporary folder, all removed when the test ends. */
 export function loopbackStage(fillDisk: () => void = cannotFill): Stage {
   const folder = temporaryFolder()
   const players = new Map<NodeId, Player>()
@@ -57,7 +57,7 @@ export function loopbackStage(fillDisk: () => void = cannotFill): Stage {
     void keepEnd(player, node)
   }
 
-  /** In a process of its own. */
+  /** Starts a node in a separate process. */
   const startApart = (id: NodeId): Promise<void> => {
     const request = { self: id, peers, dataDirectory: join(folder, id) }
     const started = fork(join(import.meta.dirname, 'apart.mjs'), [JSON.stringify(request)])

@@ -3,7 +3,7 @@ import { linkLimits } from '../../sim/network/link-limits.ts'
 import { news, type Handlers, type Stage, type StageContext } from './stage.ts'
 import { WORLDS } from './worlds.ts'
 
-/** Says one thing to `b`, looks at its clock all the time, and keeps when it first hears that the stream is down. */
+/** Sends one message to `b`, samples its clock every 10 ms and records when the stream first goes down. */
 class Listener {
   nowMs = 0
   downMs = 0
@@ -31,30 +31,32 @@ class Listener {
   }
 }
 
-/** From the last sign of life, which came within the time between two: never earlier, and late where the computer is. */
+/**
+ * The timeout counts from the last keep-alive before the fault. There is no upper bound, because the host may be slow.
+ */
 const EARLIEST_MS = linkLimits.silenceMs - 2 * linkLimits.keepAliveMs
 
-async function afterAWord(stage: Stage): Promise<void> {
+async function untilConnected(stage: Stage): Promise<void> {
   await stage.until(() => stage.heard('b').includes('stream 1 from a'))
   await stage.until(() => stage.heard('a').includes('up b'))
 }
 
-describe.each(WORLDS)('in %s an idle stream', (_name, newStage) => {
-  test('stays up while both ends live', async () => {
+describe.each(WORLDS)('with %s, an idle stream', (_name, newStage) => {
+  test('stays up while both ends are running', async () => {
     const stage = newStage()
     const a = new Listener()
     await stage.begin({ b: {}, a: a.handlers })
-    await afterAWord(stage)
+    await untilConnected(stage)
     const begunMs = a.nowMs
     await stage.until(() => a.nowMs > begunMs + linkLimits.silenceMs + 500)
     expect([news(stage, 'a'), news(stage, 'b')]).toEqual([['up b'], ['up a']])
   })
 
-  test('is down at both ends once the link has been cut for too long, and up again when it is mended', async () => {
+  test('goes down at both ends in a long partition and reconnects when it heals', async () => {
     const stage = newStage()
     const a = new Listener()
     await stage.begin({ b: {}, a: a.handlers })
-    await afterAWord(stage)
+    await untilConnected(stage)
     const cutMs = a.nowMs
     stage.change({ kind: 'partition', groups: [['a'], ['b']], id: 1, atMs: 0, forMs: 60_000 })
     await stage.until(() => news(stage, 'a').length === 2 && news(stage, 'b').length === 2)
@@ -67,11 +69,11 @@ describe.each(WORLDS)('in %s an idle stream', (_name, newStage) => {
     ])
   })
 
-  test('is down after the same silence where the process at its other end is paused; that one hears so later', async () => {
+  test('times out when the peer is paused, which learns of it on resuming', async () => {
     const stage = newStage()
     const a = new Listener()
     await stage.begin({ a: a.handlers }, 'b')
-    await afterAWord(stage)
+    await untilConnected(stage)
     const pausedMs = a.nowMs
     stage.pause()
     await stage.until(() => news(stage, 'a').length === 2)

@@ -3,7 +3,7 @@ import type { NodeId } from '../../sim/machine/machine.ts'
 import type { Protocol } from '../../sim/machine/protocol.ts'
 import { machineOf, words, type Handlers, type Stage } from './stage.ts'
 
-const MOST_TURNS = 1_000
+const MAX_TURNS = 1_000
 const TURN_MS = 10
 const WHILE_MS = 2_000
 
@@ -36,10 +36,10 @@ export function simulatedStage(): Stage {
       if (fault !== undefined) world.inject(fault)
     },
     heard: (id) => heard.get(id)!,
-    until: async (isSo) => {
-      for (let turn = 0; !isSo(); turn++) {
-        if (turn === MOST_TURNS) throw new Error(`it did not come about; heard ${JSON.stringify([...heard])}`)
-        world.run(world.nowMs + TURN_MS, isSo)
+    until: async (condition) => {
+      for (let turn = 0; !condition(); turn++) {
+        if (turn === MAX_TURNS) throw new Error(`it did not come about; heard ${JSON.stringify([...heard])}`)
+        world.run(world.nowMs + TURN_MS, condition)
       }
     },
     pass: async () => world.run(world.nowMs + WHILE_MS),

@@ -4,24 +4,24 @@ import { linkLimits } from '../../sim/network/link-limits.ts'
 import { news, type Word } from './stage.ts'
 import { WORLDS } from './worlds.ts'
 
-/** In front of a message stand the header, with the name of `a`, and its length. */
-const MOST_BYTES = { datagram: linkLimits.datagramBytes - 19 - 4, stream: linkLimits.frameBytes }
+/** A datagram also holds a header with the sender's name, `a`, and the message length. */
+const MAX_BYTES = { datagram: linkLimits.datagramBytes - 19 - 4, stream: linkLimits.frameBytes }
 
-/** A message whose encoding has so many bytes. */
+/** A message with exactly this encoded size. */
 function messageOf(type: 'datagram' | 'stream', n: number, bytes: number): Word {
   const around = encodePlain({ type, n, text: 'x'.repeat(bytes - 100) }).length - (bytes - 100)
   return { type, n, text: 'x'.repeat(bytes - around) }
 }
 
-describe.each(WORLDS)('in %s', (_name, newStage) => {
-  test('a datagram takes so much and not a byte more: what is too large is dropped', async () => {
+describe.each(WORLDS)('with %s', (_name, newStage) => {
+  test('a datagram at the size limit arrives, and one byte more is dropped', async () => {
     const stage = newStage()
     await stage.begin({
       b: {},
       a: {
         start: (ctx) => {
-          ctx.send('b', messageOf('datagram', 1, MOST_BYTES.datagram + 1))
-          ctx.send('b', messageOf('datagram', 2, MOST_BYTES.datagram))
+          ctx.send('b', messageOf('datagram', 1, MAX_BYTES.datagram + 1))
+          ctx.send('b', messageOf('datagram', 2, MAX_BYTES.datagram))
         },
       },
     })
@@ -30,17 +30,17 @@ describe.each(WORLDS)('in %s', (_name, newStage) => {
     expect(stage.heard('b')).toEqual(['start 1', 'datagram 2 from a'])
   })
 
-  test('so does a message on a stream', async () => {
+  test('a stream message at the size limit arrives', async () => {
     const stage = newStage()
-    await stage.begin({ b: {}, a: { start: (ctx) => ctx.send('b', messageOf('stream', 1, MOST_BYTES.stream)) } })
+    await stage.begin({ b: {}, a: { start: (ctx) => ctx.send('b', messageOf('stream', 1, MAX_BYTES.stream)) } })
     await stage.until(() => stage.heard('b').length === 3)
     await stage.pass()
     expect([news(stage, 'a'), stage.heard('b')]).toEqual([['up b'], ['start 1', 'up a', 'stream 1 from a']])
   })
 
-  test('what is too large for a stream breaks it: nobody hears what comes behind a gap', async () => {
+  test('an oversized message breaks the stream, so that no later message arrives after a gap', async () => {
     const stage = newStage()
-    const tooLarge = messageOf('stream', 2, MOST_BYTES.stream + 1)
+    const tooLarge = messageOf('stream', 2, MAX_BYTES.stream + 1)
     await stage.begin({
       b: {},
       a: {
@@ -60,9 +60,9 @@ describe.each(WORLDS)('in %s', (_name, newStage) => {
     expect(stage.heard('b').slice(0, 5)).toEqual(['start 1', 'up a', 'stream 1 from a', 'down a', 'up a'])
   })
 
-  test('and where nothing was said before it, who said it hears that the stream is down', async () => {
+  test('an oversized first message reports the stream as down to the sender', async () => {
     const stage = newStage()
-    await stage.begin({ b: {}, a: { start: (ctx) => ctx.send('b', messageOf('stream', 1, MOST_BYTES.stream + 1)) } })
+    await stage.begin({ b: {}, a: { start: (ctx) => ctx.send('b', messageOf('stream', 1, MAX_BYTES.stream + 1)) } })
     await stage.until(() => news(stage, 'a').length === 2)
     expect([news(stage, 'a'), stage.heard('b')]).toEqual([
       ['down b', 'up b'],

@@ -9,7 +9,7 @@ export type Word =
 
 export type Timer = string | { readonly type: 'numbered'; readonly n: number; readonly of: string }
 
-/** What a machine of these tests says aloud: it is kept by the test, over all its incarnations. */
+/** Appends to a node's test log, which persists across incarnations. */
 export type Say = (words: string) => void
 
 export type StageContext = Context<Word, Timer>
@@ -19,37 +19,37 @@ export interface Handlers {
   readonly start?: (ctx: StageContext, say: Say, incarnation: number) => void
   readonly onMessage?: (ctx: StageContext, message: Word, from: NodeId, say: Say) => void
   readonly onTimer?: (ctx: StageContext, timer: Timer, say: Say) => void
-  /** Hears of a peer, after it was said aloud. */
+  /** Called after the peer event is logged. */
   readonly onPeer?: (ctx: StageContext, peer: NodeId, status: 'up' | 'down', say: Say) => void
-  /** The messages that its version knows: all unless given. */
+  /** The message types that this node's version knows. Default: all. */
   readonly protocol?: Protocol
 }
 
-/** What is wrong with links, while it lasts. */
+/** The link faults that both environments support. */
 export type LinkFault = Extract<Fault, { readonly kind: 'partition' | 'one-way-partition' | 'clog' | 'bandwidth' }>
 
-/** One of the worlds, with what a test may do in either. */
+/** A common test interface to the simulator and the real runtime. */
 export interface Stage {
-  /** `apart`: one more node, without handlers, whose process can be paused. */
+  /** `apart` names an extra node without handlers whose process can be paused. */
   begin(nodes: Readonly<Record<NodeId, Handlers>>, apart?: NodeId): Promise<void>
-  /** Pauses the process of the node that is apart. */
+  /** Pauses the `apart` node. */
   pause(): void
   resume(): void
-  /** Links are like this from now on; without a word, as ever. */
+  /** Replaces the current link fault. Without an argument, heals all links. */
   change(fault?: LinkFault): void
-  /** All that a node heard and said, in order: `start 1`, `stream 3 from a`, `up a`, `timer tick`. */
+  /** A node's test log, such as `start 1`, `stream 3 from a`, `up a`, `timer tick`. */
   heard(id: NodeId): readonly string[]
-  /** Goes on until something is so; fails where it does not come about. */
-  until(isSo: () => boolean): Promise<void>
-  /** Goes on for a while in which much might happen. */
+  /** Runs until the condition holds, and fails on timeout. */
+  until(condition: () => boolean): Promise<void>
+  /** Lets pending activity finish, so that a test can assert that nothing else happens. */
   pass(): Promise<void>
   /** Kills a node's process, and starts it again with its disk. */
   killAndRestart(id: NodeId): Promise<void>
   /** Breaks the stream between two nodes. */
   resetStream(a: NodeId, b: NodeId): void
-  /** From now on the node's disk refuses what needs room, be it after the first bytes of it. */
+  /** Makes the node's disk reject writes that need space, possibly after their first bytes. */
   fillDisk(id: NodeId): void
-  /** Why a node's process ended by itself; undefined while it has not. */
+  /** Why the node's process exited by itself, or undefined if it has not. */
   ended(id: NodeId): string | undefined
 }
 
@@ -68,7 +68,7 @@ export const words = protocol<Word>({
   local: { transport: 'local' },
 })
 
-/** The machine of a node: says what it hears, then does what its handlers do. */
+/** A machine that logs each event and then calls the matching handler. */
 export function machineOf(handlers: Handlers, say: Say, incarnation: number): AnyMachine {
   return {
     start: (ctx: StageContext) => {
@@ -95,14 +95,14 @@ export function range(count: number): readonly number[] {
   return Array.from({ length: count }, (_, place) => place + 1)
 }
 
-/** What a node heard of its streams. */
+/** The `up` and `down` entries in a node's log. */
 export function news(stage: Stage, id: string): readonly string[] {
-  return stage.heard(id).filter((said) => /^(up|down) /.test(said))
+  return stage.heard(id).filter((entry) => /^(up|down) /.test(entry))
 }
 
-/** The numbers that it heard on them. */
+/** The numbers of the stream messages that a node received. */
 export function numbersIn(stage: Stage, id: string): readonly number[] {
-  return stage.heard(id).flatMap((said) => (said.startsWith('stream') ? [Number(said.split(' ')[1])] : []))
+  return stage.heard(id).flatMap((entry) => (entry.startsWith('stream') ? [Number(entry.split(' ')[1])] : []))
 }
 
 export const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)

@@ -3,14 +3,14 @@ import type { Protocol } from '../../sim/machine/protocol.ts'
 import { words, type Word } from './stage.ts'
 import { WORLDS } from './worlds.ts'
 
-/** The next version: it knows two more messages, and one less. */
+/** The next version adds two message types and removes one. */
 const { datagram: _gone, ...kept } = words
 const next: Protocol = { ...kept, news: { transport: 'stream' }, hint: { transport: 'datagram' } }
 
 const say = (type: string, n: number): Word => ({ type, n }) as unknown as Word
 
-describe.each(WORLDS)('in %s two versions of a protocol', (_name, newStage) => {
-  test('understand each other in what both know; the rest is dropped, and no stream breaks of it', async () => {
+describe.each(WORLDS)('with %s, two versions of a protocol', (_name, newStage) => {
+  test('exchange shared message types and drop unknown ones without breaking the stream', async () => {
     const stage = newStage()
     await stage.begin({
       old: {

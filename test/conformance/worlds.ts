@@ -1,7 +1,7 @@
 import { loopbackStage } from './loopback.ts'
 import { simulatedStage } from './simulated.ts'
 
-/** Both worlds owe a machine the same: each test is told to both. */
+/** Every conformance test runs in both environments, which must give the same guarantees. */
 export const WORLDS = [
   ['the simulated world', simulatedStage],
   ['real sockets and disks', loopbackStage],

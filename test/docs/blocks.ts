@@ -1,26 +1,25 @@
 /**
- * Code blocks of a page, and what their info string says about them. Every block is checked:
+ * A code block of a manual page. Its info string determines how it is checked:
  *
- * - `ts`: compiled as a file of a user's project, then run. With a file name (`ts counter.ts`) later blocks of the page
- *   can import it; a block that imports vitest, or is named `….test.ts`, is run by vitest.
- * - `ts no-run`: compiled only. `ts fails`: its run must fail, as that of a test that finds a bug.
- * - `sh`: each line that begins with `petrel` or `vitest`, with or without `npx`, is run, in the order of the page, in
- *   the folder that has the page's files, and must exit with 0, or with 1 where the line ends with `# exits 1`.
- *   To save time, `runs=20` in the info string gives `petrel run` the option `--runs 20`, in place of what the line
- *   says, and `no-shrink` leaves failures as they were found.
- * - `diff`, with a file name: changes that file of the page, for the blocks that follow.
- * - `text prints`: what the block before it prints, with `…` for what is left out.
- * - `sh no-run`, `json`, `text`, `mermaid`: shown only.
+ * - `ts`: compiled as a file of a user's project, then run. With a file name (`ts counter.ts`), later blocks can import
+ *   it. A block that imports vitest or is named `….test.ts` is run by vitest.
+ * - `ts no-run`: compiled only. `ts fails`: must fail when run, like a test that finds a bug.
+ * - `sh`: each `petrel` or `vitest` line, with or without `npx`, is run in page order in the page's folder. It must
+ *   exit with 0, or with 1 if it ends in `# exits 1`. To save time, `runs=20` overrides `--runs` for `petrel run`, and
+ *   `no-shrink` disables shrinking.
+ * - `diff` with a file name: patches that file for the following blocks.
+ * - `text prints`: the expected output of the previous block, with `…` for omissions.
+ * - `sh no-run`, `json`, `text`, `mermaid`: not checked.
  *
- * What a reader need not see goes in the comment before the block: `<!-- sh no-run -->` counts as its info string.
+ * A comment before the block, such as `<!-- sh no-run -->`, acts as its info string without being shown to readers.
  */
 export interface Block {
   readonly language: string
   readonly options: readonly string[]
-  /** The name it is given in its info string. */
+  /** The file name in the info string. */
   readonly fileName: string | undefined
   readonly code: string
-  /** The page's line, from 1, of the first line of code. */
+  /** The 1-based line of the page on which the code starts. */
   readonly line: number
 }
 
@@ -39,7 +38,7 @@ export function blocksOf(markdown: string): readonly Block[] {
   })
 }
 
-/** What is wrong with the info strings of a page. */
+/** Lists the invalid info strings of a page. */
 export function infoFindings(markdown: string): readonly string[] {
   return blocksOf(markdown).flatMap(({ language, options, line }) => {
     if (!LANGUAGES.includes(language))
@@ -70,7 +69,7 @@ export function commandsOf(block: Block): readonly Command[] {
   })
 }
 
-/** Of an option that is given twice the second counts. A seed alone is one run already. */
+/** Options appended to speed up a command, overriding earlier ones. `--seed` alone already means one run. */
 function shortening(argv: readonly string[], { options }: Block): readonly string[] {
   const [command = ''] = argv
   const isSweep = command === 'run' && (argv.includes('--runs') || !argv.includes('--seed'))

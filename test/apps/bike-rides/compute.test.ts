@@ -8,7 +8,7 @@ const TRIPS = 'start_date,start_station_code,end_date,end_station_code,duration_
 const STATIONS = 'code,name,latitude,longitude,yearid\n'
 const WEATHER = 'date,prectot,yearid\n'
 
-/** Trips of a year from one station to another, all on one day. */
+/** CSV rows for trips between two stations on one day, with the given durations. */
 function trips(day: string, from: number, to: number, ...seconds: readonly string[]): string {
   return seconds
     .map((second) => `${day} 08:30:00,${from},${day} 09:00:00,${to},${second},1,${day.slice(0, 4)}\n`)
@@ -39,7 +39,7 @@ const montreal = {
     trips('2016-06-30', 1, 9, '7'),
 }
 
-test('BR-Q1, BR-Q5: more than 30 mm, by city; dated a day late unless one says otherwise; equal trips each count', async () => {
+test('rain_duration averages all trips on days over 30 mm, with weather dated a day late by default', async () => {
   const { answers, read } = await computed({ ...toronto, ...montreal })
   expect(answers['rain_duration']).toEqual([
     ['2016-02-29', '10.0'],
@@ -50,14 +50,14 @@ test('BR-Q1, BR-Q5: more than 30 mm, by city; dated a day late unless one says o
   expect(sameDay.answers['rain_duration']).toEqual([])
 })
 
-test('BR-Q2, BR-Q5: twice as many departures are enough, and a station is known by its name', async () => {
+test('doubled_stations includes exactly doubled departures and matches stations by name', async () => {
   const { answers } = await computed({ ...toronto, ...montreal })
   expect(answers['doubled_stations']).toEqual([['toronto', 'Mill', '2', '4']])
   const fewer = { ...toronto, 'toronto/trips.csv': toronto['toronto/trips.csv'].replace(/.*\n$/, '') }
   expect((await computed(fewer)).answers['doubled_stations']).toEqual([])
 })
 
-test('BR-Q3: stations of Montreal to which riders came from more than 6 km away, round trips included', async () => {
+test('far_stations lists Montreal stations with an average trip over 6 km, including round trips', async () => {
   expect((await computed({ ...toronto, ...montreal })).answers['far_stations']).toEqual([
     ['Far', '6.005'],
     ['Farther', '11.119'],
@@ -69,7 +69,7 @@ test('BR-Q3: stations of Montreal to which riders came from more than 6 km away,
 test.each([
   [{ 'trips.csv': TRIPS }, /has no subfolder with input tables\. Create one per city/],
   [{ ...toronto, 'ottawa/trips.csv': TRIPS }, /ottawa has no weather and no stations/],
-])('a data set without its folders or tables is refused', async (files, sentence) => {
+])('rejects a data set with missing folders or tables', async (files, sentence) => {
   await expect(computed(files)).rejects.toThrow(sentence)
 })
 

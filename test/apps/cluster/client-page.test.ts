@@ -4,7 +4,7 @@ import { petrel } from '../../cli/support/petrel.ts'
 import { openPage, type BrowserPage } from '../../support/browser-session.ts'
 import { processesIn, running, setUpFolder, type Running } from './support/running.ts'
 
-/** The client's page of a cluster, which is up where servers are asked for. */
+/** Serves the client page of a cluster. With zero `servers`, the cluster is set up but not started. */
 async function served(
   servers: number,
   ...more: readonly string[]
@@ -13,7 +13,7 @@ async function served(
   const up = running(servers > 0 ? ['up', 'raft-kv', '--directory', folder] : ['--version'])
   if (servers > 0) await up.says(/leads in term/)
   const page = running(['client', 'raft-kv', '--directory', folder, '--http', '0', ...more])
-  // In good order: a killed one leaves its folder.
+  // Stop it gracefully, because a killed client leaves its folder behind.
   onTestFinished(async () => {
     page.signal('SIGTERM')
     await page.closed
@@ -22,18 +22,18 @@ async function served(
   return { page, url: url!, up }
 }
 
-type Asked = readonly [status: number, document: unknown]
+type Reply = readonly [status: number, document: unknown]
 
 const api =
   (url: string) =>
-  async (method: string, query: string, body?: unknown): Promise<Asked> => {
+  async (method: string, query: string, body?: unknown): Promise<Reply> => {
     const options = body === undefined ? { method } : { method, body: JSON.stringify(body) }
     const response = await fetch(`${url}api/${query}`, options)
     return [response.status, await response.json()]
   }
 
-describe('the client by HTTP (RK-17)', { timeout: 120_000 }, () => {
-  test('gets, sets, adds, compares and deletes, and says by status what came of it', async () => {
+describe('the HTTP API of the client', { timeout: 120_000 }, () => {
+  test('supports get, set, add, compare-and-set and delete with matching status codes', async () => {
     const { page, url } = await served(3)
     const ask = api(url)
     const key = `value?key=${encodeURIComponent('../a b&/ü+')}`
@@ -52,7 +52,7 @@ describe('the client by HTTP (RK-17)', { timeout: 120_000 }, () => {
     ])
     const [status, { servers }] = (await ask('GET', 'status')) as [number, { servers: readonly unknown[] }]
     expect([status, servers.length]).toEqual([200, 3])
-    // Keys that a path could not hold.
+    // Keys that could not be expressed as a URL path.
     for (const odd of ['', '.', '..']) {
       expect((await ask('PUT', `value?key=${odd}`, { value: `"${odd}"` }))[0]).toBe(200)
       expect(await ask('GET', `value?key=${odd}`)).toEqual([200, { outcome: 'yes', value: `"${odd}"` }])
@@ -61,10 +61,10 @@ describe('the client by HTTP (RK-17)', { timeout: 120_000 }, () => {
     expect(await page.closed).toBe(0)
   })
 
-  test('refuses what is malformed, too long, or asked by the page of another site, each with a sentence', async () => {
+  test('rejects malformed, oversized and cross-origin requests with an error message', async () => {
     const { url } = await served(0)
     const ask = api(url)
-    const refusal = async (...request: Parameters<typeof ask>): Promise<Asked> => {
+    const refusal = async (...request: Parameters<typeof ask>): Promise<Reply> => {
       const [status, document] = await ask(...request)
       return [status, (document as { readonly error: string }).error]
     }
@@ -92,7 +92,7 @@ describe('the client by HTTP (RK-17)', { timeout: 120_000 }, () => {
     expect(elsewhere.status).toBe(403)
   })
 
-  test('a name that was made to lead here is refused, so that no page of another site passes for this one', async () => {
+  test('rejects a foreign Host header to prevent DNS rebinding', async () => {
     const { url } = await served(0)
     const { port } = new URL(url)
     const { get } = await import('node:http')
@@ -107,7 +107,7 @@ describe('the client by HTTP (RK-17)', { timeout: 120_000 }, () => {
     expect(await statusUnder(`localhost:${port}`)).toBe(200)
   })
 
-  test('where no server answers nothing was done', async () => {
+  test('reports a definite failure when no server responds', async () => {
     const { url } = await served(0, '--timeout', '200ms')
     const ask = api(url)
     expect(await ask('GET', 'value?key=x')).toEqual([503, expect.objectContaining({ outcome: 'failed' })])
@@ -117,7 +117,7 @@ describe('the client by HTTP (RK-17)', { timeout: 120_000 }, () => {
     expect((await ask('GET', 'status'))[0]).toBe(200)
   })
 
-  test('says which port it can not have, and what it wants to be told', async () => {
+  test('reports a port in use and invalid arguments', async () => {
     const { url } = await served(0)
     const folder = await setUpFolder(1)
     const client = (...words: readonly string[]) =>
@@ -142,13 +142,13 @@ describe('the client by HTTP (RK-17)', { timeout: 120_000 }, () => {
 const text = (page: BrowserPage, selector: string): Promise<unknown> =>
   page.evaluate(`document.querySelector(${JSON.stringify(selector)})?.textContent`)
 
-/** Waits until the words at a place fit. */
+/** Waits until the element's text matches. */
 async function shows(page: BrowserPage, selector: string, words: RegExp): Promise<void> {
   await expect.poll(() => text(page, selector), { timeout: 20_000 }).toMatch(words)
 }
 
-describe.skipIf(!hasBrowser)(`the client's page (RK-17), in ${browser}`, { timeout: 120_000 }, () => {
-  test('shows who leads as it changes, and does what is asked by keys and clicks', async () => {
+describe.skipIf(!hasBrowser)(`the client's web page in ${browser}`, { timeout: 120_000 }, () => {
+  test('follows leader changes and runs commands from keyboard and mouse input', async () => {
     const { url, up } = await served(3)
     const page = await openPage(url)
     await shows(page, '#state', /^n\d leads in term \d+\.$/)
@@ -175,7 +175,7 @@ describe.skipIf(!hasBrowser)(`the client's page (RK-17), in ${browser}`, { timeo
     expect(await page.evaluate('document.querySelectorAll("#servers tr").length')).toBe(3)
   })
 
-  test('hostile keys and values stay words, and nothing is asked of anyone else', async () => {
+  test('shows hostile keys and values as text and makes no external requests', async () => {
     const { url } = await served(3)
     const page = await openPage(url)
     await shows(page, '#state', /leads in term/)
@@ -189,13 +189,13 @@ describe.skipIf(!hasBrowser)(`the client's page (RK-17), in ${browser}`, { timeo
     expect(await page.evaluate('[document.images.length, document.title]')).toEqual([0, 'raft-kv'])
     expect(page.problems).toEqual([])
     expect(page.requested.filter((asked) => !asked.startsWith(url) && !asked.startsWith('data:'))).toEqual([])
-    // What got in all the same could run nothing: the policy of the page allows its own script alone.
+    // Even injected markup could not run, because the content security policy allows only the page's own script.
     await page.evaluate(`document.body.insertAdjacentHTML('beforeend', ${JSON.stringify(hostile)})`)
     await expect.poll(() => page.problems.join('\n')).toContain('Content Security Policy')
     expect(await page.evaluate('document.title')).toBe('raft-kv')
   })
 
-  test('says what is not known, and that its own server is gone', async () => {
+  test('reports a missing quorum and the loss of its own server', async () => {
     const { page: server, url } = await served(0, '--timeout', '300ms')
     const page = await openPage(url)
     await shows(page, '#state', /^Only 0 of 1 servers respond, which is not a quorum\.$/)

@@ -7,7 +7,7 @@ import { temporaryFolder } from '../../support/temp-folder.ts'
 import { until } from '../../runtime/host/support/hosted.ts'
 import { processesIn, running, setUpFolder } from './support/running.ts'
 
-test('what one writes is read again, also when the leader was killed in between', async () => {
+test('a written value can be read after the leader is killed', async () => {
   const folder = await setUpFolder()
   const cluster = running(['up', 'raft-kv', '--directory', folder])
   await cluster.says(/leads in term/)
@@ -40,13 +40,13 @@ test('what one writes is read again, also when the leader was killed in between'
     'there is nothing',
   ])
   expect(conversed.stdout).toContain('7  get bird')
-  // The one that was killed may be starting still.
+  // The killed server may still be starting.
   await expect
     .poll(() => client(['status']).stdout, { timeout: 20_000 })
     .toMatch(/^n1 +(leader|follower) +term \d+ +log \d+ +committed \d+/)
 })
 
-test('where no server answers, nothing was done, as no session was opened either', async () => {
+test('a request fails definitely when no server responds, because no session was opened', async () => {
   const folder = await setUpFolder(1)
   const client = (...words: readonly string[]): Outcome =>
     petrel(folder, ['client', 'raft-kv', '--directory', folder, '--timeout', '300ms', ...words])
@@ -57,7 +57,7 @@ test('where no server answers, nothing was done, as no session was opened either
 })
 
 test.each(['SIGINT', 'SIGTERM', 'SIGHUP'] as const)(
-  'interrupted by %s it says what was asked, and leaves nothing behind',
+  '%s interrupts a pending request and removes temporary files',
   async (signal) => {
     const folder = await setUpFolder(1)
     const temporary = temporaryFolder()
@@ -71,7 +71,7 @@ test.each(['SIGINT', 'SIGTERM', 'SIGHUP'] as const)(
   },
 )
 
-test('of several requests from a pipe the exit code tells the worst', async () => {
+test('piped requests exit with the worst of their codes', async () => {
   const folder = await setUpFolder(1)
   const client = (...lines: readonly string[]): number | null =>
     petrel(folder, ['client', 'raft-kv', '--directory', folder, '--timeout', '300ms'], {}, lines.join('\n')).status
@@ -82,7 +82,7 @@ test('of several requests from a pipe the exit code tells the worst', async () =
   expect(client('get "x', 'set x 1')).toBe(64)
 })
 
-test('words are parted by blanks, but not between quotes', () => {
+test('splits arguments at spaces outside quotes', () => {
   expect(splitWords('  set "a b"  "say \\"c\\"" "" ')).toEqual(['set', 'a b', 'say "c"', ''])
   expect(splitWords('set "a b')).toMatch(/^The quote at "a b is not closed/)
   expect(splitWords('set 5" "a b"')).toEqual(['set', '5"', 'a b'])

@@ -10,7 +10,7 @@ import { reservePorts } from '../../support/ports.ts'
 import { until } from '../../runtime/host/support/hosted.ts'
 import { processesIn, running } from './support/running.ts'
 
-/** The lines of the commands under a heading, up to the next heading, without what is said about them. */
+/** The shell commands in a section of the manual, without their comments. */
 function commandsUnder(heading: string): readonly string[] {
   const page = readFileSync(joinPath(ROOT, 'docs/systems/deployment.md'), 'utf8')
   const [, chapter = ''] = page.split(`${heading}\n`)
@@ -20,7 +20,7 @@ function commandsUnder(heading: string): readonly string[] {
     .map((line) => line.replace(/\s+#.*/, '').replace(/^npx petrel /, ''))
 }
 
-test('the first minute of a replicated store goes as the manual says', async () => {
+test('the quick start for the replicated store works as documented', async () => {
   const [up, ...others] = commandsUnder('## A replicated store in one minute')
   const folder = temporaryFolder()
   const cluster = running(up!.split(' '), folder)
@@ -46,12 +46,12 @@ test('the first minute of a replicated store goes as the manual says', async () 
   await cluster.says(/^n\d +was killed \(SIGKILL\); starts again$/m)
 })
 
-test('a ring that anyone may join goes as the manual says', { timeout: 120_000 }, async () => {
+test('the DHT ring example works as documented', { timeout: 120_000 }, async () => {
   const [up, join, ...requests] = commandsUnder('## A DHT ring')
   const folder = temporaryFolder()
   const cluster = running(up!.split(' '), folder)
   for (const id of ['n1', 'n2', 'n3']) await cluster.says(new RegExp(`^${id} +is a member of the ring$`, 'm'))
-  // Here other ports may be free than where it was written.
+  // The ports in the manual may be taken on this host.
   const [, base] = await cluster.says(/^n1 +is up at 127\.0\.0\.1:(\d+)/m)
   const [free] = await reservePorts(1)
   const here = (words: string): string =>
@@ -65,7 +65,7 @@ test('a ring that anyone may join goes as the manual says', { timeout: 120_000 }
     const [, body, url] = /^curl (?:-d '(.+)' |-X POST )?(http:\S+)$/.exec(here(request))!
     const method = request.includes('-d') || request.includes('-X POST') ? 'POST' : 'GET'
     const ask = (): Promise<Response> => fetchOnce(url!, { method, ...(body === undefined ? {} : { body }) })
-    // To be tried again: the ring has settled for who joined, and perhaps not yet for all others.
+    // Retry, because the ring may have settled on the new node but not yet on the others.
     let response = await ask()
     for (let tries = 0; response.status === 503 && tries < 20; tries++) response = await afterASecond(ask)
     answers.push(`${response.status} ${(await response.text()).trim()}`)

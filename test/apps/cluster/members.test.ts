@@ -19,18 +19,18 @@ async function end(cluster: Running): Promise<void> {
   await cluster.closed
 }
 
-// Each starts a dozen processes, one after the other.
+// Each test starts about a dozen processes in sequence.
 vi.setConfig({ testTimeout: 90_000 })
 
-describe('the servers of a cluster that is up', () => {
-  test('are added, led by and removed by commands; the files agree, also after a restart of everything', async () => {
+describe('membership of a running cluster', () => {
+  test('add, transfer and remove update the configuration files and survive a full restart', async () => {
     const folder = await setUpFolder()
     const client = clientOf(folder)
     const cluster = up(folder)
     await cluster.says(/leads in term/)
     expect(client('set', 'bird', 'petrel').status).toBe(0)
     expect(client('add', 'n4', '--json')).toMatchObject({ status: 0, stdout: expect.stringContaining('"n4"') })
-    // Who interrupted it and does not know asks again.
+    // Repeating the command is safe, for example after an interruption.
     expect(client('add', 'n4').stdout).toBe('n4 is a member: n1, n2, n3, n4\n')
     expect(client('transfer', 'n4')).toMatchObject({ status: 0, stdout: 'n4 leads\n' })
     expect(client('remove', 'n4').stdout).toBe('n4 is no longer a member: n1, n2, n3\n')
@@ -47,7 +47,7 @@ describe('the servers of a cluster that is up', () => {
     expect(gone).toMatchObject({ status: 64, stderr: expect.stringContaining('n1 was removed from the cluster') })
   })
 
-  test('go on without one whose disk is lost, and a new one takes its place under a new name', async () => {
+  test('a server that has lost its disk can be replaced under a new name', async () => {
     const folder = await setUpFolder()
     const client = clientOf(folder)
     const before = up(folder)
@@ -70,11 +70,11 @@ describe('the servers of a cluster that is up', () => {
     expect(client('get', 'bird').stdout).toBe('petrel\n')
     expect(client('add', 'n2')).toMatchObject({ status: 69, stderr: expect.stringContaining('disk of n2 is lost') })
     expect(client('remove', 'n9')).toMatchObject({ status: 69, stderr: expect.stringContaining('n9 is not a member') })
-    // A value that a script forgot makes no server.
+    // `add KEY` without a value must not add a server.
     expect(client('add', 'bird')).toMatchObject({ status: 69, stderr: expect.stringContaining('add KEY VALUE') })
   })
 
-  test('find one that was added while they were away, though their own host has old files; it gets new ones', async () => {
+  test('a restarted server with outdated files learns of a new member and updates them', async () => {
     const folder = await setUpFolder()
     const elsewhere = `${folder}-elsewhere`
     cpSync(folder, elsewhere, { recursive: true })
@@ -95,8 +95,8 @@ describe('the servers of a cluster that is up', () => {
   })
 })
 
-describe('a set-up over the data of other servers', () => {
-  test('is refused, whatever its flags, with the way to change them; nothing is touched', async () => {
+describe('setup over the data of another cluster', () => {
+  test('is refused with any flags and changes nothing', async () => {
     const folder = await setUpFolder(5)
     const file = readFileSync(join(folder, 'configuration/n1.json'), 'utf8')
     const setUp = (...more: readonly string[]): Outcome =>
@@ -112,13 +112,13 @@ describe('a set-up over the data of other servers', () => {
     rmSync(join(folder, 'data/n5'), { recursive: true })
     expect(setUp('--servers', '4', '--force')).toMatchObject(refused)
     expect(setUp('--servers', '5', '--force').stdout).toContain('n5 has no disk here')
-    // Configuration without data is no first set-up either: the data may be on other hosts.
+    // Configuration without data is not a fresh setup either, because the data may be on other hosts.
     rmSync(join(folder, 'data'), { recursive: true })
     expect(setUp('--servers', '5', '--force').stdout).toContain('n1 has no disk here')
     expect(existsSync(join(folder, 'data/n1'))).toBe(false)
   })
 
-  test('that an earlier version did is noticed: the files of two set-ups are not started together', async () => {
+  test('by an earlier release is detected, and the mixed files do not start', async () => {
     const folder = await setUpFolder(5)
     const three = await setUpFolder(3)
     for (const id of ['n1', 'n2', 'n3']) {

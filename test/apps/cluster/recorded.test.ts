@@ -8,7 +8,7 @@ import { recordedWalk } from '../../runtime/recording/support/recorded.ts'
 import { processesIn, running, setUpFolder } from './support/running.ts'
 
 test(
-  'a cluster recorded while it was written to, with a server killed, replays; cut short too, damaged not',
+  'a recording with writes and a killed server replays when intact or truncated, but not when corrupted',
   { timeout: 120_000 },
   async () => {
     const folder = await setUpFolder()
@@ -66,13 +66,13 @@ test(
   },
 )
 
-test('a recording of a system that is not ours is refused with a sentence', async () => {
+test('replay asks for a module when the recorded system is not bundled', async () => {
   const replay = petrel(temporaryFolder(), ['replay', await recordedWalk(1)])
   expect(replay).toMatchObject({ status: 64, stdout: '' })
   expect(replay.stderr).toContain('was recorded with the system "walk", which is not bundled. Pass the module')
 })
 
-test('a folder that no recording can be made in is named at once, and no server is started', async () => {
+test('an unusable recording folder is reported before any server starts', async () => {
   const folder = await setUpFolder(1)
   const inTheWay = join(folder, 'file')
   writeFileSync(inTheWay, '')

@@ -24,14 +24,14 @@ interface Copy {
 }
 
 describe('petrel up dht-kv', { timeout: 120_000 }, () => {
-  test('keeps a ring up: who is killed comes back as who it was, who leaves stays away, all end together', async () => {
+  test('restarts killed nodes with their identity, leaves departed nodes down and stops all together', async () => {
     const folder = join(temporaryFolder(), 'ring')
     const [base] = await reservePorts(1)
     const words = ['up', 'dht-kv', '--nodes', '3', '--tokens', '8', '--directory', folder]
     const up = running([...words, '--base-port', String(base)])
     for (const id of ['n1', 'n2', 'n3']) await up.says(new RegExp(`^${id} +is a member of the ring$`, 'm'))
     const url = (place: number): string => `http://127.0.0.1:${base! + place}`
-    /** 503 is to be tried again: while nodes come and go, and do not agree yet on whose a key is. */
+    /** Retry on 503, which nodes return while they disagree about a key's owner. */
     const ask = async (place: number, body: object): Promise<void> => {
       const status = async (): Promise<number> =>
         (await fetchOnce(url(place), { method: 'POST', body: JSON.stringify(body) }).catch(() => ({ status: 503 })))
@@ -71,7 +71,7 @@ describe('petrel up dht-kv', { timeout: 120_000 }, () => {
     })
   })
 
-  test('its nodes are changed by commands: one more, one in the place of a dead one, one less', async () => {
+  test('supports adding, replacing and removing nodes', async () => {
     const folder = join(temporaryFolder(), 'ring')
     const [base] = await reservePorts(1)
     const up = running([
@@ -106,7 +106,7 @@ describe('petrel up dht-kv', { timeout: 120_000 }, () => {
       await expect.poll(status, { timeout: 20_000 }).toBe(200)
     }
     expect(client('remove', 'n1')).toEqual([0, expect.objectContaining({ outcome: 'yes' })])
-    // It went only once others had what it held: nobody is told of a removal that costs a copy.
+    // The removal is acknowledged only after the handover, so no key has lost a replica.
     for (const key of keys) {
       const { copies } = (await (await post('/copies', { key })).json()) as { readonly copies: readonly Copy[] }
       expect(copies.filter(({ isReplica }) => isReplica).map(({ values }) => values)).toEqual([['v'], ['v'], ['v']])
@@ -121,7 +121,7 @@ describe('petrel up dht-kv', { timeout: 120_000 }, () => {
     expect(await up.closed).toBe(0)
   })
 
-  test('a recording of its nodes is done again without divergence', async () => {
+  test('records nodes that replay without divergence', async () => {
     const folder = join(temporaryFolder(), 'ring')
     const [base] = await reservePorts(1)
     const record = join(folder, 'recording')
@@ -140,7 +140,7 @@ describe('petrel up dht-kv', { timeout: 120_000 }, () => {
 })
 
 describe('petrel node dht-kv', () => {
-  test('says where its disk belongs, and that its disk or its port is taken', async () => {
+  test('reports a data directory or port that is in use or belongs to another node', async () => {
     const folder = temporaryFolder()
     const [port, other] = await reservePorts(2)
     const node = (...words: readonly string[]): ReturnType<typeof petrel> =>
@@ -160,7 +160,7 @@ describe('petrel node dht-kv', () => {
     })
   })
 
-  test('says that its seed does not answer, goes on asking, and ends with Ctrl-C', async () => {
+  test('warns about an unresponsive seed, keeps retrying and exits on Ctrl-C', async () => {
     const folder = temporaryFolder()
     const [port, dead] = await reservePorts(2)
     const seed = `http://127.0.0.1:${dead}`
@@ -186,7 +186,7 @@ describe('petrel node dht-kv', () => {
     expect(() => nodeByItself(dhtKvSystem, words)).toThrow(sentence)
   })
 
-  test('refuses parameters that do not fit each other, and takes its words as they are meant', () => {
+  test('rejects inconsistent parameters and derives addresses from its options', () => {
     const folder = temporaryFolder()
     const file = join(folder, 'params.json')
     writeFileSync(file, JSON.stringify({ ...defaultDhtParameters, WRITE_QUORUM: 4 }))
@@ -197,7 +197,7 @@ describe('petrel node dht-kv', () => {
     }
     const disk = join('petrel-data', 'dht-kv', '8080')
     expect(listening({})).toEqual(['http://127.0.0.1:8080', [{ host: '127.0.0.1', port: 8080 }], [], disk])
-    // Its own URL among the seeds is no peer: it is the first.
+    // A node's own URL among the seeds is not treated as a peer.
     expect(listening({ port: 81, seeds: ['http://127.0.0.1:81', 'http://b:1'], data: 'd' })).toEqual([
       'http://127.0.0.1:81',
       [{ host: '127.0.0.1', port: 81 }],

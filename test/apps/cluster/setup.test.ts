@@ -26,7 +26,7 @@ const edit = (path: string, from: string, to: string): void =>
   writeFileSync(path, readFileSync(path, 'utf8').replace(from, to))
 
 describe('set-up', () => {
-  test('gives each server and each client a file, and all the same parameters with their units', () => {
+  test('writes a file per server and client, and shared parameters with units', () => {
     const layout = fresh()
     expect(readServer(layout, raftKvSystem, 'n2')).toEqual({
       system: 'raft-kv',
@@ -42,7 +42,7 @@ describe('set-up', () => {
     })
   })
 
-  test('touches nothing that is there unless it is told to, and the state never', () => {
+  test('overwrites configuration only when forced, and never data', () => {
     const layout = fresh()
     const again = (force: boolean): unknown => setUp(layout, raftKvSystem, { addresses: ADDRESSES, clients: 1, force })
     const journal = join(layout.data, 'n1/disk/raft/journal')
@@ -56,7 +56,7 @@ describe('set-up', () => {
     expect(readFileSync(layout.parametersFile, 'utf8')).toBe('what someone chose')
   })
 
-  test('gives no new disk to a server whose disk was lost, and such a server does not start', () => {
+  test('does not recreate a lost disk, and that server refuses to start', () => {
     const layout = fresh()
     rmSync(join(layout.data, 'n1'), { recursive: true })
     rmSync(layout.configuration, { recursive: true })
@@ -70,7 +70,7 @@ describe('set-up', () => {
     expect(serverOptions(layout, raftKvSystem, 'n2').self).toBe('n2')
   })
 
-  test('refuses two servers at one place, and a client with the name of a server', () => {
+  test('rejects duplicate addresses, name clashes and mixed address families', () => {
     const layout = layoutOf(temporaryFolder())
     const at = { host: '127.0.0.1', port: 7101 }
     expect(() => setUp(layout, raftKvSystem, { addresses: { n1: at, n2: at }, clients: 0 })).toThrow(
@@ -107,7 +107,7 @@ test('petrel setup says what it wrote, and what to do next', () => {
   expect(petrel(folder, [...args, '--force']).stdout).toContain(`Next: petrel up raft-kv --directory ${folder}/kv`)
 })
 
-describe('a configuration that someone damaged is refused with the file and the place', () => {
+describe('a configuration error names the file and location:', () => {
   test.each([
     ['n1.json', '"node"', 'node', /n1\.json, line 3: invalid JSON/],
     ['n1.json', '127.0.0.1:7101', '127.0.0.1', /n1\.json: "listen\.0": "127\.0\.0\.1" is not a valid address. Use/],
@@ -117,13 +117,13 @@ describe('a configuration that someone damaged is refused with the file and the 
     ['params.json', '"75ms"', '"75"', /params\.json: "HEARTBEAT_TIMEOUT": .* with its unit, such as 500ms/],
     ['params.json', '"75ms"', '"300ms"', /params\.json: "HEARTBEAT_TIMEOUT": must be at most half/],
     ['params.json', 'SERVER_TIMEOUT', 'SERVER_TIMEOT', /params\.json: "SERVER_TIMEOUT"/],
-  ])('%s with %s as %s', (file, from, to, sentence) => {
+  ])('%s with %s replaced by %s', (file, from, to, sentence) => {
     const layout = fresh()
     edit(join(layout.configuration, file), from, to)
     expect(() => serverOptions(layout, raftKvSystem, 'n1')).toThrow(sentence)
   })
 
-  test('or is longer than 1 MiB', () => {
+  test('a file over 1 MiB', () => {
     const layout = fresh()
     const length = readFileSync(layout.parametersFile).length
     appendFileSync(layout.parametersFile, ' '.repeat(1024 * 1024 - length))
@@ -133,7 +133,7 @@ describe('a configuration that someone damaged is refused with the file and the 
     expect(() => readAddresses(layout.parametersFile)).toThrow(/params\.json is longer than 1 MiB, the limit/)
   })
 
-  test('or is missing, or is of nobody', () => {
+  test('a missing file or unknown server', () => {
     const layout = fresh()
     expect(() => serverOptions(layout, raftKvSystem, '../n1')).toThrow(/^There is no server \.\.\/n1 in /)
     rmSync(layout.parametersFile)
@@ -146,7 +146,7 @@ describe('a configuration that someone damaged is refused with the file and the 
 })
 
 describe('addresses', () => {
-  test('are ports of one host, or of several hosts in turn, of either family', async () => {
+  test('are assigned round-robin across IPv4 and IPv6 hosts', async () => {
     expect(await planAddresses({ servers: 3, hosts: ['10.0.0.1', 'fe80::1'], basePort: 9000 })).toEqual({
       n1: { host: '10.0.0.1', port: 9000 },
       n2: { host: 'fe80::1', port: 9000 },
@@ -157,7 +157,7 @@ describe('addresses', () => {
     )
   })
 
-  test('come from a file, whose wrong lines are named', () => {
+  test('can be read from a file, with errors for invalid lines', () => {
     const folder = temporaryFolder({
       good: '# three hosts\nn1 10.0.0.1:7001\n\nn2 [::1]:7002  # here\nother_3 node.example:7003\n',
       twice: 'n1 10.0.0.1:7001\nn1 10.0.0.1:7002\n',

@@ -9,7 +9,7 @@ const up = (folder: string, ...more: readonly string[]): ReturnType<typeof runni
   running(['up', 'raft-kv', '--directory', folder, ...more])
 
 describe('petrel up', () => {
-  test('says who is up and who leads, starts a killed server again, and takes all with it when asked to end', async () => {
+  test('reports servers and the leader, restarts a killed server and stops all on shutdown', async () => {
     const folder = await setUpFolder()
     const cluster = up(folder)
     const [, leader] = await cluster.says(/^(n\d) +leads in term \d+$/m)
@@ -37,7 +37,7 @@ describe('petrel up', () => {
     expect(['n1', 'n2', 'n3'].filter((id) => existsSync(join(folder, 'data', id, 'lock')))).toEqual([])
   })
 
-  test('leaves no server behind when it is killed itself, and a server down that was killed with --no-restart', async () => {
+  test('leaves a killed server down with --no-restart, and leaves no servers behind when killed', async () => {
     const folder = await setUpFolder()
     const cluster = up(folder, '--no-restart')
     await until(
@@ -52,7 +52,7 @@ describe('petrel up', () => {
     expect(pids.size).toBe(3)
   })
 
-  test('tells of a server that can not run why, does not try again, and goes on with the others', async () => {
+  test('explains why a server cannot run and continues without it', async () => {
     const folder = await setUpFolder()
     writeFileSync(join(folder, 'data/n2/disk/raft/journal'), 'nothing of a journal at all')
     const cluster = up(folder)
@@ -62,7 +62,7 @@ describe('petrel up', () => {
     expect(cluster.text()).not.toMatch(/^n2 +is up[^]*^n2 +is up/m)
   })
 
-  test('refuses another number of servers than there are', async () => {
+  test('rejects a server count that differs from the setup', async () => {
     const folder = await setUpFolder()
     const more = petrel(folder, ['up', 'raft-kv', '--directory', folder, '--nodes', '5'])
     expect(more).toMatchObject({ status: 64, stderr: expect.stringContaining('is set up with 3 servers, not 5') })
@@ -75,7 +75,7 @@ describe('petrel up', () => {
     expect(client).toMatchObject({ status: 64, stderr: expect.stringMatching(/^petrel: c1 is not a server: /) })
   })
 
-  test('where the system refuses a file it says so, and blames nobody', async () => {
+  test('reports a file system error with exit code 69', async () => {
     const folder = await setUpFolder(1)
     const file = join(folder, 'configuration', 'params.json')
     const { status, stderr } = petrel(folder, ['up', 'raft-kv', '--directory', file])
@@ -85,7 +85,7 @@ describe('petrel up', () => {
 })
 
 describe('petrel node', () => {
-  test('runs one server, serves its health, and ends in good order on SIGTERM', async () => {
+  test('runs one server with a locked directory and JSON logs, and exits gracefully on SIGTERM', async () => {
     const folder = await setUpFolder(1)
     const node = running(['node', 'raft-kv', 'n1', '--directory', folder])
     await node.says(/"note":"became leader"/)
@@ -96,7 +96,7 @@ describe('petrel node', () => {
     for (const line of node.text().trim().split('\n')) expect(JSON.parse(line)).toHaveProperty('time')
   })
 
-  test('says which address it can not have', async () => {
+  test('reports an address in use', async () => {
     const folder = await setUpFolder(1)
     const node = running(['node', 'raft-kv', 'n1', '--directory', folder, '--metrics', '0'])
     await node.says(/"serving":"127\.0\.0\.1:\d+"/)

@@ -11,7 +11,7 @@ import { temporaryFolder } from '../../support/temp-folder.ts'
 
 type Files = Readonly<Record<string, string>>
 
-/** The text of all answers over these files. */
+/** The text of all query results for these files. */
 async function answersOf(files: Files, top = 1): Promise<string> {
   const { tally } = await compute(temporaryFolder(files))
   const answers = tally.answers(top)
@@ -48,8 +48,8 @@ const CATALOGUES: Files = {
   'users.csv': 'user_id,gender,birthdate,registered_at\n5,male,1970-04-22,\n9,female,1991-12-08,\n10,,unknown,\n',
 }
 
-describe('the four answers', () => {
-  test('CS-Q1 to CS-Q6: bounds, ties, exact sums, and rows that are refused', async () => {
+describe('the four queries', () => {
+  test('handle boundaries, ties, exact sums and invalid rows', async () => {
     expect(await answersOf({ ...CATALOGUES, 'transactions.csv': SALES, 'transaction_items.csv': ITEMS })).toBe(`query_1
 transaction_id,final_amount
 exact,75.0
@@ -84,12 +84,12 @@ Mill,,1
 `)
   })
 
-  test('query 2 names as many products as it is asked for', async () => {
+  test('query 2 returns the requested number of products', async () => {
     const files = { ...CATALOGUES, 'transactions.csv': SALES, 'transaction_items.csv': ITEMS }
     expect(await answersOf(files, 9)).toContain('2024-01,"Tea, iced",3\n2024-01,,3\n2024-01,Espresso,2\n2024-02')
   })
 
-  test('what was refused is counted by its cause, with the first place', async () => {
+  test('count rejected rows by cause and report the first location', async () => {
     const folder = temporaryFolder({ ...CATALOGUES, 'transactions.csv': SALES, 'transaction_items.csv': ITEMS })
     const { read } = await compute(folder)
     expect(read.get('transactions')).toMatchObject({ rows: 13 })
@@ -102,13 +102,13 @@ Mill,,1
   })
 })
 
-describe('data that is no answer', () => {
+describe('rejects input when', () => {
   const rows = Array.from({ length: 12 }, (_, index) => `t${index},1,5,8.0,45658.29\n`).join('')
   const header = 'transaction_id,store_id,user_id,final_amount,created_at\n'
   test.each<[string, Files, RegExp]>([
     ['a table is missing', { 'stores.csv': '' }, /has no menu_items and no transaction_items .*\. Add menu_items\.csv/],
     [
-      'a file has other dates throughout',
+      'every row of a file has an unsupported date format',
       { 'transactions.csv': SALES, 'transactions_2.csv': header + rows },
       /transactions_2\.csv, line 2 \("45658\.29"\): created_at is not a valid time\. All 12 rows are invalid/,
     ],

@@ -6,7 +6,7 @@ import { compute } from '../../../apps/coffee-shop/compute.ts'
 import { makeData } from '../../../apps/coffee-shop/make-data.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 
-/** Of all files, by their paths and bytes. */
+/** A hash of the paths and contents of all files. */
 function digestOf(folder: string): string {
   const hash = createHash('sha256')
   const entries = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile())
@@ -15,7 +15,7 @@ function digestOf(folder: string): string {
   return hash.digest('hex')
 }
 
-test('the same request makes the same bytes, on every computer', async () => {
+test('generates the same bytes for the same seed on every host', async () => {
   const [one, other] = [temporaryFolder(), temporaryFolder()]
   const written = await makeData({ folder: one, transactions: 1000, seed: 1 })
   await makeData({ folder: other, transactions: 1000, seed: 2 })
@@ -30,7 +30,7 @@ test('the same request makes the same bytes, on every computer', async () => {
   expect(digestOf(other)).not.toBe(digestOf(one))
 })
 
-test('it has what makes the queries hard: refused rows, ties, both sides of every bound', async () => {
+test('generates invalid rows, ties and values on both sides of every boundary', async () => {
   const folder = temporaryFolder()
   await makeData({ folder, transactions: 4000, seed: 1 })
   const read = (entity: string) =>
@@ -61,7 +61,7 @@ test('it has what makes the queries hard: refused rows, ties, both sides of ever
   expect(second![2]).toBe(best![2])
 })
 
-test('a folder that has anything in it stays as it is', async () => {
+test('refuses to write into a non-empty folder', async () => {
   const folder = temporaryFolder({ 'thesis.txt': 'mine' })
   await expect(makeData({ folder, transactions: 10, seed: 1 })).rejects.toThrow(
     /is not empty\. Pass a new or empty folder/,
@@ -70,7 +70,7 @@ test('a folder that has anything in it stays as it is', async () => {
   expect(readdirSync(folder)).toEqual(['thesis.txt'])
 })
 
-test('work that is ended leaves nothing behind', async () => {
+test('removes partial output when aborted', async () => {
   const folder = temporaryFolder()
   const controller = new AbortController()
   const making = makeData({ folder, transactions: 200_000, seed: 1, signal: controller.signal })

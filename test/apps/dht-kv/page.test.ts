@@ -9,7 +9,7 @@ const text = (page: BrowserPage, selector: string): Promise<unknown> =>
 const count = (page: BrowserPage, selector: string): Promise<unknown> =>
   page.evaluate(`document.querySelectorAll(${JSON.stringify(selector)}).length`)
 
-/** Waits until the words at a place fit. */
+/** Waits until the element's text matches. */
 async function shows(page: BrowserPage, selector: string, words: RegExp): Promise<void> {
   await expect.poll(() => text(page, selector), { timeout: 20_000 }).toMatch(words)
 }
@@ -22,8 +22,8 @@ async function put(node: RingNode, key: string, value: string): Promise<void> {
   expect(await node.post({ type: 'PUT', key, value })).toEqual([200, {}])
 }
 
-describe.skipIf(!hasBrowser)(`the page of a node (DH-9), in ${browser}`, { timeout: 120_000 }, () => {
-  test('shows the ring, what the node holds and what has happened, as they change', async () => {
+describe.skipIf(!hasBrowser)(`the web page of a node in ${browser}`, { timeout: 120_000 }, () => {
+  test('shows live updates of the ring, items and events', async () => {
     const [one, two] = await ring(2, { tokens: 3 })
     const page = await openPage(`${one!.url}/ui`)
     const { name } = one!.state().identity
@@ -74,7 +74,7 @@ describe.skipIf(!hasBrowser)(`the page of a node (DH-9), in ${browser}`, { timeo
     expect(await text(page, '#items tr')).toMatch(/^birdgull/)
   })
 
-  test('a silent node is marked, and goes through items a hundred at a time', async () => {
+  test('pages through items 100 at a time and marks an unresponsive node', async () => {
     const [one, two] = await ring(2)
     for (let key = 0; key < 130; key++) await put(one!, `key ${key}`, 'v')
     const page = await openPage(`${one!.url}/ui`)
@@ -88,7 +88,7 @@ describe.skipIf(!hasBrowser)(`the page of a node (DH-9), in ${browser}`, { timeo
     expect(await text(page, '#members')).toContain('silent')
   })
 
-  test('hostile keys, values and addresses stay words, and nothing is asked of anyone else', async () => {
+  test('shows hostile keys, values and addresses as text and makes no external requests', async () => {
     const [one] = await ring(1)
     const hostile = '<img src=x onerror="document.title=1"></td></script><script>document.title=1</script>'
     await put(one!, hostile, hostile)
@@ -110,7 +110,7 @@ describe.skipIf(!hasBrowser)(`the page of a node (DH-9), in ${browser}`, { timeo
     expect(page.problems).toEqual([])
     const elsewhere = (asked: string): boolean => !asked.startsWith(one!.url) && !asked.startsWith('data:')
     expect(page.requested.filter(elsewhere)).toEqual([])
-    // What got in all the same could run nothing: the policy of the page allows its own script alone.
+    // Even injected markup could not run, because the content security policy allows only the page's own script.
     await page.evaluate(`document.body.insertAdjacentHTML('beforeend', ${JSON.stringify(hostile)})`)
     await expect.poll(() => page.problems.join('\n')).toContain('Content Security Policy')
     expect(await page.evaluate('document.title')).toBe(`${name} · ring`)

@@ -10,9 +10,9 @@ import { NodeClient } from '../../../apps/distrisearch/client/node-client.ts'
 import { resourceId } from '../../../apps/distrisearch/files/resource-id.ts'
 import { searchRing, type SearchRingNode } from '../support/search-ring.ts'
 
-const sentence = { error: expect.stringMatching(/^[^{]{10,}$/) }
+const anyError = { error: expect.stringMatching(/^[^{]{10,}$/) }
 
-interface Asked {
+interface RequestOptions {
   readonly as?: Readonly<Record<string, string>>
   readonly body?: unknown
 }
@@ -20,7 +20,7 @@ interface Asked {
 // oxlint-disable-next-line typescript/no-explicit-any
 type Reply = readonly [status: number, answer: any, headers: Headers]
 
-async function ask({ url }: SearchRingNode, words: string, { as = {}, body }: Asked = {}): Promise<Reply> {
+async function ask({ url }: SearchRingNode, words: string, { as = {}, body }: RequestOptions = {}): Promise<Reply> {
   const [method = 'GET', path = '/'] = words.split(' ')
   const response = await fetch(`${url}${path}`, {
     method,
@@ -40,7 +40,7 @@ async function logIn(node: SearchRingNode, name: string, its = password): Promis
   return bearer(token)
 }
 
-/** Two nodes, with a private file, one in a folder that is public, an administrator and a user. */
+/** Two nodes with private and public files, an administrator and a user. */
 async function guardedRing() {
   const [one, two] = (await searchRing(2, { hasAccounts: true })) as [SearchRingNode, SearchRingNode]
   const operator = await searchAccess.headers(one.keyFile)
@@ -64,7 +64,7 @@ const idOf = (path: string) => resourceId({ node: 'uploads', path })
 const search = 'GET /api/search?thorough=true&q=storm'
 
 describe('DistriSearch with accounts', () => {
-  test('shows guests what is public, and not a sign of anything else', async () => {
+  test('shows guests only public files', async () => {
     const { one, two, operator } = await guardedRing()
     const [status, found] = await ask(two, search)
     expect([status, found.hits.map(({ path }: { readonly path: string }) => path)]).toEqual([200, ['open/news.txt']])
@@ -84,7 +84,7 @@ describe('DistriSearch with accounts', () => {
     expect((await ask(two, search, { as: operator }))[1].hits).toHaveLength(3)
   })
 
-  test('lets each role do what is its own, at every node, and changes nothing for others', async () => {
+  test('enforces role permissions on every node', async () => {
     const { one, two, operator } = await guardedRing()
     const user = await logIn(two, 'Zoë')
     const admin = await logIn(one, 'ada')
@@ -101,15 +101,15 @@ describe('DistriSearch with accounts', () => {
       'POST /shutdown',
     ]
     for (const words of [...forUsers, ...forAdministrators]) {
-      expect([words, ...(await ask(one, words)).slice(0, 2)]).toEqual([words, 401, sentence])
+      expect([words, ...(await ask(one, words)).slice(0, 2)]).toEqual([words, 401, anyError])
     }
     for (const words of forAdministrators) {
-      expect([words, ...(await ask(one, words, { as: user })).slice(0, 2)]).toEqual([words, 403, sentence])
+      expect([words, ...(await ask(one, words, { as: user })).slice(0, 2)]).toEqual([words, 403, anyError])
     }
     expect((await ask(one, search, { as: user }))[1].hits).toHaveLength(3)
     expect((await ask(one, 'GET /ring', { as: admin }))[0]).toBe(200)
     expect((await ask(two, `DELETE ${file}`, { as: user }))[0]).toBe(200)
-    // What the system keeps for itself is nobody's file.
+    // Internal records are not accessible as files.
     const record = resourceId({ node: '.access', path: 'accounts/ada' })
     for (const words of [`GET /api/files/${record}`, `DELETE /api/files/${record}`]) {
       expect((await ask(one, words, { as: operator }))[0]).toBe(404)
@@ -117,7 +117,7 @@ describe('DistriSearch with accounts', () => {
     expect((await ask(one, 'GET /api/search?q=scrypt', { as: operator }))[1].hits).toEqual([])
   })
 
-  test('takes no token that is forged, unsigned, expired, for something else, or of an account that has changed', async () => {
+  test('rejects tokens that are forged, unsigned, expired, for another audience or for a changed account', async () => {
     const { one, two, operator } = await guardedRing()
     const user = await logIn(one, 'Zoë')
     const key = readKey(one.keyFile)!
@@ -145,7 +145,7 @@ describe('DistriSearch with accounts', () => {
     ]
     for (const token of tokens) {
       for (const as of [bearer(token), { cookie: `petrel-session=${token}` }]) {
-        expect((await ask(one, search, { as })).slice(0, 2)).toEqual([401, sentence])
+        expect((await ask(one, search, { as })).slice(0, 2)).toEqual([401, anyError])
         expect((await ask(one, `DELETE /api/files/${idOf('diary.txt')}`, { as }))[0]).toBe(401)
       }
     }
@@ -159,24 +159,24 @@ describe('DistriSearch with accounts', () => {
     expect((await ask(one, search, { as: again }))[0]).toBe(401)
   })
 
-  test('says the same of a wrong name and a wrong password, and refuses names with markup', async () => {
+  test('gives the same error for a wrong name and a wrong password, and rejects names with markup', async () => {
     const { one, operator } = await guardedRing()
     const refusals = []
     for (const name of ['ada', 'eve', '../ada', '<b>ada</b>', '']) {
       refusals.push((await ask(one, 'POST /api/auth/login', { body: { name, password: 'wrong' } })).slice(0, 2))
     }
     expect(new Set(refusals.map((refusal) => JSON.stringify(refusal)))).toEqual(new Set([JSON.stringify(refusals[0])]))
-    expect(refusals[0]).toEqual([401, sentence])
+    expect(refusals[0]).toEqual([401, anyError])
     for (const name of ['<b>eve</b>', '../eve', '.operator', 'x'.repeat(65)]) {
       const place = `PUT /api/accounts/${encodeURIComponent(name)}`
-      expect((await ask(one, place, { as: operator, body: { password } })).slice(0, 2)).toEqual([400, sentence])
+      expect((await ask(one, place, { as: operator, body: { password } })).slice(0, 2)).toEqual([400, anyError])
     }
     expect((await ask(one, 'PUT /api/accounts/eve', { as: operator, body: { password: 'short' } }))[0]).toBe(400)
     const folder = { node: 'uploads', path: 'open/../..', isPublic: true }
     expect((await ask(one, 'PUT /api/public-folders', { as: operator, body: folder }))[0]).toBe(400)
   })
 
-  test('lets an address try ten passwords a minute, at all nodes together', async () => {
+  test('limits an address to ten login attempts per minute across all nodes', async () => {
     const { one, two, operator } = await guardedRing()
     const body = { name: 'ada', password: 'wrong' }
     const beganMs = performance.now()
@@ -187,36 +187,36 @@ describe('DistriSearch with accounts', () => {
       if (reply[0] === 401) tries++
       else refusal = reply
     }
-    expect(refusal.slice(0, 2)).toEqual([429, sentence])
+    expect(refusal.slice(0, 2)).toEqual([429, anyError])
     expect(Number(refusal[2].get('retry-after'))).toBeGreaterThan(0)
-    // Another one every six seconds, however slow this computer is.
+    // The bucket gains one attempt every six seconds, which matters on a slow host.
     expect(tries).toBeGreaterThanOrEqual(10)
     expect(tries).toBeLessThanOrEqual(10 + (performance.now() - beganMs) / 6_000)
     expect((await ask(one, search, { as: operator }))[0]).toBe(200)
   })
 
-  test('answers 100 requests a minute of an address and 200 of a user, and more once they have waited', async () => {
+  test('limits an address to 100 requests per minute and a user to 200', async () => {
     const { one, two, operator } = await guardedRing()
     const user = await logIn(one, 'Zoë')
-    /** How many of these are answered, and how many might be more than the limit as time goes on meanwhile. */
+    /** Returns the number of requests served and the maximum allowed, including the refill during the test. */
     const answered = async (requests: number, as: Readonly<Record<string, string>>, aMinute: number) => {
       const beganMs = performance.now()
       const replies = await Promise.all(Array.from({ length: requests }, () => ask(one, search, { as })))
       const refused = replies.filter(([status]) => status === 429)
-      expect(refused[0]!.slice(0, 2)).toEqual([429, sentence])
+      expect(refused[0]!.slice(0, 2)).toEqual([429, anyError])
       expect(refused[0]![2].get('retry-after')).toBe('1')
       const all = replies.filter(([status]) => status === 200).length
       expect(all + refused.length).toBe(requests)
       return [all, aMinute + 1 + ((performance.now() - beganMs) * aMinute) / 60_000] as const
     }
     // The login was a guest's request.
-    const [ofGuest, mostOfGuest] = await answered(300, {}, 100)
+    const [ofGuest, maxForGuest] = await answered(300, {}, 100)
     expect(ofGuest).toBeGreaterThanOrEqual(99)
-    expect(ofGuest).toBeLessThanOrEqual(mostOfGuest)
-    const [ofUser, mostOfUser] = await answered(500, user, 200)
+    expect(ofGuest).toBeLessThanOrEqual(maxForGuest)
+    const [ofUser, maxForUser] = await answered(500, user, 200)
     expect(ofUser).toBeGreaterThanOrEqual(200)
-    expect(ofUser).toBeLessThanOrEqual(mostOfUser)
-    // Each node counts for itself, and those who run it are not counted.
+    expect(ofUser).toBeLessThanOrEqual(maxForUser)
+    // The other node still serves this guest, and the operator is exempt.
     expect((await ask(two, search))[0]).toBe(200)
     expect((await ask(one, search, { as: operator }))[0]).toBe(200)
     expect((await ask(one, 'GET /health/ready'))[0]).toBe(200)
@@ -229,7 +229,7 @@ describe('DistriSearch with accounts', () => {
     for (const { hits } of await Promise.all(wanted)) expect(hits).toHaveLength(3)
   })
 
-  test('writes down changes, logins and refusals, and no secrets', async () => {
+  test('logs changes, logins and refusals without secrets', async () => {
     const { one, operator } = await guardedRing()
     const user = await logIn(one, 'Zoë')
     await ask(one, 'POST /api/auth/login', { body: { name: '<b>\n', password: 'hunter2hunter2' } })
@@ -257,7 +257,7 @@ describe('DistriSearch with accounts', () => {
     }
   })
 
-  test('refuses an upload before any of it is read', async () => {
+  test('rejects an unauthorized upload before reading its body', async () => {
     const { one } = await guardedRing()
     const status = await new Promise((resolve, reject) => {
       const headers = { 'content-length': 1e12 }
@@ -271,7 +271,7 @@ describe('DistriSearch with accounts', () => {
     expect(status).toBe(401)
   })
 
-  test('lets whoever holds the key in by a link, once and at one node', async () => {
+  test('accepts a login link only once and only on its own node', async () => {
     const { one, two } = await guardedRing()
     expect(statSync(one.keyFile).mode & 0o077).toBe(0)
     const [, link = ''] = (await searchAccess.loginLink(one.keyFile, one.url)).split('#login=')

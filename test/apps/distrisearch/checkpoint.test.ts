@@ -13,7 +13,7 @@ import { running } from '../cluster/support/running.ts'
 import { until } from '../../runtime/host/support/hosted.ts'
 import { searchRing, type SearchRingNode } from '../support/search-ring.ts'
 
-/** Three pieces. */
+/** Three chunks. */
 const LARGE_BYTES = 2_100_000
 
 interface Upload {
@@ -22,7 +22,7 @@ interface Upload {
   acknowledgedMs: number
 }
 
-/** Uploads one file after the other for as long as it may, and each path again and again. */
+/** Keeps overwriting three paths until aborted. */
 async function upload(
   { url, keyFile }: SearchRingNode,
   name: string,
@@ -45,7 +45,7 @@ function pieces(folder: string): readonly string[] {
 }
 
 test(
-  'a checkpoint taken under load holds every acknowledged file, in an empty cluster, byte for byte',
+  'a checkpoint taken under load restores every acknowledged file exactly into an empty cluster',
   { timeout: 120_000 },
   async () => {
     const nodes = await searchRing(3, { hasAccounts: true })
@@ -97,7 +97,7 @@ test(
   },
 )
 
-test('a checkpoint in the same folder brings what is new, and one that is damaged is refused', async () => {
+test('a second checkpoint updates the folder, and a corrupted one is rejected', async () => {
   const [node] = await searchRing(1)
   const client = new NodeClient([node!.url])
   const put = async (path: string, body: string) =>
@@ -120,23 +120,19 @@ test('a checkpoint in the same folder brings what is new, and one that is damage
   expect(() => restoreCheckpoint(join(folder, 'pieces'))).toThrow('there is no checkpoint in this folder')
 })
 
-test(
-  'petrel up begins a cluster with the files of a checkpoint, and only a new one',
-  { timeout: 120_000 },
-  async () => {
-    const [node] = await searchRing(1)
-    const body = 'a storm petrel'
-    expect((await fetch(`${node!.url}/api/files?path=petrel.txt`, { method: 'PUT', body })).status).toBe(200)
-    const folder = temporaryFolder()
-    await saveCheckpoint(join(folder, 'saved'))(new NodeClient([node!.url]))
-    const [port] = await reservePorts(1)
-    const words = ['up', 'distrisearch', '--directory', 'ring', '--restore', 'saved']
-    const up = running([...words, '--nodes', '1', '--base-port', String(port)], folder)
-    await up.says(/^n1 +1 file \(14 B\) restored from/m)
-    const client = ['client', 'distrisearch', 'get', 'uploads/petrel.txt', '-', '--directory', 'ring']
-    expect(petrel(folder, client).stdout).toBe(body)
-    up.signal('SIGINT')
-    expect(await up.closed).toBe(0)
-    expect(petrel(folder, words)).toMatchObject({ status: 64, stderr: expect.stringContaining('is already set up') })
-  },
-)
+test('petrel up --restore loads a checkpoint only into a new cluster', { timeout: 120_000 }, async () => {
+  const [node] = await searchRing(1)
+  const body = 'a storm petrel'
+  expect((await fetch(`${node!.url}/api/files?path=petrel.txt`, { method: 'PUT', body })).status).toBe(200)
+  const folder = temporaryFolder()
+  await saveCheckpoint(join(folder, 'saved'))(new NodeClient([node!.url]))
+  const [port] = await reservePorts(1)
+  const words = ['up', 'distrisearch', '--directory', 'ring', '--restore', 'saved']
+  const up = running([...words, '--nodes', '1', '--base-port', String(port)], folder)
+  await up.says(/^n1 +1 file \(14 B\) restored from/m)
+  const client = ['client', 'distrisearch', 'get', 'uploads/petrel.txt', '-', '--directory', 'ring']
+  expect(petrel(folder, client).stdout).toBe(body)
+  up.signal('SIGINT')
+  expect(await up.closed).toBe(0)
+  expect(petrel(folder, words)).toMatchObject({ status: 64, stderr: expect.stringContaining('is already set up') })
+})

@@ -7,11 +7,11 @@ import { temporaryFolder } from '../../support/temp-folder.ts'
 import { isAlive, processesIn, running } from '../cluster/support/running.ts'
 
 test(
-  'petrel up watches a folder, petrel client finds its files, also when a node was killed',
+  'petrel client finds the files of a watched folder, even after a node is killed',
   { timeout: 120_000 },
   async () => {
     const folder = temporaryFolder({ 'files/birds/gull.txt': 'a gull', 'files/tern.md': '# A tern' })
-    // Files that were written just now are waited for, and would be stored after the others.
+    // Backdate the files, because the watcher delays recently modified ones.
     for (const path of ['files/birds/gull.txt', 'files/tern.md'])
       utimesSync(join(folder, path), 1_700_000_000, 1_700_000_000)
     const [base] = await reservePorts(1)
@@ -46,7 +46,7 @@ test(
   },
 )
 
-test('a folder is refused that is not there, and by systems that keep no files', () => {
+test('--folder rejects a missing folder and systems that store no files', () => {
   const folder = temporaryFolder()
   const refusal = (...words: readonly string[]) => {
     const { status, stderr } = petrel(folder, words)

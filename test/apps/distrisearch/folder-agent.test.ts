@@ -7,13 +7,13 @@ import { searchRing, type SearchRingNode } from '../support/search-ring.ts'
 
 const LONG_AGO = new Date('2026-01-02T03:04:05Z')
 
-/** Files that nobody has written to for long, so that they are taken as they are. */
+/** Writes backdated files, which the watcher picks up without delay. */
 function write(folder: string, files: Readonly<Record<string, string>>): void {
   writeFiles(folder, files)
   for (const path of Object.keys(files)) utimesSync(join(folder, path), LONG_AGO, LONG_AGO)
 }
 
-/** The paths of all files with this word, as another node finds them. */
+/** The paths that a search for this word returns on the given node. */
 async function found({ url }: SearchRingNode, word: string): Promise<readonly string[]> {
   const response = await fetch(`${url}/api/search?q=${word}&thorough=true&limit=1000`)
   const { hits = [] } = (await response.json()) as { readonly hits?: readonly { readonly path: string }[] }
@@ -32,7 +32,7 @@ function stored({ said }: SearchRingNode, count: number): Promise<void> {
 }
 
 describe('a watched folder', () => {
-  test('is found at other nodes as it is: new, changed, moved and deleted files', async () => {
+  test('propagates added, changed, moved and deleted files to other nodes', async () => {
     const folder = temporaryFolder()
     write(folder, { 'birds/gull.md': '# A *gull*', 'birds/tern.txt': 'a tern', 'empty.txt': '' })
     const [one, two] = await searchRing(2, { folder })
@@ -47,13 +47,13 @@ describe('a watched folder', () => {
     await expectFound(two!, 'petrel')
   })
 
-  test('is compared after a restart, and only what differs is sent', async () => {
+  test('sends only the differences after a restart', async () => {
     const folder = temporaryFolder()
     const files = Object.fromEntries(Array.from({ length: 50 }, (_, place) => [`${place}.txt`, `bird ${place}`]))
     write(folder, files)
     const [one, two, three] = await searchRing(3, { folder })
     await stored(one!, 50)
-    // A quorum has them by now, and the third copy may still be under way.
+    // A quorum has the files by now, but the third replica may still be in flight.
     await until(() => two!.state().files.size === 50)
     await one!.node.stop()
     write(folder, { '7.txt': 'a skua instead' })
@@ -68,13 +68,13 @@ describe('a watched folder', () => {
     expect(sent.map(([, { name }]) => name)).toEqual(['7.txt'])
   })
 
-  test('stays findable while its disk is away, and what was deleted meanwhile goes when it is back', async () => {
+  test('stays searchable while unmounted and applies deletions when it returns', async () => {
     const parent = temporaryFolder()
     const [folder, away] = [join(parent, 'disk'), join(parent, 'away')]
     write(folder, { 'gull.txt': 'a gull', 'tern.txt': 'a gull too' })
     const [one, two] = await searchRing(2, { folder })
     await stored(one!, 2)
-    // What is left of a mounted disk is the empty folder in which it was.
+    // An unmounted disk leaves an empty mount point.
     renameSync(folder, away)
     mkdirSync(folder)
     await until(() => one!.said.some((line) => line.includes('none of the known files')))
@@ -87,12 +87,12 @@ describe('a watched folder', () => {
     rmSync(folder, { recursive: true })
     renameSync(away, folder)
     await expectFound(two!, 'gull', 'gull.txt')
-    // Whoever deletes the last file of a folder that is there means it.
+    // Deleting the last file of a mounted folder is a real deletion.
     unlinkSync(join(folder, 'gull.txt'))
     await expectFound(two!, 'gull')
   })
 
-  test('leaves out links, and finds what has no text by its name', async () => {
+  test('skips symlinks and indexes binary files by name', async () => {
     const folder = temporaryFolder()
     write(folder, { 'photo of a gull.jpg': '\0\u0001\0', 'tern.txt': 'a tern' })
     symlinkSync('tern.txt', join(folder, 'link.txt'))

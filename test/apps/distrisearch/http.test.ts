@@ -3,31 +3,31 @@ import { describe, expect, test } from 'vitest'
 import { until } from '../../runtime/host/support/hosted.ts'
 import { gatewayOf, searchRing } from '../support/search-ring.ts'
 
-const sentence = { error: expect.stringMatching(/^[^{]{10,}$/) }
+const anyError = { error: expect.stringMatching(/^[^{]{10,}$/) }
 
 // oxlint-disable-next-line typescript/no-explicit-any
 type Reply = readonly [status: number, answer: any]
 
-async function asked(url: string, options: RequestInit = {}): Promise<Reply> {
+async function fetchJson(url: string, options: RequestInit = {}): Promise<Reply> {
   const response = await fetch(url, options)
   return [response.status, await response.json()]
 }
 
 function put(url: string, path: string, body: Uint8Array | string): Promise<Reply> {
-  return asked(`${url}/api/files?path=${encodeURIComponent(path)}`, {
+  return fetchJson(`${url}/api/files?path=${encodeURIComponent(path)}`, {
     method: 'PUT',
     body: body as NonNullable<RequestInit['body']>,
   })
 }
 
 describe('files over HTTP', () => {
-  test('are stored at one node, found by their words at another, and given back under any name', async () => {
+  test('can be uploaded, searched and downloaded through different nodes, with unusual names', async () => {
     const [one, two, three, four] = await searchRing(4)
     const path = 'birds/storm "petrel" ä😀%.html'
     const text = '<p>seen before the storm</p><script>alert(1)</script>'
     const [status, file] = await put(one!.url, path, text)
     expect([status, file]).toEqual([200, expect.objectContaining({ node: 'uploads', path, type: 'html', revision: 1 })])
-    expect(await asked(`${two!.url}/api/search?q=before+stor*&type=html&folder=birds&thorough=true`)).toEqual([
+    expect(await fetchJson(`${two!.url}/api/search?q=before+stor*&type=html&folder=birds&thorough=true`)).toEqual([
       200,
       {
         hits: [
@@ -38,7 +38,7 @@ describe('files over HTTP', () => {
         durationMs: expect.any(Number),
       },
     ])
-    const [, described] = await asked(`${three!.url}/api/files/${file.id}`)
+    const [, described] = await fetchJson(`${three!.url}/api/files/${file.id}`)
     expect(described).toMatchObject({ id: file.id, fileId: file.fileId, modified: file.modified })
     expect(described.copies).toHaveLength(3)
     const download = await fetch(`${four!.url}/api/files/${file.id}/download`)
@@ -58,15 +58,15 @@ describe('files over HTTP', () => {
     expect(second.fileId).not.toBe(first.fileId)
     const file = `${one!.url}/api/files/${first.id}`
     expect(await (await fetch(`${file}/download`)).text()).toBe('tern')
-    expect((await asked(`${two!.url}/api/search?q=gull&thorough=true`))[1].hits).toEqual([])
-    expect((await asked(file, { method: 'DELETE' }))[0]).toBe(200)
+    expect((await fetchJson(`${two!.url}/api/search?q=gull&thorough=true`))[1].hits).toEqual([])
+    expect((await fetchJson(file, { method: 'DELETE' }))[0]).toBe(200)
     for (const [place, method] of [file, `${file}/download`].flatMap((at) => [[at, 'GET']] as const)) {
-      expect(await asked(place, { method })).toEqual([404, sentence])
+      expect(await fetchJson(place, { method })).toEqual([404, anyError])
     }
-    expect((await asked(`${two!.url}/api/search?q=tern&thorough=true`))[1].hits).toEqual([])
+    expect((await fetchJson(`${two!.url}/api/search?q=tern&thorough=true`))[1].hits).toEqual([])
   })
 
-  test('come in parts where the client asks for parts, and not at all where it has them', async () => {
+  test('support range and conditional requests', async () => {
     const [one] = await searchRing(1)
     const bytes = randomBytes(2_500_000)
     const [, file] = await put(one!.url, 'large.bin', bytes)
@@ -86,82 +86,87 @@ describe('files over HTTP', () => {
     expect(await get({ 'if-none-match': tag })).toEqual([304, null, false])
   })
 
-  test('are uploaded in pieces, which go on where they were broken off', async () => {
+  test('support resumable chunked uploads', async () => {
     const [one, two] = await searchRing(2)
     const bytes = randomBytes(3_000_000)
     const body = JSON.stringify({ path: 'x/y.bin', sizeBytes: bytes.length, modified: '2026-05-01T12:00:00Z' })
-    const [status, { upload }] = await asked(`${one!.url}/api/uploads`, { method: 'POST', body })
+    const [status, { upload }] = await fetchJson(`${one!.url}/api/uploads`, { method: 'POST', body })
     expect(status).toBe(201)
     const place = `${one!.url}/api/uploads/${upload}`
     const send = (from: number, to: number) =>
-      asked(`${place}?offset=${from}`, { method: 'PUT', body: bytes.subarray(from, to) })
+      fetchJson(`${place}?offset=${from}`, { method: 'PUT', body: bytes.subarray(from, to) })
     expect(await send(0, 1_000_000)).toEqual([200, { received: 1_000_000 }])
-    expect(await send(0, 1_000_000)).toEqual([409, sentence])
-    expect(await asked(place)).toEqual([200, expect.objectContaining({ received: 1_000_000, sizeBytes: 3_000_000 })])
+    expect(await send(0, 1_000_000)).toEqual([409, anyError])
+    expect(await fetchJson(place)).toEqual([
+      200,
+      expect.objectContaining({ received: 1_000_000, sizeBytes: 3_000_000 }),
+    ])
     const [, file] = await send(1_000_000, 3_000_000)
     expect(file).toMatchObject({ received: 3_000_000, path: 'x/y.bin', modified: '2026-05-01T12:00:00.000Z' })
     const download = await fetch(`${two!.url}/api/files/${file.id}/download`)
     expect(Buffer.from(await download.arrayBuffer()).equals(bytes)).toBe(true)
-    expect(await asked(place)).toEqual([404, sentence])
+    expect(await fetchJson(place)).toEqual([404, anyError])
   })
 
-  test('are refused with a sentence where a request makes no sense', async () => {
+  test('reject invalid paths, queries and ids with an error message', async () => {
     const [one] = await searchRing(1)
     for (const path of ['', '/etc/passwd', 'a/../b', 'a//b', 'a\0b', 'x'.repeat(4_097)]) {
-      expect([path, ...(await put(one!.url, path, 'x'))]).toEqual([path, 400, sentence])
+      expect([path, ...(await put(one!.url, path, 'x'))]).toEqual([path, 400, anyError])
     }
     for (const query of ['limit=0', 'limit=x', 'modifiedFrom=yesterday', 'minimumBytes=-1', 'thorough=1', 'words=a']) {
-      expect([query, ...(await asked(`${one!.url}/api/search?${query}`))]).toEqual([query, 400, sentence])
+      expect([query, ...(await fetchJson(`${one!.url}/api/search?${query}`))]).toEqual([query, 400, anyError])
     }
     for (const id of ['x', 'Nzp1cGxvYWRz', '..%2F..%2Fetc']) {
-      expect(await asked(`${one!.url}/api/files/${id}/download`)).toEqual([404, sentence])
+      expect(await fetchJson(`${one!.url}/api/files/${id}/download`)).toEqual([404, anyError])
     }
   })
 
-  test('are reached through a gateway, which keeps none, also while a node is down', async () => {
+  test('are available through a gateway, even while a node is down', async () => {
     const nodes = await searchRing(3)
     const gateway = await gatewayOf(nodes)
     const closing = new AbortController()
     const { body } = await fetch(`${gateway}/api/events`, { signal: closing.signal })
-    let heard = ''
+    let received = ''
     const listening = (async () => {
-      for await (const piece of body!) heard += Buffer.from(piece).toString()
+      for await (const piece of body!) received += Buffer.from(piece).toString()
     })().catch(() => undefined)
     await until(() => nodes.every(({ state }) => state().subscribers.size > 0))
     const bytes = randomBytes(1_500_000)
     const [status, { id }] = await put(gateway, 'gull.bin', bytes)
     expect(status).toBe(200)
-    await until(() => heard.includes(id))
+    await until(() => received.includes(id))
     closing.abort()
     await listening
     await nodes[0]!.node.kill()
-    expect((await asked(`${gateway}/api/search?q=gull&thorough=true`))[1].hits).toMatchObject([{ id }])
+    expect((await fetchJson(`${gateway}/api/search?q=gull&thorough=true`))[1].hits).toMatchObject([{ id }])
     const download = await fetch(`${gateway}/api/files/${id}/download`)
     expect(Buffer.from(await download.arrayBuffer()).equals(bytes)).toBe(true)
-    expect(await asked(`${gateway}/ring`)).toEqual([404, sentence])
+    expect(await fetchJson(`${gateway}/ring`)).toEqual([404, anyError])
   })
 
-  test('tell of themselves, and of the nodes, as events', async () => {
+  test('emit server-sent events for file and node changes', async () => {
     const [one, two, three] = await searchRing(3)
     const closing = new AbortController()
     const response = await fetch(`${two!.url}/api/events`, { signal: closing.signal })
-    let heard = ''
+    let received = ''
     const listening = (async () => {
-      for await (const piece of response.body!) heard += Buffer.from(piece).toString()
+      for await (const piece of response.body!) received += Buffer.from(piece).toString()
     })().catch(() => undefined)
     await until(() => one!.state().subscribers.size > 0)
     const [, { id }] = await put(one!.url, 'a.txt', 'gull')
-    await until(() => heard.includes(`event: file_indexed\ndata: {"id":"${id}","node":"uploads","path":"a.txt"}\n\n`))
-    await asked(`${one!.url}/api/files/${id}`, { method: 'DELETE' })
-    await until(() => heard.includes('event: file_deleted'))
-    const [, nodes] = await asked(`${two!.url}/api/nodes`)
+    await until(() =>
+      received.includes(`event: file_indexed\ndata: {"id":"${id}","node":"uploads","path":"a.txt"}\n\n`),
+    )
+    await fetchJson(`${one!.url}/api/files/${id}`, { method: 'DELETE' })
+    await until(() => received.includes('event: file_deleted'))
+    const [, nodes] = await fetchJson(`${two!.url}/api/nodes`)
     expect(nodes.map(({ url }: { readonly url: string }) => url).sort()).toEqual(
       [one, two, three].map((n) => n!.url).sort(),
     )
     const coordinator = nodes.find(({ role }: { readonly role: string }) => role === 'COORDINATOR')
     const gone = [one!, three!].find(({ url }) => url !== coordinator.url)!
     await gone.node.kill()
-    await until(() => heard.includes('event: replication_required'))
+    await until(() => received.includes('event: replication_required'))
     closing.abort()
     await listening
   })

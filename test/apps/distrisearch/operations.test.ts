@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { searchProcess } from '../support/search-process.ts'
 
-describe('those who run DistriSearch', { timeout: 120_000 }, () => {
-  test('see by its metrics and its health how it does', async () => {
+describe('monitoring DistriSearch', { timeout: 120_000 }, () => {
+  test('metrics and health endpoints reflect the state of the cluster', async () => {
     const folder = temporaryFolder()
     const one = await searchProcess(folder)
     expect((await one.ask('/api/files?path=gull.txt', { method: 'PUT', body: 'a gull' })).status).toBe(200)
@@ -22,7 +22,7 @@ describe('those who run DistriSearch', { timeout: 120_000 }, () => {
       distrisearch_refused_logins_total: 1,
       distrisearch_files: 1,
       distrisearch_file_bytes: 6,
-      // Of three copies there is one.
+      // Only one of the three replicas exists.
       distrisearch_files_lacking_copies: 1,
     }
     for (const [name, value] of Object.entries(figures)) expect([name, await one.metric(name)]).toEqual([name, value])
@@ -36,7 +36,7 @@ describe('those who run DistriSearch', { timeout: 120_000 }, () => {
       (await one.metric('distrisearch_files_lacking_copies'))! +
       (await three.metric('distrisearch_files_lacking_copies'))!
     await expect.poll(lacking, { timeout: 40_000 }).toBe(1)
-    // The registry hears of it a moment later.
+    // The registry records the failure slightly later.
     await expect.poll(() => one.client('nodes'), { timeout: 20_000 }).toContain('1 failure')
     const nodes = await one.client('nodes')
     expect(nodes).toMatch(/available \d+\.\d\d %, 1 failure: MTTF \S+ \w+, MTTR \S+ \w+, MTBF \S+ \w+/)

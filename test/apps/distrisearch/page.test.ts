@@ -38,8 +38,8 @@ const focused = (page: BrowserPage): Promise<unknown> =>
     'document.activeElement === document.body ? "nothing" : document.activeElement.id || document.activeElement.textContent',
   )
 
-describe.skipIf(!hasBrowser)(`the page of DistriSearch, in ${browser}`, { timeout: 120_000 }, () => {
-  test('searches as one types, keeps the search in the address, and narrows it', async () => {
+describe.skipIf(!hasBrowser)(`the DistriSearch web page in ${browser}`, { timeout: 120_000 }, () => {
+  test('searches while typing, keeps the query in the URL and applies filters', async () => {
     const [one, two] = await searchRing(2)
     await put(one!, 'birds/gull.md', 'a gull before the storm')
     await put(one!, 'birds/tern.txt', 'a tern in the storm')
@@ -64,7 +64,7 @@ describe.skipIf(!hasBrowser)(`the page of DistriSearch, in ${browser}`, { timeou
     expect([...page.problems, ...shared.problems]).toEqual([])
   })
 
-  test('shows guests what is public, and logs in by a link and by a name', async () => {
+  test('shows guests public files and supports login by link or password', async () => {
     const [one] = await searchRing(1, { hasAccounts: true })
     const headers = await searchAccess.headers(one!.keyFile)
     const send = (path: string, body: string) => fetch(`${one!.url}${path}`, { method: 'PUT', headers, body })
@@ -92,7 +92,7 @@ describe.skipIf(!hasBrowser)(`the page of DistriSearch, in ${browser}`, { timeou
     await finds(linked, 'gull.txt')
   })
 
-  test('asks seldom enough, and an earlier answer never takes the place of a later one', async () => {
+  test('throttles searches and ignores outdated responses', async () => {
     const [one] = await searchRing(1)
     await put(one!, 'gull.txt', 'gull')
     await put(one!, 'tern.txt', 'tern')
@@ -121,7 +121,7 @@ describe.skipIf(!hasBrowser)(`the page of DistriSearch, in ${browser}`, { timeou
     expect(Math.min(...gaps)).toBeGreaterThan(290)
   })
 
-  test('uploads files, gives them back byte for byte, and asks before it replaces or deletes one', async () => {
+  test('uploads and downloads files intact, and confirms before replacing or deleting', async () => {
     const [one, two] = await searchRing(2)
     const folder = temporaryFolder({ 'empty.txt': '', 'notes.txt': 'of a storm' })
     const bytes = randomBytes(9_000_000)
@@ -153,11 +153,11 @@ describe.skipIf(!hasBrowser)(`the page of DistriSearch, in ${browser}`, { timeou
     await page.click('.details button')
     await page.click('#delete')
     await finds(page)
-    // The list may hear of the deletion before the dialog has its answer.
+    // The list may update before the dialog gets its response.
     await expect.poll(() => focused(page), { timeout: 20_000 }).toBe('words')
   })
 
-  test('keeps the focus in the dialog where deleting fails, and gives it back where the answer comes last', async () => {
+  test('keeps focus in the dialog when deletion fails and restores it after a late response', async () => {
     const [one] = await searchRing(1)
     await put(one!, 'gull.txt', 'gull')
     const page = await openPage(one!.url)
@@ -191,7 +191,7 @@ describe.skipIf(!hasBrowser)(`the page of DistriSearch, in ${browser}`, { timeou
     await expect.poll(() => focused(page), { timeout: 20_000 }).toBe('words')
   })
 
-  test('takes folders that are dropped, without what is hidden in them, and replaces all at once', async () => {
+  test('uploads dropped folders without hidden files and can replace all at once', async () => {
     const [one] = await searchRing(1)
     const folder = temporaryFolder({
       'a/b/gull.txt': 'gull',
@@ -215,13 +215,13 @@ describe.skipIf(!hasBrowser)(`the page of DistriSearch, in ${browser}`, { timeou
     expect(await page.evaluate('document.getElementById("uploads").hidden')).toBe(true)
   })
 
-  test('goes on with an upload where it was broken off, also after the page was loaded again', async () => {
+  test('resumes an interrupted upload, even after a reload', async () => {
     const [one] = await searchRing(1)
     const folder = temporaryFolder()
     const bytes = randomBytes(20_000_000)
     writeFileSync(join(folder, 'large.bin'), bytes)
     const page = await openPage(one!.url)
-    // The connection breaks with the second piece, and from then on.
+    // Fail every request from the second chunk onwards.
     await page.evaluate(`{
       const send = XMLHttpRequest.prototype.send
       XMLHttpRequest.prototype.send = function (body) {
@@ -242,7 +242,7 @@ describe.skipIf(!hasBrowser)(`the page of DistriSearch, in ${browser}`, { timeou
     expect(saved.bytes.equals(bytes)).toBe(true)
   })
 
-  test('tells of a node that goes, and of one that does not answer', async () => {
+  test('reports a failed peer and its own unresponsive node', async () => {
     const nodes = await searchRing(3)
     await put(nodes[0]!, 'gull.txt', 'gull')
     const page = await openPage(nodes[0]!.url)
@@ -259,7 +259,7 @@ describe.skipIf(!hasBrowser)(`the page of DistriSearch, in ${browser}`, { timeou
     expect(await names(page)).toEqual(['gull.txt'])
   })
 
-  test('is used by the keyboard alone', async () => {
+  test('can be used with the keyboard alone', async () => {
     const [one] = await searchRing(1)
     for (const bird of ['gull', 'skua', 'tern']) await put(one!, `${bird}.txt`, `${bird} storm`)
     const page = await openPage(one!.url)
@@ -279,7 +279,7 @@ describe.skipIf(!hasBrowser)(`the page of DistriSearch, in ${browser}`, { timeou
     await page.press('Tab')
     await page.press('Enter')
     await shows(page, '.copies', /\S/)
-    // Another file is found meanwhile: who is at a hit stays there.
+    // A new result must not move the focus.
     await put(one!, 'fulmar.txt', 'fulmar storm')
     await finds(page, 'fulmar.txt', 'gull.txt', 'skua.txt', 'tern.txt')
     expect(await focused(page)).toBe('Details')
@@ -294,7 +294,7 @@ describe.skipIf(!hasBrowser)(`the page of DistriSearch, in ${browser}`, { timeou
     expect(await focused(page)).toBe('words')
   })
 
-  test('names and snippets stay words, nothing is asked of anyone else, and nothing needs sideways scrolling', async () => {
+  test('escapes names and snippets, makes no external requests and never scrolls sideways', async () => {
     const [one] = await searchRing(1)
     await put(one!, `${HOSTILE}/${HOSTILE}`, `storm ${HOSTILE}`)
     await put(one!, `${'x'.repeat(3000)}.txt`, `storm ${'y'.repeat(3000)}`)
@@ -314,7 +314,7 @@ describe.skipIf(!hasBrowser)(`the page of DistriSearch, in ${browser}`, { timeou
   })
 })
 
-test('a worker has no page, as it answers no clients', () => {
+test('a worker node serves no page', () => {
   const log = { info: () => undefined, warn: () => undefined, error: () => undefined }
   const pagesOf = (role: NodeRole) =>
     Object.keys(
@@ -323,7 +323,7 @@ test('a worker has no page, as it answers no clients', () => {
   expect([pagesOf('hybrid'), pagesOf('gateway'), pagesOf('worker')]).toEqual([['/'], ['/'], []])
 })
 
-test('the page names a file as its node does', () => {
+test('the page computes the same file ids as the server', () => {
   const tools = new PageTools(undefined as never, undefined as never)
   for (const path of ['a.txt', 'birds/ä😀~?.md', HOSTILE]) {
     expect(tools.fileId('uploads', path)).toBe(resourceId({ node: 'uploads', path }))

@@ -4,7 +4,7 @@ import { SpreadLimit } from '../../../apps/distrisearch/access/request-limits.ts
 
 const LIMIT = { aMinute: 100 }
 
-/** Nodes on one clock, with the buckets that they share. */
+/** Rate limiters of several nodes that share a clock and token buckets. */
 function nodesWith(spend?: () => Promise<number>) {
   const clock = { nowMs: 1_000_000 }
   const buckets = new Map<string, TokenBucket>()
@@ -16,7 +16,7 @@ function nodesWith(spend?: () => Promise<number>) {
     },
   }
   const nodes = [1, 2, 3].map(() => new SpreadLimit(spend === undefined ? shared : { spend }, LIMIT, () => clock.nowMs))
-  /** So many of these requests, to one node after the other, are served. */
+  /** Sends requests round-robin and returns how many were served. */
   const served = async (name: string, requests: number) => {
     let count = 0
     for (let index = 0; index < requests; index++) {
@@ -28,7 +28,7 @@ function nodesWith(spend?: () => Promise<number>) {
   return { clock, served }
 }
 
-test('whoever asks several nodes gets little more than from one', async () => {
+test('spreading requests over nodes gains little over the single-node limit', async () => {
   const { clock, served } = nodesWith()
   const first = await served('ada', 1_000)
   expect(first).toBeGreaterThanOrEqual(LIMIT.aMinute)
@@ -40,12 +40,12 @@ test('whoever asks several nodes gets little more than from one', async () => {
     clock.nowMs += 1_000
     later += await served('ada', 10)
   }
-  // What was too much at first is made up for.
+  // The initial excess is deducted later.
   expect(first + later).toBeGreaterThan(9 * LIMIT.aMinute)
   expect(first + later).toBeLessThanOrEqual(11 * LIMIT.aMinute + 3 * 20)
 })
 
-test('where too few nodes answer, each counts for itself', async () => {
+test('each node limits independently when the shared bucket is unavailable', async () => {
   const { served } = nodesWith(() => Promise.reject(new Error('too few nodes answer')))
   expect(await served('ada', 1_000)).toBe(3 * LIMIT.aMinute)
 })

@@ -9,7 +9,7 @@ import { temporaryFolder } from '../../support/temp-folder.ts'
 import { running } from '../cluster/support/running.ts'
 import { otherCode } from '../support/other-code.ts'
 
-/** The next version says something to its coordinator that this one has never heard of. */
+/** The next version sends its coordinator a message type that this version does not know. */
 const NEXT_VERSION = {
   'nodes/distrisearch/messages/protocol.js': [
     "Heeded: { transport: 'local', schema: schemas.Heeded },",
@@ -22,7 +22,7 @@ const NEXT_VERSION = {
 } as const
 
 test(
-  'a cluster gets other code node by node, while a client uploads and searches, and loses nothing',
+  'a rolling upgrade loses nothing while a client uploads and searches',
   {
     timeout: 280_000,
   },
@@ -41,7 +41,7 @@ test(
     }
     const nodes = await Promise.all(urls.map((_, place) => start(place, ROOT)))
 
-    /** As clients do: where a node can't answer, the next one is asked. */
+    /** Fail over to the next node, as a real client would. */
     let turn = 0
     const ask = async (path: string, options: RequestInit = {}): Promise<Response> => {
       for (let tries = 0; tries < 60; tries++) {

@@ -12,7 +12,7 @@ import { authorityOf, certify } from '../../../runtime/tls/authority.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { saidToStream } from '../../runtime/tls/support/said-to-stream.ts'
 
-test('at a port for clients there are neither streams nor routes for administrators', async () => {
+test('the client port serves neither peer streams nor administrative routes', async () => {
   const [port, clientPort] = (await reservePorts(2)) as [number, number]
   const data = join(temporaryFolder(), 'node')
   const clientListen = { host: '127.0.0.1', port: clientPort }
@@ -30,7 +30,7 @@ test('at a port for clients there are neither streams nor routes for administrat
   expect(await saidToStream(clientPort, member)).toContain('malformed HTTP request')
 })
 
-test('a node is refused that has no key to join with, speaks plain HTTP, or has half a certificate', () => {
+test('rejects joining without a key or over plain HTTP, and incomplete certificates', () => {
   const folder = temporaryFolder({ 'cert.pem': 'none' })
   const joining = (seed: string) => () => nodeByItself(distriSearchSystem, { data: folder, seeds: [seed] })
   expect(joining('https://127.0.0.1:1')).toThrow('Copy access.key from another node')

@@ -2,7 +2,7 @@ import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from '@
 import { expect, onTestFinished, test } from 'vitest'
 import { gatewayOf, searchRing } from '../support/search-ring.ts'
 
-test('a search is one trace over all nodes that it asks, and belongs to that of its client', async () => {
+test("a search continues the client's trace across all nodes", async () => {
   const exporter = new InMemorySpanExporter()
   const provider = new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] })
   provider.register()

@@ -37,7 +37,7 @@ function foldersOfSessions(): readonly string[] {
   return existsSync(answers) ? readdirSync(answers) : []
 }
 
-/** A client that has sent some of its batches, and is killed. */
+/** Starts a client and sends it the signal after it has uploaded some batches. */
 async function killedClient(signal: NodeJS.Signals): Promise<Running> {
   const client = running(CLIENT, folder)
   const journalOf = (name: string): string => join(folder, 'answers', name, 'client/disk/upload')
@@ -50,8 +50,8 @@ async function killedClient(signal: NodeJS.Signals): Promise<Running> {
   return client
 }
 
-/** The same command again, whose answers must be those of a plain computation over the files as they are. */
-async function clientThatGoesOn(): Promise<string> {
+/** Runs the client again and compares its results with `petrel compute` on the current files. */
+async function rerunClient(): Promise<string> {
   const client = running(CLIENT, folder)
   expect([await client.closed, client.text()]).toEqual([0, expect.any(String)])
   petrel(folder, ['compute', 'coffee-shop', '--data', 'sales', '--results', 'plain', '--top', '2'])
@@ -63,18 +63,18 @@ async function clientThatGoesOn(): Promise<string> {
   return client.text()
 }
 
-test('CS-20: a killed client goes on with its session, though its files were copied anew', async () => {
+test('a killed client resumes its session even if its files were replaced by copies', async () => {
   await killedClient('SIGKILL')
   expect(foldersOfSessions()).toEqual([expect.stringMatching(/^session_.*\.unfinished$/)])
   cpSync(join(folder, 'sales'), join(folder, 'copy'), { recursive: true })
   rmSync(join(folder, 'sales'), { recursive: true })
   renameSync(join(folder, 'copy'), join(folder, 'sales'))
-  const text = await clientThatGoesOn()
+  const text = await rerunClient()
   expect(text).toMatch(/^petrel: Resuming session \S+\.$/m)
   expect(text).not.toContain('Starting a new session')
 })
 
-test('CS-20: it begins another session where a row has changed, though the file looks the same', async () => {
+test('a client starts a new session when a row changes but the file size and time do not', async () => {
   await killedClient('SIGKILL')
   const [file] = readdirSync(join(folder, 'sales/stores'))
   const path = join(folder, 'sales/stores', file!)
@@ -83,16 +83,16 @@ test('CS-20: it begins another session where a row has changed, though the file 
   writeFileSync(path, text.replace(/(\n1,"?)\w/, '$1X'))
   utimesSync(path, atime, mtime)
   expect([statSync(path).size, readFileSync(path, 'utf8') === text]).toEqual([size, false])
-  expect(await clientThatGoesOn()).toMatch(/\(batch 0 of stores has changed\)\. Starting a new session\.$/m)
+  expect(await rerunClient()).toMatch(/\(batch 0 of stores has changed\)\. Starting a new session\.$/m)
 })
 
-test('CS-2: Ctrl-C ends the session, and leaves nothing', async () => {
+test('Ctrl-C ends the session and removes its output', async () => {
   const { text } = await killedClient('SIGINT')
   expect(text()).toContain('petrel: Interrupted. Partial output was removed.')
   expect(foldersOfSessions()).toEqual([])
 })
 
-test('a file that can not be read ends the session, and its place is free at once', async () => {
+test('an unreadable file ends the session and frees its slot immediately', async () => {
   const [file] = readdirSync(join(folder, 'sales/transaction_items')).slice(-1)
   const path = join(folder, 'sales/transaction_items', file!)
   const whole = readFileSync(path, 'utf8')
@@ -106,5 +106,5 @@ test('a file that can not be read ends the session, and its place is free at onc
   }
   expect(foldersOfSessions()).toEqual([])
   writeFileSync(path, whole)
-  await clientThatGoesOn()
+  await rerunClient()
 })

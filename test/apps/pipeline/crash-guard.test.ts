@@ -10,7 +10,7 @@ function start(directory: string): WorkGuard {
   return guard
 }
 
-/** Each life completes its units but dies in the last: the next one starts from the files as they were then. */
+/** Each incarnation dies during its last work unit, and the next starts from the files as they were at that point. */
 function afterLives(lives: readonly string[]): WorkGuard {
   let directory = temporaryFolder()
   for (const units of lives) {

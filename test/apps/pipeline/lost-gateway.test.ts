@@ -8,7 +8,7 @@ import { temporaryFolder } from '../../support/temp-folder.ts'
 import { processesIn, type Running, running } from '../cluster/support/running.ts'
 import { until } from '../../runtime/host/support/hosted.ts'
 
-test('BR-13: a client whose gateway has lost its disk begins anew, and gets the right answers', async () => {
+test('a client starts over and gets correct results when its gateway loses its disk', async () => {
   const folder = temporaryFolder()
   petrel(folder, ['data', 'bike-rides', '--trips', '20000', '--out', 'rides'])
   const [port] = await reservePorts(1)
@@ -51,11 +51,11 @@ test('BR-13: a client whose gateway has lost its disk begins anew, and gets the 
   expect(await after.closed).toBe(0)
 })
 
-/** True where a file in a folder has the word. */
+/** Whether any file in the folder contains the word. */
 function holdsWord(folder: string, word: string): boolean {
   if (!existsSync(folder)) return false
   const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile())
-  // A lock comes and goes, and may be gone before it is read.
+  // Lock files may disappear before they are read.
   const lasting = files.filter(({ name }) => !name.startsWith('lock'))
   return lasting.some(({ parentPath, name }) => readFileSync(join(parentPath, name)).includes(word))
 }

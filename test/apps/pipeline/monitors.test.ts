@@ -5,23 +5,23 @@ import { petrel } from '../../cli/support/petrel.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { isAlive, processesIn, running } from '../cluster/support/running.ts'
 
-/** By the times of production, a node that hangs is started again within 25 seconds; a busy machine takes longer. */
-const PATIENCE = { timeout: 120_000, interval: 50 }
+/** With production timeouts a hung node is restarted within 25 s, but a busy host takes longer. */
+const WAIT = { timeout: 120_000, interval: 50 }
 
-test('CS-15 to CS-17: a worker that hangs is replaced, and monitors that are killed are back', async () => {
+test('monitors restart a hung worker and killed monitors', async () => {
   const folder = temporaryFolder()
   petrel(folder, ['data', 'coffee-shop', '--transactions', '300', '--out', 'sales'])
   const [port] = await reservePorts(1)
   const shop = running(['up', 'coffee-shop', '--base-port', String(port), '--workers', '1', '--monitors', '2'], folder)
   const pidOf = (node: string): number | undefined => processesIn(shop.text()).get(node)
-  await vi.waitUntil(() => processesIn(shop.text()).size === 5, PATIENCE)
+  await vi.waitUntil(() => processesIn(shop.text()).size === 5, WAIT)
   const monitors = ['monitor-1', 'monitor-2'].map(pidOf)
   for (const pid of monitors) process.kill(pid!, 'SIGKILL')
   const worker = pidOf('worker-1')!
   process.kill(worker, 'SIGSTOP')
 
   const client = running(['client', 'coffee-shop', '--data', 'sales', '--results', join(folder, 'answers')], folder)
-  await vi.waitUntil(() => pidOf('worker-1') !== worker, PATIENCE)
+  await vi.waitUntil(() => pidOf('worker-1') !== worker, WAIT)
   expect(isAlive(worker)).toBe(false)
   expect([await client.closed, client.text()]).toEqual([0, expect.stringContaining('query_4.csv')])
   expect(['monitor-1', 'monitor-2'].map(pidOf)).not.toEqual(monitors)

@@ -9,7 +9,7 @@ import { MOST_BATCH_BYTES } from '../../../nodes/pipeline/gateway/protocol.ts'
 import { AnswerFiles } from '../../../apps/pipeline/client/answer-files.ts'
 import { TableSource } from '../../../apps/pipeline/client/table-source.ts'
 
-test('rows that are too long for one batch go in several', async () => {
+test('splits rows over several batches to respect the size limit', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'petrel-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const menu = join(folder, 'menu_items.csv')

@@ -14,7 +14,7 @@ import { temporaryFolder } from '../../support/temp-folder.ts'
 import { isAlive, processesIn, running } from '../cluster/support/running.ts'
 import { until } from '../../runtime/host/support/hosted.ts'
 
-/** The text of each answer in a folder. */
+/** The text of each result file in a folder. */
 function answersIn(folder: string): readonly string[] {
   return ANSWER_NAMES.map((name) => readFileSync(join(folder, `${name}.csv`), 'utf8'))
 }
@@ -24,7 +24,7 @@ function sessionsIn(folder: string): readonly string[] {
   return names.filter((name) => name.startsWith('session_')).map((name) => join(folder, name))
 }
 
-test('CS-1 to CS-12: a client gets the answers of a plain computation, though a worker and the client itself are killed', async () => {
+test('a client gets the same results as petrel compute when a worker and the client are killed', async () => {
   const folder = temporaryFolder()
   petrel(folder, ['data', 'coffee-shop', '--transactions', '3000', '--out', 'sales'])
   const [port] = await reservePorts(1)
@@ -64,7 +64,7 @@ test('CS-1 to CS-12: a client gets the answers of a plain computation, though a 
   expect(other).toMatchObject({ status: 64, stderr: expect.stringContaining('is set up with 2 workers, not 3') })
 }, 60_000)
 
-test('CS-17: a second copy of a worker takes its place, the first ends for good, and a client gets its answers', async () => {
+test('a second copy of a worker permanently replaces the first, and the client gets its results', async () => {
   const folder = temporaryFolder()
   petrel(folder, ['data', 'coffee-shop', '--transactions', '3000', '--out', 'sales'])
   petrel(folder, ['compute', 'coffee-shop', '--data', 'sales', '--results', 'plain'])
@@ -78,7 +78,7 @@ test('CS-17: a second copy of a worker takes its place, the first ends for good,
   )
   const client = running(['client', 'coffee-shop', '--data', 'sales', '--results', 'answers'], folder)
   await until(() => sessionsIn(join(folder, 'answers')).length > 0)
-  // As on another computer: with the configuration, and without the data.
+  // Copy the configuration but not the data, as if on another host.
   cpSync(join(folder, 'petrel-data/coffee-shop/configuration'), join(folder, 'elsewhere/configuration'), {
     recursive: true,
   })
@@ -89,7 +89,7 @@ test('CS-17: a second copy of a worker takes its place, the first ends for good,
   expect(isAlive(copy.pid)).toBe(true)
 }, 120_000)
 
-test.runIf(hasRabbitMq)('CS-5: a RabbitMQ takes the place of the broker', async () => {
+test.runIf(hasRabbitMq)('RabbitMQ can replace the built-in broker', async () => {
   const folder = temporaryFolder()
   petrel(folder, ['data', 'coffee-shop', '--transactions', '300', '--out', 'sales'])
   petrel(folder, ['compute', 'coffee-shop', '--data', 'sales', '--results', 'plain'])
@@ -118,7 +118,7 @@ test.runIf(hasRabbitMq)('CS-5: a RabbitMQ takes the place of the broker', async 
   expect(own).toMatchObject({ status: 64, stderr: expect.stringContaining('Set PETREL_BROKER_URL') })
 })
 
-/** They outlive the test, and others use the same RabbitMQ. */
+/** The queues would outlive the test on a shared RabbitMQ. */
 async function deleteQueues(directory: string): Promise<void> {
   const { workers, broker } = readDeployment(layoutOf(directory), 'coffee-shop')!
   const { queues: name } = broker as { readonly queues: string }
@@ -129,7 +129,7 @@ async function deleteQueues(directory: string): Promise<void> {
   await connection.close()
 }
 
-test('a client without a gateway, and options that mean nothing to a system, are refused with a sentence', async () => {
+test('reports a missing gateway and options that do not apply', async () => {
   const folder = temporaryFolder()
   petrel(folder, ['data', 'coffee-shop', '--transactions', '30', '--out', 'sales'])
   const said = (...words: readonly string[]): unknown => {

@@ -4,8 +4,8 @@ import { ROOT } from '../../support/compiler.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 
 /**
- * A copy of the build, with some lines changed, as the next version may have them; gives its folder. Each change must find its
- * line, so that the copy never is the same code.
+ * Copies the build with some lines changed to imitate a later version, and returns its folder. Throws if a line is not
+ * found, so that the copy always differs.
  */
 export function otherCode(changes: Readonly<Record<string, readonly [line: string, next: string]>>): string {
   const folder = temporaryFolder()

@@ -12,11 +12,11 @@ import { until } from '../../runtime/host/support/hosted.ts'
 export interface RingNode {
   readonly url: string
   readonly node: HostedMachine
-  /** `curl -d BODY URL/PATH`, where a text is sent as it is: the status and the answer. */
+  /** Like `curl -d BODY URL/PATH`. A string body is sent unchanged. */
   readonly post: (body: unknown, path?: string) => Promise<readonly [status: number, answer: unknown]>
   readonly look: (path: string) => Promise<unknown>
   readonly state: () => DhtState
-  /** Another start on the same disk, at the same place. */
+  /** Restarts the node with the same disk and address. */
   readonly again: () => Promise<RingNode>
 }
 
@@ -26,7 +26,7 @@ export interface RingOptions {
   readonly parameters?: Readonly<Record<string, unknown>>
 }
 
-/** Nodes on sockets and disks, in this process, that have settled on one ring; they gossip faster than in production. */
+/** Starts real nodes in this process and waits until they agree on the ring. They gossip faster than in production. */
 export async function ring(count: number, options: RingOptions = {}): Promise<readonly RingNode[]> {
   const ports = await reservePorts(count)
   const seed = `http://127.0.0.1:${ports[0]}`
@@ -39,7 +39,7 @@ export async function ring(count: number, options: RingOptions = {}): Promise<re
   return nodes
 }
 
-/** One more, which joins by a node of the ring. */
+/** Starts another node that joins through `seed`. */
 export async function joined(seed: RingNode, options: RingOptions = {}): Promise<RingNode> {
   const [port] = await reservePorts(1)
   return start(`http://127.0.0.1:${port}`, [seed.url], join(temporaryFolder(), 'joined'), options)

@@ -5,20 +5,20 @@ import { searchAccess } from '../../../apps/distrisearch/access/operator.ts'
 import { searchClient } from '../../../apps/distrisearch/client/commands.ts'
 import { type Running, running } from '../cluster/support/running.ts'
 
-/** A node as people start it, with the key of its cluster. */
+/** A node started from the command line, with its cluster key. */
 export interface SearchProcess {
   readonly url: string
   readonly keyFile: string
   readonly process: Running
-  /** Answers a request of the cluster's operator. */
+  /** Sends a request as the cluster operator. */
   readonly ask: (path: string, options?: RequestInit) => Promise<Response>
-  /** What `petrel client distrisearch` prints in the operator's name. */
+  /** Runs `petrel client distrisearch` as the operator and returns its output. */
   readonly client: (...words: readonly string[]) => Promise<string>
-  /** A line of `/metrics`: its value. */
+  /** Reads one value from `/metrics`. */
   readonly metric: (name: string) => Promise<number | undefined>
 }
 
-/** `petrel node distrisearch`, once it can do all that it is there for. */
+/** Starts `petrel node distrisearch` and waits until it is ready. */
 export async function searchProcess(folder: string, seeds: readonly SearchProcess[] = []): Promise<SearchProcess> {
   const [port] = await reservePorts(1)
   const url = `https://127.0.0.1:${port}`

@@ -14,19 +14,19 @@ import { until } from '../../runtime/host/support/hosted.ts'
 export interface SearchRingNode {
   readonly url: string
   readonly node: HostedMachine
-  /** Of the key that all of them share. */
+  /** The file with the shared cluster key. */
   readonly keyFile: string
   readonly state: () => SearchNodeState
-  /** What its agent said. */
+  /** The log messages of its folder agent. */
   readonly said: readonly string[]
-  /** Another start on the same disk, at the same place. */
+  /** Restarts the node with the same disk and address. */
   readonly again: () => Promise<SearchRingNode>
 }
 
-/** Without TLS, which has tests of its own, any client of a test can ask. */
+/** Plain HTTP lets tests use any client. TLS has its own tests. */
 const plainSystem = { ...distriSearchSystem, scheme: 'http' } as const
 
-/** Where nobody has to log in: for tests of what files do. */
+/** Disables authentication, for tests of file handling. */
 const openSystem = {
   ...plainSystem,
   http: (...input: Parameters<typeof distriSearchSystem.http>) => {
@@ -36,14 +36,14 @@ const openSystem = {
 }
 
 export interface SearchRingOptions {
-  /** Whether one has to log in, as everywhere but in tests. */
+  /** Whether login is required, as it is in production. */
   readonly hasAccounts?: boolean
   readonly replicas?: number
   /** Watched by the first node. */
   readonly folder?: string
 }
 
-/** One that keeps nothing, and has the others do what it is asked; gives its URL. */
+/** Starts a gateway node, which stores nothing and forwards requests. Returns its URL. */
 export async function gatewayOf(nodes: readonly SearchRingNode[]): Promise<string> {
   const [port] = await reservePorts(1)
   const url = `http://127.0.0.1:${port}`
@@ -55,7 +55,7 @@ export async function gatewayOf(nodes: readonly SearchRingNode[]): Promise<strin
   return url
 }
 
-/** Nodes of DistriSearch on sockets and disks, in this process, that have settled on one ring and have a coordinator. */
+/** Starts real DistriSearch nodes in this process and waits until they agree on the ring and have a coordinator. */
 export async function searchRing(count: number, options: SearchRingOptions = {}): Promise<readonly SearchRingNode[]> {
   const urls = (await reservePorts(count)).map((port) => `http://127.0.0.1:${port}`)
   const data = temporaryFolder()
@@ -67,7 +67,7 @@ export async function searchRing(count: number, options: SearchRingOptions = {})
     const { storage, roster } = state()
     const { history, inForce } = storage
     const isOneRing = history.members.size === count && inForce.length === 1 && inForce[0]!.view === history.view
-    // Who holds what comes with the names that nodes are shown by.
+    // The holdings also carry the display names of the nodes.
     return isOneRing && roster.services.size === count && roster.holdings.size === count
   }
   await until(() => nodes.every(isSettled))

@@ -19,7 +19,7 @@ describe('the corpus', () => {
     passing = petrelJson(source, ['run', '--seed', '7']).token
   })
 
-  /** A project that keeps a run that fails and one that passes. */
+  /** A project whose corpus has one failing and one passing run. */
   function keeping(): string {
     const folder = freshProject()
     for (const token of [failing, passing])
@@ -27,7 +27,7 @@ describe('the corpus', () => {
     return folder
   }
 
-  test('keeps a run once, a line each, with what it does now', () => {
+  test('stores each run once with its current outcome', () => {
     const folder = keeping()
     const before = readFileSync(join(folder, FILE), 'utf8')
     expect(petrelJson(folder, ['corpus', 'list']).entries).toMatchObject([{ expect: 'fails' }, { expect: 'passes' }])
@@ -37,7 +37,7 @@ describe('the corpus', () => {
     expect(readFileSync(join(folder, FILE), 'utf8').trim().split('\n')).toHaveLength(2)
   })
 
-  test('passes as long as every run does what it did', () => {
+  test('passes while every run keeps its outcome', () => {
     const folder = keeping()
     expect(petrel(folder, ['corpus', 'run'])).toMatchObject({
       status: 0,
@@ -49,7 +49,7 @@ describe('the corpus', () => {
     expect(petrel(folder, ['corpus', 'list']).stdout).toContain(`npx petrel replay ${FILE}:2`)
   })
 
-  test('says what is fixed, and passes; then keeps it as one that must pass', () => {
+  test('reports a fixed run, which can be added again as passing', () => {
     const folder = keeping()
     editMachine(folder, NO_SYNC, 'syncJournal(state.journal, ctx.disk)')
     const { runs } = petrelJson(folder, ['corpus', 'run'])
@@ -59,7 +59,7 @@ describe('the corpus', () => {
     expect(petrelJson(folder, ['corpus', 'list']).entries[0].expect).toBe('passes')
   })
 
-  test('fails where a run breaks that must pass: exit 1', () => {
+  test('exits with 1 when a passing run starts to fail', () => {
     const folder = keeping()
     editMachine(
       folder,
@@ -71,13 +71,13 @@ describe('the corpus', () => {
     expect(status).toBe(1)
   })
 
-  test('fails where a run has more events than it may', () => {
+  test('fails when a run exceeds its event limit', () => {
     const folder = freshProject()
     petrel(folder, ['corpus', 'add', passing, '--most-events', '10'])
     expect(petrel(folder, ['corpus', 'run'])).toMatchObject({ status: 1, stdout: expect.stringContaining('TOO LONG') })
   })
 
-  test('names the line that is none: exit 64', () => {
+  test('reports an invalid line with exit code 64', () => {
     const folder = keeping()
     const good = readFileSync(join(folder, FILE), 'utf8')
     const entry = JSON.parse(good.split('\n')[0]!)
@@ -96,7 +96,7 @@ describe('the corpus', () => {
     expect(said(JSON.stringify({ ...entry, expect: 'maybe' }))).toContain('line 3: "expect"')
   })
 
-  test('loses nothing where several add at once', async () => {
+  test('loses no entries under concurrent adds', async () => {
     const folder = freshProject()
     const tokens = [1, 2, 3].map((seed) => petrelJson(folder, ['run', '--seed', String(seed)]).token)
     const command = join(ROOT, 'dist', 'cli.js')
@@ -112,7 +112,7 @@ describe('the corpus', () => {
     expect(existsSync(join(folder, `${FILE}.lock`))).toBe(false)
   })
 
-  test('is empty where there is no file, and no folder can stand for it', () => {
+  test('is empty without a file and rejects a directory', () => {
     const folder = freshProject()
     expect(petrel(folder, ['corpus', 'list']).stdout).toContain('is empty')
     expect(petrel(folder, ['corpus', 'run']).status).toBe(0)

@@ -2,7 +2,7 @@ import { beforeAll, describe, expect, test } from 'vitest'
 import { sharedProject } from '../support/projects.ts'
 import { petrel, petrelJson } from '../support/petrel.ts'
 
-describe('two runs', () => {
+describe('petrel diff', () => {
   const folder = sharedProject()
   let token = ''
   let fork = ''
@@ -11,14 +11,14 @@ describe('two runs', () => {
     fork = petrelJson(folder, ['explore', token, '--at', '2', '--crash', 'n1']).future.token
   })
 
-  test('that are the same are the same: exit 0', () => {
+  test('exits with 0 for identical runs', () => {
     expect(petrel(folder, ['diff', token, token])).toMatchObject({
       status: 0,
       stdout: 'the same run, event for event (exit 0)\n',
     })
   })
 
-  test('part at the event at which one was forked: exit 1, each difference in 100 columns', () => {
+  test('exits with 1 and shows the fork event and the differences within 100 columns', () => {
     const { status, stdout } = petrel(folder, ['diff', token, fork])
     expect(stdout).toMatch(
       /^ {2}FIRST {4}difference at event #2, in what happened\n {2}- #2 .*\n {2}\+ #2 .*kill of n1/,
@@ -29,7 +29,7 @@ describe('two runs', () => {
     expect(status).toBe(1)
   })
 
-  test('are a document for a program', () => {
+  test('supports JSON output', () => {
     const document = petrelJson(folder, ['diff', token, fork])
     expect(document).toMatchObject({
       schema: 1,
@@ -41,13 +41,13 @@ describe('two runs', () => {
     expect(petrelJson(folder, ['diff', token, token])).toMatchObject({ same: true, operations: { differing: [] } })
   })
 
-  test('may be a failure and the whole run of its seed', () => {
+  test('compares a token with the unshrunk run of a seed', () => {
     const { status, stdout } = petrel(folder, ['diff', token, '--seed', '1'])
     expect(stdout).toMatch(/OPS {6}\d+ alike/)
     expect(status).toBe(1)
   })
 
-  test('are two, of one scenario: a sentence otherwise, exit 64', () => {
+  test('requires two runs of the same scenario', () => {
     expect(petrel(folder, ['diff', token])).toMatchObject({
       status: 64,
       stderr: expect.stringContaining('Specify two runs'),

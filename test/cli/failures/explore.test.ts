@@ -2,14 +2,14 @@ import { beforeAll, describe, expect, test } from 'vitest'
 import { editMachine, freshProject, sharedProject } from '../support/projects.ts'
 import { petrel, petrelJson } from '../support/petrel.ts'
 
-describe('the futures of a failure', () => {
+describe('petrel explore', () => {
   const folder = sharedProject()
   let token = ''
   beforeAll(() => {
     token = petrelJson(folder, ['run', '--bug', 'skips-sync', '--runs', '40']).failures[0].token
   })
 
-  test('with new luck are counted, each kind of end with a token that replays', () => {
+  test('counts reseeded continuations and gives a replayable token per outcome', () => {
     const { failing, futures, share, confidence, groups } = petrelJson(folder, ['explore', token, '--at', '2'])
     expect(futures).toBe(20)
     expect(share).toBe(failing / 20)
@@ -23,7 +23,7 @@ describe('the futures of a failure', () => {
     expect(status).toBe(0)
   })
 
-  test('with one thing done at an event replay by a token of their own, and can be explored again', () => {
+  test('gives a token for an intervention that can be replayed and explored further', () => {
     const crashed = petrelJson(folder, ['explore', token, '--at', '3', '--crash', 'n1'])
     expect(crashed.intervention).toMatchObject({ kind: 'kill', node: 'n1', restartAfterMs: 200 })
     const replay = petrel(folder, ['replay', crashed.future.token, '--full'])
@@ -32,7 +32,7 @@ describe('the futures of a failure', () => {
     expect(again).toMatchObject({ status: 0, stdout: expect.stringContaining('the next message that arrives is lost') })
   })
 
-  test('cannot begin at an event that there is not, or with several things at once: a sentence, exit 64', () => {
+  test('rejects an unknown event or node, and several interventions at once', () => {
     const said = (...args: string[]): string => {
       const { status, stderr } = petrel(folder, ['explore', token, ...args])
       expect(status).toBe(64)
@@ -44,7 +44,7 @@ describe('the futures of a failure', () => {
     expect(said()).toContain('--at')
   })
 
-  test('are those of another run where the code changed, which is said', () => {
+  test('warns that event numbers may differ after a code change', () => {
     const other = freshProject()
     editMachine(
       other,
@@ -57,7 +57,7 @@ describe('the futures of a failure', () => {
   })
 })
 
-test('a failure report says when the failure was decided, and what to do next', () => {
+test('a failure report shows the failure probability over time and the next commands', () => {
   const folder = freshProject()
   const args = ['run', '--bug', 'skips-sync', '--runs', '40']
   const [failure] = petrelJson(folder, args).failures

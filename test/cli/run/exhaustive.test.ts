@@ -4,7 +4,7 @@ import { petrel, petrelJson } from '../support/petrel.ts'
 
 const ELECTION = ['run', 'raft-kv', '--exhaustive', '--operations', '0', '--timers', 'election']
 
-test('every behaviour of a small world, with the states there are', () => {
+test('--exhaustive checks a bounded model and reports its states', () => {
   const args = [...ELECTION, '--nodes', '2', '--depth', '3']
   expect(petrelJson(temporaryFolder(), args)).toMatchObject({
     schema: 1,
@@ -28,7 +28,7 @@ test('every behaviour of a small world, with the states there are', () => {
   })
 })
 
-test('a violation is told by the fewest steps that lead to it, and exits 1', () => {
+test('a violation is reported with its shortest path and exit code 1', () => {
   const { status, stdout } = petrel(temporaryFolder(), [...ELECTION, '--nodes', '2', '--bug', 'R14'])
   expect(status).toBe(1)
   expect(stdout).toMatch(/^FAIL raft-kv --bug R14 > election safety: n1 and n2 both lead in term 1\n/)
@@ -40,7 +40,7 @@ test('a violation is told by the fewest steps that lead to it, and exits 1', () 
   })
 })
 
-test('a search that met too many states is unknown, and exits 2', () => {
+test('exceeding --max-states gives an unknown verdict and exit code 2', () => {
   const { status, stdout } = petrel(temporaryFolder(), [...ELECTION, '--max-states', '5'])
   expect(status).toBe(2)
   expect(stdout).toMatch(/^UNKNOWN raft-kv[^]*there are more than 5 states; raise --max-states/)
@@ -53,7 +53,7 @@ test.each([
   [['run', '--exhaustive', '--symmetry', '--partial-order'], /Choose one of them/],
   [['run', '--exhaustive', '--symmetry', '--nodes', '6'], /supports at most 5 nodes/],
   [['run', '--exhaustive', '--network', 'pigeons'], /Allowed choices are unordered, duplicating, ordered/],
-])('what does not go together gets a sentence and exit 64: %j', (args, sentence) => {
+])('invalid options get an error message and exit code 64: %j', (args, sentence) => {
   const { status, stdout, stderr } = petrel(temporaryFolder(), args)
   expect(stderr).toMatch(sentence)
   expect({ status, stdout }).toEqual({ status: 64, stdout: '' })

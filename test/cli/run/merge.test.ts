@@ -27,14 +27,14 @@ describe('the shards of a sweep', { timeout: 120_000 }, () => {
     for (const part of [1, 2, 3]) runShard(part)
   }, 120_000)
 
-  test('merged are what one process gives, in every field but the time it took', () => {
+  test('merge into the result of a single process, apart from timing', () => {
     const { wallMs: _one, ...one } = petrelJson(folder, SWEEP)
     const { wallMs: _merged, ...merged } = petrelJson(folder, ['merge', '3.json', '1.json', '2.json'])
     expect(merged).toEqual(one)
     expect(one.failures.length).toBeGreaterThan(0)
   })
 
-  test('are reported as one process reports, with its exit code', () => {
+  test('give the same report and exit code as a single process', () => {
     const withoutTimes = (text: string): string => text.replaceAll(/(?:in|wall) [\d.]+ m?s.*| +(?=seed)/g, '')
     const one = petrel(folder, SWEEP)
     const merged = petrel(folder, ['merge', ...FILES])
@@ -43,7 +43,7 @@ describe('the shards of a sweep', { timeout: 120_000 }, () => {
     expect(petrel(folder, ['merge', ...FILES, '--expect-fail', '--no-shrink']).status).toBe(0)
   })
 
-  test('under --bail end where one process ends', () => {
+  test('stop at the same seed as a single process under --bail', () => {
     for (const part of [1, 2, 3]) runShard(part, '--bail')
     const { wallMs: _one, ...one } = petrelJson(folder, [...SWEEP, '--bail', '--no-shrink'])
     const files = FILES.map((file) => `bail${file}`)
@@ -53,7 +53,7 @@ describe('the shards of a sweep', { timeout: 120_000 }, () => {
 
   test.each([
     ['one is missing', () => ['1.json', '3.json'], /^petrel: Shards are missing: 2\/3\./],
-    ['one is there twice', () => ['1.json', '2.json', '2.json'], /2\.json and 2\.json overlap: both are shard 2\/3/],
+    ['one is given twice', () => ['1.json', '2.json', '2.json'], /2\.json and 2\.json overlap: both are shard 2\/3/],
     [
       'one ended early',
       () => ['1.json', '2.json', edited('early.json', '3.json', ({ shard }) => (shard.scenarios[0].part.runs -= 1))],
@@ -80,12 +80,12 @@ describe('the shards of a sweep', { timeout: 120_000 }, () => {
       /from different sweeps: the code hashes of register differ \([0-9a-f]{7} and 0ddc0de\)/,
     ],
     [
-      'only time limited them',
+      'they were limited only by time',
       () => [edited('time.json', '1.json', ({ shard }) => (shard.runs = null))],
       /time\.json was limited only by time/,
     ],
     [
-      'a file is a whole by itself',
+      'a file is not a shard',
       () => [edited('whole.json', '1.json', (document) => delete document.shard)],
       /whole\.json was not created with --shard/,
     ],
@@ -95,14 +95,14 @@ describe('the shards of a sweep', { timeout: 120_000 }, () => {
       /damaged\.json is not the output of petrel run --json \(shard\.scenarios\.0\.part\.traceHash: /,
     ],
     ['a file is not JSON', () => ['petrel.config.ts'], /petrel\.config\.ts is not JSON/],
-    ['there is no file', () => ['none.json'], /none\.json can't be read/],
-  ] as const)('are refused where %s', (_why, files, sentence) => {
+    ['a file does not exist', () => ['none.json'], /none\.json can't be read/],
+  ] as const)('are rejected when %s', (_why, files, sentence) => {
     const { status, stdout, stderr } = petrel(folder, ['merge', ...files()])
     expect(stderr).toMatch(sentence)
     expect({ status, stdout }).toEqual({ status: 64, stdout: '' })
   })
 
-  test('are counted where the code has changed since, and their failures are not shrunk', () => {
+  test('are merged with a warning after a code change', () => {
     editMachine(folder, 'const recovered =', 'void 0\n      const recovered =')
     const { status, stderr } = petrel(folder, ['merge', ...FILES])
     expect(stderr).toMatch(/the shards ran register with code [0-9a-f]{7}, but the current code is [0-9a-f]{7}/)

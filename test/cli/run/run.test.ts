@@ -14,7 +14,7 @@ describe('a project with one scenario', () => {
     expect({ status, stderr }).toEqual({ status: 0, stderr: '' })
   })
 
-  test('one JSON document has the fields of schema 1 and nothing else is printed', () => {
+  test('prints only a schema 1 document with --json', () => {
     const document = petrelJson(folder, ['run', '--runs', '20', '--seed', '0x10'])
     expect(document).toMatchObject({
       schema: 1,
@@ -30,7 +30,7 @@ describe('a project with one scenario', () => {
     expect(document.faults).not.toEqual({})
   })
 
-  test('neither the number of workers nor other options of speed change the outcome', () => {
+  test('gives the same result for any number of workers', () => {
     const alone = petrelJson(folder, [...bug, '--jobs', '1'])
     const shared = petrelJson(folder, [...bug, '--jobs', '3'])
     const { wallMs: _one, ...rest } = alone
@@ -38,7 +38,7 @@ describe('a project with one scenario', () => {
     expect(alone.failures.length).toBeGreaterThan(0)
   })
 
-  test('with --bail the first seed that fails is the last, whatever the number of workers', () => {
+  test('stops at the first failing seed with --bail, for any number of workers', () => {
     const [one, two] = ['1', '2'].map((jobs) => petrelJson(folder, [...bug, '--bail', '--jobs', jobs]))
     expect(one.failures).toHaveLength(1)
     expect(Number(one.failures[0].seed)).toBe(one.runs)
@@ -56,7 +56,7 @@ describe('a project with one scenario', () => {
     ])
   })
 
-  test('seeds are decimal, hexadecimal or a git hash of which 13 digits count', () => {
+  test('accepts decimal seeds, hexadecimal seeds and the first 13 digits of a git hash', () => {
     const first = (seed: string): string => petrelJson(folder, ['run', '--seed', seed]).firstSeed
     const sha256 = 'deadbeefcafe'.padEnd(64, '1')
     expect(['1234567', '0x1234567', 'deadbeefcafe123456', sha256].map(first)).toEqual([
@@ -67,7 +67,7 @@ describe('a project with one scenario', () => {
     ])
   })
 
-  test('a planted bug ends with exit 1, a report and a token; --expect-fail turns it round', () => {
+  test('reports a planted bug with a token and exit code 1, which --expect-fail inverts', () => {
     const { status, stdout } = petrel(folder, ['run', '--bug', 'skips-sync', '--runs', '40'])
     expect(stdout).toContain('FAIL register --bug skips-sync > linearizable')
     expect(stdout).toContain('npx petrel replay')
@@ -80,26 +80,26 @@ describe('a project with one scenario', () => {
     expect(petrel(folder, ['run', '--runs', '20', '--expect-fail']).status).toBe(1)
   })
 
-  test('a report goes to a file, and a summary is printed all the same', () => {
+  test('still prints a summary when the report goes to a file', () => {
     const { stdout } = petrel(folder, [...bug, '--reporter', 'junit', '--output-file', 'junit.xml'])
     expect(stdout).toContain('FAIL register')
     expect(readFileSync(join(folder, 'junit.xml'), 'utf8')).toContain('<failure')
   })
 
-  test('GitHub gets annotations and a summary of the job', () => {
+  test('writes annotations and a job summary on GitHub Actions', () => {
     const summary = join(folder, 'summary.md')
     const { stdout } = petrel(folder, [...bug], { GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: summary })
     expect(stdout).toContain('::error ')
     expect(readFileSync(summary, 'utf8')).toContain('register: FAILED')
   })
 
-  test('too few operations that end ok are no evidence: exit 2', () => {
+  test('exits with 2 when too few operations succeed', () => {
     const { status, stdout } = petrel(folder, ['run', '--runs', '3', '--duration', '1ms'])
     expect(stdout).toContain('UNKNOWN register')
     expect(status).toBe(2)
   })
 
-  test('a time limit ends a run without a number of runs', () => {
+  test('runs until the time limit when --runs is omitted', () => {
     const document = petrelJson(folder, ['run', '--time-limit', '1s', '--jobs', '1'])
     expect(document).toMatchObject({ verdict: 'ok', runs: expect.any(Number) })
     expect(document.runs).toBeGreaterThan(0)
@@ -112,7 +112,7 @@ test.each([
   ['1', 'a Ctrl-C that npm passes on', ['SIGINT', 'SIGINT']],
 ] as const)('an interruption prints what was found so far and exits 130: %s jobs, %s', async (jobs, _how, signals) => {
   const folder = freshProject()
-  // What a machine logs in a sweep goes to standard error: the sweep is under way.
+  // A machine's log output on standard error signals that the sweep has started.
   editMachine(folder, 'const recovered =', "console.log('start')\n      const recovered =")
   const { status, stdout, stderr } = await interrupted(folder, ['run', '--runs', '1000000', '--jobs', jobs], signals)
   expect(stderr).toContain('petrel: interrupted')
@@ -122,7 +122,7 @@ test.each([
   expect(status).toBe(130)
 })
 
-test('a handler that never returns keeps nobody from ending the run: the time limit is heard, exit 2', () => {
+test('the time limit stops a handler that never returns, with exit code 2', () => {
   const folder = freshProject()
   editMachine(folder, 'const recovered =', 'for (;;);\n      const recovered =')
   const { status, stdout } = petrel(folder, ['run', '--runs', '1', '--time-limit', '1s', '--jobs', '1'])
@@ -130,7 +130,7 @@ test('a handler that never returns keeps nobody from ending the run: the time li
   expect(status).toBe(2)
 })
 
-test('a printed replay names the configuration where the command would not find it', () => {
+test('the printed replay command includes --config when it is needed', () => {
   const folder = freshProject()
   renameSync(join(folder, 'petrel.config.ts'), join(folder, 'other.ts'))
   const { stdout } = petrel(folder, ['run', '--config', 'other.ts', '--bug', 'skips-sync', '--bail', '--no-shrink'])
@@ -138,7 +138,7 @@ test('a printed replay names the configuration where the command would not find 
   expect(petrel(folder, ['replay', token!, '--config', config!]).status).toBe(1)
 })
 
-test('what is not deterministic is found by --verify, with the handler named: exit 3', { timeout: 120_000 }, () => {
+test('--verify reports non-determinism with the handler and exit code 3', { timeout: 120_000 }, () => {
   const folder = randomProject()
   const verify = ['run', '--runs', '4', '--verify'] as const
   const { status, stdout } = petrel(folder, verify)
@@ -154,7 +154,7 @@ test('what is not deterministic is found by --verify, with the handler named: ex
   expect(petrel(folder, [...verify, '--reporter', 'github']).stdout).toMatch(/^::error title=dice%3A not deterministic/)
 })
 
-test('a plain run of many seeds looks at one of them twice, and says what that showed', () => {
+test('an ordinary sweep runs one seed twice and warns about non-determinism', () => {
   const folder = randomProject()
   const { status, stdout } = petrel(folder, ['run', '--runs', '100'])
   expect(stdout).toMatch(/^NOT DETERMINISTIC[^]*seed 0x1 differs at event #\d+[^]*--verify\n[^]*PASS dice/)

@@ -7,18 +7,18 @@ import { spawnSync } from '../../support/child-process.ts'
 
 const NAMES = ['chromium', 'chromium-browser', 'google-chrome']
 
-/** The path of a browser of this machine, where there is one. */
+/** The path of an installed browser, if any. */
 export const browser = [process.env['PETREL_TEST_BROWSER'], ...NAMES]
   .flatMap((name) => (name === undefined ? [] : placesOf(name)))
   .find((path) => spawnSync(path, ['--version']).status === 0)
 
-/** Where a command of this name may be. */
+/** The existing paths for a command name. */
 function placesOf(name: string): readonly string[] {
   const folders = isAbsolute(name) ? [''] : (process.env['PATH'] ?? '').split(delimiter)
   return folders.map((folder) => join(folder, name)).filter(existsSync)
 }
 
-/** Where there is none the tests that need one are left out, unless services are required: then that is a failure. */
+/** Without a browser these tests are skipped, or fail if services are required. */
 export const hasBrowser = browser !== undefined
 if (!hasBrowser) reportMissing(`No browser was found (${NAMES.join(', ')} or PETREL_TEST_BROWSER)`)
 
@@ -37,10 +37,9 @@ export const FLAGS = [
 ]
 
 /**
- * Opens a page without a network, does what a script says, and gives what the script answers. The script is the body
- * of a function in the page, with a few words of its own: `press(key)`, `click(text)`, `type(text)`, `point(x, y, kind)`,
- * `text(id)` and `colours()`, how often each colour is in the lanes. The page draws at once, and not with the next frame,
- * so that nothing has to be waited for.
+ * Opens a page offline, runs `script` as a function body and returns its result. The script can use `press(key)`,
+ * `click(text)`, `type(text)`, `point(x, y, kind)`, `text(id)` and `colours()`, which counts the colours in the lanes.
+ * Animation frames run synchronously, so the script never has to wait.
  */
 export function inBrowser(page: string, script: string): unknown {
   const folder = mkdtempSync(join(tmpdir(), 'petrel-page-'))
@@ -61,7 +60,7 @@ export function inBrowser(page: string, script: string): unknown {
   }
 }
 
-/** What goes wrong in the page is what it answers. */
+/** Collects page errors in `problems` and makes animation frames synchronous. */
 const GUARD = `
 window.requestAnimationFrame = (work) => (work(), 0)
 window.problems = []

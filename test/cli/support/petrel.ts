@@ -37,7 +37,7 @@ export function petrelJson(folder: string, args: readonly string[]): any {
   }
 }
 
-/** Starts the command and sends it these signals as soon as it says anything on standard error. */
+/** Starts the command and sends the signals as soon as it writes to standard error. */
 export function interrupted(
   folder: string,
   args: readonly string[],
@@ -56,10 +56,10 @@ export function interrupted(
   return new Promise((resolve) => child.on('close', (status) => resolve({ status, stdout, stderr })))
 }
 
-/** Signals within a moment would be one. */
-const LOOK_EVERY_MS = 700
+/** Signals in quick succession would be treated as one. */
+const POLL_MS = 700
 
-/** Starts the command, and once it is ready sends it these signals, one after the other; gives how it ended. */
+/** Starts the command, sends the signals in turn once it is ready, and returns how it exited. */
 export function endedBy(
   folder: string,
   args: readonly string[],
@@ -82,7 +82,7 @@ export function endedBy(
     const signal = left.shift()
     if (signal === undefined) clearInterval(looking)
     else child.kill(signal)
-  }, LOOK_EVERY_MS)
+  }, POLL_MS)
   return new Promise((resolve) =>
     child.on('close', (status, signal) => {
       clearInterval(looking)

@@ -14,7 +14,7 @@ export function freshProject(files: Readonly<Record<string, string>> = {}): stri
   return folder
 }
 
-/** The same for all tests of a block. */
+/** Like `freshProject`, but shared by all tests of a block. */
 export function sharedProject(): string {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'petrel-test-')))
   afterAll(() => rmSync(folder, { recursive: true, force: true }))
@@ -30,7 +30,7 @@ export function editMachine(folder: string, from: string, to: string): void {
   writeFileSync(path, before.replace(from, to))
 }
 
-/** A project whose only machine asks `Math.random` what to say: no run is like another. */
+/** A project whose machine uses `Math.random`, so that no two runs are the same. */
 export function randomProject(): string {
   return temporaryFolder({
     'petrel.config.mjs': `

@@ -6,7 +6,7 @@ import { spawnSync } from '../../support/child-process.ts'
 
 const COMPARE = resolve(import.meta.dirname, '../../../dist/bench/compare/compare.js')
 
-/** Compares clones whose command line is this program. */
+/** Compares fake clones, each with the given source as its CLI. */
 function compare(clones: Readonly<Record<string, string>>, words: readonly string[]) {
   const cwd = temporaryFolder()
   for (const [name, program] of Object.entries(clones)) {
@@ -25,12 +25,12 @@ function reporting(runsPerSecond: number): string {
 }
 
 describe('comparing the speed of clones', () => {
-  test('gives each speed as a multiple of the first clone, and leaves other figures out', () => {
+  test('reports rates relative to the first clone and ignores other results', () => {
     const { status, stdout } = compare({ old: reporting(80), new: reporting(100) }, ['--rounds', '2', 'old', 'new'])
     expect({ status, stdout }).toEqual({ status: 0, stdout: 'runs: new is 1.25 times old (1.25 to 1.25)\n' })
   })
 
-  test('gives no figure where a benchmark fails, and does not wait for the other', () => {
+  test('exits without a result as soon as one benchmark fails', () => {
     const clones = { old: 'setInterval(() => {}, 1000)', new: 'throw new Error("no such benchmark")' }
     const { status, stdout, stderr } = compare(clones, ['old', 'new'])
     expect({ status, stdout }).toEqual({ status: 1, stdout: '' })

@@ -6,22 +6,22 @@ import { raftKv } from '../../../scenarios/raft-kv.ts'
 
 test.each([
   ['a scenario without a broker', raftKv, { broker: 'amqp://127.0.0.1:1' }, 'raft-kv has no message broker'],
-  ['a restart of nothing', coffeeShop, { restartBroker: ['true'] }, 'requires --broker'],
+  ['--restart-broker without --broker', coffeeShop, { restartBroker: ['true'] }, 'requires --broker'],
   ['TLS', coffeeShop, { broker: 'amqps://127.0.0.1:1' }, 'needs an address without TLS'],
-  ['no address', coffeeShop, { broker: 'rabbit' }, 'needs an address without TLS'],
+  ['an invalid URL', coffeeShop, { broker: 'rabbit' }, 'needs an address without TLS'],
   ['a recording', coffeeShop, { broker: 'amqp://127.0.0.1:1', record: 'r' }, 'cannot be used with --broker'],
-])('%s is refused with a sentence', async (_, scenario, options, sentence) => {
+])('rejects %s', async (_, scenario, options, sentence) => {
   await expect(brokerFor(scenario, options)).rejects.toThrow(sentence)
 })
 
-test('a program is read in words, and quotes keep spaces', () => {
+test('splits a command into arguments, keeping quoted spaces', () => {
   const parse = parseProgram('--restart-broker')
   expect(parse('docker restart rabbitmq')).toEqual(['docker', 'restart', 'rabbitmq'])
   expect(parse(` "/my tools/again" --name='a b' `)).toEqual(['/my tools/again', '--name=a b'])
 })
 
 test.each(['', 'rabbitmqctl stop_app && rabbitmqctl start_app', 'stop; start', 'again > log', 'say "no'])(
-  'what only a shell can run is refused: %j',
+  'rejects a command that is empty or needs a shell: %j',
   (text) => {
     expect(() => parseProgram('--restart-broker')(text)).toThrow('without a shell')
   },

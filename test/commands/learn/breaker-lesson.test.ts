@@ -3,18 +3,18 @@ import { executeRun } from '../../../explore/run/run.ts'
 import type { RunResult } from '../../../explore/result.ts'
 import { lessons } from '../../../scenarios/lessons/index.ts'
 
-/** What lesson 14 says in words is so in its runs. */
+/** Checks the claims in the text of lesson 14 against its runs. */
 
 const { scenario, plan } = lessons.get(14)!
 const run = (variant: string): RunResult =>
   executeRun(scenario, { ...plan, settings: { ...plan.settings, bug: variant } }, { trace: true })
 const broken = ({ violations }: RunResult): readonly string[] => violations.map(({ property }) => property)
 
-/** How long requests took that were answered, by their numbers. */
+/** The latencies of the operations from index `from` up to `to`. */
 const tookMs = ({ history }: RunResult, from: number, to: number): readonly number[] =>
   history.slice(from, to).map(({ invokedAtMs, returnedAtMs }) => Math.round(returnedAtMs - invokedAtMs))
 
-/** How long after it was asked `n1` answers each query. */
+/** The response time of `n1` for each query. */
 function answersOfN1({ trace }: RunResult): readonly number[] {
   const ofN1 = trace!.events.filter(({ kind, peer }) => kind === 'deliver' && peer === 'n1')
   return ofN1.map(({ atUs, body }) => {
@@ -26,7 +26,7 @@ function answersOfN1({ trace }: RunResult): readonly number[] {
   })
 }
 
-test('each wait is longer than the one before, until c4 gives up', () => {
+test('latency grows with each request until c4 times out', () => {
   const result = run('asks n1 each time')
   expect([...new Set(answersOfN1(result).slice(0, 10))]).toEqual([50, 250])
   expect(tookMs(result, 4, 7)).toEqual([160, 230, 300])
@@ -35,14 +35,14 @@ test('each wait is longer than the one before, until c4 gives up', () => {
   expect(result.trace!.events[first!.atEvent! - 1]).toMatchObject({ kind: 'return', node: 'c4', atUs: 1_010_000 })
 })
 
-test('a shorter timeout only puts it off, and an open circuit that stays open forgets a healthy node', () => {
+test('a shorter timeout only delays the failure, and a circuit that never closes ignores a recovered node', () => {
   const shorter = run('waits for 60 ms')
   expect(broken(shorter)).toEqual(['clients are served within 350 ms'])
   expect(shorter.violations[0]!.atMs).toBeGreaterThan(1_010)
   expect(broken(run('never asks n1 again'))).toEqual(['n1 is asked again once it is well'])
 })
 
-test('the circuit opens after three late answers, once more after a trial, and closes', () => {
+test('the circuit opens after three timeouts, reopens after a failed probe and then closes', () => {
   const result = run('has a circuit breaker')
   expect(broken(result)).toEqual([])
   const notes = result.trace!.events.flatMap(({ atUs, notes: said }) => said.map(({ event }) => [atUs / 1000, event]))

@@ -6,7 +6,7 @@ import { ROOT } from '../../support/compiler.ts'
 
 const FOLDER = join(ROOT, 'scenarios', 'lessons')
 
-test('a teacher can copy any lesson: all that it imports comes from petrel', () => {
+test('every lesson compiles with imports from petrel alone, so teachers can copy it', () => {
   const copies = readdirSync(FOLDER)
     .filter((name) => /^\d/.test(name))
     .map((fileName) => {

@@ -7,9 +7,9 @@ import { sha1OfText } from '../../../nodes/ring/sha1.ts'
 import { catalogueOf } from '../../../runner/project/lessons.ts'
 import { lessons } from '../../../scenarios/lessons/index.ts'
 
-/** What lessons on the key-value table say in words is so in the run that stands beside them. */
+/** Checks the claims in the text of the DHT lessons against their runs. */
 
-/** Plays a lesson with the right answers until this is told. */
+/** Plays a lesson with the correct answers until a page contains the given text. */
 function viewerAt(number: number, told: string): Viewer {
   const lesson = lessons.get(number)!
   const viewer = new Viewer(lesson.title, new Keeper(catalogueOf(lesson), lesson.scenario), lesson.plan, lesson)
@@ -20,13 +20,13 @@ function viewerAt(number: number, told: string): Viewer {
   return viewer
 }
 
-/** What stands beside the names of the servers. */
+/** The status text next to each server's name. */
 function beside({ session }: Viewer, lesson: number): readonly string[] {
   const { nodeWords } = lessons.get(lesson)!
   return session.frame.nodes.flatMap(({ id, state }) => nodeWords!(state, id))
 }
 
-test('lesson 11: names are where their hashes put them, by division and on the ring', () => {
+test('lesson 11: keys are placed by their hashes, both with mod N and on the ring', () => {
   const first = viewerAt(11, 'hash mod N')
   for (const name of ['john', 'bill', 'jane', 'steve', 'kate'])
     expect(first.teaching!.story[0]).toContain(`${name} ${Number.parseInt(sha1OfText(name)[0]!, 16)}`)
@@ -47,7 +47,7 @@ test('lesson 11: names are where their hashes put them, by division and on the r
   expect(beside(viewerAt(11, 'n2 has given'), 11)).toEqual(['jane john steve', 'nothing', 'bill', 'kate'])
 })
 
-test('lesson 12: five hashes and sixteen lead to the one name that is sent, and it goes round as told', () => {
+test('lesson 12: the Merkle tree exchange and the spread of the key match the text', () => {
   const hashesAt = (told: string): number => {
     const { playback, event } = viewerAt(12, told).session
     return (playback.event(event)!.body as { parts: readonly unknown[] }).parts.length

@@ -35,13 +35,13 @@ async function learning(given: string): Promise<Viewer> {
 
 const SEEN: readonly (readonly [what: string, open: () => Promise<Viewer>, file: string])[] = [
   ['a lesson', () => learning('5'), 'petrel-stale-leader-1'],
-  ["a lesson of the user's own", () => learning(ownLesson), 'petrel-three-at-once-1'],
-  ["a scenario of Petrel's", () => watching('raft-kv'), 'petrel-raft-kv-1'],
-  ["a scenario of the user's own", () => watching('register'), 'petrel-register-1'],
-  ['its planted bug', () => watching('register', 'skips-sync'), 'petrel-register-1-2'],
+  ["a user's lesson", () => learning(ownLesson), 'petrel-three-at-once-1'],
+  ['a bundled scenario', () => watching('raft-kv'), 'petrel-raft-kv-1'],
+  ["a user's scenario", () => watching('register'), 'petrel-register-1'],
+  ["a user's scenario with a planted bug", () => watching('register', 'skips-sync'), 'petrel-register-1-2'],
 ]
 
-/** Presses keys one after the other, and gives what is on the screen once all is done. */
+/** Presses the keys in order and returns the final screen. */
 function press(viewer: Viewer, ...keys: readonly string[]): string {
   for (const key of keys) {
     viewer.press(key)
@@ -50,7 +50,7 @@ function press(viewer: Viewer, ...keys: readonly string[]): string {
   return viewer.draw({ columns: 200, rows: 60 }, { colour: 0, unicode: false }).join('\n')
 }
 
-describe('S', () => {
+describe('the S (save) key', () => {
   test('saves branches of all kinds as tests that vitest runs', { timeout: 120_000 }, async () => {
     for (const [, open, file] of SEEN) {
       const viewer = await open()
@@ -62,14 +62,14 @@ describe('S', () => {
     expect(output).toContain(`${SEEN.length} passed`)
   })
 
-  test("names the command that shows it again, with the file of a lesson of the user's own", async () => {
+  test("prints a replay command with --config for a user's lesson", async () => {
     const shown = press(await learning(ownLesson), 'S')
     const [, command = ''] = /npx petrel (replay .*) --watch/.exec(shown)!
     expect(command).toContain('--config three-at-once.ts')
     expect(petrel(project, command.split(' ')).stdout).toContain('VIOLATED a leader is known to a majority')
   })
 
-  test('never writes over a file', async () => {
+  test('never overwrites a file', async () => {
     const viewer = await learning('3')
     press(viewer, 'S')
     const file = join(project, 'petrel-split-vote-1.test.ts')
@@ -85,7 +85,7 @@ describe('S', () => {
   })
 })
 
-describe('E', () => {
+describe('the E (export) key', () => {
   test.each(SEEN)('writes %s in each format to a new file', async (_, open, name) => {
     const viewer = await open()
     for (const [place, { format }] of FORMATS.entries()) {
@@ -99,7 +99,7 @@ describe('E', () => {
     }
   })
 
-  test('lets the user go through the formats, or leave', async () => {
+  test('lets the user select a format or cancel', async () => {
     const viewer = await learning('3')
     expect(press(viewer, 'E')).toContain('> 1  html')
     expect(press(viewer, 'j', 'j')).toContain('> 3  mermaid')

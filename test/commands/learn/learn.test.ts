@@ -25,7 +25,7 @@ const folder = sharedFolder()
 const viewerOf = (lesson: Lesson): Viewer =>
   new Viewer(lesson.title, new Keeper(catalogueOf(lesson), lesson.scenario, folder), lesson.plan, lesson)
 
-/** A terminal that understands what is written to it, and whose window can change. */
+/** A resizable terminal emulator. */
 class Terminal extends EventEmitter {
   readonly screen: InstanceType<typeof xterm.Terminal>
   isRaw = false
@@ -54,7 +54,7 @@ class Terminal extends EventEmitter {
   pause(): this {
     return this
   }
-  /** All lines, once what was written is there. */
+  /** The screen contents after all pending writes. */
   async lines(): Promise<readonly string[]> {
     await new Promise<void>((done) => this.screen.write('', done))
     const { active } = this.screen.buffer
@@ -71,7 +71,7 @@ function expectAllStateOn(screen: string, { session }: Viewer, { nodeWords }: Le
 
 describe.each([...lessons])('lesson %i', (_, lesson) => {
   test.each(SIZES.flatMap((size) => STYLES.map((style) => ({ ...size, ...style }))))(
-    'plays by itself to its end at $columns x $rows in $name',
+    'auto-plays to the end at $columns x $rows in $name',
     async ({ columns, rows, colour, unicode }) => {
       const viewer = viewerOf(lesson)
       const player = new AutoPlay(viewer)
@@ -87,7 +87,7 @@ describe.each([...lessons])('lesson %i', (_, lesson) => {
         expect(drawn).toHaveLength(rows)
         terminal.write(`\x1b[H${drawn.join('\r\n')}`)
         const lines = await terminal.lines()
-        // Nothing was cut: the last words that are told stand on the screen.
+        // The end of every paragraph must be visible, so nothing was truncated.
         const shown = lines.join(' ').replace(/\s+/g, ' ')
         for (const paragraph of viewer.teaching!.story)
           expect(shown).toContain(paragraph.split(' ').slice(-2).join(' '))
@@ -100,7 +100,7 @@ describe.each([...lessons])('lesson %i', (_, lesson) => {
     },
   )
 
-  test('is right about each change: those that help mend the run, and the others do not', () => {
+  test('marks exactly those changes as helpful that fix the run', () => {
     for (const step of lesson.steps) {
       if (!('change' in step)) continue
       for (const [place, { helps }] of step.choices.entries()) {
@@ -118,7 +118,7 @@ describe.each([...lessons])('lesson %i', (_, lesson) => {
   })
 })
 
-/** Plays a lesson with the right answers until this is told. */
+/** Plays a lesson with the correct answers until a page contains the given text. */
 function viewerAt(number: number, told: string): Viewer {
   const viewer = viewerOf(lessons.get(number)!)
   while (!viewer.teaching!.story.join().includes(told)) {
@@ -130,7 +130,7 @@ function viewerAt(number: number, told: string): Viewer {
 const drawn = (viewer: Viewer): string => viewer.draw({ columns: 200, rows: 60 }, STYLES[0]!).join('\n')
 const small = (viewer: Viewer): string => viewer.draw(SIZES[0]!, STYLES[0]!).join('\n')
 
-test('after the right change the run stands at the event that shows it, as the lesson tells it', () => {
+test('after the correct change, playback stops at the event that the lesson describes', () => {
   const elected = viewerAt(3, 'n3 asks first')
   expect(elected.session.frame.atMs).toBeCloseTo(242, 0)
   const states = elected.session.frame.nodes.map(({ state }) => state as { votedFor: string; role: string })
@@ -139,17 +139,17 @@ test('after the right change the run stands at the event that shows it, as the l
   expect(drawn(viewerAt(5, 'c2 reads new'))).toContain('get x -> new')
 })
 
-test('a write in a lesson is told as done, not by the value that was there before', () => {
+test('a write in a lesson shows "ok" instead of the previous value', () => {
   expect(drawn(viewerAt(5, 'c1 has written x = new'))).toContain('set x=new -> ok')
 })
 
-test('the logs of all servers stand below each other, where a lesson is about them', () => {
+test('the log repair lesson shows the log of each server', () => {
   const screen = drawn(viewerAt(4, 'skips entry 3'))
   expect(screen).toContain('log t1 t1:x=1 t1:y=1 t2:x=2')
   expect(screen).toContain('log t1 t1:x=1 t2 t2:x=2')
 })
 
-test('space goes no further than the next page, and past no open question', () => {
+test('space plays to the next page and never skips an open question', () => {
   const viewer = viewerAt(3, 'Who wins term 1?')
   const { event } = viewer.session
   for (let tick = 0; tick < 50; tick++) {
@@ -163,7 +163,7 @@ test('space goes no further than the next page, and past no open question', () =
   expect(viewer.teaching!.story[0]).toContain('n2 refuses n1 its vote')
 })
 
-test('the answer that was right stays beside what is said to it', () => {
+test('the correct answer stays visible with its explanation', () => {
   const viewer = viewerAt(12, 'When will the other four')
   viewer.press('1')
   expect(viewer.teaching!.story.slice(1)).toEqual(['1  Never', expect.stringMatching(/^Right\. /)])
@@ -180,24 +180,24 @@ test('one Enter too many at the end of a lesson changes nothing', () => {
   expect(viewer.session.branches).toHaveLength(length + 1)
 })
 
-test('a fault stands beside the roles of its moment, however far back the picture goes', () => {
+test('a past fault is drawn with the roles that nodes had at that time', () => {
   expect(drawn(viewerAt(1, 'n1 has executed'))).toMatch(/0\.140 +L1 .* loss/)
 })
 
-test('the list of lessons is cut between words in a narrow terminal', () => {
+test('the lesson list wraps between words in a narrow terminal', () => {
   const lines = listOfLessons({ colour: 0, unicode: false }, 60).split('\n')
   expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(60)
   expect(lines.join(' ').replace(/ +/g, ' ')).toContain('two nodes request a Ricart-Agrawala lock at once')
   expect(listOfLessons({ colour: 0, unicode: false }).split('\n')).toHaveLength(lessons.size + 3)
 })
 
-test('the list of lessons says what each is about in one column, however long the titles are', () => {
+test('the lesson list aligns all descriptions in one column', () => {
   const lines = listOfLessons({ colour: 0, unicode: true }).split('\n')
   const columns = [...lessons.values()].map(({ about }, place) => lines[place + 1]!.indexOf(about))
   expect(new Set(columns).size).toBe(1)
 })
 
-test('b goes to where a property breaks, which the screen of a failing run says at once', () => {
+test('a failing run announces its violation, and b jumps to it', () => {
   const { title, scenario, plan } = lessons.get(5)!
   const viewer = new Viewer(title, new Keeper(catalogueOf(lessons.get(5)!), scenario, folder), plan)
   expect(drawn(viewer)).toContain('This run violates linearizable(x). Press b to jump there.')
@@ -216,7 +216,7 @@ test('b goes to where a property breaks, which the screen of a failing run says 
   expect(drawn(whole)).toContain('This run has no violations.')
 })
 
-test('says that it works before it makes the run of a change', () => {
+test('shows a progress message before simulating a change', () => {
   const viewer = viewerAt(3, 'Which change')
   viewer.press('1')
   expect(viewer.session.branches).toHaveLength(1)
@@ -226,12 +226,12 @@ test('says that it works before it makes the run of a change', () => {
   expect(drawn(viewer)).toContain('VIOLATED leader election')
 })
 
-test('what must come to hold is "not yet" until it does', () => {
+test('a liveness property shows "not yet" until it holds', () => {
   expect(drawn(viewerAt(3, 'Who wins term 1?'))).toContain('not yet leader election')
   expect(drawn(viewerAt(5, 'c1 has written x = old'))).toContain('so far ok leader election')
 })
 
-test('a search that finds nothing says so, and stays where it is', () => {
+test('a search without matches shows a message and does not move', () => {
   const viewer = viewerAt(3, 'Who wins term 1?')
   const { event } = viewer.session
   for (const key of ['/', ...'nowhere', 'enter']) viewer.press(key)
@@ -239,13 +239,13 @@ test('a search that finds nothing says so, and stays where it is', () => {
   expect(viewer.session.event).toBe(event)
 })
 
-test('help and the last line name the keys that work at the moment', () => {
+test('the help screen and status line list only the available keys', () => {
   const viewer = viewerAt(3, 'Who wins term 1?')
   expect(drawn(viewer)).not.toContain('Enter deliver')
   viewer.press('?')
   expect(drawn(viewer)).toContain('1-3 answer')
   expect(drawn(viewer)).not.toContain('choose a node')
-  // The whole of it, also in a small window.
+  // The help must fit even in a small window.
   expect(viewer.draw(SIZES[0]!, STYLES[0]!).join('\n')).toContain('this event changed it')
 })
 
@@ -297,7 +297,7 @@ test('lesson 14 stops at the timeout that it describes', () => {
   expect(viewerAt(14, 'c4 times out').session.frame.atMs).toBe(1_010)
 })
 
-describe('o', () => {
+describe('the o (operation) key', () => {
   const pressAll = (viewer: Viewer, ...keys: readonly string[]): string => {
     for (const key of keys) {
       viewer.press(key)
@@ -310,7 +310,7 @@ describe('o', () => {
   const inputsOf = ({ session }: Viewer) =>
     session.playback.result.history.map(({ process, input }) => [process, input])
 
-  test('has a client do what the user chose, with values that were typed or picked', () => {
+  test('sends the chosen operation with typed or selected values', () => {
     const viewer = begin()
     expect(pressAll(viewer, 'o')).toMatch(/1 {2}set, with key and value: such as set x=old[^]*2 {2}get, with key/)
     expect(pressAll(viewer, '1')).toContain('key: type it, or choose one')
@@ -323,7 +323,7 @@ describe('o', () => {
     expect(inputsOf(viewer)).toContainEqual(['c2', { action: 'set', key: 'x', value: 'quic' }])
   })
 
-  test('lets no time go on while it asks', () => {
+  test('pauses playback while prompting', () => {
     const viewer = begin()
     pressAll(viewer, ' ', 'o')
     const { event } = viewer.session
@@ -331,7 +331,7 @@ describe('o', () => {
     expect(viewer.session.event).toBe(event)
   })
 
-  test('leaves the run as it is where the user leaves, and says where there are no clients', () => {
+  test('changes nothing when cancelled and reports a run without clients', () => {
     const viewer = begin()
     pressAll(viewer, 'o', '2', 'escape')
     expect(viewer.session.branches).toHaveLength(1)
@@ -341,7 +341,7 @@ describe('o', () => {
   })
 })
 
-test('keys in any order never break it, in windows of any size', () => {
+test('the viewer survives random keys at any window size', () => {
   const key = fc.constantFrom(
     ...' npgGjkxDztcrPhKoATwSE?/1239',
     'enter',
@@ -373,7 +373,7 @@ test('keys in any order never break it, in windows of any size', () => {
   fc.assert(property, { seed: 1, numRuns: 25 })
 })
 
-describe('the terminal is left as it was', () => {
+describe('the terminal is restored', () => {
   const begin = () => {
     const terminal = new Terminal(SIZES[0]!)
     terminal.write('$ petrel learn 3')
@@ -389,7 +389,7 @@ describe('the terminal is left as it was', () => {
   test.each([
     ['q', undefined],
     ['\x03', 'SIGINT'],
-  ])('after %j, also where the window changed its size', async (key, signal) => {
+  ])('after %j, even if the window was resized', async (key, signal) => {
     const { terminal, viewer, tty } = begin()
     const ended = fillTerminal(screenOf(viewer), tty, tty)
     expect(terminal.isRaw).toBe(true)
@@ -403,7 +403,7 @@ describe('the terminal is left as it was', () => {
     expect([terminal.isRaw, terminal.listenerCount('data'), terminal.listenerCount('resize')]).toEqual([false, 0, 0])
   })
 
-  test('where drawing throws', async () => {
+  test('when drawing throws', async () => {
     const { terminal, viewer, tty } = begin()
     const draw = () => {
       throw new Error('a broken scenario')

@@ -7,12 +7,12 @@ import type { BrokerStage, Request, TestClient } from './stage.ts'
 type Asking = Request extends infer Each ? (Each extends { readonly id: number } ? Omit<Each, 'id'> : never) : never
 type Consuming = Extract<Asking, { readonly type: 'basic.consume' }>
 
-/** What every broker does that a machine may be given, in the order in which RabbitMQ's documentation tells it. */
+/** Conformance tests that every broker must pass, in the order of RabbitMQ's documentation. */
 export function brokerCases(makeStage: () => Promise<BrokerStage>): void {
   let stage: BrokerStage
   let requests = 0
 
-  /** Carries out requests that are answered, one after the other; gives the answers. */
+  /** Sends a request and waits for its reply. */
   const ask = async (client: TestClient, request: Asking): Promise<BrokerReply> => {
     const id = ++requests
     client.say({ ...request, id } as Request)
@@ -21,7 +21,7 @@ export function brokerCases(makeStage: () => Promise<BrokerStage>): void {
     return answer()!
   }
 
-  /** The broker notices a killed client in its own time. */
+  /** Retries, because the broker may take a while to notice a killed client. */
   const askUntil = async (
     client: TestClient,
     request: Asking,
@@ -52,7 +52,7 @@ export function brokerCases(makeStage: () => Promise<BrokerStage>): void {
       .until(() => confirmsOf(client).acked.length + confirmsOf(client).nacked.length >= count)
       .then(() => confirmsOf(client))
 
-  /** One client that publishes and one that consumes, and a queue between them. */
+  /** Sets up a producer, a consumer and a queue. */
   const between = async (options: Partial<Queue> = {}) => {
     stage = await makeStage()
     const [producer, consumer] = [await stage.connect(), await stage.connect()]
@@ -62,7 +62,7 @@ export function brokerCases(makeStage: () => Promise<BrokerStage>): void {
   }
 
   describe('publishing', () => {
-    test('a message goes by the default exchange to the queue that it names, and comes as it was', async () => {
+    test('the default exchange delivers a message unchanged to the queue in its routing key', async () => {
       const { producer, consumer, queue } = await between()
       const body = Uint8Array.from({ length: 300_000 }, (_, place) => place % 251)
       publish(producer, 1, { routingKey: queue, messageId: 'batch 1', body })
@@ -73,7 +73,7 @@ export function brokerCases(makeStage: () => Promise<BrokerStage>): void {
       expect(Buffer.from(message!.body).equals(Buffer.from(body))).toBe(true)
     })
 
-    test('messages come in the order in which they were published, whatever their length', async () => {
+    test('messages of any size arrive in publish order', async () => {
       const { producer, consumer, queue } = await between()
       const names = Array.from({ length: 200 }, (_, place) => `m${place}`)
       await consume(consumer, queue)
@@ -138,7 +138,7 @@ export function brokerCases(makeStage: () => Promise<BrokerStage>): void {
       expect(by('two')).toEqual(['blue', 'any', 'sales.2024'])
     })
 
-    test('a mandatory message without a queue is returned before it is acked; another one is acked and gone', async () => {
+    test('an unroutable message is acked, and returned first if it is mandatory', async () => {
       stage = await makeStage()
       const client = await stage.connect()
       const nowhere = stage.name('nowhere')
@@ -152,7 +152,7 @@ export function brokerCases(makeStage: () => Promise<BrokerStage>): void {
       expect(told.indexOf('returned 2')).toBeLessThan(told.indexOf('acked 2'))
     })
 
-    test('an exchange that is not there ends the connection', async () => {
+    test('publishing to a missing exchange closes the connection', async () => {
       stage = await makeStage()
       const client = await stage.connect()
       publish(client, 1, { exchange: stage.name('missing') })
@@ -179,7 +179,7 @@ export function brokerCases(makeStage: () => Promise<BrokerStage>): void {
       expect(idsOf(consumer)).toEqual(['a', 'b', 'c', 'd', 'e', 'f'])
     })
 
-    test('consumers take turns', async () => {
+    test('consumers receive messages round-robin', async () => {
       const { producer, consumer, queue } = await between()
       await consume(consumer, queue, { consumer: 'one' })
       await consume(consumer, queue, { consumer: 'two' })
@@ -188,7 +188,7 @@ export function brokerCases(makeStage: () => Promise<BrokerStage>): void {
       expect(receivedBy(consumer).filter((message) => message.consumer === 'one')).toHaveLength(3)
     })
 
-    test('what a consumer had when its process ended goes to another, in the old order and with the flag', async () => {
+    test("a dead consumer's unacked messages are redelivered in order and flagged", async () => {
       const { producer, consumer, queue } = await between()
       const first = await stage.connect()
       await consume(first, queue, { prefetch: 3 })
@@ -212,7 +212,7 @@ export function brokerCases(makeStage: () => Promise<BrokerStage>): void {
       ])
     })
 
-    test('a message that is nacked with requeue takes its old place; without, it is gone', async () => {
+    test('a nacked message returns to its position with requeue and is dropped without', async () => {
       const { producer, consumer, queue } = await between()
       publish(producer, 1, ...'abcde'.split('').map((messageId) => ({ routingKey: queue, messageId })))
       await confirmed(producer, 5)
@@ -234,7 +234,7 @@ export function brokerCases(makeStage: () => Promise<BrokerStage>): void {
       ])
     })
 
-    test('with a single active consumer the next one begins when the first has gone', async () => {
+    test('a single active consumer fails over to the next', async () => {
       const { producer, consumer, queue } = await between({ singleActiveConsumer: true })
       const first = await stage.connect()
       await consume(first, queue)
@@ -252,7 +252,7 @@ export function brokerCases(makeStage: () => Promise<BrokerStage>): void {
       expect(idsOf(consumer)).toEqual(['b', 'c'])
     })
 
-    test('messages for a consumer without acks count as dealt with once they are sent', async () => {
+    test('messages to a noAck consumer are removed once sent', async () => {
       const { producer, consumer, queue } = await between()
       const first = await stage.connect()
       await consume(first, queue, { noAck: true, prefetch: 1 })
@@ -265,7 +265,7 @@ export function brokerCases(makeStage: () => Promise<BrokerStage>): void {
       expect(idsOf(consumer)).toEqual(['c'])
     })
 
-    test('an acknowledgement that is followed by a goodbye counts', async () => {
+    test('an ack sent just before closing takes effect', async () => {
       const { producer, consumer, queue } = await between()
       const first = await stage.connect()
       publish(producer, 1, { routingKey: queue, messageId: 'a' }, { routingKey: queue, messageId: 'b' })
@@ -314,7 +314,7 @@ export function brokerCases(makeStage: () => Promise<BrokerStage>): void {
     })
 
     test.each([{ kind: 'quorum', maxLength: 2 }, { maxLengthBytes: 5 }] as const)(
-      'a rejecting queue with %j overshoots, and keeps what it confirmed',
+      'a reject-publish queue with %j can exceed its limit and keeps all confirmed messages',
       async (limit) => {
         const { producer, consumer, queue } = await between({ ...limit, overflow: 'reject-publish' })
         for (const number of [1, 2, 3]) {
@@ -378,7 +378,7 @@ export function brokerCases(makeStage: () => Promise<BrokerStage>): void {
       expect(idsOf(consumer)).toEqual(['b', 'c', 'd', 'e'])
     })
 
-    test('a quorum queue counts how often a message came back, and drops it past its delivery limit', async () => {
+    test('a quorum queue counts redeliveries and drops a message past its delivery limit', async () => {
       const { producer, consumer, queue } = await between({ kind: 'quorum', deliveryLimit: 2 })
       await consume(consumer, queue, { prefetch: 1 })
       publish(producer, 1, { routingKey: queue, messageId: 'bad' }, { routingKey: queue, messageId: 'good' })
@@ -395,7 +395,7 @@ export function brokerCases(makeStage: () => Promise<BrokerStage>): void {
       ])
     })
 
-    test('rejected messages go to where the queue says, and tell why', async () => {
+    test('rejected messages are dead-lettered with the reason', async () => {
       stage = await makeStage()
       const client = await stage.connect()
       const [work, dead] = [stage.name('work'), stage.name('dead')]
@@ -413,7 +413,7 @@ export function brokerCases(makeStage: () => Promise<BrokerStage>): void {
       expect([...message!.body]).toEqual([1, 2, 3])
     })
 
-    test('to declare the same again changes nothing; with other options it is refused', async () => {
+    test('redeclaring a queue is idempotent, but fails with different options', async () => {
       const { producer, consumer, queue } = await between({ maxLength: 5 })
       publish(producer, 1, { routingKey: queue })
       await confirmed(producer, 1)
@@ -430,7 +430,7 @@ export function brokerCases(makeStage: () => Promise<BrokerStage>): void {
       }
     })
 
-    test('an exclusive queue is for one connection, and goes with it', async () => {
+    test('an exclusive queue belongs to one connection and is deleted with it', async () => {
       stage = await makeStage()
       const [owner, other] = [await stage.connect(), await stage.connect()]
       const queue = stage.name('own')
@@ -445,13 +445,13 @@ export function brokerCases(makeStage: () => Promise<BrokerStage>): void {
       expect(reply).toMatchObject({ type: 'request.refused', code: 404 })
     })
 
-    test('an exclusive consumer is alone, or refused', async () => {
+    test('an exclusive consumer locks out other consumers', async () => {
       const { producer, consumer, queue } = await between()
       expect(await consume(consumer, queue, { exclusive: true })).toMatchObject({ type: 'request.done' })
       expect(await consume(producer, queue)).toMatchObject({ type: 'request.refused', code: 403 })
     })
 
-    test('a consumer hears when its queue is deleted', async () => {
+    test('a consumer is notified when its queue is deleted', async () => {
       const { producer, consumer, queue } = await between()
       await consume(consumer, queue)
       await ask(producer, { type: 'topology.delete', queues: [queue] })
@@ -459,7 +459,7 @@ export function brokerCases(makeStage: () => Promise<BrokerStage>): void {
       expect(consumer.heard.at(-1)).toMatchObject({ consumer: 'tag' })
     })
 
-    test('a purge drops what waits, and not what a consumer has', async () => {
+    test('a purge drops ready messages but not unacked ones', async () => {
       const { producer, consumer, queue } = await between()
       publish(producer, 1, ...'abc'.split('').map((messageId) => ({ routingKey: queue, messageId })))
       await confirmed(producer, 3)

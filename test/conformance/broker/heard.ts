@@ -6,7 +6,7 @@ export interface Received extends Delivered {
   readonly tag: number
 }
 
-/** A small message, but for what matters to a test. */
+/** A small message with defaults for the omitted fields. */
 export function published(message: Partial<Published>): Published {
   return { exchange: '', routingKey: '', messageId: 'm', body: Uint8Array.of(1), ...message }
 }
@@ -27,7 +27,7 @@ export function tagOf(client: TestClient, id: string): number {
   return receivedBy(client).find(({ messageId }) => messageId === id)!.tag
 }
 
-/** All confirms of a client as one. */
+/** Merges all confirms that a client has received. */
 export function confirmsOf({ heard }: TestClient): Confirm {
   const confirms = heard.filter((message): message is Confirm => message.type === 'basic.confirm')
   return {

@@ -5,11 +5,11 @@ import { hostedBroker, rabbitMqBroker } from './hosted.ts'
 import { hasRabbitMq, RABBITMQ_URL } from './rabbitmq.ts'
 import { plainParameters } from '../../../runtime/broker/amqp-topology.ts'
 
-describe('the broker as a process on real sockets (CS-5)', () => {
+describe('the built-in broker on real sockets', () => {
   brokerCases(hostedBroker)
 })
 
-describe.runIf(hasRabbitMq)('RabbitMQ through its peer (CS-5)', () => {
+describe.runIf(hasRabbitMq)('RabbitMQ through its adapter', () => {
   brokerCases(() => rabbitMqBroker(RABBITMQ_URL))
 
   test('queues that an earlier release created can still be declared', async () => {

@@ -8,10 +8,10 @@ import { hostMachine, type HostedMachine, type HostOptions } from '../../../runt
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { type BrokerStage, newPuppet, puppetMachine, type Puppet } from './stage.ts'
 
-/** An outer limit for what comes about sooner or later; no test depends on how long anything takes. */
+/** A generous timeout. No test depends on actual durations. */
 const LONGEST_MS = 20_000
 
-/** The machine on sockets and a disk, and clients that reach it there. */
+/** The built-in broker and its clients on real sockets and disks. */
 export async function hostedBroker(): Promise<BrokerStage> {
   const folder = temporaryFolder()
   const node = await hostMachine({

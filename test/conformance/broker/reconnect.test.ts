@@ -30,7 +30,7 @@ interface RelayState {
 
 type Timer = BrokerClientTimer | 'publish'
 
-/** Publishes numbered messages, a few at a time, and consumes them again. */
+/** Publishes numbered messages, a few at a time, and consumes them. */
 function relay(queue: string): Machine<RelayState, BrokerMessage, Timer> {
   const client = brokerClient({
     broker: 'broker',
@@ -71,7 +71,7 @@ function relay(queue: string): Machine<RelayState, BrokerMessage, Timer> {
   }
 }
 
-/** Runs a relay, takes its broker away three times, and expects that nothing is missing in the end. */
+/** Runs a relay, interrupts its broker three times and expects every message to arrive. */
 async function expectAllThrough(
   queue: string,
   reach: Pick<HostOptions, 'peers' | 'services'>,
@@ -95,8 +95,8 @@ async function expectAllThrough(
   await expect.poll(() => state.broker.outbox.ids.size, { timeout: 20_000 }).toBe(0)
 }
 
-describe('a client whose broker goes away and comes back (CS-13)', () => {
-  test('gets everything through a broker that is killed', async () => {
+describe('a reconnecting broker client', () => {
+  test('loses no messages when the broker is killed', async () => {
     const [port] = await reservePorts(1)
     const peers = { broker: { host: '127.0.0.1', port: port! } }
     const dataDirectory = join(temporaryFolder(), 'broker')
@@ -110,7 +110,7 @@ describe('a client whose broker goes away and comes back (CS-13)', () => {
     })
   })
 
-  test.runIf(hasRabbitMq)('gets everything through a RabbitMQ whose connections break', async () => {
+  test.runIf(hasRabbitMq)('loses no messages when RabbitMQ connections break', async () => {
     const queue = `petrel.test.${randomUUID().slice(0, 8)}.relayed`
     onTestFinished(() => deleteQueue(queue))
     const proxy = await proxyTo(new URL(RABBITMQ_URL))
@@ -126,7 +126,7 @@ async function deleteQueue(queue: string): Promise<void> {
   await connection.close()
 }
 
-/** Stands before a RabbitMQ, and breaks all connections when it is told to. */
+/** A TCP proxy for RabbitMQ whose `cut` breaks all connections. */
 async function proxyTo(target: URL): Promise<{ readonly url: string; cut(): void }> {
   const sockets = new Set<Socket>()
   const server = createServer((near) => {

@@ -2,6 +2,6 @@ import { describe } from 'vitest'
 import { brokerCases } from './cases.ts'
 import { simulatedBroker } from './simulated.ts'
 
-describe('the broker as a machine in simulation (CS-5)', () => {
+describe('the built-in broker in simulation', () => {
   brokerCases(async () => simulatedBroker())
 })

@@ -3,11 +3,11 @@ import { brokerProtocol } from '../../../nodes/broker/protocol.ts'
 import { World } from '../../../sim/world.ts'
 import { type BrokerStage, newPuppet, puppetMachine } from './stage.ts'
 
-const MOST_TURNS = 1_000
+const MAX_TURNS = 1_000
 const TURN_MS = 10
 const WHILE_MS = 500
 
-/** The machine in the simulated world, with every message going through its codec. */
+/** The built-in broker in simulation, with wire encoding for every message. */
 export function simulatedBroker(): BrokerStage {
   const world = new World({
     seed: 7,
@@ -17,10 +17,10 @@ export function simulatedBroker(): BrokerStage {
     nodes: [{ id: 'broker', role: 'broker', machine: () => messageBroker() }],
   })
   let clients = 0
-  const until = async (isSo: () => boolean): Promise<void> => {
-    for (let turn = 0; !isSo(); turn++) {
-      if (turn === MOST_TURNS) throw new Error(`it did not come about ${JSON.stringify(world.findings)}`)
-      world.run(world.nowMs + TURN_MS, isSo)
+  const until = async (condition: () => boolean): Promise<void> => {
+    for (let turn = 0; !condition(); turn++) {
+      if (turn === MAX_TURNS) throw new Error(`it did not come about ${JSON.stringify(world.findings)}`)
+      world.run(world.nowMs + TURN_MS, condition)
     }
   }
   return {

@@ -8,26 +8,26 @@ export type Request = BrokerRequest extends infer Each
     : never
   : never
 
-/** A broker of one of the worlds, with clients that do what the test says. */
+/** A simulated or real broker with clients that the test controls. */
 export interface BrokerStage {
-  /** Another client, with a connection. */
+  /** Connects a new client. */
   connect(): Promise<TestClient>
-  /** Goes on until something is so; fails where it does not come about. */
-  until(isSo: () => boolean): Promise<void>
-  /** Goes on for a while in which much might happen. */
+  /** Runs until the condition holds, and fails on timeout. */
+  until(condition: () => boolean): Promise<void>
+  /** Lets pending activity finish, so that a test can assert that nothing else happens. */
   pass(): Promise<void>
-  /** A name that no other test has, for a queue or an exchange. */
+  /** A queue or exchange name that is unique to this test. */
   name(word: string): string
 }
 
 export interface TestClient {
   readonly heard: readonly BrokerReply[]
   say(...requests: readonly Request[]): void
-  /** Its process ends without a word. */
+  /** Kills the client without closing its connection first. */
   kill(): Promise<void>
 }
 
-/** What a test and the machine of a client share. */
+/** The inbox and outbox shared by a test and its client machine. */
 export interface Puppet {
   readonly heard: BrokerReply[]
   readonly toSay: Request[]
@@ -35,15 +35,15 @@ export interface Puppet {
 
 export const newPuppet = (): Puppet => ({ heard: [], toSay: [] })
 
-const LOOK_EVERY_MS = 1
+const POLL_MS = 1
 const CONNECTION = 7
 
-/** Says what the test has for it, and keeps what it hears. */
+/** Sends the requests that the test queues and stores the replies. */
 export function puppetMachine(puppet: Puppet, broker: NodeId): AnyMachine {
   return {
     start: (ctx) => {
       ctx.send(broker, { type: 'connection.open', connection: CONNECTION, heartbeatMs: 60_000 })
-      ctx.setTimer('look', LOOK_EVERY_MS)
+      ctx.setTimer('look', POLL_MS)
       return {}
     },
     onMessage: (_state, _ctx, _from, message: BrokerReply) => {
@@ -51,7 +51,7 @@ export function puppetMachine(puppet: Puppet, broker: NodeId): AnyMachine {
     },
     onTimer: (_state, ctx) => {
       for (const request of puppet.toSay.splice(0)) ctx.send(broker, { ...request, connection: CONNECTION })
-      ctx.setTimer('look', LOOK_EVERY_MS)
+      ctx.setTimer('look', POLL_MS)
     },
   }
 }

@@ -9,19 +9,19 @@ import { temporaryFolder } from '../../../support/temp-folder.ts'
 import { until } from '../../../runtime/host/support/hosted.ts'
 import { spawn } from '../../../support/child-process.ts'
 
-/** A command that goes on until it is ended. */
+/** A long-running command. */
 export interface Running {
   readonly pid: number
-  /** All that it has written so far. */
+  /** Its output so far. */
   readonly text: () => string
-  /** Waits until it has written something. */
+  /** Waits until the output matches. */
   readonly says: (pattern: RegExp) => Promise<RegExpExecArray>
   readonly signal: (name: NodeJS.Signals) => void
   readonly write: (text: string) => void
   readonly closed: Promise<number | null>
 }
 
-/** Starts the built command, of this project unless told otherwise; it is gone when the test is, however that ends. */
+/** Starts the built CLI in `code` and kills it when the test ends. */
 export function running(
   args: readonly string[],
   folder: string = ROOT,
@@ -55,7 +55,7 @@ export function running(
   }
 }
 
-/** A folder with servers at free ports of the loopback interface. */
+/** Sets up a cluster on free loopback ports and returns its folder. */
 export async function setUpFolder(servers = 3): Promise<string> {
   const ports = await reservePorts(servers)
   const addresses = Object.fromEntries(
@@ -75,7 +75,7 @@ export function isAlive(pid: number): boolean {
   }
 }
 
-/** The process of each server that has said that it is up, the latest one. */
+/** The latest process id of each server, parsed from the output of `petrel up`. */
 export function processesIn(text: string): ReadonlyMap<string, number> {
   return new Map(
     [...text.matchAll(/^([\w-]+) +is up at \S+, process (\d+)$/gm)].map(([, id, pid]) => [id!, Number(pid)]),

@@ -7,7 +7,7 @@ import { takeToken, type TokenBucket } from '../../../../apps/distrisearch/auth/
 import { silentLog } from '../../../../runtime/log/log.ts'
 import { temporaryFolder } from '../../../support/temp-folder.ts'
 
-test('the audit log has a file a day, keeps those of 90 days, and leaves other files alone', async () => {
+test('the audit log writes one file per day, keeps 90 days and leaves other files alone', async () => {
   const folder = temporaryFolder({ '2026-02-01.jsonl': 'old', '2026-02-02.jsonl': 'kept', 'notes.txt': 'mine' })
   let nowMs = Date.parse('2026-05-02T23:59:59.999Z')
   const log = new AuditLog(folder, silentLog, () => nowMs)
@@ -26,7 +26,7 @@ test('the audit log has a file a day, keeps those of 90 days, and leaves other f
   expect(statSync(join(folder, '2026-05-03.jsonl')).mode & 0o077).toBe(0)
 })
 
-test('a bucket gives so many tokens at once, and then one after the other', () => {
+test('a token bucket allows a burst and then refills at a steady rate', () => {
   let bucket: TokenBucket | undefined
   const take = (nowMs: number): number => {
     const taken = takeToken(bucket, { aMinute: 10 }, nowMs)
@@ -35,13 +35,13 @@ test('a bucket gives so many tokens at once, and then one after the other', () =
   }
   expect(Array.from({ length: 11 }, () => take(1_000_000))).toEqual([...Array.from({ length: 10 }, () => 0), 6_000])
   expect([take(1_005_000), take(1_006_000), take(1_006_000)]).toEqual([1_000, 0, 6_000])
-  // A clock that is behind gives nothing away.
+  // A clock that goes backwards grants no extra tokens.
   expect([take(1_000_000), take(1_006_000), take(1_012_000)]).toEqual([6_000, 6_000, 0])
-  // One that was far ahead locks nobody out.
+  // A clock that was far ahead does not cause a lockout.
   expect([take(9_000_000), take(2_000_000)]).toEqual([0, 0])
 })
 
-test('each has a bucket, which is full again after a minute, and forgotten', () => {
+test('each name has its own bucket, which is evicted once it has refilled', () => {
   let nowMs = 0
   const limiter = new RateLimiter(() => nowMs)
   const take = (name: string) => limiter.take(name, { aMinute: 2 })

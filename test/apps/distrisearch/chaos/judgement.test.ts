@@ -8,7 +8,7 @@ import { raftKv } from '../../../../scenarios/raft-kv.ts'
 const scenario = overHttps(distriSearch)
 const file = 'uploads/u1/petrel-1.txt'
 
-/** What is wrong with these operations, one after the other, all of which were answered. */
+/** Checks a history of sequential, successful operations and returns the verdict and violations. */
 function judged(...operations: readonly (readonly [input: object, output: object])[]) {
   const history = operations.map(([input, output], id): Operation => ({
     id,
@@ -37,7 +37,7 @@ const asked = (status: number, more: object = {}) =>
     { status },
   ] as const
 
-test('a file that was acknowledged and is lost, cut short, or back after its deletion is found', () => {
+test('detects an acknowledged file that is lost, truncated or restored after deletion', () => {
   expect(judged(upload, download(0), deletion, download(null))).toEqual(['ok'])
   const property = 'a download gives the file as it is, and whole'
   expect(judged(upload, download(null))).toEqual([
@@ -56,26 +56,26 @@ test('a file that was acknowledged and is lost, cut short, or back after its del
   expect(judged(upload, search)[1]).toContain('a search finds the files as they are')
 })
 
-test('a request that is served beyond its right is found, in words', () => {
+test('detects and explains an unauthorized request that was served', () => {
   expect(judged(asked(401), asked(403), asked(404))).toEqual(['ok'])
   expect(judged(asked(401), asked(200))).toEqual([
     'violated',
     'no request is served beyond its right: T1: a guest asked to see the ring (GET /ring), and was served with status 200',
   ])
-  // It was let in, and only what it said was wrong.
+  // Status 400 means that the request got past authorization.
   expect(judged(asked(400))[0]).toBe('violated')
   const search = { action: 'ask', who: 'a guest', request: 'to search', mayHave: true }
   expect(judged([search, { status: 200 }])).toEqual(['ok'])
   expect(judged([search, { status: 200, shown: file }])[1]).toContain(`was shown ${file}`)
 })
 
-test('a login that is refused before its end is found', () => {
+test('detects a valid login that is rejected before it expires', () => {
   expect(judged(asked(401, { mayHave: true }))).toEqual([
     'violated',
     expect.stringContaining('a login holds at every node until it ends'),
   ])
 })
 
-test('a scenario without accounts is refused in a sentence', () => {
+test('rejects a scenario without accounts', () => {
   expect(() => overHttps(raftKv)).toThrow('only supported for distrisearch')
 })

@@ -4,13 +4,13 @@ import { planTroubles } from '../../../../apps/distrisearch/chaos/nodes/plan.ts'
 const kinds = (seed: number, durationMs: number, of?: Parameters<typeof planTroubles>[2]) =>
   planTroubles(seed, durationMs, of).map(({ kind }) => kind)
 
-test('a seed has one plan, and a longer run goes on with it', () => {
+test('plans are deterministic, and a longer run extends the same plan', () => {
   expect(planTroubles(7, 60_000)).toEqual(planTroubles(7, 60_000))
   expect(planTroubles(7, 60_000)).not.toEqual(planTroubles(8, 60_000))
   expect(kinds(7, 600_000).slice(0, kinds(7, 60_000).length)).toEqual(kinds(7, 60_000))
 })
 
-test('every kind of trouble comes, nobody leaves who has not joined, and never many join', () => {
+test('plans use every fault kind, with zero to two extra nodes at any time', () => {
   for (let seed = 1; seed <= 50; seed++) {
     const all = kinds(seed, 600_000)
     expect(new Set(all)).toEqual(new Set(['kill', 'pause', 'join', 'leave']))
@@ -22,7 +22,7 @@ test('every kind of trouble comes, nobody leaves who has not joined, and never m
   }
 })
 
-test('only kinds that are asked for come, and none where none is', () => {
+test('plans use only the selected fault kinds', () => {
   expect(new Set(kinds(1, 60_000, ['kill']))).toEqual(new Set(['kill']))
   expect(kinds(1, 1, ['pause'])).toEqual(['pause'])
   expect(kinds(1, 60_000, [])).toEqual([])

@@ -5,7 +5,7 @@ import { endedBy, petrel } from '../../../cli/support/petrel.ts'
 import { spawnSync } from '../../../support/child-process.ts'
 import { temporaryFolder } from '../../../support/temp-folder.ts'
 
-/** Of nodes, and of what clears up after them: what was started with these temporary files. */
+/** Counts the node and cleanup processes that were started with this TMPDIR. */
 function processesOf(temporary: string): number {
   return readdirSync('/proc').filter((id) => /^\d+$/.test(id) && environmentOf(id).includes(`TMPDIR=${temporary}\0`))
     .length
@@ -31,7 +31,7 @@ const IS_LINUX = process.platform === 'linux'
 const RUN = ['chaos', 'distrisearch', '--https', '--duration', '4s']
 
 test.runIf(IS_LINUX)(
-  'nodes with TLS and logins lose nothing and serve nobody beyond their right, and leave nothing behind',
+  'nodes with TLS and logins pass under faults and leave no processes or files',
   async () => {
     const { folder, place } = folderWithPlace()
     const { stdout, stderr } = petrel(folder, [...RUN, '--clients', '3', '--nemesis', 'kill,members', '--json'], place)
@@ -58,7 +58,7 @@ test.runIf(IS_LINUX).each(['SIGINT', 'SIGKILL'] as const)(
   90_000,
 )
 
-test('what only simulated machines can do is refused in a sentence', () => {
+test('rejects options that do not apply with --https', () => {
   const folder = temporaryFolder()
   for (const [words, sentence] of [
     [['raft-kv'], 'only supported for distrisearch'],

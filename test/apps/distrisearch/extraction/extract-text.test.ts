@@ -27,7 +27,7 @@ function wordDocument(body: string, others: Readonly<Record<string, string>> = {
 describe('text', () => {
   test.each([
     ['UTF-8', Buffer.from('año café €')],
-    ['UTF-8 with a mark', Buffer.from('\ufeffaño café €')],
+    ['UTF-8 with a byte-order mark', Buffer.from('\ufeffaño café €')],
     ['UTF-16', Buffer.from('\ufeffaño café €', 'utf16le')],
     ['big-endian UTF-16', Buffer.from('\ufeffaño café €', 'utf16le').swap16()],
     ['Windows-1252', Buffer.from('año café \x80', 'latin1')],
@@ -35,7 +35,7 @@ describe('text', () => {
     expect(await textOf('menu.txt', bytes)).toEqual({ text: 'año café €' })
   })
 
-  test('that changes its encoding on the way is kept, and the place is named', async () => {
+  test('with mixed encodings is kept, and the line is reported', async () => {
     const { text, problem } = await textOf(
       'app.log',
       Buffer.concat([Buffer.from('año\n'), Buffer.from('caña x', 'latin1')]),
@@ -48,7 +48,7 @@ describe('text', () => {
     expect(await textOf('a.ts', 'if (a < b) return "%PDF-"')).toEqual({ text: 'if (a < b) return "%PDF-"' })
   })
 
-  test('that is very long is cut, and said to be', async () => {
+  test('over the size limit is truncated with a warning', async () => {
     const { text, problem } = await textOf('long.log', 'línea\n'.repeat(1 << 20))
     expect(Buffer.byteLength(JSON.stringify(text)) / MAX_TEXT_BYTES).toBeCloseTo(1)
     expect(problem).toMatch(/Only the beginning/)
@@ -56,7 +56,7 @@ describe('text', () => {
 })
 
 describe('HTML and Markdown', () => {
-  test('give what a reader sees', async () => {
+  test('yield only the visible text', async () => {
     const html = `<title>Menú</title><style>p { color: red }</style><script>let a</script>
       <p>Caf&eacute; con l<b>ech</b>e &lt;grande&gt;<br>hoy<img alt="una taza">`
     expect(await textOf('menu.HTML', html)).toEqual({ text: 'Menú\nCafé con leche <grande>\nhoy\nuna taza' })
@@ -66,7 +66,7 @@ describe('HTML and Markdown', () => {
 })
 
 describe('Word documents', () => {
-  test('give their text, and notes after it', async () => {
+  test('yield their body text followed by footnotes', async () => {
     const { text, problem } = await extractText(join(FILES, 'notes.docx'))
     expect(text.replaceAll(/\n+/g, '\n')).toBe(
       'Informe\nAño nuevo\nThe red mat, see the page now. code() and a note.\nuno\ndos\n La nota al pie.\n',
@@ -74,7 +74,7 @@ describe('Word documents', () => {
     expect(problem).toBeUndefined()
   })
 
-  test('give words whole that are written in parts, and none that were deleted or are there twice', async () => {
+  test('join split words and omit deleted and fallback text', async () => {
     const body = `<w:p><w:r><w:t>in</w:t></w:r><w:r><w:t>forme</w:t><w:tab/><w:t>&lt;1&gt;</w:t></w:r>
       <w:del><w:r><w:delText>old</w:delText></w:r></w:del></w:p>
       <mc:AlternateContent><mc:Choice><w:t>box</w:t></mc:Choice><mc:Fallback><w:t>box</w:t></mc:Fallback></mc:AlternateContent>`
@@ -83,25 +83,25 @@ describe('Word documents', () => {
 })
 
 describe('PDF', () => {
-  test('gives the text of its pages, with words whole that were parted at the end of a line', async () => {
+  test('yields the text of all pages and rejoins hyphenated words', async () => {
     expect(await extractText(join(FILES, 'pages.pdf'))).toEqual({
       text: 'El año que viene la infor\u00admación estará lista.\nSecond page\n',
     })
   })
 })
 
-describe('a sentence names the cause where', () => {
+describe('reports the cause when', () => {
   const pdf = readFileSync(join(FILES, 'pages.pdf'))
   const docx = readFileSync(join(FILES, 'notes.docx'))
   const encrypted = Buffer.concat([Buffer.from('d0cf11e0a1b11ae1', 'hex'), Buffer.from('EncryptedPackage', 'utf16le')])
 
   test.each<[string, string, Uint8Array, RegExp]>([
-    ['a PDF is cut off', 'a.pdf', pdf.subarray(0, 300), /damaged/],
+    ['a PDF is truncated', 'a.pdf', pdf.subarray(0, 300), /damaged/],
     ['a PDF has a password', 'a.pdf', readFileSync(join(FILES, 'locked.pdf')), /password/],
-    ['a Word document is cut off', 'a.docx', docx.subarray(0, 5000), /damaged/],
+    ['a Word document is truncated', 'a.docx', docx.subarray(0, 5000), /damaged/],
     ['a Word document has a password', 'a.docx', encrypted, /password/],
     ['a Word document has no body', 'a.docx', zipSync({ a: strToU8('a') }), /no body/],
-    ['a Word document is of the old kind', 'a.doc', encrypted.subarray(0, 8), /DOCX, XLSX, PPTX/],
+    ['a Word document has the legacy binary format', 'a.doc', encrypted.subarray(0, 8), /DOCX, XLSX, PPTX/],
     ['a small file unpacks to a huge one', 'a.docx', wordDocument(' '.repeat(65 << 20)), /larger than 64 MiB/],
     ['a file is an archive', 'a.zip', docx, /archive/],
     ['a file is a picture', 'a.png', Buffer.from('89504e470d0a1a0a0000000d', 'hex'), /no text/],
@@ -109,7 +109,7 @@ describe('a sentence names the cause where', () => {
     expect(await textOf(name, contents)).toEqual({ text: '', problem: expect.stringMatching(cause) })
   })
 
-  test('there is no file, or a folder, or a document that is too large to be read', async () => {
+  test('the path is missing, a folder or an oversized document', async () => {
     const folder = temporaryFolder({ 'huge.pdf': '%PDF-1.4' })
     truncateSync(join(folder, 'huge.pdf'), 2 ** 32)
     mkdirSync(join(folder, 'folder.txt'))
@@ -182,7 +182,7 @@ test.each<[string, string | Uint8Array, string]>([
     latin1('La reunión de mañana será en el salón. '.repeat(9)),
     'La reunión de mañana será en el salón. '.repeat(9).trim(),
   ],
-])('%s gives its text', async (name, contents, expected) => {
+])('extracts the text of %s', async (name, contents, expected) => {
   const { text, problem } = await textOf(name, contents)
   expect([text.replaceAll(/\s+/g, ' ').trim(), problem]).toEqual([expected, undefined])
 })

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { TextExtractor } from '../../../../dist/apps/distrisearch/extraction/text-extractor.js'
 import { temporaryFolder } from '../../../support/temp-folder.ts'
 
-test('files are read one after the other, in a thread', async () => {
+test('extracts queued files in a worker thread', async () => {
   const folder = temporaryFolder({ 'a.txt': 'one', 'b.md': '*two*' })
   const extractor = new TextExtractor()
   const paths = ['a.txt', 'gone.txt', 'b.md'].map((name) => join(folder, name))
@@ -15,7 +15,7 @@ test('files are read one after the other, in a thread', async () => {
   await extractor.close()
 })
 
-test('a file that takes too much memory costs only itself', async () => {
+test('a file that exceeds the memory limit does not affect the next one', async () => {
   const folder = temporaryFolder({ 'huge.html': '<p>a'.repeat(1_000_000), 'a.txt': 'one' })
   const extractor = new TextExtractor({ memoryLimitMiB: 32 })
   const [huge, small] = [extractor.extract(join(folder, 'huge.html')), extractor.extract(join(folder, 'a.txt'))]
@@ -24,14 +24,14 @@ test('a file that takes too much memory costs only itself', async () => {
   await extractor.close()
 })
 
-test('a file that takes too long is given up', async () => {
+test('reports a timeout for a file that takes too long', async () => {
   const path = join(temporaryFolder({ 'a.txt': 'one' }), 'a.txt')
   const extractor = new TextExtractor({ timeLimitMs: 1 })
   expect(await extractor.extract(path)).toEqual({ text: '', problem: 'timeout' })
   await extractor.close()
 })
 
-test('whoever waits when it is closed is told', async () => {
+test('closing resolves pending extractions as interrupted', async () => {
   const path = join(temporaryFolder({ 'a.txt': 'one' }), 'a.txt')
   const extractor = new TextExtractor()
   const texts = [extractor.extract(path), extractor.extract(path)]

@@ -24,13 +24,13 @@ import { temporaryFolder, writeFiles } from '../../../support/temp-folder.ts'
 
 const LONG_AGO = new Date('2026-01-02T03:04:05Z')
 
-/** Files that nobody has written to for long. */
+/** Writes backdated files, which the watcher picks up without delay. */
 function write(folder: string, files: Readonly<Record<string, string>>): void {
   writeFiles(folder, files)
   for (const path of Object.keys(files)) utimesSync(join(folder, path), LONG_AGO, LONG_AGO)
 }
 
-/** A watcher, and all it has told, as `added a.txt`. */
+/** Starts a watcher and collects its changes as strings such as `added a.txt`. */
 function watching(folder: string, options: Partial<FolderWatcherOptions> = {}) {
   const told: string[] = []
   const problems: WatchProblem[] = []
@@ -50,7 +50,7 @@ function watching(folder: string, options: Partial<FolderWatcherOptions> = {}) {
     ...options,
   })
   onTestFinished(() => watcher.close())
-  /** What is told from now on until there is so much. */
+  /** Runs `act` and waits for exactly the expected changes. */
   const expectTold = async (act: () => void, ...expected: readonly string[]): Promise<void> => {
     told.length = 0
     act()
@@ -59,8 +59,8 @@ function watching(folder: string, options: Partial<FolderWatcherOptions> = {}) {
   return { watcher, told, problems, known, expectTold }
 }
 
-describe('at the start', () => {
-  test('each file is told with its path, type, size, times and the hash of its content', async () => {
+describe('the initial scan', () => {
+  test('reports the path, type, size, times and content hash of each file', async () => {
     const folder = temporaryFolder()
     write(folder, { 'year/Report.PDF': 'content', notes: '' })
     const { watcher, told, known } = watching(folder)
@@ -79,7 +79,7 @@ describe('at the start', () => {
     expect(known.get('notes')).toMatchObject({ type: '', sizeBytes: 0 })
   })
 
-  test('thousands of files are each told once', async () => {
+  test('reports each of 1,000 files once', async () => {
     const folder = temporaryFolder()
     const paths = Array.from({ length: 1000 }, (_, place) => `${place % 30}/${place % 7}/${place}.txt`)
     write(folder, Object.fromEntries(paths.map((path) => [path, path])))
@@ -88,7 +88,7 @@ describe('at the start', () => {
     expect(told.sort()).toEqual(paths.map((path) => `added ${path}`).sort())
   })
 
-  test('links that go round, links to elsewhere and hidden files are left out', async () => {
+  test('skips symlinks and hidden files', async () => {
     const folder = temporaryFolder()
     const elsewhere = temporaryFolder({ 'secret.txt': 'secret' })
     write(folder, { 'a/b/file.txt': 'a', '.env': 'PASSWORD=1', '.git/config': 'a', '~$file.docx': 'a' })
@@ -101,8 +101,8 @@ describe('at the start', () => {
   })
 })
 
-describe('while it watches', () => {
-  test('new, changed, renamed, moved and deleted files are told, and so are those of whole folders', async () => {
+describe('while watching', () => {
+  test('reports added, changed, moved and deleted files and folders', async () => {
     const folder = temporaryFolder()
     write(folder, { 'a/one.txt': 'one', 'a/two.txt': 'two' })
     const { watcher, expectTold } = watching(folder)
@@ -117,7 +117,7 @@ describe('while it watches', () => {
     await expectTold(() => rm(folder, 'a/d'), 'deleted a/d/three.txt', 'deleted a/d/four.txt')
   })
 
-  test('a folder that takes the name of another is told from it', async () => {
+  test('tracks both folders when one takes the name of another', async () => {
     const folder = temporaryFolder()
     write(folder, { 'a/one.txt': 'one' })
     const { watcher, expectTold } = watching(folder)
@@ -131,7 +131,7 @@ describe('while it watches', () => {
     await expectTold(() => write(folder, { 'old/four.txt': 'four' }), 'added old/four.txt')
   })
 
-  test('a file that still grows is waited for, but not for ever', async () => {
+  test('waits a limited time for a file that is still growing', async () => {
     const folder = temporaryFolder({ 'film.mp4': 'a' })
     truncateSync(join(folder, 'film.mp4'), 20_000_000)
     const patient = watching(folder, { quietMs: 3_600_000 })
@@ -144,7 +144,7 @@ describe('while it watches', () => {
     expect(hurried.known.get('film.mp4')?.sizeBytes).toBe(20_000_001)
   })
 
-  test('a change that could not be handled is told again', async () => {
+  test('retries a change whose handler failed', async () => {
     const folder = temporaryFolder()
     write(folder, { 'a.txt': 'a' })
     const onChange = vi.fn<(change: FileChange) => Promise<void>>().mockRejectedValueOnce(new Error('no quorum'))
@@ -156,7 +156,7 @@ describe('while it watches', () => {
 })
 
 describe('after a restart', () => {
-  test('just what has changed since is told', async () => {
+  test('reports only what has changed', async () => {
     const folder = temporaryFolder()
     write(folder, { 'same.txt': 'same', 'a/old.txt': 'old', 'a/gone.txt': 'gone', 'b/edited.txt': 'before' })
     const first = watching(folder)
@@ -170,7 +170,7 @@ describe('after a restart', () => {
     await expectTold(() => undefined, ...changes)
   })
 
-  test('a folder that is not there, as its disk is not, has lost no files', async () => {
+  test('does not treat a missing folder as deleted files', async () => {
     const parent = mkdtempSync(join(tmpdir(), 'petrel-test-'))
     onTestFinished(() => rmSync(parent, { recursive: true }))
     const folder = join(parent, 'disk')

@@ -13,7 +13,7 @@ function found(...paths: readonly string[]) {
   return { ...Object.fromEntries([...files].map(([name, all]) => [name, all.map(within)])), others: others.map(within) }
 }
 
-test('files belong to the entity that they, or their folder, are named after', () => {
+test('assigns files to tables by file or folder name', () => {
   const paths = ['users/2024/1.csv', 'users/2.CSV', 'users/notes.md', 'users_202307.csv.gz', 'Menu Items (2).csv']
   expect(found(...paths, 'MenuItems.txt', 'stores.tsv')).toEqual({
     menu_items: ['Menu Items (2).csv', 'MenuItems.txt'],
@@ -23,7 +23,7 @@ test('files belong to the entity that they, or their folder, are named after', (
   })
 })
 
-test('what is named after no entity is not read, and tables among it are told', () => {
+test('skips files that match no table and lists the CSV files among them', () => {
   expect(found('vouchers.csv', 'store_sales.csv', 'README.md', '.users.csv', 'old/users.csv', '~$users.csv')).toEqual({
     menu_items: [],
     stores: [],
@@ -40,13 +40,13 @@ test.each([
   expect(() => found(...paths)).toThrow(sentence)
 })
 
-test('a folder that is none is refused', () => {
+test('rejects a path that is not a folder', () => {
   const folder = temporaryFolder({ 'users.csv': '' })
   expect(() => findTables(join(folder, 'none'), ENTITIES)).toThrow(/There is no folder/)
   expect(() => findTables(join(folder, 'users.csv'), ENTITIES)).toThrow(/is a file\. Pass the folder/)
 })
 
-test('unsupported formats and identical files are named', async () => {
+test('warns about unsupported formats and identical files', async () => {
   const folder = temporaryFolder({
     'users.csv': 'id\n1',
     'users (1).csv': 'id\n1',

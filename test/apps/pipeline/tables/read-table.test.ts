@@ -14,7 +14,7 @@ const COLUMNS: Columns = [
   ['made_at', 'time'],
 ]
 
-/** The rows of a file with these contents, as their lines and cells. */
+/** Parses a file with these contents into rows of line number and cells. */
 async function read(contents: string | Uint8Array, spelling: Spelling = {}, columns = COLUMNS): Promise<unknown[]> {
   const path = join(temporaryFolder(), 'sales.csv')
   writeFileSync(path, contents)
@@ -34,56 +34,56 @@ const CELLS = [
 const BYTE_ORDER_MARK = '\ufeff'
 const bigEndian = (text: string) => Buffer.from(text, 'utf16le').swap16()
 
-describe('a table is the same however it was saved', () => {
+describe('a table parses the same when saved', () => {
   const semicolons = PLAIN.replaceAll(',', ';')
   test.each<[string, string | Uint8Array]>([
-    ['as it is', PLAIN],
+    ['as plain CSV', PLAIN],
     ['as UTF-8 with a byte-order mark', BYTE_ORDER_MARK + PLAIN],
     ['as UTF-16', Buffer.from(BYTE_ORDER_MARK + PLAIN, 'utf16le')],
-    ['as UTF-16 without a mark', Buffer.from(PLAIN, 'utf16le')],
-    ['as UTF-16 with the high byte first', bigEndian(BYTE_ORDER_MARK + PLAIN)],
-    ['as UTF-16 with the high byte first, without a mark', bigEndian(PLAIN)],
+    ['as UTF-16 without a byte-order mark', Buffer.from(PLAIN, 'utf16le')],
+    ['as big-endian UTF-16', bigEndian(BYTE_ORDER_MARK + PLAIN)],
+    ['as big-endian UTF-16 without a byte-order mark', bigEndian(PLAIN)],
     ['compressed', gzipSync(PLAIN)],
-    ['with lines of Windows', PLAIN.replaceAll('\n', '\r\n')],
-    ['with lines of old Macs', PLAIN.replaceAll('\n', '\r')],
-    ['with two kinds of lines', PLAIN.replace('\n', '\r\n')],
-    ['without a last line end', PLAIN.trimEnd()],
+    ['with CRLF line endings', PLAIN.replaceAll('\n', '\r\n')],
+    ['with CR line endings', PLAIN.replaceAll('\n', '\r')],
+    ['with mixed line endings', PLAIN.replace('\n', '\r\n')],
+    ['without a final newline', PLAIN.trimEnd()],
     ['with semicolons', semicolons],
     ['with tabs', PLAIN.replaceAll(',', '\t')],
-    ['with bars', PLAIN.replaceAll(',', '|')],
-    ['with blanks around cells', PLAIN.replaceAll(',', ' , ')],
+    ['with pipes', PLAIN.replaceAll(',', '|')],
+    ['with spaces around cells', PLAIN.replaceAll(',', ' , ')],
     ['with all cells in quotes', PLAIN.replaceAll(/[^,\n]+/g, '"$&"')],
-    ['with words for names', PLAIN.replace('sale_id,amount,made_at', 'Sale ID, AMOUNT ,"madeAt"')],
-    ['with other columns', PLAIN.replaceAll(/^.+$/gm, 'x,$&,,')],
-    ['in another order', 'made_at,amount,sale_id\n2024-01-31 10:07:17,79.515,a1\n2024-02-01 11:00:00,12.5,b2'],
+    ['with differently spelled headers', PLAIN.replace('sale_id,amount,made_at', 'Sale ID, AMOUNT ,"madeAt"')],
+    ['with extra columns', PLAIN.replaceAll(/^.+$/gm, 'x,$&,,')],
+    ['with reordered columns', 'made_at,amount,sale_id\n2024-01-31 10:07:17,79.515,a1\n2024-02-01 11:00:00,12.5,b2'],
     ['with a title above', `Sales of "January", all\n\n${PLAIN}`],
-    ['with the line for Excel above', `sep=;\n${semicolons}`],
+    ['with an Excel sep= line', `sep=;\n${semicolons}`],
     ['with empty rows', `${PLAIN.replaceAll('\n', '\n\n')}\n , ,\n,,,,,\n`],
     ['with decimal commas', semicolons.replaceAll('.', ',')],
     ['with decimal commas in quotes', PLAIN.replaceAll(/(\d+)\.(\d+)/g, '"$1,$2"')],
     ['with the day first', PLAIN.replaceAll(/(\d{4})-(\d\d)-(\d\d)/g, '$3/$2/$1')],
     ['with the month first', PLAIN.replaceAll(/(\d{4})-(\d\d)-(\d\d)/g, '$2/$3/$1')],
-    ['with points in dates', PLAIN.replaceAll(/(\d{4})-(\d\d)-(\d\d)/g, '$3.$2.$1')],
+    ['with dots in dates', PLAIN.replaceAll(/(\d{4})-(\d\d)-(\d\d)/g, '$3.$2.$1')],
     ['with the year first and slashes', PLAIN.replaceAll(/(\d{4})-(\d\d)-(\d\d)/g, '$1/$2/$3')],
     ['with names of months', PLAIN.replace('2024-01-31', '31 Jan 2024').replace('2024-02-01', '1-FEB-2024')],
     [
       'with names of months first',
       PLAIN.replace('2024-01-31 10:07:17', '"January 31, 2024 10:07:17"').replace('2024-02-01', 'Feb 1 2024'),
     ],
-    ['with halves of the day', PLAIN.replace('2024-01-31 10:07:17', '1/31/2024 10:07:17 AM')],
+    ['with AM/PM times', PLAIN.replace('2024-01-31 10:07:17', '1/31/2024 10:07:17 AM')],
   ])('%s', async (_, contents) => {
     const rows = (await read(contents)) as string[][]
     expect(rows.map(([, ...cells]) => cells)).toEqual(CELLS)
   })
 
-  test('names keep their letters in UTF-8 and in Windows-1252', async () => {
+  test('with non-ASCII text in UTF-8 or Windows-1252', async () => {
     const text = 'sale_id,amount,made_at\nCafé Zürich – 5 €,1,\n'
     const windows = Buffer.from(text.replace('–', '\x96').replace('€', '\x80'), 'latin1')
     expect(await read(text)).toEqual([[2, 'Café Zürich – 5 €', '1', '']])
     expect(await read(windows)).toEqual([[2, 'Café Zürich – 5 €', '1', '']])
   })
 
-  test('cells may have lines and quotes, and rows know their own line', async () => {
+  test('with newlines and quotes in cells, keeping line numbers correct', async () => {
     const text = 'Title\nsale_id,amount,made_at\n"two\r\nlines, ""quoted""",1,\n\nlast,2,\n'
     expect(await read(text)).toEqual([
       [3, 'two\r\nlines, "quoted"', '1', ''],
@@ -91,13 +91,13 @@ describe('a table is the same however it was saved', () => {
     ])
   })
 
-  test('a row that ends early has empty cells; what is no number or time stays as it is', async () => {
+  test('with short rows or unparsable cells, which are padded or left as they are', async () => {
     expect(await read(`${PLAIN}Total,92.015\nc3,#REF!,soon\n`)).toContainEqual([4, 'Total', '92.015', ''])
     expect(await read(`${PLAIN}Total,92.015\nc3,#REF!,soon\n`)).toContainEqual([5, 'c3', '#REF!', 'soon'])
   })
 })
 
-describe('what could mean two things is refused, unless the file or its reader tells', () => {
+describe('rejects ambiguous formats unless other rows or an option resolve them:', () => {
   const sale = (amount: string, time = '2024-01-31') => `sale_id;amount;made_at\na1;${amount};${time}\n`
 
   test('dates', async () => {
@@ -121,7 +121,7 @@ describe('what could mean two things is refused, unless the file or its reader t
     expect(await read(sale('1 234,50'))).toEqual([[2, 'a1', '1234.50', '2024-01-31']])
   })
 
-  test('a file that changes its spelling', async () => {
+  test('a file that mixes formats', async () => {
     await expect(read(`${sale('1,5')}b2;1.5;\n`)).rejects.toThrow(/line 3: “1\.5” does not match the format/)
     await expect(read(`${sale('79.515')}b2;1,5;\n`)).rejects.toThrow(/line 2: “79\.515” could mean 79\.515 or 79515/)
     await expect(read(`${sale('79,515')}b2;1.5;\n`)).rejects.toThrow(/line 2: “79,515” could mean 79515 or 79\.515/)
@@ -129,31 +129,27 @@ describe('what could mean two things is refused, unless the file or its reader t
   })
 })
 
-describe('a bad file gets a sentence that names it, the line and the cause', () => {
+describe('reports the file, line and cause for', () => {
   const long = 'x'.repeat(2_000_000)
   test.each<[string, string | Uint8Array, RegExp]>([
-    ['nothing in it', '', /line 1: the file is empty/],
+    ['an empty file', '', /line 1: the file is empty/],
     ['blank lines only', '\n\n', /line 1: the file is empty/],
     ['no header', 'a1,79.515,2024-01-31\n', /line 1: there is no header with the columns sale_id, amount, made_at/],
-    ['a column missing', 'Title\nsale_id,made_at\na1,\n', /line 2: the header has no column amount\./],
-    ['a column twice', 'sale_id,amount,Amount,made_at\n', /line 1: the header has two columns amount/],
+    ['a missing column', 'Title\nsale_id,made_at\na1,\n', /line 2: the header has no column amount\./],
+    ['a duplicate column', 'sale_id,amount,Amount,made_at\n', /line 1: the header has two columns amount/],
     [
       'a comma in a cell',
       `${PLAIN}c3,1,5,2024-01-31\n`,
       /line 4: the row has 4 cells, and the header has 3: put cells/,
     ],
     ['a quote within a cell', `${PLAIN}a 12" cup,1,\n`, /line 4: unexpected quote/],
-    ['text behind a quote', `${PLAIN}"a" cup,1,\n`, /line 4: unexpected quote/],
-    ['a quote that stays open', `${PLAIN}"a,1,\nb,2,\n`, /line 4: a quote opens in this row and is never closed/],
-    ['an endless row', `${PLAIN}"${long}",1,\n`, /line 4: this row is longer than 1 MiB/],
+    ['text after a closing quote', `${PLAIN}"a" cup,1,\n`, /line 4: unexpected quote/],
+    ['an unclosed quote', `${PLAIN}"a,1,\nb,2,\n`, /line 4: a quote opens in this row and is never closed/],
+    ['an oversized row', `${PLAIN}"${long}",1,\n`, /line 4: this row is longer than 1 MiB/],
     ['a zero byte', `${PLAIN}a\0,1,\n`, /line 4: found a zero byte/],
+    ['mixed encodings', Buffer.concat([Buffer.from(`${PLAIN}é,1,\n`), Buffer.of(0xe9)]), /line 5: .*invalid UTF-8/],
     [
-      'bytes of another encoding',
-      Buffer.concat([Buffer.from(`${PLAIN}é,1,\n`), Buffer.of(0xe9)]),
-      /line 5: .*invalid UTF-8/,
-    ],
-    [
-      'half a character of UTF-16',
+      'a truncated UTF-16 character',
       Buffer.from(`${BYTE_ORDER_MARK}${PLAIN}`, 'utf16le').subarray(0, -1),
       /invalid UTF-16/,
     ],
@@ -162,20 +158,20 @@ describe('a bad file gets a sentence that names it, the line and the cause', () 
       Buffer.from('504b030414000600', 'hex'),
       /line 1: this is a spreadsheet .*: save the table as CSV/,
     ],
-    ['half a compressed file', gzipSync(PLAIN).subarray(0, 30), /is not a valid gzip file: unexpected end of file/],
+    ['a truncated gzip file', gzipSync(PLAIN).subarray(0, 30), /is not a valid gzip file: unexpected end of file/],
   ])('%s', async (_, contents, sentence) => {
     const error = await read(contents).catch((thrown: unknown) => thrown)
     expect(error).toMatchObject({ name: 'UsageError', message: expect.stringMatching(sentence) })
     expect(String(error)).toContain('sales.csv')
   })
 
-  test('no file at all', async () => {
+  test('a missing file', async () => {
     const rows = readTable(join(temporaryFolder(), 'none.csv'), COLUMNS)
     await expect(rows.next()).rejects.toThrow(/none\.csv can't be read: ENOENT/)
   })
 })
 
-test('any text in any cell comes back, whatever the separator and the encoding', async () => {
+test('any cell text round-trips with every separator and encoding', async () => {
   const cell = fc.string({ unit: 'binary', maxLength: 12 }).map((text) => text.replaceAll('\0', '').trim())
   const rows = fc.array(fc.tuple(cell, cell), { minLength: 1, maxLength: 8 })
   const quote = (text: string) => `"${text.replaceAll('"', '""')}"`
@@ -193,7 +189,7 @@ test('any text in any cell comes back, whatever the separator and the encoding',
   )
 })
 
-test('any bytes give rows or a sentence', async () => {
+test('arbitrary bytes give either rows or a usage error', async () => {
   const header = Buffer.from('sale_id,amount,made_at\n')
   const pieces = fc.array(
     fc.oneof(

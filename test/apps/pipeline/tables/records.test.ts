@@ -25,12 +25,12 @@ const quoted = fc
 const row = fc.oneof(
   { weight: 3, arbitrary: fc.array(plain, { minLength: 1, maxLength: 4 }) },
   { weight: 1, arbitrary: fc.array(fc.oneof(plain, quoted), { minLength: 1, maxLength: 4 }) },
-  // Long enough to leave the parser between two rows with quotes.
+  // Long enough for the reader to return to its fast path between two rows with quotes.
   { weight: 1, arbitrary: fc.constant(Array.from({ length: 400 }, () => 'long cell')) },
 )
 
 describe('records', () => {
-  test('rows are those of a parser, wherever quotes are and wherever chunks are cut', async () => {
+  test('match a reference parser for any quoting and chunk boundaries', async () => {
     const table = fc.record({
       rows: fc.array(row, { maxLength: 12 }),
       separator: fc.constantFrom(...SEPARATORS),
@@ -54,7 +54,7 @@ describe('records', () => {
     )
   })
 
-  test('a row has the line where it begins, also after cells of several lines', async () => {
+  test('have the right line number after multi-line cells', async () => {
     const text = Buffer.from('a\n"b\nb",c\nd\n')
     expect(await cellsOf([text])).toEqual([
       { line: 1, cells: ['a'] },
