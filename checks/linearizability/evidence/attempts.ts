@@ -6,7 +6,7 @@ import type { Budget } from '../search/moves.ts'
 import { Operations } from '../calls/operations.ts'
 import { Problem } from '../search/problem.ts'
 
-/** A partial order of operations that cannot be extended. */
+/** A partial linearization that cannot be extended. */
 export interface DeadEnd<Input = unknown, Output = unknown> {
   readonly order: readonly Entry<Input, Output>[]
   readonly state: unknown

@@ -12,8 +12,8 @@ import { keyInWords } from '../history/transaction.ts'
 import { Writes } from '../history/writes.ts'
 
 /**
- * What registers that are overwritten tell of the transactions that wrote and read them. A register does not show its
- * past, so that less of the order of versions is known than of lists: Kingsbury and Alvaro, 2020, section 5.2.
+ * Infers dependencies and anomalies from a read-write register history. A register does not reveal its earlier values,
+ * so less of the version order is known than for lists (Kingsbury and Alvaro, 2020, section 5.2).
  */
 export function inferFromRegisters(
   table: TransactionTable,
@@ -39,7 +39,7 @@ export function inferFromRegisters(
   const { offsets, targets, kinds } = versionGraph(table, writes, uses, assumptions, findings)
   const follows: (readonly [number, number])[] = []
   for (let version = 0; version < writes.count + table.keys.length; version++) {
-    // What follows only because it was read follows its writer by the edge of that read already.
+    // An order inferred from a read needs no `WW` edge, since the read's `WR` edge already implies it.
     const later = new Set<number>()
     for (let edge = offsets[version]!; edge < offsets[version + 1]!; edge++) {
       const next = targets[edge]!
@@ -68,7 +68,7 @@ export function inferFromRegisters(
   }
 }
 
-/** Two transactions that read the same version of a register and then wrote it. */
+/** Reports lost updates: two transactions that read the same version of a register and then wrote it. */
 function checkUpdates(
   uses: readonly RegisterUse[],
   findings: Findings,
