@@ -5,7 +5,7 @@ interface Issue {
 
 const MOST_CHARACTERS = 500
 
-/** What a schema has against a value, in a few words for people: the first few places, and what is wrong there. */
+/** Formats a schema error as a short message with its first three issues. */
 export function schemaWords(error: { readonly message: string; readonly issues?: readonly Issue[] }): string {
   if (error.issues === undefined) return error.message.slice(0, MOST_CHARACTERS)
   return error.issues

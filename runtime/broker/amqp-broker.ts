@@ -5,8 +5,8 @@ import type { RabbitMqOptions } from './amqp-topology.ts'
 import { AmqpConnection, type ConnectionClass } from './amqp-connection.ts'
 
 /**
- * A RabbitMQ as the broker of a machine: a peer that takes the same messages as the embedded broker, and answers with the
- * same ones. It connects when the machine asks for it, and leaves it to the machine to try again.
+ * Adapts RabbitMQ to the embedded broker's message protocol, as a peer of a machine. It connects when the machine asks
+ * it to, and leaves reconnecting to the machine.
  */
 export class AmqpBroker implements PeerService {
   private readonly Connection: ConnectionClass
@@ -30,8 +30,8 @@ export class AmqpBroker implements PeerService {
     const { connection } = request
     if (request.type === 'connection.open') {
       void this.current?.close()
-      const say = (reply: BrokerReply): void => void this.deliver(reply)
-      this.current = new AmqpConnection(this.Connection, { url: this.url, ...this.options }, request, say)
+      const onReply = (reply: BrokerReply): void => void this.deliver(reply)
+      this.current = new AmqpConnection(this.Connection, { url: this.url, ...this.options }, request, onReply)
     } else if (this.current?.isOpen === true && this.current.number === connection) this.current.carryOut(request)
     else if (request.type !== 'connection.close')
       this.deliver({ type: 'connection.closed', connection, reason: 'there is no such connection' } as BrokerReply)

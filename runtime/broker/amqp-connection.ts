@@ -15,19 +15,19 @@ import { AmqpPublisher } from './amqp-publisher.ts'
 import { queueParameters, type RabbitMqOptions, refusalCode, plainParameters } from './amqp-topology.ts'
 import type { Queue } from '../../nodes/broker/topology.ts'
 
-/** The library's, which is loaded where it is wanted. */
+/** The `Connection` class of rabbitmq-client, which is loaded on demand. */
 export type ConnectionClass = new (options: ConnectionOptions) => Connection
 
-type Say = (reply: BrokerReply) => void
+type OnReply = (reply: BrokerReply) => void
 
-/** How long an end in good order may take. */
+/** The timeout for a graceful close. */
 const CLOSE_MS = 1_000
-type Answered = Declare | Delete | Purge | Consume | Cancel
+type RpcRequest = Declare | Delete | Purge | Consume | Cancel
 
 /**
- * One connection of a machine. It has two to RabbitMQ: one that is low on memory reads no more from those that publish, and
- * would hear of no acknowledgement there. The library would connect again by itself; here an end is an end, as the machine
- * has its own way to begin anew.
+ * One logical broker connection. It uses separate AMQP connections for publishing and consuming, because under a memory
+ * alarm RabbitMQ stops reading from publishers and would miss their acks. The library's automatic reconnect is not
+ * used, since the machine has its own recovery.
  */
 export class AmqpConnection {
   readonly number: number
@@ -35,9 +35,9 @@ export class AmqpConnection {
   private readonly publishing: Connection
   private readonly publisher: AmqpPublisher
   private readonly consumers: AmqpConsumers
-  private readonly say: Say
+  private readonly say: OnReply
   private readonly options: RabbitMqOptions
-  /** Requests are carried out one after the other. */
+  /** Serializes requests. */
   private requests: Promise<void> = Promise.resolve()
   private hasEnded = false
   private readonly olderQueues = new Set<string>()
@@ -46,7 +46,7 @@ export class AmqpConnection {
     Connection: ConnectionClass,
     { url, ...options }: RabbitMqOptions & { readonly url: string },
     { connection, heartbeatMs }: OpenConnection,
-    say: Say,
+    say: OnReply,
   ) {
     this.options = options
     this.number = connection
@@ -92,14 +92,14 @@ export class AmqpConnection {
     }
   }
 
-  /** Ends in good order: what the machine has acknowledged arrives, unless RabbitMQ is silent. */
+  /** Closes gracefully, so that pending acks are delivered unless RabbitMQ is unresponsive. */
   async close(): Promise<void> {
     if (this.hasEnded) return
     this.hasEnded = true
     this.consumers.close()
     this.publisher.close()
-    const patience = new Promise((resolve) => setTimeout(resolve, CLOSE_MS).unref())
-    await Promise.race([Promise.allSettled([this.consuming.close(), this.publishing.close()]), patience])
+    const timeout = new Promise((resolve) => setTimeout(resolve, CLOSE_MS).unref())
+    await Promise.race([Promise.allSettled([this.consuming.close(), this.publishing.close()]), timeout])
     this.destroy()
   }
 
@@ -121,10 +121,10 @@ export class AmqpConnection {
     if (this.hasEnded) return
     this.hasEnded = true
     this.destroy()
-    this.say({ type: 'connection.closed', connection: this.number, reason: sentenceOf(error) })
+    this.say({ type: 'connection.closed', connection: this.number, reason: errorMessage(error) })
   }
 
-  private async answer(request: Answered): Promise<void> {
+  private async answer(request: RpcRequest): Promise<void> {
     const { id } = request
     try {
       const queues = await this.ask(request)
@@ -132,7 +132,7 @@ export class AmqpConnection {
     } catch (error) {
       const code = refusalCode(error)
       if (code === undefined) this.fail(error)
-      else this.reply({ type: 'request.refused', connection: this.number, id, code, reason: sentenceOf(error) })
+      else this.reply({ type: 'request.refused', connection: this.number, id, code, reason: errorMessage(error) })
     }
   }
 
@@ -140,7 +140,7 @@ export class AmqpConnection {
     if (!this.hasEnded) this.say(reply)
   }
 
-  private async ask(request: Answered): Promise<readonly QueueFigures[] | undefined> {
+  private async ask(request: RpcRequest): Promise<readonly QueueFigures[] | undefined> {
     switch (request.type) {
       case 'topology.declare':
         return this.declare(request)
@@ -175,20 +175,20 @@ export class AmqpConnection {
   }
 
   private async declare({ exchanges = [], queues = [], bindings = [] }: Declare): Promise<readonly QueueFigures[]> {
-    const figures: QueueFigures[] = []
+    const stats: QueueFigures[] = []
     for (const { exchange, kind, durable = true } of exchanges)
       await this.consuming.exchangeDeclare({ exchange, type: kind, durable })
     for (const queue of queues) {
       const { messageCount, consumerCount } = await this.declareQueue(queue)
-      figures.push({ queue: queue.queue, messages: messageCount, consumers: consumerCount })
+      stats.push({ queue: queue.queue, messages: messageCount, consumers: consumerCount })
     }
     for (const { exchange, queue, routingKey = '' } of bindings)
       await this.consuming.queueBind({ exchange, queue, routingKey })
-    return figures
+    return stats
   }
 }
 
-function sentenceOf(error: unknown): string {
+function errorMessage(error: unknown): string {
   return error instanceof Error
     ? error.message.replace(/^undefined: /, '') || String((error as { code?: unknown }).code)
     : String(error)

@@ -7,9 +7,9 @@ interface Delivery {
 }
 
 /**
- * The consumers of a machine, each on a channel of its own, so that a refused one takes no other with it. Delivery tags are
- * counted by channel; the machine's are counted over all of them. The library's own consumers settle messages by
- * themselves, and requeue for ever what a handler throws at: they are not used.
+ * A machine's consumers. Each has its own channel, so that an error on one does not close the others. AMQP numbers
+ * deliveries per channel, so tags are mapped to one sequence for the machine. The library's Consumer class is not used,
+ * because it acks automatically and requeues forever if a handler throws.
  */
 export class AmqpConsumers {
   private readonly connection: Connection
@@ -59,7 +59,7 @@ export class AmqpConsumers {
     for (const channel of this.channels) void channel.close()
   }
 
-  /** Its channel stays, as what was delivered on it may still be acknowledged. */
+  /** Keeps the channel open, because its deliveries can still be acknowledged. */
   async cancel(consumer: string): Promise<void> {
     const channel = this.consumers.get(consumer)
     this.consumers.delete(consumer)
@@ -84,7 +84,7 @@ export class AmqpConsumers {
   }
 }
 
-/** The library makes text and JSON of what others have published as such; for a machine it is bytes again. */
+/** The library decodes text and JSON bodies. Converts them back, since machines expect bytes. */
 function bytesOf(body: unknown): Uint8Array {
   if (body instanceof Uint8Array) return new Uint8Array(body.buffer, body.byteOffset, body.length)
   return new TextEncoder().encode(typeof body === 'string' ? body : JSON.stringify(body))

@@ -8,7 +8,7 @@ export class AmqpPublisher {
   private readonly say: (reply: BrokerReply) => void
   private readonly fail: (error: unknown) => void
   private channel: Channel | undefined
-  /** Mandatory messages that are under way: a return tells their name, and no number. */
+  /** The sequence numbers of pending mandatory messages by message id, because a return carries only the id. */
   private readonly mandatory = new Map<string, number[]>()
   private acked: number[] = []
   private nacked: number[] = []
@@ -47,7 +47,7 @@ export class AmqpPublisher {
   private send(number: number, message: Published): void {
     const { exchange, routingKey, messageId, body, transient = false, mandatory = false } = message
     if (mandatory) this.expectReturn(messageId, number)
-    // The library publishes transient messages unless told otherwise, and makes text of what is no Buffer.
+    // The library defaults to transient messages, and serializes any body that is not a Buffer.
     const content = Buffer.from(body.buffer, body.byteOffset, body.length)
     this.channel!.basicPublish({ exchange, routingKey, messageId, mandatory, durable: !transient }, content).then(
       () => this.confirmLater(this.acked, number, message),
@@ -65,8 +65,8 @@ export class AmqpPublisher {
   }
 
   /**
-   * RabbitMQ returns a message before it acknowledges it; the library tells of the return a turn of the event loop later,
-   * and of the acknowledgement at once. So each of these waits a turn as well, and one more to go with others.
+   * RabbitMQ returns a message before it confirms it, but the library reports the return one event loop turn later.
+   * Confirms wait one turn to restore that order, and another to be batched.
    */
   private confirmLater(list: number[], number: number, { messageId, mandatory }: Published): void {
     setImmediate(() => {

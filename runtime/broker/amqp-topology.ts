@@ -8,7 +8,7 @@ export interface RabbitMqOptions {
   readonly expiryMs?: Millis
 }
 
-/** What AMQP says of a queue, and RabbitMQ in its arguments. Only what is asked for is there, as RabbitMQ compares them. */
+/** Converts a queue to `queue.declare` parameters. Unset arguments are omitted, because RabbitMQ compares them. */
 export function plainParameters(queue: Queue, { expiryMs }: RabbitMqOptions = {}) {
   const { kind, exclusive = false, deliveryLimit = kind === 'quorum' ? DELIVERY_LIMIT : undefined } = queue
   const given: Record<string, unknown> = {
@@ -52,7 +52,7 @@ const CODES: Readonly<Record<string, RefusalCode>> = {
   PRECONDITION_FAILED: 406,
 }
 
-/** The code of a request that RabbitMQ refuses; undefined for whatever else went wrong. */
+/** Returns the AMQP code if RabbitMQ rejected the request, or undefined for any other error. */
 export function refusalCode(error: unknown): RefusalCode | undefined {
   return CODES[String((error as { readonly code?: unknown }).code)]
 }

@@ -16,8 +16,8 @@ export async function rabbitMq(url: string, options: RabbitMqOptions = {}): Prom
     return new AmqpBroker(Connection, url, options)
   } catch (cause) {
     if ((cause as { readonly code?: string }).code !== 'ERR_MODULE_NOT_FOUND') throw cause
-    const sentence = 'RabbitMQ support needs an optional dependency. Run npm install rabbitmq-client'
-    throw new Error(sentence, { cause })
+    const message = 'RabbitMQ support needs an optional dependency. Run npm install rabbitmq-client'
+    throw new Error(message, { cause })
   }
 }
 

@@ -15,7 +15,7 @@ export interface ClientSetup {
   readonly recorder: ChaosRecorder
 }
 
-/** A client: its machine is in this process, and speaks to the servers over real sockets. */
+/** A client machine that runs in this process and talks to the servers over real sockets. */
 export class Client {
   readonly spec: NodeSpec
   private readonly setup: ClientSetup
@@ -69,7 +69,7 @@ export class Client {
     for (const peer of peers) this.node?.resetStream(peer)
   }
 
-  /** It ends without a word; what it had under way stays open. */
+  /** Stops the client abruptly. Its pending operations stay open in the history. */
   async kill(): Promise<void> {
     const { node } = this
     if (node === undefined) return

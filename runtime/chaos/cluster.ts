@@ -23,18 +23,18 @@ export interface ClusterSetup {
   readonly recorder: ChaosRecorder
   readonly request: Pick<ServerRequest, 'nemesis' | 'strategy' | 'record'>
   readonly processes: SpareProcesses
-  /** A RabbitMQ that plays a node of the scenario. */
+  /** An external RabbitMQ that replaces the scenario's broker node. */
   readonly broker?: BorrowedBroker | undefined
   readonly after: After
-  /** The note by which a node says that it leads, where there is such a role. */
+  /** The trace note that a node emits on becoming leader, if the system has one. */
   readonly leads: string | undefined
-  /** A machine threw: what a simulation calls a finding. */
+  /** Called when a machine throws, which counts as a violation. */
   readonly onBroken: (id: NodeId, reason: string) => void
-  /** A server was left out by the computer, or took so long to start. */
+  /** Called with how long the host has stalled a server or delayed its start. */
   readonly onLate: (id: NodeId, lateMs: Millis) => void
-  /** The computer, not a fault of the plan, keeps a server from going on: why, in a clause. */
+  /** Called when a problem on the host, not an injected fault, stops a server. */
   readonly onTrouble: (clause: string) => void
-  /** A server is not recorded any more: why, in a sentence. */
+  /** Called with an error message when a server's recording stops. */
   readonly onUnrecorded: (sentence: string) => void
 }
 
@@ -46,14 +46,14 @@ interface RestartPolicy {
   readonly isLost: boolean
 }
 
-/** A server over all its starts. */
+/** A server's state across restarts. */
 interface Member {
   readonly spec: NodeSpec
   server: Server | undefined
   starts: number
   pastEvents: number
   upgraded: boolean
-  /** It ended in good order, or is down for good. */
+  /** Whether the server has exited gracefully or is permanently down. */
   isOver: boolean
   /** The reason that the node gave, if it exited gracefully. */
   exitReason: string | undefined
@@ -62,17 +62,17 @@ interface Member {
 
 const RESTART_MS = [30, 150] as const
 const READY_WITHIN_MS = 120_000
-/** A storm may kill all servers at once, and the next run needs as many; a large cluster's are not all worth the memory. */
+/** Spares cover killing all servers at once plus the next run, up to this limit on memory use. */
 const MOST_SPARES = 10
-/** A process that is not ready after so long was left out. */
+/** Startup time beyond this counts as a host stall. */
 const START_MS = 1_000
 const SETTLE_WITHIN_MS = 3_000
-const SETTLE_LOOK_MS = 50
+const SETTLE_POLL_MS = 50
 
-/** The processes of one run: servers each in a process, clients in this one. Nothing of them is left once it is closed. */
+/** The nodes of one run. Each server has its own process, and clients run in this one. `close` stops them all. */
 export class Cluster implements FaultTarget {
   storm: Storm | undefined
-  /** What machines noted before the storm began. */
+  /** Trace notes emitted before fault injection began. */
   private readonly early: { readonly id: NodeId; readonly event: string }[] = []
   private readonly setup: ClusterSetup
   private readonly members = new Map<NodeId, Member>()
@@ -100,12 +100,12 @@ export class Cluster implements FaultTarget {
     return [...ofServers, ...[...this.clients.values()].map(({ events }) => events)].reduce((sum, one) => sum + one, 0)
   }
 
-  /** True while all are up that are not down for good. */
+  /** Whether every server is up, except those that are permanently down. */
   get isWhole(): boolean {
     return [...this.members.values()].every(({ isOver, server }) => isOver || server?.isUp === true)
   }
 
-  /** Starts the servers. Rejects with a sentence where one of them cannot. */
+  /** Starts the servers. Rejects if any of them fails to start. */
   async open(): Promise<void> {
     const all = specsOf(this.setup.system).filter(({ id }) => id !== this.service)
     const ports = await freePorts(all.length)
@@ -131,17 +131,17 @@ export class Cluster implements FaultTarget {
     this.setup.processes.keep(Math.min(MOST_SPARES, 2 * this.members.size))
   }
 
-  /** Waits, though not for ever, until one leads, where there is such a role: the storm is to find it at work. */
+  /** Waits briefly for a leader, if the system has one, so that faults hit a working cluster. */
   async settle(signal: AbortSignal): Promise<void> {
     const { leads } = this.setup
     if (leads === undefined) return
-    for (let waited = 0; waited < SETTLE_WITHIN_MS && !signal.aborted; waited += SETTLE_LOOK_MS) {
+    for (let waited = 0; waited < SETTLE_WITHIN_MS && !signal.aborted; waited += SETTLE_POLL_MS) {
       if (this.early.some(({ event }) => event === leads)) return
-      await new Promise((resolve) => setTimeout(resolve, SETTLE_LOOK_MS))
+      await new Promise((resolve) => setTimeout(resolve, SETTLE_POLL_MS))
     }
   }
 
-  /** From now on the storm hears what machines note, and first what they have noted. */
+  /** Forwards all past and future trace notes to the fault injector. */
   expose(storm: Storm): void {
     this.storm = storm
     for (const { id, event } of this.early) storm.noted(id, event)
@@ -152,12 +152,12 @@ export class Cluster implements FaultTarget {
     await Promise.all(nodes.filter(({ role }) => role === 'client').map((spec) => this.startClient(spec)))
   }
 
-  /** Nobody asks for anything any more, so that the others come to rest. */
+  /** Stops the clients so that the servers can settle. */
   async stopClients(): Promise<void> {
     await Promise.all([...this.clients.values()].map((client) => client.kill()))
   }
 
-  /** All nodes as they are now, with what their machines have come to. */
+  /** Returns a snapshot of all nodes and their states. */
   async look(nowMs: Millis): Promise<ClusterView> {
     const servers = [...this.members.values()].map(async ({ spec, server, starts, exitReason }) => {
       const { id, role } = spec
@@ -177,7 +177,7 @@ export class Cluster implements FaultTarget {
     await Promise.all([...this.members.values()].map(({ server }) => server?.stop()))
   }
 
-  // ── What the storm does ──────────────────────────────────────────────────────────────────────────────────────
+  // ── Fault injection ──────────────────────────────────────────────────────────────────────────────────────────
 
   readonly isServer = (id: NodeId): boolean => this.members.has(id)
 

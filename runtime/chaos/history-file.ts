@@ -2,9 +2,9 @@ import { closeSync, mkdirSync, openSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { appendWhole } from '../disk/append-whole.ts'
 
-/** A history on disk, line by line. A file that cannot be written must not look like a machine that breaks. */
+/** Writes a history file line by line. Write errors are stored, not thrown, so they are not blamed on a machine. */
 export class HistoryFile {
-  /** Why nothing more can be written, in a clause. */
+  /** The error that stopped writing, if any. */
   problem: string | undefined
   private readonly path: string
   private readonly fd: number

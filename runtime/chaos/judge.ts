@@ -5,7 +5,7 @@ import { withoutNames } from '../../explore/run/fingerprint.ts'
 import type { RunPlan } from '../../explore/result.ts'
 import type { Scenario, Settings } from '../../explore/scenario/scenario.ts'
 
-/** What a machine said when it broke. */
+/** An error thrown by a machine. */
 export interface Broken {
   readonly node: string
   readonly reason: string
@@ -18,26 +18,26 @@ export interface Judgement {
   readonly violations: readonly Violation[]
 }
 
-/** What was seen of a run. */
+/** The observations from one run. */
 export interface Seen {
   readonly history: readonly Operation[]
   readonly broken: readonly Broken[]
   readonly endMs: number
-  /** That the computer left processes out in the calm, in a clause, where it did: then slowness is not theirs. */
+  /** Describes a host stall in the recovery phase, if any. Liveness failures are then inconclusive. */
   readonly busy: string | undefined
 }
 
-/** Properties that the history of the clients decides; the others look into the nodes, which only simulation can. */
+/** Whether a property can be checked from the client history alone. */
 export function isVisible(property: Property): boolean {
   return (property.kind === 'history' || property.kind === 'eventually') && property.clientVisible === true
 }
 
-/** Judges a run by what its clients saw. One that was cut short has not had its whole calm. */
+/** Checks a run's client history. An interrupted run gets only the checks that are valid on a prefix. */
 export function judgeRun(
   scenario: Scenario,
   plan: Pick<RunPlan, 'settings'>,
   { history, broken, endMs, busy }: Seen,
-  isWhole: boolean,
+  isComplete: boolean,
 ): Judgement {
   const view = viewAt(endMs)
   const violations: Violation[] = broken.map(({ node, reason, atMs }) => ({
@@ -51,13 +51,13 @@ export function judgeRun(
   }))
   let reason: string | undefined
   for (const property of scenario.properties(plan.settings).filter(isVisible)) {
-    if (property.kind === 'history' && (isWhole || property.prefixClosed === true)) {
+    if (property.kind === 'history' && (isComplete || property.prefixClosed === true)) {
       const verdict = property.check(history, view)
       if (verdict.verdict === 'violated') violations.push(...verdict.violations)
       if (verdict.verdict === 'unknown') reason = verdict.reason
     }
   }
-  if (isWhole) {
+  if (isComplete) {
     const missing = missingOf(scenario, plan, history, endMs)
     if (missing.length > 0 && busy !== undefined)
       reason ??= `${busy}: the host was too busy to check "${missing[0]!.property}"`
@@ -67,7 +67,7 @@ export function judgeRun(
   return { verdict, reason, violations: violations.sort((one, other) => one.atMs - other.atMs) }
 }
 
-/** What the calm should have brought, and has not brought by now. */
+/** Returns violations for the client-visible liveness properties that do not hold yet. */
 export function missingOf(
   scenario: Scenario,
   plan: Pick<RunPlan, 'settings'>,
@@ -81,7 +81,7 @@ export function missingOf(
   })
 }
 
-/** From here nobody looks into the nodes. */
+/** A cluster view without node states. */
 function viewAt(nowMs: number): ClusterView {
   return { nowMs, nodes: [], node: () => undefined }
 }
@@ -91,8 +91,8 @@ export function neverCame(property: string, missing: string, atMs: number): Viol
 }
 
 /**
- * How many operations are to end ok: as many as in simulation, in the same time. More is planned, so that a fast machine
- * has enough to do; a slow one need not keep up with that.
+ * The number of successful operations required, at the same rate as in simulation. More are planned to keep a fast host
+ * busy, but a slow host need not complete them.
  */
 export function evidenceOf({ evidence, defaults }: Scenario, { operations, durationMs }: Settings): number {
   return Math.ceil(evidence * Math.min(operations, (defaults.operations * durationMs) / defaults.durationMs))

@@ -6,36 +6,36 @@ import type { Scenario } from '../../explore/scenario/scenario.ts'
 import type { Millis } from '../../sim/machine/machine.ts'
 import { isVisible, neverCame, type Judgement } from './judge.ts'
 
-/** Nodes on a busy computer come to rest later than in simulation. */
-const PATIENCE_MS = 20_000
-/** On a computer that has no time for them, so much longer. */
-const MOST_PATIENCE_MS = 10 * PATIENCE_MS
-const LOOK_EVERY_MS = 500
-/** Patience covers less than this. */
+/** How long to wait without progress. Real nodes on a busy host settle more slowly than simulated ones. */
+const SETTLE_TIMEOUT_MS = 20_000
+/** The same limit when time lost to host stalls is included. */
+const MAX_SETTLE_MS = 10 * SETTLE_TIMEOUT_MS
+const POLL_MS = 500
+/** Shorter host stalls are covered by the timeout, so they do not make a result inconclusive. */
 export const EXCUSED_MS = 5_000
 
-/** A run that is over, and its nodes, which are still there. */
+/** A run whose workload has ended but whose nodes are still running. */
 export interface AtRest {
   readonly scenario: Scenario
   readonly plan: RunPlan
   readonly recorder: { readonly history: History }
   readonly look: () => Promise<ClusterView>
   readonly signal: AbortSignal
-  /** As long as this changes, something is still on its way. */
+  /** The timeout restarts whenever this value changes. */
   readonly progress?: () => unknown
-  /** How long the computer has left nodes out: that is not counted as time in which nothing has changed. */
+  /** The total time for which the host has stalled nodes. It does not count toward the timeout. */
   readonly leftOutMs?: () => Millis
 }
 
-/** Properties that hold in the end, and need the nodes' states; what must hold at each moment only simulation can see. */
+/** Whether a property is checked on the nodes' final states. Invariants can be checked only in simulation. */
 export function isSeenLast({ real }: Scenario, property: Property): boolean {
   const isOfTheEnd = property.kind === 'history' || property.kind === 'eventually'
   return real?.looksInside === true && isOfTheEnd && !isVisible(property)
 }
 
 /**
- * Looks into the nodes until all of these properties hold; gives what is broken where they don't. What clients were told is
- * judged last, as they may be told more until then.
+ * Polls the nodes' states until the final-state properties hold, or returns their violations after a timeout. History
+ * properties are checked last, because clients may still receive responses until then.
  */
 export async function lastLook({
   scenario,
@@ -51,23 +51,23 @@ export async function lastLook({
   const finish = scenario.real?.clientsFinish
   let open = [...properties.filter(({ kind }) => kind === 'eventually'), ...(finish === undefined ? [] : [finish])]
   let movedMs = performance.now()
-  let leftOutBeforeMs = leftOutMs()
+  let stalledBeforeMs = leftOutMs()
   let last = progress?.()
   while (open.length + ofHistory.length > 0 && !signal.aborted) {
     const view = await look()
-    const breaches = (property: Property): readonly Violation[] => brokenIn(property, recorder.history, view)
-    open = open.filter((property) => breaches(property).length > 0)
-    if (open.length === 0 && ofHistory.every((property) => breaches(property).length === 0)) return []
+    const violationsOf = (property: Property): readonly Violation[] => brokenIn(property, recorder.history, view)
+    open = open.filter((property) => violationsOf(property).length > 0)
+    if (open.length === 0 && ofHistory.every((property) => violationsOf(property).length === 0)) return []
     const current = progress?.()
     if (current !== last) {
       movedMs = performance.now()
-      leftOutBeforeMs = leftOutMs()
+      stalledBeforeMs = leftOutMs()
     }
     last = current
     const stillMs = performance.now() - movedMs
-    const isOver = stillMs - (leftOutMs() - leftOutBeforeMs) >= PATIENCE_MS || stillMs >= MOST_PATIENCE_MS
-    if (isOver) return [...open, ...ofHistory].flatMap(breaches)
-    await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY_MS))
+    const isOver = stillMs - (leftOutMs() - stalledBeforeMs) >= SETTLE_TIMEOUT_MS || stillMs >= MAX_SETTLE_MS
+    if (isOver) return [...open, ...ofHistory].flatMap(violationsOf)
+    await new Promise((resolve) => setTimeout(resolve, POLL_MS))
   }
   return []
 }
@@ -82,7 +82,7 @@ function brokenIn(property: Property, history: History, view: ClusterView): read
   return missing === undefined ? [] : [neverCame(property.name, missing, view.nowMs)]
 }
 
-/** Nobody blames nodes for being slow that the computer has left out. */
+/** Adds final-state violations to a result. If the host stalled, they make it inconclusive instead. */
 export function withLastLook(judgement: Judgement, found: readonly Violation[], busy: string | undefined): Judgement {
   const [first] = found
   if (first === undefined) return judgement

@@ -1,15 +1,15 @@
 import type { Millis, NodeId } from '../../sim/machine/machine.ts'
 import { duration } from '../../reports/text/words.ts'
 
-/** Who was left out for so long may miss an election's timeout. */
+/** A stall this long can trigger an election timeout. */
 const BUSY_MS = 250
 
-/** Who was halted by the storm says so late, once it goes on. */
+/** A process resumed from an injected pause reports it as a stall, so reports are ignored for this long. */
 const WAKING_MS = 1_000
 
 /**
- * How long the computer left processes out in the calm, each as measured by itself. On a busy one nobody is served in
- * time, and that is no failure of the machines.
+ * Tracks host stalls during the recovery phase, as measured by each process. Timeouts on an overloaded host are not the
+ * fault of the system under test.
  */
 export class Lateness {
   private readonly fromMs: Millis
@@ -26,17 +26,17 @@ export class Lateness {
     if (lateMs >= BUSY_MS && lateMs > (this.worst?.lateMs ?? 0)) this.worst = { who, lateMs }
   }
 
-  /** How long the one was left out, in all, who was so for longest. */
+  /** The highest total stall time of any process. */
   get mostMs(): Millis {
     return Math.max(0, ...this.sums.values())
   }
 
-  /** Undefined where nobody was left out. */
+  /** Describes the worst significant stall, if any. */
   get inWords(): string | undefined {
     return this.ofAtLeast(BUSY_MS)
   }
 
-  /** Undefined where nobody was left out for so long. */
+  /** Describes the worst stall if it lasted at least `lateMs`. */
   ofAtLeast(lateMs: Millis): string | undefined {
     if (this.worst === undefined || this.worst.lateMs < lateMs) return undefined
     return `during the recovery phase ${this.worst.who} was stalled for ${duration(this.worst.lateMs)}`

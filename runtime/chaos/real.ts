@@ -1,13 +1,13 @@
 import type { Fault, FaultKind } from '../../sim/faults/faults.ts'
 import type { NodeId } from '../../sim/machine/machine.ts'
 
-/** How a fault of a plan comes about on real processes. */
+/** How a planned fault is injected into real processes. */
 export type Making =
-  /** As the plan has it. */
+  /** Exactly as planned. */
   | 'real'
-  /** By something that is less: `instead` says what. */
+  /** As the weaker fault that `instead` describes. */
   | { readonly instead: string }
-  /** Not at all. */
+  /** Skipped. */
   | 'not made'
 
 const REAL: ReadonlySet<FaultKind> = new Set([
@@ -33,7 +33,7 @@ const REAL_ON_SERVERS: ReadonlySet<FaultKind> = new Set([
   'disk-full',
 ] satisfies readonly FaultKind[])
 
-/** What is made in place of a fault that cannot be made. */
+/** Describes the substitute for each fault that cannot be injected exactly. */
 export const INSTEAD: ReadonlyMap<string, string> = new Map<FaultKind | OnLinks['as'], string>([
   ['power-loss', 'a kill that loses unsynced writes, without torn writes'],
   ['crash-in-output', 'a kill between two events'],
@@ -42,7 +42,7 @@ export const INSTEAD: ReadonlyMap<string, string> = new Map<FaultKind | OnLinks[
   ['rabbitmq-pause', 'all of its traffic is blocked meanwhile'],
 ])
 
-/** What is done to a node that a RabbitMQ of the user's plays. Its process is not ours: only its links are. */
+/** Link faults that approximate a crash or pause of an external RabbitMQ, whose process Petrel does not control. */
 export type OnLinks = { readonly as: 'rabbitmq-crash' | 'rabbitmq-pause'; readonly faults: readonly Fault[] }
 
 export function onLinksOf(fault: Fault, nodes: readonly NodeId[]): OnLinks | undefined {
@@ -78,7 +78,7 @@ export function isCrash(fault: Fault): fault is Crash {
   return (CRASHES as readonly FaultKind[]).includes(fault.kind)
 }
 
-/** What becomes of a fault; what needs the power switch, the platter or the clock is left to simulation. */
+/** Decides how to inject a fault. Real power loss, disk corruption and clock faults exist only in simulation. */
 export function makingOf(fault: Fault, isServer: (node: string) => boolean): Making {
   const instead = INSTEAD.get(fault.kind)
   if (instead !== undefined) return { instead }

@@ -2,16 +2,16 @@ import type { HistoryRecorder, PlainData } from '../../sim/machine/machine.ts'
 import type { Operation } from '../../checks/history.ts'
 import { recordHistory, type RecordedEnd, type Recorder } from '../../checks/formats/record.ts'
 
-/** What the clients of one run asked and were told, on one monotonic clock, as lines for `petrel check` as well. */
+/** Records all clients' operations on one monotonic clock, and emits them as lines for `petrel check`. */
 export class ChaosRecorder {
   private readonly recorder: Recorder<unknown, unknown>
   private readonly begun = new Set<number>()
-  /** Numbers of the plan, by place in the history. */
+  /** The planned operation ids, by history index. */
   private readonly ids: number[] = []
   private isQuiet = false
   private readonly concerns: (input: PlainData) => boolean
 
-  /** What does not concern the model is in no line. */
+  /** Operations that `concerns` rejects are recorded but not passed to `onLine`. */
   constructor(now: () => number, onLine: (line: string) => void, concerns: (input: PlainData) => boolean = () => true) {
     this.concerns = concerns
     this.recorder = recordHistory({
@@ -22,7 +22,7 @@ export class ChaosRecorder {
     })
   }
 
-  /** As in simulation, what a client gave up on never returns: it may take effect at any later time. */
+  /** As in simulation, an operation with an unknown outcome never returns, since it may take effect at any time. */
   get history(): readonly Operation[] {
     return this.recorder.history.map((operation, place) => ({
       ...operation,
@@ -36,8 +36,8 @@ export class ChaosRecorder {
   ok = 0
 
   /**
-   * For one incarnation of a client. What an incarnation has left open stays open: its successor is a process of
-   * another name, as a process has one operation under way at a time.
+   * Returns the recorder for one incarnation of a client. Its unfinished operations stay open, so the next incarnation
+   * needs a new process name: a process can have only one pending operation.
    */
   forClient(process: string): HistoryRecorder {
     const open = new Map<number, RecordedEnd<unknown>>()

@@ -17,27 +17,27 @@ import { systemUnderTest, type SystemRequest } from './system-under-test.ts'
 
 export interface ChaosRunRequest extends SystemRequest {
   /**
-   * In place of the one that the seed has, with other faults (no `spawn`), operations and times: network, disks and
-   * machines are the seed's, as the process of each server makes them itself.
+   * Overrides the seed's faults (except `spawn`), operations and times. The network, disks and machines still come from
+   * the seed, because each server process derives them itself.
    */
   readonly plan?: RunPlan
-  /** What the servers run in. */
+  /** The pool of server processes. */
   readonly processes: SpareProcesses
-  /** A RabbitMQ that plays the scenario's broker. */
+  /** An external RabbitMQ that replaces the scenario's broker. */
   readonly broker?: RabbitMqChoice | undefined
   /** The folder to record the servers in. */
   readonly record?: string | undefined
   readonly onUnrecorded: (sentence: string) => void
-  /** Something of the run is left where it should not be. */
+  /** Called with an error message if cleanup fails. */
   readonly onLeft: (sentence: string) => void
-  /** For the data of the nodes. */
+  /** The directory for the nodes' data. */
   readonly directory: string
-  /** Where the history goes, line by line. */
+  /** The file that the history is streamed to. */
   readonly historyFile: string
   readonly signal: AbortSignal
-  /** How long the run may take, starting of processes and all, where that matters. */
+  /** The run's time budget, including process startup. */
   readonly mostMs: number
-  /** Told now and then how many operations have ended. */
+  /** Called periodically with the number of finished operations. */
   readonly onProgress: (ended: number) => void
 }
 
@@ -47,23 +47,23 @@ export interface ChaosRun extends Judgement {
   readonly operations: { readonly ok: number; readonly fail: number; readonly info: number }
   readonly events: number
   readonly wallMs: number
-  /** Faults that came about as planned, by kind; as something less; and not at all. */
+  /** Fault counts by kind: injected as planned, replaced by a weaker fault, and skipped. */
   readonly made: ReadonlyMap<string, number>
   readonly madeInstead: ReadonlyMap<string, number>
   readonly notMade: ReadonlyMap<string, number>
 }
 
-const LOOK_EVERY_MS = 100
-/** Nobody is waited for where nothing has ended ok for so long. */
+const POLL_MS = 100
+/** Clients count as stuck if no operation has succeeded for this long. */
 const STUCK_MS = 3_000
 
-/** One plan against real processes, from their start to their end, and what the clients' history says. */
+/** Runs one plan against real processes and checks the resulting history. */
 export async function runOnce(request: ChaosRunRequest): Promise<ChaosRun> {
   const { scenario, seed, nemesis, strategy, processes, record, directory, historyFile, signal } = request
   const system = systemUnderTest(request, request.plan)
   const { plan } = system
   const file = new HistoryFile(historyFile)
-  const troubles: string[] = []
+  const hostErrors: string[] = []
   let beganMs = performance.now()
   const now = (): number => performance.now() - beganMs
   const recorder = new ChaosRecorder(now, file.add, scenario.real?.concerns)
@@ -80,7 +80,7 @@ export async function runOnce(request: ChaosRunRequest): Promise<ChaosRun> {
   const broker =
     request.broker === undefined
       ? undefined
-      : new BorrowedBroker(scenario.real!.broker!, request.broker, directory, (clause) => troubles.push(clause))
+      : new BorrowedBroker(scenario.real!.broker!, request.broker, directory, (clause) => hostErrors.push(clause))
   const cluster = new Cluster({
     broker,
     system,
@@ -92,14 +92,14 @@ export async function runOnce(request: ChaosRunRequest): Promise<ChaosRun> {
     leads: scenario.faults.leads,
     onBroken: (node, reason) => broken.push({ node, reason, atMs: now() }),
     onLate: (node, lateMs) => lateness.of(node, lateMs, now()),
-    onTrouble: (clause) => troubles.push(clause),
+    onTrouble: (clause) => hostErrors.push(clause),
     onUnrecorded: request.onUnrecorded,
   })
   const storm = new Storm(plan, cluster, { now, after })
-  const trouble = (): string | undefined => file.problem ?? troubles[0]
+  const trouble = (): string | undefined => file.problem ?? hostErrors[0]
   const startedMs = performance.now()
   let endMs = 0
-  let inside: readonly Violation[] = []
+  let finalViolations: readonly Violation[] = []
   try {
     await unlessAborted(cluster.open(), signal)
     await cluster.settle(signal)
@@ -111,16 +111,16 @@ export async function runOnce(request: ChaosRunRequest): Promise<ChaosRun> {
     const leftOutMs = (): number => lateness.mostMs
     if (scenario.real?.clientsFinish !== undefined) {
       await untilCalm(request, plan, { now, recorder, lateness, startedMs, trouble })
-      // While somebody is still starting nobody can be blamed for being stuck.
+      // Do not time out while a server or the broker is still starting.
       const progress = (): unknown => (broker?.isAway === true || !cluster.isWhole ? now() : recorder.ended)
-      inside = await lastLook({ scenario, plan, recorder, look, signal, progress, leftOutMs })
+      finalViolations = await lastLook({ scenario, plan, recorder, look, signal, progress, leftOutMs })
       endMs = now()
       await cluster.stopClients()
     } else {
       await untilOver(request, plan, { now, recorder, lateness, startedMs, trouble })
       endMs = now()
       await cluster.stopClients()
-      inside = await lastLook({ scenario, plan, recorder, look, signal, leftOutMs })
+      finalViolations = await lastLook({ scenario, plan, recorder, look, signal, leftOutMs })
     }
   } finally {
     for (const timer of timers) clearTimeout(timer)
@@ -140,7 +140,7 @@ export async function runOnce(request: ChaosRunRequest): Promise<ChaosRun> {
   return {
     ...withLastLook(
       judgeRun(scenario, plan, { history, broken, endMs, busy }, !signal.aborted),
-      inside,
+      finalViolations,
       lateness.ofAtLeast(EXCUSED_MS),
     ),
     seed,
@@ -154,7 +154,7 @@ export async function runOnce(request: ChaosRunRequest): Promise<ChaosRun> {
   }
 }
 
-interface Course {
+interface RunContext {
   readonly now: () => number
   readonly recorder: ChaosRecorder
   readonly lateness: Lateness
@@ -162,39 +162,39 @@ interface Course {
   readonly trouble: () => string | undefined
 }
 
-/** Clients that come to an end are waited for only then. */
-async function untilCalm(request: ChaosRunRequest, { calmAtMs }: RunPlan, course: Course): Promise<void> {
-  while (course.now() < calmAtMs && !request.signal.aborted && course.trouble() === undefined)
-    await lookOnce(request, course)
+/** Waits for the fault phase to end. */
+async function untilCalm(request: ChaosRunRequest, { calmAtMs }: RunPlan, run: RunContext): Promise<void> {
+  while (run.now() < calmAtMs && !request.signal.aborted && run.trouble() === undefined) await pollOnce(request, run)
 }
 
-async function lookOnce({ onProgress }: ChaosRunRequest, { now, recorder, lateness }: Course): Promise<void> {
+async function pollOnce({ onProgress }: ChaosRunRequest, { now, recorder, lateness }: RunContext): Promise<void> {
   onProgress(recorder.ended)
-  const lookMs = now()
-  await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY_MS))
-  lateness.of('the command', now() - lookMs - LOOK_EVERY_MS, now())
+  const polledMs = now()
+  await new Promise((resolve) => setTimeout(resolve, POLL_MS))
+  lateness.of('the command', now() - polledMs - POLL_MS, now())
 }
 
-async function untilOver(request: ChaosRunRequest, plan: RunPlan, course: Course): Promise<void> {
-  const { now, recorder } = course
+async function untilOver(request: ChaosRunRequest, plan: RunPlan, run: RunContext): Promise<void> {
+  const { now, recorder } = run
   let ok = 0
   let lastOkMs = 0
-  while (!request.signal.aborted && course.trouble() === undefined) {
+  while (!request.signal.aborted && run.trouble() === undefined) {
     if (recorder.ok > ok) lastOkMs = now()
     ok = recorder.ok
-    if (now() >= plan.endMs && isOver(request, plan, course, now() - lastOkMs > STUCK_MS)) return
-    await lookOnce(request, course)
+    if (now() >= plan.endMs && isOver(request, plan, run, now() - lastOkMs > STUCK_MS)) return
+    await pollOnce(request, run)
   }
 }
 
 /**
- * Who is behind goes on until there is evidence enough, or nothing more comes. What the calm should bring is waited for
- * as well, whatever time that takes: a verdict that a slow computer could change is none.
+ * Whether a run that has passed its planned end can stop. It continues until enough operations have succeeded, progress
+ * stops or the budget is spent. It also waits for liveness properties, up to twice the planned length, so that a slow
+ * host does not change the verdict.
  */
 function isOver(
   request: ChaosRunRequest,
   plan: RunPlan,
-  { now, recorder, startedMs }: Course,
+  { now, recorder, startedMs }: RunContext,
   isStuck: boolean,
 ): boolean {
   if (now() >= 2 * plan.endMs || recorder.ended >= plan.operations.length) return true

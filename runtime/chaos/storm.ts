@@ -6,27 +6,27 @@ import { type Crash, isCrash, makingOf, onLinksOf } from './real.ts'
 
 type Of<Kind extends Fault['kind']> = Extract<Fault, { readonly kind: Kind }>
 
-/** The processes that a storm breaks over. */
+/** The processes that faults are injected into. */
 export interface FaultTarget {
   readonly ids: readonly NodeId[]
   readonly isServer: (id: NodeId) => boolean
-  /** A node that a service of the user's plays, where there is one. */
+  /** The node that an external service replaces, if any. */
   readonly service?: NodeId | undefined
-  /** False where it can't be restarted now. */
+  /** Returns false if the service cannot be restarted now. */
   readonly restartService?: () => boolean
-  /** These faults are under way from now on, and no others. */
+  /** Replaces the set of active faults. */
   readonly setActiveFaults: (active: readonly ActiveFault[]) => void
-  /** False where it was down. */
+  /** Returns false if the node was already down. */
   readonly crash: (fault: Crash) => boolean
   readonly halt: (id: NodeId, isHalted: boolean) => void
   readonly reset: (from: NodeId, to: readonly NodeId[]) => void
   readonly spawn: (index: number) => void
   readonly changeMembers: (fault: Of<'members'>) => void
-  /** Who is down, and not for good, comes back. */
+  /** Restarts all nodes that are down, except permanently lost ones. */
   readonly calm: () => void
 }
 
-/** Calls back after so many milliseconds, until the storm is closed. */
+/** Schedules a callback, which is cancelled when the run ends. */
 export type After = (delayMs: Millis, act: () => void) => void
 
 export interface StormPlan {
@@ -34,11 +34,11 @@ export interface StormPlan {
   readonly calmAtMs: Millis
 }
 
-/** Carries out a plan on real processes: begins and ends each fault in its time, and brings the calm. */
+/** The fault injector for real processes. It starts and ends each planned fault, then begins the recovery phase. */
 export class Storm {
-  /** Faults that came about, by kind. */
+  /** The number of faults injected, by kind. */
   readonly made = new Map<string, number>()
-  /** What was made otherwise, and what was not made at all, by kind. */
+  /** The number of faults replaced by a weaker one, and of those skipped, by kind. */
   readonly madeInstead = new Map<string, number>()
   readonly notMade = new Map<string, number>()
   private readonly plan: StormPlan
@@ -66,7 +66,7 @@ export class Storm {
     this.after(calmAtMs, () => this.calm())
   }
 
-  /** A machine wrote a note: faults may have waited for it, or be aimed by it. */
+  /** Handles a machine's trace note, which can trigger faults or select their target. */
   noted(node: NodeId, note: string): void {
     for (const fault of this.moments.noted(node, note)) {
       if (this.now() + fault.atMs >= this.plan.calmAtMs) continue
@@ -110,7 +110,7 @@ export class Storm {
     else countIn(this.madeInstead, onLinks.as)
   }
 
-  /** False where there was nobody to hit. */
+  /** Returns false if the target was already down. */
   private apply(fault: Fault): boolean {
     switch (fault.kind) {
       case 'kill':
@@ -157,7 +157,7 @@ export class Storm {
 
   activeFaults(): readonly ActiveFault[] {
     const nowMs = this.now()
-    // JSON knows no Infinity; what stays for good outlasts every run.
+    // JSON cannot encode Infinity, so permanent faults get a duration longer than any run.
     return [...this.active].map(([fault, endsAtMs]) => ({ fault, leftMs: Math.min(endsAtMs - nowMs, 1e9) }))
   }
 
@@ -169,7 +169,7 @@ export class Storm {
     }
   }
 
-  /** The storm is over: what is not for good is healed, and who is not lost for good comes back. */
+  /** Starts the recovery phase: ends all faults and restarts all nodes, except for permanent failures. */
   private calm(): void {
     this.isCalm = true
     for (const fault of this.active.keys()) if (fault.forGood !== true) this.end(fault)

@@ -6,28 +6,28 @@ import type { NodeSpec, Scenario, Settings } from '../../explore/scenario/scenar
 import type { StrategyName } from '../../explore/strategies/names.ts'
 
 /**
- * What runs against real processes, all of it made from a scenario, a seed and settings: so that each process makes its
- * own part again. A system plugs in by its scenario:
+ * A system to run on real processes. It is derived from a scenario, a seed and settings, so each process can rebuild
+ * its own part. The scenario supplies everything:
  *
- * - `topology` gives the machines of servers and clients, the first disks, the protocol (whose schemas guard the wire).
- *   Timeouts in it are multiplied by `timeoutFactor`.
- * - Nodes of the role `client` run in the process of the command, all others in a process each. Every node has an
- *   address that all of them know, those of `spawn` as well.
- * - Judged are the properties with `clientVisible`: the others look into the nodes.
- * - `faults.leads` names the note of a first leader, which the storm waits for.
- * - `real` says by which model `petrel check` judges the history, and what of it that model knows.
+ * - `topology` gives the machines, initial disks and protocol, whose schemas validate network input. Its timeouts are
+ *   multiplied by `timeoutFactor`.
+ * - Nodes with the role `client` run in the command's process, and each other node in its own. All addresses, including
+ *   those of spawned nodes, are known to every node.
+ * - Properties marked `clientVisible` are checked against the history. The others need node states.
+ * - `faults.leads` names the trace note of a new leader, which fault injection waits for.
+ * - `real` names the model for `petrel check` and selects the operations that it covers.
  */
 export interface SystemUnderTest {
   readonly plan: RunPlan
   readonly protocol: Protocol
-  /** Who is there from the start, and who comes later, by the index of the `spawn` that brings it. */
+  /** The initial nodes. `late` has the nodes added by `spawn` faults, by index. */
   readonly nodes: readonly NodeSpec[]
   readonly late: ReadonlyMap<number, NodeSpec>
-  /** Who comes with a change of the members, by the index of its fault. */
+  /** The nodes added by membership changes, by fault index. */
   readonly changing: ReadonlyMap<number, readonly NodeSpec[]>
 }
 
-/** What decides a system under test. */
+/** The inputs that determine a system under test. */
 export interface SystemRequest {
   readonly scenario: Scenario
   readonly seed: number
@@ -36,10 +36,10 @@ export interface SystemRequest {
   readonly strategy: StrategyName
 }
 
-/** A busy computer may leave a process out for a tenth of a second, which a simulated one never does. */
+/** Timeouts are longer than in simulation, because a busy host can stall a process for 100 ms. */
 const TIMEOUT_FACTOR = 2
 
-/** Of the plan that the seed has, unless one is given. */
+/** Builds the system for the given plan, or for the seed's plan by default. */
 export function systemUnderTest(request: SystemRequest, given?: RunPlan): SystemUnderTest {
   const { scenario, seed, settings, nemesis, strategy } = request
   const plan = given ?? planRun(scenario, seed, settings, { nemesis, strategy })
@@ -61,12 +61,12 @@ export function systemUnderTest(request: SystemRequest, given?: RunPlan): System
   return { plan, protocol, nodes, late, changing }
 }
 
-/** All nodes, those that come later among them. */
+/** Returns all nodes, including those added later. */
 export function specsOf({ nodes, late, changing }: SystemUnderTest): readonly NodeSpec[] {
   return [...nodes, ...late.values(), ...[...changing.values()].flat()]
 }
 
-/** What makes the machine of a node; the other one is that of a rolling upgrade. */
+/** Returns a node's machine factory, from before or after a rolling upgrade. */
 export function machineOf({ machine, upgraded }: NodeSpec, isUpgraded: boolean): NodeSpec['machine'] {
   return (isUpgraded ? upgraded : undefined) ?? machine
 }

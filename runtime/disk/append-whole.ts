@@ -1,11 +1,11 @@
 import { ftruncateSync, writeSync } from 'node:fs'
 
-/** Writes all bytes at a place in a file. A system may take a part at a time, and refuse halfway, as a full disk does. */
+/** Writes all bytes at an offset, continuing after short writes. It can fail partway, for example on a full disk. */
 export function writeAt(fd: number, offset: number, bytes: Uint8Array): void {
   for (let done = 0; done < bytes.length;) done += writeSync(fd, bytes, done, bytes.length - done, offset + done)
 }
 
-/** Writes at the end of a file that is so long: all bytes, or none where they are refused. */
+/** Appends to a file of the given length. On failure, truncates the partial write. */
 export function appendWhole(fd: number, length: number, bytes: Uint8Array): void {
   try {
     writeAt(fd, length, bytes)
@@ -19,6 +19,6 @@ function cutBack(fd: number, length: number): void {
   try {
     ftruncateSync(fd, length)
   } catch {
-    // A device has no length. Of a file that refuses this too, the first refusal says more.
+    // Devices cannot be truncated. In any case, the original write error is more useful.
   }
 }

@@ -19,33 +19,33 @@ import type { DiskOperation } from './disk-queue.ts'
 import { syncFolder, syncWayTo } from './durable.ts'
 import { makeFolder } from './make-folder.ts'
 
-const NOTHING = new Uint8Array(0)
-/** So much Node reads at once. No file becomes longer, as nobody could start with it again. */
+const EMPTY = new Uint8Array(0)
+/** The most that Node can read at once. A larger file could not be recovered after a restart. */
 const MOST_FILE_BYTES = 2 ** 31 - 1
-/** A node may have thousands of files, and a system lets a process open some hundreds. */
+/** A node can have thousands of files, but a process may be limited to a few hundred descriptors. */
 const MOST_OPEN_FILES = 64
 
 interface OpenFile {
   readonly fd: number
   length: number
-  /** How much of it syncs have made durable. */
+  /** The length of the prefix that has been synced. */
   durableLength: number
 }
 
-/** The files of a folder, by paths within it, and what of them is not durable yet. Errors are {@link DiskError}s. */
+/** File operations within one directory, with tracking of unsynced changes. Errors are {@link DiskError}s. */
 export class DiskFolder {
   private readonly folder: string
-  /** The one that was used last comes last. */
+  /** Open files, least recently used first. */
   private readonly open = new Map<string, OpenFile>()
-  /** Files with writes that are not durable, and folders with names that are not. */
+  /** The files with unsynced writes, and the directories with unsynced entries. */
   private readonly dirty = new Set<string>()
   private readonly dirtyFolders = new Set<string>()
-  /** Folders whose own names are durable, or will be with the next sync. A disk never removes a folder. */
+  /** Directories that are durable or will be after the next sync. Directories are never removed. */
   private readonly knownFolders = new Set<string>()
   private onlyAppends = true
-  /** The names of the folders above, down to this one, are durable. */
+  /** Whether the ancestors of the root directory have been synced. */
   private isWayDurable = false
-  /** What a refused write left could not be taken back: nobody knows what a file holds. */
+  /** Set if a failed write could not be rolled back, which leaves the file's contents unknown. */
   private damage: DiskError | undefined
 
   constructor(folder: string) {
@@ -61,12 +61,12 @@ export class DiskFolder {
       if (length === undefined) return undefined
       if (length > MOST_FILE_BYTES) throw new DiskError('EIO', path, 'is longer than 2 GiB, the maximum file size')
       const bytes = readFileSync(file)
-      // A short one shares its memory with others; a long one need not be there twice.
+      // Copy a small buffer out of Node's shared pool, but use a large one as it is.
       return new Uint8Array(bytes.length === bytes.buffer.byteLength ? bytes.buffer : bytes)
     })
   }
 
-  /** Undefined where there is no such file. */
+  /** Returns undefined if the file does not exist. */
   lengthOf(path: string): number | undefined {
     return attempt(path, () => this.lengthNow(path))
   }
@@ -75,7 +75,7 @@ export class DiskFolder {
     return this.open.get(path)?.durableLength ?? 0
   }
 
-  /** Paths that begin with the prefix. Only folders that may hold such are looked into: others may have many files. */
+  /** Lists the paths with a prefix. Other directories are not scanned, since they can be large. */
   list(prefix = ''): ReadonlySet<string> {
     const folder = resolve(this.folder, `./${prefix.slice(0, prefix.lastIndexOf('/') + 1)}`)
     const paths = new Set<string>()
@@ -90,13 +90,13 @@ export class DiskFolder {
     return paths
   }
 
-  /** An operation that fails has changed nothing. */
+  /** Performs an operation. If it fails, nothing has changed. */
   perform(operation: DiskOperation): void {
     if (this.damage !== undefined) throw this.damage
     attempt(operation.path, () => this.performOnFiles(operation))
   }
 
-  /** The one file that everything not durable appends to; undefined where there is anything else. */
+  /** The file's path if all unsynced changes are appends to one file, otherwise undefined. */
   get onlyAppendsTo(): string | undefined {
     if (!this.onlyAppends || this.dirty.size !== 1 || this.dirtyFolders.size > 0) return undefined
     const [path] = this.dirty
@@ -107,7 +107,7 @@ export class DiskFolder {
     return this.dirty.size + this.dirtyFolders.size > 0
   }
 
-  /** Makes all that was written before durable. */
+  /** Makes all earlier changes durable. */
   async sync(): Promise<void> {
     if (this.damage !== undefined) throw this.damage
     const syncs = [this.syncFiles([...this.dirty]), ...[...this.dirtyFolders].map(syncFolder)]
@@ -124,8 +124,8 @@ export class DiskFolder {
   }
 
   /**
-   * A killed process leaves in the page cache what it wrote, renamed and removed, and nobody can tell: the first sync
-   * covers all that there is.
+   * Marks all existing files and directories as dirty, because a killed process may have left unsynced changes in the
+   * page cache.
    */
   private takeInFound(): void {
     this.dirtyFolders.add(this.folder)
@@ -147,7 +147,7 @@ export class DiskFolder {
     }
   }
 
-  /** Of too many, those that were not used for the longest time, and have nothing to sync. */
+  /** Closes the least recently used clean files while too many are open. */
   private closeIdle(): void {
     for (const [path, { length, durableLength }] of this.open) {
       if (this.open.size <= MOST_OPEN_FILES) return
@@ -185,8 +185,8 @@ export class DiskFolder {
     const existing = this.openExisting(path)
     if (offset + bytes.length > MOST_FILE_BYTES) throw new DiskError('ENOSPC', path, 'would be longer than 2 GiB')
     const file = existing ?? this.create(path)
-    // Where the disk fills up in the middle, what was written over must come back.
-    const before = append ? NOTHING : readAt(file.fd, offset, Math.min(bytes.length, file.length - offset))
+    // Save the overwritten bytes, to restore them if the write fails partway.
+    const before = append ? EMPTY : readAt(file.fd, offset, Math.min(bytes.length, file.length - offset))
     this.touched(path, append)
     file.durableLength = Math.min(file.durableLength, offset)
     try {
@@ -198,7 +198,7 @@ export class DiskFolder {
     file.length = Math.max(file.length, offset + bytes.length)
   }
 
-  /** Of a write that was refused, be it halfway. The next sync covers that, too. */
+  /** Rolls back a failed write. The next sync makes the rollback durable. */
   private takeBack(path: string, existing: OpenFile | undefined, restore: () => void): void {
     try {
       if (existing === undefined) this.performOnFiles({ kind: 'remove', path })
@@ -217,7 +217,7 @@ export class DiskFolder {
     this.onlyAppends &&= append
   }
 
-  /** Without opening it. */
+  /** Returns a file's length without opening it. */
   private lengthNow(path: string): number | undefined {
     const known = this.open.get(path)
     if (known !== undefined) return known.length
@@ -251,7 +251,7 @@ export class DiskFolder {
     return file
   }
 
-  /** What was written to the file and is not durable becomes so under its new name. */
+  /** Renames a file. Its unsynced writes are tracked under the new name. */
   private rename(path: string, to: string): void {
     this.makeFolder(to)
     this.closeFile(to)
@@ -270,12 +270,13 @@ export class DiskFolder {
     if (file !== undefined) closeSync(file.fd)
   }
 
-  /** Makes the folder of a file. The file's name must become durable with its data, and so must those on the way to it. */
+  /** Creates a file's directory and marks the path to it as dirty, so that the name is synced with the data. */
   private makeFolder(path: string): void {
     const folder = dirname(this.fileOf(path))
     this.dirtyFolders.add(folder)
     if (this.knownFolders.has(folder)) return
-    for (let way = folder; way !== dirname(this.folder); way = dirname(way)) this.dirtyFolders.add(way)
+    for (let ancestor = folder; ancestor !== dirname(this.folder); ancestor = dirname(ancestor))
+      this.dirtyFolders.add(ancestor)
     makeFolder(folder)
     this.knownFolders.add(folder)
   }
@@ -295,9 +296,9 @@ function syncFile(fd: number): Promise<void> {
   return new Promise((done, failed) => fdatasync(fd, (error) => (error === null ? done() : failed(error))))
 }
 
-/** Fewer where the file ends before. */
+/** Reads up to `length` bytes. */
 function readAt(fd: number, offset: number, length: number): Uint8Array {
-  if (length <= 0) return NOTHING
+  if (length <= 0) return EMPTY
   const bytes = new Uint8Array(length)
   return bytes.subarray(0, readSync(fd, bytes, 0, length, offset))
 }

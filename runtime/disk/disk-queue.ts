@@ -1,27 +1,27 @@
-/** What was said to a disk and waits behind a sync, and how the disk looks once it is done: reads see all that was said. */
+/** Disk operations queued behind a sync, and helpers that let reads see their effects. */
 
-/** One thing that a disk does, as it must be told to do it. */
+/** A change to a file. */
 export type DiskOperation =
   | {
       readonly kind: 'write'
       readonly path: string
       readonly offset: number
       readonly bytes: Uint8Array
-      /** True where it begins at the end of the file. */
+      /** Whether the write starts at the end of the file. */
       readonly append: boolean
     }
   | { readonly kind: 'truncate'; readonly path: string; readonly length: number }
   | { readonly kind: 'rename'; readonly path: string; readonly to: string }
   | { readonly kind: 'remove'; readonly path: string }
 
-/** A file as it will be; `read` gives it as it is. What waits for other files costs nothing. */
+/** Returns a file's contents after the queued operations. `read` returns the contents before them. */
 export function readThrough(
   path: string,
   waiting: readonly DiskOperation[],
   read: (path: string) => Uint8Array | undefined,
 ): Uint8Array | undefined {
   const changes: DiskOperation[] = []
-  // Back from the last one: under which name the file was before each; undefined where there was none.
+  // Walk backwards, following renames. Undefined means that the file did not exist at that point.
   let name: string | undefined = path
   for (let index = waiting.length - 1; index >= 0 && name !== undefined; index--) {
     const operation = waiting[index]!
@@ -38,7 +38,7 @@ export function readThrough(
   return bytes
 }
 
-/** The names of files as they will be. */
+/** Returns the paths that exist after the queued operations. */
 export function pathsAfter(present: ReadonlySet<string>, waiting: readonly DiskOperation[]): ReadonlySet<string> {
   const paths = new Set(present)
   for (const operation of waiting) {

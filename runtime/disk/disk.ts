@@ -13,26 +13,26 @@ type Queued =
 type Write = Extract<DiskOperation, { readonly kind: 'write' }>
 
 export interface FileDiskOptions {
-  /** A sync, or an operation behind one, failed: the node must stop, as a sync is not retried. */
+  /** Called when a sync or a queued operation fails. The node must stop, because syncs are not retried. */
   readonly onFailure: (error: Error) => void
-  /** A sync ended well; called before what waits behind it is carried out. It took so long. */
+  /** Called with the duration of a successful sync, before the queued output is released. */
   readonly onSynced?: (milliseconds: number) => void
   readonly faults?: DiskFaults | undefined
-  /** Asked before anything is written or said: throws once the folder is another process's. */
+  /** Called before each write or output. Throws if another process has taken over the directory. */
   readonly mustHold?: () => void
 }
 
 /**
- * A node's disk on a real file system: a folder. `sync` is a barrier as the machine's contract has it: what is said
- * after it, to the disk or by {@link FileDisk.emit}, waits until all that was written before is durable. Meanwhile the
- * process goes on; what it says queues, and appends that meet in the queue share one sync (group commit).
+ * A node's disk, stored in a real directory. As the machine contract requires, `sync` is a barrier: later writes and
+ * {@link FileDisk.emit} actions wait until all earlier writes are durable. The node keeps handling events meanwhile.
+ * Its output is queued, and queued appends share one sync (group commit).
  */
 export class FileDisk implements Disk {
   private readonly files: Pick<DiskFolder, keyof DiskFolder>
   private readonly options: FileDiskOptions
-  /** What waits behind the sync under way, or for its handler to return, in program order. */
+  /** Output waiting for a sync or for its handler to return, in program order. */
   private queue: Queued[] = []
-  /** How long files will be that the queue changes; undefined: there will be none. */
+  /** File lengths after the queued operations. Undefined means that the file will not exist. */
   private readonly expected = new Map<string, number | undefined>()
   private syncing = false
   private draining = false
@@ -55,7 +55,7 @@ export class FileDisk implements Disk {
     return this.pathsAsQueued(prefix)
   }
 
-  /** All files as reads see them, whatever faults the disk has. */
+  /** Returns all files as reads would see them, bypassing injected faults. */
   image(): ReadonlyMap<string, Uint8Array> {
     return new Map(this.pathsAsQueued().map((path) => [path, this.readAsQueued(path)!]))
   }
@@ -96,25 +96,25 @@ export class FileDisk implements Disk {
     return this.files.durableLengthOf(path)
   }
 
-  /** Takes something that is no business of the disk, a message, in program order with what is. */
+  /** Queues an action, such as sending a message, in program order with the disk operations. */
   emit(act: () => void): void {
     const waits = this.waits || this.held
     this.queue.push({ kind: 'act', act })
     if (!waits) this.drain()
   }
 
-  /** A handler begins: what it says by {@link FileDisk.emit}, and whatever follows that, waits for it to return. */
+  /** Call before a handler. Its {@link FileDisk.emit} actions, and everything after them, wait until it returns. */
   hold(): void {
     this.held = true
   }
 
-  /** The handler returned. */
+  /** Call after a handler has returned. */
   release(): void {
     this.held = false
     if (!this.syncing) this.drain()
   }
 
-  /** The handler threw: of what it said, writes before its first sync are kept, and nothing else of what waits. */
+  /** Call after a handler has thrown. Keeps the writes before its first sync and discards the rest of the queue. */
   abandon(): void {
     this.held = false
     const waiting = this.syncing ? [] : this.queue
@@ -125,12 +125,12 @@ export class FileDisk implements Disk {
     }
   }
 
-  /** How many things wait. */
+  /** The length of the queue. */
   get waiting(): number {
     return this.queue.length
   }
 
-  /** Closes all files. What waits behind a sync is dropped, as by a crash. */
+  /** Closes all files and discards the queue, as a crash would. */
   close(): void {
     this.forgetQueue()
     this.failed = true
@@ -146,7 +146,7 @@ export class FileDisk implements Disk {
     if (code !== undefined) throw new DiskError(code, path)
   }
 
-  // ── What waits ───────────────────────────────────────────────────────────────────────────────────────────────
+  // ── Queue ────────────────────────────────────────────────────────────────────────────────────────────────────
 
   private readAsQueued(path: string): Uint8Array | undefined {
     if (!this.expected.has(path)) return this.files.read(path)
@@ -180,7 +180,7 @@ export class FileDisk implements Disk {
       return
     }
     this.expect(operation)
-    // What waits keeps a copy, as the caller may use its buffer again at once.
+    // Copy the bytes, because the caller may reuse its buffer.
     this.queue.push(operation.kind === 'write' ? { ...operation, bytes: operation.bytes.slice() } : operation)
   }
 
@@ -237,8 +237,8 @@ export class FileDisk implements Disk {
   }
 
   /**
-   * Appends that wait behind the next sync take part in it while nothing but appends to one file is at stake. They go
-   * to the file as one write.
+   * Group commit. If the only unsynced changes are appends to one file, moves later queued appends to that file ahead
+   * of the sync, as a single write.
    */
   private shareSync(from: number): void {
     const path = this.files.onlyAppendsTo

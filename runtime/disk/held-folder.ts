@@ -2,8 +2,8 @@ import { pathsAfter, readThrough, type DiskOperation } from './disk-queue.ts'
 import type { DiskFolder } from './disk-folder.ts'
 
 /**
- * A folder whose changes stay in the process until the next sync, as a disk may do: with the process they are gone.
- * So a kill loses what a power loss would, in order and nothing torn.
+ * Buffers a directory's changes in memory until the next sync. Killing the process then loses unsynced data like a
+ * power loss, but without torn or reordered writes.
  */
 export class HeldFolder implements Pick<DiskFolder, keyof DiskFolder> {
   private readonly files: DiskFolder
@@ -34,11 +34,11 @@ export class HeldFolder implements Pick<DiskFolder, keyof DiskFolder> {
   }
 
   perform(operation: DiskOperation): void {
-    // The caller may use its buffer again at once.
+    // Copy the bytes, because the caller may reuse its buffer.
     this.held.push(operation.kind === 'write' ? { ...operation, bytes: operation.bytes.slice() } : operation)
   }
 
-  /** Without this, appends would not share a sync, and a slow disk be much slower than the one of the simulation. */
+  /** Enables group commit. Without it, a slow disk would be much slower than in simulation. */
   get onlyAppendsTo(): string | undefined {
     const path = this.held[0]?.path
     const isShared = this.held.every(

@@ -2,8 +2,8 @@ import { mkdirSync, statSync, chmodSync } from 'node:fs'
 import { dirname } from 'node:path'
 
 /**
- * Makes a folder, and those above it that are missing. Level by level: where a file system refuses new folders, as
- * /proc does, Node's own way never ends.
+ * Creates a directory and its missing parents, one level at a time. Node's recursive mkdir loops forever on file
+ * systems such as /proc.
  */
 export function makeFolder(path: string): void {
   if (isFolder(path)) return

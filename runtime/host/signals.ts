@@ -4,43 +4,43 @@ import type { HostedMachine } from './host-machine.ts'
 
 const SIGNALS = ['SIGTERM', 'SIGINT'] as const
 
-/** Signals that ask this process to end, heard from before there is a node that they can stop. */
+/** Termination signal handlers that are installed before the node exists. */
 export interface HeededSignals {
   /**
-   * Stops the node in good order when asked, or at once where that has happened; asked once more, without more ado.
-   * Resolves with how the node ended, whatever the cause; the signals are the process's own again by then.
+   * Stops the node gracefully on the first signal, even one received earlier, and kills it on the second. Resolves when
+   * the node ends for any reason, after removing the handlers.
    */
   readonly stop: (node: HostedMachine) => Promise<HostEnd>
-  /** There will be no node: the signals are the process's own again. */
+  /** Removes the handlers, if the node failed to start. */
   readonly release: () => void
 }
 
 /**
- * Hears SIGTERM and SIGINT from now on. Whoever says that a node is up must have called it before: otherwise who hears
- * that and asks the node to stop may kill it.
+ * Starts handling SIGTERM and SIGINT. Call it before announcing that the node is up, or an immediate signal would kill
+ * the process instead of stopping it gracefully.
  */
 export function heedSignals(): HeededSignals {
   let node: HostedMachine | undefined
-  let asked = 0
-  const isNewWish = wishes()
+  let requests = 0
+  const isNewRequest = wishes()
   const release = (): void => {
     for (const signal of SIGNALS) process.off(signal, onSignal)
   }
   const onSignal = (signal: NodeJS.Signals): void => {
-    if (!isNewWish()) return
-    asked++
-    if (node !== undefined) void (asked > 1 ? node.kill() : node.stop())
-    else if (asked > 1) {
+    if (!isNewRequest()) return
+    requests++
+    if (node !== undefined) void (requests > 1 ? node.kill() : node.stop())
+    else if (requests > 1) {
       release()
       process.kill(process.pid, signal)
-      // The kernel spares the first process of a container.
+      // PID 1 in a container ignores signals that have no handler.
       if (process.pid === 1) process.exit()
     }
   }
   for (const signal of SIGNALS) process.on(signal, onSignal)
   const stop = async (started: HostedMachine): Promise<HostEnd> => {
     node = started
-    if (asked > 0) void node.stop()
+    if (requests > 0) void node.stop()
     try {
       return await node.ended
     } finally {

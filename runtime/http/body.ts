@@ -7,13 +7,13 @@ export type Body = { readonly ok: true; readonly body: unknown } | { readonly ok
 const QUOTE = 0x22
 const BACKSLASH = 0x5c
 
-/** What the bodies that are coming in hold together. */
+/** The total size of all request bodies being received, and its limit. */
 export interface BodyBytes {
   held: number
   readonly most: number
 }
 
-/** Reads a request's body as its route wants it, and no more of it than it may have. Never rejects. */
+/** Reads and validates a request body within the size limits. Never rejects. */
 export async function bodyOf(
   request: IncomingMessage,
   route: Pick<HttpRoute, 'body' | 'mostBytesBesideTexts'>,
@@ -29,15 +29,15 @@ export async function bodyOf(
   }
   if (route.body === 'bytes') return { ok: true, body: new Uint8Array(content) }
   const { mostBytesBesideTexts = Infinity } = route
-  return hasMoreBesideTexts(content, mostBytesBesideTexts)
+  return exceedsOutsideStrings(content, mostBytesBesideTexts)
     ? refused(413, `a JSON body may have at most ${mostBytesBesideTexts} bytes outside its strings`)
     : fromJson(content, route.body)
 }
 
-/** What came in; or the refusal, as soon as it is due. The rest is then still to come. */
+/** Collects the body, or returns an error as soon as a limit is exceeded, leaving the rest unread. */
 function contentOf(request: IncomingMessage, mostBytes: number, all: BodyBytes): Promise<Buffer | Body> {
   return new Promise((resolve) => {
-    const pieces: Buffer[] = []
+    const chunks: Buffer[] = []
     let bytes = 0
     const settle = (result: Buffer | Body): void => {
       request.off('data', take)
@@ -45,37 +45,37 @@ function contentOf(request: IncomingMessage, mostBytes: number, all: BodyBytes):
       bytes = 0
       resolve(result)
     }
-    const take = (piece: Buffer): void => {
-      bytes += piece.length
-      all.held += piece.length
+    const take = (chunk: Buffer): void => {
+      bytes += chunk.length
+      all.held += chunk.length
       if (bytes > mostBytes) settle(tooLarge(mostBytes))
       else if (all.held > all.most) settle(refused(503, 'too much request data is in flight; try again'))
-      else pieces.push(piece)
+      else chunks.push(chunk)
     }
     request.on('data', take)
-    request.once('end', () => settle(Buffer.concat(pieces)))
+    request.once('end', () => settle(Buffer.concat(chunks)))
     request.once('close', () => settle(refused(400, 'the request ended early')))
     request.on('error', () => undefined)
   })
 }
 
-/** So much of a request that was refused is still read, as most clients read no answer before they have said all. */
-const MOST_PASSED_OVER_BYTES = 256 * 1024 * 1024
+/** How much of a rejected request is drained. Most clients read no response until they have finished sending. */
+const MAX_DRAIN_BYTES = 256 * 1024 * 1024
 
-/** Reads what is left of a request, and forgets it. Resolves once there is no more, or too much. */
+/** Drains and discards the rest of a request, up to a limit. */
 export function passOver(request: IncomingMessage): Promise<void> {
   return new Promise((resolve) => {
     let bytes = 0
-    request.on('data', (piece: Buffer) => {
-      bytes += piece.length
-      if (bytes > MOST_PASSED_OVER_BYTES) resolve()
+    request.on('data', (chunk: Buffer) => {
+      bytes += chunk.length
+      if (bytes > MAX_DRAIN_BYTES) resolve()
     })
     request.once('end', resolve)
     request.once('close', resolve)
   })
 }
 
-function hasMoreBesideTexts(json: Buffer, mostBytes: number): boolean {
+function exceedsOutsideStrings(json: Buffer, mostBytes: number): boolean {
   if (json.length <= mostBytes) return false
   let bytes = 0
   let isText = false

@@ -53,7 +53,7 @@ export interface HttpEdgeOptions {
   readonly names?: readonly string[]
   /** Authenticates and authorizes a request before its body is read. By default, all requests are allowed. */
   readonly admit?: (request: IncomingMessage, route: AnyRoute, response: ServerResponse) => Promise<Caller | HttpAnswer>
-  /** By path. */
+  /** Static pages by path. */
   readonly pages?: Readonly<Record<string, HttpPage>>
   readonly limits?: Partial<HttpLimits>
 }
@@ -77,7 +77,7 @@ export class HttpEdge implements PeerService {
   private readonly waiting = new Map<number, Waiting>()
   private readonly server: Server
   private deliver: ((message: Tagged) => boolean) | undefined
-  /** Begins at random: a late answer to an earlier incarnation's request is nobody's. */
+  /** Starts at a random id, so that replies to an earlier incarnation do not match new requests. */
   private nextId = Math.floor(Math.random() * 2 ** 40) * 1_024
   private listening: Address | undefined
   private readonly bodies: BodyBytes
@@ -99,11 +99,11 @@ export class HttpEdge implements PeerService {
       (request, response) => void this.onRequest(request, response),
     )
     this.server.maxConnections = connections
-    // Their bytes are limited; of headers beyond a number Node would forget the last, whose page asks among them.
+    // Header size is already limited. A count limit would make Node silently drop headers such as Origin.
     this.server.maxHeadersCount = 0
-    // Who has said all may close its half of the connection, and still waits for the answer.
+    // A client may half-close after sending its request and still expect the response.
     Object.assign(this.server, { httpAllowHalfOpen: true })
-    this.server.on('clientError', refuseBytes)
+    this.server.on('clientError', onClientError)
   }
 
   /** The bound address. Undefined until the server listens. */
@@ -128,7 +128,7 @@ export class HttpEdge implements PeerService {
 
   /** Handles a connection that another listener accepted. */
   accept(socket: Socket): void {
-    // A server that listens by itself counts connections and looks for slow ones from this event on.
+    // Node starts tracking connections and enforcing request timeouts on the `listening` event.
     if (this.connections === 0) this.server.emit('listening')
     if (this.connections >= this.limits.connections) {
       socket.destroy()
@@ -153,7 +153,7 @@ export class HttpEdge implements PeerService {
         resolve()
       }, 100)
       this.server.close(() => {
-        // One that does not listen is closed at once, whoever is still connected.
+        // A server that never listened closes immediately, even with open connections.
         if (this.connections > 0) return
         clearTimeout(late)
         resolve()
@@ -167,17 +167,17 @@ export class HttpEdge implements PeerService {
     if (answer !== undefined) respond(response, answer)
   }
 
-  /** An answer at once; undefined where the machine was asked. */
+  /** Handles a request. Returns an immediate response, or undefined if the machine or the route will respond. */
   private async ask(request: IncomingMessage, response: ServerResponse): Promise<HttpAnswer | undefined> {
     const { method = 'GET', url = '/' } = request
     if (!this.isAskedByName(request)) return problem(403, 'the Host header does not match this node; use its address')
-    if (isOfAnotherSite(request)) return problem(403, 'cross-site requests are not allowed')
+    if (isCrossSite(request)) return problem(403, 'cross-site requests are not allowed')
     const [path = '/', search = ''] = url.split(/\?(.*)/s)
     const page = this.options.pages?.[path]
     if (page !== undefined && (method === 'GET' || method === 'HEAD')) {
       return { status: 200, body: page.content, headers: { 'content-type': page.contentType, ...page.headers } }
     }
-    // Of an answer to HEAD the server itself leaves the body out.
+    // Treat HEAD as GET. The body is omitted when the response is sent.
     const found = this.routes.find(method === 'HEAD' ? 'GET' : method, path)
     const query = queryOf(search)
     if (found.kind === 'malformed') return problem(400, 'the path is not valid percent-encoded UTF-8')
@@ -208,7 +208,7 @@ export class HttpEdge implements PeerService {
     return undefined
   }
 
-  /** A site's name may be made to lead here while its page is open: then the page would pass for this node's own. */
+  /** Checks the Host header, to prevent DNS rebinding attacks. */
   private isAskedByName({ headers: { host = '' } }: IncomingMessage): boolean {
     return this.options.names?.includes(host.replace(/:\d+$/, '')) ?? true
   }
@@ -232,7 +232,7 @@ export class HttpEdge implements PeerService {
   }
 }
 
-/** One that fails after its answer has begun can only break it off, so that nobody takes it for whole. */
+/** Runs a custom route. If it fails mid-response, the connection is aborted so that the client sees the truncation. */
 async function serve(route: ServedRoute, exchange: HttpExchange): Promise<HttpAnswer | undefined> {
   const { response } = exchange
   try {
@@ -245,22 +245,22 @@ async function serve(route: ServedRoute, exchange: HttpExchange): Promise<HttpAn
 }
 
 /**
- * A browser carries requests of any page to any address, those of the loopback interface too, and says whose page it
- * is. Who is no browser says nothing.
+ * Detects cross-site browser requests, which any web page can send even to loopback addresses. Other clients do not
+ * send these headers.
  */
-function isOfAnotherSite({ headers }: IncomingMessage): boolean {
+function isCrossSite({ headers }: IncomingMessage): boolean {
   const { origin, host } = headers
   const site = headers['sec-fetch-site']
   if (origin !== undefined) return !URL.canParse(origin) || new URL(origin).host !== host
   return site === 'cross-site' && headers['sec-fetch-mode'] !== 'navigate'
 }
 
-/** Its names and values; or, in words, why it has none that can be told. */
+/** Parses a query string, or returns an error message. */
 function queryOf(text: string): Record<string, string> | string {
   const query: Record<string, string> = {}
   for (const pair of text.split('&').filter((part) => part !== '')) {
-    const [before = '', behind = ''] = pair.replaceAll('+', ' ').split(/=(.*)/s)
-    const [name, value] = [decoded(before), decoded(behind)]
+    const [before = '', after = ''] = pair.replaceAll('+', ' ').split(/=(.*)/s)
+    const [name, value] = [decoded(before), decoded(after)]
     if (name === undefined || value === undefined) return 'the query is not valid percent-encoded UTF-8'
     if (Object.hasOwn(query, name)) return `the query parameter ${name.slice(0, 64)} is given twice`
     Object.defineProperty(query, name, { value, enumerable: true })
@@ -281,12 +281,12 @@ const PARSER_ERRORS: Readonly<Record<string, readonly [status: string, error: st
   ERR_HTTP_REQUEST_TIMEOUT: ['408 Request Timeout', 'the request was not received in time'],
 }
 
-/** Connections whose last answer has been said, and that close once the client has said all. */
+/** Connections that have had their last response and close once the client finishes sending. */
 const closing = new WeakSet<Duplex>()
 
-/** What came in is no request that could be asked, so it is answered without one. */
-function refuseBytes({ code = '' }: NodeJS.ErrnoException, socket: Duplex): void {
-  // What still comes in of bytes that were refused is none either.
+/** Responds directly on the socket after a parse error or timeout, when there is no request object. */
+function onClientError({ code = '' }: NodeJS.ErrnoException, socket: Duplex): void {
+  // Ignore further parse errors while the rejected request is drained.
   if (closing.has(socket) && code.startsWith('HPE_')) return
   if (!socket.writable || code === 'ECONNRESET' || closing.has(socket)) {
     socket.destroy()
@@ -302,9 +302,9 @@ function respond(response: ServerResponse, { status, body, headers = {} }: HttpA
   const isRaw = typeof body === 'string' || body instanceof Uint8Array || body === undefined
   const contentType = isRaw ? 'application/octet-stream' : 'application/json'
   const bytes = isRaw ? Buffer.from(body ?? '') : Buffer.from(`${JSON.stringify(body)}\n`)
-  // Who sends what nobody wants must not use the connection again.
-  const isWhole = response.req.complete
-  const ending = isWhole ? {} : { connection: 'close' }
+  // The connection cannot be reused if the request body was not read completely.
+  const isComplete = response.req.complete
+  const ending = isComplete ? {} : { connection: 'close' }
   response.writeHead(status, {
     'content-type': contentType,
     'content-length': bytes.length,
@@ -313,11 +313,11 @@ function respond(response: ServerResponse, { status, body, headers = {} }: HttpA
     ...headers,
   })
   const content = response.req.method === 'HEAD' ? '' : bytes
-  if (isWhole) {
+  if (isComplete) {
     response.end(content)
     return
   }
-  // To close while something is still coming in would take the answer away from a client that has not read it yet.
+  // Closing with unread input would reset the connection, and the client could lose the response.
   response.flushHeaders()
   if (content.length > 0) response.write(content)
   closing.add(response.req.socket)

@@ -1,7 +1,7 @@
 /** A permission that a route requires: an action and a resource. */
 export type Right = `${string}:${string}`
 
-/** The rights of each role; `*` stands for anything. What is not listed is denied. */
+/** The rights of each role, with `*` as a wildcard. Anything not listed is denied. */
 export type Policy = Readonly<Record<string, readonly Right[]>>
 
 /** The authenticated sender of a request. */
@@ -13,7 +13,7 @@ export interface Caller {
   readonly may: (right: Right) => boolean
 }
 
-/** Where nobody has to log in. */
+/** The caller when authentication is disabled. It has all rights. */
 export const ANYBODY: Caller = { id: '', name: '', roles: [], may: () => true }
 
 export function callerWith(policy: Policy, { id, name, roles }: Omit<Caller, 'may'>): Caller {

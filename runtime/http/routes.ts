@@ -35,16 +35,16 @@ export interface HttpRoute {
   readonly ask: (question: HttpQuestion) => Tagged | HttpAnswer
 }
 
-/** A request as it comes in, for a route that reads it, or answers it, piece by piece. */
+/** The raw request and response, for a route that streams either. */
 export interface HttpExchange extends Omit<HttpQuestion, 'id'> {
   readonly request: IncomingMessage
   readonly response: ServerResponse
   readonly caller: Caller
 }
 
-/** A kind of request that takes more than one message to the machine, or that is longer than one may be. */
+/** A route with a custom handler, for requests that need several messages or are too large for one. */
 export interface ServedRoute extends Pick<HttpRoute, 'method' | 'path' | 'right' | 'body' | 'mostBodyBytes'> {
-  /** Undefined where it has answered by itself. Without a `body` it reads the request itself. */
+  /** Returns undefined if it has sent the response itself. If the route has no `body`, it also reads the request. */
   readonly serve: (exchange: HttpExchange) => Promise<HttpAnswer | undefined>
 }
 
@@ -68,10 +68,10 @@ export type Found =
   | { readonly kind: 'route'; readonly route: AnyRoute; readonly parameters: Record<string, string> }
   | { readonly kind: 'wrong method'; readonly allowed: readonly string[] }
   | { readonly kind: 'nothing' }
-  /** The path's percent signs do not spell UTF-8. */
+  /** The path is not valid percent-encoded UTF-8. */
   | { readonly kind: 'malformed' }
 
-/** Routes by the shape of their paths. */
+/** Matches requests to routes by method and path pattern. */
 export class Routes {
   private readonly routes: readonly { readonly route: AnyRoute; readonly parts: readonly string[] }[]
 
@@ -105,7 +105,7 @@ function fits(pattern: readonly string[], parts: readonly string[]): boolean {
   )
 }
 
-/** Percent-decoded; undefined where that is no UTF-8. */
+/** Percent-decodes a string. Returns undefined if it is not valid UTF-8. */
 export function decoded(part: string): string | undefined {
   try {
     return decodeURIComponent(part)

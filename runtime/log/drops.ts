@@ -1,11 +1,11 @@
 import type { Log } from './log.ts'
 
-/** One line of the log for all drops within this time. */
+/** At most one drop is logged per interval. */
 const LINE_EVERY_MS = 5_000
-/** Kinds of reasons told apart; they are the host's own words, never those of who sent the bytes. */
+/** The maximum number of distinct reasons counted. Reasons are fixed strings, never remote input. */
 const MOST_REASONS = 64
 
-/** Counts what was dropped, by reason, and tells the log now and then: who floods a node does not flood its log. */
+/** Counts dropped messages by reason. Logging is rate-limited, so flooding a node cannot flood its log. */
 export class Drops {
   private readonly counts = new Map<string, number>()
   private readonly log: Log
@@ -20,7 +20,7 @@ export class Drops {
     return this.counts
   }
 
-  /** `from` and `detail` are for the log: where the bytes came from, and what was wrong with them. */
+  /** Counts a drop. The sender and `detail` appear only in the log. */
   count(reason: string, from?: string, detail?: string): void {
     const counted = this.counts.has(reason) || this.counts.size < MOST_REASONS ? reason : 'other'
     this.counts.set(counted, (this.counts.get(counted) ?? 0) + 1)

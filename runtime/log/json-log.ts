@@ -15,7 +15,7 @@ export async function jsonLog(name: string, level: LogLevel = 'info'): Promise<L
       msg: 'log lines were dropped because the reader was too slow',
     }),
   )
-  // Written at once where there is a reader: the lines before a crash are the ones that matter.
+  // Write each line immediately, because the lines just before a crash matter most.
   const logger = pino(options, { write })
   return {
     info: (fields, sentence) => logger.info(fields, sentence),

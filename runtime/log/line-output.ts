@@ -1,20 +1,23 @@
-/** So much may wait for a reader. */
+/** The maximum amount of output buffered for a slow reader. */
 const MOST_WAITING_BYTES = 1024 * 1024
 
 /**
- * Writes lines that tell what goes on. A full disk, a closed pipe or a slow reader costs lines, and never holds up or
- * ends the process; `wordsFor` says how many were left out, once there is room.
+ * Returns a log writer that never blocks or crashes the process. It drops lines on a full disk, a closed pipe or a slow
+ * reader. Once a slow reader catches up, `describeDropped` reports how many it missed.
  */
-export function lineOutput(stream: NodeJS.WriteStream, wordsFor: (leftOut: number) => string): (line: string) => void {
-  let leftOut = 0
+export function lineOutput(
+  stream: NodeJS.WriteStream,
+  describeDropped: (dropped: number) => string,
+): (line: string) => void {
+  let dropped = 0
   stream.on('error', () => undefined)
   return (line) => {
     if (stream.writableLength > MOST_WAITING_BYTES) {
-      leftOut++
+      dropped++
       return
     }
-    const missing = leftOut
-    leftOut = 0
-    stream.write(missing > 0 ? `${wordsFor(missing)}\n${line}` : line)
+    const missing = dropped
+    dropped = 0
+    stream.write(missing > 0 ? `${describeDropped(missing)}\n${line}` : line)
   }
 }

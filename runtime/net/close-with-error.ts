@@ -2,7 +2,7 @@ import type { Duplex } from 'node:stream'
 
 const CLOSE_WITHIN_MS = 2_000
 
-/** Answers what is no request that could be asked, and closes the connection once the client has said all. */
+/** Writes an HTTP error to a raw socket, and closes it once the client finishes sending or times out. */
 export function closeWithError(socket: Duplex, status: string, error: string): void {
   const body = `${JSON.stringify({ error })}\n`
   const head = [

@@ -1,16 +1,15 @@
 import type { NodeId } from '../../sim/machine/machine.ts'
 
 /**
- * Under which protocol's hash each node is spoken to. Versions that differ in their types understand each other in those
- * that both know, whatever hash they speak under; but version 0.1.0 hears nothing under another hash than its own. So
- * who speaks under another is answered under that one.
+ * Tracks which protocol hash to send to each node. Versions with different message types can exchange the types that
+ * both know, but version 0.1.0 drops anything with a hash other than its own. Replies therefore echo the peer's hash.
  */
 export class Dialects {
   private readonly own: number
   private readonly most: number
   private readonly others = new Map<NodeId, number>()
 
-  /** `most`: how many nodes are remembered that speak under another hash. */
+  /** `most` limits how many nodes with a different hash are remembered. */
   constructor(own: number, most: number) {
     this.own = own
     this.most = most

@@ -14,7 +14,7 @@ export interface Listening {
   readonly streams: readonly Address[]
 }
 
-/** All that connects one incarnation with other processes: one socket for datagrams an address, and streams. */
+/** A node's networking: one UDP socket per address, and the streams. */
 export class Links {
   readonly datagrams: Datagrams
   readonly streams: Streams
@@ -26,7 +26,7 @@ export class Links {
     this.streams = new Streams(context, transport)
   }
 
-  /** Datagrams and streams share a port at each address: a free one where the address says 0. */
+  /** Starts listening. Datagrams and streams use the same port number, which is chosen automatically if it is 0. */
   async open(listen: readonly Address[]): Promise<Listening> {
     await this.context.book.ready()
     try {
@@ -37,7 +37,7 @@ export class Links {
     }
   }
 
-  /** A port that is free for streams may be taken for datagrams: where any will do, another one is tried. */
+  /** A free TCP port may be taken for UDP. If the port was chosen automatically, tries another. */
   private async listen(listen: readonly Address[], tries: number): Promise<Listening> {
     const streams = await this.streams.open(listen)
     try {
@@ -60,9 +60,9 @@ export class Links {
     else streams.send(to, outgoing)
   }
 
-  /** In good order, what was said goes out first. */
-  async close(inGoodOrder: boolean): Promise<void> {
-    if (inGoodOrder) this.datagrams.flush()
-    await Promise.all([this.streams.close(inGoodOrder), this.datagrams.close()])
+  /** Closes all sockets. A graceful close flushes pending output first. */
+  async close(gracefully: boolean): Promise<void> {
+    if (gracefully) this.datagrams.flush()
+    await Promise.all([this.streams.close(gracefully), this.datagrams.close()])
   }
 }

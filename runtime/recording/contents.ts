@@ -6,16 +6,16 @@ import { count, plural } from '../../reports/text/words.ts'
 import { parseSegmentName } from './segments/layout.ts'
 
 /**
- * What a recording holds once nobody records there any more: each segment with its bytes. A killed process leaves a
- * recording that ends anywhere; only this tells such an end from one that was cut off later.
+ * The manifest of a finished recording, with the size of each segment. A killed process's recording can end anywhere,
+ * so only the manifest can reveal that a file was truncated later.
  */
 const CONTENTS = 'contents.json'
 
 type Contents = Readonly<Record<string, number>>
 
 /**
- * Writes down what the folder of a recording holds; nothing may be recorded there afterwards. Where that cannot be
- * written it gives a sentence: the recording is worth as much as without it.
+ * Writes the manifest. Nothing may be recorded in the directory afterwards. Returns a warning if that fails, in which
+ * case the recording is still usable.
  */
 export function writeContents(directory: string): string | undefined {
   if (!existsSync(directory)) return undefined
@@ -26,13 +26,13 @@ export function writeContents(directory: string): string | undefined {
     writeFileSync(file, `${JSON.stringify(contents, null, 1)}\n`)
     return undefined
   } catch (error) {
-    // Half of it would pass for a damaged recording.
+    // A partial manifest would make the recording look damaged.
     rmSync(file, { recursive: true, force: true })
     return `a replay will be unable to detect truncation of ${directory}, because ${CONTENTS} cannot be written there: ${(error as Error).message}`
   }
 }
 
-/** Throws a UsageError where something in the folder, or below, is not there any more as it was written down. */
+/** Throws a UsageError if any segment under the directory is missing or differs in size from its manifest. */
 export function refuseCutShort(directory: string): void {
   for (const path of readdirSync(directory, { recursive: true, encoding: 'utf8' })) {
     const file = join(directory, path)
@@ -55,7 +55,7 @@ function readContents(file: string): Contents {
     const contents: unknown = JSON.parse(readText(file))
     if (typeof contents === 'object' && contents !== null && !Array.isArray(contents)) return contents as Contents
   } catch {
-    // Said below.
+    // Reported below.
   }
   throw new UsageError(
     'recording-damaged',

@@ -17,8 +17,8 @@ export interface RecordedIncarnation {
 }
 
 /**
- * Reads what nodes recorded in a folder: incarnations in the order in which they began. Throws a UsageError where it
- * is none, is damaged, or lacks something in the middle.
+ * Reads a recording and returns its incarnations by start time. Throws a UsageError if it is missing, is damaged or has
+ * a gap.
  */
 export function readRecording(directory: string): readonly RecordedIncarnation[] {
   if (!existsSync(directory) || !statSync(directory).isDirectory())

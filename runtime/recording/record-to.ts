@@ -40,10 +40,12 @@ export interface RecordOptions {
 const MEBIBYTE = 1024 * 1024
 const SEGMENT_BYTES = 16 * MEBIBYTE
 const MOST_BYTES = 256 * MEBIBYTE
-/** Images of a large node are written no more often than events make up for, within what a recording may take. */
+/**
+ * Within the size limit, a segment holds up to this many event bytes per snapshot byte, to amortize large snapshots.
+ */
 const EVENTS_PER_IMAGE = 5
-const LEAST_SEGMENTS = 3
-/** How long, and how much of, what nothing has come of yet waits to be written. */
+const MIN_SEGMENTS = 3
+/** Limits on buffering events that have had no external effect yet. */
 const FLUSH_MS = 50
 const MOST_WAITING_BYTES = MEBIBYTE
 
@@ -153,7 +155,7 @@ class FlightRecorder implements InputTap {
     try {
       this.beginSegment()
     } catch (error) {
-      // Nothing can be made of a part of what a segment begins with.
+      // A segment with an incomplete header is useless.
       rmSync(path, { force: true })
       throw error
     }
@@ -178,7 +180,7 @@ class FlightRecorder implements InputTap {
 
   private mostEventBytes(imageBytes: number): number {
     const { segmentBytes = SEGMENT_BYTES, mostBytes = MOST_BYTES } = this.options
-    const withinBounds = Math.max(imageBytes, mostBytes / LEAST_SEGMENTS - imageBytes)
+    const withinBounds = Math.max(imageBytes, mostBytes / MIN_SEGMENTS - imageBytes)
     return Math.max(segmentBytes, Math.min(EVENTS_PER_IMAGE * imageBytes, withinBounds))
   }
 
@@ -214,7 +216,7 @@ class FlightRecorder implements InputTap {
     }
   }
 
-  /** A recording that cannot go on must not take the node with it. */
+  /** Stops recording on an error, instead of crashing the node. */
   private attempt(work: () => void): void {
     try {
       work()

@@ -4,20 +4,20 @@ import { promisify } from 'node:util'
 import type { Launcher, ProcessSpec } from './launcher.ts'
 
 const run = promisify(execFile)
-const ASK_AGAIN_MS = 1_000
+const RETRY_MS = 1_000
 
 /**
- * Starts containers that exist: the name of what is started is the container's. One that runs already is taken over, and
- * not started twice. They go on when this process ends by force, as the engine has them and not this process.
+ * Starts existing containers by name. A container that is already running is adopted. Containers belong to the engine,
+ * so they keep running if this process is killed.
  *
- * @param docker the program of the engine
+ * @param docker The container engine's executable.
  */
 export function containers(docker = 'docker'): Launcher {
   return {
     launch: ({ name }) => ({
       pid: undefined,
       ended: startAndWait(docker, name),
-      // One that has ended can't be told anything.
+      // Ignore the error if the container has already stopped.
       signal: (signal) => void run(docker, ['kill', '--signal', signal, name]).catch(() => undefined),
     }),
   }
@@ -25,8 +25,8 @@ export function containers(docker = 'docker'): Launcher {
 
 /** Lists the running and stopped containers that have a label, for a supervisor to manage. */
 export async function labelledContainers(label = 'role=node', docker = 'docker'): Promise<readonly ProcessSpec[]> {
-  const words = ['ps', '--all', '--filter', `label=${label}`, '--format', '{{.Names}}']
-  const { stdout } = await run(docker, words)
+  const args = ['ps', '--all', '--filter', `label=${label}`, '--format', '{{.Names}}']
+  const { stdout } = await run(docker, args)
   const names = stdout.split('\n').filter((name) => name !== '')
   return names.map((name) => ({ name, command: docker, args: ['start', name] }))
 }
@@ -42,9 +42,9 @@ async function startAndWait(docker: string, name: string): Promise<string> {
       const { stdout } = await run(docker, ['wait', name])
       return `exit code ${stdout.trim()}`
     } catch (error) {
-      // Only the engine can tell that a container has ended. While it does not answer, nobody may start another.
+      // Only the engine can confirm that a container has stopped, so keep retrying rather than start a second one.
       if (/no such container/i.test((error as Error).message)) return 'it was removed'
-      await setTimeout(ASK_AGAIN_MS)
+      await setTimeout(RETRY_MS)
     }
   }
 }

@@ -36,7 +36,7 @@ export const processes: Launcher = {
     const child = spawn(command, args, {
       cwd: folder,
       env: { ...process.env, ...environment },
-      // In a group of its own: Ctrl-C in a terminal reaches who supervises, and not all of them at once.
+      // Use a separate process group, so that Ctrl-C reaches only the supervisor.
       detached: process.platform !== 'win32',
       stdio: ['ignore', onLine === undefined ? 'ignore' : 'pipe', onLine === undefined ? 'ignore' : 'pipe', 'ipc'],
     })

@@ -23,15 +23,15 @@ export class SupervisorPeer implements PeerService {
   }
 
   receive(message: Tagged): void {
-    const asked = message as SupervisorMessage
-    if (asked.type !== 'StartProcess' && asked.type !== 'StopProcess') return
-    const { name } = asked
+    const request = message as SupervisorMessage
+    if (request.type !== 'StartProcess' && request.type !== 'StopProcess') return
+    const { name } = request
     const spec = this.specs.get(name)
     if (spec === undefined) {
       this.tell({ name, status: 'unknown', starts: 0, reason: 'no process of this name is configured' })
-    } else if (asked.type === 'StartProcess') this.supervisor.start(spec)
+    } else if (request.type === 'StartProcess') this.supervisor.start(spec)
     else if (this.supervisor.list().some((one) => one.name === name)) void this.supervisor.stop(name)
-    // It was never started. Whoever asks waits to hear that it does not run.
+    // The process was never started, but the sender still needs a reply.
     else this.tell({ name, status: 'stopped', starts: 0, reason: null })
   }
 

@@ -28,7 +28,7 @@ interface Supervised {
   running: Launched | undefined
   wanted: boolean
   backoffMs: Millis
-  /** When it ended by itself, of late. */
+  /** The times of its recent unexpected exits. */
   endedAtMs: Millis[]
   waiting: NodeJS.Timeout | undefined
 }
@@ -91,7 +91,7 @@ export class Supervisor {
       return
     }
     running.signal('SIGTERM')
-    // Who is halted hears nothing before it goes on.
+    // A paused process cannot handle SIGTERM until it is resumed.
     running.signal('SIGCONT')
     const killing = setTimeout(() => running.signal('SIGKILL'), this.options.graceMs)
     await running.ended

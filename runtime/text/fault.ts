@@ -1,7 +1,7 @@
-/** What is wrong with a text, and where; whoever knows the file adds its name. */
+/** An error at a line of a text. The caller adds the file name. */
 export class TextFault extends Error {
   override readonly name: string = 'TextFault'
-  /** From 1. */
+  /** The line number, starting at 1. */
   readonly line: number
 
   constructor(line: number, cause: string) {

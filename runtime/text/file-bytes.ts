@@ -2,17 +2,17 @@ import { createReadStream } from 'node:fs'
 import { Readable } from 'node:stream'
 import { createGunzip } from 'node:zlib'
 
-/** In place of a path. */
+/** Pass this instead of a path to read standard input. */
 export const STANDARD_INPUT = Symbol('standard input')
 
 const CHUNK_BYTES = 1 << 18
-/** Enough to tell an encoding, and to hold a header with what people write above it. */
+/** Enough to detect the encoding and to hold a header row with any preamble. */
 const HEAD_BYTES = 1 << 16
 const GZIP = Buffer.from([0x1f, 0x8b])
 
 /**
- * A file's bytes in chunks, expanded where gzip compressed them (RFC 1952, section 2.3.1). The first chunk holds the
- * first 64 KiB, or all that there is.
+ * Reads a file in chunks, decompressing it if it is gzipped (RFC 1952, section 2.3.1). The first chunk has at least 64
+ * KiB, or the whole file.
  */
 export async function* fileBytes(path: string | typeof STANDARD_INPUT): AsyncGenerator<Buffer, void> {
   const options = { highWaterMark: CHUNK_BYTES }

@@ -2,40 +2,40 @@ import { isAscii, isUtf8 } from 'node:buffer'
 import { TextFault } from './fault.ts'
 
 const LINE_FEED = 10
-/** The characters of Windows-1252 from 0x80 to 0x9F, which Node 20 decodes as Latin-1; blanks where there is none. */
+/** Windows-1252 from 0x80 to 0x9F, which Node 20 wrongly decodes as Latin-1. Unassigned codes are spaces. */
 const WINDOWS_1252 = '€ ‚ƒ„…†‡ˆ‰Š‹Œ Ž  ‘’“”•–—˜™š›œ žŸ'
-const NOTHING = Buffer.alloc(0)
-const NO_UTF_8 = 'invalid UTF-8: convert the file, or check whether it is damaged'
+const EMPTY = Buffer.alloc(0)
+const INVALID_UTF_8 = 'invalid UTF-8: convert the file, or check whether it is damaged'
 
-/** Bytes to UTF-8; what the end of a piece leaves open waits for the next one, until the last, which is empty. */
+/** Converts a chunk to UTF-8, carrying an incomplete character over to the next. The last chunk is empty. */
 type Decode = (bytes: Buffer, isLast: boolean) => Buffer
 
 /**
- * Text as UTF-8 without a byte-order mark, out of bytes that come in pieces, cut anywhere: they may be UTF-8, UTF-16 or,
- * where that is said, Windows-1252. The first piece must hold the first four bytes, where there are so many.
+ * Converts arbitrarily split chunks of UTF-8, UTF-16 or, optionally, Windows-1252 to UTF-8 without a byte-order mark.
+ * The first chunk must contain the first four bytes of the input.
  */
 export class Utf8Reader {
   private readonly others: 'Windows-1252' | 'refused'
   private decode: Decode | undefined
   private line = 1
 
-  /** @param others what bytes are that are no Unicode */
+  /** @param others How to treat input that is neither UTF-8 nor UTF-16. */
   constructor(others: 'Windows-1252' | 'refused') {
     this.others = others
   }
 
-  /** Up to the end of the last piece. */
+  /** The line number at the end of the last chunk. */
   get linesRead(): number {
     return this.line
   }
 
-  /** @throws TextFault where it is no text */
+  /** @throws TextFault if the input is binary or wrongly encoded. */
   push(bytes: Buffer): Buffer {
     return this.step(bytes, false)
   }
 
   end(): Buffer {
-    return this.step(NOTHING, true)
+    return this.step(EMPTY, true)
   }
 
   private step(bytes: Buffer, isLast: boolean): Buffer {
@@ -52,10 +52,10 @@ export class Utf8Reader {
     }
   }
 
-  /** Its faults, as those of what it gives, count lines from the beginning of the piece, from 0. */
+  /** Detects the encoding. The decoder's errors have zero-based line numbers relative to the current chunk. */
   private decoderFor(head: Buffer): Decode {
     const start = head.toString('hex', 0, 4)
-    // What people write begins with ASCII, so that in UTF-16 its first character has a zero byte.
+    // Without a byte-order mark, assume that the first character is ASCII, which has a zero byte in UTF-16.
     if (start.startsWith('fffe') || /^(?!00)..00/.test(start)) return utf16('utf-16le')
     if (start.startsWith('feff') || /^00(?!00)./.test(start)) return utf16('utf-16be')
     if (start.startsWith('efbbbf')) return withoutMark(utf8())
@@ -84,28 +84,25 @@ function withoutMark(decode: Decode): Decode {
 }
 
 function utf8(): Decode {
-  let open = NOTHING
+  let open = EMPTY
   return (chunk, isLast) => {
     const bytes = open.length === 0 ? chunk : Buffer.concat([open, chunk])
     const end = isLast ? bytes.length : wholeLength(bytes)
     const whole = bytes.subarray(0, end)
-    if (!isUtf8(whole)) throw new TextFault(lineFeeds(whole.subarray(0, faultIn(whole))), NO_UTF_8)
+    if (!isUtf8(whole)) throw new TextFault(lineFeeds(whole.subarray(0, faultIn(whole))), INVALID_UTF_8)
     open = Buffer.from(bytes.subarray(end))
     return whole
   }
 }
 
-/**
- * The two are the same until the first character beyond ASCII, which decides: two characters of Windows-1252 that look
- * like one of UTF-8 hardly ever stand together.
- */
+/** The first non-ASCII character decides the encoding. Windows-1252 text almost never forms a valid UTF-8 sequence. */
 function utf8OrWindows1252(): Decode {
   let decode: Decode | undefined
-  let open = NOTHING
+  let open = EMPTY
   return (chunk, isLast) => {
     if (decode !== undefined) return decode(chunk, isLast)
     const bytes = open.length === 0 ? chunk : Buffer.concat([open, chunk])
-    open = NOTHING
+    open = EMPTY
     if (isAscii(bytes)) return bytes
     const first = bytes.findIndex((byte) => byte >= 0x80)
     const end = first + Math.max(2, sequenceLength(bytes[first]!))
@@ -126,7 +123,7 @@ function fromWindows1252(bytes: Buffer): Buffer {
   return Buffer.from(text.replaceAll(/[\x80-\x9f]/g, (one) => WINDOWS_1252[one.charCodeAt(0) - 0x80]!))
 }
 
-/** Where the last character is cut off, up to it. */
+/** Returns the length without any incomplete final character. */
 function wholeLength(bytes: Buffer): number {
   const { length } = bytes
   for (let back = 1; back <= 3 && back <= length; back++) {
@@ -136,12 +133,12 @@ function wholeLength(bytes: Buffer): number {
   return length
 }
 
-/** Of the character that this byte begins. */
+/** Returns the length of the UTF-8 sequence that starts with this byte. */
 function sequenceLength(byte: number): number {
   return byte < 0xc0 ? 1 : byte < 0xe0 ? 2 : byte < 0xf0 ? 3 : 4
 }
 
-/** The place of the first character that is no UTF-8. */
+/** Finds the offset of the first invalid sequence by binary search. */
 function faultIn(bytes: Buffer): number {
   let [good, bad] = [0, bytes.length]
   while (good < bad) {

@@ -3,10 +3,10 @@ import type { Millis } from '../../sim/machine/machine.ts'
 import type { CertificateOptions, Signatory } from './certificate.ts'
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256' }
-/** Of P-256: private keys are smaller. */
+/** The order of the P-256 curve. Private keys must be smaller. */
 const ORDER = 0xffffffff_00000000_ffffffff_ffffffff_bce6faad_a7179e84_f3b9cac2_fc632551n
 const PURPOSE = 'certificates of a petrel cluster'
-/** Longer than the order, so that its remainder is as good as even. */
+/** Longer than the order, so that the modulo bias is negligible. */
 const SEED_BYTES = 48
 
 const DAY_MS: Millis = 86_400_000
@@ -15,11 +15,11 @@ const NODE_MS = 90 * DAY_MS
 
 /** Signs the certificates of a cluster's nodes. */
 export interface Authority extends Signatory {
-  /** What others need to know to trust what it signs, in PEM. */
+  /** The CA certificate, in PEM. */
   readonly certificate: string
 }
 
-/** What it takes is loaded once it is needed, as most commands of `petrel` do without. */
+/** Loads the certificate library on demand, since most commands do not need it. */
 async function certificateOf(options: CertificateOptions): Promise<string> {
   return (await import('./certificate.ts')).certificateOf(options)
 }
@@ -31,8 +31,8 @@ export interface Credentials {
 }
 
 /**
- * The authority follows from the cluster's key: whoever holds that is an administrator in any case, and has no other
- * file to copy, to guard or to lose.
+ * Derives the certificate authority from the cluster key. Anyone with that key is an administrator anyway, and this
+ * leaves only one secret to distribute and protect.
  */
 export async function authorityOf(clusterKey: Uint8Array): Promise<Authority> {
   const secret = secretFrom(clusterKey)
@@ -43,7 +43,7 @@ export async function authorityOf(clusterKey: Uint8Array): Promise<Authority> {
   const known = { kty: 'EC', crv: 'P-256', x: x!, y: y! }
   const publicKey = await webcrypto.subtle.importKey('jwk', known, ALGORITHM, true, ['verify'])
   const privateKey = await webcrypto.subtle.importKey('jwk', { ...known, d: d! }, ALGORITHM, false, ['sign'])
-  // People who trust several clusters must be able to tell them apart.
+  // Include part of the public key, so that several clusters can be told apart in a trust store.
   const name = `Petrel cluster ${point.subarray(1, 5).toString('hex')}`
   const issuer = { name, publicKey, privateKey }
   return { ...issuer, certificate: await certificateOf({ name, publicKey, issuer, lastsMs: AUTHORITY_MS }) }
@@ -55,7 +55,7 @@ function secretFrom(clusterKey: Uint8Array): Buffer {
   return Buffer.from(scalar.toString(16).padStart(64, '0'), 'hex')
 }
 
-/** A new key, and a certificate for whoever goes by this name and is reached at these hosts. */
+/** Issues a new private key and a certificate for this name and these hosts. */
 export async function certify(
   issuer: Authority,
   name: string,

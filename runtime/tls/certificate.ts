@@ -10,15 +10,15 @@ import { ipv6Groups } from '../net/addresses/ipv6-groups.ts'
 const COMMON_NAME = '2.5.4.3'
 const SERVER_AUTHENTICATION = '1.3.6.1.5.5.7.3.1'
 const CLIENT_AUTHENTICATION = '1.3.6.1.5.5.7.3.2'
-/** Bits of `keyUsage`, the first on the left. */
+/** The `keyUsage` bits, most significant first. */
 const SIGNS_CERTIFICATES = 0b0000_0100
 const SIGNS_HANDSHAKES = 0b1000_0000
 const DNS_NAME = 2
 const IP_ADDRESS = 7
-/** Clocks of computers differ, also by a wrong time zone. */
+/** Certificates are backdated by a day, to tolerate clock skew and wrong time zones. */
 const BEFORE_MS = 86_400_000
 
-/** Whose name a certificate carries, and whose key signs it. */
+/** A certificate issuer's name and key pair. */
 export interface Signatory {
   readonly name: string
   readonly publicKey: webcrypto.CryptoKey
@@ -30,7 +30,7 @@ export interface CertificateOptions {
   readonly publicKey: webcrypto.CryptoKey
   readonly issuer: Signatory
   readonly lastsMs: Millis
-  /** Names and addresses at which its holder is reached; without any it is an authority, which signs others. */
+  /** The subject's DNS names and IP addresses. Omit this to create a CA certificate. */
   readonly hosts?: readonly string[]
 }
 
@@ -48,7 +48,7 @@ export async function certificateOf(options: CertificateOptions): Promise<string
   return new X509Certificate(Buffer.from(certificate.toSchema().toBER())).toString()
 }
 
-/** Browsers refuse two certificates of one authority with the same number. A first bit of 0 makes it positive. */
+/** Random, because browsers reject duplicate serial numbers from one CA. Clearing the top bit keeps it positive. */
 function serialNumber(): Integer {
   const bytes = randomBytes(16)
   bytes[0] = (bytes[0]! & 0x3f) | 0x40

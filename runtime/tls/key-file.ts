@@ -4,7 +4,7 @@ import { dirname } from 'node:path'
 
 const KEY_BYTES = 32
 
-/** The key with which a cluster signs; undefined where there is no such file. */
+/** Reads a cluster key, or returns undefined if the file does not exist. */
 export function readKey(file: string): Uint8Array | undefined {
   let text: string
   try {
@@ -19,7 +19,7 @@ export function readKey(file: string): Uint8Array | undefined {
   return key
 }
 
-/** Makes one where there is none, for its owner alone. Of several who do so at once all have the first one's. */
+/** Reads a cluster key, creating it with mode 0600 if needed. Concurrent callers all get the same key. */
 export function keyIn(file: string): Uint8Array {
   const known = readKey(file)
   if (known !== undefined) return known

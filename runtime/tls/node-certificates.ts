@@ -5,28 +5,28 @@ import { keyIn } from './key-file.ts'
 import { addressOfUrl } from '../net/addresses/node-url.ts'
 import { authorityOf, certify } from './authority.ts'
 
-/** Asked for by this name, a node shows the certificate of its cluster, whatever others are shown. */
+/** The SNI name that selects a node's cluster certificate, even if clients get a custom one. */
 export const MEMBER = 'member.petrel.internal'
 
 /** The name on the certificates of HTTP clients. No node is accepted under it. */
 export const CLIENT = 'client.petrel.internal'
 
-/** Files in PEM: a certificate, with those that lead to its authority behind it, and its private key. */
+/** Paths of PEM files with a certificate chain and its private key. */
 export interface CertificateFiles {
   readonly cert: string
   readonly key: string
 }
 
 export interface CertificateOptions {
-  /** The node's name, and where others reach it. */
+  /** The node's name and public address. */
   readonly url: string
-  /** Of the cluster's key, which is made where there is none. */
+  /** The cluster key file, which is created if it is missing. */
   readonly keyFile: string
-  /** What clients are shown in place of a certificate of the cluster. */
+  /** A custom certificate to present to clients instead of the cluster's. */
   readonly forClients?: CertificateFiles | undefined
 }
 
-/** What a node shows, and to whom. Both trust the members of its cluster, and nobody else. */
+/** The TLS contexts that a node presents to peers and to clients. Both trust only the cluster's CA. */
 export interface NodeCertificates {
   readonly toMembers: SecureContext
   readonly toClients: SecureContextOptions
@@ -43,14 +43,14 @@ export async function nodeCertificates(options: CertificateOptions): Promise<Nod
   }
 }
 
-/** Throws where a file can't be read, or the key is not that of the certificate. */
+/** Throws if a file is unreadable or the key does not match the certificate. */
 export function readCertificate({ cert, key }: CertificateFiles): Pick<SecureContextOptions, 'cert' | 'key'> {
   const read = { cert: readFileSync(cert), key: readFileSync(key) }
   createSecureContext(read)
   return read
 }
 
-/** Whatever people on this computer and others may call it. */
+/** Returns the names by which local and remote clients may address the node. */
 function hostsOf(url: string): readonly string[] {
   const own = hostname()
   const names = [addressOfUrl(url)?.host ?? 'localhost', 'localhost', '127.0.0.1', '::1', MEMBER]

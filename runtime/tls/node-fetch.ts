@@ -3,20 +3,20 @@ import { readKey } from './key-file.ts'
 import { authorityOf, certify, type Credentials } from './authority.ts'
 import { MEMBER, CLIENT } from './node-certificates.ts'
 
-/** As the global one, for what is asked of nodes. */
+/** The subset of the global `fetch` used for requests to nodes. */
 export type Fetch = (url: string, options?: RequestInit) => Promise<Response>
 
 /**
- * Asks none but nodes of the cluster with this key, whatever certificate they show to others. Without a key it trusts
- * whom the system trusts.
+ * Returns a `fetch` that trusts only this cluster's nodes, even if they present a custom certificate to other clients.
+ * If the key file does not exist, it uses the system's trust store.
  */
 export function clusterFetch(keyFile: string): Fetch {
   let agent: Promise<Agent> | undefined
   return async (url, options) => {
-    // The global one takes no authorities. Most commands of `petrel` ask nobody, and need not load this one.
+    // The global fetch cannot use a custom CA. Load undici on demand, since most commands do not need it.
     const undici = await import('undici')
     agent ??= connectOptions(keyFile).then((connect) => new undici.Agent({ connect }))
-    // Both are what the standard says; their types come from two versions.
+    // The casts are needed because the global types come from another version of undici.
     const asked = { ...options, dispatcher: await agent } as Asked
     return (await undici.fetch(url, asked)) as unknown as Response
   }

@@ -17,7 +17,7 @@ import { listenTls } from './tls-listener.ts'
 import { readKey } from './key-file.ts'
 
 const HANDSHAKE_MS: Millis = 10_000
-/** Long before a certificate ends; and what somebody has renewed is read again. */
+/** Renews certificates long before they expire, and reloads a custom certificate from disk. */
 const RENEW_EVERY_MS: Millis = 3_600_000
 
 export interface NodeTransportOptions extends CertificateOptions {
@@ -27,7 +27,7 @@ export interface NodeTransportOptions extends CertificateOptions {
 }
 
 export interface NodeTransport extends StreamTransport {
-  /** Where nobody counts as a node, whatever they show. */
+  /** Like `listen`, but treats every connection as a client, whatever its certificate. */
   readonly listenForClients: StreamTransport['listen']
   /** Issues the node's certificate. Listening does this too; a node that only connects must call it first. */
   readonly issueCertificate: () => Promise<void>
@@ -55,8 +55,8 @@ export async function mutualTls(
 }
 
 /**
- * TLS for all connections of a node. Nodes show each other certificates of their cluster, with their names in them, and
- * are heard only from where their names say that they are. Anyone else is a client.
+ * TLS for all of a node's connections. Peers authenticate with cluster certificates that contain their names, and must
+ * connect from the address in their name if it is a URL. Any other connection is treated as a client.
  */
 export function nodeTransport(options: NodeTransportOptions): NodeTransport {
   const { log, requiresCertificate = false } = options
@@ -67,23 +67,23 @@ export function nodeTransport(options: NodeTransportOptions): NodeTransport {
     certificates = await nodeCertificates(options)
   }
 
-  const meet = async (socket: TLSSocket): Promise<void> => {
-    // Who goes on with an earlier session counts as authorized, also where that began without a certificate.
+  const identifyPeer = async (socket: TLSSocket): Promise<void> => {
+    // A resumed session reports `authorized` even if the original session had no client certificate.
     if (!socket.authorized || socket.isSessionReused()) return
     const name = nameOn(socket)
     if (name === CLIENT) return
-    // Only a name that is a URL says where its node must be.
+    // The source address can be checked only if node names are URLs.
     if (addressOfUrl(options.url) === undefined || (await isAt(name, socket.remoteAddress))) peers.set(socket, name)
     else log.warn({ name, from: socket.remoteAddress }, 'rejected a node whose address does not match its certificate')
   }
 
   const listen = async (
     address: Address,
-    asked: TlsOptions,
+    tlsOptions: TlsOptions,
     onSocket: (socket: TLSSocket) => void,
   ): Promise<StreamListener> => {
     const server = createServer({
-      ...asked,
+      ...tlsOptions,
       handshakeTimeout: HANDSHAKE_MS,
       SNICallback: (name, use) => use(null, name === MEMBER ? certificates!.toMembers : undefined),
     })
@@ -122,7 +122,7 @@ export function nodeTransport(options: NodeTransportOptions): NodeTransport {
     },
     listen: (address, onSocket) =>
       listen(address, { requestCert: true, rejectUnauthorized: requiresCertificate }, (socket) => {
-        void meet(socket).then(() => socket.destroyed || onSocket(socket))
+        void identifyPeer(socket).then(() => socket.destroyed || onSocket(socket))
       }),
     listenForClients: (address, onSocket) => listen(address, {}, onSocket),
   }

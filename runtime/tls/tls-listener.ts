@@ -5,20 +5,20 @@ import { closeWithError } from '../net/close-with-error.ts'
 import { Newcomers } from '../net/streams/newcomers.ts'
 import { tcp, type StreamListener } from '../net/streams/stream-transport.ts'
 
-/** The first byte of whoever speaks TLS. */
+/** The first byte of a TLS handshake. */
 const HANDSHAKE = 22
 const MOST_HANDSHAKES = 256
 
-/** Hands on the connections whose handshake `server` has made. Who speaks plain HTTP is told what to do. */
+/** Accepts connections and passes them on after their TLS handshake. Plain HTTP requests get an explanatory error. */
 export async function listenTls(
   address: Address,
   server: Server,
   onSocket: (socket: TLSSocket) => void,
 ): Promise<StreamListener> {
   const newcomers = new Newcomers()
-  /** The connections whose handshake is under way. */
+  /** The connections that are still in their handshake. */
   const handshakes = new Map<string, Socket>()
-  // Node only tells of a handshake that takes too long, and leaves its connection open.
+  // Node reports a handshake timeout but leaves the socket open.
   server.on('tlsClientError', (_error, socket) => socket.destroy())
   server.on('secureConnection', (socket) => {
     handshakes.delete(endsOf(socket))
@@ -42,14 +42,14 @@ export async function listenTls(
     address: listener.address,
     close: () => {
       newcomers.close()
-      // A listener is closed once its last connection is, and these are nobody else's yet.
+      // The listener closes only after its last connection, and these have no other owner yet.
       for (const socket of handshakes.values()) socket.destroy()
       return listener.close()
     },
   }
 }
 
-/** What a plain connection and the secure one over it have in common. */
+/** A key that is the same for a TCP socket and the TLS socket that wraps it. */
 function endsOf({ localAddress, remoteAddress, remotePort }: Socket): string {
   return `${localAddress} ${remoteAddress} ${remotePort}`
 }

@@ -6,31 +6,31 @@ import { requestOnce } from './request-once.ts'
 import type { Declared } from './own-names.ts'
 import { runRestart } from './restart.ts'
 
-/** What the nodes of one run know of the RabbitMQ that plays one of them. */
+/** How a run's nodes reach the external RabbitMQ that replaces the broker node. */
 export interface RabbitMqNode {
   readonly node: NodeId
   readonly url: string
-  /** With what the names of its queues and exchanges begin in this run. */
+  /** The prefix of this run's queue and exchange names. */
   readonly prefix: string
 }
 
-/** A RabbitMQ of the user's, for all runs of a command. */
+/** The user's RabbitMQ, shared by all runs of a command. */
 export interface RabbitMqChoice {
   readonly url: string
-  /** The program that restarts it, and its arguments; it is never restarted without one. */
+  /** The command and arguments that restart RabbitMQ. Without them, it is never restarted. */
   readonly restart?: readonly string[] | undefined
-  /** When the last restart of any run was over, on the monotonic clock of this process. */
+  /** When the last restart finished, by `performance.now()`. */
   restartedMs: Millis
 }
 
 const RESTART_WITHIN_MS = 180_000
 const BACK_WITHIN_MS = 120_000
-const LOOK_EVERY_MS = 500
+const POLL_MS = 500
 const ANSWER_WITHIN_MS = 10_000
-/** A restart takes a RabbitMQ longer than a storm lasts: between two of them there is to be some work. */
+/** The minimum gap between restarts. A restart outlasts a fault phase, so leave time for work in between. */
 const RESTART_EVERY_MS = 60_000
 
-/** The RabbitMQ of one run: its names there, its restarts, and its end without a trace. */
+/** One run's use of an external RabbitMQ: its name prefix, restarts and cleanup. */
 export class BorrowedBroker {
   readonly node: RabbitMqNode
   private readonly choice: RabbitMqChoice
@@ -39,7 +39,7 @@ export class BorrowedBroker {
   private readonly queues = new Set<string>()
   private readonly exchanges = new Set<string>()
   private restarting: Promise<void> | undefined
-  /** When it last came back. */
+  /** When RabbitMQ last came back from a restart. */
   backMs = -Infinity
 
   constructor(node: NodeId, choice: RabbitMqChoice, directory: string, onTrouble: (clause: string) => void) {
@@ -58,7 +58,7 @@ export class BorrowedBroker {
     for (const exchange of exchanges) this.exchanges.add(exchange)
   }
 
-  /** False where it can't be restarted, or not yet again. */
+  /** Starts a restart. Returns false if there is no restart command or the last restart was too recent. */
   restart(): boolean {
     const { restart } = this.choice
     if (restart === undefined || this.isAway || performance.now() - this.choice.restartedMs < RESTART_EVERY_MS)
@@ -72,7 +72,7 @@ export class BorrowedBroker {
     return true
   }
 
-  /** Deletes what the run has made there. Rejects where that fails. */
+  /** Deletes the run's queues and exchanges. Rejects if that fails. */
   async close(): Promise<void> {
     await this.restarting
     const made = { queues: [...this.queues], exchanges: [...this.exchanges] }
@@ -82,7 +82,7 @@ export class BorrowedBroker {
   private async goDown(restart: readonly string[]): Promise<void> {
     mkdirSync(this.directory, { recursive: true })
     await runRestart(restart, join(this.directory, 'restart-broker.log'), RESTART_WITHIN_MS)
-    // Many programs end before the service answers.
+    // Restart commands often exit before the service is ready.
     const untilMs = performance.now() + BACK_WITHIN_MS
     for (;;) {
       try {
@@ -93,13 +93,13 @@ export class BorrowedBroker {
           throw new Error(`RabbitMQ is still unreachable after its restart: ${(error as Error).message}`, {
             cause: error,
           })
-        await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY_MS))
+        await new Promise((resolve) => setTimeout(resolve, POLL_MS))
       }
     }
   }
 }
 
-/** Rejects where no RabbitMQ answers. */
+/** Rejects if RabbitMQ is unreachable at this URL. */
 export async function checkRabbitMq(url: string): Promise<void> {
   await requestOnce(url, undefined, ANSWER_WITHIN_MS)
 }

@@ -3,15 +3,15 @@ import type { BrokerTopology } from '../../../nodes/broker/topology.ts'
 import type { Tagged } from '../../../sim/machine/machine.ts'
 import type { PeerService } from '../../host/services.ts'
 
-/** What a run has declared, to be deleted when it is over. */
+/** The queues and exchanges that a run has declared, which are deleted afterwards. */
 export interface Declared {
   readonly queues: readonly string[]
   readonly exchanges: readonly string[]
 }
 
 /**
- * A broker in which all queues and exchanges of a machine have a prefix that the machine knows nothing of: runs that share a
- * broker don't meet there. `onDeclare` hears of them before the broker does.
+ * Wraps a broker to transparently prefix all queue and exchange names, which isolates runs that share it. `onDeclare`
+ * is called before each declaration is sent.
  */
 export function withOwnNames(
   broker: PeerService,
@@ -19,9 +19,9 @@ export function withOwnNames(
   onDeclare: (declared: Declared) => void,
 ): PeerService {
   return {
-    start: (deliver) => broker.start((reply) => deliver(shortened(reply as BrokerReply, prefix))),
+    start: (deliver) => broker.start((reply) => deliver(withoutPrefix(reply as BrokerReply, prefix))),
     receive: (message) => {
-      const request = lengthened(message as BrokerRequest, prefix)
+      const request = withPrefix(message as BrokerRequest, prefix)
       if (request.type === 'topology.declare') {
         const { queues = [], exchanges = [] } = request
         onDeclare({ queues: queues.map(({ queue }) => queue), exchanges: exchanges.map(({ exchange }) => exchange) })
@@ -32,34 +32,34 @@ export function withOwnNames(
   }
 }
 
-function lengthened(request: BrokerRequest, prefix: string): BrokerRequest {
-  const longer = (name: string): string => `${prefix}${name}`
-  const exchangeOf = (exchange: string): string => (exchange === '' ? '' : longer(exchange))
-  /** On its way through the default exchange, the routing key of a message is the name of a queue. */
-  const keyOf = (exchange: string, key: string): string => (exchange === '' ? longer(key) : key)
+function withPrefix(request: BrokerRequest, prefix: string): BrokerRequest {
+  const addPrefix = (name: string): string => `${prefix}${name}`
+  const exchangeOf = (exchange: string): string => (exchange === '' ? '' : addPrefix(exchange))
+  /** On the default exchange, the routing key is a queue name. */
+  const keyOf = (exchange: string, key: string): string => (exchange === '' ? addPrefix(key) : key)
   const topologyOf = ({ queues = [], exchanges = [], bindings = [] }: BrokerTopology): BrokerTopology => ({
-    exchanges: exchanges.map((one) => ({ ...one, exchange: longer(one.exchange) })),
+    exchanges: exchanges.map((one) => ({ ...one, exchange: addPrefix(one.exchange) })),
     queues: queues.map((one) => {
       const { deadLetterExchange: exchange, deadLetterRoutingKey: key } = one
       return {
         ...one,
-        queue: longer(one.queue),
+        queue: addPrefix(one.queue),
         ...(exchange === undefined ? {} : { deadLetterExchange: exchangeOf(exchange) }),
         ...(exchange === undefined || key === undefined ? {} : { deadLetterRoutingKey: keyOf(exchange, key) }),
       }
     }),
-    bindings: bindings.map((one) => ({ ...one, exchange: longer(one.exchange), queue: longer(one.queue) })),
+    bindings: bindings.map((one) => ({ ...one, exchange: addPrefix(one.exchange), queue: addPrefix(one.queue) })),
   })
   switch (request.type) {
     case 'topology.declare':
       return { ...request, ...topologyOf(request) }
     case 'topology.delete': {
       const { queues = [], exchanges = [] } = request
-      return { ...request, queues: queues.map(longer), exchanges: exchanges.map(longer) }
+      return { ...request, queues: queues.map(addPrefix), exchanges: exchanges.map(addPrefix) }
     }
     case 'queue.purge':
     case 'basic.consume':
-      return { ...request, queue: longer(request.queue) }
+      return { ...request, queue: addPrefix(request.queue) }
     case 'basic.publish': {
       const messages = request.messages.map((message) => {
         const { exchange, routingKey } = message
@@ -72,18 +72,18 @@ function lengthened(request: BrokerRequest, prefix: string): BrokerRequest {
   }
 }
 
-function shortened(reply: BrokerReply, prefix: string): Tagged {
-  const shorter = (name: string): string => (name.startsWith(prefix) ? name.slice(prefix.length) : name)
+function withoutPrefix(reply: BrokerReply, prefix: string): Tagged {
+  const stripPrefix = (name: string): string => (name.startsWith(prefix) ? name.slice(prefix.length) : name)
   if (reply.type === 'request.done' && reply.queues !== undefined)
-    return { ...reply, queues: reply.queues.map((one) => ({ ...one, queue: shorter(one.queue) })) } as Tagged
+    return { ...reply, queues: reply.queues.map((one) => ({ ...one, queue: stripPrefix(one.queue) })) } as Tagged
   if (reply.type !== 'basic.deliver') return reply
   const messages = reply.messages.map((message): Delivered => {
     const { exchange, routingKey, death } = message
     return {
       ...message,
-      exchange: shorter(exchange),
-      routingKey: shorter(routingKey),
-      ...(death === undefined ? {} : { death: { ...death, queue: shorter(death.queue) } }),
+      exchange: stripPrefix(exchange),
+      routingKey: stripPrefix(routingKey),
+      ...(death === undefined ? {} : { death: { ...death, queue: stripPrefix(death.queue) } }),
     }
   })
   return { ...reply, messages } as Tagged

@@ -1,19 +1,18 @@
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net'
 import type { Address, Millis } from '../../../sim/machine/machine.ts'
 
-/** What happens to bytes on their way, asked of each piece: how long it is held, and what the link takes. */
+/** The delay and bandwidth of one direction of a link, evaluated for each chunk. */
 export interface RelayedLink {
   readonly holdMs: () => Millis
   readonly bytesPerSecond: () => number
 }
 
-/** So much is held of one direction before its sender has to wait. */
+/** The bytes buffered per direction before the sender is paused. */
 const MOST_HELD_BYTES = 4 * 1024 * 1024
 
 /**
- * Stands between a node and a service that knows nothing of faults: the node connects to this port of the loopback
- * interface, and what either end says reaches the other as late as the links make it. An end of a connection is held like
- * what was said before it, so a service that is cut off goes on believing in a client that has long left.
+ * A loopback TCP proxy that injects link faults between a node and an external service. Closing a connection is delayed
+ * like data, so a partitioned service does not notice that its client has gone.
  */
 export class Relay {
   private readonly service: Address
@@ -29,7 +28,7 @@ export class Relay {
     this.server = createServer({ noDelay: true, allowHalfOpen: true }, (socket) => this.accept(socket))
   }
 
-  /** Resolves to its port once it listens. */
+  /** Starts listening and resolves to the port. */
   listen(): Promise<number> {
     return new Promise((resolve, reject) => {
       this.server.once('error', reject)
@@ -53,17 +52,17 @@ export class Relay {
       this.sockets.add(socket)
       socket.on('close', () => this.sockets.delete(socket))
     }
-    passOn(near, far, this.there)
-    passOn(far, near, this.back)
+    forward(near, far, this.there)
+    forward(far, near, this.back)
   }
 }
 
-function passOn(from: Socket, to: Socket, link: RelayedLink): void {
+function forward(from: Socket, to: Socket, link: RelayedLink): void {
   const held: { readonly dueMs: Millis; readonly bytes: number; readonly act: () => void }[] = []
   let heldBytes = 0
   let dueMs = 0
   let timer: NodeJS.Timeout | undefined
-  const letGo = (): void => {
+  const releaseDue = (): void => {
     timer = undefined
     while (held.length > 0 && held[0]!.dueMs <= performance.now()) {
       const { bytes, act } = held.shift()!
@@ -71,19 +70,19 @@ function passOn(from: Socket, to: Socket, link: RelayedLink): void {
       act()
     }
     if (heldBytes < MOST_HELD_BYTES && from.isPaused()) from.resume()
-    if (held.length > 0) timer = setTimeout(letGo, held[0]!.dueMs - performance.now())
+    if (held.length > 0) timer = setTimeout(releaseDue, held[0]!.dueMs - performance.now())
   }
   const hold = (bytes: number, act: () => void): void => {
     dueMs = Math.max(dueMs, performance.now() + link.holdMs()) + (bytes * 1_000) / link.bytesPerSecond()
     held.push({ dueMs, bytes, act })
     heldBytes += bytes
     if (heldBytes >= MOST_HELD_BYTES) from.pause()
-    timer ??= setTimeout(letGo, dueMs - performance.now())
+    timer ??= setTimeout(releaseDue, dueMs - performance.now())
   }
-  from.on('data', (piece) => hold(piece.length, () => to.write(piece)))
+  from.on('data', (chunk) => hold(chunk.length, () => to.write(chunk)))
   from.on('end', () => hold(0, () => to.end()))
   from.on('error', () => undefined)
-  // Who has gone without a good end hears nothing more, and the other end learns of it in its time.
+  // An abrupt close also reaches the other end only after the link's delay.
   from.on('close', () => hold(0, () => to.destroy()))
   to.on('close', () => clearTimeout(timer))
 }

@@ -7,7 +7,7 @@ import type { RabbitMqNode } from '../rabbitmq/borrowed-broker.ts'
 import { type Declared, withOwnNames } from '../rabbitmq/own-names.ts'
 import { Relay, type RelayedLink } from '../rabbitmq/relay.ts'
 
-/** A node that uses it. */
+/** The node's side of its link to RabbitMQ. */
 export interface OwnSide {
   readonly self: NodeId
   readonly links: InjectedLinkFaults
@@ -17,20 +17,26 @@ export interface OwnSide {
 
 const AMQP_PORT = 5_672
 const LOOPBACK = '127.0.0.1'
-/** Longer than any run is without consumers. It is for queues that a killed command leaves. */
+/** Expires the queues that a killed command leaves behind. No run leaves a queue unused for this long. */
 const EXPIRY_MS = 1_800_000
 
-/** One node's way to the RabbitMQ: through links that fail as the plan has it. */
+/** One node's connection to RabbitMQ, through a relay that injects the planned link faults. */
 export class BrokerPeer {
   readonly services: PeerServices
   private readonly broker: RabbitMqNode
   private readonly back: InjectedLinkFaults
   private readonly relays = new Set<Relay>()
 
-  /** `links` are those of the node. The RabbitMQ can't make faults of what it says itself: they are made here as well. */
-  constructor(broker: RabbitMqNode, { self, links, network, luck }: OwnSide, onDeclare: (declared: Declared) => void) {
+  /**
+   * `links` covers the node's outgoing traffic. RabbitMQ cannot inject faults, so the return direction is added here.
+   */
+  constructor(
+    broker: RabbitMqNode,
+    { self, links, network, luck: random }: OwnSide,
+    onDeclare: (declared: Declared) => void,
+  ) {
     this.broker = broker
-    this.back = new InjectedLinkFaults(broker.node, network, luck)
+    this.back = new InjectedLinkFaults(broker.node, network, random)
     this.services = { [broker.node]: this.service(linkTo(links, broker.node), linkTo(this.back, self), onDeclare) }
   }
 
@@ -42,17 +48,17 @@ export class BrokerPeer {
     if (peers.includes(this.broker.node)) this.breakOff()
   }
 
-  /** The RabbitMQ hears no more of the node. */
+  /** Breaks all of the node's connections to RabbitMQ. */
   breakOff(): void {
     for (const relay of this.relays) relay.reset()
   }
 
-  private service(there: RelayedLink, back: RelayedLink, onDeclare: (declared: Declared) => void): PeerService {
+  private service(outbound: RelayedLink, back: RelayedLink, onDeclare: (declared: Declared) => void): PeerService {
     const { url, prefix } = this.broker
     let running: { readonly relay: Relay; readonly broker: PeerService } | undefined
     return {
       start: async (deliver) => {
-        const relay = new Relay(addressOf(url), there, back)
+        const relay = new Relay(addressOf(url), outbound, back)
         const relayed = new URL(url)
         relayed.hostname = LOOPBACK
         relayed.port = String(await relay.listen())

@@ -3,12 +3,12 @@ import type { DiskFaults } from '../../disk/disk-faults.ts'
 import type { ActiveFault } from './injected-link-faults.ts'
 
 /**
- * The disk of one node as a plan has it. It keeps what is written in the process until the next sync: a disk may do
- * that, and a kill then shows who spoke before its words were durable.
+ * Injects the planned disk faults into one node. Writes are buffered in the process until the next sync, so a kill
+ * exposes code that replies before its data is durable.
  */
 export class InjectedDiskFaults implements DiskFaults {
   readonly holdsBack = true
-  /** It has failed as it was told to: what fails then is no fault of the computer's disk. */
+  /** Whether an error has been injected. If so, a later disk failure is not blamed on the host. */
   hasFailed = false
   private readonly self: NodeId
   private readonly syncMs: readonly [min: Millis, max: Millis]
@@ -23,7 +23,7 @@ export class InjectedDiskFaults implements DiskFaults {
     this.random = random
   }
 
-  /** These are under way from now on, and no others. */
+  /** Replaces the set of active faults. */
   setActiveFaults(active: readonly ActiveFault[]): void {
     this.slowMs = 0
     this.errorRate = 0

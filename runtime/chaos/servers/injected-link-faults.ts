@@ -5,7 +5,7 @@ import type { NetworkOptions } from '../../../explore/scenario/scenario.ts'
 import { latencyMsBetween } from '../../../sim/network/zones.ts'
 import type { LinkFaults } from '../../net/link-faults.ts'
 
-/** A fault that is under way, and how long it still lasts. */
+/** An active fault and its remaining duration. */
 export interface ActiveFault {
   readonly fault: Fault
   readonly leftMs: Millis
@@ -19,14 +19,11 @@ interface TimedFault {
 
 type Of<Kind extends Fault['kind']> = Extract<Fault, { readonly kind: Kind }>
 
-/** A stream loses nothing: what a probability loses of it is sent again after so long. */
-const SENT_AGAIN_MS = 200
-const WHOLE = 2 ** 32
+/** Streams lose no data, so packet loss appears as this retransmission delay. */
+const RETRANSMIT_MS = 200
+const UINT32_RANGE = 2 ** 32
 
-/**
- * The links of one node as a plan has them: the network that it is on, and the faults that are under way. Each end
- * makes those of what it sends.
- */
+/** Applies the plan's network model and active faults to one node's outgoing traffic. */
 export class InjectedLinkFaults implements LinkFaults {
   private readonly self: NodeId
   private readonly network: NetworkOptions
@@ -41,7 +38,7 @@ export class InjectedLinkFaults implements LinkFaults {
     this.present = present
   }
 
-  /** These are under way from now on, and no others. */
+  /** Replaces the set of active faults. */
   setActiveFaults(active: readonly ActiveFault[]): void {
     const nowMs = this.present()
     this.faults = active.map(({ fault, leftMs }) => ({ fault, untilMs: nowMs + leftMs }))
@@ -53,9 +50,9 @@ export class InjectedLinkFaults implements LinkFaults {
     return Array.from({ length: copies }, () => this.delayMs(to, true))
   }
 
-  /** What is said into a cut gets through when it ends, unless either end has given up the silent connection by then. */
+  /** Stream data sent during a partition arrives when it heals, unless the connection has timed out by then. */
   frame(to: NodeId): Millis {
-    const again = this.happens('loss', to, this.network.loss) ? SENT_AGAIN_MS : 0
+    const again = this.happens('loss', to, this.network.loss) ? RETRANSMIT_MS : 0
     const cutMs = Math.max(0, ...this.cuts(this.self, to).map(({ untilMs }) => untilMs - this.present()))
     return this.delayMs(to, false) + again + cutMs
   }
@@ -81,7 +78,7 @@ export class InjectedLinkFaults implements LinkFaults {
   }
 
   private happens(kind: 'loss' | 'duplication', to: NodeId, always: number): boolean {
-    // Each cause draws by itself, so that one probability that is 1 is enough.
+    // Draw independently for each cause. Any one of them is enough.
     let happened = this.random.chance(always)
     for (const { fault } of this.on(kind, to)) happened = this.random.chance(fault.probability) || happened
     return happened
@@ -109,9 +106,9 @@ export class InjectedLinkFaults implements LinkFaults {
       case 'uniform':
         return delay.minMs + random.float() * (delay.maxMs - delay.minMs)
       case 'exponential':
-        return delay.meanMs * exponential(Math.floor(random.float() * WHOLE))
+        return delay.meanMs * exponential(Math.floor(random.float() * UINT32_RANGE))
       case 'long-tailed':
-        return Math.min(delay.maxMs, delay.minMs * longTailed(Math.floor(random.float() * WHOLE)))
+        return Math.min(delay.maxMs, delay.minMs * longTailed(Math.floor(random.float() * UINT32_RANGE)))
     }
   }
 
@@ -131,7 +128,7 @@ function touches({ from, to }: Links, sender: NodeId, receiver: NodeId): boolean
   return (from === undefined || from.includes(sender)) && (to === undefined || to.includes(receiver))
 }
 
-/** Whoever is in no group talks to all, and whoever is in two is a bridge. */
+/** A node in no group can reach all others, and a node in two groups can reach both. */
 function areApart(groups: readonly (readonly NodeId[])[], one: NodeId, other: NodeId): boolean {
   const mine = groups.filter((group) => group.includes(one))
   const theirs = groups.filter((group) => group.includes(other))

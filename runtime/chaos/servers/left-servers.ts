@@ -3,12 +3,12 @@ import { join } from 'node:path'
 import { processIn } from '../../host/data/data-lock.ts'
 
 /**
- * Ends the servers that a killed `petrel chaos` left in its folder. Servers end with the command, however it ends; but
- * where all were halted just then, none was left to let another go on.
+ * Kills the servers that a killed `petrel chaos` left behind. Servers normally exit with the command and resume their
+ * paused peers, but that fails if all of them were paused.
  */
 export function endLeftServers(directory: string): void {
   for (const run of foldersIn(directory)) {
-    // Whole nodes have their data one folder further down.
+    // Full application nodes keep their data one directory deeper.
     for (const node of [...foldersIn(run), ...foldersIn(join(run, 'data'))]) {
       const pid = processIn(node)
       if (pid !== undefined && pid !== process.pid) process.kill(pid, 'SIGKILL')

@@ -8,10 +8,10 @@ import type { RecordedMachine } from '../../recording/replay/replay-recording.ts
 import type { ServerRequest } from './server-messages.ts'
 import { machineOf, specsOf, systemUnderTest, type SystemUnderTest } from '../system-under-test.ts'
 
-/** What a server's process makes its machine from, beside the scenario. */
-type Made = Pick<ServerRequest, 'seed' | 'settings' | 'nemesis' | 'strategy' | 'upgraded'>
+/** The parameters, besides the scenario, that determine a server's machine. */
+type MachineParameters = Pick<ServerRequest, 'seed' | 'settings' | 'nemesis' | 'strategy' | 'upgraded'>
 
-/** A server under chaos, and what hears why it can't be recorded any more. */
+/** A chaos server to record, with a callback for recording errors. */
 export interface RecordedServer {
   readonly scenario: Scenario
   readonly request: ServerRequest
@@ -19,18 +19,24 @@ export interface RecordedServer {
   readonly onProblem: (sentence: string) => void
 }
 
-/** Records a server as one of its scenario, so that it can go on in that one. */
+/** Creates a recorder that stores the server's scenario, so the recording can be replayed and branched. */
 export async function recordServer(
   folder: string,
   { scenario, request, config, onProblem }: RecordedServer,
 ): Promise<InputTap> {
   const catalogue = await loadCatalogue(config)
   const { seed, settings, nemesis, strategy, upgraded } = request
-  const made: Made = { seed, settings, strategy, upgraded, ...(nemesis === undefined ? {} : { nemesis }) }
+  const parameters: MachineParameters = {
+    seed,
+    settings,
+    strategy,
+    upgraded,
+    ...(nemesis === undefined ? {} : { nemesis }),
+  }
   const codeFile = configOf(catalogue, scenario)
   return recordTo(folder, {
     system: scenario.name,
-    configuration: { chaos: made as unknown as PlainData },
+    configuration: { chaos: parameters as unknown as PlainData },
     ...(codeFile === undefined ? {} : { codeFile }),
     onProblem,
   })
@@ -40,11 +46,11 @@ export function isOfChaos({ configuration }: RecordedMachine): boolean {
   return typeof configuration === 'object' && configuration !== null && 'chaos' in configuration
 }
 
-/** The machine of a recorded server, made again as its process made it. */
+/** Recreates a recorded server's machine and protocol. */
 export function recordedServer(catalogue: Catalogue, { self, system, configuration }: RecordedMachine): RecordedCode {
-  const made = (configuration as unknown as { readonly chaos: Made }).chaos
-  const tested = systemUnderTest({ ...made, scenario: findScenario(catalogue, system) })
-  return { machine: machineOf(specOf(tested, self), made.upgraded), protocol: tested.protocol }
+  const parameters = (configuration as unknown as { readonly chaos: MachineParameters }).chaos
+  const tested = systemUnderTest({ ...parameters, scenario: findScenario(catalogue, system) })
+  return { machine: machineOf(specOf(tested, self), parameters.upgraded), protocol: tested.protocol }
 }
 
 function specOf(tested: SystemUnderTest, self: NodeId): NodeSpec {

@@ -6,13 +6,13 @@ import type { RabbitMqNode } from '../rabbitmq/borrowed-broker.ts'
 import type { Declared } from '../rabbitmq/own-names.ts'
 import type { ActiveFault } from './injected-link-faults.ts'
 
-/** What the process of a server is started with, as JSON: the code that it loads, before it knows what it is to be. */
+/** The JSON argument of a server process. It names the code to preload before a node is assigned. */
 export interface LoadedCode {
   readonly scenario: string
   readonly config?: string | undefined
 }
 
-/** What one server is: all else it makes from this and its scenario, as the simulator does. */
+/** Assigns a node to a server process, which derives everything else from the scenario, as the simulator does. */
 export interface ServerRequest {
   readonly seed: number
   readonly settings: Settings
@@ -21,47 +21,47 @@ export interface ServerRequest {
   readonly self: NodeId
   readonly peers: Readonly<Record<NodeId, Address>>
   readonly dataDirectory: string
-  /** Counts its starts. */
+  /** The number of this start, from 1. */
   readonly incarnation: number
-  /** It runs the other code of a rolling upgrade. */
+  /** Whether to run the new code of a rolling upgrade. */
   readonly upgraded: boolean
   /** The folder to record it in. */
   readonly record?: string | undefined
-  /** Notes that faults wait for. */
+  /** The trace notes to report, because they trigger faults. */
   readonly notes: readonly string[]
-  /** A RabbitMQ that plays a node of the scenario. */
+  /** An external RabbitMQ that replaces the scenario's broker node. */
   readonly broker?: RabbitMqNode | undefined
 }
 
-/** What a server's process is told, over a channel that it has inherited and nobody else can open. */
+/** Commands to a server process, sent over its private IPC channel. */
 export type ServerCommand =
-  /** Comes first. */
+  /** Always the first command. */
   | { readonly kind: 'begin'; readonly request: ServerRequest }
   | { readonly kind: 'faults'; readonly active: readonly ActiveFault[]; readonly halted: readonly number[] }
   | { readonly kind: 'reset'; readonly peers: readonly NodeId[] }
   | { readonly kind: 'show' }
 
-/** What it tells. */
+/** Messages from a server process. */
 export type ServerNews =
-  /** Comes first. */
+  /** Always the first message. */
   | { readonly kind: 'loaded' }
   | { readonly kind: 'up' }
   | { readonly kind: 'note'; readonly event: string }
-  /** Events that it has handled so far, and how much later than it should this comes: a busy computer left it out. */
+  /** A periodic report of the event count. `lateMs` is how long the host delayed the report. */
   | { readonly kind: 'events'; readonly count: number; readonly lateMs: number }
-  /** What its machine has come to, when it is asked: serialised by the engine, in base64. */
+  /** The reply to `show`: the machine's state, V8-serialized and in base64. */
   | { readonly kind: 'state'; readonly bytes: string }
   | {
       readonly kind: 'ended'
       readonly how: 'exit' | 'stopped' | 'killed' | 'failed'
       readonly reason: string
-      /** The name of the error, where there was one. */
+      /** The name of the error, if any. */
       readonly error: string | null
-      /** Its disk failed, and nobody had told it to. */
+      /** Whether the disk failed without an injected fault. */
       readonly diskFailed: boolean
     }
-  /** It is not recorded any more. */
+  /** Recording has stopped because of an error. */
   | { readonly kind: 'unrecorded'; readonly sentence: string }
   | { readonly kind: 'refused'; readonly reason: string }
-  /** It is about to declare these at the RabbitMQ. */
+  /** The node is about to declare these on RabbitMQ. */
   | { readonly kind: 'declared'; readonly declared: Declared }

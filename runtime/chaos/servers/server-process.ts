@@ -12,29 +12,29 @@ import { InjectedLinkFaults } from './injected-link-faults.ts'
 import type { LoadedCode, ServerCommand, ServerNews, ServerRequest } from './server-messages.ts'
 import { machineOf, specsOf, systemUnderTest } from '../system-under-test.ts'
 
-/** The process of one server under chaos: the machine of the plan, behind links and a disk that do as they are told. */
+/** The entry point of a chaos server process, which hosts one machine with injectable link and disk faults. */
 
 const EVENTS_EVERY_MS = 250
 
-/** Those that are halted would never learn that nobody is left to let them go on. */
+/** The pids of paused peers. If the parent dies, this process resumes them so that they can exit too. */
 let halted: readonly number[] = []
 
-function tell(news: ServerNews): void {
-  if (process.connected) process.send?.(news)
+function sendToParent(message: ServerNews): void {
+  if (process.connected) process.send?.(message)
 }
 
 function refuse(error: Error): void {
-  tell({ kind: 'refused', reason: error.message })
+  sendToParent({ kind: 'refused', reason: error.message })
   process.disconnect()
 }
 
 async function load(code: LoadedCode): Promise<void> {
   const scenario = findScenario(await loadCatalogue(code.config, [code.scenario]), code.scenario)
-  // Messages wait until somebody listens. From then on somebody must at any moment, or the next one is lost.
+  // IPC messages are buffered only until the first listener is added. After that, one must always be attached.
   process.once('message', (command: Extract<ServerCommand, { readonly kind: 'begin' }>) => {
     run(scenario, command.request, code.config).catch(refuse)
   })
-  tell({ kind: 'loaded' })
+  sendToParent({ kind: 'loaded' })
 }
 
 async function run(scenario: Scenario, request: ServerRequest, config: string | undefined): Promise<void> {
@@ -42,14 +42,16 @@ async function run(scenario: Scenario, request: ServerRequest, config: string | 
   const { plan, protocol } = system
   const { self, peers, dataDirectory } = request
   const spec = specsOf(system).find(({ id }) => id === self)!
-  const luck = independentStream(request.seed, 'chaos', self, request.incarnation)
-  const links = new InjectedLinkFaults(self, plan.network, luck.named('links'))
-  const disk = new InjectedDiskFaults(self, plan.syncMs, luck.named('disk'))
+  const random = independentStream(request.seed, 'chaos', self, request.incarnation)
+  const links = new InjectedLinkFaults(self, plan.network, random.named('links'))
+  const disk = new InjectedDiskFaults(self, plan.syncMs, random.named('disk'))
   const broker =
     request.broker === undefined
       ? undefined
-      : new BrokerPeer(request.broker, { self, links, network: plan.network, luck: luck.named('broker') }, (declared) =>
-          tell({ kind: 'declared', declared }),
+      : new BrokerPeer(
+          request.broker,
+          { self, links, network: plan.network, luck: random.named('broker') },
+          (declared) => sendToParent({ kind: 'declared', declared }),
         )
   const hosted: { node?: HostedMachine } = {}
   process.on('message', (command: ServerCommand) => {
@@ -62,14 +64,14 @@ async function run(scenario: Scenario, request: ServerRequest, config: string | 
       for (const peer of command.peers) hosted.node?.resetStream(peer)
       broker?.reset(command.peers)
     } else if (command.kind === 'show')
-      tell({ kind: 'state', bytes: serialize(hosted.node?.state()).toString('base64') })
+      sendToParent({ kind: 'state', bytes: serialize(hosted.node?.state()).toString('base64') })
   })
-  // Nobody is ready before the faults are known.
+  // Wait for the active faults before starting.
   await once(process, 'message')
   const signals = heedSignals()
   const recorderOf = async (folder: string): Promise<InputTap> => {
     const { recordServer } = await import('./recorded.ts')
-    const onProblem = (sentence: string): void => tell({ kind: 'unrecorded', sentence })
+    const onProblem = (sentence: string): void => sendToParent({ kind: 'unrecorded', sentence })
     return recordServer(folder, { scenario, request, config, onProblem })
   }
   const node = await hostMachine({
@@ -83,33 +85,33 @@ async function run(scenario: Scenario, request: ServerRequest, config: string | 
     diskFaults: disk,
     ...(request.record === undefined ? {} : { tap: await recorderOf(request.record) }),
     onNote: (event) => {
-      if (request.notes.includes(event)) tell({ kind: 'note', event })
+      if (request.notes.includes(event)) sendToParent({ kind: 'note', event })
     },
   })
   hosted.node = node
-  tell({ kind: 'up' })
+  sendToParent({ kind: 'up' })
   let dueMs = performance.now() + EVENTS_EVERY_MS
   const reporting = setInterval(() => {
     const nowMs = performance.now()
-    tell({ kind: 'events', count: node.figures.events, lateMs: nowMs - dueMs })
+    sendToParent({ kind: 'events', count: node.figures.events, lateMs: nowMs - dueMs })
     dueMs = nowMs + EVENTS_EVERY_MS
   }, EVENTS_EVERY_MS)
   const { how, reason, error } = await signals.stop(node)
   clearInterval(reporting)
-  tell({ kind: 'events', count: node.figures.events, lateMs: 0 })
+  sendToParent({ kind: 'events', count: node.figures.events, lateMs: 0 })
   const diskFailed = error?.name === 'DiskError' && !disk.hasFailed
-  tell({ kind: 'ended', how, reason, error: error?.name ?? null, diskFailed })
+  sendToParent({ kind: 'ended', how, reason, error: error?.name ?? null, diskFailed })
   process.disconnect()
 }
 
-// Ctrl-C in a terminal goes to every process of the group; whoever started this one ends it in order.
+// Ctrl-C reaches the whole process group. Ignore it and let the parent stop this process gracefully.
 process.on('SIGINT', () => undefined)
 process.once('disconnect', () => {
   for (const pid of halted) {
     try {
       process.kill(pid, 'SIGCONT')
     } catch {
-      // It has ended.
+      // The process has already exited.
     }
   }
   setTimeout(() => process.exit(), 0)

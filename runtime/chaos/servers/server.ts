@@ -5,7 +5,7 @@ import type { Declared } from '../rabbitmq/own-names.ts'
 import type { ActiveFault } from './injected-link-faults.ts'
 import type { ServerCommand, ServerNews, ServerRequest } from './server-messages.ts'
 
-/** How a server's process ended. `lost`: nobody asked for it, and it said nothing. */
+/** How a server process ended. `lost` means that it exited unexpectedly without reporting why. */
 export type ServerEnd =
   | Extract<ServerNews, { readonly kind: 'ended' | 'refused' }>
   | { readonly kind: 'killed' }
@@ -14,18 +14,18 @@ export type ServerEnd =
 export interface ServerListener {
   readonly up: () => void
   readonly noted: (event: string) => void
-  /** It was left out for so long. */
+  /** Reports how long the host stalled the process. */
   readonly late: (lateMs: number) => void
   readonly unrecorded: (sentence: string) => void
   readonly declared: (declared: Declared) => void
   readonly ended: (end: ServerEnd) => void
 }
 
-const LAST_WORDS = 2_000
+const STDERR_TAIL_LENGTH = 2_000
 const GRACE_MS = 1_500
 const STATE_WITHIN_MS = 2_000
 
-/** One start of a server, as a process of its own. */
+/** One incarnation of a server, in its own process. */
 export class Server {
   readonly ended: Promise<void>
   isUp = false
@@ -36,12 +36,12 @@ export class Server {
   private lastWords = ''
   private onState: (bytes: string) => void = () => undefined
 
-  /** In a process that has loaded its code, and waits. */
+  /** Starts the server in a preloaded spare process. */
   constructor(child: ChildProcess, request: ServerRequest, listener: ServerListener) {
     this.child = child
     this.tell({ kind: 'begin', request })
     this.child.stderr!.setEncoding('utf8').on('data', (text: string) => {
-      this.lastWords = (this.lastWords + text).slice(-LAST_WORDS)
+      this.lastWords = (this.lastWords + text).slice(-STDERR_TAIL_LENGTH)
     })
     this.child.on('message', (news: ServerNews) => this.hear(news, listener))
     this.ended = new Promise((resolve) => {
@@ -62,7 +62,7 @@ export class Server {
 
   tell(command: ServerCommand): void {
     if (!this.child.connected) return
-    // A process that dies just then has no use for it.
+    // Ignore send errors, since the process may be exiting.
     this.child.send(command, () => undefined)
   }
 
@@ -70,13 +70,13 @@ export class Server {
     this.tell({ kind: 'faults', active, halted })
   }
 
-  /** What its machine has come to; undefined where it does not say. */
+  /** Fetches the machine's state. Resolves to undefined if the server is down or does not reply in time. */
   state(): Promise<unknown> {
     if (!this.isUp) return Promise.resolve(undefined)
     return new Promise((resolve) => {
-      const late = setTimeout(() => resolve(undefined), STATE_WITHIN_MS)
+      const timeout = setTimeout(() => resolve(undefined), STATE_WITHIN_MS)
       this.onState = (bytes) => {
-        clearTimeout(late)
+        clearTimeout(timeout)
         resolve(deserialize(Buffer.from(bytes, 'base64')))
       }
       this.tell({ kind: 'show' })
@@ -92,7 +92,7 @@ export class Server {
     this.child.kill(isHalted ? 'SIGSTOP' : 'SIGCONT')
   }
 
-  /** Ends it in good order, and by force where that takes too long. */
+  /** Stops the server gracefully, or kills it after a grace period. */
   async stop(): Promise<void> {
     this.child.kill('SIGCONT')
     this.child.kill('SIGTERM')
@@ -131,7 +131,7 @@ export class Server {
   }
 }
 
-/** A sentence on an end that nobody asked for. */
+/** Describes an unexpected exit. */
 export function inWords(id: NodeId, end: ServerEnd): string {
   return end.kind === 'killed' ? `${id} was killed` : `${id} ended: ${end.reason}`
 }

@@ -6,18 +6,18 @@ import type { LoadedCode } from './server-messages.ts'
 
 const ENTRY = fileURLToPath(new URL('server-process.js', import.meta.url))
 
-/** Spares are replaced just when servers are recovering, which need the processors more. */
+/** Spares are replaced just when servers are recovering, so leave half the CPUs to those. */
 const LOADING_AT_ONCE = Math.max(1, availableParallelism() >> 1)
 
-/** If this process ends before its servers do, they end with it, those that are halted as well. */
+/** All child processes, including paused ones, are killed when this process exits. */
 const alive = new Set<ChildProcess>()
 process.on('exit', () => {
   for (const child of alive) child.kill('SIGKILL')
 })
 
 /**
- * Processes that have loaded the code of a scenario, and wait to be a server. Loading takes much longer than the pause
- * between a crash and the next start that a plan has: without these, servers would mostly be down in a storm.
+ * A pool of processes that have preloaded a scenario's code. Loading takes much longer than a planned restart delay, so
+ * without the pool, servers would be down for most of the fault phase.
  */
 export class SpareProcesses {
   private readonly code: LoadedCode
@@ -29,16 +29,16 @@ export class SpareProcesses {
     this.code = code
   }
 
-  /** From now on there are so many, or will be soon. */
+  /** Sets the pool size and starts filling the pool. */
   keep(count: number): void {
     this.wanted = count
     while (this.spares.length < count && this.loading.size < LOADING_AT_ONCE) this.spares.push(this.begin())
   }
 
-  /** The one that has had the most time to load. */
+  /** Takes the spare that has had the most time to load. */
   take(): ChildProcess {
     const spare = this.spares.shift()
-    // One that could not load its code has ended: whoever took it would never hear why.
+    // Replace a spare that has already exited, because the caller would never see its error.
     const taken = spare === undefined || hasEnded(spare) ? this.begin() : spare
     this.keep(this.wanted)
     return taken

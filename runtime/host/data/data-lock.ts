@@ -17,62 +17,62 @@ export class DataDirectoryInUse extends Error {
   }
 }
 
-/** A data directory that is this process's own. */
+/** An exclusive lock on a data directory. */
 export interface DataLock {
   /**
-   * Throws {@link DataDirectoryInUse} once another process has the directory: to be asked before anything is written
-   * there, and before anything is said that builds on it. Costs a look at the clocks.
+   * Throws {@link DataDirectoryInUse} if another process has taken over. Call it before each write and each message
+   * that depends on the data. It usually only reads the clocks.
    */
   readonly mustHold: () => void
-  /** Gives the directory back. */
+  /** Releases the lock. */
   readonly unlock: () => void
 }
 
 export interface LockOptions {
-  /** Hears at once that another process has taken the directory over, which was silent for too long. */
+  /** Called when another process has taken over because this one's heartbeat stopped for too long. */
   readonly onLost?: (error: DataDirectoryInUse) => void
-  /** Hears that it takes a while, as the last process here was one of another container or host. */
+  /** Called if locking has to wait, because the previous holder is in another container or on another host. */
   readonly onWait?: (sentence: string) => void
-  /** The process may end while it waits. */
+  /** Do not keep the process alive while waiting. */
   readonly inBackground?: boolean
 }
 
-/** How often a holder gives a sign of life, and how long it relies on its last look at the lock. */
-const SIGN_MS = 500
-const SURE_MS = 1_000
+/** The holder's heartbeat interval, and how long it trusts its last check of the lock. */
+const HEARTBEAT_MS = 500
+const TRUST_MS = 1_000
 /**
- * A holder that cannot be asked is given up after so many looks without a sign. Then its lock is replaced; and as it
- * may only have been halted, it has time to notice before its data is touched. Looks are counted, not time: one who was
- * halted himself has seen nothing meanwhile.
+ * A remote holder is presumed dead after `SILENT_POLLS` polls without a heartbeat. Its lock is then replaced, and in
+ * case it was only paused, it gets `GRACE_POLLS` to notice before its data is touched. Polls are counted instead of
+ * time, because this process could be paused too.
  */
-const LOOK_MS = 100
-const SILENT_LOOKS = 30
-const LOOKS_TO_NOTICE = 15
+const POLL_MS = 100
+const SILENT_POLLS = 30
+const GRACE_POLLS = 15
 
-/** The file that says which process has a data directory, while one has. */
+/** Returns the path of a data directory's lock file. */
 export function lockFileOf(dataDirectory: string): string {
   return join(dataDirectory, 'lock')
 }
 
 /**
- * Takes a data directory for this process alone, until it unlocks it or dies: a file in it names the process, and one
- * left by a dead process is taken over. Rejects with {@link DataDirectoryInUse} where a living process has it.
+ * Locks a data directory until this process unlocks it or dies. The lock file names the process, and a dead process's
+ * lock is taken over. Rejects with {@link DataDirectoryInUse} if the holder is alive.
  *
- * The kernel tells at once whether a process of this container lives. One of another container or host gives a sign of
- * life on the file, and is taken for dead after three seconds without; should it go on after all, it finds its lock
- * replaced before it writes or answers.
+ * A holder in the same container is checked through the kernel. One in another container or on another host is presumed
+ * dead if it has not touched the file for three seconds. If it resumes, it notices the takeover before it writes or
+ * replies.
  */
 export async function lockDataDirectory(dataDirectory: string, options: LockOptions = {}): Promise<DataLock> {
   makeFolder(dataDirectory)
   const file = lockFileOf(dataDirectory)
-  const words = JSON.stringify({ ...thisProcess(), token: randomBytes(8).toString('hex') })
+  const content = JSON.stringify({ ...thisProcess(), token: randomBytes(8).toString('hex') })
   for (;;) {
     let wasSilent = false
-    await makeLock(file, words, async (found, path) => {
+    await makeLock(file, content, async (found, path) => {
       if (await isKnownDead(dataDirectory, found, path, options)) return
       wasSilent = true
     })
-    const lock = new HeldLock(dataDirectory, words)
+    const lock = new HeldLock(dataDirectory, content)
     if (wasSilent && !(await staysOurs(lock, options))) continue
     lock.onLost = options.onLost
     return lock
@@ -80,15 +80,15 @@ export async function lockDataDirectory(dataDirectory: string, options: LockOpti
 }
 
 /**
- * The process that has a data directory, where that is certain: it lives, and began when the lock says. Undefined where
- * the system does not tell when processes began.
+ * Returns the holder's pid if it is certainly alive, meaning that its start time matches the lock. Always undefined on
+ * systems that do not report process start times.
  */
 export function processIn(dataDirectory: string): number | undefined {
   const holder = holderIn(readLock(lockFileOf(dataDirectory))?.words ?? '')
   return holder !== undefined && holder.started !== null && lifeOf(holder) === 'alive' ? holder.pid : undefined
 }
 
-/** Throws where the holder of a lock lives; false where only its silence says that it does not. */
+/** Throws if the holder is alive. Returns true if it is certainly dead, or false if that is only presumed. */
 async function isKnownDead(
   dataDirectory: string,
   found: LockFound,
@@ -108,20 +108,20 @@ async function isKnownDead(
   onWait?.(
     `${dataDirectory} was in use in another container or on another host: waiting to see whether that process is alive`,
   )
-  for (let looks = 0; looks < SILENT_LOOKS; looks++) {
-    await passes(LOOK_MS, undefined, { ref: !inBackground })
+  for (let polls = 0; polls < SILENT_POLLS; polls++) {
+    await passes(POLL_MS, undefined, { ref: !inBackground })
     const now = readLock(path)
-    // Another one has it, or nobody.
+    // The lock was released or replaced in the meantime.
     if (now?.words !== found.words) return false
     if (now.sign !== found.sign) throw inUse(`process ${holder.pid} of another container or host`)
   }
   return false
 }
 
-/** Whoever had the directory before, and may only have been halted, has noticed by now. */
+/** Waits long enough for a paused former holder to notice the takeover. Returns whether the lock is still held. */
 async function staysOurs(lock: HeldLock, { inBackground = false }: LockOptions): Promise<boolean> {
-  for (let looks = 0; looks < LOOKS_TO_NOTICE; looks++) {
-    await passes(LOOK_MS, undefined, { ref: !inBackground })
+  for (let polls = 0; polls < GRACE_POLLS; polls++) {
+    await passes(POLL_MS, undefined, { ref: !inBackground })
     if (!lock.isOurs()) return false
   }
   return true
@@ -132,21 +132,21 @@ class HeldLock implements DataLock {
   private readonly file: string
   private readonly words: string
   onLost: LockOptions['onLost']
-  private readonly signs = setInterval(() => this.giveSign(), SIGN_MS).unref()
+  private readonly signs = setInterval(() => this.giveSign(), HEARTBEAT_MS).unref()
   private isOver = false
   private inode: bigint | undefined
-  /** When the lock was last seen to be ours, by the clock that stands while a machine sleeps and the one that jumps. */
+  /** The last successful check, on two clocks: the monotonic one stops during suspend, and the wall clock can jump. */
   private seenMs = -Infinity
   private seenWallMs = -Infinity
 
-  constructor(dataDirectory: string, words: string) {
+  constructor(dataDirectory: string, content: string) {
     this.dataDirectory = dataDirectory
     this.file = lockFileOf(dataDirectory)
-    this.words = words
+    this.words = content
   }
 
   readonly mustHold = (): void => {
-    const isSure = performance.now() - this.seenMs < SURE_MS && Math.abs(Date.now() - this.seenWallMs) < SURE_MS
+    const isSure = performance.now() - this.seenMs < TRUST_MS && Math.abs(Date.now() - this.seenWallMs) < TRUST_MS
     if (!isSure && !this.isOurs()) throw this.lost()
   }
 
@@ -155,14 +155,14 @@ class HeldLock implements DataLock {
     this.end()
   }
 
-  /** Looks at the lock. */
+  /** Rereads the lock file. */
   isOurs(): boolean {
     if (this.isOver) return false
     const [nowMs, wallMs] = [performance.now(), Date.now()]
     if (this.isThere()) [this.seenMs, this.seenWallMs] = [nowMs, wallMs]
     else {
       this.end()
-      // Not in the middle of what is being done just now.
+      // Defer the callback so that it does not interrupt the current operation.
       queueMicrotask(() => this.onLost?.(this.lost()))
     }
     return !this.isOver
@@ -185,7 +185,7 @@ class HeldLock implements DataLock {
     try {
       utimesSync(this.file, now, now)
     } catch {
-      // Who takes the directory over for want of signs is noticed all the same.
+      // If missed heartbeats lead to a takeover, the next check detects it.
     }
   }
 

@@ -1,15 +1,14 @@
 import { createHash, randomBytes } from 'node:crypto'
 import { closeSync, fstatSync, linkSync, openSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 
-/** What a lock says, and when its holder last gave a sign of life. */
+/** A lock file's content (`words`) and the time of its holder's last heartbeat (`sign`). */
 export interface LockFound {
   readonly words: string
   readonly sign: bigint
-  /** The file's own number. */
   readonly inode: bigint
 }
 
-/** Undefined where there is none. A file server is asked anew, as the file is opened. */
+/** Reads a lock, or returns undefined if there is none. Opening the file makes a network file system revalidate it. */
 export function readLock(path: string): LockFound | undefined {
   let fd: number
   try {
@@ -27,22 +26,22 @@ export function readLock(path: string): LockFound | undefined {
 }
 
 /**
- * Makes a lock that says these words. Where there is one, `refuse` looks at it, and throws unless it may be replaced.
+ * Creates a lock file. If one exists, `refuse` inspects it and throws unless it may be replaced.
  *
- * A lock is replaced by who holds the lock on doing so, which is named after what is replaced: of any number of
- * processes that find the same dead lock one replaces it, and one that dies halfway is replaced in the same manner.
+ * Replacing a lock requires a second lock, named after the old content. If several processes find the same stale lock,
+ * only one replaces it. If that one dies halfway, its second lock is replaced in the same way.
  */
 export async function makeLock(
   path: string,
-  words: string,
+  content: string,
   refuse: (found: LockFound, path: string) => Promise<void>,
 ): Promise<void> {
-  while (!makeWhole(path, words)) {
+  while (!createAtomically(path, content)) {
     const found = readLock(path)
     if (found === undefined) continue
     await refuse(found, path)
     const next = `${path}.${createHash('sha256').update(found.words).digest('hex').slice(0, 16)}`
-    await makeLock(next, words, refuse)
+    await makeLock(next, content, refuse)
     if (readLock(path)?.words === found.words) {
       renameSync(next, path)
       return
@@ -51,16 +50,16 @@ export async function makeLock(
   }
 }
 
-/** The name appears together with what it says: nobody reads a lock that is half written. False where there is one. */
-function makeWhole(path: string, words: string): boolean {
+/** Creates the file atomically through a hard link, so it is never seen half written. Returns false if it exists. */
+function createAtomically(path: string, content: string): boolean {
   const own = `${path}.${randomBytes(8).toString('hex')}`
   try {
-    writeFileSync(own, words, { flag: 'wx' })
+    writeFileSync(own, content, { flag: 'wx' })
     linkSync(own, path)
     return true
   } catch (error) {
-    // A file server whose answer was lost says so of the name that it has just made.
-    if ((error as NodeJS.ErrnoException).code === 'EEXIST') return readLock(path)?.words === words
+    // After a lost reply, a network file system can report EEXIST for the link that it has just created.
+    if ((error as NodeJS.ErrnoException).code === 'EEXIST') return readLock(path)?.words === content
     throw error
   } finally {
     rmSync(own, { force: true })

@@ -3,19 +3,18 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { lockDataDirectory, lockFileOf } from './data-lock.ts'
 
-/** A folder for this process alone, among the temporary files of the system. */
+/** A temporary directory owned by this process. */
 export interface TemporaryFolder {
   readonly path: string
   readonly remove: () => void
 }
 
-/** Containers and hosts may share their temporary files: what one of them left goes when nobody has touched it for so long. */
-const LEFT_ELSEWHERE_MS = 24 * 3_600_000
+/** The temporary directory may be shared. Leftovers from another container or host are removed only at this age. */
+const REMOTE_EXPIRY_MS = 24 * 3_600_000
 
 /**
- * Makes a folder that is gone when it is removed, and at the end of this process at the latest. A process that is
- * killed outright leaves its own behind: whoever asks for one of the same kind next removes it, and `onLeft` hears of
- * each first. A lock in each folder tells whether its process lives.
+ * Creates a directory that is deleted by `remove` or when this process exits. It also deletes directories of the same
+ * kind left by killed processes, calling `onLeft` before each. A lock in each shows whether its owner is alive.
  */
 export async function temporaryFolder(
   kind: string,
@@ -45,29 +44,29 @@ async function removeLeft(kind: string, onLeft: (path: string) => void): Promise
   await Promise.all(paths.map((path) => removeOneLeft(path, onLeft)))
 }
 
-/** Resolves once it is gone, is known to be someone's, or takes longer: then it goes while other work is done. */
+/** Removes one leftover directory unless it is in use. If that requires waiting, it continues in the background. */
 function removeOneLeft(path: string, onLeft: (path: string) => void): Promise<void> {
   return new Promise((resolve) => {
     const work = async (): Promise<void> => {
       const silentMs = silenceOf(path)
       if (silentMs === undefined) return
       const onWait = (): void => {
-        if (silentMs < LEFT_ELSEWHERE_MS) throw new Error('it may be in use')
+        if (silentMs < REMOTE_EXPIRY_MS) throw new Error('it may be in use')
         resolve()
       }
-      // Taken over from a dead process, and refused by one that lives.
+      // This succeeds only if the owner is dead.
       await lockDataDirectory(path, { onWait, inBackground: true })
       onLeft(path)
       rmSync(path, { recursive: true, force: true })
     }
-    // Someone's still, or gone by now.
+    // Ignore errors: the directory is in use or already gone.
     work().then(resolve, () => resolve())
   })
 }
 
 /**
- * How long ago its process gave a sign of life. Undefined where it is none of ours: one without a lock is being made
- * just now, or was left on purpose.
+ * Returns the time since the owner's last heartbeat, or undefined if the directory must not be removed. One without a
+ * lock is still being created or was kept on purpose.
  */
 function silenceOf(path: string): number | undefined {
   const found = lstatSync(path)

@@ -13,19 +13,19 @@ import type {
 import type { HostClock } from './clock.ts'
 import type { Output } from './input-tap.ts'
 
-/** What a context asks of the host. */
+/** The part of the host that a context uses. */
 export interface ContextHost {
   readonly clock: HostClock
   readonly random: Random
   readonly recorder: HistoryRecorder
-  /** Throws where no handler is running: a machine must not keep its context. */
+  /** Throws if no handler is running. A machine must not use its context later. */
   mustHandle(): void
   emit(output: Output): void
   setTimer(timer: TimerName, after: Millis | readonly [Millis, Millis]): void
   outboxLength(peer: NodeId): number
 }
 
-/** The context of one incarnation: what a machine says goes to its host, which carries it out. */
+/** The context of a hosted machine, which passes its output to the host. */
 export class HostContext implements ClientContext<Tagged, TimerName> {
   readonly self: NodeId
   readonly disk: Disk

@@ -6,7 +6,7 @@ import type { Random } from '../../../sim/machine/machine.ts'
  */
 export type DrawCounts = readonly (readonly [names: readonly string[], draws: number])[]
 
-/** A random stream that counts what is drawn from it, so that another of its seed can be brought to the same place. */
+/** A random stream that counts its draws, so that a replay can advance an identical stream to the same position. */
 export class CountedRandom implements Random {
   private readonly stream: Random
   private readonly streams = new Map<string, CountedRandom>()
@@ -52,7 +52,7 @@ export class CountedRandom implements Random {
     return [[[], this.draws], ...within]
   }
 
-  /** Draws so often from each stream. */
+  /** Skips the given number of draws in each stream. */
   advance(counts: DrawCounts): void {
     for (const [names, draws] of counts) {
       const stream = names.reduce<CountedRandom>((above, name) => above.named(name), this)

@@ -1,9 +1,9 @@
-/** Items by deadline, the earliest first, and those of one deadline in the order they were put in: a binary heap. */
+/** A binary min-heap of items by deadline. Equal deadlines keep their insertion order. */
 export class Deadlines<Item> {
   private readonly heap: { readonly at: number; readonly order: number; readonly item: Item }[] = []
   private puts = 0
 
-  /** The earliest deadline; Infinity where there is none. */
+  /** The earliest deadline, or Infinity if the heap is empty. */
   get next(): number {
     return this.heap.length === 0 ? Infinity : this.heap[0]!.at
   }
@@ -11,15 +11,15 @@ export class Deadlines<Item> {
   put(at: number, item: Item): void {
     const { heap } = this
     heap.push({ at, order: this.puts++, item })
-    for (let place = heap.length - 1; place > 0;) {
-      const parent = (place - 1) >> 1
-      if (!this.isBefore(place, parent)) break
-      this.swap(place, parent)
-      place = parent
+    for (let index = heap.length - 1; index > 0;) {
+      const parent = (index - 1) >> 1
+      if (!this.isBefore(index, parent)) break
+      this.swap(index, parent)
+      index = parent
     }
   }
 
-  /** Takes out the earliest; there must be one. */
+  /** Removes the earliest item. The heap must not be empty. */
   take(): Item {
     const { heap } = this
     const { item } = heap[0]!
@@ -32,13 +32,13 @@ export class Deadlines<Item> {
   }
 
   private sink(): void {
-    for (let place = 0; ;) {
-      const left = 2 * place + 1
+    for (let index = 0; ;) {
+      const left = 2 * index + 1
       if (left >= this.heap.length) return
       const child = left + 1 < this.heap.length && this.isBefore(left + 1, left) ? left + 1 : left
-      if (!this.isBefore(child, place)) return
-      this.swap(child, place)
-      place = child
+      if (!this.isBefore(child, index)) return
+      this.swap(child, index)
+      index = child
     }
   }
 

@@ -34,7 +34,7 @@ export interface HostEnd {
   readonly error?: Error | undefined
 }
 
-/** What leads out of the host: sockets, services, and whoever wants to know. */
+/** The host's connections to sockets, services and observers. */
 export interface HostCallbacks {
   readonly self: NodeId
   readonly types: MessageTypes
@@ -48,7 +48,7 @@ export interface HostCallbacks {
 export interface HostSetup {
   readonly machine: AnyMachine
   readonly diskFolder: string
-  /** Throws once the disk is another process's. */
+  /** Throws if another process has taken over the data directory. */
   readonly mustHoldDisk: () => void
   readonly seed: number
   readonly waitingLimit: number
@@ -57,14 +57,14 @@ export interface HostSetup {
   readonly tap: InputTap | undefined
 }
 
-/** So many events in a row may come from the node itself before the event loop gets a turn. */
+/** The maximum number of queued events handled before yielding to the event loop. */
 const BURST = 256
-/** Nor do they take longer, where handlers have much to do: a slice of a snapshot, and the next. */
+/** The time limit of a burst, for slow handlers such as those that write snapshot slices. */
 const BURST_MS = 5
 
 /**
- * One incarnation of a machine: events in, one at a time, and what its handlers say carried out in program order. It
- * knows no sockets; whoever does hands it what comes in.
+ * Runs one incarnation of a machine. It handles one event at a time and performs the output in program order.
+ * Networking is left to the caller.
  */
 export class Host implements ContextHost, LinkListener {
   readonly clock = new HostClock()
@@ -72,7 +72,7 @@ export class Host implements ContextHost, LinkListener {
   readonly recorder: HistoryRecorder
   readonly incarnation: Incarnation
   readonly counts = { events: 0, syncs: 0, syncMs: 0, handlerMs: 0 }
-  /** Hears of each sync's length, in milliseconds. */
+  /** Called with the duration of each sync. */
   onSynced: ((milliseconds: number) => void) | undefined
   private readonly callbacks: HostCallbacks
   private readonly setup: HostSetup
@@ -89,7 +89,7 @@ export class Host implements ContextHost, LinkListener {
   private hasStarted = false
   private takesInput = true
   private inbox: Input[] = []
-  /** What the running handler sent last: a message to many is encoded once. */
+  /** The current handler's last message, cached so that a broadcast is encoded only once. */
   private lastSent: Outgoing | undefined
   private hearsItself = false
 
@@ -120,12 +120,12 @@ export class Host implements ContextHost, LinkListener {
     this.tap?.began(this.incarnation, this.look)
     if (!this.takesInput) return
     this.hasStarted = true
-    // Peers may have been heard already, as services take their time to begin: that waits.
+    // Messages may have arrived while the services were starting. The start event must come first.
     this.inbox.unshift({ kind: 'start' })
     this.pump()
   }
 
-  // ── What comes in ────────────────────────────────────────────────────────────────────────────────────────────
+  // ── Input ────────────────────────────────────────────────────────────────────────────────────────────────────
 
   received(from: NodeId, message: Tagged, bytes: Uint8Array | undefined): void {
     this.take({ kind: 'message', from, message, bytes })
@@ -135,7 +135,7 @@ export class Host implements ContextHost, LinkListener {
     this.take({ kind: 'peer', peer, status })
   }
 
-  /** From a peer in this process. */
+  /** Delivers a message from an in-process peer. */
   deliver(from: NodeId, message: Tagged): boolean {
     this.take({ kind: 'message', from, message, bytes: undefined })
     return this.takesInput
@@ -149,7 +149,7 @@ export class Host implements ContextHost, LinkListener {
     return this.disk.waiting > this.setup.waitingLimit
   }
 
-  /** A look at the state, for status pages and tests. Nobody may change it. */
+  /** A read-only view of the node for recording, status pages and tests. */
   readonly look: Look = {
     state: () => this.state,
     timers: () => this.timers.look(),
@@ -158,7 +158,7 @@ export class Host implements ContextHost, LinkListener {
     waiting: () => this.disk.waiting,
   }
 
-  /** Takes no more input, and resolves once all that was said is carried out and durable. */
+  /** Stops accepting input, and resolves once all output has been performed and synced. */
   finish(): Promise<void> {
     this.takesInput = false
     this.timers.stop()
@@ -181,14 +181,14 @@ export class Host implements ContextHost, LinkListener {
 
   // ── Handling ─────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** From outside, or from the node itself in between: one event at a time. */
+  /** Queues an event and handles it immediately unless another is being handled. */
   private take(input: Input): void {
     if (!this.takesInput) return
     this.inbox.push(input)
     if (this.hasStarted && !this.isPumping) this.pump()
   }
 
-  /** From the node itself, while its output is carried out. */
+  /** Queues an event that the node's own output caused, without handling it reentrantly. */
   private takeLater(input: Input): void {
     if (!this.takesInput) return
     this.inbox.push(input)
@@ -267,7 +267,7 @@ export class Host implements ContextHost, LinkListener {
     try {
       this.disk.abandon()
     } catch {
-      // The disk fails too: what it kept is a prefix all the same.
+      // The disk failed too. What it has written is still a prefix of the output.
     }
   }
 
@@ -285,7 +285,7 @@ export class Host implements ContextHost, LinkListener {
     this.tap.input({ kind: 'synced' }, this.clock.now, this.clock.wallClock)
   }
 
-  // ── What a handler says ──────────────────────────────────────────────────────────────────────────────────────
+  // ── Output ───────────────────────────────────────────────────────────────────────────────────────────────────
 
   mustHandle(): void {
     if (!this.isHandling) {
@@ -346,7 +346,7 @@ export class Host implements ContextHost, LinkListener {
     return this.lastSent
   }
 
-  /** A stream to oneself is up before the first message on it. */
+  /** Delivers a message that the node sent to itself. The first stream message is preceded by an `up` event. */
   private hear(transport: string, outgoing: Outgoing): void {
     const from = this.callbacks.self
     if (transport === 'stream' && !this.hearsItself) {

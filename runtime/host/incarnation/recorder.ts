@@ -3,7 +3,7 @@ import type { InputTap, Output } from './input-tap.ts'
 
 type History = Extract<Output, { readonly kind: 'history' }>
 
-/** For a machine that plays no client. */
+/** The default recorder, for machines that are not clients. It throws if used. */
 export const noRecorder: HistoryRecorder = {
   begun: refused,
   invoke: refused,
@@ -16,9 +16,9 @@ function refused(): never {
   throw new Error('this machine records operations: pass a recorder in the option "history"')
 }
 
-/** A client's history that is told to a tap as well. */
+/** Wraps a history recorder so that its calls are also reported to a tap. */
 export function tappedRecorder(recorder: HistoryRecorder, tap: InputTap): HistoryRecorder {
-  const said = (step: History['step'], operation: number, detail: PlainData): void => {
+  const report = (step: History['step'], operation: number, detail: PlainData): void => {
     tap.said({ kind: 'history', step, operation, detail })
   }
   return {
@@ -28,19 +28,19 @@ export function tappedRecorder(recorder: HistoryRecorder, tap: InputTap): Histor
       return answer
     },
     invoke: (operation, input) => {
-      said('invoke', operation, input)
+      report('invoke', operation, input)
       recorder.invoke(operation, input)
     },
     ok: (operation, output) => {
-      said('ok', operation, output)
+      report('ok', operation, output)
       recorder.ok(operation, output)
     },
     fail: (operation, reason) => {
-      said('fail', operation, reason)
+      report('fail', operation, reason)
       recorder.fail(operation, reason)
     },
     info: (operation, reason) => {
-      said('info', operation, reason)
+      report('info', operation, reason)
       recorder.info(operation, reason)
     },
   }

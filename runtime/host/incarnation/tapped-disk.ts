@@ -2,7 +2,7 @@ import { DiskError, type Disk } from '../../../sim/machine/machine.ts'
 import type { FileDisk } from '../../disk/disk.ts'
 import type { InputTap, Output } from './input-tap.ts'
 
-/** A machine's disk whose operations are told to a tap: what was said, and what could not be. */
+/** Wraps a disk so that its operations, results and errors are reported to a tap. */
 export class TappedDisk implements Disk {
   private readonly disk: FileDisk
   private readonly tap: InputTap

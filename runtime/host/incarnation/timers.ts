@@ -7,19 +7,19 @@ import type { TimerLook } from './input-tap.ts'
 interface ArmedTimer {
   readonly key: string
   timer: TimerName
-  /** By the node's monotonic clock; undefined where it is not armed. */
+  /** On the node's monotonic clock. Undefined if the timer is not set. */
   deadline: Millis | undefined
-  /** When the heap looks at it next; undefined where it has no place there. */
+  /** The time of its current heap entry, which can be before the deadline. Undefined if it has none. */
   lookAt: Millis | undefined
-  /** Its time has come, and the node has not come to it yet. */
+  /** Whether the timer has expired but its event has not been handled yet. */
   isDue: boolean
   draws: number
 }
 
-/** The longest wait that the event loop takes. */
+/** Stays below the maximum delay of `setTimeout`. */
 const LONGEST_WAIT_MS = 2_000_000_000
 
-/** The timers of one incarnation over one timer of the event loop. Putting one off costs nothing until it was due. */
+/** Multiplexes a node's timers onto one `setTimeout`. Postponing a timer does not touch the heap until its old time. */
 export class HostTimers {
   private readonly clock: HostClock
   private readonly luck: number
@@ -29,14 +29,14 @@ export class HostTimers {
   private alarm: NodeJS.Timeout | undefined
   private alarmAt = Infinity
 
-  /** `fired` is called with each timer that is due, from the event loop and never before its time; see `claim`. */
+  /** `fired` is called from the event loop for each expired timer, never early. See `claim`. */
   constructor(clock: HostClock, luck: number, fired: (timer: TimerName) => void) {
     this.clock = clock
     this.luck = luck
     this.fired = fired
   }
 
-  /** Returns how long it waits, as drawn. */
+  /** Sets a timer and returns the chosen delay. */
   set(timer: TimerName, after: Millis | readonly [min: Millis, max: Millis]): Millis {
     const key = timerKey(timer)
     let armed = this.armed.get(key)
@@ -60,12 +60,12 @@ export class HostTimers {
     armed.isDue = false
   }
 
-  /** The node comes to a timer that was due. False where it was put off or cancelled since: then it does not fire. */
+  /** Call before handling an expired timer. Returns false if it has since been reset or cancelled. */
   claim(timer: TimerName): boolean {
     const armed = this.armed.get(timerKey(timer))
     if (armed?.isDue !== true) return false
     armed.isDue = false
-    // A record is one of many and does not come back; a name keeps count of its draws.
+    // Object timers are numerous and rarely reused, so forget them. Named timers keep their draw count.
     if (typeof timer !== 'string') this.armed.delete(armed.key)
     return true
   }
@@ -105,7 +105,7 @@ export class HostTimers {
     while (this.deadlines.next <= now && this.alarmAt !== -1) {
       const at = this.deadlines.next
       const armed = this.deadlines.take()
-      // It was put into the heap anew for an earlier time since.
+      // This heap entry was superseded by an earlier one.
       if (armed.lookAt !== at) continue
       armed.lookAt = undefined
       this.due(armed, at)
@@ -114,7 +114,7 @@ export class HostTimers {
   }
 
   private due(armed: ArmedTimer, at: Millis): void {
-    // Also where its new time has come as well: those that were due before go first.
+    // Requeue a postponed timer even if it is due by now, so that timers fire in deadline order.
     if (armed.deadline !== undefined && armed.deadline > at) {
       this.await(armed)
       return

@@ -2,18 +2,18 @@ import { lookup } from 'node:dns'
 import { isIP } from 'node:net'
 import type { Address, Millis, NodeId } from '../../../sim/machine/machine.ts'
 
-/** A name is looked up again after this time, when someone next needs it. */
+/** A host name is resolved again on its next use after this time. */
 const LOOKUP_EVERY_MS: Millis = 10_000
 
 interface Host {
-  /** As the operating system writes them; empty until the first lookup has ended. */
+  /** The resolved IP addresses. Empty until the first lookup completes. */
   addresses: readonly string[]
   lookedUpMs: number
 }
 
 /**
- * Who the nodes are and where they are reached. Peers are configured, or introduced by the machine; an outsider is
- * whoever else speaks, remembered by the place it last spoke from so that it can be answered.
+ * Maps node ids to addresses. Peers are configured or introduced by the machine. Any other sender is an outsider, whose
+ * last source address is cached for replies.
  */
 export class AddressBook {
   private readonly peers = new Map<NodeId, Address>()
@@ -22,7 +22,7 @@ export class AddressBook {
   private readonly mostOutsiders: number
   private readonly placeOf: (id: NodeId) => Address | undefined
 
-  /** `placeOf`: where a node is whose name says it. */
+  /** `placeOf` derives an address from a node id, such as a URL. */
   constructor(
     peers: Readonly<Record<NodeId, Address>>,
     mostOutsiders: number,
@@ -39,7 +39,7 @@ export class AddressBook {
     await Promise.all(names.map((name) => new Promise<void>((resolve) => this.lookUp(name, resolve))))
   }
 
-  /** A peer from now on, where it is known where it is: by this address, or by its name. */
+  /** Adds a peer, if an address is given or can be derived from its id. */
   introduce(id: NodeId, given?: Address): void {
     const address = given ?? this.placeOf(id)
     if (address === undefined) return
@@ -55,12 +55,12 @@ export class AddressBook {
     return this.peers.has(id)
   }
 
-  /** As configured, introduced or learned. */
+  /** Returns the address of a peer or a cached outsider. */
   addressOf(id: NodeId): Address | undefined {
     return this.peers.get(id) ?? this.outsiders.get(id)
   }
 
-  /** The numeric addresses of a host, as far as known. */
+  /** Returns a host's cached IP addresses, and refreshes them in the background if they are old. */
   numericOf(host: string): readonly string[] {
     const known = this.hosts.get(host)
     if (known === undefined) return isIP(host) === 0 ? [] : [host]
@@ -68,14 +68,14 @@ export class AddressBook {
     return known.addresses
   }
 
-  /** True where this may be a peer's own place. `port` is left out where the peer may speak from any. */
+  /** Whether a source address matches a peer's address. Omit `port` to accept any source port. */
   isFrom(id: NodeId, host: string, port?: number): boolean {
     const address = this.peers.get(id)
     if (address === undefined || (port !== undefined && port !== address.port)) return false
     return this.numericOf(address.host).includes(host)
   }
 
-  /** An outsider spoke from here. The one that was silent longest is forgotten where there are too many. */
+  /** Caches an outsider's address, evicting the least recently seen one at the limit. */
   learn(id: NodeId, host: string, port: number): void {
     const known = this.outsiders.get(id)
     this.outsiders.delete(id)
@@ -95,7 +95,7 @@ export class AddressBook {
   }
 }
 
-/** An IPv4 address that a socket of both families shows as IPv6 is written as what it is. */
+/** Converts an IPv4-mapped IPv6 address to plain IPv4. */
 export function numericHost(address: string): string {
   return address.startsWith('::ffff:') && isIP(address.slice(7)) === 4 ? address.slice(7) : address
 }

@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto'
 import { createServer, type Server } from 'node:net'
 
-/** Below what systems hand out to connections that leave: a port from there may be gone before it is listened at. */
+/** This range is below the ephemeral ports, which an outgoing connection could take before the caller binds them. */
 const FIRST = 15_000
 const LAST = 32_767
 const MOST_TRIES = 50

@@ -9,18 +9,18 @@ export class ListenError extends Error {
   readonly code: string | undefined
 
   constructor(address: Address, code: string | undefined) {
-    super(`${formatAddress(address)} ${sentenceFor(code)}`)
+    super(`${formatAddress(address)} ${describeCode(code)}`)
     this.address = address
     this.code = code
   }
 }
 
-/** For an `error` event of a socket or a server that was told to listen. */
+/** Converts the `error` event of a failed bind or listen. */
 export function listenError(address: Address, error: NodeJS.ErrnoException): ListenError {
   return new ListenError(address, error.code ?? error.message)
 }
 
-function sentenceFor(code: string | undefined): string {
+function describeCode(code: string | undefined): string {
   switch (code) {
     case 'EADDRINUSE':
       return 'is already in use; stop the other process, or choose another port'

@@ -3,14 +3,14 @@ import type { Address } from '../../../sim/machine/machine.ts'
 import { formatAddress } from './address-book.ts'
 import { MOST_NAME_BYTES } from '../header.ts'
 
-/** How a node is spoken to: `https` is TLS, also between nodes. */
+/** A node's URL scheme. With `https`, traffic between nodes also uses TLS. */
 export type NodeScheme = 'http' | 'https'
 
 const PORTS: Readonly<Record<string, number>> = { 'http:': 80, 'https:': 443 }
 
 /**
- * The URL under which a node goes, written the one way in which all nodes write it: `http://127.0.0.1:8080`. It is the
- * node's name as well, so it has at most 64 bytes. Throws a sentence for anything else.
+ * Returns a node URL in canonical form, such as `http://127.0.0.1:8080`. It is also the node's name, so it is limited
+ * to 64 bytes. Throws a TypeError if it is invalid.
  */
 export function parseNodeUrl(text: string, scheme: NodeScheme = 'http'): string {
   const url = urlOf(text)
@@ -28,13 +28,13 @@ export function nodeUrl(address: Address, scheme: NodeScheme): string {
   return `${scheme}://${formatAddress(address)}`
 }
 
-/** Where a node is that goes under a URL; undefined where the name is none. */
+/** Returns the address in a node name, or undefined if the name is not a node URL. */
 export function addressOfUrl(name: string): Address | undefined {
   const url = urlOf(name)
   return url === undefined ? undefined : addressIn(url)
 }
 
-/** A URL with a host and a port, and nothing more. */
+/** Parses an HTTP(S) URL that has only a host and an optional port. */
 function urlOf(text: string): URL | undefined {
   if (!URL.canParse(text)) return undefined
   const url = new URL(text)

@@ -10,7 +10,7 @@ export interface NewcomerLimits {
 
 export const newcomerLimits: NewcomerLimits = { silent: 256, silentMs: 3_000 }
 
-/** Connections of which nobody knows yet what they are: the first byte that they say tells. */
+/** New connections whose protocol is unknown until their first byte arrives. */
 export class Newcomers {
   private readonly limits: NewcomerLimits
   private readonly silent = new Set<Socket>()
@@ -19,7 +19,7 @@ export class Newcomers {
     this.limits = limits
   }
 
-  /** Whoever takes the connection from `onFirst` hears all that it says, the first byte included. */
+  /** Peeks at a socket's first byte and passes it to `onFirst`. The byte stays in the stream. */
   hear(socket: Socket, onFirst: (byte: number) => void): void {
     const { silent, limits } = this
     if (silent.size >= limits.silent) {
@@ -27,28 +27,28 @@ export class Newcomers {
       return
     }
     silent.add(socket)
-    // After a handler that took long, what the kernel has kept meanwhile is read before anyone counts as silent.
-    const late = setTimeout(() => setImmediate(() => silent.has(socket) && socket.destroy()), limits.silentMs)
+    // The setImmediate lets data that arrived during a slow handler be read before the timeout applies.
+    const timeout = setTimeout(() => setImmediate(() => silent.has(socket) && socket.destroy()), limits.silentMs)
     const forget = (): void => {
-      clearTimeout(late)
+      clearTimeout(timeout)
       silent.delete(socket)
     }
     const onError = (): void => void socket.destroy()
     socket.once('close', forget)
     socket.on('error', onError)
-    socket.once('data', (piece: Buffer) => {
+    socket.once('data', (chunk: Buffer) => {
       forget()
       socket.off('close', forget)
-      // Whoever takes it hears this piece first.
+      // Put the chunk back for the socket's next owner.
       socket.pause()
-      socket.unshift(piece)
-      onFirst(piece[0]!)
+      socket.unshift(chunk)
+      onFirst(chunk[0]!)
       socket.off('error', onError)
       process.nextTick(() => socket.resume())
     })
   }
 
-  /** Ends those that have said nothing yet. */
+  /** Closes the connections that have sent nothing yet. */
   close(): void {
     for (const socket of this.silent) socket.destroy()
   }

@@ -1,30 +1,30 @@
 import type { NodeId, Tagged } from '../../../sim/machine/machine.ts'
 import type { Connection } from './connection.ts'
 
-/** Something said before the first attempt to connect has ended. */
+/** A message buffered during the first connection attempt. */
 interface Kept {
   readonly frame: Uint8Array
   readonly message: Tagged
 }
 
-/** A node that a stream leads to, or led to and will again. */
+/** The state of the stream to one node, across reconnects. */
 export interface Peer {
   readonly id: NodeId
-  /** Before the first attempt has ended, what is said is kept; after a break it is gone. */
+  /** Messages are buffered while `connecting` (the first attempt) and dropped while `down`. */
   status: 'connecting' | 'up' | 'down'
   connection: Connection | undefined
-  /** An attempt of this end that has not been answered. */
+  /** The pending outgoing connection attempt, if any. */
   dialling: Connection | undefined
-  /** Its hello is on its way. */
+  /** Whether that attempt has sent its hello. */
   hasGreeted: boolean
   incarnation: number
   kept: Kept[]
   attempts: number
   upSinceMs: number
-  /** How many connections in a row broke soon. */
+  /** The number of consecutive short-lived connections. */
   breaks: number
   retry: NodeJS.Timeout | undefined
-  /** Since when an attempt has waited for a link that a fault has closed. */
+  /** When the current attempt began waiting for an injected partition to heal. */
   unansweredSinceMs: number | undefined
 }
 

@@ -9,8 +9,8 @@ export interface StreamTransport {
   /** The socket event that signals an established connection. Default: `connect`. */
   readonly connected?: 'secureConnect'
   /**
-   * Which node the other end has proved to be; undefined for anyone else. Where a transport can tell, nobody is heard
-   * under another name, and as datagrams prove nothing, they travel over the streams.
+   * Returns the authenticated node at the other end, or undefined for anyone else. If this is defined, peers must use
+   * their authenticated name, and datagrams travel over streams because UDP is not authenticated.
    */
   readonly peerAt?: (socket: Socket) => NodeId | undefined
   /** Resolves once the server listens, or rejects if it cannot. */
@@ -33,7 +33,7 @@ export const tcp: StreamTransport = {
       server.once('error', refuse)
       server.listen({ host: address.host, port: address.port, ipv6Only: true }, () => {
         server.off('error', refuse)
-        // Running out of file descriptors is no reason to end: those who connect are not served for a while.
+        // Accept errors, such as running out of file descriptors, are temporary and must not crash the node.
         server.on('error', () => undefined)
         resolve({ address: { host: address.host, port: portOf(server) }, close: () => closed(server) })
       })

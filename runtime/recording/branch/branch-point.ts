@@ -6,7 +6,7 @@ import type { Survey } from './survey.ts'
 /** Where to branch from a recording: after an event, at a time, or at its end. */
 export type BranchPoint =
   | { readonly event: number }
-  /** After the first event. */
+  /** The time since the first event. */
   | { readonly afterMs: Millis }
   /** By the wall clocks of the nodes, in milliseconds since the epoch. */
   | { readonly wallClock: Millis }
@@ -14,7 +14,7 @@ export type BranchPoint =
 
 const MOST_MS = 365 * 24 * 3_600_000
 
-/** `812`: an event. `12.5s`: so long after the first. `2026-11-21T12:01:02Z`: a time. `end`. */
+/** Parses an event number (`812`), an offset (`12.5s`), a time (`2026-11-21T12:01:02Z`) or `end`. */
 export function parseBranchPoint(text: string): BranchPoint {
   const word = text.trim()
   if (word === 'end') return 'end'
@@ -52,7 +52,7 @@ function outOfRange(what: string, survey: Survey): UsageError {
   )
 }
 
-/** Of each event, in the order of the replay; a clock that was set back stands still until it has caught up. */
+/** Returns each event's wall-clock time in replay order, clamped so that it never decreases. */
 function wallClocksOf({ order, logs }: Survey): readonly Millis[] {
   const next = new Map([...logs.keys()].map((self) => [self, 0]))
   let latest = 0

@@ -72,7 +72,7 @@ export function branchRecording(directory: string, options: BranchRecordingOptio
   }
 }
 
-/** Behind a divergence there is nothing to branch from. */
+/** Resolves the branch point, which must come before any divergence. */
 function pointIn(survey: Survey, at: BranchPoint): number {
   const { divergence } = survey
   if (divergence === undefined) return eventsBefore(at, survey)
@@ -84,7 +84,7 @@ function pointIn(survey: Survey, at: BranchPoint): number {
   }
 }
 
-/** Everyone that a recorded node is, heard of or spoke to. */
+/** Returns the names of the recorded nodes and of all nodes that they exchanged messages with. */
 function namesIn(incarnations: readonly RecordedIncarnation[], { logs }: Survey): ReadonlySet<NodeId> {
   const names = new Set(incarnations.map(({ self }) => self))
   for (const { sent, heard } of logs.values()) for (const { peer } of [...sent, ...heard]) names.add(peer)

@@ -23,10 +23,10 @@ export interface Casting {
   readonly notJudged: readonly string[]
 }
 
-/** Servers may remember the numbers of operations that they have done: new ones are far from those. */
+/** New operation ids start high, because servers may remember the recorded ids for deduplication. */
 const FIRST_OPERATION = 1_000_000_000
 
-/** Which part of a scenario each recorded node plays. */
+/** Maps the recorded nodes to a scenario's nodes. */
 export function castingOf(scenario: Scenario, moments: readonly NodeMoment[], wanted: Partial<Settings>): Casting {
   const rolesFor = (nodes: number): ReadonlyMap<NodeId, string> => {
     const { nodes: specs } = scenario.topology(shapeOf({ ...scenario.defaults, ...wanted, nodes }))
@@ -48,13 +48,13 @@ export function castingOf(scenario: Scenario, moments: readonly NodeMoment[], wa
       `The recording contains no server of ${scenario.name}, only ${moments.map(({ id }) => id).join(', ')}.`,
     )
   const settings = { ...scenario.defaults, ...wanted, nodes }
-  const judgesHistory = scenario.goingOn !== undefined
+  const checksHistory = scenario.goingOn !== undefined
   return {
     settings,
     cast,
     replaced: moments.filter((moment) => !cast.includes(moment)).map(({ id }) => id),
     missing: [...roles.keys()].filter((id) => isServer(roles, id) && !cast.some((moment) => moment.id === id)),
-    notJudged: judgesHistory
+    notJudged: checksHistory
       ? []
       : scenario.properties(settings).flatMap(({ kind, name }) => (kind === 'history' ? [name] : [])),
   }
@@ -66,11 +66,11 @@ function rejectUnknownNodes(
   moments: readonly NodeMoment[],
   roles: ReadonlyMap<NodeId, string>,
 ): void {
-  const stranger = moments.find(({ id }) => !roles.has(id))
-  if (stranger !== undefined)
+  const unknownNode = moments.find(({ id }) => !roles.has(id))
+  if (unknownNode !== undefined)
     throw new UsageError(
       'unknown-node',
-      `${stranger.id} is in the recording, but ${scenario.name} with ${nodes} servers has only ${[...roles.keys()].join(', ')}. Choose a matching scenario with --scenario.`,
+      `${unknownNode.id} is in the recording, but ${scenario.name} with ${nodes} servers has only ${[...roles.keys()].join(', ')}. Choose a matching scenario with --scenario.`,
     )
   const { protocol } = scenario.topology(shapeOf({ ...scenario.defaults, nodes }))
   for (const { id, code } of moments) {
@@ -88,13 +88,13 @@ function shapeOf(settings: Settings): ScenarioInput {
 }
 
 /**
- * The scenario that goes on from recorded nodes: they stand where the scenario's servers would start, its clients come
- * anew, and its workload, faults and properties are what they are.
+ * Derives a scenario whose servers resume from their recorded state. Its clients, workload, faults and properties come
+ * from the original scenario.
  */
 export function branchScenario(
   scenario: Scenario,
   { settings, cast, missing }: Casting,
-  heardOf: ReadonlySet<NodeId>,
+  recordedNames: ReadonlySet<NodeId>,
 ): Scenario {
   const { goingOn } = scenario
   const chosen = goingOn?.chosen ?? {}
@@ -106,7 +106,7 @@ export function branchScenario(
   const topology = (input: ScenarioInput): Topology => {
     const made = scenario.topology({ ...input, choose: decided(input.choose) })
     const { spawn } = made
-    const newcomers = made.nodes.filter(({ id }) => !missing.includes(id) && !cast.some((one) => one.id === id))
+    const newNodes = made.nodes.filter(({ id }) => !missing.includes(id) && !cast.some((one) => one.id === id))
     const mostLost = made.faults?.lostForGood ?? scenario.faults.lostForGood ?? (cast.length + missing.length - 1) >> 1
     const memberChanges = made.faults?.memberChanges ?? scenario.faults.memberChanges ?? []
     return {
@@ -114,15 +114,15 @@ export function branchScenario(
       protocol: { ...made.protocol, ...cast[0]!.code.protocol },
       nodes: [
         ...cast.map((moment) => specOf(moment, made.nodes.find(({ id }) => id === moment.id)!.role)),
-        ...newcomers.map((spec) => renamed(spec, heardOf)),
+        ...newNodes.map((spec) => renamed(spec, recordedNames)),
       ],
-      ...(spawn === undefined ? {} : { spawn: (index: number) => renamed(spawn(index), heardOf) }),
+      ...(spawn === undefined ? {} : { spawn: (index: number) => renamed(spawn(index), recordedNames) }),
       faults: {
         ...made.faults,
-        // Who is missing, or had ended in good order, is lost for good already.
+        // Missing and exited servers already count as permanently lost.
         lostForGood: Math.max(0, mostLost - missing.length - gone.length),
-        // Servers were recorded with options of their own: one that the scenario adds would not be of their kind, and
-        // they need not refuse a removal that the scenario's would.
+        // Recorded servers have their own options. An added server would not match them, and they might accept a
+        // removal that the scenario's servers would reject.
         memberChanges: memberChanges.filter((change) => change === 'transfer'),
       },
       ...(goingOn === undefined ? {} : { history: () => historyOf(goingOn, cast, made, input) }),
@@ -143,9 +143,9 @@ function specOf({ id, code, disk, past }: NodeMoment, role: string): NodeSpec {
   return { id, role, machine: code.machine, disk, ...(past === undefined ? {} : { past }) }
 }
 
-/** What servers still owe to a client that was not recorded must not reach one that is new. */
-function renamed(spec: NodeSpec, heardOf: ReadonlySet<NodeId>): NodeSpec {
-  return heardOf.has(spec.id) ? { ...spec, id: `new-${spec.id}` } : spec
+/** Renames a new node whose name occurs in the recording, so that it gets no replies meant for the old one. */
+function renamed(spec: NodeSpec, recordedNames: ReadonlySet<NodeId>): NodeSpec {
+  return recordedNames.has(spec.id) ? { ...spec, id: `new-${spec.id}` } : spec
 }
 
 function historyOf(

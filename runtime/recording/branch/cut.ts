@@ -10,22 +10,22 @@ export interface Cut {
   readonly added: number
   /** The number of messages received before the cut that are missing from their sender's recording. */
   readonly withoutSend: number
-  /** The latest wall clock of an event before it, in milliseconds since the epoch. */
+  /** The latest wall-clock time of any event before the cut, in milliseconds since the epoch. */
   readonly wallClock: Millis
 }
 
-/** A message that was heard: where its sender must have come to. */
+/** Links the event that received a message to the event that sent it. */
 interface Source {
   readonly place: number
   readonly sender: NodeId
-  /** Undefined where the recording has no such message. */
+  /** The index of the sending event, or undefined if it is not in the recording. */
   readonly senderPlace: number | undefined
 }
 
 /**
- * The first events of a replay, and all they came of: a cut that is consistent, so that no message is heard before it
- * and said behind it (K. M. Chandy and L. Lamport, "Distributed snapshots", 1985). The order of a replay is that of wall
- * clocks, which differ from machine to machine.
+ * Extends the first events of a replay with their causes, so that no message is received before the cut and sent after
+ * it (K. M. Chandy and L. Lamport, "Distributed snapshots", 1985). This is needed because replay order follows wall
+ * clocks, which differ between hosts.
  */
 export function consistentCut(survey: Survey, firstEvents: number): Cut {
   const places = new Map<NodeId, number>([...survey.logs.keys()].map((self) => [self, 0]))
@@ -52,15 +52,15 @@ export function consistentCut(survey: Survey, firstEvents: number): Cut {
   return { places, added: total - firstEvents, withoutSend, wallClock: Math.max(...before) }
 }
 
-/** Of each node what it heard from recorded ones, in order. */
+/** Returns, for each node, the sources of the messages that it received from recorded nodes, in order. */
 function sourcesOf({ logs }: Survey): ReadonlyMap<NodeId, readonly Source[]> {
   const sent = new Map([...logs].map(([self, log]) => [self, new Passages(log.sent)]))
   const sourcesOfNode = (self: NodeId, { heard }: NodeLog): readonly Source[] =>
     numbered(heard).flatMap(({ passage: { place, peer, key, transport }, nth }) => {
-      const said = sent.get(peer)?.places(self, key)
-      if (said === undefined) return []
-      // A datagram may come twice, so that the first of its content is all that must have been said.
-      const senderPlace = transport === 'datagram' && peer !== self ? said[0] : said[nth]
+      const sendIndices = sent.get(peer)?.places(self, key)
+      if (sendIndices === undefined) return []
+      // A datagram can be duplicated, so only the first send with this content is known to be a cause.
+      const senderPlace = transport === 'datagram' && peer !== self ? sendIndices[0] : sendIndices[nth]
       return [{ place, sender: peer, senderPlace }]
     })
   return new Map([...logs].map(([self, log]) => [self, sourcesOfNode(self, log)]))

@@ -6,49 +6,49 @@ import type { RecordedIncarnation } from '../read-recording.ts'
 import type { ReplayedEvent, ReplayNode } from '../replay/replay-node.ts'
 import { RecordedOutputs, type SaidMessage } from './outputs.ts'
 
-/** A message that left its node, or came to one. `place`: at which of the node's events, counted from 0. */
+/** A sent or received message. `place` is the zero-based index of the node's event. */
 export interface Passage {
   readonly place: number
-  /** Whom it went to, or came from. */
+  /** The receiver or sender. */
   readonly peer: NodeId
   readonly transport: Transport
-  /** Tells contents apart. */
+  /** A hash of the content. */
   readonly key: number
 }
 
-/** What one node did in all its incarnations, one after the other. */
+/** One node's events across all its incarnations. */
 export interface NodeLog {
   readonly self: NodeId
-  /** By the node's wall clock, event by event. */
+  /** The wall-clock time of each event. */
   readonly wallClocks: Millis[]
-  /** Where each incarnation begins. */
+  /** The index of each incarnation's first event. */
   readonly starts: number[]
   readonly incarnations: RecordedIncarnation[]
-  /** Events that its process did not outlive: a handler threw, or it ended in good order. */
+  /** The events during which the process crashed or exited. */
   readonly ends: Set<number>
   readonly sent: Passage[]
   readonly heard: Passage[]
   readonly streams: { readonly place: number; readonly peer: NodeId; readonly status: 'up' | 'down' }[]
 }
 
-/** Follows one node through the replay of a recording. */
+/** Builds one node's log during a replay. */
 export class Follower {
   readonly log: NodeLog
   outputs!: RecordedOutputs
-  /** What it noted last of what people call it by, in this incarnation. */
+  /** The latest trace note that announced the node's role in this incarnation. */
   role: { readonly event: string; readonly detail?: PlainData } | undefined
   private readonly onSent: ((message: SaidMessage, nth: number) => void) | undefined
   private transportOf: (type: string) => Transport = () => 'datagram'
   private selfHeard = 0
   private selfSent = 0
 
-  /** `onSent` hears each message as it leaves, and the how-manieth it is, from 0. */
+  /** `onSent` is called with each message and its zero-based index when it leaves the node. */
   constructor(self: NodeId, onSent?: (message: SaidMessage, nth: number) => void) {
     this.log = { self, wallClocks: [], starts: [], incarnations: [], ends: new Set(), sent: [], heard: [], streams: [] }
     this.onSent = onSent
   }
 
-  /** How many of its events are over. */
+  /** The number of events replayed so far. */
   get count(): number {
     return this.log.wallClocks.length
   }
@@ -100,7 +100,7 @@ export class Follower {
   }
 }
 
-/** Contents are the same where this is, but for a chance of one in four thousand million. */
+/** Hashes a message. The chance that two different ones collide is about 1 in 2^32. */
 function keyOf(bytes: Uint8Array): number {
   return crc32(bytes) * 2 ** 20 + (bytes.length % 2 ** 20)
 }

@@ -34,7 +34,7 @@ export interface NodeMoment {
   readonly isDiskKnown: boolean
 }
 
-/** All recorded nodes as they stood at a cut. */
+/** Returns snapshots of all recorded nodes at a cut. */
 export function momentAt(
   incarnations: readonly RecordedIncarnation[],
   codeOf: ReplayRecordingOptions['codeOf'],
@@ -62,7 +62,7 @@ export function momentAt(
   return [...captures.values()].map((capture) => capture.moment(codeOf))
 }
 
-/** One node on its way to the cut. */
+/** Replays one node up to the cut and captures its state. */
 class Capture {
   readonly follower: Follower
   private readonly self: NodeId
@@ -92,7 +92,7 @@ class Capture {
     return this.follower.count >= this.events
   }
 
-  /** The last event before the cut is over. */
+  /** Captures the node after its last event before the cut. */
   take(node: ReplayNode): void {
     const idleMs = Math.max(0, this.cut.wallClock - node.wallClock)
     const nowUs = node.nowUs + 1000 * idleMs
@@ -147,7 +147,7 @@ class Capture {
     }
   }
 
-  /** Whoever is not recorded is not there to be told anything. */
+  /** Converts pending output for the simulator, dropping messages to nodes that were not recorded. */
   private outputOf(said: Waiting): readonly PastOutput[] {
     switch (said.kind) {
       case 'send':
@@ -163,7 +163,7 @@ class Capture {
     }
   }
 
-  /** What the next process found, where that is recorded; otherwise what a killed one leaves. */
+  /** The disk at the node's next start if that was recorded, or else the disk that a kill would leave. */
   private diskWhileDown(): ReadonlyMap<string, Uint8Array> {
     const { outputs, log } = this.follower
     const next = this.survey.logs.get(this.self)!.incarnations[log.incarnations.length]?.segments[0]

@@ -4,16 +4,16 @@ import type { DiskOperation } from '../../disk/disk-queue.ts'
 import { Files } from '../replay/files.ts'
 import type { Effect } from '../replay/replay-node.ts'
 
-/** A message as it was said. */
+/** A message sent by a handler. */
 export interface SaidMessage {
   readonly kind: 'send'
   readonly to: NodeId
   readonly type: string
-  /** Its encoding, as it was when it was said. */
+  /** The message as encoded at the time of sending. */
   readonly bytes: Uint8Array
 }
 
-/** What waits: in program order. */
+/** An output that can wait behind a sync. */
 export type Waiting =
   | DiskOperation
   | { readonly kind: 'sync' }
@@ -21,22 +21,22 @@ export type Waiting =
   | SaidMessage
 
 /**
- * What of a recorded node's words was carried out, and what is durable, by the rules of its disk: a sync is a barrier,
- * and appends that wait behind it may share it. The recording tells when each sync ended.
+ * Reconstructs which of a recorded node's outputs had been performed and which writes were durable. It mirrors
+ * `FileDisk`: a sync is a barrier, and queued appends can share it. The recording shows when each sync ended.
  */
 export class RecordedOutputs {
   private readonly durable: Files
   private readonly onSent: (message: SaidMessage) => void
-  /** Carried out and not durable; the first of them are covered by the sync under way. */
+  /** Writes that are performed but not durable. The pending sync includes the first `covered` of them. */
   private carriedOut: DiskOperation[] = []
   private covered = 0
   private isSyncing = false
-  /** Files of an earlier process, which the first sync makes durable. */
+  /** Whether files from an earlier process are still waiting for the first sync. */
   private hasFound: boolean
   private waiting: Waiting[] = []
-  /** False where the recording does not tell what waited when it began: then every sync counts as over at once. */
+  /** False if the recording began with queued output. Every sync is then treated as instantaneous. */
   readonly isKnown: boolean
-  /** Why it ended in good order, once that is carried out. */
+  /** The reason for the node's exit, once that has taken effect. */
   exitReason: string | undefined
 
   constructor(
@@ -50,13 +50,13 @@ export class RecordedOutputs {
     this.onSent = onSent
   }
 
-  /** A handler returned. */
+  /** Queues the effects of a handler that returned. */
   emit(effects: readonly Effect[]): void {
-    for (const effect of effects) this.waiting.push(kept(effect))
+    for (const effect of effects) this.waiting.push(copyOf(effect))
     if (!this.isSyncing) this.drain()
   }
 
-  /** A handler threw: what it wrote before its first sync is kept, the rest is forgotten. */
+  /** For a handler that threw, keeps the writes before its first sync and discards the rest. */
   abandon(effects: readonly Effect[]): void {
     for (const effect of this.isSyncing ? [] : effects) {
       if (effect.kind === 'sync' && this.isDirty) return
@@ -64,7 +64,7 @@ export class RecordedOutputs {
     }
   }
 
-  /** A sync ended. */
+  /** Completes the pending sync. */
   synced(): void {
     if (!this.isSyncing) return
     this.isSyncing = false
@@ -72,24 +72,24 @@ export class RecordedOutputs {
     this.drain()
   }
 
-  /** The node heard what by this account still waits: then the disk was faster. */
+  /** Completes all syncs. Used when the node receives its own message that this model still has queued. */
   catchUp(): void {
     while (this.isSyncing) this.synced()
   }
 
-  /** The files as far as they are durable. */
+  /** Returns the durable contents of the files. */
   durableFiles(): ReadonlyMap<string, Uint8Array> {
     return this.durable.image()
   }
 
-  /** The files as a killed process leaves them: what was only said is gone. */
+  /** Returns the files as a kill would leave them, with unsynced writes but without queued ones. */
   filesAfterKill(): ReadonlyMap<string, Uint8Array> {
     const files = new Files(this.durable.image())
     for (const operation of this.carriedOut) files.perform(operation)
     return files.image()
   }
 
-  /** What is not durable or not carried out, in program order; the sync under way is to begin anew. */
+  /** Returns the unsynced and queued output in program order, including the pending sync. */
   unfinished(): readonly Waiting[] {
     const sync = this.isSyncing ? [{ kind: 'sync' } as const] : []
     return [...this.carriedOut, ...sync, ...this.waiting]
@@ -102,11 +102,11 @@ export class RecordedOutputs {
   private drain(): void {
     let done = 0
     while (done < this.waiting.length && !this.isSyncing) {
-      const said = this.waiting[done++]!
-      if (said.kind === 'sync') this.beginSync(done)
-      else if (said.kind === 'send') this.onSent(said)
-      else if (said.kind === 'exit') this.exitReason = said.reason
-      else this.perform(said)
+      const output = this.waiting[done++]!
+      if (output.kind === 'sync') this.beginSync(done)
+      else if (output.kind === 'send') this.onSent(output)
+      else if (output.kind === 'exit') this.exitReason = output.reason
+      else this.perform(output)
     }
     this.waiting.splice(0, done)
   }
@@ -124,16 +124,16 @@ export class RecordedOutputs {
     this.covered = this.carriedOut.length
   }
 
-  /** Appends that wait behind the sync take part in it while nothing but appends to one file is at stake. */
+  /** Group commit: queued appends join the sync if all unsynced changes are appends to the same file. */
   private shareSync(from: number): void {
     const path = this.onlyAppendsTo
     if (path === undefined) return
-    for (let place = from; place < this.waiting.length; place++) {
-      const said = this.waiting[place]!
-      if (said.kind === 'sync' || said.kind === 'send' || said.kind === 'exit') continue
-      if (said.kind !== 'write' || !said.append || said.path !== path) return
-      this.carriedOut.push(said)
-      this.waiting.splice(place--, 1)
+    for (let i = from; i < this.waiting.length; i++) {
+      const output = this.waiting[i]!
+      if (output.kind === 'sync' || output.kind === 'send' || output.kind === 'exit') continue
+      if (output.kind !== 'write' || !output.append || output.path !== path) return
+      this.carriedOut.push(output)
+      this.waiting.splice(i--, 1)
     }
   }
 
@@ -147,8 +147,8 @@ export class RecordedOutputs {
   }
 }
 
-/** As it is now: who said it may use its buffer, or change its message, at once. */
-function kept(effect: Effect): Waiting {
+/** Copies an effect, because the machine may reuse its buffer or modify its message. */
+function copyOf(effect: Effect): Waiting {
   switch (effect.kind) {
     case 'send':
       return {

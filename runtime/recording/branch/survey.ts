@@ -7,12 +7,12 @@ import {
 } from '../replay/replay-recording.ts'
 import { Follower, type NodeLog, type Passage } from './follow.ts'
 
-/** All that recorded nodes did and said to each other. */
+/** An index of the events and messages of all recorded nodes. */
 export interface Survey {
   readonly logs: ReadonlyMap<NodeId, NodeLog>
-  /** Which node each event is of, in the order of a replay. */
+  /** The node of each event, in replay order. */
   readonly order: readonly NodeId[]
-  /** Where the replay ended because a node did other than it had done. */
+  /** Set if the replay stopped because it differed from the recording. */
   readonly divergence: RecordingDivergence | undefined
 }
 
@@ -33,7 +33,7 @@ export function surveyOf(
   return { logs: new Map([...followers].map(([self, { log }]) => [self, log])), order, divergence }
 }
 
-/** Messages of one node to another by content: at which places, in order. */
+/** Looks up the event indices of one node's messages by peer and content. */
 export class Passages {
   private readonly byPeer = new Map<NodeId, Map<number, number[]>>()
 
@@ -52,7 +52,7 @@ export class Passages {
   }
 }
 
-/** Gives each message its number among those of the same content between the same nodes, from 0. */
+/** Numbers the messages that have the same peer and content, from 0. */
 export function numbered(passages: readonly Passage[]): readonly { readonly passage: Passage; readonly nth: number }[] {
   const seen = new Map<NodeId, Map<number, number>>()
   return passages.map((passage) => {

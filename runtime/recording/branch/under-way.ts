@@ -3,25 +3,25 @@ import type { Cut } from './cut.ts'
 import type { NodeLog } from './follow.ts'
 import { numbered, Passages, type Survey } from './survey.ts'
 
-/** A datagram that was said earlier than this before the cut and not heard is taken for lost. */
+/** An undelivered datagram sent longer than this before the cut counts as lost. */
 const DATAGRAM_MS = 1_000
-/** A node of which nothing more is recorded, while others go on for so long, is down. */
+/** A node counts as down if its recording ends more than this long before the cut. */
 const SILENCE_MS = 1_000
 
-/** How the network stood at a cut, as one node saw it. */
+/** One node's network state at a cut. */
 export interface NodeTraffic {
-  /** Which of the messages that left it, counted from 0, are under way. */
+  /** The indices of its sent messages that are still in flight. */
   readonly underWay: ReadonlySet<number>
-  /** Peers it believes the stream to is up; broken where the other end does not, or is not there any more. */
+  /** The streams that it considers up. One is broken if the peer disagrees or is down. */
   readonly streams: readonly { readonly peer: NodeId; readonly isBroken: boolean }[]
 }
 
 /** What one end knows of a stream. */
 interface StreamEnd {
   readonly status: 'connecting' | 'up' | 'down'
-  /** From this event on what it says goes over the connection that there is, or is to be. */
+  /** The first event whose messages use the current or pending connection. */
   readonly from: number
-  /** When it heard of that, by its wall clock. */
+  /** The wall-clock time of the last status change. */
   readonly sinceMs: Millis
 }
 
@@ -42,7 +42,7 @@ export class Traffic {
     )
   }
 
-  /** Whether its process was there, as far as that can be told. */
+  /** Whether the node's process was running at the cut, as far as the recording shows. */
   isRunning(self: NodeId): boolean {
     const log = this.survey.logs.get(self)!
     const count = this.placeOf(self)
@@ -53,7 +53,7 @@ export class Traffic {
     return !isOver || log.wallClocks[count - 1]! + SILENCE_MS >= this.cut.wallClock
   }
 
-  /** Which of its incarnations was the last to begin, from 0; −1 where none had. */
+  /** Returns the index of the last incarnation that began before the cut, or −1. */
   incarnationOf(log: NodeLog): number {
     return log.starts.filter((start) => start < this.placeOf(log.self)).length - 1
   }
@@ -80,18 +80,18 @@ export class Traffic {
       if (place >= this.placeOf(self)) break
       const heard = this.heard.get(peer)
       if (heard === undefined || !this.isRunning(peer)) continue
-      const isHeard = nthOfContent < heard.places(self, key).length
+      const isReceived = nthOfContent < heard.places(self, key).length
       if (peer === self || transport !== 'stream') {
         const isRecent = peer === self ? place >= start : log.wallClocks[place]! >= wallClock - DATAGRAM_MS
-        if (!isHeard && isRecent) others.push(nth)
+        if (!isReceived && isRecent) others.push(nth)
         continue
       }
       const end = ends.get(peer) ?? this.endOf(log, peer)
       const ofPeer = onStreams.get(peer) ?? []
       ends.set(peer, end)
       onStreams.set(peer, ofPeer)
-      // A stream keeps its order: what was said before something that was heard is not under way.
-      if (isHeard) ofPeer.length = 0
+      // Streams are ordered, so nothing sent before a received message can still be in flight.
+      if (isReceived) ofPeer.length = 0
       else if (end.status !== 'down' && place >= end.from && !broken.has(peer)) ofPeer.push(nth)
     }
     return new Set([...others, ...[...onStreams.values()].flat()])
@@ -103,14 +103,14 @@ export class Traffic {
     for (const { place, peer: other, status } of log.streams) {
       if (place >= this.placeOf(log.self)) break
       if (place < start || other !== peer) continue
-      // What was said before the first connection was up is kept for it; after a break it is gone.
+      // Messages sent before the first connection are buffered for it. Those sent during a break are lost.
       const from = status === 'up' && end.status === 'connecting' ? end.from : place
       end = { status, from, sinceMs: log.wallClocks[place]! }
     }
     return end
   }
 
-  /** Whether a stream that one end believes is up is gone: the other has heard so, or is another process since. */
+  /** Whether the peer is down, has restarted or has already seen this stream break. */
   private isBroken(end: StreamEnd, self: NodeId, peer: NodeId): boolean {
     if (!this.isRunning(peer)) return true
     const log = this.survey.logs.get(peer)!

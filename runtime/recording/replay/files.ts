@@ -31,7 +31,7 @@ export class Files {
     return this.files.get(path)?.length ?? 0
   }
 
-  /** Throws a {@link DiskError} where the file is missing. */
+  /** Throws a {@link DiskError} if the file is missing. */
   perform(operation: DiskOperation): void {
     const { path } = operation
     switch (operation.kind) {
@@ -56,7 +56,7 @@ export class Files {
     }
   }
 
-  /** All of them as they are now. */
+  /** Returns a copy of all files. */
   image(): ReadonlyMap<string, Uint8Array> {
     return new Map([...this.files.keys()].map((path) => [path, this.read(path)!]))
   }

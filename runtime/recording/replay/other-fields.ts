@@ -9,9 +9,9 @@ import type { ReplayedEvent } from './replay-node.ts'
 const NAMES = ['this code', 'the recording'] as const
 
 /**
- * In which fields something is said otherwise than it was recorded. A recording keeps what was heard, and of what was
- * said only digests: so it is looked for at a recorded node that heard it, and among what is said now without one of
- * its fields, as that of a newer version often is. None where neither tells.
+ * Describes the fields in which an output differs from the recording. Outputs are recorded only as digests, so this
+ * looks for the original among the receiver's recorded inputs, then tries omitting each field in case a newer version
+ * added it. Returns nothing if neither works.
  */
 export function fieldsOf(
   { self, otherContent }: ReplayedEvent,
@@ -21,10 +21,10 @@ export function fieldsOf(
   const { output, digest } = otherContent
   const digests = new Digests()
   if (output.kind === 'send') {
-    const heard = incarnations
+    const received = incarnations
       .filter((incarnation) => incarnation.self === output.to)
       .flatMap(({ segments }) => segments.flatMap(({ events }) => events))
-    for (const { input } of heard) {
+    for (const { input } of received) {
       if (input.kind !== 'message' || input.from !== self) continue
       if (digests.ofSend({ bytes: input.bytes, offset: 0 }, output.to) !== digest) continue
       return differences(output.message, decodePlain(input.bytes), NAMES)

@@ -14,7 +14,7 @@ import type { Protocol } from '../../../sim/machine/protocol.ts'
 import type { Output } from '../../host/incarnation/input-tap.ts'
 import type { Script } from './script.ts'
 
-/** What a context asks of the node that is replayed. */
+/** The part of a replayed node that its context uses. */
 export interface ReplayContextHost {
   readonly self: NodeId
   readonly nowUs: number
@@ -22,14 +22,14 @@ export interface ReplayContextHost {
   readonly random: Random
   readonly disk: Disk
   readonly protocol: Protocol
-  /** What the running handler did when it was recorded. */
+  /** The recorded steps of the current handler. */
   readonly script: Script
   emit(output: Output): void
   setTimer(timer: TimerName, after: Millis | readonly [Millis, Millis]): void
   cancelTimer(timer: TimerName): void
 }
 
-/** The context of a machine that is replayed: answers come from the recording, and what it says is held against it. */
+/** The context of a replayed machine. Results come from the recording, and outputs are compared with it. */
 export class ReplayContext implements ClientContext<Tagged, TimerName> {
   readonly self: NodeId
   readonly disk: Disk
@@ -64,7 +64,7 @@ export class ReplayContext implements ClientContext<Tagged, TimerName> {
     return this.node.random
   }
 
-  /** Refuses what a host refuses, in the same words. */
+  /** Throws the same errors as the real host. */
   send(to: NodeId, message: Tagged): void {
     this.node.emit({ kind: 'send', to, message })
     const transport = this.node.protocol[message.type]?.transport

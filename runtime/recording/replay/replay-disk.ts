@@ -4,20 +4,20 @@ import { digestOfBytes, digestOfPaths } from '../segments/digest.ts'
 import type { DiskOperation } from '../../disk/disk-queue.ts'
 import { Files } from './files.ts'
 
-/** Who compares what a disk is told and asked with what was recorded. */
+/** Compares disk operations with the recording. */
 export interface DiskJudge {
   said(output: Output): void
-  /** The error that the operation met when it was recorded; undefined where it met none. */
+  /** Returns the recorded error of the current operation, if any. */
   failure(): { readonly code: string; readonly path: string } | undefined
-  /** The operation met no error. */
+  /** Called after an operation succeeds. */
   done(operation: DiskOperation | { readonly kind: 'sync' }): void
   found(kind: 'read' | 'listed', digest: number, what: string): void
   durableLength(): number
 }
 
 /**
- * The disk of a recorded node: its files as the recording has them, and everything said since. What is written is
- * copied, as whoever hears of it keeps it and the handler may use its buffer again at once.
+ * A replayed node's disk, which starts from the recorded files. Written bytes are copied, because observers keep them
+ * and the handler may reuse its buffer.
  */
 export class ReplayDisk implements Disk {
   private readonly files: Files
@@ -79,7 +79,7 @@ export class ReplayDisk implements Disk {
     return this.judge.durableLength()
   }
 
-  /** All files as they are now. */
+  /** Returns a copy of all files. */
   image(): ReadonlyMap<string, Uint8Array> {
     return this.files.image()
   }
@@ -89,7 +89,7 @@ export class ReplayDisk implements Disk {
     this.meetFailure()
   }
 
-  /** What changes nothing the disk of a node leaves alone. */
+  /** Applies an operation. As on the real disk, one that changes nothing is not an effect. */
   private perform(operation: DiskOperation): void {
     const { kind, path } = operation
     const lengthBefore = this.files.lengthOf(path)

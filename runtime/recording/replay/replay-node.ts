@@ -23,7 +23,7 @@ export interface RecordedCode {
 /** An output of a handler that takes effect in program order. */
 export type Effect = DiskOperation | { readonly kind: 'sync' } | Extract<Output, { readonly kind: 'send' | 'exit' }>
 
-/** A timer of a replayed node; `deadlineUs` by its monotonic clock, undefined where it is not armed. */
+/** A replayed timer. `deadlineUs` is on the node's monotonic clock, and undefined if the timer is not set. */
 export interface ReplayTimer {
   readonly timer: TimerName
   deadlineUs: number | undefined
@@ -45,7 +45,7 @@ export interface ReplayedEvent {
   readonly otherContent?: OtherContent | undefined
 }
 
-/** A node that does again what it did, event for event, and holds every word of it against the recording. */
+/** Replays one node event by event and compares every output with the recording. */
 export class ReplayNode implements ReplayContextHost {
   readonly self: NodeId
   readonly disk: ReplayDisk
@@ -62,7 +62,7 @@ export class ReplayNode implements ReplayContextHost {
   private readonly machine: AnyMachine
   private readonly context: ReplayContext
 
-  /** As it stood at the beginning of a segment. */
+  /** Restores the node to the start of a segment. */
   constructor(head: SegmentHead, image: SegmentImage, code: RecordedCode) {
     const { seed, self } = head
     this.self = self
@@ -88,7 +88,7 @@ export class ReplayNode implements ReplayContextHost {
     this.context = new ReplayContext(this)
   }
 
-  /** Whether it stands as the recording says at the beginning of a later segment, as far as its state goes. */
+  /** Whether the node's state matches a later segment's snapshot. */
   standsAs({ state }: SegmentImage): boolean {
     return hashPlain(this.state as PlainData, 0) === hashPlain(state as PlainData, 0)
   }
@@ -114,13 +114,13 @@ export class ReplayNode implements ReplayContextHost {
     }
     this.script.finish()
     if (threw !== outcome.threw && this.script.divergence === undefined)
-      this.script.differ(`${said(threw)}; in the recording ${said(outcome.threw)}`)
+      this.script.differ(`${describeOutcome(threw)}; in the recording ${describeOutcome(outcome.threw)}`)
     const { outputs, effects } = this
     const { divergence, otherContent } = this.script
     return { self, event, given, outputs, effects, divergence: divergence?.message, otherContent }
   }
 
-  /** Holds it against the recording; returns how long a timer waits, as recorded. */
+  /** Compares an output with the recording. For a timer, returns the recorded delay. */
   emit(output: Output): number | undefined {
     this.outputs.push(output)
     if (output.kind === 'send' || output.kind === 'exit') this.effects.push(output)
@@ -147,7 +147,10 @@ export class ReplayNode implements ReplayContextHost {
     if (armed !== undefined) armed.deadlineUs = undefined
   }
 
-  /** A record that was cancelled is forgotten at a moment of its own, and its draws with it: then any draw may come. */
+  /**
+   * Checks a timer's delay. The host resets a cancelled object timer's draw count at an unrecorded time, so for those
+   * any delay in range is valid.
+   */
   private mayWait(
     timer: TimerName,
     after: Millis | readonly [Millis, Millis],
@@ -173,7 +176,7 @@ export class ReplayNode implements ReplayContextHost {
     }
   }
 
-  /** Another version of a protocol may have no such message any more. */
+  /** Decodes a recorded message, which another version of the protocol may reject. */
   private messageOf(bytes: Uint8Array, isWired: boolean): { readonly given: PlainData; readonly refusal?: string } {
     const decoded = decodeMessage(bytes, (type) => (isWired ? this.protocol[type]?.schema : undefined))
     if (decoded.ok) return { given: decoded.message as unknown as PlainData }
@@ -201,7 +204,7 @@ export class ReplayNode implements ReplayContextHost {
     }
   }
 
-  /** A record is one of many and does not come back; a name keeps count of its draws. */
+  /** As on the real host, object timers are forgotten after firing, while named timers keep their draw count. */
   private fired(timer: TimerName): void {
     const key = timerKey(timer)
     const armed = this.timers.get(key)
@@ -210,6 +213,6 @@ export class ReplayNode implements ReplayContextHost {
   }
 }
 
-function said(threw: string | undefined): string {
+function describeOutcome(threw: string | undefined): string {
   return threw === undefined ? 'it returns normally' : `it throws ${threw}`
 }

@@ -51,7 +51,7 @@ export interface RecordingDivergence {
   readonly number: number
   /** The event's number since this node last started. */
   readonly event: number
-  /** What the handler was given: "the message Vote of n2". */
+  /** Describes the handler's input, such as "the message Vote of n2". */
   readonly handler: string
   /** Describes the replayed and the recorded behavior. */
   readonly difference: string
@@ -70,7 +70,7 @@ export function replayRecording(directory: string, options: ReplayRecordingOptio
   return { ...replayIncarnations(incarnations, options), otherCode: otherCodeOf(incarnations, options.codeFile) }
 }
 
-/** The same for a recording that was read. */
+/** Like `replayRecording`, for a recording that is already loaded. */
 export function replayIncarnations(
   incarnations: readonly RecordedIncarnation[],
   options: Pick<ReplayRecordingOptions, 'codeOf' | 'onEvent'>,
@@ -92,7 +92,7 @@ export function replayIncarnations(
   return { events, incarnations, divergence: undefined }
 }
 
-/** What was given to the handler of an event, in a phrase. */
+/** Describes an event's input. */
 export function handlerOf({ event: { input }, given }: ReplayedEvent): string {
   switch (input.kind) {
     case 'start':
@@ -108,7 +108,7 @@ export function handlerOf({ event: { input }, given }: ReplayedEvent): string {
   }
 }
 
-/** The first that other code recorded; undefined where all is of this code. */
+/** Describes the first incarnation that different code recorded, if any. */
 export function otherCodeOf(
   incarnations: readonly RecordedIncarnation[],
   codeFile: CodeFile,
@@ -138,7 +138,7 @@ class Track {
     this.skipEmpty()
   }
 
-  /** By the wall clock, in milliseconds; undefined where nothing is left. */
+  /** The wall-clock time of the next event, or undefined at the end. */
   get nextAt(): number | undefined {
     return this.incarnation.segments[this.segment]?.events[this.place]?.wallClock
   }
@@ -148,7 +148,7 @@ class Track {
     return this.skipEmpty() ? replayed : { ...replayed, divergence: replayed.divergence ?? OTHER_STATE }
   }
 
-  /** On to the segment of the next event. False where the node does not stand as it did when that was begun. */
+  /** Moves past finished segments. Returns false if the node's state differs from a new segment's snapshot. */
   private skipEmpty(): boolean {
     const { segments } = this.incarnation
     let isSame = true
@@ -162,7 +162,7 @@ class Track {
   }
 }
 
-/** Users write the function that makes machines again, in modules that no compiler may have seen. */
+/** Validates the result of the user's `codeOf`, which may not have been type-checked. */
 function checked(code: RecordedCode, { self, system }: RecordedMachine): RecordedCode {
   if (typeof code?.machine === 'function' && typeof code.protocol === 'object') return code
   throw new UsageError(

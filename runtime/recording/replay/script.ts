@@ -2,7 +2,7 @@ import type { Output } from '../../host/incarnation/input-tap.ts'
 import { Digests } from '../segments/digest.ts'
 import type { RecordedOutcome, RecordedStep } from '../segments/layout.ts'
 
-/** Where a replayed handler does other than the recorded one did, in a clause: "it sends … to n2, and recorded was …". */
+/** Thrown when a replayed handler differs from the recording. The message describes both behaviours. */
 export class Divergence extends Error {
   override readonly name = 'Divergence'
 }
@@ -16,11 +16,11 @@ export interface OtherContent {
 
 type Answered = Extract<RecordedStep, { readonly answer: number }>
 
-/** What a handler did when it was recorded, step for step, held against what it does now. */
+/** Compares a replayed handler with its recorded steps. */
 export class Script {
   /** The first difference; a machine that catches errors cannot hide it. */
   divergence: Divergence | undefined
-  /** What that difference is in, where it is the content of something said. */
+  /** Set if the first difference is in the content of an output. */
   otherContent: OtherContent | undefined
   private readonly steps: readonly RecordedStep[]
   private readonly digests = new Digests()
@@ -58,7 +58,7 @@ export class Script {
     return step.answer
   }
 
-  /** The handler is over: nothing that was recorded may be left. */
+  /** Checks that no recorded steps remain after the handler has ended. */
   finish(): void {
     const step = this.steps[this.place]
     if (step !== undefined && this.divergence === undefined)
@@ -71,7 +71,7 @@ export class Script {
   }
 }
 
-/** What a machine says, in a clause. */
+/** Describes an output. */
 export function wordsOf(output: Output): string {
   switch (output.kind) {
     case 'send':

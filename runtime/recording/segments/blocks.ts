@@ -1,9 +1,9 @@
 import { checksum } from './checksum.ts'
 
 /**
- * How records lie in a segment: in blocks, each written at once. A block is a header of 12 bytes (length of the
- * records, their checksum, checksum of the eight bytes before) and whole records. The header has a checksum of its own,
- * so that a damaged length is not taken for a block whose end was never written.
+ * A segment stores records in blocks, each written in one call. A block has a 12-byte header: the records' length,
+ * their checksum, and a checksum of those eight bytes. The header checksum distinguishes a corrupt length from a torn
+ * write.
  */
 export const HEADER_BYTES = 12
 
@@ -15,15 +15,15 @@ export function seal(bytes: Buffer, end: number): void {
 }
 
 export interface Blocks {
-  /** The records of each. */
+  /** The payload of each block. */
   readonly blocks: readonly Uint8Array[]
-  /** How many bytes behind the last whole block are the beginning of one that was never finished. */
+  /** The size of an incomplete final block. */
   readonly tornBytes: number
-  /** Where a block was whole once and is not what was written; undefined where none is. */
+  /** The offset of the first corrupt block, if any. */
   readonly damagedAt: number | undefined
 }
 
-/** The whole blocks of a segment, from an offset on. */
+/** Reads a segment's complete blocks, starting at an offset. */
 export function blocksOf(bytes: Buffer, from: number): Blocks {
   const blocks: Uint8Array[] = []
   let offset = from
@@ -33,9 +33,9 @@ export function blocksOf(bytes: Buffer, from: number): Blocks {
     const start = offset + HEADER_BYTES
     const end = start + bytes.readUInt32BE(offset)
     if (checksum(bytes, offset, offset + 8) !== bytes.readUInt32BE(offset + 8)) {
-      // A file system may have made room for what it lost with the power.
-      const isRoom = isZero(bytes.subarray(offset))
-      return { blocks, tornBytes: isRoom ? tornBytes : 0, damagedAt: isRoom ? undefined : offset }
+      // After a power loss, a file can end in allocated but unwritten zeros.
+      const isZeroFilled = isZero(bytes.subarray(offset))
+      return { blocks, tornBytes: isZeroFilled ? tornBytes : 0, damagedAt: isZeroFilled ? undefined : offset }
     }
     if (end > bytes.length) return { blocks, tornBytes, damagedAt: undefined }
     if (checksum(bytes, start, end) !== bytes.readUInt32BE(offset + 4))
@@ -46,7 +46,7 @@ export function blocksOf(bytes: Buffer, from: number): Blocks {
   return { blocks, tornBytes: 0, damagedAt: undefined }
 }
 
-/** Whatever its length, quickly: each byte is compared with the one before it. */
+/** Compares the buffer with itself shifted by one byte, which is a single native call. */
 function isZero(bytes: Buffer): boolean {
   return bytes[0] === 0 && bytes.subarray(1).equals(bytes.subarray(0, -1))
 }

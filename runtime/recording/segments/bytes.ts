@@ -1,6 +1,6 @@
 const text = new TextDecoder()
 
-/** Bytes written one after the other into a buffer that is used again. */
+/** Writes values sequentially to a reusable, growing buffer. */
 export class ByteWriter {
   bytes = Buffer.alloc(4096)
   length = 0
@@ -18,7 +18,7 @@ export class ByteWriter {
     this.length = length + 2
   }
 
-  /** A whole number from 0 up to 2^53 − 1, seven bits a byte, the lowest first. */
+  /** Writes an integer from 0 to 2^53 − 1, seven bits per byte, least significant first. */
   varint(value: number): void {
     this.reserve(8)
     let rest = value
@@ -31,12 +31,12 @@ export class ByteWriter {
     this.bytes[this.length++] = rest
   }
 
-  /** A whole number that may be negative. */
+  /** Writes a signed integer with zigzag encoding. */
   signed(value: number): void {
     this.varint(value < 0 ? -2 * value - 1 : 2 * value)
   }
 
-  /** A byte, and a word of 32 bits behind it. */
+  /** Writes a tag byte followed by a 32-bit word. */
   tagged(tag: number, word: number): void {
     this.reserve(5)
     const { bytes, length } = this
@@ -56,7 +56,7 @@ export class ByteWriter {
     this.length += this.bytes.write(value, this.length)
   }
 
-  /** Behind their number. */
+  /** Writes length-prefixed bytes. */
   bytesOf(value: Uint8Array, offset = 0): void {
     const length = value.length - offset
     this.varint(length)
@@ -65,13 +65,13 @@ export class ByteWriter {
     this.length += length
   }
 
-  /** Leaves room for so many bytes, to be filled in later. */
+  /** Reserves bytes to be filled in later. */
   skip(length: number): void {
     this.reserve(length)
     this.length += length
   }
 
-  /** A short string of ASCII, as names of nodes are: a call to the platform costs more than it. */
+  /** A fast path for short ASCII strings, such as node names, that avoids a native call. */
   private asciiString(value: string): boolean {
     if (value.length > 64) return false
     let at = this.length + 1
@@ -94,7 +94,7 @@ export class ByteWriter {
   }
 }
 
-/** Reads what a {@link ByteWriter} wrote; throws a RangeError where there is nothing left to read. */
+/** Reads the output of a {@link ByteWriter}. Throws a RangeError past the end. */
 export class ByteReader {
   offset = 0
   private readonly bytes: Uint8Array

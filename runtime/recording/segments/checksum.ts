@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib'
 import { crc32 as crc32OfShort } from '../../../sim/encoding/checksum.ts'
 
-/** Up to here asking the platform, which is faster for each byte, would cost more. */
+/** Up to this size, JavaScript is faster than the overhead of a native call. */
 const SHORT_BYTES = 80
 
 /** CRC-32 of a range of bytes. */

@@ -5,7 +5,7 @@ import type { NodeId, PlainData } from '../../../sim/machine/machine.ts'
 import { timerKey } from '../../../sim/encoding/timer-key.ts'
 import type { EncodedMessage, Output } from '../../host/incarnation/input-tap.ts'
 
-/** The kinds of things that are said; what a recording keeps is a kind's place here. New ones go to the end. */
+/** Recordings store an output's kind as an index into this list, so only append to it. */
 export const OUTPUT_KINDS = [
   'send',
   'timer',
@@ -24,11 +24,11 @@ export const OUTPUT_KINDS = [
 const FEW_BYTES = 1_024
 const MOST_NAMES = 1_000
 
-/** The digests of what handlers say: a message that goes to many is looked through once. */
+/** Computes digests of handler outputs. A broadcast message is hashed only once. */
 export class Digests {
   private encoded: EncodedMessage | undefined
   private digest = 0
-  /** Of names of timers, nodes and files, which are few and come again and again. */
+  /** Cached digests of timer, node and file names, which repeat often. */
   private readonly names = new Map<string, number>()
 
   /** Throws a TypeError for a message that cannot be encoded. */
@@ -46,7 +46,7 @@ export class Digests {
     }
   }
 
-  /** Of the bytes that travel: canonical, and so the same whoever encodes. */
+  /** Hashes the wire encoding, which is canonical and so is the same in a replay. */
   ofSend(encoded: EncodedMessage, to: NodeId): number {
     if (encoded !== this.encoded) {
       this.digest = digestFrom(encoded.bytes, encoded.offset)
@@ -55,7 +55,7 @@ export class Digests {
     return mix(this.digest, this.ofName(to)) >>> 0
   }
 
-  /** Nothing is held any more. */
+  /** Releases the cached message. */
   forget(): void {
     this.encoded = undefined
   }
@@ -70,7 +70,7 @@ export class Digests {
   }
 }
 
-/** 32 bits out of one thing that a machine said. How long a timer waits is not among them, as it is kept in full. */
+/** Returns a 32-bit digest of one of the less common outputs. */
 function digestOf(output: Exclude<Output, { readonly kind: 'send' | 'write' | 'timer' | 'cancel' }>): number {
   switch (output.kind) {
     case 'note':
@@ -92,12 +92,12 @@ function digestOf(output: Exclude<Output, { readonly kind: 'send' | 'write' | 't
   }
 }
 
-/** Of what a read gave. */
+/** Hashes the result of a disk read. */
 export function digestOfBytes(bytes: Uint8Array | undefined): number {
   return bytes === undefined ? 1 : digestFrom(bytes, 0)
 }
 
-/** Of the bytes from an offset on. Most are so few that asking the platform would cost more. */
+/** Hashes the bytes from an offset. Most inputs are too short to be worth a native call. */
 function digestFrom(bytes: Uint8Array, offset: number): number {
   const { length } = bytes
   let hash = mix(11, length - offset)
@@ -109,7 +109,7 @@ function digestFrom(bytes: Uint8Array, offset: number): number {
   return hash >>> 0
 }
 
-/** Of what a list gave. */
+/** Hashes the result of a file listing. */
 export function digestOfPaths(paths: readonly string[]): number {
   return hashPlain(paths as PlainData, 0)
 }

@@ -12,7 +12,7 @@ import {
   type SegmentHead,
 } from './layout.ts'
 
-/** The events of a segment and, where it says so, how the incarnation ended. Throws for records that are none. */
+/** Decodes a segment's events and its end record, if any. Throws on invalid records. */
 export function eventsOf(
   head: SegmentHead,
   blocks: readonly Uint8Array[],
@@ -66,12 +66,12 @@ function outcomeOf(reader: ByteReader): RecordedOutcome {
     if (code === RETURNED) return { steps, threw: undefined }
     if (code === THREW) return { steps, threw: reader.string() }
     steps.push(
-      code < FIRST_ANSWER ? saidOf(OUTPUT_KINDS[code], reader) : answerOf(ANSWER_KINDS[code - FIRST_ANSWER], reader),
+      code < FIRST_ANSWER ? outputOf(OUTPUT_KINDS[code], reader) : answerOf(ANSWER_KINDS[code - FIRST_ANSWER], reader),
     )
   }
 }
 
-function saidOf(what: (typeof OUTPUT_KINDS)[number] | undefined, reader: ByteReader): RecordedStep {
+function outputOf(what: (typeof OUTPUT_KINDS)[number] | undefined, reader: ByteReader): RecordedStep {
   if (what === undefined) throw new RangeError('the recording has an output of an unknown kind')
   return { kind: 'said', what, digest: reader.word(), delayUs: what === 'timer' ? reader.varint() : undefined }
 }

@@ -8,27 +8,27 @@ import { RecordKind } from './layout.ts'
 
 export const INPUT_KINDS = ['start', 'message', 'timer', 'peer', 'synced'] as const
 export const ANSWER_KINDS = ['disk', 'read', 'list', 'durable length', 'outbox length', 'begun'] as const
-/** Answers follow the kinds of what is said. */
+/** Codes below this are outputs. Codes from here on are results that the handler received. */
 export const FIRST_ANSWER = 64
 
-const SAID = new Map<string, number>(OUTPUT_KINDS.map((kind, place) => [kind, place]))
-const SEND = SAID.get('send')!
+const OUTPUT = new Map<string, number>(OUTPUT_KINDS.map((kind, place) => [kind, place]))
+const SEND = OUTPUT.get('send')!
 const INPUT = new Map<string, number>(INPUT_KINDS.map((kind, place) => [kind, place]))
 const ANSWER = new Map<string, number>(ANSWER_KINDS.map((kind, place) => [kind, FIRST_ANSWER + place]))
-/** What ends the steps of a handler: it threw, or it returned. */
+/** The codes that end a handler's steps. */
 export const THREW = 255
 export const RETURNED = 254
 const NO = 0
 const YES = 1
 
-/** A message that was said: by the time it leaves it is encoded, and encoding many at once takes less. */
+/** A sent message whose digest is filled in later, when it has been encoded for the network anyway. */
 interface Sending {
   readonly at: number
   readonly encoded: EncodedMessage
   readonly to: NodeId
 }
 
-/** Events as records, gathered until someone takes them as a block. A record is its kind, and what belongs to that. */
+/** Buffers event records until they are taken as a block. Each record is a kind byte followed by its fields. */
 export class EventWriter {
   nowUs = 0
   wallClock: Millis = 0
@@ -84,7 +84,7 @@ export class EventWriter {
       out.tagged(SEND, 0)
       return
     }
-    out.tagged(SAID.get(output.kind)!, this.digests.of(output))
+    out.tagged(OUTPUT.get(output.kind)!, this.digests.of(output))
     if (output.kind === 'timer') out.varint(Math.round(output.delayMs * 1000))
   }
 
@@ -125,14 +125,14 @@ export class EventWriter {
     this.end = this.out.length
   }
 
-  /** A record of its own: what a segment begins with. */
+  /** Writes a standalone record, such as a segment's header or snapshot. */
   whole(kind: number, bytes: Uint8Array): void {
     this.out.byte(kind)
     this.out.bytesOf(bytes)
     this.end = this.out.length
   }
 
-  /** The whole records so far, as a block. What is being written stays, and comes with a later call. */
+  /** Passes the complete records to `write` as one block. An unfinished record stays buffered. */
   take(write: (block: Uint8Array) => void): void {
     const { out, end } = this
     if (end === HEADER_BYTES) return
@@ -144,7 +144,7 @@ export class EventWriter {
     this.end = HEADER_BYTES
   }
 
-  /** Writes the digests of what was said before `end`. */
+  /** Fills in the digests of the messages recorded before offset `end`. */
   private finishSends(end: number): void {
     const { digests, out, sends } = this
     let done = 0

@@ -3,26 +3,26 @@ import type { DrawCounts } from '../../host/incarnation/counted-random.ts'
 import type { TimerLook } from '../../host/incarnation/input-tap.ts'
 
 /**
- * A recording is a folder with a folder for each node, and in it segments, named by incarnation and number:
+ * A recording has one directory per node, with segment files named by incarnation and number:
  *
  *     n1/1763720000000-5eed1f.000000.rec
  *
- * A segment is a magic word, the version of the format, and blocks of records. The first two records say what runs and
- * how it stands, so that earlier segments can go. Then come events: what a handler was told, before anything came of it,
- * and what it said, by digest.
+ * A segment has a magic word, a format version and blocks of records. The first two records are a header and a snapshot
+ * of the node, so earlier segments can be deleted. Events follow, each with its input, written before it has any
+ * effect, and digests of its outputs.
  */
 export const MAGIC = 'PTREC'
 export const FORMAT_VERSION = 4
-/** It has the same layout, and its nodes drew from related random streams. */
+/** An older version with the same layout, whose nodes used correlated random streams. */
 export const RELATED_STREAMS_VERSION = 3
 export const PREAMBLE_BYTES = MAGIC.length + 1
 
 export const RecordKind = { head: 1, image: 2, input: 3, outcome: 4, end: 5 } as const
 
-/** What runs: in the canonical encoding. */
+/** A segment's header, stored in the canonical encoding. */
 export interface SegmentHead {
   readonly self: NodeId
-  /** Which machine it is, and what it was made with: for whoever is to make it again. */
+  /** The system name and configuration from which a replay recreates the machine. */
   readonly system: string
   readonly configuration: PlainData
   readonly code: string
@@ -33,14 +33,14 @@ export interface SegmentHead {
   readonly segment: number
   /** The number of the segment's first event in its incarnation, from 1. */
   readonly firstEvent: number
-  /** The clocks that its first event counts from: the monotonic one in microseconds, the wall clock in milliseconds. */
+  /** The base for the first event's time deltas: monotonic microseconds and wall-clock milliseconds. */
   readonly nowUs: number
   readonly wallClock: Millis
-  /** Not written: the version of the format says it. */
+  /** Not stored, but derived from the format version. */
   readonly relatedStreams?: true
 }
 
-/** How a node stands between two events: as V8 writes it down, since objects that are there twice must stay so. */
+/** A snapshot of a node between two events. It uses V8 serialization to preserve shared references. */
 export interface SegmentImage {
   readonly state: unknown
   readonly timers: readonly TimerLook[]
@@ -55,7 +55,7 @@ export type RecordedInput =
   | {
       readonly kind: 'message'
       readonly from: NodeId
-      /** True where it came over a wire, and so through its type's schema. */
+      /** Whether the message came from the network and so passed through its schema. */
       readonly isWired: boolean
       readonly bytes: Uint8Array
     }
@@ -63,7 +63,7 @@ export type RecordedInput =
   | { readonly kind: 'peer'; readonly peer: NodeId; readonly status: 'up' | 'down' }
   | { readonly kind: 'synced' }
 
-/** What a handler said or was answered, in order. */
+/** One output of a handler, or one result that it received. */
 export type RecordedStep =
   | { readonly kind: 'said'; readonly what: string; readonly digest: number; readonly delayUs: number | undefined }
   | { readonly kind: 'failed'; readonly path: string; readonly code: string }
@@ -85,7 +85,7 @@ export interface RecordedOutcome {
   readonly threw: string | undefined
 }
 
-/** The name of a node as a folder's. */
+/** Encodes a node name as a safe directory name. */
 export function folderOf(self: NodeId): string {
   return encodeURIComponent(self).replaceAll('.', '%2E')
 }
@@ -96,7 +96,7 @@ export function segmentName(incarnation: string, segment: number): string {
 
 const SEGMENT_NAME = /^(\d+-[0-9a-f]+)\.(\d{6,})\.rec$/
 
-/** Which incarnation a file is of, and which of its segments; undefined where it is none. */
+/** Parses a segment's file name. Returns undefined for other files. */
 export function parseSegmentName(name: string): { readonly incarnation: string; readonly segment: number } | undefined {
   const match = SEGMENT_NAME.exec(name)
   return match === null ? undefined : { incarnation: match[1]!, segment: Number(match[2]) }

@@ -17,7 +17,7 @@ import {
   type SegmentImage,
 } from './layout.ts'
 
-/** So much Node reads at once. */
+/** The most that Node can read at once. */
 const MOST_SEGMENT_BYTES = 2 ** 31 - 1
 
 export interface Segment {
@@ -25,15 +25,15 @@ export interface Segment {
   readonly head: SegmentHead
   readonly image: SegmentImage
   readonly events: readonly RecordedEvent[]
-  /** Why the incarnation ended; undefined where this segment does not say. */
+  /** Why the incarnation ended, if this segment records that. */
   readonly ended: string | undefined
-  /** Bytes at its end of a record that was never finished. */
+  /** The size of an incomplete final block. */
   readonly tornBytes: number
 }
 
 /**
- * Reads one segment. Undefined where its process was killed before it had a beginning. Throws a UsageError where it is
- * damaged, or of a version that this program does not read.
+ * Reads a segment. Returns undefined if its process was killed before writing the header. Throws a UsageError if it is
+ * damaged or has an unsupported version.
  */
 export function readSegment(path: string): Segment | undefined {
   refuseLonger(path, MOST_SEGMENT_BYTES)
@@ -60,7 +60,7 @@ export function readSegment(path: string): Segment | undefined {
   return {
     path,
     head: version === RELATED_STREAMS_VERSION ? { ...head, relatedStreams: true } : head,
-    // Read when asked for, and anew each time: who replays changes it.
+    // Deserialized on each access, because a replay mutates it.
     get image() {
       return image()
     },
@@ -69,7 +69,7 @@ export function readSegment(path: string): Segment | undefined {
   }
 }
 
-/** Throws a RangeError where it is none. */
+/** Decodes the header and snapshot records. Throws a RangeError if either is missing. */
 function beginningOf(block: Uint8Array): { readonly head: SegmentHead; readonly imageBytes: Uint8Array } {
   const reader = new ByteReader(block)
   if (reader.byte() !== RecordKind.head) throw new RangeError('its first record is missing')
