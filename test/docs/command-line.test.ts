@@ -6,10 +6,10 @@ import { builtCommandLine } from '../cli/support/in-process.ts'
 import { ROOT } from '../support/compiler.ts'
 
 const page = readFileSync(join(ROOT, 'docs/reference/command-line.md'), 'utf8')
-/** What the first column of its tables has. */
+/** The first cell of every table row. */
 const entries = page.split('\n').flatMap((line) => (line.startsWith('| ') ? [line.split(' | ')[0]!.slice(2)] : []))
 
-test('the page on the command line has a row for every command', () => {
+test('the command-line reference has a row for every command', () => {
   const commands = builtCommandLine()
     .createProgram()
     .commands.map((command) => command.name())
@@ -17,6 +17,6 @@ test('the page on the command line has a row for every command', () => {
   expect(commands.filter((name) => !entries.some((entry) => entry.includes(`\`petrel ${name}\``)))).toEqual([])
 })
 
-test('the page on the command line has a row for every exit code', () => {
+test('the command-line reference has a row for every exit code', () => {
   expect(entries.filter((entry) => /^\d+$/.test(entry))).toEqual(Object.values(ExitCode).map(String))
 })

@@ -7,7 +7,7 @@ import { blocksOf, commandsOf, infoFindings } from './blocks.ts'
 import { notPrinted } from './prints.ts'
 import { compileFindings, createWorkspace, runFindings } from './workspace.ts'
 
-/** Everything that is wrong with the code of a page. */
+/** Checks the code blocks of a page and returns all problems. */
 function check(markdown: string): readonly string[] {
   const blocks = blocksOf(markdown)
   if (blocks.length === 0) return []
@@ -28,49 +28,49 @@ describe('the code in the documentation does what it says', () => {
   })
 })
 
-describe('a page is found wrong', () => {
+describe('the docs checker rejects a page', () => {
   test.each([
-    ['where a block does not compile', page(['ts', "export const a: number = 'one'"]), /^line 4: error TS2322/],
+    ['when a block does not compile', page(['ts', "export const a: number = 'one'"]), /^line 4: error TS2322/],
     [
-      'where a block imports what Petrel has not',
+      'when a block imports a missing export',
       page(['ts', "import { nothing } from 'petrel'\nnothing()"]),
       /^line 4: error TS2305/,
     ],
-    ['where a block throws', page(['ts', "throw new Error('wet')"]), /^line 4: the block exits with 1[^]*wet/],
+    ['when a block throws', page(['ts', "throw new Error('wet')"]), /^line 4: the block exits with 1[^]*wet/],
     [
-      'where a block that should fail does not',
+      'when a block that should fail passes',
       page(['ts fails', 'export const a = 1']),
       /^line 4: the block exits with 0/,
     ],
     [
-      'where a test fails',
+      'when a test fails',
       page(['ts', "import { expect, test } from 'vitest'\ntest('a', () => expect(1).toBe(2))"]),
       /^line 4: the block exits with 1/,
     ],
     [
-      'where a command exits otherwise',
+      'when a command has an unexpected exit code',
       page(['sh', 'npx petrel no-such-command']),
       /^line 4: petrel no-such-command exits with/,
     ],
     [
-      'where a command prints something else than is shown',
+      'when the output differs from the page',
       page(['sh', 'npx petrel --version'], ['text prints', '0.0.0']),
       /^line 10: the block before it does not print “0\.0\.0”/,
     ],
     [
-      'where a diff changes lines that are not there',
+      'when a diff does not apply',
       page(['ts one.ts', 'export const one = 1'], ['diff one.ts', '-export const one = 2\n+export const one = 3']),
       /^line 10: one\.ts does not have these lines once/,
     ],
-    ['where a block has no language', page(['', 'a']), /a block is one of/],
-    ['where an option is unknown', page(['ts norun', 'export {}']), /unknown option “norun”/],
+    ['when a block has no language', page(['', 'a']), /a block is one of/],
+    ['when an option is unknown', page(['ts norun', 'export {}']), /unknown option “norun”/],
   ])('%s', (_what, markdown, finding) => {
     expect(check(markdown).join('\n')).toMatch(finding)
   })
 })
 
-describe('a page is found right', () => {
-  test('where blocks build on one another, and tests find what they should', () => {
+describe('the docs checker accepts a page', () => {
+  test('whose blocks import each other and fail only when expected', () => {
     const markdown = page(
       ['ts one.ts', "import { DiskError } from 'petrel'\nexport const one: string = new DiskError('EIO', 'a').code"],
       ['ts', "import { one } from './one.ts'\nif (one !== 'EIO') throw new Error(one)"],
@@ -82,7 +82,7 @@ describe('a page is found right', () => {
     expect(check(markdown)).toEqual([])
   })
 
-  test('where a diff mends what had failed', () => {
+  test('whose diff fixes a failing test', () => {
     const markdown = page(
       ['ts sum.ts', 'export const sum = (a: number, b: number): number => {\n  return a - b\n}'],
       [
@@ -98,21 +98,21 @@ describe('a page is found right', () => {
   })
 })
 
-describe('what is shown was printed', () => {
+describe('output matching', () => {
   const printed = 'PASS a  9 runs, in 8.95 s, 112 runs/s\n  one  1\n  two  2\n  three  3\n'
 
-  test('also where lines or parts of them are left out, and the clock says something else', () => {
+  test('allows omissions and different timings', () => {
     expect(notPrinted('PASS a  9 runs, in 1.2 s, 1,000 runs/s\n  …\n  t…  3', printed)).toBeUndefined()
   })
 
-  test('in the order that is shown', () => {
+  test('requires the lines in order', () => {
     expect(notPrinted('  two  2\n  one  1', printed)).toBe('  one  1')
     expect(notPrinted('  two  3', printed)).toBe('  two  3')
   })
 })
 
 describe('commands', () => {
-  test('are the lines that begin with petrel, with what they should exit with', () => {
+  test('are parsed from petrel lines with their expected exit codes', () => {
     const [block] = blocksOf(
       page(['sh', '# first\ncd a\nnpx petrel run "a b" --seed 1   # exits 1: it finds the bug\n$ petrel list']),
     )
@@ -136,7 +136,7 @@ describe('commands', () => {
     ])
   })
 
-  test('are left alone where the page says so, seen or unseen', () => {
+  test('are skipped with no-run in the info string or a preceding comment', () => {
     expect(blocksOf(page(['sh no-run', 'petrel run a'])).flatMap(commandsOf)).toEqual([])
     const hidden = blocksOf('<!-- sh no-run -->\n```sh\npetrel run a\n```\n')
     expect(hidden.flatMap(commandsOf)).toEqual([])

@@ -8,7 +8,7 @@ import { ISOLATION_LEVELS } from '../../checks/transactions/levels/levels.ts'
 import { STRATEGY_NAMES } from '../../explore/strategies/names.ts'
 import { ROOT } from '../support/compiler.ts'
 
-/** Names that no table of the page has in one of its cells, as code. */
+/** The names that do not appear as code in any table of the page. */
 function missing(markdown: string, names: readonly string[]): readonly string[] {
   const rows = markdown.split('\n').filter((line) => line.startsWith('|'))
   return names.filter((name) => !rows.some((row) => row.includes(`\`${name}\``)))
@@ -21,12 +21,12 @@ test.each([
   ['reference/checkers.md', 'judge', JUDGES.map(({ name }) => name)],
   ['reference/checkers.md', 'weaker consistency', CONSISTENCIES.map(({ name }) => name)],
   ['internals/search.md', 'strategy', STRATEGY_NAMES],
-  // Of the strong ones a row speaks of several.
+  // One row covers several of the strong levels.
   ['reference/transactions.md', 'isolation level', ISOLATION_LEVELS.filter((level) => !level.startsWith('strong-'))],
 ])('%s lists every %s', (name, _what, names) => {
   expect(missing(page(name), names)).toEqual([])
 })
 
-test('a name that is only in the text, or in none, is missing', () => {
+test('a name outside a table counts as missing', () => {
   expect(missing('`swarm` and\n| `churn` | x |', ['churn', 'swarm', 'pct'])).toEqual(['swarm', 'pct'])
 })

@@ -1,9 +1,9 @@
-/** What is shown beside a command or a test, held against what that printed. */
+/** Compares the output shown in the manual with the actual output. */
 
-/** What differs from run to run, or with each change of the code: times of the wall clock, speeds, hashes of code. */
+/** Parts that vary between runs or code versions: wall-clock times, rates and code hashes. */
 const VOLATILE: readonly (readonly [RegExp, string])[] = [
   [/\bin \d[\d.,]* (?:ms|s|min|h)(?:, [\d.,]+ (?:runs\/s|times real time))?/g, 'in TIME'],
-  // It ends at the margin, so that its length decides how much space stands before it.
+  // This text is right-aligned, so its length changes the padding before it.
   [/ {2,}(seed .*)\bwall \d[\d.,]* (?:ms|s|min|h)/g, '  $1wall TIME'],
   [/\bwall \d[\d.,]* (?:ms|s|min|h)/g, 'wall TIME'],
   [/\bcode [0-9a-f]{7}\b/g, 'code HASH'],
@@ -14,8 +14,8 @@ function steady(line: string): string {
 }
 
 /**
- * The first shown line that was not printed, in the order of the page; undefined where all were. `…` stands for
- * anything: for lines where it stands alone, else for a part of its line.
+ * The first expected line that is missing or out of order, if any. `…` matches any lines when it stands alone, and any
+ * text within a line otherwise.
  */
 export function notPrinted(shown: string, printed: string): string | undefined {
   const lines = printed.split('\n').map(steady)

@@ -73,7 +73,7 @@ function fileOf(block: Block): string {
   return block.fileName ?? `line-${block.line}${/from 'vitest'/.test(block.code) ? '.test' : ''}.ts`
 }
 
-/** What the compiler says about the page's blocks, by the page's lines. */
+/** The compiler errors in the page's blocks, with line numbers of the page. */
 export function compileFindings({ folder }: Workspace, blocks: readonly Block[]): readonly string[] {
   if (typescript(blocks).length === 0) return []
   return compile('-p', join(folder, 'tsconfig.json')).map(({ file, line, message }) => {
@@ -87,7 +87,7 @@ interface Outcome {
   readonly findings: readonly string[]
 }
 
-/** Runs the page's blocks in order, and tells which did not end, or print, as they should. */
+/** Runs the page's blocks in order and reports unexpected exit codes or output. */
 export function runFindings(workspace: Workspace, blocks: readonly Block[]): readonly string[] {
   let printed = ''
   return blocks.flatMap((block) => {
@@ -104,10 +104,10 @@ function shownFindings({ code, line }: Block, printed: string): readonly string[
   return missing === undefined ? [] : [`line ${line}: the block before it does not print “${missing}”\n${printed}`]
 }
 
-/** Changes a file of the page as the diff says; what is wrong where its lines are not there once. */
+/** Applies a diff block. Returns an error unless its old lines occur exactly once. */
 function changeFile({ folder }: Workspace, { code, fileName = '', line }: Block): readonly string[] | undefined {
   const lines = code.split('\n').slice(0, -1)
-  /** Without the lines that only the other side has. */
+  /** One side of the diff, without the lines marked `other`. */
   const side = (other: '+' | '-'): string =>
     lines
       .filter((text) => !text.startsWith(other))

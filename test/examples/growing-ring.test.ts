@@ -4,7 +4,7 @@ import { ROOT } from '../support/compiler.ts'
 import { spawn } from '../support/child-process.ts'
 
 test(
-  'the ring grows, moves its keys and shrinks, as the design says step by step (DH-1, DH-2, DH-3, DH-4, DH-5, DH-6, DH-7, DH-8)',
+  'the growing-ring example adds nodes, moves keys and removes nodes',
   {
     timeout: 240_000,
   },

@@ -30,7 +30,7 @@ function run(
   return { exit: status, output: stdout + stderr }
 }
 
-/** A project of a user's own, with the example in it, in which the bug is not expected. */
+/** A user's project with a copy of the example and a test that does not expect the bug. */
 function userProject(): string {
   const folder = temporaryFolder({ 'package.json': '{ "name": "shop", "type": "module" }' })
   const files = ['counter.ts', 'scenario.ts', 'petrel.config.ts']
@@ -50,7 +50,7 @@ simulationTest('adds are kept', replicatedCounter, { bug: 'answers-early' })
 }
 
 describe('the replicated counter', { timeout: 120_000 }, () => {
-  test('passes its own tests: the ordinary ones with the bug too, and the simulation finds it', () => {
+  test('passes its example-based tests with the bug, which only the simulation finds', () => {
     const { exit, output } = run(EXAMPLE, VITEST, ['run', '--reporter=verbose'])
     expect(output).toMatch(/a counter that answers early: true > keeps its value when a node is restarted/)
     expect(output).toMatch(/✓ simulation\.test\.ts > the scenario finds the counter that answers early/)
@@ -58,12 +58,12 @@ describe('the replicated counter', { timeout: 120_000 }, () => {
     expect(exit).toBe(0)
   })
 
-  test('is swept by the command line in its folder', () => {
+  test('works with petrel run', () => {
     expect(run(EXAMPLE, PETREL, ['run', '--runs', '30']).exit).toBe(0)
     expect(run(EXAMPLE, PETREL, ['run', '--runs', '30', '--bug', 'answers-early', '--no-shrink']).exit).toBe(1)
   })
 
-  test('fails a user’s test with the place, the contradiction and a line that replays it, and again for its seed', () => {
+  test("fails a user's test with the location, an explanation and a seed that reproduces it", () => {
     const folder = userProject()
     const { exit, output } = run(folder, VITEST, ['run'])
     expect(exit).toBe(1)

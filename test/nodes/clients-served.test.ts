@@ -14,7 +14,7 @@ const SERVED = 'clients are served in the calm'
 const scenarios = await Promise.all(shippedScenarios.map(({ load }) => load()))
 const serving = scenarios.filter((one) => one.properties(one.defaults).some(({ name }) => name === SERVED))
 
-/** What is said of the service where all but the clients die for good, so long after the calm has begun. */
+/** The violation summary when all nodes except clients die permanently, `afterMs` into the recovery phase. */
 function whereAllDie(scenario: Scenario, seed: number, afterMs: number) {
   const plan = planRun(scenario, seed, scenario.defaults)
   const faults = topologyOf(scenario, plan.seed, plan.settings, plan.operations)
@@ -29,22 +29,22 @@ function whereAllDie(scenario: Scenario, seed: number, afterMs: number) {
   return executeRun(scenario, { ...plan, faults }).violations.find(({ property }) => property === SERVED)?.summary
 }
 
-describe('that clients are served in the calm', { timeout: 60_000 }, () => {
-  test.each(serving)('is violated in $name where only the clients outlive the storm', (scenario) => {
+describe('the property that clients are served during recovery', { timeout: 60_000 }, () => {
+  test.each(serving)('is violated in $name when only the clients survive the fault phase', (scenario) => {
     const isViolated = (seed: number) => whereAllDie(scenario, seed, -1) !== undefined
-    // Chord is asked only in the last tenth of a run, in which a client that waits may begin nothing.
+    // Chord is checked only in the last tenth of a run, during which a waiting client may start no operation.
     expect((scenario.name === 'chord' ? [1, 2, 3, 4, 5] : [1]).some(isViolated)).toBe(true)
   })
 
   test.each(['raft-kv', 'dht-kv', 'distrisearch', 'broker'])(
-    'is violated in %s where the service comes back and stops again',
+    'is violated in %s when the service recovers and then stops',
     (name) => {
       const scenario = serving.find((one) => one.name === name)!
       expect(whereAllDie(scenario, 1, 500)).toMatch(/^clients were served in the calm, and then none of/)
     },
   )
 
-  test.each(['reads', 'writes'])('is violated by a Raft that answers no %s, and all else', (kind) => {
+  test.each(['reads', 'writes'])('is violated by a Raft cluster that ignores only %s', (kind) => {
     const ignoring = mishearing((message: RaftMessage) =>
       message.type === 'ClientRequest' && (message.command['action'] === 'get') === (kind === 'reads')
         ? undefined
@@ -53,12 +53,12 @@ describe('that clients are served in the calm', { timeout: 60_000 }, () => {
     expect(firstViolation(raftKv, ignoring, 30)?.summary).toMatch(new RegExp(`none of the last \\d+ ${kind} has`))
   })
 
-  test('is violated by a leader of Raft that hears nobody and goes on, which only clients notice', () => {
+  test('is the only property violated by a Raft leader that receives nothing but stays leader', () => {
     const plan = planRun(raftKv, 27, { ...raftKv.defaults, bug: 'R24' }, { strategy: 'default' })
     expect(executeRun(raftKv, plan).violations.map(({ property }) => property)).toEqual([SERVED])
   })
 
-  test('holds of a Raft that serves nobody until the end, as the connections of its clients come back only then', () => {
+  test('holds for Raft when client connections recover only at the end of the run', () => {
     const plan = planRun(raftKv, 46_689, raftKv.defaults, { strategy: 'default' })
     const { verdict, history } = executeRun(raftKv, plan)
     expect(history.filter(({ invokedAtMs, outcome }) => invokedAtMs >= plan.calmAtMs && outcome === 'ok')).toEqual([])
@@ -66,15 +66,15 @@ describe('that clients are served in the calm', { timeout: 60_000 }, () => {
   })
 
   test.each([
-    ['writes that need two copies of two', 3_477],
-    ['reads that need three copies of three', 6_267],
-  ])('holds of a table that has lost an owner for good, and is asked last for %s', (_what, seed) => {
+    ['writes that need both of two replicas', 3_477],
+    ['reads that need all three replicas', 6_267],
+  ])('holds for a DHT with a permanently lost owner whose last operations are %s', (_what, seed) => {
     const { verdict, history } = executeRun(dhtKv, planRun(dhtKv, seed, dhtKv.defaults, { strategy: 'default' }))
     expect(history.slice(-6).map(({ outcome }) => outcome)).not.toContain('ok')
     expect(verdict).toBe('ok')
   })
 
-  test('is not violated by the only operation of the calm, which may fail by chance', () => {
+  test('holds when the only operation during recovery fails by chance', () => {
     const plan = planRun(raftKv, 215, { ...raftKv.defaults, clients: 1, operations: 8 }, { strategy: 'default' })
     const { verdict, history } = executeRun(raftKv, plan)
     const outcomes = history.filter(({ invokedAtMs }) => invokedAtMs >= plan.calmAtMs).map(({ outcome }) => outcome)

@@ -4,16 +4,16 @@ import { distanceMm, type Place } from '../../../nodes/bike-rides/distance.ts'
 
 const at = (latitude: number, longitude: number): Place => ({ latitude, longitude })
 
-test('BR-6: distances on a globe with a radius of 6,371 km', () => {
+test('computes distances on a sphere with a radius of 6,371 km', () => {
   const quarterMm = (6_371_000_000 * Math.PI) / 2
   expect(distanceMm(at(45.5, -73.6), at(45.5, -73.6))).toBe(0)
   expect(distanceMm(at(0, 0), at(0, 90))).toBe(Math.round(quarterMm))
   expect(distanceMm(at(-90, 0), at(90, 0))).toBe(Math.round(2 * quarterMm))
-  // A degree of latitude, wherever it is.
+  // One degree of latitude has the same length everywhere.
   expect(distanceMm(at(45, -73.6), at(46, -73.6))).toBe(Math.round(quarterMm / 90))
 })
 
-test('they agree to the millimetre with the functions of the engine, in a city', () => {
+test('agrees with the built-in Math functions to the millimetre within a city', () => {
   const radians = (degrees: number): number => (degrees * Math.PI) / 180
   const expected = (one: Place, other: Place): number => {
     const half = (first: number, second: number): number => Math.sin(radians(second - first) / 2) ** 2

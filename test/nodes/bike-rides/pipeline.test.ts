@@ -13,7 +13,7 @@ test.each<readonly [number, Partial<BikeRidesOptions>]>([
   [1, {}],
   [2, {}],
   [2, { rainThousandths: 12_000, years: [2015, 2016], farMm: 4_000_000 }],
-])('BR-Q4: %i workers with %j answer as a plain computation does', (instances, options) => {
+])('%i workers with %j give the same results as a single-process computation', (instances, options) => {
   const tables = tablesOf({ seed: 3, cities, trips: 200, tripsFirst: instances === 1 })
   const uploads = [{ id: 1, atMs: 0, input: null, batches: batchesOf(tables, 50) }]
   const pipeline = bikeRidesPipeline({ instances, ...options })

@@ -6,7 +6,7 @@ import { unroutableReturned } from '../../../nodes/broker/checks/outcomes.ts'
 
 const NO_NODES = { nowMs: 0, nodes: [], node: () => undefined }
 
-describe('a message that was settled, and is in its queue again after a crash', () => {
+describe('a settled message that reappears after a crash', () => {
   const settledForGood = brokerInvariants.find(({ name }) => name === 'what is settled for good does not come back')!
 
   function afterTheCrash(settledDurably: number) {
@@ -20,22 +20,22 @@ describe('a message that was settled, and is in its queue again after a crash', 
     return look(2, true, { settled: 0, settledDurably: 0 })
   }
 
-  test('is a violation where its settling was durable', () => {
+  test('is a violation if the settlement was durable', () => {
     expect(afterTheCrash(1)).toBe('message tasks/1 is back')
   })
 
-  test('is none where the crash came before the sync', () => {
+  test('is allowed if the crash came before the sync', () => {
     expect(afterTheCrash(0)).toBeUndefined()
   })
 })
 
-describe('a publisher', () => {
+describe('the unroutable message check', () => {
   test.each([
     ['nowhere', 'returned', 'ok'],
     ['nowhere', 'confirmed', 'violated'],
     ['task', 'confirmed', 'ok'],
     ['task', 'returned', 'violated'],
-  ])('whose message for %s is %s: %s', (route, output, verdict) => {
+  ])('rates a message routed to "%s" that is %s as %s', (route, output, verdict) => {
     const history: History = [
       { id: 0, process: 'c1', input: { route }, invokedAtMs: 0, returnedAtMs: 1, outcome: 'ok', output },
     ]

@@ -20,7 +20,7 @@ const client = brokerClient({
   backoffMs: [20, 80],
 })
 
-/** Publishes three messages at the start, and writes down what it hears. */
+/** Publishes three messages on start and records its client events. */
 function worker(): Machine<WorkerState, BrokerMessage, BrokerClientTimer> {
   const hear = ({ events }: WorkerState, event: BrokerEvent | undefined): void => {
     if (event !== undefined) events.push(event)
@@ -43,7 +43,7 @@ const messageOf = (messageId: string) => ({ exchange: '', routingKey: 'out', mes
 
 type Answer = (ctx: Context<BrokerMessage>, message: BrokerRequest, heard: readonly BrokerMessage[]) => void
 
-/** A broker that agrees to everything, writes down what it hears, and does as the test says with the rest. */
+/** A fake broker that records messages, accepts all setup requests and passes the rest to `answer`. */
 function scripted(answer: Answer): () => Machine<{ readonly heard: BrokerMessage[] }, BrokerMessage> {
   return () => ({
     start: () => ({ heard: [] }),
@@ -75,8 +75,8 @@ const publishedIn = (heard: readonly BrokerMessage[]) =>
   heard.flatMap((message) => (message.type === 'basic.publish' ? [message.messages.map((one) => one.messageId)] : []))
 const heardBy = (world: World) => world.state<{ heard: BrokerMessage[] }>('broker')!.heard
 
-describe('a client of a broker', () => {
-  test('declares and consumes before it publishes, and hears of each confirm', () => {
+describe('the broker client', () => {
+  test('declares and subscribes before publishing, and reports each confirm', () => {
     const world = worldOf((ctx, message) => {
       if (message.type !== 'basic.publish') return
       ctx.send('w1', { type: 'basic.confirm', connection: message.connection, acked: [3, 1], nacked: [] })
@@ -92,7 +92,7 @@ describe('a client of a broker', () => {
     expect(client.unconfirmed(world.state<WorkerState>('w1')!.broker)).toEqual({ messages: 1, bytes: 1 })
   })
 
-  test('publishes again what was not confirmed when the connection broke, in its order', () => {
+  test('republishes unconfirmed messages in order after reconnecting', () => {
     const world = worldOf((ctx, message) => {
       if (message.type !== 'basic.publish' || message.messages.length < 3) return
       const { connection } = message
@@ -107,7 +107,7 @@ describe('a client of a broker', () => {
     expect(eventsOf(world).map(({ event }) => event)).toEqual(['connected', 'confirmed', 'disconnected', 'connected'])
   })
 
-  test('publishes again, a little later, what was nacked', () => {
+  test('republishes nacked messages', () => {
     const world = worldOf((ctx, message, heard) => {
       if (message.type !== 'basic.publish') return
       const isFirst = publishedIn(heard).length === 1
@@ -119,17 +119,17 @@ describe('a client of a broker', () => {
     expect(client.unconfirmed(world.state<WorkerState>('w1')!.broker).messages).toBe(0)
   })
 
-  test('gives up a broker that says nothing, and waits longer after each attempt', () => {
+  test('disconnects from a silent broker and reconnects with backoff', () => {
     const world = worldOf(() => undefined)
     world.run(3_000)
-    // This one answers to open a connection, but not to heartbeats.
+    // This broker accepts connections but ignores heartbeats.
     const opened = heardBy(world).filter(({ type }) => type === 'connection.open').length
     expect(opened).toBeGreaterThan(3)
     expect(opened).toBeLessThan(3_000 / 400)
     expect(eventsOf(world)).toContainEqual({ event: 'disconnected', reason: 'heartbeat timeout' })
   })
 
-  test('publishes nothing while the broker is short of memory', () => {
+  test('publishes nothing while the connection is blocked', () => {
     const world = worldOf((ctx, message, heard) => {
       const { connection } = message
       if (message.type === 'basic.publish' && publishedIn(heard).length === 1) {
@@ -144,7 +144,7 @@ describe('a client of a broker', () => {
     expect(publishedIn(heardBy(world))).toEqual([['a', 'b', 'c'], ['c']])
   })
 
-  test('does not acknowledge on one connection what came on another', () => {
+  test('does not acknowledge deliveries from an earlier connection', () => {
     const sent: BrokerMessage[] = []
     const ctx = { send: (_to: string, message: BrokerMessage) => sent.push(message) } as unknown as Context<
       BrokerMessage,
@@ -160,7 +160,7 @@ describe('a client of a broker', () => {
     expect(sent).toEqual([{ type: 'basic.ack', connection: 8, tags: [2] }])
   })
 
-  test('refuses a body that no frame takes, at once and with a sentence', () => {
+  test('throws immediately for an oversized message body', () => {
     const world = worldOf(() => undefined)
     world.run(10)
     const { broker } = world.state<WorkerState>('w1')!

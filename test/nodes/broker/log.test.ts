@@ -14,7 +14,7 @@ type Request = BrokerRequest extends infer Each
 
 const SMALL = { segmentBytes: 1_000, markAhead: 2 }
 
-/** A broker driven by hand, with what clients hear of it. */
+/** A manually driven broker that exposes its replies to clients. */
 class Bench {
   private node: HandDriven<BrokerState>
   private readonly options: BrokerConfiguration
@@ -59,12 +59,12 @@ class Bench {
     return this.say('p', { type: 'basic.publish', first, messages })
   }
 
-  /** What a new consumer gets at once: it has a connection of its own, and keeps its messages. */
+  /** Starts a consumer on its own connection and returns its first deliveries without acknowledging them. */
   consume(queue: string, client: string, prefetch = 0): readonly Delivered[] {
     return deliveredIn(this.say(client, { type: 'basic.consume', id: 2, consumer: 'tag', queue, prefetch }))
   }
 
-  /** The process ends, and another one begins on the same disk. */
+  /** Restarts the broker with the same disk. */
   restart(): void {
     this.published = 0
     this.node = this.node.restarted(messageBroker(this.options))
@@ -74,7 +74,7 @@ class Bench {
     this.node.fire(timer)
   }
 
-  /** From now on the disk has no room, or has again. */
+  /** Makes the disk full, or frees it again. */
   fill(isFull: boolean): void {
     const { disk } = this.node.ctx
     if (isFull)
@@ -90,7 +90,7 @@ const deliveredIn = (replies: readonly BrokerReply[]): readonly Delivered[] =>
 const idsIn = (messages: readonly Delivered[]): string => messages.map(({ messageId }) => messageId).join('')
 
 describe('the log of a broker', () => {
-  test('has a persistent message durable before it is confirmed, and syncs for no other', () => {
+  test('syncs before confirming only for persistent messages in durable queues', () => {
     const bench = new Bench()
     bench.declare({ queue: 'q' }, { queue: 'short-lived', durable: false })
     bench.publish('q', 'ab')
@@ -101,7 +101,7 @@ describe('the log of a broker', () => {
     expect(bench.said).toEqual(['append log/0000000001', 'send basic.confirm p'])
   })
 
-  test('gives back after a restart what was not acknowledged, and nothing transient', () => {
+  test('restores unacknowledged messages after a restart, but nothing transient', () => {
     const bench = new Bench()
     bench.declare({ queue: 'q', maxLength: 100 }, { queue: 'short-lived', durable: false })
     bench.publish('q', 'abcdefgh')
@@ -115,18 +115,18 @@ describe('the log of a broker', () => {
     expect(idsIn(bench.consume('q', 'c'))).toBe('acdefgh')
   })
 
-  test('flags after a restart every message that a consumer may have seen, and few others', () => {
+  test('marks possibly delivered messages as redelivered after a restart, and few others', () => {
     const bench = new Bench()
     bench.declare({ queue: 'q' })
     bench.publish('q', 'abcdefgh')
     bench.consume('q', 'c', 3)
     bench.restart()
     const flagged = bench.consume('q', 'c').filter(({ redelivered }) => redelivered)
-    // The log marks two numbers ahead of the first that is delivered beyond the last mark.
+    // When a delivery passes the last mark, the log writes a new mark two messages ahead.
     expect(idsIn(flagged)).toBe('abc')
   })
 
-  test('keeps how often messages of a quorum queue came back', () => {
+  test('persists the delivery counts of a quorum queue', () => {
     const bench = new Bench()
     bench.declare({ queue: 'q', kind: 'quorum' })
     bench.publish('q', 'a')
@@ -136,7 +136,7 @@ describe('the log of a broker', () => {
     expect(bench.consume('q', 'c')[0]).toMatchObject({ deliveryCount: 1, redelivered: true })
   })
 
-  test('gives back its segments once no message of theirs is needed', () => {
+  test('deletes segments that have no live messages', () => {
     const bench = new Bench()
     bench.declare({ queue: 'q' })
     for (let round = 0; round < 30; round++) bench.publish('q', 'abcd')
@@ -149,7 +149,7 @@ describe('the log of a broker', () => {
     expect(bench.consume('q', 'c')).toEqual([])
   })
 
-  test('moves old messages that would keep a long log alive, and they are what they were', () => {
+  test('relocates old messages unchanged so that their segments can be deleted', () => {
     const bench = new Bench()
     bench.declare({ queue: 'old', kind: 'quorum' }, { queue: 'busy' })
     bench.publish('old', 'ab', Uint8Array.of(7, 8))
@@ -169,7 +169,7 @@ describe('the log of a broker', () => {
     expect(bench.consume('busy', 'd')).toEqual([])
   })
 
-  test('holds queues that are longer than the memory', () => {
+  test('holds queues that are larger than memory', () => {
     const bench = new Bench({ segmentBytes: 20_000, memoryBytes: 40_000 })
     bench.declare({ queue: 'q' })
     const bodyOf = (round: number) => new Uint8Array(5_000).fill(round)
@@ -186,7 +186,7 @@ describe('the log of a broker', () => {
     expect(bench.state.log.contentBytes).toBe(0)
   })
 
-  test.each([1, 5, 20, 300])('is whole without its last %i bytes, if these were never synced', (missing) => {
+  test.each([1, 5, 20, 300])('recovers when its last %i unsynced bytes are lost', (missing) => {
     const bench = new Bench({ segmentBytes: 100_000 })
     bench.declare({ queue: 'q' })
     bench.publish('q', 'ab')
@@ -199,7 +199,7 @@ describe('the log of a broker', () => {
     expect(idsIn(bench.consume('q', 'c'))).toBe('ab')
   })
 
-  test('is not used where something is missing that was durable', () => {
+  test('stops the broker when durable data is missing', () => {
     const damaged = (damage: (files: Map<string, Uint8Array>) => void): string | undefined => {
       const bench = new Bench()
       bench.declare({ queue: 'q' })
@@ -220,7 +220,7 @@ describe('the log of a broker', () => {
 })
 
 describe('a broker whose disk is full', () => {
-  test('nacks what is published, asks publishers to wait, and goes on serving consumers', () => {
+  test('nacks and blocks publishers but keeps serving consumers', () => {
     const bench = new Bench()
     bench.declare({ queue: 'q' })
     bench.publish('q', 'abcdefgh')
@@ -240,7 +240,7 @@ describe('a broker whose disk is full', () => {
     expect(idsIn(bench.consume('q', 'c'))).toBe('cdefghi')
   })
 
-  test('flags every message after a restart, as it could not write down which were delivered', () => {
+  test('marks every message as redelivered after a restart, since it could not log deliveries', () => {
     const bench = new Bench()
     bench.declare({ queue: 'q' })
     bench.publish('q', 'abcdefgh')
@@ -254,7 +254,7 @@ describe('a broker whose disk is full', () => {
 })
 
 describe('a broker that is low on memory', () => {
-  test('asks publishers to wait, and nobody else, until consumers have made room', () => {
+  test('blocks publishers until consumers have freed memory', () => {
     const bench = new Bench({ memoryBytes: 2_000 })
     bench.declare({ queue: 'q' })
     bench.consume('q', 'c', 1)

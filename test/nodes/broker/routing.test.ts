@@ -5,7 +5,7 @@ import { fits } from '../../../nodes/broker/server/routing.ts'
 const word = fc.constantFrom('a', 'b', '')
 const part = fc.constantFrom('a', 'b', '*', '#')
 
-/** The definition, word by word. */
+/** A naive recursive definition of topic matching. */
 function defined([first, ...rest]: readonly string[], words: readonly string[]): boolean {
   if (first === undefined) return words.length === 0
   if (first === '#')
@@ -13,7 +13,7 @@ function defined([first, ...rest]: readonly string[], words: readonly string[]):
   return words.length > 0 && (first === '*' || first === words[0]) && defined(rest, words.slice(1))
 }
 
-test('a topic fits a binding where * stands for one word and # for any number', () => {
+test('in a topic binding, * matches one word and # matches any number', () => {
   fc.assert(
     fc.property(fc.array(part, { maxLength: 6 }), fc.array(word, { maxLength: 6 }), (pattern, words) => {
       expect(fits(pattern, words)).toBe(defined(pattern, words))

@@ -6,7 +6,7 @@ import { distance, isBetween, isWithin, powerOfTwo } from '../../../nodes/chord/
 const SIZE = 16
 const place = fc.integer({ min: 0, max: SIZE - 1 })
 
-/** The places met on the way clockwise from one to the other, which is not reached before one step is made. */
+/** The positions passed clockwise after `from`, up to and including `to`. Equal ends give a full circle. */
 function walk(from: number, to: number): number[] {
   const met: number[] = []
   let at = from
@@ -17,8 +17,8 @@ function walk(from: number, to: number): number[] {
   return met
 }
 
-describe('places on the ring', () => {
-  test('lie within an interval that is met on the way through it', () => {
+describe('ring identifiers', () => {
+  test('have intervals and distances that match a clockwise walk', () => {
     fc.assert(
       fc.property(place, place, place, (from, id, to) => {
         const met = walk(from, to)
@@ -30,7 +30,7 @@ describe('places on the ring', () => {
     )
   })
 
-  test('are the first bits of SHA-1 (RK-30)', () => {
+  test('are the leading bits of SHA-1', () => {
     // SHA-1 of "abc" is a9993e36 4706816a … (FIPS 180-4).
     expect(sha1Identifier(32)('abc')).toBe(0xa9993e36)
     expect(sha1Identifier(8)('abc')).toBe(0xa9)

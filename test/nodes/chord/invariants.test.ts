@@ -39,12 +39,12 @@ class Ring {
     node.state = undefined
   }
 
-  /** Whether something changed, and the assumptions hold. */
+  /** Whether the gate opens: the ring has changed and Zave's assumptions hold. */
   opens(): boolean {
     return underAssumptions.opens(this.memory(underAssumptions) as never, this.nodes['n10']!, this.view)
   }
 
-  /** What is broken, by name, where the assumptions hold. */
+  /** The names of the violated invariants. */
   broken(): readonly string[] {
     const { view } = this
     return chordInvariants.filter((property) => this.check(property, view) !== undefined).map(({ name }) => name)
@@ -63,14 +63,14 @@ class Ring {
 }
 
 describe('the invariants of the ring', () => {
-  test('hold of an ideal ring, and of one with a joiner nobody knows of yet', () => {
+  test('hold for an ideal ring, even with a new node that no member knows yet', () => {
     const ring = new Ring()
     expect(ring.broken()).toEqual([])
     ring.nodes['n120'] = { ...ring.nodes['n100']!, id: 'n120', state: new OneNode('n120', [...MEMBERS, 'n120']).state }
     expect(ring.broken()).toEqual([])
   })
 
-  test('find a list that is out of order', () => {
+  test('detect an unordered successor list', () => {
     const ring = new Ring()
     ring.set('n100', ['n200', 'n150'])
     expect(ring.broken()).toContain('successor lists are in order')
@@ -100,7 +100,7 @@ describe('the invariants of the ring', () => {
     expect(ring.broken()).toContain('there is one ring')
   })
 
-  test('find a ring that leads round twice', () => {
+  test('detect a ring that wraps around twice', () => {
     const ring = new Ring()
     const round = ['n10', 'n100', 'n200', 'n50', 'n150', 'n250']
     round.forEach((id, place) => ring.set(id, [round[(place + 1) % round.length]!]))
@@ -108,15 +108,15 @@ describe('the invariants of the ring', () => {
     expect(ring.broken()).not.toContain('there is one ring')
   })
 
-  test('find that too few members are skipped by no list', () => {
+  test('detect too few principal members, which no successor list skips', () => {
     const ring = new Ring()
     for (const id of MEMBERS) ring.set(id, [MEMBERS[(MEMBERS.indexOf(id) + 2) % MEMBERS.length]!])
     expect(ring.broken()).toContain('enough members are skipped by none')
   })
 })
 
-describe('the assumptions', () => {
-  test('hold while fewer fail than a list is long, and no longer', () => {
+describe("Zave's assumptions", () => {
+  test('hold only while fewer consecutive nodes fail than a successor list has entries', () => {
     const ring = new Ring()
     ring.crash('n150')
     expect(ring.opens()).toBe(true)
@@ -124,7 +124,7 @@ describe('the assumptions', () => {
     expect(ring.opens()).toBe(false)
   })
 
-  test('are broken where a member is taken for dead, until the ring is ideal again', () => {
+  test('stop holding when a live member is suspected, until the ring is ideal again', () => {
     const ring = new Ring()
     const state = ring.nodes['n100']!.state as OneNode['state']
     const { successors } = state
@@ -136,7 +136,7 @@ describe('the assumptions', () => {
     expect(ring.opens()).toBe(true)
   })
 
-  test('hold again only once what was asked before the ring became ideal is answered', () => {
+  test('hold again only after requests from before the repair have been answered', () => {
     const ring = new Ring()
     const asker = new OneNode('n50', MEMBERS)
     ring.nodes['n50']!.state = asker.state
@@ -154,7 +154,7 @@ describe('the assumptions', () => {
     expect(ring.opens()).toBe(true)
   })
 
-  test('a crash is seen although it is no event of the node that crashed', () => {
+  test('are rechecked after a crash, although the crashed node handles no event', () => {
     const ring = new Ring()
     expect(ring.opens()).toBe(false)
     ring.crash('n150')
@@ -162,8 +162,8 @@ describe('the assumptions', () => {
   })
 })
 
-describe('in the calm', () => {
-  test('it is told who has the wrong neighbours, and who is still outside', () => {
+describe('the recovery checks', () => {
+  test('report nodes with wrong neighbours and nodes that have not joined', () => {
     const ring = new Ring()
     expect(ringIdeal.check(ring.view, [], undefined)).toBeUndefined()
     ring.set('n100', ['n200', 'n250'])
@@ -174,7 +174,7 @@ describe('in the calm', () => {
     expect(ringIdeal.check(ring.view, [], undefined)).toBe('n250 has not found its place')
   })
 
-  test('it is told which finger is wrong', () => {
+  test('report a wrong finger', () => {
     expect(fingersRight.check(new Ring().view, [], undefined)).toBe('finger 0 of n10 is n10, and should be n50')
   })
 })

@@ -13,14 +13,14 @@ function verdictOf(key: string, found: unknown) {
   return readsWhatWasWritten.check(history, NO_NODES).verdict
 }
 
-describe('a read of Chord', () => {
+describe('the Chord read check', () => {
   test.each([
-    ['what was written', 'a', { value: 'one', version: 1 }, 'ok'],
-    ['nothing', 'a', null, 'ok'],
-    ['another value under that version', 'a', { value: 'two', version: 1 }, 'violated'],
-    ['a version that no write has', 'a', { value: 'one', version: 7 }, 'violated'],
-    ['what was written under another key', 'b', { value: 'one', version: 1 }, 'violated'],
-  ])('that finds %s', (_what, key, found, verdict) => {
+    ['accepts the written value', 'a', { value: 'one', version: 1 }, 'ok'],
+    ['accepts an empty result', 'a', null, 'ok'],
+    ['rejects another value with that version', 'a', { value: 'two', version: 1 }, 'violated'],
+    ['rejects a version that was never written', 'a', { value: 'one', version: 7 }, 'violated'],
+    ['rejects the value of another key', 'b', { value: 'one', version: 1 }, 'violated'],
+  ])('%s', (_what, key, found, verdict) => {
     expect(verdictOf(key, found)).toBe(verdict)
   })
 })

@@ -4,7 +4,7 @@ import { OneNode, pair, peer } from '../support/chord.ts'
 const MEMBERS = ['n10', 'n50', 'n100', 'n150', 'n200']
 
 describe('a write', () => {
-  test('is acknowledged once its owner and the node behind it have it on their disks', () => {
+  test('is acknowledged once the owner and its successor have persisted it', () => {
     const node = new OneNode('n100', MEMBERS)
     expect(node.receive('n10', put(pair('k70', 4)))).toMatchObject([{ to: 'n150', message: { type: 'Store' } }])
     expect(node.ctx.said.indexOf('sync')).toBeGreaterThanOrEqual(0)
@@ -12,7 +12,7 @@ describe('a write', () => {
     expect(done).toMatchObject([{ type: 'Done', request: 9, status: 'ok' }])
   })
 
-  test('is not where the other does not take it, or is silent', () => {
+  test('fails when the successor refuses it or does not respond', () => {
     const node = new OneNode('n100', MEMBERS)
     node.receive('n10', put(pair('k70', 4)))
     const done = node.answer('n150', 'Store', { type: 'Stored', accepted: false })
@@ -22,7 +22,7 @@ describe('a write', () => {
     expect(node.ctx.sent).toMatchObject([{ to: 'n10', message: { status: 'unavailable' } }])
   })
 
-  test('is refused by whoever does not own the key', () => {
+  test('is refused by a node that does not own the key', () => {
     const node = new OneNode('n100', MEMBERS)
     expect(node.receive('n10', put(pair('k120', 4)))).toMatchObject([{ message: { status: 'unavailable' } }])
     expect(node.state.pairs.size).toBe(0)
@@ -35,7 +35,7 @@ describe('a write', () => {
     expect(node.state.pairs.get('k70')!.version).toBe(4)
   })
 
-  test('is on the disk before a copy is said to be there', () => {
+  test('is synced before a replica acknowledges it', () => {
     const said = (bug?: string): readonly string[] => {
       const node = new OneNode('n100', MEMBERS, { bug })
       node.receive('n50', store(pair('k70', 4)))
@@ -47,14 +47,14 @@ describe('a write', () => {
 })
 
 describe('a read', () => {
-  test('finds the newest copy, also where the owner has none', () => {
+  test('returns the newest copy even if the owner has none', () => {
     const node = new OneNode('n100', MEMBERS)
     node.receive('n10', { type: 'Get', request: 9, key: 'k70', place: 70 })
     const done = node.answer('n150', 'Fetch', { type: 'Fetched', member: true, pair: pair('k70', 4) })
     expect(done).toMatchObject([{ type: 'Done', status: 'ok', pair: { version: 4 } }])
   })
 
-  test('is not answered by fewer than half of the copies', () => {
+  test('fails without a quorum of replicas', () => {
     const node = new OneNode('n100', MEMBERS)
     node.receive('n10', { type: 'Get', request: 9, key: 'k70', place: 70 })
     node.silence()
@@ -62,7 +62,7 @@ describe('a read', () => {
   })
 })
 
-/** The node holds a pair that belongs to n200 and n10, and begins to look after it. */
+/** A node that has started maintenance for a pair that belongs on n200 and n10. */
 function holder(self: string, bug?: string): OneNode {
   const node = new OneNode(self, MEMBERS, { bug })
   node.receive('n200', store(pair('k180', 4)))
@@ -71,7 +71,7 @@ function holder(self: string, bug?: string): OneNode {
   return node
 }
 
-/** Whoever is asked the way says that these follow it. */
+/** Answers every pending lookup with these successors. */
 function answerHops(node: OneNode, following: readonly string[]): void {
   for (const from of ['n150', 'n200']) {
     const asked = [...node.state.pending.values()].some(({ to, message }) => {
@@ -82,8 +82,8 @@ function answerHops(node: OneNode, following: readonly string[]): void {
   }
 }
 
-describe('pairs in a ring of no more members than there are copies', () => {
-  test('are looked after by whoever holds them, for all of these are to', () => {
+describe('pairs in a ring with no more members than replicas', () => {
+  test('are kept and replicated by any member that holds them', () => {
     const node = new OneNode('n100', ['n100', 'n200'])
     node.receive('n200', store(pair('k180', 4)))
     node.fire('maintain')
@@ -92,7 +92,7 @@ describe('pairs in a ring of no more members than there are copies', () => {
     expect(node.state.pairs.has('k180')).toBe(true)
   })
 
-  test('go to the other member also where there should be three copies', () => {
+  test('are copied to the only other member when three replicas are configured', () => {
     const node = new OneNode('n100', ['n100', 'n200'], { redundancy: 3, copies: 3 })
     node.receive('n200', store(pair('k180', 4)))
     node.fire('maintain')
@@ -102,7 +102,7 @@ describe('pairs in a ring of no more members than there are copies', () => {
     expect(node.state.pairs.has('k180')).toBe(true)
   })
 
-  test('have their turn one after the other, also where one of them has nowhere to go', () => {
+  test('are maintained in rotation even when there is no other member', () => {
     const node = new OneNode('n100', ['n100'])
     node.state.pairs.set('k70', pair('k70', 1))
     node.state.pairs.set('k180', pair('k180', 1))
@@ -114,8 +114,8 @@ describe('pairs in a ring of no more members than there are copies', () => {
   })
 })
 
-describe('pairs that lie in the wrong place', () => {
-  test('go to those that ought to hold them, and are dropped when these have them', () => {
+describe('misplaced pairs', () => {
+  test('are sent to their owners and dropped once all have them', () => {
     const node = holder('n100')
     node.answer('n200', 'Compare', { type: 'Compared', accepted: true, lacks: ['k180'] })
     node.answer('n200', 'Store', { type: 'Stored', accepted: true })
@@ -124,11 +124,11 @@ describe('pairs that lie in the wrong place', () => {
     expect(node.state.pairs.has('k180')).toBe(false)
   })
 
-  test('with a planted bug, are dropped when they are offered', () => {
+  test('are dropped too early with planted bug CH11', () => {
     expect(holder('n100', 'CH11').state.pairs.has('k180')).toBe(false)
   })
 
-  test('stay where one of those does not take them', () => {
+  test('are kept when an owner refuses them', () => {
     const node = holder('n100')
     node.answer('n200', 'Compare', { type: 'Compared', accepted: true, lacks: [] })
     node.answer('n10', 'Compare', { type: 'Compared', accepted: false, lacks: [] })
@@ -136,7 +136,7 @@ describe('pairs that lie in the wrong place', () => {
     expect(node.state.going.size).toBe(0)
   })
 
-  test('do not count as held meanwhile, so that no two nodes drop a pair because of each other', () => {
+  test('are reported as missing during a handover, so two nodes cannot both drop them', () => {
     const lacks = (bug?: string): unknown => {
       const [answer] = holder('n100', bug).receive('n50', {
         type: 'Compare',
@@ -150,7 +150,7 @@ describe('pairs that lie in the wrong place', () => {
     expect(lacks('CH12')).toEqual([])
   })
 
-  test('stay where somebody has asked meanwhile that they are held', () => {
+  test('are kept when another node stores them again during the handover', () => {
     const node = holder('n100')
     node.receive('n50', store(pair('k180', 4)))
     node.answer('n200', 'Compare', { type: 'Compared', accepted: true, lacks: [] })
@@ -159,9 +159,9 @@ describe('pairs that lie in the wrong place', () => {
   })
 })
 
-test('no turn of pairs takes the next one back, where it ends in the middle of what one node owns', () => {
+test("maintenance keeps advancing when its cursor lies inside one node's range", () => {
   const node = new OneNode('n100', MEMBERS)
-  // All of (200, 10] is owned by n10; the last turn ended at 2, as when another node was there and has left.
+  // n10 owns all of (200, 10]. The cursor is at 2, as if a node at that position had left.
   for (const key of ['k5', 'k70', 'k210']) node.receive('n50', store(pair(key, 4)))
   node.state.cursor = 2
   const turns = Array.from({ length: 3 }, () => {
@@ -177,7 +177,7 @@ test('no turn of pairs takes the next one back, where it ends in the middle of w
 describe('leaving', () => {
   const leave = { type: 'ClientRequest', client: 'admin', serial: 1, command: { action: 'leave', node: 'n100' } }
 
-  test('hands over everything first, then tells both neighbours', () => {
+  test('hands over all pairs before notifying both neighbours', () => {
     const node = new OneNode('n100', MEMBERS)
     node.receive('n50', store(pair('k70', 4)))
     node.receive('admin', leave)
@@ -189,7 +189,7 @@ describe('leaving', () => {
     expect(node.state).toMatchObject({ phase: 'outside', pairs: new Map() })
   })
 
-  test('leaves its successors to its predecessor, and its predecessor to its successor', () => {
+  test('links the predecessor and the successor to each other', () => {
     const before = new OneNode('n50', MEMBERS)
     const goodbye = { type: 'Goodbye', predecessor: peer('n50'), successors: [peer('n150'), peer('n200')] }
     before.receive('n100', goodbye)
@@ -199,26 +199,26 @@ describe('leaving', () => {
     expect(behind.state.predecessor).toEqual(peer('n50'))
   })
 
-  test('with a planted bug, goes and takes the pairs with it', () => {
+  test('skips the handover with planted bug CH10', () => {
     const node = new OneNode('n100', MEMBERS, { bug: 'CH10' })
     node.receive('n50', store(pair('k70', 4)))
     node.receive('admin', leave)
     expect(node.state).toMatchObject({ phase: 'outside', pairs: new Map() })
   })
 
-  test('takes nothing more', () => {
+  test('makes a node refuse new pairs', () => {
     const node = new OneNode('n100', MEMBERS)
     node.receive('n50', store(pair('k70', 4)))
     node.receive('admin', leave)
     expect(node.receive('n50', store(pair('k60', 5)))).toMatchObject([{ message: { accepted: false } }])
   })
 
-  test('is refused where the ring would become too small', () => {
+  test('is refused if the ring would become too small', () => {
     const node = new OneNode('n100', ['n50', 'n100', 'n150'])
     expect(node.receive('admin', leave)).toMatchObject([{ message: { type: 'ClientReply', status: 'refused' } }])
   })
 
-  test('ends where nobody takes the pairs in time', () => {
+  test('is aborted if the handover times out', () => {
     const node = new OneNode('n100', MEMBERS)
     node.receive('n50', store(pair('k70', 4)))
     node.receive('admin', leave)

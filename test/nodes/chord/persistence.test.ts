@@ -11,8 +11,8 @@ function restarted(node: OneNode): HandDriven<ChordState> {
   return node.restarted(chordNode(CONFIGURATION)) as HandDriven<ChordState>
 }
 
-describe('a node that was started again', () => {
-  test('holds its pairs, and looks for its place anew', () => {
+describe('a restarted node', () => {
+  test('keeps its pairs and rejoins the ring', () => {
     const node = new OneNode('n100', MEMBERS)
     node.receive('n50', { type: 'Store', request: 8, pairs: [pair('k70', 4), pair('k80', 5)] })
     const { state } = restarted(node)
@@ -20,14 +20,14 @@ describe('a node that was started again', () => {
     expect([...state.pairs.values()]).toEqual([pair('k70', 4), pair('k80', 5)])
   })
 
-  test('knows its neighbours, to ask them', () => {
+  test('remembers its neighbours as contacts', () => {
     const node = new OneNode('n100', MEMBERS)
     node.fire('stabilize')
     node.neighbours('n150', 'n100', ['n170', 'n200'])
     expect(restarted(node).state.known.map(({ node: name }) => name)).toEqual(['n150', 'n170', 'n50'])
   })
 
-  test('holds the same once its journal was written anew', () => {
+  test('keeps its pairs after journal compaction', () => {
     const node = new OneNode('n100', MEMBERS, { compactAfterBytes: 200 })
     for (let version = 1; version <= 20; version++) {
       node.receive('n50', { type: 'Store', request: version, pairs: [pair('k70', version)] })
@@ -38,17 +38,17 @@ describe('a node that was started again', () => {
     expect(restarted(node).state.pairs.get('k70')).toEqual(pair('k70', 20))
   })
 
-  test('stays outside where it had left', () => {
+  test('stays outside the ring if it was not a member', () => {
     const outside = new OneNode('n70', MEMBERS)
     expect(restarted(outside).state.phase).toBe('outside')
   })
 
-  test('joins with nothing where its disk was lost', () => {
+  test('joins with no data after losing its disk', () => {
     const node = new HandDriven<ChordState>(chordNode(CONFIGURATION), 'n100')
     expect(node.state).toMatchObject({ phase: 'joining', pairs: new Map() })
   })
 
-  test('does not run on the disk of another', () => {
+  test("refuses to run on another node's disk", () => {
     const other = new OneNode('n50', MEMBERS)
     const node = new HandDriven<ChordState>(chordNode(CONFIGURATION), 'n100', other.ctx.disk.files)
     expect(node.ctx.exited).toBe('the journal belongs to n50')

@@ -3,8 +3,8 @@ import { OneNode, peer } from '../support/chord.ts'
 
 const MEMBERS = ['n10', 'n50', 'n100', 'n150', 'n200']
 
-describe('a node of the first ring', () => {
-  test('begins with those that follow it, and the one before it', () => {
+describe('a member of the initial ring', () => {
+  test('starts with its successors and predecessor', () => {
     const node = new OneNode('n150', MEMBERS)
     expect(node.successors).toEqual(['n200', 'n10'])
     expect(node.state.predecessor).toEqual(peer('n100'))
@@ -12,21 +12,21 @@ describe('a node of the first ring', () => {
 })
 
 describe('stabilize', () => {
-  test("takes over the successor's whole list, and cuts it to its own length", () => {
+  test("adopts the successor's list, truncated to the configured length", () => {
     const node = new OneNode('n10', MEMBERS)
     node.fire('stabilize')
     node.neighbours('n50', 'n10', ['n70', 'n100'])
     expect(node.successors).toEqual(['n50', 'n70'])
   })
 
-  test('ends the list where it comes round to the node itself', () => {
+  test('ends the list when it wraps around to the node itself', () => {
     const node = new OneNode('n10', ['n10', 'n50', 'n100'], { redundancy: 4 })
     node.fire('stabilize')
     node.neighbours('n50', 'n10', ['n100', 'n10', 'n50'])
     expect(node.successors).toEqual(['n50', 'n100'])
   })
 
-  test('takes a nearer successor once that one has answered, and with its list', () => {
+  test('adopts a closer successor and its list only after it has replied', () => {
     const node = new OneNode('n10', MEMBERS)
     node.fire('stabilize')
     const said = node.neighbours('n50', 'n30', ['n100', 'n150'])
@@ -36,7 +36,7 @@ describe('stabilize', () => {
     expect(node.successors).toEqual(['n30', 'n50'])
   })
 
-  test('goes on at once where another lies nearer still, so that two rings become one in no more than round trips', () => {
+  test('immediately follows an even closer node, so that rings merge at round-trip speed', () => {
     const node = new OneNode('n10', ['n10', 'n100', 'n150'])
     node.fire('stabilize')
     node.neighbours('n100', 'n50', ['n150'])
@@ -47,7 +47,7 @@ describe('stabilize', () => {
     expect(node.successors).toEqual(['n30', 'n50'])
   })
 
-  test('leaves things as they are where the nearer one is dead, and tells its successor that it is there', () => {
+  test('keeps and notifies its successor when the closer node is dead', () => {
     const node = new OneNode('n10', MEMBERS)
     node.fire('stabilize')
     node.neighbours('n50', 'n30', ['n100', 'n150'])
@@ -66,7 +66,7 @@ describe('stabilize', () => {
     expect(node.ctx.sent).toMatchObject([{ to: 'n100', message: { type: 'AskNeighbours' } }])
   })
 
-  test('a reply that was given up, doubled, or comes from somebody else changes nothing', () => {
+  test('ignores replies that are duplicated or come from the wrong node', () => {
     const node = new OneNode('n10', MEMBERS)
     node.fire('stabilize')
     const [request] = node.state.pending.keys()
@@ -79,7 +79,7 @@ describe('stabilize', () => {
     expect(node.successors).toEqual(['n50', 'n60'])
   })
 
-  test('who has lost all successors looks for its place anew, and is a member all the same', () => {
+  test('rejoins after losing all successors, while remaining a member', () => {
     const node = new OneNode('n10', MEMBERS)
     node.fire('stabilize')
     node.answer('n50', 'AskNeighbours', notMember())
@@ -93,13 +93,13 @@ describe('stabilize', () => {
 })
 
 describe('rectify', () => {
-  test('takes a nearer predecessor at once', () => {
+  test('adopts a closer predecessor immediately', () => {
     const node = new OneNode('n100', MEMBERS)
     node.receive('n70', { type: 'Notify', peer: peer('n70') })
     expect(node.state.predecessor).toEqual(peer('n70'))
   })
 
-  test('takes one that is farther off only when the present one is found dead', () => {
+  test('adopts a more distant predecessor only when the current one is dead', () => {
     const node = new OneNode('n100', MEMBERS)
     node.receive('n10', { type: 'Notify', peer: peer('n10') })
     expect(node.state.predecessor).toEqual(peer('n50'))
@@ -110,7 +110,7 @@ describe('rectify', () => {
     expect(node.state.predecessor).toEqual(peer('n10'))
   })
 
-  test('as published, a dead predecessor stays', () => {
+  test('keeps a dead predecessor in the originally published protocol (CH03)', () => {
     const node = new OneNode('n100', MEMBERS, { bug: 'CH03' })
     node.receive('n10', { type: 'Notify', peer: peer('n10') })
     expect(node.state.pending.size).toBe(0)
@@ -123,20 +123,20 @@ describe('joining', () => {
     node.answer(from, 'AskHop', { type: 'Hop', member: true, found: true, peers: successors.map(peer) })
   }
 
-  test('begins with the whole list of the member behind which the place is', () => {
+  test('copies the whole successor list of the predecessor', () => {
     const node = joiner()
     find(node, 'n50', ['n100', 'n150'])
     expect(node.state).toMatchObject({ phase: 'member', predecessor: peer('n50') })
     expect(node.successors).toEqual(['n100', 'n150'])
   })
 
-  test('as published, begins with one successor, and is lost with it', () => {
+  test('copies only one successor in the originally published protocol (CH01)', () => {
     const node = joiner('CH01')
     find(node, 'n50', ['n100', 'n150'])
     expect(node.successors).toEqual(['n100'])
   })
 
-  test('asks on where it is sent, and elsewhere where the nearest is dead', () => {
+  test('follows referrals and tries another node when the closest is dead', () => {
     const node = new OneNode('n70', ['n200', 'n50', 'n10'], { contactsPerTry: 1 })
     node.receive('admin', ofAdministrator({ action: 'join', node: 'n70' }))
     node.fire('join')
@@ -147,7 +147,7 @@ describe('joining', () => {
     expect(node.state).toMatchObject({ phase: 'member', predecessor: peer('n10') })
   })
 
-  test('finds the ring by way of a node that has left it', () => {
+  test('finds the ring through a node that has left it', () => {
     const node = new OneNode('n70', ['n200'])
     node.receive('admin', ofAdministrator({ action: 'join', node: 'n70' }))
     node.fire('join')
@@ -156,7 +156,7 @@ describe('joining', () => {
     expect(node.state).toMatchObject({ phase: 'member', predecessor: peer('n50') })
   })
 
-  test('a node that has left names those that it knew, and says that it is no member', () => {
+  test('is helped by a former member, which returns the nodes that it knew', () => {
     const node = new OneNode('n10', MEMBERS)
     node.receive('admin', ofAdministrator({ action: 'leave', node: 'n10' }))
     expect(node.receive('n70', { type: 'AskHop', request: 1, target: 70 })).toMatchObject([
@@ -164,7 +164,7 @@ describe('joining', () => {
     ])
   })
 
-  test('keeps out where somebody has its place', () => {
+  test('is refused when the identifier is taken', () => {
     const twin = new OneNode('m70', MEMBERS, { contactsPerTry: MEMBERS.length })
     twin.receive('admin', ofAdministrator({ action: 'join', node: 'm70' }))
     twin.fire('join')
@@ -173,7 +173,7 @@ describe('joining', () => {
     expect(twin.ctx.notes).toContain('identifier taken')
   })
 
-  test('begins a ring of its own only when all are asked and none has answered for long', () => {
+  test('starts a new ring only after a long time without any reply', () => {
     const node = joiner()
     node.ctx.now += 10_000
     node.answer('n200', 'AskHop', hop(['n50']))

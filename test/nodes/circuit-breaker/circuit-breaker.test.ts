@@ -19,7 +19,7 @@ function opened() {
 }
 
 describe('a circuit breaker', () => {
-  test('opens after several failures in a row, and not for another', () => {
+  test('opens after consecutive failures, only for the failing node', () => {
     const circuits: Circuits = new Map()
     noteFailure(circuits, 'n1', 0, options)
     noteFailure(circuits, 'n1', 0, options)
@@ -29,7 +29,7 @@ describe('a circuit breaker', () => {
     expect(mayAsk(circuits, 'n2', 999, options)).toBe(true)
   })
 
-  test('lets one request through after a while, and closes if that is answered', () => {
+  test('allows one probe after the open period and closes if it succeeds', () => {
     const circuits = opened()
     expect(mayAsk(circuits, 'n1', 1_000, options)).toBe(true)
     noteRequest(circuits, 'n1', 1_000)
@@ -39,7 +39,7 @@ describe('a circuit breaker', () => {
     expect(circuitState(circuits, 'n1')).toBe('CLOSED')
   })
 
-  test('stays open for as long again if the trial fails, or nobody says how it ended', () => {
+  test('reopens for a full period if the probe fails or never completes', () => {
     const circuits = opened()
     noteRequest(circuits, 'n1', 1_000)
     expect(noteFailure(circuits, 'n1', 1_100, options)).toBe(true)
@@ -48,13 +48,13 @@ describe('a circuit breaker', () => {
     expect([3_099, 3_100].map((nowMs) => mayAsk(circuits, 'n1', nowMs, options))).toEqual([false, true])
   })
 
-  test('is not kept open by what was asked before it opened', () => {
+  test('ignores failures of requests sent before it opened', () => {
     const circuits = opened()
     expect(noteFailure(circuits, 'n1', 900, options)).toBe(false)
     expect(mayAsk(circuits, 'n1', 1_000, options)).toBe(true)
   })
 
-  test('never keeps anybody from being asked for longer than it says', () => {
+  test('never blocks a node for longer than openForMs', () => {
     const steps = fc.array(fc.tuple(fc.constantFrom('ask', 'answer', 'fail'), fc.nat(500)), { maxLength: 60 })
     fc.assert(
       fc.property(steps, (happened) => {

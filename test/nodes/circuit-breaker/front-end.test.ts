@@ -9,7 +9,7 @@ const TIMEOUT_MS = 100
 const breaker = { failures: 3, openForMs: 500 }
 const dead = (id: number, node: string): Fault => ({ id, kind: 'kill', node, atMs: 50, forGood: true })
 
-/** One client asks ten times, every 250 ms, which leaves time for two late back ends. */
+/** One client sends ten requests 250 ms apart, enough time for both back ends to time out. */
 function run(faults: readonly Fault[], options: Partial<FrontEndOptions> = {}): RunResult {
   const { scenario, plan } = breakerCluster({
     name: 'front-end',
@@ -29,34 +29,34 @@ function run(faults: readonly Fault[], options: Partial<FrontEndOptions> = {}): 
   return executeRun(scenario, plan, { wire: true, trace: true })
 }
 
-/** How long each request took but the first, for which a stream had to be opened. */
+/** The latency of each request except the first, which had to open a stream. */
 const tookMs = ({ history }: RunResult): readonly number[] =>
   history.slice(1).map(({ invokedAtMs, returnedAtMs }) => Math.round(returnedAtMs - invokedAtMs))
-const asked = ({ trace }: RunResult, node: string): number =>
+const queryCount = ({ trace }: RunResult, node: string): number =>
   trace!.events.filter((event) => event.label === 'Query' && event.node === node && event.kind === 'deliver').length
 
 describe('a front end', () => {
-  test('asks the usual back end, and no other while that answers in time', () => {
+  test('uses only the preferred back end while it responds in time', () => {
     const result = run([])
     expect(result.verdict).toBe('ok')
     expect(tookMs(result)).toEqual(Array(9).fill(60))
-    expect([asked(result, 'n1'), asked(result, 'n2')]).toEqual([10, 0])
+    expect([queryCount(result, 'n1'), queryCount(result, 'n2')]).toEqual([10, 0])
   })
 
-  test('waits for a dead one with every request, unless it has a circuit breaker', () => {
+  test('times out on a dead back end for every request unless it has a circuit breaker', () => {
     expect(tookMs(run([dead(1, 'n1')]))).toEqual(Array(9).fill(160))
-    // The third opens the circuit. The sixth and the ninth are trials.
+    // The third request opens the circuit. The sixth and ninth are probes.
     expect(tookMs(run([dead(1, 'n1')], { breaker }))).toEqual([160, 160, 60, 60, 160, 60, 60, 160, 60])
   })
 
-  test('refuses where nobody answers, and at once where it may ask nobody', () => {
+  test('fails when all back ends are dead, immediately if all circuits are open', () => {
     const without = run([dead(1, 'n1'), dead(2, 'n2')])
     expect(without.violations.map(({ summary }) => summary)).toContain('a client was refused')
     expect(tookMs(without)).toEqual(Array(9).fill(210))
     expect(tookMs(run([dead(1, 'n1'), dead(2, 'n2')], { breaker })).slice(2, 4)).toEqual([10, 10])
   })
 
-  test('takes no late answer for one in time', () => {
+  test('does not count a late response as a success', () => {
     // n1 answers after 140 ms, while front waits for n2.
     const slow: Fault = { id: 1, kind: 'slow-process', node: 'n1', atMs: 50, forMs: 2_500, byMs: 45 }
     expect(tookMs(run([slow], { breaker })).slice(0, 3)).toEqual([160, 160, 60])

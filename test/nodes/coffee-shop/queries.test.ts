@@ -22,7 +22,7 @@ import {
 
 const at = (createdAt: string) => ({ createdAt })
 
-describe('CS-Q6: the bounds of the filters', () => {
+describe('filter boundaries', () => {
   test.each([
     ['2023-12-31 23:59:59', false],
     ['2024-01-01 00:00:00', true],
@@ -59,7 +59,7 @@ describe('CS-Q6: the bounds of the filters', () => {
 })
 
 describe('ranking', () => {
-  test('CS-Q6: of equal totals the lower id comes first, by number', () => {
+  test('breaks ties by the numerically lower id', () => {
     const totals = new Map([
       [10, 5],
       [9, 5],
@@ -75,7 +75,7 @@ describe('ranking', () => {
     expect(highest(totals, 9)).toHaveLength(4)
   })
 
-  test('it is what sorting everything gives', () => {
+  test('matches a full sort', () => {
     const totals = fc.uniqueArray(fc.tuple(fc.nat(50), fc.integer({ min: -2, max: 5 })), { selector: ([id]) => id })
     fc.assert(
       fc.property(totals, fc.integer({ min: 1, max: 6 }), (entries, count) => {
@@ -87,20 +87,20 @@ describe('ranking', () => {
   })
 })
 
-describe('answers', () => {
+describe('query results', () => {
   const stores = new Map([
     [2, 'Harbour'],
     [10, '=HYPERLINK("x")'],
   ])
 
-  test('CS-Q1: purchases are sorted by id, and equal ones each count', () => {
+  test('query 1 sorts purchases by id and keeps duplicates', () => {
     const purchases = ['b', 'a', 'b'].map((transactionId) => ({ transactionId, amountThousandths: 79_515 }))
     expect(answerText('query_1', purchases.sort(comparePurchases).map(purchaseRow))).toBe(
       'transaction_id,final_amount\na,79.515\nb,79.515\nb,79.515\n',
     )
   })
 
-  test('CS-Q2: months in order, products named by the menu', () => {
+  test('query 2 sorts by month and takes product names from the menu', () => {
     const byMonth = new Map<string, Map<number, number>>()
     for (const [month, item, value] of [
       ['2024-02', 1, 4],
@@ -124,7 +124,7 @@ describe('answers', () => {
     ])
   })
 
-  test('CS-Q3: sums are exact where those of floats are not, and the names of stores stay text', () => {
+  test('query 3 sums without floating-point error and escapes formulas in store names', () => {
     const byHalfYear = new Map()
     for (let count = 0; count < 10; count++) addTo(byHalfYear, '2024-H1', 10, 100)
     addTo(byHalfYear, '2024-H1', 2, 79_515)
@@ -133,7 +133,7 @@ describe('answers', () => {
     expect(answerText('query_3', rows)).toContain(`2024-H1,"'=HYPERLINK(""x"")",1.0\n`)
   })
 
-  test('CS-Q4: three users a store; one who is not in the catalogue has no birthdate', () => {
+  test('query 4 lists three users per store, with no birthdate for unknown users', () => {
     const byStore = new Map([
       [10, new Map([[5, 1]])],
       [2, new Map([1, 2, 3, 4].map((user) => [user, 6]))],
@@ -146,7 +146,7 @@ describe('answers', () => {
     ])
   })
 
-  test('an id with several labels has the same one in whatever order they come', () => {
+  test('an id with several labels gets the same one regardless of input order', () => {
     const labelOf = (labels: readonly string[]) => {
       const catalogue = new Map()
       for (const label of labels) addToCatalogue(catalogue, { id: 1, label })
@@ -155,7 +155,7 @@ describe('answers', () => {
     expect([labelOf(['b', '', 'a']), labelOf(['', 'a', 'b']), labelOf(['a', 'b', ''])]).toEqual(['a', 'a', 'a'])
   })
 
-  test('a sum that numbers can no longer hold exactly is refused', () => {
+  test('a sum beyond the safe integer range throws', () => {
     const groups = new Map([['x', new Map([[1, Number.MAX_SAFE_INTEGER]])]])
     expect(() => addTo(groups, 'x', 1, 1)).toThrow('too large to be exact')
   })

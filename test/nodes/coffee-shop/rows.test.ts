@@ -31,7 +31,7 @@ test.each([
   expect(transactions.read(cells)).toBe(cause)
 })
 
-test('an item is read, or refused by its cause', () => {
+test('an item is parsed, or rejected with the cause', () => {
   expect(transactionItems.read(['6', '3', '28.5', '2025-07-01 07:00:00'])).toEqual({
     itemId: 6,
     quantity: 3,

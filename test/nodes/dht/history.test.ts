@@ -23,8 +23,8 @@ const ADD_B = event('ADD', 'b', { clock: 2 })
 const LEAVE_B = event('LEAVE', 'b', { clock: 3, serial: 2 })
 const REMOVE_B = event('REMOVE', 'b', { clock: 4, serial: 3 })
 
-describe('the history of membership', () => {
-  test('gives the same ring whatever order its events arrive in (DH-5)', () => {
+describe('the membership history', () => {
+  test('gives the same ring for any arrival order of events', () => {
     const inOrder = historyOf([ADD_A, ADD_B, LEAVE_B, REMOVE_B], byLogicalClock)
     const shuffled = historyOf([REMOVE_B, ADD_A, LEAVE_B, ADD_B], byLogicalClock)
     expect(shuffled).toEqual(inOrder)
@@ -32,31 +32,31 @@ describe('the history of membership', () => {
     expect([...inOrder.gone.keys()]).toEqual(['b'])
   })
 
-  test('orders by who had seen what, not by wall clocks: a late clock does not undo a removal', () => {
+  test('orders events by logical clock, so that clock skew cannot undo a removal', () => {
     const added = event('ADD', 'b', { clock: 2, timestampMs: 3_600_000 })
     const removed = event('REMOVE', 'b', { clock: 3, author: 'a', serial: 2, timestampMs: 5 })
     expect(historyOf([ADD_A, added, removed], byLogicalClock).members.has('b')).toBe(false)
   })
 
-  test('a member that leaves is out of the ring, and there until it is gone', () => {
+  test('drops a leaving member from the ring but tracks it until its removal', () => {
     const leaving = historyOf([ADD_A, ADD_B, LEAVE_B], byLogicalClock)
     expect(leaving.ring.map(({ owner }) => owner)).toEqual(['a'])
     expect([...leaving.leavers.keys()]).toEqual(['b'])
   })
 
-  test('two nodes with the same events have the same view, and no others have it', () => {
+  test('has the same view id only for the same events', () => {
     const one = historyOf([ADD_A, ADD_B], byLogicalClock)
     expect(historyOf([ADD_B, ADD_A], byLogicalClock).view).toBe(one.view)
     expect(historyOf([ADD_A], byLogicalClock).view).not.toBe(one.view)
   })
 
-  test('takes events of one author without gaps, and each once', () => {
+  test('accepts the events of each author once and without gaps', () => {
     const history = historyOf([ADD_A], byLogicalClock)
     expect(newEvents(history, [REMOVE_B, ADD_B, LEAVE_B, ADD_A])).toEqual([ADD_B, LEAVE_B, REMOVE_B])
     expect(newEvents(history, [LEAVE_B, REMOVE_B])).toEqual([])
   })
 
-  test('finds by digests what another lacks', () => {
+  test('uses digests to find the events that a peer lacks', () => {
     const [more, less] = [historyOf([ADD_A, ADD_B, LEAVE_B], byLogicalClock), historyOf([ADD_A, ADD_B], byLogicalClock)]
     expect(eventsMissing(more, digestOf(less))).toEqual([LEAVE_B])
     expect(lacksSomething(less, digestOf(more))).toBe(true)

@@ -15,7 +15,7 @@ function forgetEvents(state: DhtState, isForgotten: (author: string) => boolean)
 }
 
 test(
-  'a node that fetches nothing for a new ring is found, though handovers cover up for it',
+  'detects a node that fetches nothing after a ring change, even though handovers mask it',
   { timeout: 60_000 },
   () => {
     const wantingNothing = mishearing((message: DhtMessage) =>
@@ -25,7 +25,7 @@ test(
   },
 )
 
-describe('a node that breaks its word in a crash is named as it starts', { timeout: 60_000 }, () => {
+describe('detects on restart a node that has lost durable state:', { timeout: 60_000 }, () => {
   test.each([
     ['forgotten an earlier start', (state: DhtState) => void Object.assign(state, { generation: 1 })],
     [
@@ -47,15 +47,15 @@ describe('a node that breaks its word in a crash is named as it starts', { timeo
   })
 })
 
-describe('a node that counts on what is not so is named at once', { timeout: 60_000 }, () => {
-  test('as it takes a write for kept that a replica has only answered', () => {
+describe('immediately detects a node that', { timeout: 60_000 }, () => {
+  test('counts a write that a replica acknowledged but did not store', () => {
     const keepingNothing = mishearing((message: DhtMessage) =>
       message.type === 'Store' ? { ...message, item: { ...message.item, siblings: NOTHING } } : message,
     )
     expect(firstViolation(dhtKv, keepingNothing)?.property).toBe('an owner holds what others count on')
   })
 
-  test('as it takes a ring for settled without a word of the others', () => {
+  test('considers a ring settled without confirmation from the others', () => {
     const settlingAlone = misjudging((state: DhtState) => {
       if (state.standing === 'member') state.inForce = [presentRing(state)]
     })
@@ -64,7 +64,7 @@ describe('a node that counts on what is not so is named at once', { timeout: 60_
     )
   })
 
-  test('as it forgets a deletion that a member has missed', () => {
+  test('collects a tombstone that a member has missed', () => {
     const askingNobody = misjudging((state: DhtState) => {
       for (const [position, deletion] of state.deletions)
         state.deletions.set(position, {
@@ -79,7 +79,7 @@ describe('a node that counts on what is not so is named at once', { timeout: 60_
   })
 })
 
-test('a member that says too early that it has left is named, though it hands all over afterwards', () => {
+test('detects a member that announces its departure before handing over its keys', () => {
   const leaving = leavesEmpty.memory()
   const member = { id: 'a', uri: 'n1' }
   const look = (standing: string, keys: readonly string[]) => {

@@ -13,19 +13,19 @@ const long = (word: string): string => `${word} `.repeat(40)
 
 type Files = Map<string, { bytes: Uint8Array; length: number }>
 
-/** The files on a node's disk, as bytes that may be changed behind its back. */
+/** The raw files on a node's disk, which a test can corrupt. */
 const allFiles = (table: Table, id: string) => (table.world.node(id).disk as unknown as { files: Files }).files
 
 function valueFiles(table: Table, id: string): Files {
   return new Map([...allFiles(table, id)].filter(([path]) => path.startsWith('dht/values/')))
 }
 
-/** The names of the files that a node needs. */
+/** The value files that a node's items refer to. */
 const namedFiles = (table: Table, id: string) =>
   [...table.state(id).items.values()].flatMap(({ siblings }) => filesOf(siblings)).map((file) => `dht/values/${file}`)
 
-describe('a long value', () => {
-  test('lies in a file, and neither in memory nor in the journal; a short one does not', () => {
+describe('a large value', () => {
+  test('is stored in its own file rather than in memory or the journal', () => {
     const table = new Table({ nodes: FOUNDERS, founders: FOUNDERS, options })
     table.put('n1', 'long', long('whale'))
     table.put('n1', 'short', 'wren')
@@ -41,7 +41,7 @@ describe('a long value', () => {
     }
   })
 
-  test('may be bytes, or a text that is no valid Unicode, and comes back as it was', () => {
+  test('round-trips as bytes or as ill-formed Unicode', () => {
     const table = new Table({ nodes: FOUNDERS, founders: FOUNDERS, options })
     const bytes = Uint8Array.from({ length: 256 }, (_, byte) => byte)
     table.ask('n1', { type: 'PUT', key: 'bytes', value: bytes })
@@ -52,7 +52,7 @@ describe('a long value', () => {
     expect(shown.find(({ key }) => key === 'bytes')!.values).toEqual(['… (256 bytes)'])
   })
 
-  test('moves to new members a few at a time, and its file goes where nobody needs it any more', () => {
+  test('moves to new members in bounded batches, and unused files are deleted', () => {
     const bounded = { ...options, maxBytesPerMessage: 1_000 }
     const table = new Table({ nodes: FOUNDERS, founders: FOUNDERS, options: bounded })
     const keys = Array.from({ length: 12 }, (_, place) => `k${place}`)
@@ -80,14 +80,14 @@ describe('a long value', () => {
 })
 
 describe('on a slow disk', () => {
-  test('values that come while others are made durable share the next sync', () => {
+  test('values that arrive during a sync share the next one', () => {
     const table = new Table({ nodes: FOUNDERS, founders: FOUNDERS, options: { ...options, requestTimeoutMs: 5_000 } })
     for (const node of FOUNDERS) table.world.inject({ kind: 'slow-sync', node, byMs: 50, forMs: Infinity })
     const answers = Array.from({ length: 60 }, (_, place) =>
       table.begin(FOUNDERS[place % 4]!, { type: 'PUT', key: `k${place}`, value: long(`whale ${place}`) }),
     )
     table.runFor(1_000)
-    // One after the other, the syncs of each node would take two seconds.
+    // Without sharing, the syncs of each node would take two seconds.
     expect(answers.map((answer) => answer()?.status)).toEqual(answers.map(() => 200))
     table.world.inject({ kind: 'power-loss', node: 'n1', restartAfterMs: 10 })
     table.runFor(2_000)
@@ -95,7 +95,7 @@ describe('on a slow disk', () => {
   })
 })
 
-test('a value that was written last is not forgotten because its file can not be read at a start', () => {
+test('the latest value survives a temporary read error at startup', () => {
   const table = new Table({ nodes: ['n1'], founders: ['n1'], options })
   expect(table.put('n1', 'k', long('whale')).status).toBe(200)
   const { disk } = table.world.node('n1')
@@ -151,7 +151,7 @@ describe('a replica whose file was damaged', () => {
     asked: fc.constantFrom(...FOUNDERS),
   })
 
-  test('never shows what is left, nor denies the key, and gets the value again', () => {
+  test('never returns corrupt data or a false 404, and fetches the value again', () => {
     fc.assert(
       fc.property(fc.array(damage, { minLength: 1, maxLength: 4 }), (damages) => {
         const table = new Table({ nodes: FOUNDERS, founders: FOUNDERS, options })
@@ -208,7 +208,9 @@ describe('the only copy of a value', () => {
   })
 })
 
-/** A write of each key after the other; so long after the last one has reached the disk, a power loss or a kill comes. */
+/**
+ * Rounds of sequential writes, each followed by a power loss or kill `afterMs` after the last write reaches the disk.
+ */
 const crashes = fc.array(
   fc.record({
     keys: fc.array(fc.integer({ min: 0, max: 2 }), { minLength: 1, maxLength: 4 }),
@@ -226,7 +228,7 @@ interface Round {
   readonly afterMs: number
 }
 
-/** Loses the power of the only node that has the values, again and again; returns what is wrong in the end, if anything is. */
+/** Repeatedly crashes a single-node DHT and returns a description of any data loss or leftover files. */
 function loseIn(rounds: readonly Round[], seed: number, bug?: string): string | undefined {
   const table = new Table({ nodes: ['n1'], founders: ['n1'], options: { ...options, ...ALONE }, seed, bug })
   const possible = new Map<number, (string | undefined)[]>()
@@ -251,8 +253,8 @@ function loseIn(rounds: readonly Round[], seed: number, bug?: string): string | 
   return there.join() === needed.join() ? undefined : `there are ${there.join()}, and needed are ${needed.join()}`
 }
 
-describe('a node that loses its power between any two writes to its disk', () => {
-  test('has every value that it acknowledged, and no file that nobody needs', () => {
+describe('a node that loses power between any two disk writes', () => {
+  test('keeps every acknowledged value and no orphaned files', () => {
     fc.assert(
       fc.property(crashes, fc.integer({ min: 1, max: 1_000 }), (rounds, seed) => {
         expect(loseIn(rounds, seed)).toBeUndefined()
@@ -261,7 +263,7 @@ describe('a node that loses its power between any two writes to its disk', () =>
     )
   })
 
-  test.each(['unchecked-files', 'files-named-again'])('would not, with the planted bug %s', (bug) => {
+  test.each(['unchecked-files', 'files-named-again'])('fails that check with the planted bug %s', (bug) => {
     const found = fc.check(
       fc.property(crashes, fc.integer({ min: 1, max: 1_000 }), (rounds, seed) => {
         return loseIn(rounds, seed, bug) === undefined

@@ -14,15 +14,15 @@ function membersAt(table: Table, id: string): readonly string[] {
   return [...table.state(id).history.members.values()].map(({ uri }) => uri).sort()
 }
 
-/** On each of the keys one write, by whichever node. */
+/** Writes every key once, rotating through the given nodes. */
 function fill(table: Table, ids: readonly string[]): void {
   for (const [place, key] of KEYS.entries()) {
     expect(table.put(ids[place % ids.length]!, key, `value of ${key}`).status).toBe(200)
   }
 }
 
-describe('how many copies a ring keeps', () => {
-  test('is not for a node that joins to say: told otherwise it stays away, and says why', () => {
+describe('the replication settings of a ring', () => {
+  test('make a joining node with different settings exit with an explanation', () => {
     const table = new Table({ nodes: FOUNDERS, founders: FOUNDERS })
     table.join('n4', ONE_COPY)
     table.runFor(2_000)
@@ -33,7 +33,7 @@ describe('how many copies a ring keeps', () => {
   })
 
   for (const insistsOn of ['nothing', 'replicas'] as const) {
-    test(`is taken over by a node that was told ${insistsOn}, and outlives a restart`, () => {
+    test(`are adopted and persisted by a node that insists on ${insistsOn}`, () => {
       const table = new Table({ nodes: ['n1'], options: { ...TWO_COPIES, ownWrites: 2 } })
       table.runFor(200)
       for (const id of ['n2', 'n3', 'n4'])
@@ -50,20 +50,20 @@ describe('how many copies a ring keeps', () => {
     })
   }
 
-  test('keeps two rings apart that differ in it, whichever of them hears of the other', () => {
+  test('prevent two rings with different settings from merging', () => {
     const table = new Table({ nodes: ['n1'] })
     table.join('m1', { seeds: [], ...ONE_COPY })
     table.runFor(200)
     table.join('n2')
     table.join('m2', { seeds: ['m1', 'n1'], ...ONE_COPY })
     table.runFor(3_000)
-    // Told of both, it finds that one of them is not for it.
+    // m2 has seeds in both rings, so it either exits or joins the matching one.
     expect(table.world.node('m2').exitReason ?? membersAt(table, 'm2').join(' ')).toMatch(/ring of n1|m1 m2/)
     expect(membersAt(table, 'n1')).toEqual(['n1', 'n2'])
     expect(membersAt(table, 'm1')).not.toContain('n1')
   })
 
-  test('does not change when a member comes back with another configuration: it stays away until it has the former', () => {
+  test('make a member exit when it restarts with different settings', () => {
     let options: Partial<DhtOptions> = {}
     const table = new Table({ nodes: FOUNDERS, founders: FOUNDERS, optionsOf: (id) => (id === 'n3' ? options : {}) })
     fill(table, FOUNDERS)
@@ -77,14 +77,14 @@ describe('how many copies a ring keeps', () => {
 })
 
 describe('a ring that was set up by the first release', () => {
-  test('agrees on what its nodes were told, once they have heard of each other', () => {
+  test('agrees on its replication settings once the nodes have gossiped', () => {
     const table = new Table({ nodes: FOUNDERS, founders: FOUNDERS })
     expect(table.state('n1').hasAgreed).toBe(false)
     table.runFor(1_000)
     for (const id of FOUNDERS) expect(table.state(id).hasAgreed).toBe(true)
   })
 
-  test('goes on without a member that had been let in with other copies, which says why', () => {
+  test('continues without a member that has different settings', () => {
     const table = new Table({
       nodes: [...FOUNDERS, 'n4'],
       founders: [...FOUNDERS, 'n4'],
@@ -95,7 +95,7 @@ describe('a ring that was set up by the first release', () => {
     fill(table, FOUNDERS)
   })
 
-  test('is upgraded one node after the other: old and new learn from each other', () => {
+  test('keeps gossiping between old and new nodes during a rolling upgrade', () => {
     const ids = [...FOUNDERS, 'n4']
     const table = new Table({
       nodes: ids,
@@ -118,7 +118,7 @@ describe('a ring that was set up by the first release', () => {
   })
 })
 
-/** It says nothing of quorums, and its schemas refuse what does. */
+/** Imitates the first release, which sends no quorum fields and rejects messages that have them. */
 function firstRelease(machine: AnyMachine): AnyMachine {
   const inOldWords = (ctx: DhtContext): DhtContext =>
     new Proxy(ctx, {

@@ -12,7 +12,7 @@ function readsAnswered(readsAt: 'the owner' | 'any replica'): readonly number[] 
   return owners.map((owner) => table.state(owner).tally.readsAnswered)
 }
 
-test('reads of one key all go to its owner, or are shared by those that keep it', () => {
+test('readsAt sends all reads of a key to its owner or spreads them over its replicas', () => {
   expect(readsAnswered('the owner')).toEqual([3, 0, 0])
   expect(readsAnswered('any replica')).toEqual([1, 1, 1])
 })

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest'
 import { parseRequest } from '../../../nodes/dht/messages/requests.ts'
 
-describe('what comes over HTTP (DH-1)', () => {
-  test('is a request where it has what its type needs', () => {
+describe('parseRequest', () => {
+  test('accepts a request with the fields that its type requires', () => {
     expect(parseRequest({ type: 'GET', key: '9' }, 100)).toEqual({ request: { type: 'GET', key: '9' } })
     expect(parseRequest({ type: 'PUT', key: '', value: 'v' }, 100)).toEqual({
       request: { type: 'PUT', key: '', value: 'v' },
@@ -13,7 +13,7 @@ describe('what comes over HTTP (DH-1)', () => {
     })
   })
 
-  test('is refused with 400 and a sentence otherwise', () => {
+  test('rejects other bodies with status 400 and a message', () => {
     const bodies = [
       undefined,
       null,
@@ -34,7 +34,7 @@ describe('what comes over HTTP (DH-1)', () => {
     }
   })
 
-  test('is refused with 413 where key or value take more bytes than allowed, in UTF-8', () => {
+  test('rejects a key or value over the UTF-8 byte limit with status 413', () => {
     expect(parseRequest({ type: 'GET', key: 'é'.repeat(50) }, 100)).toHaveProperty('request')
     expect(parseRequest({ type: 'GET', key: 'é'.repeat(51) }, 100)).toMatchObject({ status: 413 })
     expect(parseRequest({ type: 'PUT', key: 'k', value: 'x'.repeat(101) }, 100)).toMatchObject({ status: 413 })

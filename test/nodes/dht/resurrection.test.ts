@@ -81,19 +81,19 @@ describe('a removed node that returns with its disk', () => {
     return table
   }
 
-  test('soon hands over its data, and deletions from before its removal still hold', () => {
+  test('hands over its data after a short absence without undoing deletions', () => {
     const table = returnAfter(800)
     expect(table.keysAt('n3')).toEqual([])
     expect(table.get('n1', 'k').status).toBe(404)
   })
 
-  test('late exits and hands over nothing', () => {
+  test('exits without a handover after a long absence', () => {
     const table = returnAfter(4_000)
     expect(table.world.node('n3').exitReason).toMatch(/could bring back deleted keys/)
     expect(table.get('n1', 'k').status).toBe(404)
   })
 
-  test('late hands over its data if the operator raises its retention period', () => {
+  test('hands over its data after a long absence if the retention period is raised', () => {
     expect(returnAfter(4_000, { collectAfterMs: 60_000 }).get('n1', 'k').values).toEqual(['old'])
   })
 })

@@ -4,8 +4,8 @@ import { executeRun } from '../../../explore/run/run.ts'
 import { dhtSchemas } from '../../../nodes/dht/messages/schemas.ts'
 import { dhtKv } from '../../../scenarios/dht-kv.ts'
 
-describe('what nodes of the table say to each other', () => {
-  test('fits the schemas, each message of a run in which nodes come, go and fail', () => {
+describe('the DHT protocol', () => {
+  test('passes schema validation throughout runs with joins, leaves and faults', () => {
     const settings = { ...dhtKv.defaults, operations: 60, durationMs: 6_000 }
     for (const seed of [3, 4]) {
       const plan = planRun(dhtKv, seed, settings)
@@ -20,7 +20,7 @@ describe('what nodes of the table say to each other', () => {
   })
 })
 
-describe('a word from outside is refused', () => {
+describe('the gossip schema rejects', () => {
   const event = {
     clock: 1,
     author: 'a',
@@ -37,12 +37,12 @@ describe('a word from outside is refused', () => {
   })
 
   test.each([
-    ['where a name would move a terminal', ack({ name: '\u001b[2J' })],
-    ['where a URL has blanks', ack({ uri: 'http://a b' })],
-    ['where a token is no place on the ring', ack({ tokens: ['0'.repeat(39)] })],
-    ['where a member has no token', ack({ tokens: [] })],
-    ['where it has more than it may', { ...(ack({}) as object), more: 1 }],
-    ['where it is nothing', undefined],
+    ['a name with terminal escape codes', ack({ name: '\u001b[2J' })],
+    ['a URL with spaces', ack({ uri: 'http://a b' })],
+    ['an invalid ring position', ack({ tokens: ['0'.repeat(39)] })],
+    ['a member without tokens', ack({ tokens: [] })],
+    ['an unknown field', { ...(ack({}) as object), more: 1 }],
+    ['an undefined message', undefined],
   ])('%s', (_what, message) => {
     expect(dhtSchemas.GossipAck.safeParse(ack({})).success).toBe(true)
     expect(dhtSchemas.GossipAck.safeParse(message).success).toBe(false)

@@ -5,8 +5,8 @@ function membersAt(table: Table, id: string): readonly string[] {
   return [...table.state(id).history.members.values()].map(({ uri }) => uri).sort()
 }
 
-describe('gossip goes to the seeds, too, though they are no members that a node knows', () => {
-  test('so rings that grew apart, as nobody could reach the other, become one', () => {
+describe('gossip to seeds that are not known members', () => {
+  test('merges rings that formed on different sides of a partition', () => {
     let isApart = true
     const table = new Table({ nodes: ['n1'] })
     table.world.rule(({ from, to }) => (isApart && isBetween(from, to) ? 'drop' : 'pass'))
@@ -21,7 +21,7 @@ describe('gossip goes to the seeds, too, though they are no members that a node 
   })
 })
 
-/** Between a ring whose nodes begin with one letter and that of another. */
+/** Whether the nodes belong to different rings, judging by the first letter of their names. */
 function isBetween(from: string, to: string): boolean {
   return /^[abmn]\d/.test(from) && /^[abmn]\d/.test(to) && from[0] !== to[0]
 }

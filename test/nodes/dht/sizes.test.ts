@@ -5,7 +5,7 @@ import { Table } from '../support/table.ts'
 const ONE_COPY = { replicas: 1, writeQuorum: 1, readQuorum: 1, ownWrites: 1 }
 const KEYS = Array.from({ length: 12 }, (_, place) => `key_${place + 1}`)
 
-/** How many items travel from now on, in messages of any type or of one. */
+/** Counts the items sent from now on, optionally only in the given message types. */
 function countedItems(table: Table, ...types: readonly string[]): { count: number } {
   const sent = { count: 0 }
   table.world.rule(({ message }) => {
@@ -18,8 +18,8 @@ function countedItems(table: Table, ...types: readonly string[]): { count: numbe
   return sent
 }
 
-describe('keys and values that are long', () => {
-  test('move a few at a time, so that no message is longer than it may be, and all arrive (DH-7)', () => {
+describe('large keys and values', () => {
+  test('are transferred in batches within the message size limit', () => {
     const options = { ...ONE_COPY, maxBytesPerMessage: 2_500 }
     const table = new Table({ nodes: ['n1'], options })
     table.runFor(200)
@@ -36,7 +36,7 @@ describe('keys and values that are long', () => {
     expect(Math.max(...moved)).toBe(2)
   })
 
-  test('are not sent again while the first answer is on its way, however long that takes (DH-7)', () => {
+  test('are rarely resent while a slow response is in flight', () => {
     const options = { ...ONE_COPY, maxBytesPerMessage: 2_500, requestTimeoutMs: 5_000, suspectAfterMs: 60_000 }
     const table = new Table({ nodes: ['n1'], options, latencyMs: 700 })
     table.runFor(200)
@@ -47,11 +47,11 @@ describe('keys and values that are long', () => {
     const moved = table.keysAt('n2').length
     expect(moved).toBeGreaterThan(4)
     expect([...table.keysAt('n1'), ...table.keysAt('n2')].sort()).toEqual([...KEYS].sort())
-    // Each comes once because n2 asks, once more as n1 gives up what is no longer its own, and a few for want of patience.
+    // Each item is sent once when n2 pulls it and once when n1 hands it over, plus a few retries.
     expect(sent.count).toBeLessThanOrEqual(3 * moved + 4)
   })
 
-  test('come to a new member about once, although every other member offers them', () => {
+  test('reach a new member about once, although every other member offers them', () => {
     const founders = ['n1', 'n2', 'n3']
     const table = new Table({ nodes: founders, founders, options: { maxItemsPerMessage: 4 } })
     const keys = Array.from({ length: 60 }, (_, place) => `key ${place}`)
@@ -64,7 +64,7 @@ describe('keys and values that are long', () => {
     expect(sent.count).toBeLessThan(1.5 * held)
   })
 
-  test('a replica that is down is told of a write a few times, later and later', () => {
+  test('are resent only a few times to a replica that is down', () => {
     const founders = ['n1', 'n2', 'n3']
     const table = new Table({ nodes: founders, founders, options: { requestTimeoutMs: 5_000 } })
     table.world.inject({ kind: 'kill', node: 'n3' })
@@ -74,7 +74,7 @@ describe('keys and values that are long', () => {
     expect(stored.count).toBeLessThan(10)
   })
 
-  test('are shown in pages that are not longer than a message may be, and deleted keys are not', () => {
+  test('are listed in pages within the message size limit, without deleted keys', () => {
     const table = new Table({ nodes: ['n1'], options: { ...ONE_COPY, maxBytesPerMessage: 2_500 } })
     table.runFor(200)
     for (const key of KEYS) table.put('n1', key, 'x'.repeat(1_000))
@@ -90,7 +90,7 @@ describe('keys and values that are long', () => {
     expect(seen.sort()).toEqual(KEYS.filter((key) => key !== 'key_7').sort())
   })
 
-  test('are shown shortened where one asks for it, and then a page has as many as it may', () => {
+  test('can be truncated in listings, so that more fit on a page', () => {
     const table = new Table({ nodes: ['n1'], options: { ...ONE_COPY, maxBytesPerMessage: 2_500 } })
     table.runFor(200)
     for (const key of KEYS) table.put('n1', `${key} ${'k'.repeat(1_000)}`, 'x'.repeat(1_000))
@@ -102,7 +102,7 @@ describe('keys and values that are long', () => {
     }
   })
 
-  test('are refused where a key would have more concurrent values than can travel (413), and one write mends it', () => {
+  test('are rejected with 413 when siblings would exceed the item limit, until a write merges them', () => {
     const table = new Table({ nodes: ['n1'], options: { ...ONE_COPY, maxItemBytes: 3_500 } })
     table.runFor(200)
     const blind = (value: string): number =>
@@ -115,7 +115,7 @@ describe('keys and values that are long', () => {
   })
 })
 
-test('a disk whose node is a member at one place does not start at another (DH-8)', () => {
+test("a member's disk cannot be started at another address", () => {
   const nodes = ['n1', 'n2', 'n3']
   const up = (uri: string): boolean => {
     const table = new Table({ nodes, founders: nodes, options: { uri } })

@@ -5,7 +5,7 @@ const FIVE = ['n1', 'n2', 'n3', 'n4', 'n5']
 const KEYS = Array.from({ length: 12 }, (_, place) => `key_${place + 1}`)
 const PAIRS = FIVE.flatMap((one, place) => FIVE.slice(place + 1).map((other) => [one, other] as const))
 
-/** Five nodes of which these are killed, just now. */
+/** A five-node DHT in which the `dead` nodes have just been killed. */
 function without(dead: readonly string[]): { readonly table: Table; readonly live: readonly string[] } {
   const table = new Table({ nodes: FIVE, founders: FIVE, options: { tokens: 4, requestTimeoutMs: 5_000 } })
   table.runFor(500)
@@ -26,7 +26,7 @@ describe('two of five nodes are killed', () => {
     }
   })
 
-  test('that a key is not there is said where enough replicas are left to know it, and only there', () => {
+  test('a missing key gives 404 only if enough of its replicas are up, and 503 otherwise', () => {
     for (const dead of PAIRS) {
       const { table, live } = without(dead)
       for (const [place, key] of KEYS.entries()) {
@@ -37,11 +37,11 @@ describe('two of five nodes are killed', () => {
     }
   })
 
-  test('what others took for them is neither lost nor denied when these come back and two others are killed', () => {
+  test('writes held by fallback replicas are not reported missing when the two return and two others die', () => {
     for (const dead of PAIRS) {
       const { table, live } = without(dead)
       for (const key of KEYS) expect(table.put(live[0]!, key, 'v').status).toBe(200)
-      // They hear nothing of it before they are asked.
+      // Keep the returning nodes from receiving the writes before the reads.
       table.world.rule(({ message }) => (message.type === 'Handover' || message.type === 'Compare' ? 'drop' : 'pass'))
       for (const node of live.slice(0, 2)) table.world.inject({ kind: 'kill', node })
       table.world.heal()
@@ -52,8 +52,8 @@ describe('two of five nodes are killed', () => {
   })
 })
 
-describe('who is to answer a request is gone', () => {
-  test('it goes to the next replica as soon as the connection breaks', () => {
+describe('when the coordinator of a key is unavailable', () => {
+  test('a request fails over as soon as the connection breaks', () => {
     for (const dead of ['n1', 'n2', 'n3']) {
       const nodes = ['n1', 'n2', 'n3']
       const table = new Table({ nodes, founders: nodes, options: { requestTimeoutMs: 5_000 } })
@@ -70,7 +70,7 @@ describe('who is to answer a request is gone', () => {
     }
   })
 
-  test('it goes there after a short wait, where the connection holds and nothing comes', () => {
+  test('a request fails over after a short wait if the connection stays open', () => {
     const nodes = ['n1', 'n2', 'n3']
     const table = new Table({ nodes, founders: nodes, options: { requestTimeoutMs: 5_000 } })
     table.put('n1', 'k', 'v')
@@ -83,7 +83,7 @@ describe('who is to answer a request is gone', () => {
     expect(table.world.nowMs - beganMs).toBeLessThan(1_200)
   })
 
-  test('no answer takes longer than a request may', () => {
+  test('every request is answered within the request timeout', () => {
     const nodes = ['n1', 'n2', 'n3']
     const table = new Table({ nodes, founders: nodes, options: { requestTimeoutMs: 2_000 } })
     table.runFor(500)

@@ -3,12 +3,12 @@ import { defaultDhtOptions } from '../../../nodes/dht/state/dht.ts'
 import { sha1OfText } from '../../../nodes/ring/sha1.ts'
 import { Table } from '../support/table.ts'
 
-/** The design as it was published has one copy of each key. */
+/** The published design keeps one replica of each key. */
 const ONE_COPY = { replicas: 1, writeQuorum: 1, readQuorum: 1, ownWrites: 1 }
 const KEYS = Array.from({ length: 20 }, (_, place) => `key_${place + 1}`)
 
-describe('a table that grows and shrinks, as in the published example', () => {
-  test('nodes join through a seed, keys move to them, and back when they leave (DH-1, DH-2, DH-3, DH-5, DH-6, DH-7)', () => {
+describe('a DHT that grows and shrinks, as in the published example', () => {
+  test('moves keys to nodes that join through a seed, and back when they leave', () => {
     const table = new Table({ nodes: ['n1'], options: ONE_COPY })
     table.runFor(200)
     expect(table.ask('n1', { type: 'EVENTS' }).events).toHaveLength(1)
@@ -25,7 +25,7 @@ describe('a table that grows and shrinks, as in the published example', () => {
 
     for (const key of KEYS.slice(0, 10)) expect(table.put('n1', key, `value of ${key}`).status).toBe(200)
     expect([...table.keysAt('n1'), ...table.keysAt('n2')].sort()).toEqual(KEYS.slice(0, 10).sort())
-    // What the first forwarded is what the second holds.
+    // n1 has forwarded exactly the keys that n2 holds.
     const forwarded = table.notes('n1', 'forwarding').map((detail) => (detail as { key: string }).key)
     expect(forwarded.sort()).toEqual(table.keysAt('n2'))
 
@@ -51,8 +51,8 @@ describe('a table that grows and shrinks, as in the published example', () => {
 
 const FOUNDERS = ['n1', 'n2', 'n3', 'n4']
 
-describe('a table of four', () => {
-  test('any node answers for any key: 200 with the value, 404 where there is none', () => {
+describe('a four-node DHT', () => {
+  test('serves any key on any node, with 404 for a missing key', () => {
     const table = new Table({ nodes: FOUNDERS, founders: FOUNDERS })
     expect(table.get('n1', 'k')).toMatchObject({ status: 404, isComplete: true })
     expect(table.put('n2', 'k', 'v').status).toBe(200)
@@ -61,7 +61,7 @@ describe('a table of four', () => {
     expect(table.get('n4', 'k').status).toBe(404)
   })
 
-  test('concurrent writes are both kept, shown together, and replaced together (DH-20)', () => {
+  test('keeps concurrent writes as siblings until a write with their context replaces them', () => {
     const table = new Table({ nodes: FOUNDERS, founders: FOUNDERS })
     table.put('n1', 'k', 'old')
     const { context } = table.get('n1', 'k')
@@ -73,7 +73,7 @@ describe('a table of four', () => {
     expect(table.get('n1', 'k').values).toEqual(['merged'])
   })
 
-  test('keys of a megabyte and of unusual Unicode are keys like any other; longer ones are refused', () => {
+  test('accepts 1 MiB keys and unusual Unicode, and rejects keys over the limit', () => {
     const table = new Table({ nodes: FOUNDERS, founders: FOUNDERS, options: { maxBytes: 2_000_000 } })
     for (const key of ['k'.repeat(1_048_576), '', 'ﷺ 𝄞 \u0000 e\u0301 \ud800']) {
       expect(table.put('n1', key, 'v').status).toBe(200)
@@ -82,7 +82,7 @@ describe('a table of four', () => {
     expect(table.put('n1', 'k'.repeat(2_000_001), 'v').status).toBe(413)
   })
 
-  test('a write succeeds while a replica is down, and a stand-in brings it there when it is back (DH-21)', () => {
+  test('accepts a write while replicas are down and delivers it by hinted handoff', () => {
     const table = new Table({ nodes: FOUNDERS, founders: FOUNDERS, options: { ownWrites: 1 } })
     const [, second, third] = ownersOf(table, 'k')
     for (const node of [second!, third!]) table.world.inject({ kind: 'kill', node })
@@ -95,16 +95,16 @@ describe('a table of four', () => {
     expect(table.keysAt(standIn)).toEqual([])
   })
 
-  test('with a strict quorum a write that too few keep is answered with 503', () => {
+  test('returns 503 for a write without enough owners under a strict quorum', () => {
     const table = new Table({ nodes: FOUNDERS, founders: FOUNDERS, options: { ownWrites: 2 } })
     const [first, second, third] = ownersOf(table, 'k')
     for (const node of [second!, third!]) table.world.inject({ kind: 'kill', node })
     expect(table.put(first!, 'k', 'v').status).toBe(503)
-    // And so is a read that could have missed one.
+    // A read that could miss a write fails too.
     expect(table.get(first!, 'k').status).toBe(503)
   })
 
-  test('a replica that missed a write finds out by comparing Merkle trees (DH-22)', () => {
+  test('repairs a replica that missed a write by comparing Merkle trees', () => {
     const table = new Table({ nodes: FOUNDERS, founders: FOUNDERS })
     const [first, , third] = ownersOf(table, 'k')
     table.world.rule(({ to, message }) => (to === third && message.type === 'Store' ? 'drop' : 'pass'))
@@ -114,7 +114,7 @@ describe('a table of four', () => {
     expect(table.keysAt(third!)).toEqual(['k'])
   })
 
-  test('a deletion is forgotten once everyone knows it and it is old enough', () => {
+  test('collects a tombstone once all replicas have it and it is old enough', () => {
     const table = new Table({ nodes: FOUNDERS, founders: FOUNDERS, options: { collectAfterMs: 1_000 } })
     table.put('n1', 'k', 'v')
     table.ask('n1', { type: 'DELETE', key: 'k' })
@@ -125,7 +125,7 @@ describe('a table of four', () => {
     expect(table.get('n1', 'k').status).toBe(404)
   })
 
-  test('silent members are suspected and stay members; an administrator gives a dead one up (DH-5, DH-23)', () => {
+  test('keeps suspected members until an administrator removes them', () => {
     const table = new Table({ nodes: FOUNDERS, founders: FOUNDERS })
     const dead = table.state('n4').identity.id
     table.runFor(500)
@@ -140,7 +140,7 @@ describe('a table of four', () => {
     for (const id of ['n1', 'n2', 'n3']) expect(table.state(id).history.members.size).toBe(3)
   })
 
-  test('who and where a node is outlives a restart; one whose disk was lost takes the place of the one it was', () => {
+  test("keeps a node's identity across a restart and replaces it after disk loss", () => {
     const table = new Table({ nodes: FOUNDERS, founders: FOUNDERS })
     table.put('n1', 'k', 'v')
     const before = table.state('n2').identity
@@ -160,7 +160,7 @@ describe('a table of four', () => {
     expect(table.get('n2', 'k').values).toEqual(['v'])
   })
 
-  test('each reconciles with another one every second, so that two that joined apart know each other (DH-6)', () => {
+  test('gossips about once per second, so that separately joined nodes discover each other', () => {
     const { gossipEveryMs } = defaultDhtOptions
     const table = new Table({ nodes: ['n1'], options: { gossipEveryMs } })
     table.runFor(200)
@@ -179,7 +179,7 @@ describe('a table of four', () => {
     }
   })
 
-  test('a node that joins takes a friendly name that nobody has, and keeps it over a restart (DH-10)', () => {
+  test('gives a joining node a unique friendly name that survives a restart', () => {
     const table = new Table({ nodes: ['n1'] })
     table.runFor(200)
     const ids = Array.from({ length: 14 }, (_, place) => `n${place + 2}`)
@@ -197,12 +197,12 @@ describe('a table of four', () => {
     expect(names()).toEqual(before)
   })
 
-  test('nodes that join at the same time have names that differ, at every node and in the history', () => {
+  test('shows distinct names for nodes that join concurrently', () => {
     const table = new Table({ nodes: ['n1'] })
     const ids = Array.from({ length: 30 }, (_, place) => `n${place + 2}`)
     for (const id of ids) table.join(id)
     table.runFor(3_000)
-    // Of forty names thirty that nobody compared are never all different.
+    // Thirty independent picks from forty names almost certainly collide.
     expect(new Set(ids.map((id) => table.state(id).identity.name)).size).toBeLessThan(30)
     const namesAt = (id: string) => table.ask(id, { type: 'RING' }).members!.map(({ name }) => name)
     expect(new Set(namesAt('n1')).size).toBe(31)
@@ -210,26 +210,26 @@ describe('a table of four', () => {
     expect(new Set(table.ask('n3', { type: 'EVENTS' }).events!.map(({ name }) => name)).size).toBe(31)
   })
 
-  test('a seed whose disk was lost begins a ring of its own, and is one member again once the two have met', () => {
-    // With this luck nobody gossips with it before it is asked to join.
+  test('reabsorbs a seed that lost its disk and started its own ring', () => {
+    // With this random seed, no node gossips with n1 before it is asked to join.
     const table = new Table({ nodes: FOUNDERS, founders: FOUNDERS, seed: 3 })
     table.world.inject({ kind: 'kill', node: 'n1', restartAfterMs: 50, disk: 'empty' })
     table.runFor(60)
-    // It is the only seed and knows nobody to ask.
+    // n1 is the only seed node, so it has no one to contact.
     expect(table.ask('n1', { type: 'JOIN' }).status).toBe(200)
     expect(table.state('n1').history.members.size).toBe(1)
     table.runFor(3_000)
     for (const id of FOUNDERS) expect(membersAt(table, id)).toEqual(FOUNDERS)
   })
 
-  test('a node that lost its disk and does not join takes down that the member it was is gone', () => {
+  test('removes the old identity of a node that lost its disk and does not rejoin', () => {
     const table = new Table({ nodes: FOUNDERS, founders: FOUNDERS })
     table.world.inject({ kind: 'kill', node: 'n2', restartAfterMs: 50, disk: 'empty' })
     table.runFor(3_000)
     for (const id of ['n1', 'n3', 'n4']) expect(membersAt(table, id)).toEqual(['n1', 'n3', 'n4'])
   })
 
-  test('an administrator makes a node a member again, by whichever node is asked (DH-5)', () => {
+  test('lets an administrator re-add a removed member through any node', () => {
     const table = new Table({ nodes: FOUNDERS, founders: FOUNDERS })
     table.put('n1', 'k', 'v')
     const member = [...table.state('n1').history.members.values()].find(({ uri }) => uri === 'n4')!
@@ -245,7 +245,7 @@ describe('a table of four', () => {
   })
 })
 
-/** Where the members are that the node knows of. */
+/** The addresses of the members that a node knows. */
 function membersAt(table: Table, id: string): readonly string[] {
   return [...table.state(id).history.members.values()].map(({ uri }) => uri).sort()
 }
@@ -255,8 +255,8 @@ function ownersOf(table: Table, key: string): readonly string[] {
   return table.ownersOf(up, sha1OfText(key))
 }
 
-describe('a table that nodes join while a member is down, so that no ring settles', () => {
-  test('serves every key at the older members, also one whose owners are all new or down', () => {
+describe('a DHT that cannot settle because nodes join while a member is down', () => {
+  test('serves every key from the older members, even if all its owners are new or down', () => {
     const founders = ['n1', 'n2', 'n3']
     const table = new Table({ nodes: founders, founders })
     for (const key of KEYS) table.put('n1', key, 'before')

@@ -6,7 +6,7 @@ import { DhtTranscript } from '../support/dht-transcript.ts'
 
 const folder = fileURLToPath(new URL('transcripts', import.meta.url))
 
-describe('transcripts of the hash table', () => {
+describe('DHT transcripts', () => {
   for (const file of readdirSync(folder).sort()) {
     const path = `${folder}/${file}`
     test(`${file}: ${titleOf(path)}`, () => {

@@ -11,8 +11,8 @@ const remove: DictionaryCommand = { action: 'delete', key }
 const set = (value: string): DictionaryCommand => ({ action: 'set', key, value })
 const cas = (expected: string | null, value: string): DictionaryCommand => ({ action: 'cas', key, expected, value })
 
-/** A history of one client that asks one thing after the other. */
-function inTurn(...calls: (readonly [command: DictionaryCommand, found: string | null])[]) {
+/** A sequential history of one client. */
+function sequentialHistory(...calls: (readonly [command: DictionaryCommand, found: string | null])[]) {
   return historyOf(...calls.map(([command, found], place) => ['c1', command, found, 2 * place, 2 * place + 1] as const))
 }
 
@@ -22,11 +22,11 @@ function answers(...commands: DictionaryCommand[]): unknown[] {
 }
 
 describe('a dictionary', () => {
-  test('answers every command with the value it found (RK-1, RK-24)', () => {
+  test('returns the previous value for every command', () => {
     expect(answers(get, set('a'), set('b'), get, remove, remove, get)).toEqual([null, null, 'a', 'b', 'b', null, null])
   })
 
-  test('compares and sets only where it finds what is expected; null expects no value (RK-24)', () => {
+  test('applies compare-and-set only on a match, where null means no value', () => {
     expect(answers(cas('a', 'b'), get, cas(null, 'a'), get, cas('b', 'c'), get, cas('a', 'd'), get)).toEqual([
       null,
       null,
@@ -39,7 +39,7 @@ describe('a dictionary', () => {
     ])
   })
 
-  test('refuses a value that is too long, given or expected, and takes one of the greatest length', () => {
+  test('enforces the length limit on both new and expected values', () => {
     const long = 'v'.repeat(MAX_VALUE_LENGTH + 1)
     for (const command of [set(long), cas(null, long), cas(long, 'a')]) {
       expect(dictionary.refusal(command)).toContain('a value may have at most')
@@ -48,7 +48,7 @@ describe('a dictionary', () => {
     expect(dictionary.refusal(remove)).toBeUndefined()
   })
 
-  test('takes from outside only what is a command', () => {
+  test('has a schema that rejects malformed commands', () => {
     expect(dictionaryCommandSchema.safeParse(cas(null, 'a')).success).toBe(true)
     expect(dictionaryCommandSchema.safeParse({ action: 'cas', key, value: 'a' }).success).toBe(false)
     expect(dictionaryCommandSchema.safeParse({ action: 'delete', key, value: 'a' }).success).toBe(false)
@@ -58,7 +58,7 @@ describe('a dictionary', () => {
 describe('the model of a dictionary', () => {
   const commands = [get, set('a'), set('b'), remove, cas(null, 'a'), cas('a', 'b'), cas('b', 'a')]
 
-  test('goes where the dictionary goes, and takes no other answer', () => {
+  test('makes the same transitions as the implementation and rejects other results', () => {
     for (const before of [null, 'a', 'b']) {
       for (const command of commands) {
         const data = new Map(before === null ? [] : [[key, before]])
@@ -72,18 +72,18 @@ describe('the model of a dictionary', () => {
     }
   })
 
-  test('sees a delete that was executed twice by its answer', () => {
-    const history = (last: string | null) => inTurn([set('a'), null], [remove, 'a'], [set('b'), last])
+  test('detects a deleted value that reappears', () => {
+    const history = (last: string | null) => sequentialHistory([set('a'), null], [remove, 'a'], [set('b'), last])
     expect(check(history('a'), dictionaryModel).verdict).toBe('violated')
     expect(check(history(null), dictionaryModel).verdict).toBe('ok')
   })
 
-  test('sees a compare and set that took effect and said that it did not', () => {
-    const history = inTurn([set('a'), null], [cas('b', 'c'), 'a'], [get, 'c'])
+  test('detects a compare-and-set that took effect despite a mismatch', () => {
+    const history = sequentialHistory([set('a'), null], [cas('b', 'c'), 'a'], [get, 'c'])
     expect(check(history, dictionaryModel)).toMatchObject({ verdict: 'violated' })
   })
 
-  test('tells operations in words', () => {
+  test('describes operations', () => {
     expect(dictionaryModel.describe(cas('a', 'b'), 'c')).toBe('compare and set x from "a" to "b" -> "c"')
     expect(dictionaryModel.describe(remove, null)).toBe('delete x -> null')
   })

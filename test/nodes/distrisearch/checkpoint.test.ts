@@ -12,14 +12,14 @@ function storeFile(path: string, upload: string): FileRequest {
   return { type: 'STORE FILE', file: { node: 'pc', path, upload, content } }
 }
 type Asked = readonly [atMs: number, node: string, request: FileRequest]
-/** More than one answer has room for. */
+/** More files than fit in one response. */
 const uploads = Array.from({ length: 120 }, (_, place) => `u${place}`)
 const stored: readonly Asked[] = uploads.flatMap((upload, place) => [
   [100 + place, 'n1', storePiece(upload)],
   [150 + place, 'n2', storeFile(`${upload}.txt`, upload)],
 ])
 
-/** Of five nodes that have these files: the answers to what is asked besides. Equal worlds number checkpoints alike. */
+/** Responses to extra requests on a five-node cluster with these files. Checkpoint ids repeat between calls. */
 function answersTo(...asked: readonly Asked[]): readonly FileAnswer[] {
   const options = { largeValueBytes: 2, collectAfterMs: 100, suspectAfterMs: 600, gossipEveryMs: 100 }
   const cluster = new SearchCluster(5, [...stored, ...asked], options)
@@ -34,7 +34,7 @@ describe('a checkpoint', () => {
     [550, 'n1', storeFile('u2.txt', 'later')],
   ]
 
-  test('stays as it was while its files are changed and deleted, and any node gives it', () => {
+  test('is unaffected by later changes and can be read from any node', () => {
     const checkpoint = answersTo(...changes)[0]!.checkpoint!
     const files = (after: string): FileRequest => ({ type: 'CHECKPOINT FILES', checkpoint, after })
     const piece = (upload: string): FileRequest => ({ type: 'CHECKPOINT PIECE', checkpoint, upload, hash })

@@ -8,7 +8,7 @@ const OPERATION = 2
 const PIECES = piecesOf(OPERATION).length
 const FILE = 'c1/birch.txt'
 
-/** What the client asks for when it is time to try again, after so many steps were done and one stayed unanswered. */
+/** The requests that the client resends when a step times out after `steps` successful ones. */
 function repeatedAfter(steps: number, input: SearchInput): string[] {
   const operations = [{ id: OPERATION, atMs: 0, input }]
   const machine = searchClient({ servers: ['n1', 'n2'], operations, serverTimeoutMs: 400, timeToRetryMs: 2_500 })
@@ -20,25 +20,25 @@ function repeatedAfter(steps: number, input: SearchInput): string[] {
   return client.fire('retry').map(({ message }) => (message['request'] as { type: string }).type)
 }
 
-describe('a client whose versions the node numbers', () => {
+describe('a client that lets the server assign versions', () => {
   const upload = { action: 'upload', file: FILE, isNumbered: false } as const
 
-  test('sends each piece again that went unanswered, as a piece is the same however often it arrives', () => {
+  test('resends unacknowledged chunks, which is idempotent', () => {
     expect(PIECES).toBeGreaterThan(1)
     for (let piece = 0; piece < PIECES; piece++) expect(repeatedAfter(piece, upload)).toEqual(['STORE PIECE'])
   })
 
-  test('sends no version again that may have arrived, as it would get a second number', () => {
+  test('never resends a file update, which could get a second version number', () => {
     expect(repeatedAfter(PIECES, upload)).toEqual([])
     expect(repeatedAfter(0, { ...upload, action: 'delete' })).toEqual([])
   })
 })
 
-test('a client that numbers its versions sends them again', () => {
+test('a client that assigns its own versions resends file updates', () => {
   expect(repeatedAfter(PIECES, { action: 'upload', file: FILE, isNumbered: true })).toEqual(['STORE FILE'])
 })
 
-test('a client waits for a node that is gone once in an operation, not at each of its steps', () => {
+test('a client times out on a dead node at most once per operation', () => {
   const input = { action: 'upload', file: FILE, isNumbered: true } as const
   const waits = Array.from({ length: 40 }, (_, id) => {
     const operations = [{ id, atMs: 0, input }]

@@ -11,7 +11,7 @@ const piece: FileRequest = { type: 'STORE PIECE', upload: 'u1', hash, bytes }
 const file: FileRequest = { type: 'STORE FILE', file: { node: 'pc', path: 'a', upload: 'u1', content, revision: 1 } }
 const search: FileRequest = { type: 'SEARCH', words: 'gull', limit: 10, isThorough: true }
 
-test('a gateway has the nodes carry out what clients ask, each in its turn', () => {
+test('a gateway forwards requests to the nodes round-robin', () => {
   const cluster = new SearchCluster(4, [
     [2_000, 'gateway', piece],
     [2_100, 'gateway', file],
@@ -26,7 +26,7 @@ test('a gateway has the nodes carry out what clients ask, each in its turn', () 
   expect(searches).toEqual([2, 2, 2, 2])
 })
 
-test.each(['kill', 'pause'] as const)('a gateway goes on with the other nodes after a %s of its seed', (kind) => {
+test.each(['kill', 'pause'] as const)('a gateway keeps using the other nodes after a %s of its seed', (kind) => {
   const asked = Array.from({ length: 12 }, (_, place) => [5_000 + 100 * place, 'gateway', search] as const)
   const cluster = new SearchCluster(4, [[2_000, 'gateway', piece], [2_100, 'gateway', file], ...asked])
   cluster.world.run(4_900)

@@ -11,13 +11,13 @@ function statusesAt(cluster: SearchCluster, id: string): readonly string[] {
   return [...services].map(([node, { status }]) => `${node} ${status}`).sort()
 }
 
-test('all nodes register, and each knows who is there', () => {
+test('all nodes register and see each other as healthy', () => {
   const cluster = new SearchCluster(5, [], ring)
   cluster.world.run(8_000)
   for (const id of ids) expect(statusesAt(cluster, id)).toEqual(ids.map((node) => `${node} HEALTHY`))
 })
 
-test('a node that is silent counts as down, until it is back', () => {
+test('an unresponsive node is marked down until it returns', () => {
   const cluster = new SearchCluster(5, [], ring)
   cluster.world.run(8_000)
   cluster.world.inject({ kind: 'kill', node: 'n5', restartAfterMs: 10_000 })
@@ -28,7 +28,7 @@ test('a node that is silent counts as down, until it is back', () => {
   expect(cluster.state('n4').roster.services.get('n5')!.epoch).toBe(2)
 })
 
-test('a coordinator that was replaced while it hung is refused', () => {
+test('a coordinator that was replaced while paused is fenced off', () => {
   const cluster = new SearchCluster(5, [], ring)
   cluster.world.run(8_000)
   const leader = ids.find((id) => cluster.state(id).control.server?.role === 'leader')!
@@ -39,7 +39,7 @@ test('a coordinator that was replaced while it hung is refused', () => {
   expect(ids.some((id) => cluster.state(id).tally.staleTokens > 0)).toBe(true)
 })
 
-test('the registry takes no report from a coordinator that was replaced, and no word of an earlier start', () => {
+test('the registry rejects stale coordinator tokens and stale node epochs', () => {
   const data = registry.empty()
   expect([registry.apply(data, { action: 'lead' }), registry.apply(data, { action: 'lead' })]).toEqual([1, 2])
   expect(registry.apply(data, { action: 'register', node: 'n1', epoch: 2, atMs: 5 })).toBe(true)
@@ -48,7 +48,7 @@ test('the registry takes no report from a coordinator that was replaced, and no 
   expect(data.services.get('n1')).toMatchObject({ epoch: 2, status: 'HEALTHY', failures: 0 })
 })
 
-test('how long a node was down outlives the coordinators that saw it', () => {
+test('recorded downtime survives a change of coordinator', () => {
   const asked = [90_000, 130_000].map((atMs) => [atMs, 'n4', { type: 'NODES' }] as const)
   const cluster = new SearchCluster(5, asked, ring)
   cluster.world.run(30_000)
@@ -61,17 +61,17 @@ test('how long a node was down outlives the coordinators that saw it', () => {
     return { ...record!, ...reliabilityOf(record!) }
   })
   expect(before).toMatchObject({ failures: 1, meanTimeToRepairMs: before!.downMs })
-  // It was down for 20 s, and is noticed to be back a moment later.
+  // The node was down for 20 s, and its return is noticed slightly later.
   expect(before!.downMs).toBeGreaterThan(19_000)
   expect(before!.downMs).toBeLessThan(22_000)
   expect(before!.meanTimeToFailureMs).toBeGreaterThan(65_000)
   expect(before!.availability).toBeCloseTo(before!.upMs / (before!.upMs + before!.downMs))
   expect(after!.downMs).toBe(before!.downMs)
-  // At most the last minute of a coordinator is lost with it.
+  // A failed coordinator loses at most one minute of recorded uptime.
   expect(after!.upMs).toBeGreaterThan(before!.upMs - 60_000 + 25_000)
 })
 
-test('a node that was never down is available all of the time, and has no mean time of anything', () => {
+test('a node that never failed has full availability and no mean times', () => {
   expect(reliabilityOf({ upMs: 5_000, downMs: 0, failures: 0 })).toEqual({
     availability: 1,
     meanTimeToFailureMs: null,

@@ -22,7 +22,7 @@ const find = (path: string): FileRequest => ({ type: 'FIND FILE', node: 'pc', pa
 const fetch = (name: string): FileRequest => ({ type: 'FETCH PIECE', upload: name, hash })
 
 describe('a file', () => {
-  test('is found by its words at any node, and given back piece by piece', () => {
+  test('can be searched and downloaded in chunks from any node', () => {
     const cluster = new SearchCluster(5, [
       [100, 'n1', piece('u1')],
       [200, 'n2', upload('birds/petrel.txt', 'seen before the storm', 'u1')],
@@ -38,7 +38,7 @@ describe('a file', () => {
     expect(fetched!.bytes).toEqual(bytes)
   })
 
-  test('is found as it was changed last, and its old pieces go', () => {
+  test('is found only in its latest version, and its old chunks are deleted', () => {
     const cluster = new SearchCluster(5, [
       [100, 'n1', piece('u1')],
       [200, 'n1', upload('a', 'one', 'u1')],
@@ -54,8 +54,8 @@ describe('a file', () => {
     expect(answers[6]!.status).toBe(404)
   })
 
-  test.each(['n1', 'n2', 'n3'])('is never given as %s has it, which missed its last change', (behind) => {
-    // One answer is enough for a read here. In a ring that changes, two may know as little.
+  test.each(['n1', 'n2', 'n3'])('is not served stale by %s after it missed the last update', (behind) => {
+    // A read quorum of 1 stands in for a changing ring, in which two replicas can both be stale.
     const other = behind === 'n1' ? 'n2' : 'n1'
     const asked = [
       [100, other, upload('a', 'one', 'u1', 1)],
@@ -72,7 +72,7 @@ describe('a file', () => {
     expect(found!.file).toMatchObject({ upload: 'u2' })
   })
 
-  test('that was deleted stays away, also where an older version comes late', () => {
+  test('stays deleted when an older version arrives late', () => {
     const cluster = new SearchCluster(5, [
       [100, 'n1', upload('a', 'one', 'u1', 1)],
       [200, 'n2', remove('a', 'u2')],
@@ -85,7 +85,7 @@ describe('a file', () => {
     expect(searched!.hits).toEqual([])
   })
 
-  test('is not kept where a piece is not what its hash says', () => {
+  test('is rejected when a chunk does not match its hash', () => {
     const wrong: FileRequest = { type: 'STORE PIECE', upload: 'u1', hash: hash.replace(/./g, '0'), bytes }
     expect(new SearchCluster(3, [[100, 'n1', wrong]]).answers(200)[0]).toMatchObject({ status: 400 })
   })
@@ -111,7 +111,7 @@ describe('a search', () => {
     }
   })
 
-  test('waits a few times for a member that lives and answers too late, and then asks others at once', () => {
+  test('stops waiting for a live but unresponsive member after a few timeouts', () => {
     const searches = Array.from({ length: 40 }, (_, place) => [1_000 + 150 * place, 'n1', search('same')] as const)
     const cluster = new SearchCluster(5, [...uploads, ...searches], { retryMs: 100 })
     const askedMs: number[] = []
@@ -122,13 +122,13 @@ describe('a search', () => {
     })
     const answers = cluster.answers(7_500).slice(uploads.length)
     expect(answers.map(({ hits, isWhole }) => [paths(hits), isWhole])).toEqual(searches.map(() => [files, true]))
-    // Three failures, and then a trial after every two seconds.
+    // Three failures open the circuit, followed by a probe every two seconds.
     const pausesMs = askedMs.slice(1).map((atMs, place) => atMs - askedMs[place]!)
     expect(pausesMs.filter((pauseMs) => pauseMs < 2_000)).toHaveLength(2)
     expect(askedMs.length).toBe(5)
   })
 
-  test('says who did not answer where that leaves a part of the ring out', () => {
+  test('lists the unresponsive nodes when its result is incomplete', () => {
     const cluster = new SearchCluster(5, [...uploads, [1_000, 'n1', search('same')]])
     cluster.world.run(990)
     for (const node of ['n3', 'n4', 'n5']) cluster.world.inject({ kind: 'kill', node })
@@ -137,9 +137,9 @@ describe('a search', () => {
     expect(answer.unanswered!.length).toBeGreaterThan(0)
   })
 
-  test('finds everything while a node that has started again takes in what it holds', () => {
+  test('is complete while a restarted node rebuilds its index', () => {
     const long = files.map((path, place) => [100 + place, 'n1', upload(path, 'same '.repeat(20_000), path)] as const)
-    // The first goes to a node that has only begun, the last to one that has all again.
+    // The first search arrives as the rebuild starts, and the second after it has finished.
     const searches = [3_000.5, 3_500].map((atMs) => [atMs, 'n2', search('same')] as const)
     const cluster = new SearchCluster(3, [...long, ...searches])
     cluster.world.run(2_000)
@@ -149,7 +149,7 @@ describe('a search', () => {
     expect(answers.map(({ unanswered }) => unanswered)).toEqual([['n2'], []])
   })
 
-  test('asks a third of the nodes where each keeps three arcs', () => {
+  test('contacts only a third of the nodes with three replicas and one token each', () => {
     const options = { tokens: 1, gossipEveryMs: 400 }
     const cluster = new SearchCluster(30, [[3_000, 'n1', search('same')]], options)
     const asked = new Set<string>()
@@ -163,8 +163,8 @@ describe('a search', () => {
   })
 })
 
-describe('the check that every replica finds what it holds', () => {
-  test('sees a file that the index lacks, and one that only the index has', () => {
+describe('the index consistency check', () => {
+  test('detects a file missing from the index and a file that exists only in the index', () => {
     const cluster = new SearchCluster(3, [
       [100, 'n1', piece('u1')],
       [200, 'n1', upload('a', 'one', 'u1')],

@@ -28,7 +28,7 @@ const fetched = hashes.map((hash): FileRequest => ({ type: 'FETCH PIECE', upload
 const FORGET_MS = 600
 const END_MS = 6_000
 
-/** Uploads in so many steps, each at its time, and says what became of the file, and of its pieces in the end. */
+/** Uploads three chunks and then the file at the given times, and returns their final statuses. */
 function upload(...atMs: readonly number[]) {
   const steps = atMs.map((ms, place) => [ms, 'n1', place < 3 ? store(place) : file] as const)
   const asked = [...steps, ...[find, ...fetched].map((request) => [END_MS, 'n2', request] as const)]
@@ -38,15 +38,15 @@ function upload(...atMs: readonly number[]) {
 }
 
 describe('an upload', () => {
-  test('that was given up takes no room, and is told so if it goes on after all', () => {
+  test('that is abandoned has its chunks deleted and is rejected if it resumes', () => {
     expect(upload(100, 110, 120, 5_000)).toEqual({ stored: 409, found: 404, pieces: [404, 404, 404] })
   })
 
-  test('that is finished in time stays for good', () => {
+  test('that finishes in time is kept', () => {
     expect(upload(100, 200, 300, 500)).toEqual({ stored: 200, found: 200, pieces: [200, 200, 200] })
   })
 
-  test('is kept whole or refused, however late its file comes', { timeout: 120_000 }, () => {
+  test('is either stored intact or rejected, however late it finishes', { timeout: 120_000 }, () => {
     const stored = new Set<unknown>()
     fc.assert(
       fc.property(fc.integer({ min: 600, max: 2_600 }), (lateMs) => {

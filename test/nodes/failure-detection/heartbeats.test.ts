@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { expectToHear, forget, heard, isSuspected, newHeartbeats } from '../../../nodes/failure-detection/heartbeats.ts'
 
 describe('heartbeats', () => {
-  test('a member is suspected once nothing new was heard of it for too long, and no longer when something is', () => {
+  test('a member is suspected after the timeout and cleared by its next heartbeat', () => {
     const heartbeats = newHeartbeats()
     heard(heartbeats, 'a', 100)
     expect(isSuspected(heartbeats, 'a', 1_100, 1_000)).toBe(false)
@@ -11,7 +11,7 @@ describe('heartbeats', () => {
     expect(isSuspected(heartbeats, 'a', 1_300, 1_000)).toBe(false)
   })
 
-  test('one that was never heard of is suspected, unless it is only now expected', () => {
+  test('an unknown member is suspected, but a newly expected one gets a grace period', () => {
     const heartbeats = newHeartbeats()
     expect(isSuspected(heartbeats, 'a', 100, 1_000)).toBe(true)
     expectToHear(heartbeats, 'a', 100)

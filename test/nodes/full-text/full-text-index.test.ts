@@ -14,7 +14,7 @@ function indexOf(...files: readonly IndexedFile[]) {
   return index
 }
 
-/** Of all files found, in the order of the result. */
+/** The ids of all hits, in result order. */
 function idsFor(index: ReturnType<typeof fullTextIndex>, words: string, more: Partial<SearchRequest> = {}) {
   return index.search({ words, limit: LIMIT, ...more }).hits.map(({ id }) => id)
 }
@@ -64,12 +64,12 @@ describe('words', () => {
     expect(idsFor(index, words)).toEqual(ids)
   })
 
-  test('a file is better found by its name than by its text, and by a rare word than by a common one', () => {
+  test('a match in the name ranks above a match in the text', () => {
     const found = indexOf(file('a', 'a budget'), file('b', 'see the file', { name: 'Budget 2026.pdf' }))
     expect(idsFor(found, 'budget')).toEqual(['b', 'a'])
   })
 
-  test('files that are found equally well come by their id, in whatever order they were added', () => {
+  test('ties are ordered by id, regardless of insertion order', () => {
     const ids = ['n1:c', 'n1:a', 'n2:b', 'n1:B']
     for (const order of [ids, [...ids].reverse()]) {
       const added = indexOf(...order.map((id) => file(id, 'the same', { name: 'same.txt' })))
@@ -95,31 +95,31 @@ describe('filters', () => {
     [{ folder: 'work' }, ['a', 'b']],
     [{ folder: 'work/2026' }, ['b']],
     [{ folder: '' }, ['a', 'b', 'c']],
-  ])('%j leaves %j', (filter, ids) => {
+  ])('%j selects %j', (filter, ids) => {
     expect(idsFor(index, 'report', filter)).toEqual(ids)
     expect(idsFor(index, '', filter)).toEqual(ids)
   })
 
-  test('the limit cuts the hits, not their number', () => {
+  test('the limit truncates the hits but not the total', () => {
     expect(index.search({ words: 'report', limit: 2 })).toMatchObject({ hits: [{ id: 'a' }, { id: 'b' }], total: 3 })
     expect(index.search({ words: 'report', limit: -1 })).toMatchObject({ hits: [], total: 3 })
   })
 })
 
 describe('changes', () => {
-  test('a file that is added again is found by its new words alone', () => {
+  test('adding a file again replaces its indexed words', () => {
     const index = indexOf(file('a', 'old words'), file('a', 'new words'))
     expect([index.size, idsFor(index, 'old'), idsFor(index, 'new')]).toEqual([1, [], ['a']])
   })
 
-  test('a removed file is gone, and one that was never there changes nothing', () => {
+  test('removing a file drops it, and removing an unknown file does nothing', () => {
     const index = indexOf(file('a', 'words'), file('b', 'words'))
     index.remove('a')
     index.remove('ghost')
     expect([index.size, idsFor(index, 'words')]).toEqual([1, ['b']])
   })
 
-  test('the index of a map is made once, and that of its copy finds the same with the same scores', () => {
+  test('the index is cached per map, and a rebuilt index gives the same scores', () => {
     const files = new Map<string, IndexedFile>()
     const index = fullTextIndex(files)
     for (const id of ['c', 'a', 'b', 'd'])
@@ -132,7 +132,7 @@ describe('changes', () => {
   })
 })
 
-/** Words of few letters, some of them the same to a search, so that texts and requests meet. */
+/** A few short words, some equal after folding, so that queries often match. */
 const word = fc.constantFrom('a', 'A', 'á', 'ab', 'Ab', 'ñu', 'nu', 'abc', 'e\u0301a', 'ea', 'constructor')
 const sign = fc.constantFrom(' ', ', ', '\n', '-', ' ¿', '…', '🎉', ' \u0301')
 const text = fc.array(fc.tuple(word, sign), { maxLength: 12 }).map((parts) => parts.flat().join(''))
@@ -146,7 +146,7 @@ function plainWords(written: string): readonly string[] {
   return plain.match(/[a-z]+/g) ?? []
 }
 
-/** Looks at each place of the text, as the words of the request say it. */
+/** A naive reference search that tries the phrase at every position. */
 function naivelyFinds(written: string, { words, isPrefix }: { words: readonly string[]; isPrefix: boolean }): boolean {
   const [there, wanted] = [plainWords(written), words.flatMap(plainWords)]
   return there.some((_, from) =>
@@ -157,8 +157,8 @@ function naivelyFinds(written: string, { words, isPrefix }: { words: readonly st
   )
 }
 
-describe('whatever the files and the request', () => {
-  test('the same files are found as by a naive search, also after changes', () => {
+describe('for arbitrary files and queries', () => {
+  test('the results match a naive search, even after changes', () => {
     fc.assert(
       fc.property(files, files, fc.array(phrase, { minLength: 1, maxLength: 3 }), (first, later, phrases) => {
         const index = indexOf(...first, ...later)
@@ -173,7 +173,7 @@ describe('whatever the files and the request', () => {
     )
   })
 
-  test('each mark of a snippet stands on words that were looked for', () => {
+  test('every highlight covers a query word', () => {
     fc.assert(
       fc.property(files, word, (all, wanted) => {
         for (const { snippet, marked } of indexOf(...all).search({ words: wanted, limit: LIMIT }).hits) {
@@ -185,7 +185,7 @@ describe('whatever the files and the request', () => {
     )
   })
 
-  test('no request throws, and none is read as a pattern', () => {
+  test('no query throws or is treated as a regular expression', () => {
     const index = indexOf(file('a', 'a (b|c)* [d] \\w $1 \ud83d'), file('b', 'b'))
     const typed = fc.oneof(fc.string({ unit: 'binary', maxLength: 40 }), fc.stringMatching(/^["*()[\]\\|+?.^$ abw-]*$/))
     fc.assert(
@@ -199,7 +199,7 @@ describe('whatever the files and the request', () => {
     expect(idsFor(index, '(b|c)*')).toEqual(['a'])
   })
 
-  test('of a request as long as a book, the first 32 words count', () => {
+  test('only the first 32 words of a very long query are used', () => {
     const book = Array.from({ length: 100_000 }, (_, place) => `word${place}`)
     const index = indexOf(file('whole', book.join(' ')), file('part', book.slice(0, 31).join(' ')))
     const typed = `"${book.join(' ')}"`

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { patternOf, queryOf } from '../../../nodes/full-text/query.ts'
 import { snippetOf } from '../../../nodes/full-text/snippet.ts'
 
-/** The snippet with its marks in brackets. */
+/** The snippet with its highlights in brackets. */
 function shown(text: string, words: string): string {
   const { snippet, marked } = snippetOf(text, queryOf(words).terms.map(patternOf))
   return [...marked].reverse().reduce((all, [from, to]) => {
@@ -14,7 +14,7 @@ test('a short text is shown whole, on one line', () => {
   expect(shown('  The\n\tCafé <b>is</b> open ', 'cafe open')).toBe('The [Café] <b>is</b> [open]')
 })
 
-test('of a long text the part is shown that has most of the words, without halves of words', () => {
+test('a long text is cut at word boundaries around the most matches', () => {
   const filling = 'nothing to see here, '.repeat(30)
   const text = `A lone cat. ${filling}The cat sat on a red mat. ${filling}`
   const snippet = shown(text, 'cat "red mat"')
@@ -23,11 +23,11 @@ test('of a long text the part is shown that has most of the words, without halve
   expect(text).toContain(snippet.replaceAll(/[[\]]/g, ''))
 })
 
-test('where none of the words is in the text, it begins at its beginning', () => {
+test('a text without matches is shown from its start', () => {
   expect(shown('Dear all, '.repeat(50), 'budget')).toMatch(/^Dear all, .*all,$/)
 })
 
-test('marks that touch or overlap are one', () => {
+test('adjacent or overlapping highlights are merged', () => {
   expect(shown('the red mat', '"the red" "red mat" mat*')).toBe('[the red mat]')
 })
 

@@ -14,18 +14,18 @@ const RECORD = fc.record({
   version: fc.integer({ min: 1, max: 4 }),
 })
 
-/** What an owner told at one version is always the same. */
-function recordsOf(told: readonly { owner: string; generation: number; version: number }[]): GossipRecords<string> {
+/** The content of a record is determined by its generation and version. */
+function recordsOf(versions: readonly { owner: string; generation: number; version: number }[]): GossipRecords<string> {
   const records: GossipRecords<string> = new Map()
   mergeRecords(
     records,
-    told.map((record): GossipRecord<string> => ({ ...record, content: `${record.generation}.${record.version}` })),
+    versions.map((record): GossipRecord<string> => ({ ...record, content: `${record.generation}.${record.version}` })),
   )
   return records
 }
 
 describe('records that spread by gossip', () => {
-  test('after one push and pull both know the latest of each owner', () => {
+  test('converge on the latest version per owner after one push and pull', () => {
     fc.assert(
       fc.property(fc.array(RECORD, { maxLength: 12 }), fc.array(RECORD, { maxLength: 12 }), (one, other) => {
         const [left, right] = [recordsOf(one), recordsOf(other)]
@@ -40,7 +40,7 @@ describe('records that spread by gossip', () => {
     )
   })
 
-  test('an owner that starts again counts as newer than all it told before', () => {
+  test('from a restarted owner supersede all its earlier records', () => {
     const records = recordsOf([{ owner: 'a', generation: 1, version: 99 }])
     expect(mergeRecords(records, [{ owner: 'a', generation: 2, version: 1, content: 'again' }])).toHaveLength(1)
     expect(mergeRecords(records, [{ owner: 'a', generation: 1, version: 100, content: 'late' }])).toEqual([])

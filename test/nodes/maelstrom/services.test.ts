@@ -3,16 +3,16 @@ import { maelstromServices } from '../../../nodes/maelstrom/services/index.ts'
 import type { Body } from '../../../nodes/maelstrom/messages.ts'
 import { randomStream } from '../../../sim/random/random.ts'
 
-/** Asks a service, and gives its answers. */
+/** Returns a function that sends a request to the service and returns its response. */
 function service(name: string, seed = 1) {
   const machine = maelstromServices[name]!()
   const random = randomStream(seed, 'service')
-  let said: Body | undefined
+  let response: Body | undefined
   const state = machine.start({ random })
   return (request: Body, from = 'n0'): Body | undefined => {
-    said = undefined
-    machine.onMessage(state, { random, send: (_to: string, body: Body) => (said = body) }, from, request)
-    return said
+    response = undefined
+    machine.onMessage(state, { random, send: (_to: string, body: Body) => (response = body) }, from, request)
+    return response
   }
 }
 
@@ -20,7 +20,7 @@ const read = { type: 'read', key: 'x', msg_id: 7 }
 const write = (value: number): Body => ({ type: 'write', key: 'x', value })
 const cas = (from: number, to: number): Body => ({ type: 'cas', key: 'x', from, to })
 
-test('lin-kv reads what was written last, and sets what it has compared', () => {
+test('lin-kv supports read, write and compare-and-set', () => {
   const ask = service('lin-kv')
   expect(ask(read)).toMatchObject({ type: 'error', code: 20, in_reply_to: 7 })
   expect(ask(cas(1, 2))).toMatchObject({ type: 'error', code: 20 })
@@ -30,7 +30,7 @@ test('lin-kv reads what was written last, and sets what it has compared', () => 
   expect(ask(read)).toEqual({ type: 'read_ok', value: 4, in_reply_to: 7 })
 })
 
-test('seq-kv may show others the past, and nobody an older one than before', () => {
+test('seq-kv may return stale values but never goes backwards for a client', () => {
   const ask = service('seq-kv')
   for (let value = 1; value <= 20; value++) ask(write(value), 'n0')
   expect(ask(read, 'n0')).toMatchObject({ value: 20 })
@@ -40,7 +40,7 @@ test('seq-kv may show others the past, and nobody an older one than before', () 
   expect(ask(cas(20, 21), 'n2')).toEqual({ type: 'cas_ok' })
 })
 
-test('lww-kv forgets that something was written until its replicas have met', () => {
+test('lww-kv may return different values from different replicas', () => {
   const ask = service('lww-kv')
   expect(ask({ ...cas(1, 2), create_if_not_exists: true })).toMatchObject({ code: 20 })
   ask(write(1))
@@ -50,7 +50,7 @@ test('lww-kv forgets that something was written until its replicas have met', ()
   expect(ask(read)).toMatchObject({ type: 'read_ok' })
 })
 
-test('lin-tso counts', () => {
+test('lin-tso returns increasing timestamps', () => {
   const ask = service('lin-tso')
   expect([1, 2, 3].map(() => ask({ type: 'ts' })!['ts'])).toEqual([0, 1, 2])
   expect(ask(read)).toBeUndefined()

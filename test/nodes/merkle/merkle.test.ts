@@ -16,7 +16,7 @@ function entriesOf(contents: Record<string, string>): readonly MerkleEntry[] {
   return Object.entries(contents).sort(([one], [other]) => (one < other ? -1 : 1))
 }
 
-/** Both sides in turn, as messages would go; what each finds that it wants, and gives. */
+/** Runs the exchange between two sides. Returns the differing positions and the number of parts sent. */
 function compareSides(
   one: readonly MerkleEntry[],
   other: readonly MerkleEntry[],
@@ -43,7 +43,7 @@ function compareSides(
 }
 
 describe('a Merkle tree', () => {
-  test('shows two sides just what differs, whatever each holds', () => {
+  test('finds exactly the differences between two sides', () => {
     fc.assert(
       fc.property(CONTENTS, CONTENTS, (one, other) => {
         const differing = new Set(
@@ -55,12 +55,12 @@ describe('a Merkle tree', () => {
     )
   })
 
-  test('compares one digest where both hold the same', () => {
+  test('exchanges a single digest when both sides are equal', () => {
     const entries = entriesOf({ '0a': 'x', '0b': 'y', '1c': 'z' })
     expect(compareSides(entries, entries)).toEqual({ found: new Set(), parts: 1 })
   })
 
-  test('compares a path, and not everything, where one thing of many differs', () => {
+  test('exchanges only one path when one of many entries differs', () => {
     const places = Array.from({ length: 2_000 }, (_, place) =>
       ((place * 8_191) & 0xfffff).toString(16).padStart(5, '0'),
     )
@@ -71,7 +71,7 @@ describe('a Merkle tree', () => {
     expect(parts).toBeLessThan(60)
   })
 
-  test('two equal things that are both missing do not cancel out', () => {
+  test('does not let two entries with equal digests cancel out', () => {
     const both = entriesOf({ '0a': 'same', '0b': 'same' })
     expect(merkleDigest(both, '')).not.toBe(merkleDigest([], ''))
     expect(merkleDigest(both.slice(1), '')).not.toBe(merkleDigest(both.slice(0, 1), ''))

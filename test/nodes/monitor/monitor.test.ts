@@ -3,8 +3,8 @@ import { defaultMonitorOptions } from '../../../nodes/monitor/state/monitor.ts'
 import { talliesOf, triesOf } from '../../../nodes/monitor/state/tallies.ts'
 import { WatchedPipeline } from './watched-pipeline.ts'
 
-describe('monitors elect a leader (CS-15)', () => {
-  test('the highest leads; the next one while it is away; and the highest again once it is back', () => {
+describe('leader election among monitors', () => {
+  test('the highest running monitor leads and takes over again after a restart', () => {
     const pipeline = new WatchedPipeline()
     pipeline.world.run(3_000)
     expect(pipeline.leaders).toEqual(['m3'])
@@ -16,7 +16,7 @@ describe('monitors elect a leader (CS-15)', () => {
     expect(pipeline.monitor('m1').leader).toBe('m3')
   })
 
-  test('a partition has a leader on each side, and its end leaves one, in a later epoch than both', () => {
+  test('a partition has a leader on each side, and healing leaves one in a higher epoch', () => {
     const pipeline = new WatchedPipeline()
     pipeline.world.run(3_000)
     pipeline.world.inject({
@@ -35,7 +35,7 @@ describe('monitors elect a leader (CS-15)', () => {
     expect(pipeline.monitor('m3').epoch).toBeGreaterThan(Math.max(...epochs))
   })
 
-  test('a monitor that hears only some of the others lets the highest of them decide', () => {
+  test('a partial partition does not produce a second leader', () => {
     const pipeline = new WatchedPipeline()
     pipeline.world.inject({ kind: 'partition', groups: [['m1'], ['m3']], forMs: Infinity })
     pipeline.world.run(60_000)
@@ -44,7 +44,7 @@ describe('monitors elect a leader (CS-15)', () => {
   })
 })
 
-describe('the leading monitor revives nodes (CS-16, CS-17)', () => {
+describe('the leading monitor restarts nodes', () => {
   test.each(['crashes', 'hangs'] as const)('a worker that %s runs again within 25 seconds', (trouble) => {
     const pipeline = new WatchedPipeline({}, trouble === 'hangs' ? [['w1', 'hang']] : [])
     pipeline.world.run(500)
@@ -56,7 +56,7 @@ describe('the leading monitor revives nodes (CS-16, CS-17)', () => {
     expect(pipeline.notes('revives a node')).toHaveLength(1)
   })
 
-  test('a worker that nobody reaches is left alone, and goes on where it was', () => {
+  test('an unreachable worker is not restarted', () => {
     const pipeline = new WatchedPipeline()
     pipeline.world.run(3_000)
     pipeline.world.inject({ kind: 'partition', groups: [['m1', 'm2', 'm3', 'w2'], ['w1']], forMs: 60_000 })
@@ -66,7 +66,7 @@ describe('the leading monitor revives nodes (CS-16, CS-17)', () => {
     expect(pipeline.process('w1')).toMatchObject({ hangs: false, startedBy: 'itself' })
   })
 
-  test('a worker that ends again and again is given up, and the next leader keeps to that', () => {
+  test('a crash-looping worker is given up, even by the next leader', () => {
     const pipeline = new WatchedPipeline({}, [['w1', 'break']])
     pipeline.world.run(600_000)
     const revivals = pipeline.notes('revives a node')
@@ -80,7 +80,7 @@ describe('the leading monitor revives nodes (CS-16, CS-17)', () => {
     expect(pipeline.notes('gives a node up').map(({ by }) => by)).toEqual(['m3', 'm2'])
   })
 
-  test('a worker that is up for long is counted anew, also by a monitor that lost its power', () => {
+  test("a long uptime resets the restart count, which survives a monitor's power loss", () => {
     const pipeline = new WatchedPipeline()
     pipeline.world.run(500)
     pipeline.world.inject({ kind: 'kill', node: 'w1', restartAfterMs: 100 })
@@ -97,7 +97,7 @@ describe('the leading monitor revives nodes (CS-16, CS-17)', () => {
     })
   })
 
-  test('that a worker was up for long says nothing of the one that has replaced it since', () => {
+  test('a late health reply from the old process does not reset the count of its replacement', () => {
     const pipeline = new WatchedPipeline()
     const { world } = pipeline
     world.run(99_000)
@@ -105,7 +105,7 @@ describe('the leading monitor revives nodes (CS-16, CS-17)', () => {
       const isLate = message.type === 'StopProcess' || (from === 'w1' && message.type === 'health/Ok')
       return isLate ? 'hold' : 'pass'
     })
-    // Three answers are missing by then, and a fourth is waited for.
+    // By then three checks have failed and a fourth is pending.
     world.run(115_500)
     world.release(({ message }) => message.type === 'StopProcess')
     world.run(115_600)
@@ -115,7 +115,7 @@ describe('the leading monitor revives nodes (CS-16, CS-17)', () => {
     expect(triesOf(pipeline.monitor('m3').tallies, 'w1')).toBe(1)
   })
 
-  test('revivals by a leader that was cut off count, also where another leader saw the node well before them', () => {
+  test('restarts by a partitioned leader count even if another leader has reset its own count', () => {
     const byTwo = talliesOf([
       { node: 'w1', by: 'm2', revivals: 1, settled: 1 },
       { node: 'w1', by: 'm3', revivals: 3, settled: 0 },

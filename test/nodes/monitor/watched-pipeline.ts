@@ -61,7 +61,7 @@ export class WatchedPipeline {
     return MONITORS.filter((id) => monitorState(this.world.node(id))?.standing === 'leading')
   }
 
-  /** Who wrote the note, when, and what about, in order. */
+  /** The time, node and detail of each note with this name. */
   notes(event: string): readonly { readonly atMs: number; readonly by: string; readonly detail: unknown }[] {
     return this.world.trace!.events.flatMap(({ atUs, node, notes = [] }) =>
       notes.filter((note) => note.event === event).map(({ detail }) => ({ atMs: atUs / 1000, by: node!, detail })),

@@ -13,8 +13,8 @@ function heardAfter(gapsMs: readonly number[], memory = MEMORY): Arrivals {
 }
 
 describe('the φ accrual failure detector', () => {
-  test('waits until a living node is silent for so long only once in 10^φ times', () => {
-    // Gaps of 90 and 110 deviate by 10; the chances are those of a normal distribution.
+  test('times out a live node with probability 10^-φ', () => {
+    // Gaps of 90 and 110 ms have a standard deviation of 10. The probabilities are normal distribution tails.
     const arrivals = heardAfter(Array.from({ length: 20 }, (_, place) => (place % 2 === 0 ? 90 : 110)))
     for (const [deviations, chance] of [
       [1, 0.158655],
@@ -27,7 +27,7 @@ describe('the φ accrual failure detector', () => {
     }
   })
 
-  test('waits longer for a higher φ, and never less than for the usual gap', () => {
+  test('waits longer for a higher φ, and never less than the mean gap', () => {
     fc.assert(
       fc.property(gaps, fc.double({ min: 0, max: 16, noNaN: true }), (all, threshold) => {
         const arrivals = heardAfter(all)
@@ -45,7 +45,7 @@ describe('the φ accrual failure detector', () => {
     expect(silenceMs(irregular, 8, MEMORY)).toBeCloseTo(437, -1)
   })
 
-  test('does not suspect a perfectly regular node for a moment of delay, as it would without a least deviation', () => {
+  test('uses a minimum deviation, so that a perfectly regular node survives a small delay', () => {
     const regular = Array.from({ length: 20 }, () => 100)
     const waitMs = (leastDeviationMs: number): number => {
       const memory = { ...MEMORY, leastDeviationMs }
@@ -55,7 +55,7 @@ describe('the φ accrual failure detector', () => {
     expect(waitMs(1e-3)).toBeLessThan(100.01)
   })
 
-  test('forgets gaps that are long past, and never learns a silence for which the node was suspected', () => {
+  test('forgets old gaps and ignores gaps during which the node was suspected', () => {
     const arrivals = heardAfter([5_000, ...Array.from({ length: 20 }, () => 100)])
     expect(silenceMs(arrivals, 8, MEMORY)).toBeLessThan(150)
     noteArrival(arrivals, arrivals.lastMs + 60_000, MEMORY, false)

@@ -8,7 +8,7 @@ import { confirmed, newConfirms, whenConfirmed } from '../../../nodes/pipeline/w
 
 const batch = { kind: 'batch' as const, session: 's', epoch: 1, from: 'sold', lane: 0, sequence: 3 }
 
-test('rows go through a queue as they are', () => {
+test('rows round-trip through batch encoding', () => {
   const cell = fc.oneof(
     fc.string({ unit: 'grapheme' }),
     fc.integer(),
@@ -26,7 +26,7 @@ test('rows go through a queue as they are', () => {
   )
 })
 
-test('a thousand rows of a sale take less than a third of their JSON', () => {
+test('1,000 encoded rows take less than a third of their JSON size', () => {
   const rows = Array.from({ length: 1_000 }, (_, place) => ({
     store: place % 10,
     user: place * 7,
@@ -35,11 +35,11 @@ test('a thousand rows of a sale take less than a third of their JSON', () => {
   expect(encodeParcel({ ...batch, rows }).length * 3).toBeLessThan(JSON.stringify(rows).length)
 })
 
-test('rows with other fields than those before them are a mistake of the pipeline', () => {
+test('encoding throws when rows have different fields', () => {
   expect(() => encodeParcel({ ...batch, rows: [{ a: 1 }, { a: 1, b: 2 }] })).toThrow('the same fields')
 })
 
-test('bytes that are no parcel are told from one', () => {
+test('decoding rejects random bytes and malformed parcels', () => {
   fc.assert(
     fc.property(fc.uint8Array(), (bytes) => readParcel(bytes) === undefined),
     { seed: 1, numRuns: 300 },
@@ -50,22 +50,22 @@ test('bytes that are no parcel are told from one', () => {
   for (const changed of wrong) expect(readParcel(encodePlain({ ...parcel, ...changed }))).toBeUndefined()
 })
 
-test('a column that only claims a length makes no rows, however many it claims', () => {
+test('decoding rejects a column that only has a length field', () => {
   for (const length of [3, 1e9, 1e15])
     expect(readParcel(encodePlain({ ...batch, rows: { fields: ['a'], columns: [{ length }] } }))).toBeUndefined()
 })
 
-test('columns of unequal length make no rows', () => {
+test('decoding rejects columns of unequal length', () => {
   const rows = { fields: ['a', 'b'], columns: [new Uint8Array(1_000), []] }
   expect(readParcel(encodePlain({ ...batch, rows }))).toBeUndefined()
 })
 
-test('a batch has one name, whoever derives it', () => {
+test('the name of a batch depends on its position, not its rows', () => {
   expect(nameOf({ ...batch, rows: [{ a: 1 }] })).toBe(nameOf({ ...batch, rows: [] }))
   expect(nameOf({ ...batch, lane: 1, rows: [] })).not.toBe(nameOf({ ...batch, rows: [] }))
 })
 
-test('a lane is whole when as many batches have come as there are, in any order', () => {
+test('a lane is complete once all its batches have arrived, in any order', () => {
   const orders = fc.uniqueArray(fc.integer({ min: 0, max: 9 }), { minLength: 10, maxLength: 10 })
   fc.assert(
     fc.property(orders, fc.integer({ min: 0, max: 9 }), (order, endAfter) => {
@@ -84,7 +84,7 @@ test('a lane is whole when as many batches have come as there are, in any order'
   )
 })
 
-test('what waits for several messages is due with the last of them, also where two wait for the same', () => {
+test('a confirm group completes with its last message, even when groups share messages', () => {
   const message = (messageId: string) => ({ exchange: '', routingKey: 'q', messageId, body: new Uint8Array() })
   const confirms = newConfirms<string>()
   whenConfirmed(confirms, ['a', 'b'].map(message), 'first')
@@ -94,7 +94,7 @@ test('what waits for several messages is due with the last of them, also where t
   expect([confirms.groups.size, confirms.groupsOf.size]).toEqual([0, 0])
 })
 
-test('a batch is the same message when it is derived again, and another one in another epoch', () => {
+test('the message id of a batch is deterministic and differs between epochs', () => {
   const idIn = (epoch: number) => publishedTo('sums', { ...batch, epoch, rows: [] }).messageId
   expect(idIn(1)).toBe(idIn(1))
   expect(idIn(2)).not.toBe(idIn(1))

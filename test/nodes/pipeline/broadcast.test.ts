@@ -5,7 +5,7 @@ import type { PlainData } from '../../../sim/machine/machine.ts'
 import { answers, sales, shops, shopSums } from './support/shop-sums.ts'
 import { resultOf, sessionsKept, upload, WORKERS, workersOf, worldOf } from './support/world.ts'
 
-/** Each sale gets the name of its shop before anything is summed up. */
+/** Joins each sale with its shop's name before aggregating. */
 const { sold, named, of_batch, sums, best } = shopSums.stages
 const pipeline: Pipeline = {
   ...shopSums,
@@ -18,11 +18,11 @@ const pipeline: Pipeline = {
   },
 }
 
-test('a join with a broadcast table gives batches on as they come, and any instance takes any of them', () => {
+test('a broadcast join streams batches through any instance without storing them', () => {
   const many = Array.from({ length: 200 }, (_, place) => ['abc'[place % 3]!, '1'])
   const world = worldOf([[upload(1, { shops, sales: many })]], { pipeline })
   const takers = new Set<string>()
-  let mostKept = 0
+  let maxKept = 0
   world.rule<BrokerMessage>(({ message, to }) => {
     if (message.type === 'basic.deliver' && message.consumer === 'named') takers.add(to)
     return 'pass'
@@ -31,35 +31,35 @@ test('a join with a broadcast table gives batches on as they come, and any insta
     world.run(atMs)
     for (const { store } of workersOf(world))
       for (const { kept } of store.keepers.get('named')!.sessions.values())
-        mostKept = Math.max(mostKept, kept.lists.get('sold')?.length ?? 0)
+        maxKept = Math.max(maxKept, kept.lists.get('sold')?.length ?? 0)
   }
   expect(resultOf(world, 'c1')).toHaveProperty('best', [
     ['Harbour', '67'],
     ['Old Town', '67'],
   ])
   expect([...takers].sort()).toEqual(WORKERS)
-  expect(mostKept).toBe(0)
+  expect(maxKept).toBe(0)
 })
 
-test('what comes before the table waits for it, on the disk where it is much, unless the join has the bug P12', () => {
+test('rows that arrive before the table wait and spill to disk, except with bug P12', () => {
   const closed = Array.from({ length: 50 }, (_, place) => [`closed ${place}`, 'Closed'])
   const tableLast = (bug?: string): readonly [PlainData, number] => {
     const uploads = [[upload(1, { sales, shops: [...closed, ...shops] }, { rowsPerBatch: 1 })]]
     const world = worldOf(uploads, { pipeline, options: { bug, rowsInMemory: 5 } })
-    let mostOnDisk = 0
+    let maxOnDisk = 0
     for (let atMs = 20; atMs <= 8_000; atMs += 20) {
       world.run(atMs)
-      for (const node of WORKERS) mostOnDisk = Math.max(mostOnDisk, world.node(node).disk.list('runs/named/').length)
+      for (const node of WORKERS) maxOnDisk = Math.max(maxOnDisk, world.node(node).disk.list('runs/named/').length)
     }
-    return [resultOf(world, 'c1'), mostOnDisk]
+    return [resultOf(world, 'c1'), maxOnDisk]
   }
-  const [right, mostOnDisk] = tableLast()
+  const [right, maxOnDisk] = tableLast()
   expect(right).toEqual(answers)
-  expect(mostOnDisk).toBeGreaterThan(2)
+  expect(maxOnDisk).toBeGreaterThan(2)
   expect(tableLast('P12')[0]).not.toEqual(answers)
 })
 
-test('such a join loses and doubles nothing where a node crashes, and forgets its table in the end', () => {
+test('a broadcast join stays exact under crashes and frees its table afterwards', () => {
   for (const tables of [
     { shops, sales },
     { sales, shops },

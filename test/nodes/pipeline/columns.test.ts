@@ -6,7 +6,7 @@ import { decodePlain, encodePlain } from '../../../sim/encoding/encoding.ts'
 
 const text = fc.string({ unit: 'binary', maxLength: 300 })
 
-test('a column comes back as it was, whatever its values are', () => {
+test('a packed column round-trips for any values', () => {
   const number = fc.oneof(fc.integer(), fc.integer({ min: 0, max: 255 }), fc.double(), fc.maxSafeInteger())
   const column = fc.oneof(fc.array(text), fc.array(number), fc.array(fc.oneof(text, number, fc.constant(null))))
   fc.assert(
@@ -18,7 +18,7 @@ test('a column comes back as it was, whatever its values are', () => {
   )
 })
 
-test('cells come back as they were; other bytes, or rows of another width, are none', () => {
+test('cells round-trip, and malformed bytes or a wrong width are rejected', () => {
   const rows = fc.integer({ min: 1, max: 5 }).chain((width) => {
     return fc.array(fc.array(text, { minLength: width, maxLength: width }), { minLength: 1 })
   })

@@ -4,8 +4,8 @@ import { gatewayOf, resultOf, sessionsKept, upload, WORKERS, workersOf, worldOf 
 
 const all = { shops, sales }
 
-test('a gateway that has lost its disk has its clients begin anew, and stages forget what they had', () => {
-  let begunAnew = 0
+test('after a gateway loses its disk, clients start over and stages drop the old sessions', () => {
+  let restartedSessions = 0
   for (let atMs = 10; atMs < 300; atMs += 10) {
     const world = worldOf([[upload(1, all, { rowsPerBatch: 1 })]], { seed: atMs, options: { rowsInMemory: 2 } })
     world.run(atMs)
@@ -21,12 +21,12 @@ test('a gateway that has lost its disk has its clients begin anew, and stages fo
     for (const { store } of workersOf(world))
       for (const keeper of store.keepers.values()) expect(keeper.epoch).toBe(epoch)
     for (const worker of WORKERS) expect(world.node(worker).disk.list('runs/')).toEqual([])
-    if (session !== undefined && !ended.has(session)) begunAnew++
+    if (session !== undefined && !ended.has(session)) restartedSessions++
   }
-  expect(begunAnew).toBeGreaterThan(5)
+  expect(restartedSessions).toBeGreaterThan(5)
 })
 
-test('what a lost gateway has left stays where epochs are equal, as those of clocks may be', () => {
+test('clock-based epochs can collide and leak the sessions of a lost gateway', () => {
   const left = (bug?: string): number => {
     const world = worldOf([[upload(1, all, { rowsPerBatch: 1 })]], { options: { bug } })
     world.run(60)
@@ -39,7 +39,7 @@ test('what a lost gateway has left stays where epochs are equal, as those of clo
   expect(left('as-published-clock')).toBeGreaterThan(0)
 })
 
-test('a gateway that only crashes keeps its epoch, and its sessions go on', () => {
+test('a gateway that crashes with its disk intact keeps its epoch and sessions', () => {
   const world = worldOf([[upload(1, all, { rowsPerBatch: 1 })]])
   world.run(60)
   const { epoch, sessions } = gatewayOf(world).keeper
@@ -50,7 +50,7 @@ test('a gateway that only crashes keeps its epoch, and its sessions go on', () =
   expect(resultOf(world, 'c1')).toEqual(answers)
 })
 
-test('a gateway hears the epoch of every stage, though workers crash before anything has begun', () => {
+test('the epoch handshake survives a crash of any node during startup', () => {
   for (const node of ['broker', 'gateway', ...WORKERS])
     for (let atMs = 1; atMs < 80; atMs += 3) {
       const world = worldOf([[upload(1, all)]], { seed: atMs })

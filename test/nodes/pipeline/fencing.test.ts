@@ -19,8 +19,8 @@ function endings(world: World): readonly string[] {
   return [...gatewayOf(world).keeper.ended.values()].map(({ reason }) => reason)
 }
 
-describe('the place of a worker belongs to one disk (CS-17)', () => {
-  test('where the disk is lost, sessions under way end, and clients begin others', () => {
+describe('a worker slot is bound to one disk', () => {
+  test('losing the disk makes clients restart their sessions', () => {
     const world = busy()
     world.inject({ kind: 'kill', node: 'w1', disk: 'empty', restartAfterMs: 50 })
     world.run(10_000)
@@ -29,12 +29,12 @@ describe('the place of a worker belongs to one disk (CS-17)', () => {
     expect(endings(world)).toEqual(['answered', 'answered'])
   })
 
-  test('a second copy takes it, and the first ends; with the bug W05 a session has a part on each disk', () => {
+  test('a second copy takes the slot and the first exits, except with bug W05', () => {
     const withCopy = (bug?: string): World => {
       const world = busy(bug)
       startCopy(world, 'copy', { bug })
       world.run(150)
-      // Its connection breaks, and the broker turns to the other one.
+      // Break the first copy's connection, so that the broker switches to the second.
       world.inject({ kind: 'stream-reset', from: ['w1'], to: ['broker'] })
       world.run(10_000)
       return world
@@ -45,7 +45,7 @@ describe('the place of a worker belongs to one disk (CS-17)', () => {
     expect(resultOf(withCopy('W05'), 'c1')).toBeUndefined()
   })
 
-  test('a copy that was cut off meanwhile counts nothing of later sessions, though nobody tells it', () => {
+  test('a partitioned copy that never learns of its replacement does not affect later sessions', () => {
     const world = busy()
     world.inject({ kind: 'partition', groups: [['w1'], ['broker']], forMs: 2_500 })
     world.rule(({ message, to }) => {
@@ -67,7 +67,7 @@ describe('the place of a worker belongs to one disk (CS-17)', () => {
     expect(endings(world)).toEqual(['answered', 'answered'])
   })
 
-  test('a disk that was restored from a backup has lost it', () => {
+  test('a worker restored from an old disk exits', () => {
     const world = busy()
     world.inject({ kind: 'kill', node: 'w1', restartAfterMs: 50 })
     world.run(1_000)
@@ -77,7 +77,7 @@ describe('the place of a worker belongs to one disk (CS-17)', () => {
     expect(world.node('w1').exitReason).toEqual(SUPERSEDED)
   })
 
-  test('a gateway that lost its own disk learns from the claims of workers how far epochs had come', () => {
+  test("a gateway that lost its disk recovers the latest epoch from the workers' claims", () => {
     let learned = 0
     for (let seed = 1; seed <= 8; seed++) {
       const world = worldOf([[upload(1, tables, { atMs: 1_000 })]], { seed })

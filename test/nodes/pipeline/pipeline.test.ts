@@ -9,7 +9,7 @@ import { gatewayOf, resultOf, sessionsKept, upload, WORKERS, workersOf, worldOf 
 const all = { shops, sales }
 
 describe('a pipeline', () => {
-  test('gives each of several clients its own answers (CS-6)', () => {
+  test('gives each concurrent client its own results', () => {
     const world = worldOf([
       [upload(1, all)],
       [upload(1, { shops, sales: [['b', '5']] }), upload(2, all, { atMs: 500 })],
@@ -21,7 +21,7 @@ describe('a pipeline', () => {
     expect(resultOf(world, 'c2', 2)).toEqual(answers)
   })
 
-  test('takes no batches while too much waits for the broker, and loses none (CS-22)', () => {
+  test('applies backpressure when too much is waiting for the broker, and loses no batches', () => {
     const many = Array.from({ length: 60 }, () => ['a', '1'])
     const options = { mostWaitingBytes: 100 }
     const world = worldOf([[upload(1, { shops, sales: many }, { rowsPerBatch: 2 })]], { options })
@@ -30,13 +30,13 @@ describe('a pipeline', () => {
     expect(resultOf(world, 'c1')).toHaveProperty('best', [['Old Town', '60']])
   })
 
-  test('ends without a single row', () => {
+  test('completes with empty input', () => {
     const world = worldOf([[upload(1, { shops: [], sales: [] })]])
     world.run(2_000)
     expect(resultOf(world, 'c1')).toEqual({ best: [], refused: [] })
   })
 
-  test('loses and doubles nothing, whoever crashes at whatever moment (CS-10, CS-12, CS-20, CS-21)', () => {
+  test('counts each row exactly once, whichever node crashes and when', () => {
     let duplicates = 0
     for (const [place, node] of ['broker', 'gateway', 'w1', 'w2', 'c1'].entries()) {
       for (let atMs = 10 + 4 * place; atMs < 250; atMs += 20) {
@@ -53,7 +53,7 @@ describe('a pipeline', () => {
     expect(duplicates).toBeGreaterThan(10)
   })
 
-  test('sums up a journal that becomes long, and goes on from there', () => {
+  test('gives the same results with journal compaction', () => {
     const many = Array.from({ length: 400 }, (_, place) => ['abc'[place % 3]!, String(place)])
     const run = (options: Partial<GatewayOptions>): PlainData => {
       const world = worldOf([[upload(1, { shops, sales: many }, { rowsPerBatch: 4 })]], { options })
@@ -70,7 +70,7 @@ describe('a pipeline', () => {
     expect(run({})).toEqual(result)
   })
 
-  test('keeps nothing of a session that is over but its name (CS-14)', () => {
+  test('keeps only the id and outcome of a finished session', () => {
     const world = worldOf([[upload(1, all)]])
     world.run(3_000)
     expect(sessionsKept(world)).toBe(0)
@@ -89,9 +89,9 @@ describe('a session ends with an error', () => {
   }
 
   test.each([
-    ['a stage that keeps nothing', 'sold', { where: fail }],
-    ['a stage that keeps rows', 'sums', { merge: fail }],
-  ] as const)('where a function of %s throws, and others go on', (_what, name, changed) => {
+    ['a stateless stage', 'sold', { where: fail }],
+    ['a stateful stage', 'sums', { merge: fail }],
+  ] as const)('when a function of %s throws, while other sessions continue', (_what, name, changed) => {
     const world = worldOf([[upload(1, all)], [upload(1, { shops, sales: [] })]], { pipeline: withStage(name, changed) })
     world.run(8_000)
     expect(world.findings).toEqual([])
@@ -99,7 +99,7 @@ describe('a session ends with an error', () => {
     expect(resultOf(world, 'c2')).toEqual({ best: [], refused: [] })
   })
 
-  test('where a batch ends every worker that takes it (CS-5a)', () => {
+  test('when a poison batch kills every worker that receives it', () => {
     const world = worldOf([[upload(1, all)]], { options: { deliveryLimit: 3 } })
     world.rule<BrokerMessage>(({ message, to }) => {
       const isPoison = message.type === 'basic.deliver' && message.consumer === 'sold'
@@ -110,13 +110,13 @@ describe('a session ends with an error', () => {
     expect(resultOf(world, 'c1')).toBe('a batch reached the delivery limit in shops.sold')
   })
 
-  test('where rows have other columns than their table', () => {
+  test('when rows do not match the columns of their table', () => {
     const world = worldOf([[upload(1, { shops, sales: [['a']] })]])
     world.run(3_000)
     expect(resultOf(world, 'c1')).toBe('batch 0 of sales is malformed')
   })
 
-  test('where its client leaves; what still comes is dropped, and the place is free (CS-2)', () => {
+  test('when its client disappears, which frees its slot', () => {
     const world = worldOf([[upload(1, all)], [upload(1, all, { atMs: 1_000 })]], { options: { mostSessions: 1 } })
     world.run(60)
     world.inject({ kind: 'kill', node: 'c1', forGood: true })
@@ -127,7 +127,7 @@ describe('a session ends with an error', () => {
     expect(resultOf(world, 'c2')).toEqual(answers)
   })
 
-  test('where nothing comes of it for too long, as its gateway is gone', () => {
+  test('when it is idle for too long because its gateway is gone', () => {
     const many = Array.from({ length: 400 }, () => ['a', '1'])
     const world = worldOf([[upload(1, { shops, sales: many })]], { options: { idleMs: 2_000 } })
     world.run(300)

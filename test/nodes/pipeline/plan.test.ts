@@ -3,7 +3,7 @@ import type { Pipeline, Stage } from '../../../nodes/pipeline/declaration/pipeli
 import { planOf } from '../../../nodes/pipeline/declaration/plan.ts'
 import { shopSums } from './support/shop-sums.ts'
 
-describe('a pipeline that does not fit together is refused', () => {
+describe('rejects an inconsistent pipeline definition', () => {
   const { sums } = shopSums.stages
   const withStages = (changed: Readonly<Record<string, Stage>>): Pipeline => ({
     ...shopSums,
@@ -28,7 +28,7 @@ describe('a pipeline that does not fit together is refused', () => {
     ],
     [withStages({ named: { ...shopSums.stages.named, table: 'sums' } }), 'stage named joins sums with itself'],
     [{ ...shopSums, answers: {} }, 'pipeline shops has no answers'],
-  ])('%#', (pipeline, sentence) => {
+  ])('case %#', (pipeline, sentence) => {
     expect(() => planOf(pipeline)).toThrow(sentence)
   })
 })

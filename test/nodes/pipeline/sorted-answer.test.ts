@@ -30,7 +30,7 @@ const listed: Pipeline = {
   },
 }
 
-/** In no order, with equal ids and equal rows. */
+/** Unsorted, with duplicate ids and duplicate rows. */
 const rows = Array.from({ length: 90 }, (_, place) => [String((place * 37) % 60), 'ab'[place % 2]!])
 const sorted = rows
   .filter(([id]) => id !== '0')
@@ -39,8 +39,8 @@ const sorted = rows
 const listing = (options: Partial<GatewayOptions>, seed = 1): World =>
   worldOf([[upload(1, { sales: rows }, { rowsPerBatch: 5 })]], { pipeline: listed, seed, options })
 
-describe('a sorted answer', () => {
-  test('is whole and in order, however few of its rows are in memory (CS-22)', () => {
+describe('a sorted result', () => {
+  test('is complete and ordered, however few rows fit in memory', () => {
     for (const rowsInMemory of [1, 7, 60, 1_000]) {
       const world = listing({ rowsInMemory, partLength: 50 })
       world.run(8_000)
@@ -50,7 +50,7 @@ describe('a sorted answer', () => {
     }
   })
 
-  test('loses and doubles nothing where the gateway or the client crashes, also between its parts (CS-21)', () => {
+  test('stays exact when the gateway or client crashes, even during the download', () => {
     let runs = 0
     for (const node of ['gateway', 'c1'])
       for (let atMs = 20; atMs < 500; atMs += 30) {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { shopSums } from './support/shop-sums.ts'
 import { resultOf, upload, WORKERS, workersOf, worldOf } from './support/world.ts'
 
-/** Each of forty shops sells thrice, in batches far from each other, and the highest sums are those of the last shops. */
+/** Forty shops with three sales each, in distant batches. The last shops have the highest totals. */
 const ids = Array.from({ length: 40 }, (_, place) => `s${place}`)
 const tables = {
   shops: ids.map((id) => [id, `Shop ${id}`]),
@@ -17,27 +17,27 @@ const answers = {
 }
 const options = { rowsInMemory: 4, journalBytes: 2_000 }
 
-test('keys that do not fit into memory go to the disk, and are merged in the end (CS-22)', () => {
+test('keys that do not fit in memory spill to disk and are merged at the end', () => {
   const world = worldOf([[upload(1, tables, { rowsPerBatch: 10 })]], { options })
   const onDisk = new Set<string>()
-  let mostInMemory = 0
+  let maxInMemory = 0
   for (let atMs = 20; atMs <= 5_000; atMs += 20) {
     world.run(atMs)
     for (const { store } of workersOf(world))
       for (const { step, sessions } of store.keepers.values())
         for (const { kept, runs } of sessions.values()) {
-          mostInMemory = Math.max(mostInMemory, kept.merged.size)
+          maxInMemory = Math.max(maxInMemory, kept.merged.size)
           for (const from of runs.keys()) onDisk.add(`${step} of ${from}`)
         }
   }
   expect(world.findings).toEqual([])
   expect(resultOf(world, 'c1')).toEqual(answers)
   expect([...onDisk].sort()).toEqual(['named of shops', 'sums of of_batch'])
-  expect(mostInMemory).toBeLessThanOrEqual(4)
+  expect(maxInMemory).toBeLessThanOrEqual(4)
   for (const node of WORKERS) expect(world.node(node).disk.list('runs/')).toEqual([])
 })
 
-test('rows on the disk are neither lost nor doubled where a worker crashes (CS-12)', () => {
+test('spilled rows are neither lost nor duplicated when a worker crashes', () => {
   for (const node of WORKERS)
     for (let atMs = 20; atMs < 260; atMs += 40) {
       const world = worldOf([[upload(1, tables, { rowsPerBatch: 10 })]], { options, seed: atMs })
@@ -50,7 +50,7 @@ test('rows on the disk are neither lost nor doubled where a worker crashes (CS-1
     }
 })
 
-test('a sum that fails only when rows on the disk are merged ends its session, and no other', () => {
+test('an error while merging spilled rows fails only its own session', () => {
   const { sums } = shopSums.stages
   const merge: typeof sums.merge = (one, other) => {
     if (one.amount + other.amount > 4_300) throw new RangeError('the sum is too large')

@@ -69,7 +69,7 @@ export const shops: readonly (readonly string[])[] = [
   ['c', 'Airport'],
 ]
 
-/** Shop a sells for 40, b for 10 and c for 21; and one row says nothing. */
+/** The totals are 40 for shop a, 10 for b and 21 for c. One row is invalid. */
 export const sales: readonly (readonly string[])[] = [
   ...['a', 'a', 'a', 'a', 'b'].map((shop) => [shop, '10']),
   ...['c 1', 'c 20', 'c x', 'a -1', 'b -7', 'b 0', 'c 0'].map((text) => text.split(' ')),

@@ -64,13 +64,13 @@ export function worldOf(
   })
 }
 
-/** Another process with the name of the first worker, on a computer of its own. */
+/** Starts a second copy of the first worker on another host. */
 export function startCopy(world: World, id: string, options: Partial<GatewayOptions & BugOption> = {}): void {
   const machine = (): AnyMachine => pipelineWorkerWithBug(shopSums, { ...OPTIONS, ...options, instance: 0 })
   world.spawn({ id, role: 'worker', machine })
 }
 
-/** What became of a client's upload: its answers, or why there are none; undefined while it is under way. */
+/** The results of an upload or the reason for its failure. Undefined while it is in progress. */
 export function resultOf(world: World, client: string, id = 1): PlainData {
   const result = world.state<ClientState>(client)?.results.get(id)
   return result && (result.json === null ? result.reason : (JSON.parse(result.json) as PlainData))
@@ -84,7 +84,7 @@ export function gatewayOf(world: World): GatewayState {
   return world.state<GatewayState>('gateway')!
 }
 
-/** How many sessions the stages of the workers have something of. */
+/** The number of sessions for which worker stages still hold state. */
 export function sessionsKept(world: World): number {
   const keepers = workersOf(world).flatMap((worker) => [...worker.store.keepers.values()])
   return keepers.reduce((sum, { sessions }) => sum + sessions.size, 0)
