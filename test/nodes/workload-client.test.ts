@@ -15,7 +15,7 @@ const messages = protocol<Message>({
   refused: { transport: 'datagram', identity: ({ id }) => id },
 })
 
-/** Answers with the double; refuses what is negative. */
+/** Replies with twice the input and refuses negative input. */
 function doubler(): Machine<null, Message> {
   return {
     start: () => null,
@@ -57,8 +57,8 @@ function worldOf(inputs: readonly number[], more: Partial<WorkloadClientOptions<
 const historyOf = (world: World) =>
   world.history.operations.map(({ id, outcome, output, invokedAtMs }) => ({ id, outcome, output, invokedAtMs }))
 
-describe('a client of a workload', () => {
-  test('asks in time, one after the other, and writes down the answers', () => {
+describe('workloadClient', () => {
+  test('sends operations on schedule and records their results', () => {
     const world = worldOf([1, -1, 3])
     world.run(1000)
     expect(historyOf(world)).toEqual([
@@ -68,7 +68,7 @@ describe('a client of a workload', () => {
     ])
   })
 
-  test('takes the outcome for unknown where no answer comes, and goes on', () => {
+  test('records a timeout as indeterminate and continues as a new process', () => {
     const world = worldOf([1, 2])
     let dropped = 0
     world.rule<Message>(() => (dropped++ === 0 ? 'drop' : 'pass'))
@@ -77,7 +77,7 @@ describe('a client of a workload', () => {
     expect(world.history.operations.map(({ process }) => process)).toEqual(['c1', 'c1/2'])
   })
 
-  test('asks again as often as it may', () => {
+  test('retries up to the configured number of attempts', () => {
     const world = worldOf([1], { attempts: 3 })
     let asked = 0
     world.rule<Message>(({ message }) => (message.type === 'ask' && ++asked < 3 ? 'drop' : 'pass'))
@@ -85,7 +85,7 @@ describe('a client of a workload', () => {
     expect(historyOf(world)).toEqual([{ id: 0, outcome: 'ok', output: 2, invokedAtMs: 100 }])
   })
 
-  test('ignores an answer to an operation that is over', () => {
+  test('ignores a late response', () => {
     const world = worldOf([1, 2])
     world.rule<Message>(({ message }) => (message.type === 'done' && message.id === 0 ? { delayMs: 100 } : 'pass'))
     world.run(1000)
@@ -95,7 +95,7 @@ describe('a client of a workload', () => {
     ])
   })
 
-  test('goes on after a restart with what it had not begun, at the workload’s own pace', () => {
+  test('resumes with the unstarted operations after a restart, keeping their spacing', () => {
     const world = worldOf([1, 2, 3, 4])
     world.rule<Message>(({ message }) => (message.type === 'ask' && message.id === 1 ? 'drop' : 'pass'))
     world.run(210)
@@ -109,7 +109,7 @@ describe('a client of a workload', () => {
     ])
   })
 
-  test('begins nothing after its time is over, though its own clock began anew in a restart', () => {
+  test('starts nothing after untilMs, even though a restart resets its clock', () => {
     const world = worldOf([1, 2, 3, 4], { untilMs: 450 })
     world.run(150)
     world.inject({ kind: 'kill', node: 'c1', restartAfterMs: 150 })
@@ -117,7 +117,7 @@ describe('a client of a workload', () => {
     expect(historyOf(world).map(({ invokedAtMs }) => invokedAtMs)).toEqual([100, 300, 400])
   })
 
-  test('asks the server it is told to', () => {
+  test('uses the server returned by choose', () => {
     const world = worldOf([1, 2, 3, 4, 5, 6], { choose: ([first]) => first! })
     world.run(1000)
     const asked = world

@@ -21,7 +21,7 @@ function scenarioOf(source: string) {
 
 test.each([
   [
-    'what programs leave in a class of Node',
+    'state left on a built-in class',
     `import { EventEmitter } from 'node:events'\n\nEventEmitter.known = (EventEmitter.known ?? 0) + 1\nconsole.log('known', EventEmitter.known)`,
     /note\("known \d+"\), then note\("known \d+"\)/,
   ],
@@ -30,14 +30,14 @@ test.each([
     `const real = Buffer.constructor('return process.hrtime.bigint()')\n\nconst wait = 1 + Number(real() % 50n)\nsetTimeout(() => {}, wait)`,
     /setTimer\(.*, \d+\), then setTimer\(/,
   ],
-])('a run that depends on %s names the node, and the line of the call that showed it', async (_what, source, call) => {
+])('a run that depends on %s reports the node and line of the first differing call', async (_what, source, call) => {
   const error = await simulate(scenarioOf(source), { runs: 1 }, '').catch((thrown) => thrown)
   expect(error.message).toMatch(/ran twice and differed first at event/)
   expect(error.message).toMatch(/the first call that differed is that of n\d at .*server\.ts:4:\d+: /)
   expect(error.message).toMatch(call)
 })
 
-test('events and files tell the time of the run', async () => {
+test('Event and File timestamps use virtual time', async () => {
   const source = `
     setTimeout(() => console.log(new Event('x').timeStamp, new File([], 'a').lastModified === Date.now()), 10)
     console.log(new File(['ab'], 'a', { lastModified: 5 }).lastModified, new File([], 'a') instanceof File)`

@@ -5,7 +5,7 @@ import { output, run } from './support/programs.ts'
 const POWER: Fault = { id: 1, kind: 'power-loss', node: 'n1', atMs: 1000, restartAfterMs: 10 }
 
 describe('the files of a program', () => {
-  test('can be written, read, listed, renamed and removed, in all three ways', async () => {
+  test('can be written, read, listed, renamed and removed with the sync, callback and promise APIs', async () => {
     const source = `
       import fs, { promises } from 'node:fs'
       import { promisify } from 'node:util'
@@ -34,7 +34,7 @@ describe('the files of a program', () => {
     expect(output(await run({ n1: source }))).toEqual(['abc b'])
   })
 
-  test('fail as Node tells it', async () => {
+  test('fail with the same errors as in Node', async () => {
     const source = `
       import fs from 'node:fs'
       const tried = (action) => { try { action() } catch (error) { console.log(error.message) } }
@@ -53,7 +53,7 @@ describe('the files of a program', () => {
     ])
   })
 
-  test('include those that it was given', async () => {
+  test('include those passed in the files option', async () => {
     const source = `
       import { readFileSync, readdirSync, writeFileSync } from 'node:fs'
       console.log(readFileSync('settings/a.json', 'utf8'), readdirSync('.'), readdirSync('settings'))
@@ -64,7 +64,7 @@ describe('the files of a program', () => {
   })
 })
 
-describe('a loss of power', () => {
+describe('a power loss', () => {
   const writes = `
     import fs from 'node:fs'
     const text = (name) => (fs.existsSync(name) ? fs.readFileSync(name, 'utf8') : 'missing')
@@ -72,7 +72,7 @@ describe('a loss of power', () => {
     setInterval(() => {}, 1000)
     console.log(text('synced'), '|', text('other').length < 6 ? 'less' : 'all')`
 
-  test('leaves what a sync has made durable, and perhaps not the rest', async () => {
+  test('keeps synced data and may lose the rest', async () => {
     const source = `${writes}
       if (isFirst) {
         fs.writeFileSync('synced', 'synced')
@@ -88,7 +88,7 @@ describe('a loss of power', () => {
     expect(new Set(after.map((lines) => lines[1]))).toEqual(new Set(['synced | less', 'synced | all']))
   })
 
-  test('never takes what fsyncSync has returned from, as nothing is said before that is durable', async () => {
+  test('never loses data after fsyncSync has returned', async () => {
     const source = `${writes}
       if (isFirst) {
         fs.writeFileSync('synced', 'synced')
@@ -103,7 +103,7 @@ describe('a loss of power', () => {
 })
 
 describe('a sync', () => {
-  test('keeps only who waits for it waiting', async () => {
+  test('does not block the event loop', async () => {
     const source = `
       import fs from 'node:fs/promises'
       const file = await fs.open('log', 'a')
@@ -113,7 +113,7 @@ describe('a sync', () => {
     expect(output(await run({ n1: source }, { scheduling: 'fixed' }))).toEqual(['meanwhile true', 'durable true'])
   })
 
-  test('that fails tells the program, which lives; an escaped error of the disk is no finding', async () => {
+  test('reports its failure to the program, and an uncaught disk error is not a finding', async () => {
     const source = `
       import fs from 'node:fs/promises'
       const file = await fs.open('log', 'a')

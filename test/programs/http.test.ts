@@ -12,7 +12,7 @@ const SERVER = `
   }).listen(80)`
 
 describe('HTTP between programs', () => {
-  test('is asked by fetch, and dated by the clock of the server', async () => {
+  test("works with fetch and takes the Date header from the server's clock", async () => {
     const client = `
       const response = await fetch('http://n1/path', { method: 'POST', body: 'body' })
       console.log(response.status, response.headers.get('x-method'), response.headers.get('date'), await response.text())`
@@ -25,7 +25,7 @@ describe('HTTP between programs', () => {
     ['fetch', `await fetch('http://n1/', { method: 'POST', body })`],
     ['a Request', `await fetch(new Request('http://n1/', { method: 'POST', body }))`],
     ['a Response', `new Response(body)`],
-  ])('gives a form in %s a boundary that the seed draws', async (_taker, response) => {
+  ])('derives the form boundary in %s from the seed', async (_taker, response) => {
     const client = `
       const body = new FormData()
       body.set('name', 'value')
@@ -37,7 +37,7 @@ describe('HTTP between programs', () => {
     expect(await sent()).toEqual(first)
   })
 
-  test('has the same run where something only looks like a form, which older versions of Node take for one', async () => {
+  test('is deterministic for FormData-like objects, which older Node versions treat as forms', async () => {
     const client = `
       const methods = Object.fromEntries(['append', 'delete', 'get', 'getAll', 'has', 'set'].map((name) => [name, () => {}]))
       const body = { ...methods, [Symbol.toStringTag]: 'FormData', *[Symbol.iterator]() { yield ['name', 'value'] } }
@@ -48,7 +48,7 @@ describe('HTTP between programs', () => {
     expect(await said()).toEqual(first)
   })
 
-  test('has requests and responses that know their class, also one that a program derives', async () => {
+  test('gives Request, Response and their subclasses the right constructor', async () => {
     const client = `
       class Own extends Response {}
       const request = new Request('http://n1/')
@@ -76,10 +76,10 @@ describe('HTTP between programs', () => {
     form.append('file', new Blob([]))
     const real = new Response(form)
     // Versions of Node differ in whether a line break ends the form.
-    const withoutLuck = (text: string) => text.replace(/undici-\d{12}/g, 'undici').trimEnd()
+    const withoutBoundary = (text: string) => text.replace(/undici-\d{12}/g, 'undici').trimEnd()
     const [said] = output(await run({ n1: client }), 'n1')
-    expect(withoutLuck(JSON.parse(said!) as string)).toBe(
-      withoutLuck(real.headers.get('content-type')! + (await real.text())),
+    expect(withoutBoundary(JSON.parse(said!) as string)).toBe(
+      withoutBoundary(real.headers.get('content-type')! + (await real.text())),
     )
   })
 
@@ -97,7 +97,7 @@ describe('HTTP between programs', () => {
     ])
   })
 
-  test('is asked by http.request, over one connection for several requests', async () => {
+  test('reuses one connection for several http.get calls', async () => {
     const client = `
       import http from 'node:http'
       import { text } from 'node:stream/consumers'
@@ -110,7 +110,7 @@ describe('HTTP between programs', () => {
     expect(output(await run({ n1: SERVER, n2: client }), 'n2')).toEqual(['true true'])
   })
 
-  test('fails as it does in Node: refused, too late, and when the server dies', async () => {
+  test('fails as in Node on a refused connection, a timeout and a killed server', async () => {
     const client = `
       const tried = (path, signal) => fetch('http://n1' + path, { signal }).then((response) => response.status, (error) => error.cause?.code ?? error.name)
       console.log(await tried(':81/'), await tried('/slow', AbortSignal.timeout(100)), performance.now() < 200)
@@ -124,7 +124,7 @@ describe('HTTP between programs', () => {
     ])
   })
 
-  test('ends with its server, which waits for the requests under way', async () => {
+  test('lets active requests finish when the server closes', async () => {
     const server =
       SERVER.replace('createServer(', 'const server = createServer(') +
       `
@@ -136,8 +136,8 @@ describe('HTTP between programs', () => {
   })
 })
 
-describe('a server of HTTP', () => {
-  test('lets go of who is slow to ask, by the clock of the run, and tells of it', async () => {
+describe('an HTTP server', () => {
+  test('enforces header and request timeouts in virtual time', async () => {
     const server = `
       import { createServer } from 'node:http'
       const limits = { headersTimeout: 300, requestTimeout: 600, connectionsCheckingInterval: 100 }
@@ -168,7 +168,7 @@ describe('a server of HTTP', () => {
     ])
   })
 
-  test('closes idle connections with it, lasts for those at work, and hands over upgraded ones', async () => {
+  test('closes idle connections on close, but keeps active and upgraded ones', async () => {
     const server = `
       import http from 'node:http'
       const server = http.createServer((request, response) => setTimeout(() => response.end('late'), 500)).listen(80)
@@ -191,7 +191,7 @@ describe('a server of HTTP', () => {
     expect(output(world)).toEqual(['closed'])
   })
 
-  test('and its agents and answers are functions, which older packages call for objects of their own', async () => {
+  test('and related classes can be called without new, as older packages do', async () => {
     const source = `
       import http from 'node:http'
       import net from 'node:net'
@@ -210,7 +210,7 @@ describe('a server of HTTP', () => {
   })
 })
 
-test('datagrams go to the node and port that they name', async () => {
+test('datagrams reach the addressed node and port', async () => {
   const server = `
     import { createSocket } from 'node:dgram'
     const socket = createSocket('udp4', (message, { address, port }) => {
@@ -226,7 +226,7 @@ test('datagrams go to the node and port that they name', async () => {
   expect(output(world, 'n2')).toEqual(['answer'])
 })
 
-test('datagrams to the address for broadcast reach every program that listens on all addresses', async () => {
+test('broadcast datagrams reach every socket bound to 0.0.0.0', async () => {
   const heard = (host: string) => `
     import { createSocket } from 'node:dgram'
     createSocket('udp4', (message, { address }) => console.log(String(message), address)).bind(53, '${host}')`

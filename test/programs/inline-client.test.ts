@@ -9,7 +9,7 @@ import { project } from './support/programs.ts'
 
 const saved = { setTimeout, writeFileSync: fs.writeFileSync, writeFile: fs.promises.writeFile }
 
-test('imported timers and random numbers are those of the run', async () => {
+test('imported timers and random numbers are simulated', async () => {
   const work = async (): Promise<string> => await sleep(5, randomUUID())
   const [first, second] = [await runInline(work), await runInline(work)]
   expect(first.history).toMatchObject([{ outcome: 'ok' }])

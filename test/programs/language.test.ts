@@ -26,7 +26,7 @@ describe('the modules of a program', () => {
     ])
   })
 
-  test('may await at their top, and who imports them waits', async () => {
+  test('support top-level await, which delays their importers', async () => {
     const folder = project({
       'n1.ts': `import { value } from './slow.ts'; console.log(value, performance.now())`,
       'slow.ts': `
@@ -36,7 +36,7 @@ describe('the modules of a program', () => {
     expect(output(await runIn(folder, ['n1']))).toEqual(['slow 100'])
   })
 
-  test('may be CommonJS all through', async () => {
+  test('can all be CommonJS', async () => {
     const folder = project({
       'package.json': '{}',
       'n1.js': `
@@ -49,15 +49,15 @@ describe('the modules of a program', () => {
     expect(output(await runIn(folder, ['n1'], { extension: 'js' }))).toEqual(['a/b other true /app/n1.js', 'other'])
   })
 
-  test('keep what they leave in the global scope to themselves', async () => {
+  test('do not leak globals to other programs or the host', async () => {
     const world = await run({ n1: `globalThis.left = 1`, n2: `setTimeout(() => console.log(typeof left), 10)` })
     expect(output(world, 'n2')).toEqual(['undefined'])
     expect('left' in globalThis).toBe(false)
   })
 })
 
-describe('the clock and luck of a program', () => {
-  test('are those of the run', async () => {
+describe('time and randomness in a program', () => {
+  test('clocks show virtual time', async () => {
     const source = `
       console.log(new Date().toISOString(), Date.now(), new Date() instanceof Date, new Intl.DateTimeFormat('en', { timeZone: 'UTC' }).format())
       setTimeout(() => console.log(Date.now(), performance.now(), process.uptime()), 1500)`
@@ -67,7 +67,7 @@ describe('the clock and luck of a program', () => {
     ])
   })
 
-  test('differ by seed and node, and by nothing else', async () => {
+  test('random values depend only on the seed and the node', async () => {
     const source = `
       import { randomBytes, randomInt, randomUUID } from 'node:crypto'
       console.log(Math.random(), randomUUID(), randomInt(1000), randomBytes(4).toString('hex'), crypto.randomUUID(), process.pid)`
@@ -77,7 +77,7 @@ describe('the clock and luck of a program', () => {
     expect(output(one!, 'n2')).not.toEqual(output(one!, 'n1'))
   })
 
-  test('run as the clocks of its node do', async () => {
+  test('Date.now follows a clock jump on the node', async () => {
     const source = `setInterval(() => console.log(Date.now() - 1_700_000_000_000), 1000)`
     const world = await run(
       { n1: source },
@@ -87,7 +87,7 @@ describe('the clock and luck of a program', () => {
   })
 })
 
-test('the stack of an error names the files of the program, as it knows them, and no others', async () => {
+test("stack traces contain only the program's files, with their simulated paths", async () => {
   const source = `
     import { readFileSync } from 'node:fs'
     function fail() { throw new Error('mine') }
@@ -102,8 +102,8 @@ test('the stack of an error names the files of the program, as it knows them, an
   ])
 })
 
-describe('what waits', () => {
-  test('goes on in the order that Node gives it', async () => {
+describe('the event loop', () => {
+  test('runs callbacks in the same order as Node', async () => {
     const source = `
       setTimeout(() => console.log('timeout'), 0)
       setImmediate(() => console.log('immediate'))
@@ -121,7 +121,7 @@ describe('what waits', () => {
     ])
   })
 
-  test('can be cleared, repeated, put off and cut short', async () => {
+  test('supports clearing, repeating, refreshing and aborting timers', async () => {
     const source = `
       import { setInterval as each, setTimeout as sleep } from 'node:timers/promises'
       clearTimeout(setTimeout(() => console.log('never'), 10))
@@ -136,7 +136,7 @@ describe('what waits', () => {
     expect(output(await run({ n1: source }))).toEqual(['3 rounds by 30', 'put off to 80', 'AbortError ABORT_ERR'])
   })
 
-  test('keeps streams and events of Node going', async () => {
+  test("drives Node's streams and events", async () => {
     const source = `
       import { once, EventEmitter } from 'node:events'
       import { Readable } from 'node:stream'

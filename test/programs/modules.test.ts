@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest'
 import { output, run } from './support/programs.ts'
 
-describe('modules that reach beyond the program', () => {
-  test('can be loaded, and used as far as packages do while they are loaded', async () => {
+describe('modules that access the host', () => {
+  test('can be imported and support what packages use at load time', async () => {
     const source = `
       import cluster from 'node:cluster'
       import { exec } from 'node:child_process'
@@ -22,7 +22,7 @@ describe('modules that reach beyond the program', () => {
 })
 
 describe('compression', () => {
-  test('answers by callbacks and promises, later by the clock of the run', async () => {
+  test('completes callbacks and promises later in virtual time', async () => {
     const source = `
       import zlib from 'node:zlib'
       import { promisify } from 'node:util'
@@ -41,7 +41,7 @@ describe('compression', () => {
     ])
   })
 
-  test('works in streams, which wait for slow readers, can be flushed, and tell of broken data', async () => {
+  test('supports streams with backpressure, flushing and data errors', async () => {
     const source = `
       import { Readable } from 'node:stream'
       import { buffer, text } from 'node:stream/consumers'
@@ -70,7 +70,7 @@ describe('compression', () => {
     expect(output(await run({ n1: source }))).toEqual(['true true', 'first', 'Z_DATA_ERROR', 'second', 'of the web'])
   })
 
-  test('gives the same bytes in every build of Node, whichever way it is asked for', async () => {
+  test('gives the same bytes on every Node build and through every API', async () => {
     const source = `
       import { createHash } from 'node:crypto'
       import { buffer } from 'node:stream/consumers'
@@ -88,7 +88,7 @@ describe('compression', () => {
   })
 })
 
-test('a message channel brings copies in later turns, and is awaited until it is closed', async () => {
+test('a MessageChannel delivers copies asynchronously and keeps the process alive until closed', async () => {
   const source = `
     import { MessageChannel as Same } from 'node:worker_threads'
     const { port1, port2 } = new MessageChannel()

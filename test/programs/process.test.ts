@@ -6,8 +6,8 @@ import { tcpStore } from './support/tcp-store.ts'
 const exits = (world: Awaited<ReturnType<typeof run>>): readonly (string | undefined)[] =>
   world.trace!.events.filter(({ kind }) => kind === 'exit' || kind === 'crash').map(({ reason }) => reason)
 
-describe('the end of a program', () => {
-  test('comes when nothing is left to wait for, after one more chance', async () => {
+describe('program termination', () => {
+  test('exits after beforeExit when the event loop is empty', async () => {
     const source = `
       let more = true
       process.on('beforeExit', () => { if (more) setTimeout(() => console.log('one more'), 10); more = false })
@@ -19,7 +19,7 @@ describe('the end of a program', () => {
     expect(world.findings).toEqual([])
   })
 
-  test('comes with process.exit, and nothing after it runs', async () => {
+  test('process.exit stops the program immediately', async () => {
     const source = `
       setTimeout(() => console.log('never'), 10)
       try { process.exit(3) } catch { console.log('not caught') } finally { console.log('nor this') }`
@@ -29,7 +29,7 @@ describe('the end of a program', () => {
     expect(world.findings).toEqual([])
   })
 
-  test('comes by signals, which it may hear', async () => {
+  test('a signal terminates the program unless it is handled', async () => {
     const source = `
       process.once('SIGTERM', (signal) => {
         console.log('heard', signal)
@@ -42,25 +42,21 @@ describe('the end of a program', () => {
   })
 
   test.each([
-    ['an error', `setTimeout(() => { throw new RangeError('too far') }, 10)`, 'RangeError: too far'],
+    ['error', `setTimeout(() => { throw new RangeError('too far') }, 10)`, 'RangeError: too far'],
+    ['rejection', `setTimeout(async () => { throw new Error('nobody caught this') }, 10)`, 'Error: nobody caught this'],
     [
-      'a rejected promise',
-      `setTimeout(async () => { throw new Error('nobody caught this') }, 10)`,
-      'Error: nobody caught this',
-    ],
-    [
-      'an error of an old package',
+      'ES5-style error',
       `function Old(message) { this.message = message; Error.captureStackTrace(this) }; Old.prototype = Object.create(Error.prototype); setTimeout(() => { throw new Old('too old') }, 10)`,
       'Error: too old',
     ],
-    ['an error of a module', `undefined.name`, "TypeError: Cannot read properties of undefined (reading 'name')"],
-  ])('comes with %s that nobody caught: a finding, with its line', async (_what, source, summary) => {
+    ['error at load time', `undefined.name`, "TypeError: Cannot read properties of undefined (reading 'name')"],
+  ])('an uncaught %s is reported with its line', async (_what, source, summary) => {
     const { findings } = await run({ n1: `// a line before\n${source}` })
     expect(findings).toMatchObject([{ property: 'no machine throws', summary }])
     expect(findings[0]!.thrownAt).toMatch(/n1\.ts:2:\d+$/)
   })
 
-  test('is no mistake of it where its disk is full, also where only the words of that are left', async () => {
+  test('an ENOSPC error is not a finding, even if only its message remains', async () => {
     const world = await run({
       n1: `setTimeout(() => { throw new Error('ENOSPC: no space left on device, write') }, 10)`,
     })
@@ -68,14 +64,14 @@ describe('the end of a program', () => {
     expect(exits(world)).toEqual(['exit code 1: ENOSPC: no space left on device, write'])
   })
 
-  test('is no finding where a package wraps a disk error under a name of its own', async () => {
+  test('a disk error wrapped in a custom property is not a finding', async () => {
     const cause = `Object.assign(new Error('i/o error'), { code: 'EIO' })`
     const world = await run({ n1: `throw Object.assign(new Error('Failed to flush'), { errorOnFsync: ${cause} })` })
     expect(exits(world)).toEqual(['exit code 1: Failed to flush'])
     expect(world.findings).toEqual([])
   })
 
-  test('is put off by who catches everything', async () => {
+  test('uncaughtException and unhandledRejection handlers keep the program running', async () => {
     const source = `
       process.on('uncaughtException', (error, origin) => console.log(origin, error.message))
       process.on('unhandledRejection', (reason) => console.log('rejected', reason))
@@ -88,21 +84,21 @@ describe('the end of a program', () => {
 
   test.each([
     ['a loop', `for (;;) {}`],
-    ['a loop that awaits what is there', `(async () => { for (;;) await null })()`],
-    ['promises that lead to others', `const again = () => Promise.resolve().then(again); again()`],
-    ['ticks that lead to others', `const again = () => process.nextTick(again); again()`],
-    ['microtasks that lead to others', `const again = () => queueMicrotask(again); again()`],
-    ['an async function that calls itself', `const again = async () => { await null; return again() }; again()`],
+    ['a loop that awaits resolved values', `(async () => { for (;;) await null })()`],
+    ['a promise chain', `const again = () => Promise.resolve().then(again); again()`],
+    ['a nextTick chain', `const again = () => process.nextTick(again); again()`],
+    ['a microtask chain', `const again = () => queueMicrotask(again); again()`],
+    ['an async recursion', `const again = async () => { await null; return again() }; again()`],
     ['a loop that catches everything', `for (;;) try { for (;;) {} } catch {}`],
-    ['a wait for the clock', `const end = Date.now() + 10; while (Date.now() < end);`],
-  ])('comes with %s that never ends: a finding, with its line', async (_what, source) => {
+    ['a busy wait for the clock', `const end = Date.now() + 10; while (Date.now() < end);`],
+  ])('%s is reported with its line if it never ends', async (_what, source) => {
     const { findings } = await run({ n1: `\n\n${source}` })
     expect(findings[0]!.summary).toContain('a loop goes on for ever')
     expect(findings[0]!.thrownAt).toMatch(/n1\.ts:3:\d+$/)
   })
 })
 
-test('what a program writes to the numbers of its outputs is printed', async () => {
+test('writes to file descriptors 1 and 2 are captured as output', async () => {
   const source = `
     import { write, writeSync } from 'node:fs'
     writeSync(2, 'at once')
@@ -110,7 +106,7 @@ test('what a program writes to the numbers of its outputs is printed', async () 
   expect(output(await run({ n1: source }))).toEqual(['at once', 'later', 'in lines', 'written'])
 })
 
-test('a loop of a package that never ends is a finding, where the program called it', async () => {
+test("an endless loop in a package is reported at the program's call site", async () => {
   const folder = project({
     'n1.js': `import spin from 'spinning'\n\nspin()`,
     'node_modules/spinning/package.json': '{}',
@@ -122,16 +118,16 @@ test('a loop of a package that never ends is a finding, where the program called
 })
 
 test.each([
-  ['written down', `void /^(a+)+$/.test(text)`],
-  ['made of a text', `text.split(new RegExp('(a|a)*c'))`],
-  ['given as a text', `text.match('(a+)+$')`],
-])('a regular expression that goes back and forth for ever is a finding, with its line: %s', async (_how, source) => {
+  ['a literal', `void /^(a+)+$/.test(text)`],
+  ['the RegExp constructor', `text.split(new RegExp('(a|a)*c'))`],
+  ['a string pattern', `text.match('(a+)+$')`],
+])('catastrophic regular expression backtracking is reported with its line: %s', async (_how, source) => {
   const { findings } = await run({ n1: `const text = 'a'.repeat(50) + 'b'\n\n${source}` })
   expect(findings[0]!.summary).toMatch(/the regular expression \/.+\/ goes back and forth for ever/)
   expect(findings[0]!.thrownAt).toMatch(/n1\.ts:3:\d+$/)
 })
 
-test('regular expressions that are looked after find what they find in Node', async () => {
+test('guarded regular expressions give the same results as in Node', async () => {
   const source = `
     const text = 'one, two  three,four; five'
     const words = /(?:\\w+,?)+/g
@@ -148,7 +144,7 @@ test('regular expressions that are looked after find what they find in Node', as
 })
 
 describe('a program that is killed', () => {
-  test('says nothing more, and begins anew without what it remembered', async () => {
+  test('stops immediately and restarts with fresh memory', async () => {
     const source = `
       let count = 0
       globalThis.starts = (globalThis.starts ?? 0) + 1
@@ -170,7 +166,7 @@ describe('a program that is killed', () => {
 })
 
 describe('a run with programs', () => {
-  test('is refused within a promise, where nothing would go on', async () => {
+  test('throws when started inside a promise, where its microtasks could not run', async () => {
     const scenario = tcpStore('yes')
     await Promise.resolve()
     expect(() => executeRun(scenario, planRun(scenario, 1, scenario.defaults))).toThrow(
@@ -188,11 +184,11 @@ describe('a run with programs', () => {
       'module.registerHooks',
     ],
     [
-      'a key',
+      'an unsupported key type',
       `import { generateKeyPairSync } from 'node:crypto'; generateKeyPairSync('ed448')`,
       'generation of ed448 keys',
     ],
-  ])('refuses %s in a sentence', async (_what, source, name) => {
+  ])('reports that %s cannot be simulated', async (_what, source, name) => {
     const { findings } = await run({ n1: source })
     expect(findings[0]!.summary).toContain(`petrel: ${name} can't run in the simulated world. `)
   })

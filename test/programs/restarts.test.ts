@@ -5,7 +5,7 @@ import { Sandbox } from '../../programs/host/sandbox.ts'
 import { type Lives, lives } from './support/lives.ts'
 import { output, project, runIn } from './support/programs.ts'
 
-/** Tells what is there already, and leaves it for whoever comes next. */
+/** Prints what an earlier process left on a built-in object, then leaves its own mark. */
 const LEAVES = `
 import { Server, Socket } from 'node:net'
 import { Agent } from 'node:http'
@@ -42,7 +42,7 @@ test.for([
   'frozen',
   'shown',
   'limit',
-])('a program that starts again finds nothing that it has left in its process: %s', async (place) => {
+])('a restarted program does not see its earlier changes to: %s', async (place) => {
   const folder = project({ 'n1.ts': LEAVES })
   for (let start = 1; start <= 3; start++) {
     const world = await runIn(folder, ['n1'], { options: { arguments: [place] }, untilMs: 100 })
@@ -50,7 +50,7 @@ test.for([
   }
 })
 
-test('a realm whose changes can be undone serves the next start', () => {
+test('a realm whose changes can be undone is reused for the next start', () => {
   const clockwork = {
     wallClock: () => 0,
     random: () => 0,
@@ -76,18 +76,18 @@ async function die(leak: 'yes' | 'no', runs: number): Promise<Lives['counts']> {
   return counts
 }
 
-test('nothing of a dead process runs on', async () => {
+test('no callback of a dead process runs', async () => {
   const { deaths, alive, dead } = await die('no', 20)
   expect(deaths).toBeGreaterThan(60)
   expect(alive).toBeGreaterThan(1000)
   expect(dead).toBe(0)
 })
 
-test('what a dead process has left where others find it is seen to run', async () => {
+test('the dead-process check detects a deliberately leaked callback', async () => {
   expect((await die('yes', 3)).dead).toBeGreaterThan(0)
 })
 
-test('a client that was killed asks at the times of its workload, not by its new clock', async () => {
+test('a restarted client keeps the schedule of its workload', async () => {
   const { scenario } = lives('no')
   const operations = [100, 600, 900].map((atMs, id) => ({ id, client: 0, atMs, input: null }))
   const faults = [{ id: 1, kind: 'kill', node: 'c1', atMs: 400, restartAfterMs: 100 }] as const

@@ -10,7 +10,7 @@ const ECHO = `
     socket.pipe(socket)
   }).listen(7, () => console.log('listening'))`
 
-/** Says hello, and prints all that its socket tells. */
+/** Sends hello and prints every socket event. */
 const CALLER = `
   import { connect } from 'node:net'
   const socket = connect(7, 'n1')
@@ -22,13 +22,13 @@ const CALLER = `
 const KILLED: Fault = { id: 1, kind: 'kill', node: 'n1', atMs: 100 }
 
 describe('a connection between programs', () => {
-  test('carries bytes both ways and ends in good order', async () => {
+  test('carries data both ways and closes gracefully', async () => {
     const world = await run({ n1: ECHO, n2: `${CALLER}\nsetTimeout(() => socket.end(), 50)` })
     expect(output(world)).toEqual(['listening', 'connection from ::ffff:10.0.0.2', 'closed'])
     expect(output(world, 'n2')).toEqual(['connect', 'hello', 'end', 'close'])
   })
 
-  test('is refused where nobody listens, and an unknown name is not found', async () => {
+  test('fails with ECONNREFUSED without a listener and ENOTFOUND for an unknown host', async () => {
     const unknown = `import { connect } from 'node:net'; connect(7, 'n9').on('error', (error) => console.log(error.message))`
     const world = await run({ n1: '', n2: CALLER, n3: unknown })
     expect(output(world, 'n2')).toEqual(['connect ECONNREFUSED 10.0.0.1:7', 'close'])
@@ -46,7 +46,7 @@ describe('a connection between programs', () => {
     expect(output(world, 'n2')).toEqual(['connect ECONNREFUSED 10.0.0.1:7', 'close'])
   })
 
-  test('ends when the other process is killed, and is reset for who writes on', async () => {
+  test('ends when the peer is killed, and later writes fail with EPIPE', async () => {
     const quiet = await run({ n1: ECHO, n2: CALLER }, { faults: [KILLED] })
     expect(output(quiet, 'n2')).toEqual(['connect', 'hello', 'end', 'close'])
     const halfOpen = CALLER.replace("connect(7, 'n1')", "connect({ port: 7, host: 'n1', allowHalfOpen: true })")
@@ -55,7 +55,7 @@ describe('a connection between programs', () => {
     expect(output(world, 'n2')).toEqual(['connect', 'hello', 'end', 'write EPIPE', 'close'])
   })
 
-  test('is silent behind a partition: the program must set a limit of its own', async () => {
+  test('stays silent during a partition unless the program sets a timeout', async () => {
     const cut: Fault = { id: 1, kind: 'partition', groups: [['n1'], ['n2']], atMs: 50, forMs: 3000 }
     const patient = `${CALLER}\nsetTimeout(() => socket.write('again'), 100); socket.setTimeout(1000)`
     const world = await run({ n1: ECHO, n2: patient }, { faults: [cut], untilMs: 2900 })
@@ -64,7 +64,7 @@ describe('a connection between programs', () => {
     expect(output(later, 'n2').slice(0, 4)).toEqual(['connect', 'hello', 'timeout', 'again'])
   })
 
-  test('holds up who writes more than the other reads, and loses nothing', async () => {
+  test('applies backpressure to a fast writer and loses nothing', async () => {
     const server = `
       import { createServer } from 'node:net'
       createServer(async (socket) => {
@@ -89,7 +89,7 @@ describe('a connection between programs', () => {
     expect(output(world)).toEqual(['read 2000000'])
   })
 
-  test('of a server that is closed lasts; new ones are refused, and a taken port is told', async () => {
+  test('outlives server.close, while new connections are refused', async () => {
     const server = `
       import { createServer } from 'node:net'
       const server = createServer((socket) => { socket.resume(); server.close(() => console.log('closed')) })
@@ -102,7 +102,7 @@ describe('a connection between programs', () => {
   })
 })
 
-test('a program may look names up in its own way', async () => {
+test('a program can supply its own lookup function', async () => {
   const source = `
     import { connect } from 'node:net'
     const lookup = (host, options, done) => setTimeout(done, 5, null, [{ address: '10.0.0.1', family: 4 }])

@@ -4,7 +4,7 @@ import { notes, output, project, run, runIn } from './support/programs.ts'
 
 const NET = `import net from 'node:net'\n`
 
-test('small writes are cut, often near their end, unless scheduling is fixed', async () => {
+test('small writes are split, often near their end, unless scheduling is fixed', async () => {
   const folder = project({
     'n1.ts': `${NET} net.createServer((socket) => socket.on('data', (part) => console.log(String(part)))).listen(7)`,
     'n2.ts': `${NET} const socket = net.connect(7, '10.0.0.1')
@@ -21,7 +21,7 @@ test.each<[string, Fault, string[]]>([
   ['a rebooted host', { id: 1, kind: 'power-loss', node: 'n1', atMs: 500, restartAfterMs: 100 }, ['ECONNRESET at 1 s']],
   ['a silent host', { id: 1, kind: 'power-loss', node: 'n1', atMs: 500 }, ['ETIMEDOUT at 11 s']],
   ['a short partition', { id: 1, kind: 'partition', groups: [['n1'], ['n2']], atMs: 500, forMs: 5000 }, []],
-])('keep-alive probes meet %s', async (_what, fault, expected) => {
+])('keep-alive probes handle %s', async (_what, fault, expected) => {
   const n2 = `${NET} net.connect(7, '10.0.0.1').setKeepAlive(true, 1000).on('error', ({ code }) => console.log(code))`
   const world = await run({ n1: `${NET} net.createServer().listen(7)`, n2 }, { faults: [fault], untilMs: 60_000 })
   expect(notes(world, 'n2').map(({ text, atMs }) => `${text} at ${Math.round(atMs / 1000)} s`)).toEqual(expected)

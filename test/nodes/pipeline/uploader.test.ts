@@ -24,11 +24,11 @@ interface FilesState {
 
 interface Setup {
   readonly rowsNow?: () => Rows
-  /** The source wants no more once so many batches are taken. */
+  /** The source aborts the session after this many batches have been accepted. */
   readonly leaveAfter?: number
 }
 
-/** Gives all batches, and takes all answers, whenever the client begins, as a reader and writer of files does. */
+/** Stands in for the file reader and writer: it supplies all batches and collects the results on each client start. */
 function files({ rowsNow = () => sales, leaveAfter }: Setup): Machine<FilesState, PipelineMessage> {
   const begin = (): FilesState => ({ taken: 0, parts: 0, lines: {}, isWhole: false })
   return {
@@ -62,7 +62,7 @@ function files({ rowsNow = () => sales, leaveAfter }: Setup): Machine<FilesState
 
 interface Shop {
   readonly world: World
-  /** The world ends a machine's state with the machine: it is kept here. */
+  /** The client's latest state, kept here because the world discards it on exit. */
   readonly client: () => UploaderState
   readonly files: () => FilesState
 }
@@ -87,15 +87,15 @@ function shopOf(seed: number, setup: Setup = {}): Shop {
   return { world, client: () => latest!, files: () => world.state<FilesState>('files')! }
 }
 
-describe('a client that reads while it sends', () => {
-  test('gets the answers in parts, and its source hears of each batch that was taken', () => {
+describe('the streaming upload client', () => {
+  test('receives results in parts and acknowledges each batch to its source', () => {
     const shop = shopOf(1)
     shop.world.run(3_000)
     expect(shop.files()).toEqual({ taken: 10, parts: 3, lines: answers, isWhole: true })
     expect(shop.client().ending).toEqual({ kind: 'over', reason: 'answered' })
   })
 
-  test('CS-20, CS-21: goes on with its session after a crash, its own or that of the gateway, at any moment', () => {
+  test('resumes its session after a client or gateway crash at any time', () => {
     for (const node of ['client', 'gateway'])
       for (let atMs = 5; atMs < 200; atMs += 15) {
         const { world, files: source } = shopOf(atMs)
@@ -107,7 +107,7 @@ describe('a client that reads while it sends', () => {
       }
   })
 
-  test('CS-20: leaves a session that has other rows than those that it would go on with', () => {
+  test('abandons a session when its input has changed across a restart', () => {
     const changed = sales.map(([shop, amount], place) => [shop!, place === 0 ? `${amount}0` : amount!])
     let rows = sales
     for (let atMs = 5; atMs < 90; atMs += 5) {
@@ -120,14 +120,14 @@ describe('a client that reads while it sends', () => {
       expect(world.findings).toEqual([])
       const { other, ending } = client()
       const sent = other !== null
-      // Nothing had left the client yet, or it notices.
+      // Either nothing had been sent before the crash, or the client detects the change.
       expect(ending, `at ${atMs}`).toEqual({ kind: 'over', reason: sent ? 'its client has left' : 'answered' })
       expect(source().isWhole).toBe(!sent)
       if (!sent) expect(source().lines).toEqual(expect.not.objectContaining({ best: answers['best'] }))
     }
   })
 
-  test('CS-2: frees its place as soon as it leaves', () => {
+  test('frees its session slot as soon as it leaves', () => {
     const { world, client } = shopOf(1, { leaveAfter: 3 })
     world.run(1_000)
     expect(client().ending).toEqual({ kind: 'over', reason: 'its client has left' })

@@ -4,10 +4,10 @@ import type { PlainData } from '../../../sim/machine/machine.ts'
 import { answers, sales, shops } from './support/shop-sums.ts'
 import { resultOf, upload, worldOf } from './support/world.ts'
 
-/** With it a batch is under way at the moments below. */
+/** With this seed, a batch is in flight when the faults below are injected. */
 const SEED = 3
 
-test('an upload that was cut short gets no answers, unless the gateway ends its tables by itself', () => {
+test('an interrupted upload gives correct results, except with bug as-published-ends', () => {
   const cutShort = (bug?: string): PlainData => {
     const world = worldOf([[upload(1, { shops, sales }, { rowsPerBatch: 1 })]], { seed: SEED, options: { bug } })
     let isCut = false
@@ -40,7 +40,7 @@ test('a join waits for a table that comes last, unless it has the bug P12', () =
   ])
 })
 
-/** What becomes of an upload where something happens to a worker in the middle of it. */
+/** The result of an upload during which a worker crashes. */
 function interrupted(kind: 'kill' | 'power-loss', node: string, bug?: string): PlainData {
   const world = worldOf([[upload(1, { shops, sales }, { rowsPerBatch: 1 })]], { seed: SEED, options: { bug } })
   world.run(100)
@@ -49,17 +49,17 @@ function interrupted(kind: 'kill' | 'power-loss', node: string, bug?: string): P
   return resultOf(world, 'c1')
 }
 
-test('a worker that was away goes on with its batches, unless another one took them over', () => {
+test('a restarted worker resumes its batches, except with bug as-published-sibling', () => {
   expect(interrupted('kill', 'w2')).toEqual(answers)
   expect(interrupted('kill', 'w2', 'as-published-sibling')).toBeUndefined()
 })
 
-test('a worker that lost its power has all that it acknowledged, unless it did so before a sync', () => {
+test('acknowledged batches survive a power loss, except with bug as-published-sync', () => {
   expect(interrupted('power-loss', 'w1')).toEqual(answers)
   expect(interrupted('power-loss', 'w1', 'as-published-sync')).toBeUndefined()
 })
 
-test('a client that has left makes room for another, unless some of its tables never end', () => {
+test('a departed client frees its slot, except with bug as-published-unbegun', () => {
   const secondAfterFirstLeft = (bug?: string): PlainData => {
     const uploads = [[upload(1, { shops, sales }, { rowsPerBatch: 1 })], [upload(1, { shops, sales }, { atMs: 500 })]]
     const world = worldOf(uploads, { options: { bug, mostSessions: 1 } })

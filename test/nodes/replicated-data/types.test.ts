@@ -10,7 +10,7 @@ const change: fc.Arbitrary<Change> = fc.oneof(
   fc.record({ action: fc.constant('rename' as const), title: fc.string({ maxLength: 3 }) }),
   fc.record({ action: fc.constantFrom('tag' as const, 'untag' as const), tag: fc.constantFrom('a', 'b') }),
 )
-/** One node changes its document, or hears what another one holds. */
+/** A node either changes its document or merges that of another node. */
 const step = fc.record({
   at: fc.nat({ max: NODES.length - 1 }),
   from: fc.nat({ max: NODES.length - 1 }),
@@ -29,8 +29,8 @@ const after = (...changes: readonly Change[]): ((document: Document, node: strin
   return (document, node) => changes.reduce((one, own) => changed(one, node, own), document)
 }
 
-describe('data that replicas merge', () => {
-  test('is the same in whatever order, and however often, replicas hear of each other', () => {
+describe('merging CRDT replicas', () => {
+  test('is commutative, associative and idempotent', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
         const [one, two, three] = replicasAfter(steps) as [Document, Document, Document]
@@ -41,7 +41,7 @@ describe('data that replicas merge', () => {
     )
   })
 
-  test('counts each like once', () => {
+  test('counts every counter update exactly once', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
         const given = steps.reduce((sum, { change: own }) => sum + (own?.action === 'like' ? own.by : 0), 0)
@@ -50,7 +50,7 @@ describe('data that replicas merge', () => {
     )
   })
 
-  test('keeps a tag that one side adds again while the other removes it, and no tag that both knew', () => {
+  test('lets an add win over a concurrent remove, but not over a later one', () => {
     const tagged = after({ action: 'tag', tag: 'red' })(newDocument, 'n1')
     const removed = after({ action: 'untag', tag: 'red' })(tagged, 'n2')
     const again = after({ action: 'tag', tag: 'red' })(tagged, 'n3')

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest'
 import { ownersAt, ringOf, tokenAt } from '../../../nodes/ring/ring.ts'
 import { sha1, sha1OfText } from '../../../nodes/ring/sha1.ts'
 
-/** The ring of the practical example that the design was published with, and what it shows of each node's contents. */
+/** The tokens and key positions of the worked example that was published with the design. */
 const TED = {
   id: 'Ted',
   tokens: ['a0f1490a20d0211c997b44bc357e1972deab8ae3', 'adad2ca7ab313add6e955f704719e03d5229e4d0'],
@@ -30,11 +30,11 @@ const PLACES = {
 }
 
 describe('SHA-1', () => {
-  test('places keys where the published example has them (DH-3, DH-4)', () => {
+  test('places keys as in the published example', () => {
     for (const [key, place] of Object.entries(PLACES)) expect(sha1OfText(key)).toBe(place)
   })
 
-  test('is that of the standard, for bytes of any length', () => {
+  test('matches the standard for any input length', () => {
     expect(sha1OfText('abc')).toBe('a9993e364706816aba3e25717850c26c9cd0d89d')
     expect(sha1OfText('')).toBe('da39a3ee5e6b4b0d3255bfef95601890afd80709')
     fc.assert(
@@ -45,7 +45,7 @@ describe('SHA-1', () => {
     )
   })
 
-  test('takes texts as UTF-8', () => {
+  test('encodes strings as UTF-8', () => {
     for (const text of ['ñandú', '🐦 petrel', '\u{10ffff}']) {
       expect(sha1OfText(text)).toBe(createHash('sha1').update(text, 'utf8').digest('hex'))
     }
@@ -64,13 +64,13 @@ describe('a ring', () => {
     expect(owner('key_5')).toBe('Ted')
   })
 
-  test('goes round: behind the highest token comes the lowest', () => {
+  test('wraps around from the highest token to the lowest', () => {
     expect(PLACES.key_7 > TED.tokens[1]!).toBe(true)
     expect(tokenAt(ring, PLACES.key_7)).toBe(0)
     expect(ownersAt(ring, PLACES.key_7, 1)).toEqual(['Khadijah'])
   })
 
-  test('gives a position to the first token at it or behind it, and to the lowest where there is none', () => {
+  test('assigns a position to the first token at or after it', () => {
     const digits = fc.stringMatching(/^[0-9a-f]{4}$/)
     fc.assert(
       fc.property(fc.array(digits, { minLength: 1, maxLength: 8 }), digits, (tokens, position) => {
@@ -82,7 +82,7 @@ describe('a ring', () => {
     )
   })
 
-  test('lists distinct owners, the owner of the position first, and all where more are wanted than there are', () => {
+  test('lists distinct owners clockwise, up to the number that exist', () => {
     const three = ringOf([
       { id: 'a', tokens: ['10', '20'] },
       { id: 'b', tokens: ['30'] },
@@ -94,7 +94,7 @@ describe('a ring', () => {
     expect(ownersAt([], '41', 3)).toEqual([])
   })
 
-  test('is the same whatever order its owners come in, also where two drew the same token', () => {
+  test('does not depend on the order of its owners, even when tokens collide', () => {
     const [one, other] = [
       { id: 'a', tokens: ['10'] },
       { id: 'b', tokens: ['10', '20'] },
@@ -103,7 +103,7 @@ describe('a ring', () => {
     expect(ownersAt(ringOf([other, one]), '05', 1)).toEqual(['a'])
   })
 
-  test('moves only what a new owner gains', () => {
+  test('moves keys only to a new owner', () => {
     const before = ringOf([TED, KHADIJAH])
     const after = ringOf([TED, KHADIJAH, { id: 'Larraine', tokens: ['c0ffee' + '0'.repeat(34)] }])
     for (const place of Object.values(PLACES)) {

@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest'
 import { FileDamaged, readAtomically, writeAtomically } from '../../../nodes/storage/atomic-file.ts'
 import { MemoryDisk } from '../support/memory-disk.ts'
 
-describe('a file replaced as a whole', () => {
-  test('holds the last data written, and nothing before the first', () => {
+describe('an atomically replaced file', () => {
+  test('reads as undefined at first and then as the last data written', () => {
     const disk = new MemoryDisk()
     expect(readAtomically(disk, 'file')).toBeUndefined()
     writeAtomically(disk, 'file', { old: 1 })
@@ -12,13 +12,13 @@ describe('a file replaced as a whole', () => {
     expect(disk.list()).toEqual(['file'])
   })
 
-  test('is durable under another name before it takes its own, and under its own before anything follows', () => {
+  test('is synced before and after the rename', () => {
     const disk = new MemoryDisk()
     writeAtomically(disk, 'file', 1)
     expect(disk.done).toEqual(['append file.new', 'sync', 'rename file.new file', 'sync'])
   })
 
-  test('is durable before anything is built on what was read, as a process that was killed may not have waited for it', () => {
+  test('is synced on read, since a killed process may have left it unsynced', () => {
     const disk = new MemoryDisk()
     writeAtomically(disk, 'file', 1)
     const before = disk.done.length
@@ -26,13 +26,13 @@ describe('a file replaced as a whole', () => {
     expect(disk.done.slice(before)).toEqual(['sync'])
   })
 
-  test('does not build on what a crash left under the other name', () => {
+  test('ignores a temporary file left by a crash', () => {
     const disk = new MemoryDisk(new Map([['file.new', Uint8Array.of(9, 9, 9)]]))
     writeAtomically(disk, 'file', 'whole')
     expect(readAtomically(disk, 'file')).toBe('whole')
   })
 
-  test('says so when its bytes have changed', () => {
+  test('throws FileDamaged when any byte is corrupted', () => {
     const disk = new MemoryDisk()
     writeAtomically(disk, 'file', 'abc')
     for (let place = 0; place < disk.read('file')!.length; place++) {

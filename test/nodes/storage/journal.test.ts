@@ -18,7 +18,7 @@ function opened(): { disk: MemoryDisk; journal: Journal } {
   return { disk, journal: recoverJournal(disk, PATH)!.journal }
 }
 
-/** Writes records in groups; each group but the last is synced. Tells where each record begins, and the end. */
+/** Writes groups of records and syncs all but the last. `starts` holds the record offsets and the final length. */
 function written(groups: readonly (readonly PlainData[])[]): {
   disk: MemoryDisk
   starts: number[]
@@ -44,16 +44,16 @@ const groups = [['a', { term: 1 }], [['entry', 1, 'x']], ['tail one', 'tail two'
 const records = groups.flat()
 
 describe('a journal', () => {
-  test('gives back its records in order', () => {
+  test('recovers its records in order', () => {
     const { disk } = written(groups)
     expect(recoverJournal(disk, PATH)!.records).toEqual(records)
   })
 
-  test('is undefined where there is no file', () => {
+  test('is undefined when the file is missing', () => {
     expect(recoverJournal(new MemoryDisk(), PATH)).toBeUndefined()
   })
 
-  test('shares one sync among several appends, and needs none where nothing is new', () => {
+  test('shares one sync among several appends and skips redundant syncs', () => {
     const { disk, journal } = opened()
     disk.done.length = 0
     appendRecord(journal, disk, 1)
@@ -63,7 +63,7 @@ describe('a journal', () => {
     expect(disk.done).toEqual(['append journal', 'append journal', 'sync'])
   })
 
-  test('cut at any byte behind the last sync, keeps every whole record and goes on from there', () => {
+  test('keeps all complete records and accepts appends after truncation past the last sync', () => {
     const { disk, starts, syncedLength } = written(groups)
     const bytes = disk.read(PATH)!
     for (let cut = syncedLength; cut <= bytes.length; cut++) {
@@ -77,27 +77,27 @@ describe('a journal', () => {
     }
   })
 
-  test('survives zeros or garbage from any byte behind the last sync on', () => {
+  test('survives zeros or garbage anywhere after the last sync', () => {
     const { disk, starts, syncedLength } = written(groups)
     const bytes = disk.read(PATH)!
     for (const filling of [0, 0xff, 0x5a]) {
       for (let from = syncedLength; from < bytes.length; from++) {
         const whole = starts.filter((start) => start <= from).length - 1
         const found = recover(bytes.slice().fill(filling, from))
-        // A byte that happens to be the filling is no damage.
+        // The fill value may equal the original bytes, so more records can survive.
         expect(records.slice(0, found.length)).toEqual(found)
         expect(found.length).toBeGreaterThanOrEqual(whole)
       }
     }
   })
 
-  test('takes a hole among records that were not synced for a torn tail', () => {
+  test('treats a hole among unsynced records as a torn tail', () => {
     const { disk, starts } = written(groups)
     const bytes = disk.read(PATH)!.fill(0, starts[3]!, starts[4]!)
     expect(recover(bytes)).toEqual(records.slice(0, 3))
   })
 
-  test('refuses when any one bit of what was durable has changed, while something written later stands', () => {
+  test('detects any flipped bit in synced data that later records follow', () => {
     const { disk, syncedLength } = written(groups)
     const bytes = disk.read(PATH)!
     for (let place = 0; place < syncedLength; place++) {
@@ -109,7 +109,7 @@ describe('a journal', () => {
     }
   })
 
-  test('refuses a hole in what was durable, and a record that landed in another place', () => {
+  test('detects a hole in synced data and a misdirected record', () => {
     const { disk, starts } = written(groups)
     const hole = disk.read(PATH)!.fill(0, starts[1]!, starts[2]!)
     expect(() => recover(hole)).toThrow(new JournalDamaged(PATH, starts[1]!))
@@ -118,7 +118,7 @@ describe('a journal', () => {
     expect(() => recover(strayed)).toThrow(JournalDamaged)
   })
 
-  test('cuts a torn tail before anything else is said, and makes durable what a killed process left', () => {
+  test('truncates a torn tail and syncs during recovery', () => {
     const { disk } = written(groups)
     disk.append(PATH, Uint8Array.of(1, 2, 3))
     disk.done.length = 0
@@ -126,7 +126,7 @@ describe('a journal', () => {
     expect(disk.done).toEqual([`truncate journal ${disk.read(PATH)!.length}`, 'sync'])
   })
 
-  test('never throws anything but its typed errors, whatever bytes it finds', () => {
+  test('recovers a prefix or throws JournalDamaged for arbitrary corruption', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), fc.nat(), (garbage, place) => {
         const bytes = written(groups).disk.read(PATH)!
@@ -144,7 +144,7 @@ describe('a journal', () => {
   })
 })
 
-test.each([10, 100_000])('an image with a text of %i characters stays as it is when another is made', (length) => {
+test.each([10, 100_000])('a journal image with %i characters is not overwritten by the next image', (length) => {
   const record = ['first', 'a'.repeat(length)]
   const image = journalImage([record])
   journalImage([['second', 'b'.repeat(length)]])

@@ -15,7 +15,7 @@ function recordOf(entries: number) {
   }
 }
 
-/** The file, and the most bytes that one step worked at. */
+/** Returns the file and the most bytes processed in one step. */
 function inSlices(record: ReturnType<typeof recordOf>, sliceBytes: number, between = () => {}) {
   const image = beginImage(record)
   let most = 0
@@ -33,8 +33,8 @@ function inSlices(record: ReturnType<typeof recordOf>, sliceBytes: number, betwe
   return { bytes: image.bytes!, most }
 }
 
-describe('a file made in slices', () => {
-  test('has the same bytes as one made at once, whatever the size of the slices', () => {
+describe('a file encoded in slices', () => {
+  test('equals one encoded at once, for any slice size', () => {
     for (const entries of [0, 1, 2, 127, 128, 300]) {
       const record = recordOf(entries)
       const whole = Buffer.from(fileImage(record))
@@ -43,7 +43,7 @@ describe('a file made in slices', () => {
     }
   })
 
-  test('says what its maps held as it was begun, though entries come, change and go meanwhile', () => {
+  test('captures its maps at the start, despite later changes', () => {
     const record = recordOf(200)
     const whole = Buffer.from(fileImage(record))
     let count = 0
@@ -57,7 +57,7 @@ describe('a file made in slices', () => {
     expect(dataOf(bytes, 'file')).toEqual(recordOf(200))
   })
 
-  test('takes more slices where there is more, and no larger ones', () => {
+  test('keeps slices bounded as the data grows', () => {
     const longestEntry = 150
     for (const entries of [30, 300, 3_000]) {
       expect(inSlices(recordOf(entries), 500).most).toBeLessThan(500 + longestEntry)

@@ -6,18 +6,18 @@ import type { AnyMachine } from '../../../sim/machine/machine.ts'
 
 export type Alteration = (machine: AnyMachine) => AnyMachine
 
-/** A server that hears something else than it was told; undefined: nothing. */
-export function mishearing<Message>(heard: (message: Message) => Message | undefined): Alteration {
+/** Transforms a server's incoming messages. Returning undefined drops one. */
+export function mishearing<Message>(transform: (message: Message) => Message | undefined): Alteration {
   return (machine) => ({
     ...machine,
     onMessage: (state, ctx, from, message) => {
-      const instead = heard(message as Message)
+      const instead = transform(message as Message)
       if (instead !== undefined) machine.onMessage(state, ctx, from, instead as never)
     },
   })
 }
 
-/** A server whose state is changed whenever it has started. */
+/** Modifies a server's state after each start. */
 export function misremembering<State>(change: (state: State) => void): Alteration {
   return (machine) => ({
     ...machine,
@@ -40,7 +40,7 @@ export function misjudging<State>(change: (state: State) => void): Alteration {
   })
 }
 
-/** What is reported first in the first seeds, where all servers are altered so. */
+/** The first violation in the first `seeds` runs with all servers altered. */
 export function firstViolation(scenario: Scenario, alter: Alteration, seeds = 10): Violation | undefined {
   const altered: Scenario = {
     ...scenario,

@@ -7,7 +7,7 @@ import { HandDriven, type Message } from './hand-driven.ts'
 import { chordNodeWithBug } from '../../../nodes/chord/bugs/index.ts'
 import type { BugOption } from '../../../nodes/planted-bug.ts'
 
-/** `n40` lies at 40 of 256, `n200` at 200, and so does the key `k200`. */
+/** Reads the ring position from the name: `n200` and `k200` are both at 200 of 256. */
 export function placeOf(text: string): number {
   return Number(text.slice(1))
 }
@@ -22,7 +22,7 @@ export function pair(key: string, version: number): Pair {
 
 type Sent = Extract<ChordMessage, { readonly request: number }> & Message
 
-/** One node of a ring of 256 places; a test plays all the others. */
+/** One node on a ring of 256 positions. The test plays all other nodes. */
 export class OneNode extends HandDriven<ChordState> {
   constructor(self: string, members: readonly string[], given: Partial<ChordConfiguration & BugOption> = {}) {
     const configuration = { members, bits: 8, identify: placeOf, redundancy: 2, copies: 2, ...given }
@@ -33,7 +33,7 @@ export class OneNode extends HandDriven<ChordState> {
     return this.state.successors.map(({ node }) => node)
   }
 
-  /** Every request under way stays unanswered until it is given up. */
+  /** Lets every pending request time out. */
   silence(): void {
     const requests = Array.from(this.state.pending.keys())
     for (const request of requests) {

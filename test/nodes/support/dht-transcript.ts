@@ -19,10 +19,10 @@ import { TranscriptWorld } from '../../support/transcript-world.ts'
 import { DhtWords } from './dht-words.ts'
 import { dhtNodeWithBug } from '../../../nodes/dht/bugs/index.ts'
 
-/** Of a read; of a write, how often it was asked for. */
+/** The result of a read, or the number of attempts of a write. */
 type DhtOutput = { readonly values: readonly string[]; readonly isComplete: boolean } | { readonly attempts: number }
 
-/** So slow that no timer fires before the reader wants it to, but for those that end a wait. */
+/** Periodic timers are so long that they fire only when the transcript says so. */
 const SLOW: Partial<DhtOptions> = {
   joinsAtStart: false,
   exitsWhenGone: false,
@@ -35,7 +35,7 @@ const SLOW: Partial<DhtOptions> = {
   requestTimeoutMs: 5_000,
 }
 
-/** Without connections that open and break: what is said waits until the reader delivers it. */
+/** Datagrams avoid connection events. Each message waits until the transcript delivers it. */
 const protocol = Object.fromEntries(
   Object.entries(dhtProtocol()).map(([type, declared]) => [type, { ...declared, transport: 'datagram' }]),
 ) as Protocol<DhtMessage>
@@ -52,18 +52,18 @@ interface Asked {
 }
 
 /**
- * A table as a transcript drives it. What may happen to any system, `TranscriptWorld` knows; and besides
+ * Interprets DHT transcripts. It adds these commands to those of `TranscriptWorld`:
  *
- *     table n1 n2 n3 spare=n4 replicas=2   begins: the founders of a settled ring, and nodes that are no members; options
- *                                          of `dhtNode`, `bug`, `seeds`, `seed`, and `founding`, which of the possible rings
- *     ask n1 alice get apple        a client asks a node: get, put and delete, as one who has read what it last got;
- *     ask n1 alice set apple red    set, as one who replaces whatever is there
- *     ask n4 admin join             join and leave, and of another node: remove n4, add n4
- *     owners apple                  who is to keep it, as each node sees it
- *     places apple                  where the members' tokens stand on the ring, and where the key does
- *     items                         what each node keeps
- *     judge                         whether what clients were told, and where the nodes are now, is as it should be
- *     judge answers                 checks only the answers to clients, for a ring that has not converged yet
+ *     table n1 n2 n3 spare=n4 replicas=2   starts a settled ring, with spare non-members; accepts `dhtNode` options,
+ *                                          `bug`, `seeds`, `seed`, and `founding`, which selects the ring layout
+ *     ask n1 alice get apple        sends get, put or delete, with the context of the client's last read
+ *     ask n1 alice set apple red    overwrites all current values
+ *     ask n4 admin join             sends join or leave; `remove n4` and `add n4` act on another node
+ *     owners apple                  prints the key's owners as each node sees them
+ *     places apple                  prints the ring positions of the tokens and the key
+ *     items                         prints what each node stores
+ *     judge                         checks the client history and the current node states
+ *     judge answers                 checks only the client history, for a ring that has not converged yet
  */
 export class DhtTranscript {
   private world: TranscriptWorld | undefined
@@ -114,7 +114,7 @@ export class DhtTranscript {
     const told = (_client: string, message: Tagged): void => this.onAnswer(message)
     this.world = new TranscriptWorld({ seed: Number(seed), protocol, nodes }, this.words as never, dhtInvariants, told)
     const begun = this.world.tell()
-    // Each founder has heard of the others lately, and so suspects nobody.
+    // Run one gossip timer on each founder, so that it suspects no other member at the start.
     for (const id of founders) this.world.execute({ name: 'fire', words: [id, 'gossip'], options: new Map() })
     if (founders.length > 1) this.world.execute({ name: 'drop', words: [], options: new Map() })
     this.world.tell()
@@ -198,7 +198,7 @@ export class DhtTranscript {
     return ids.map((id) => this.words.member(id)).join(' ')
   }
 
-  /** By the first digits of each, in the order of the ring. */
+  /** Lists the leading digits of each position, in ring order. */
   private places(world: TranscriptWorld, keys: readonly string[]): readonly string[] {
     const { history } = world.servers.find(({ up }) => up)!.state as DhtState
     const tokens = history.ring.map(({ position, owner }) => `${position.slice(0, 4)} ${this.words.member(owner)}`)
@@ -225,7 +225,7 @@ export class DhtTranscript {
   }
 }
 
-/** As an administrator knows it from the history of the ring. */
+/** Looks up a member in the membership history, as an administrator would. */
 function memberAt(world: TranscriptWorld, uri: string): Extract<DhtRequest, { type: 'ADD' }>['member'] {
   const events = world.servers.flatMap(({ state }) => (state as DhtState | undefined)?.history.events ?? [])
   const known = [...events].reverse().find(({ member }) => member.uri === uri)

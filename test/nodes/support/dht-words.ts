@@ -8,26 +8,26 @@ import type { Words } from '../../support/transcript-teller.ts'
 type InWords = { readonly [Type in DhtMessage['type']]: (message: Extract<DhtMessage, { type: Type }>) => string }
 
 /**
- * The table's messages and states as a transcript tells them. Members go by where they are, views by letters, and the
- * incarnations that write by where they ran: `n1` the first, `n1'` the next.
+ * Formats DHT messages and states for transcripts. Members are named by address, views by letter, and writers by node
+ * and incarnation: `n1`, then `n1'`.
  */
 export class DhtWords implements Words {
   private readonly views: string[] = []
   private readonly writers: string[] = []
-  /** Where a member is, by its id; and by its name, which its incarnations write under. */
+  /** Member addresses by id and, in `places`, by the name under which the member writes. */
   private readonly uris = new Map<string, string>()
   private readonly places = new Map<string, string>()
-  /** Keys by their places on the ring. */
+  /** Keys by ring position. */
   private readonly keys = new Map<string, string>()
 
-  /** A member may be spoken of from now on. */
+  /** Registers a member for display. */
   meet({ id, name, uri }: Member): void {
     this.places.set(name, uri)
     const earlier = [...this.uris].filter(([other, place]) => other !== id && place.startsWith(uri)).length
     if (!this.uris.has(id)) this.uris.set(id, `${uri}${"'".repeat(earlier)}`)
   }
 
-  /** A key may be spoken of by its place. */
+  /** Registers a key, so that its position can be displayed by name. */
   meetKey(position: string, key: string): void {
     this.keys.set(position, key)
   }
@@ -46,7 +46,7 @@ export class DhtWords implements Words {
     }
   }
 
-  /** `apple=red (n1:1)`; a stray copy in brackets. */
+  /** For example `apple=red (n1:1)`. Copies on a non-owner are in brackets. */
   itemsOf({ items, strays }: DhtState): string {
     const told = [...items].map(([position, item]) => {
       const one = this.item(item)
@@ -121,7 +121,7 @@ export class DhtWords implements Words {
     return positions.map((position) => this.keys.get(position) ?? 'a key').join(', ') || 'nothing'
   }
 
-  /** An actor is the name of a member and some digits, or, by a bug, the name of its node. */
+  /** An actor is a member name with a suffix or, with a planted bug, just the node name. */
   private writer(actor: string): string {
     if (!this.writers.includes(actor)) this.writers.push(actor)
     const place = (name: string): string => this.places.get(name.replace(/-[^-]*$/, '')) ?? name

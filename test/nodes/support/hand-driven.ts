@@ -10,7 +10,7 @@ import type {
 import { randomStream } from '../../../sim/random/random.ts'
 import { MemoryDisk } from './memory-disk.ts'
 
-/** A message as a test looks at it. */
+/** A loosely typed message for assertions. */
 export type Message = Tagged & { readonly [field: string]: unknown }
 
 export interface Sent {
@@ -18,7 +18,7 @@ export interface Sent {
   readonly message: Message
 }
 
-/** A context that only writes down what was said. `said` has disk operations and sends in their order. */
+/** A context that only records outputs. `said` lists disk operations and sends in order. */
 export class HandContext implements ClientContext<Tagged, string> {
   readonly self: NodeId
   readonly disk: MemoryDisk
@@ -83,7 +83,7 @@ export class HandContext implements ClientContext<Tagged, string> {
   }
 }
 
-/** A node driven by hand: what it says in answer to one event at a time. */
+/** Drives a machine one event at a time and exposes its outputs. */
 export class HandDriven<State> {
   readonly ctx: HandContext
   readonly machine: AnyMachine
@@ -101,7 +101,7 @@ export class HandDriven<State> {
     this.state = machine.start(this.ctx)
   }
 
-  /** Hands over a message and gives back what was sent in answer. */
+  /** Delivers a message and returns the messages sent in response. */
   receive(from: NodeId, message: object): readonly Sent[] {
     return this.during(() => this.machine.onMessage(this.state, this.ctx, from, message))
   }
@@ -111,7 +111,7 @@ export class HandDriven<State> {
     return this.during(() => this.machine.onTimer!(this.state, this.ctx, timer))
   }
 
-  /** A new incarnation on what is on the disk. */
+  /** Starts a new incarnation with the same disk. */
   restarted(machine: AnyMachine): HandDriven<State> {
     return new HandDriven(machine, this.ctx.self, this.ctx.disk.files)
   }

@@ -1,6 +1,6 @@
 import { DiskError, type Disk } from '../../../sim/machine/machine.ts'
 
-/** A disk in memory that writes down, in order, what was done to it. */
+/** An in-memory disk that logs its operations in `done`. */
 export class MemoryDisk implements Disk {
   readonly files = new Map<string, Uint8Array>()
   readonly done: string[] = []

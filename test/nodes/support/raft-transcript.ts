@@ -19,8 +19,8 @@ import type { BugOption } from '../../../nodes/planted-bug.ts'
 const protocol = raftProtocol('datagram', raftSchemas(dictionaryCommandSchema, dictionaryAnswerSchema), dictionary)
 
 /**
- * The paper's Raft, so slow that no timer fires before the reader wants it to. What the dissertation adds is switched
- * on where it is told of.
+ * Raft as in the paper, with timers so long that they fire only on command. A transcript enables the dissertation's
+ * extensions when it needs them.
  */
 const PLAIN = {
   electionTimeoutMs: [10_000, 20_000],
@@ -37,15 +37,15 @@ const CHANGES: ReadonlyMap<string, ClusterChange['action']> = new Map([
 ])
 
 /**
- * A cluster as a transcript drives it. What may happen to any system, `TranscriptWorld` knows; and besides
+ * Interprets Raft transcripts. It adds these commands to those of `TranscriptWorld`:
  *
- *     past n1 1 1 2                 what n1's log holds from an earlier life: the terms of its entries
- *     servers 3 preVote=true        begins: servers by number, or by name, and options of `raftServer`, `bug`, `seed`;
- *                                   `spare=n4,n5`: servers that are not in the cluster yet
- *     ask n1 alice.3 set x 1        session alice asks n1 for something, with number 3: get, set, delete, cas
- *     open n1 alice.1               alice asks for a session, where sessions expire
- *     change n1 admin.1 add n4      asks n1 to add a server, to remove one, or to transfer the leadership to it
- *     logs, terms, status           of all servers, or of those named
+ *     past n1 1 1 2                 gives n1 an initial log with entries of these terms
+ *     servers 3 preVote=true        starts servers by count or name; accepts `raftServer` options, `bug`, `seed`,
+ *                                   and `spare=n4,n5` for servers that are not members yet
+ *     ask n1 alice.3 set x 1        sends get, set, delete or cas to n1 in session alice with serial 3
+ *     open n1 alice.1               opens an expiring session
+ *     change n1 admin.1 add n4      asks n1 to add or remove a server, or to transfer leadership to it
+ *     logs, terms, status           prints these for all servers, or for the named ones
  */
 export class RaftTranscript {
   private readonly past = new Map<string, readonly number[]>()
@@ -106,13 +106,13 @@ export class RaftTranscript {
   }
 }
 
-/** `150-300` is a range, `true` a truth, `2` a number, and all else a name. */
+/** Parses a range such as `150-300`, a boolean or a number. Anything else stays a string. */
 function optionOf(value: string): unknown {
   if (/^\d+-\d+$/.test(value)) return value.split('-').map(Number)
   return /^(\d+|true|false)$/.test(value) ? JSON.parse(value) : value
 }
 
-/** The disk of a server that was told entries of these terms in an earlier life. */
+/** The disk of a server whose log has entries with these terms. */
 function diskAfter(
   id: string,
   configuration: RaftServerConfiguration<Dictionary> & BugOption,
@@ -125,7 +125,7 @@ function diskAfter(
   return server.ctx.disk.files
 }
 
-/** `ask n1 alice.3 set x 1`: session alice asks n1, with number 3. The client is called as the session begins. */
+/** `ask n1 alice.3 set x 1`: sends a command to n1 with serial 3. The client node is named after the session. */
 function ask(
   world: TranscriptWorld,
   [server = '', request = '', action = '', key = '', one = '', other = '']: readonly string[],
@@ -140,7 +140,7 @@ function ask(
   return say(world, server, { type: 'ClientRequest', ...nameOf(request), command })
 }
 
-/** `open n1 alice.1`: alice asks n1 for a session, with number 1. */
+/** `open n1 alice.1`: alice asks n1 for a session, with serial 1. */
 function open(world: TranscriptWorld, [server = '', request = '']: readonly string[]): readonly string[] {
   return say(world, server, { type: 'OpenSession', ...nameOf(request) })
 }

@@ -11,7 +11,7 @@ import type { Command } from '../../../nodes/raft/messages/state-machine.ts'
 import type { RaftState } from '../../../nodes/raft/state/state.ts'
 import type { Words } from '../../support/transcript-teller.ts'
 
-/** Raft's messages and states as a transcript tells them: what matters, and not how it is encoded. */
+/** Formats the relevant parts of Raft messages and states for transcripts. */
 export const raftWords: Words = {
   message: (message: RaftMessage) =>
     `${message.type}${(WORDS[message.type] as (said: RaftMessage) => string)(message)}`,
@@ -82,7 +82,7 @@ function placeInWords(index: number, term: number): string {
   return index === 0 ? '0' : `${index} of term ${term}`
 }
 
-/** `2 set x=1`: the term, and what is to be done. */
+/** The term and the command, such as `2 set x=1`. */
 function entryInWords({ term, session, command, servers }: Entry): string {
   if (servers !== null) return `${term} servers ${servers.join(' ')}`
   if (command !== null) return `${term} ${commandInWords(command)}`
@@ -109,7 +109,7 @@ export function termsInWords({ log }: RaftState): string {
   return Array.from({ length: lastIndex(log) }, (_, place) => termAt(log, place + 1)).join(' ')
 }
 
-/** All entries that are kept, behind those that are not; and behind the bar those not known to be committed. */
+/** The number of compacted entries, then the log. Entries after `|` are not known to be committed. */
 export function logInWords({ log, commitIndex }: RaftState): string {
   const words: string[] = log.baseIndex > 0 ? [`(${log.baseIndex} compacted)`] : []
   for (let index = log.baseIndex + 1; index <= lastIndex(log); index++) {
@@ -120,7 +120,7 @@ export function logInWords({ log, commitIndex }: RaftState): string {
   return words.join(' ')
 }
 
-/** Everything that is told of a state, and what the state machine holds. */
+/** The server's status and the contents of its state machine. */
 export function statusInWords(state: RaftState<Map<string, string>>): string {
   const facts = Object.entries(factsInWords(state)).map(([fact, value]) => `${fact} ${value}`)
   const data = [...state.data].map(([key, value]) => `${key}=${value}`)

@@ -16,7 +16,7 @@ interface Given extends Partial<RaftOptions> {
 
 export type Server = HandDriven<RaftState<Map<string, string>>>
 
-/** The paper's Raft, unless a test asks for what the dissertation adds to it. */
+/** Raft as in the paper. Tests enable the dissertation's extensions explicitly. */
 const PAPER = { preVote: false, checkQuorum: false, maxRepeatedEntries: 0 }
 
 export function newServer({ servers = SERVERS, ...options }: Given = {}): Server {
@@ -28,7 +28,7 @@ export function restarted(server: Server, options: Given = {}): Server {
   return server.restarted(raftServerWithBug({ servers: SERVERS, stateMachine: dictionary, ...PAPER, ...options }))
 }
 
-/** A command of a session, as the log holds it. */
+/** A log entry that sets the key x. */
 export function entry(term: number, serial: number, value = `v${serial}`, session = 's'): Entry {
   return { term, session, serial, command: { action: 'set', key: 'x', value }, servers: null, stampMs: 0 }
 }
@@ -90,12 +90,12 @@ export function get(serial: number, session = 's'): RaftMessage {
   return { type: 'ClientRequest', session, serial, command: { action: 'get', key: 'x' } }
 }
 
-/** What the server wrote is durable: hands it what it has sent to itself. */
+/** Completes the server's pending sync by delivering the messages that it sent to itself. */
 export function durable(server: Server): ReturnType<Server['receive']> {
   return server.ctx.sent.filter((sent) => sent.to === 'n1').flatMap(({ message }) => [...server.receive('n1', message)])
 }
 
-/** Elected by n2 and n3, with its no-op written and not yet acknowledged. Returns what it sent as it won. */
+/** Elects the server with the votes of n2 and n3, leaving its no-op unacknowledged. Returns what it sent on winning. */
 export function elected(server: Server): ReturnType<Server['receive']> {
   server.fire('election')
   for (const id of ['n2', 'n3']) {

@@ -12,7 +12,7 @@ import { World } from '../../../sim/world.ts'
 
 type Asked = readonly [atMs: number, node: string, request: FileRequest | { readonly type: 'SHUTDOWN' }]
 
-/** Asks each at its time, and keeps the answers by their place. */
+/** Sends each request at its time and stores the responses by request index. */
 function asker(asked: readonly Asked[]): Machine<{ answers: FileAnswer[] }, SearchNodeMessage, `${number}`> {
   return {
     start: (ctx) => {
@@ -32,7 +32,7 @@ function asker(asked: readonly Asked[]): Machine<{ answers: FileAnswer[] }, Sear
   }
 }
 
-/** Nodes n1, n2 … of one ring, and someone who asks them. */
+/** A simulated DistriSearch cluster of nodes n1, n2, … with a scripted client. */
 export class SearchCluster {
   readonly world: World
 

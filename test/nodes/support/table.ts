@@ -16,14 +16,14 @@ interface Given {
   readonly bug?: string | undefined
   readonly seed?: number
   readonly nodes: readonly string[]
-  /** Of these, the members of a settled ring from the start; none unless given. */
+  /** The nodes that start as members of a settled ring. Default: none. */
   readonly founders?: readonly string[]
-  /** Which ring the founders form. */
+  /** Selects the founders' ring positions. */
   readonly ring?: number
   readonly options?: Partial<DhtOptions>
-  /** What one of them is told besides, asked anew whenever it starts. */
+  /** Per-node options, evaluated on every start. */
   readonly optionsOf?: (id: string) => Partial<DhtOptions>
-  /** Its machine, where it is another than that of today. */
+  /** Replaces a node's machine, for example to imitate an earlier release. */
   readonly machineOf?: (id: string, machine: AnyMachine) => AnyMachine
   /** How long each message takes. */
   readonly latencyMs?: number
@@ -36,8 +36,8 @@ interface AskerState {
 type Asker = ClientMachine<AskerState, DhtMessage, { readonly type: 'ask'; readonly id: number }>
 
 /**
- * A table of a few nodes on links that lose nothing, of 5 ms unless a test says otherwise, and someone outside who asks by hand. Nothing goes wrong
- * but what a test stages.
+ * A small simulated DHT with lossless links (5 ms by default) and a client that the test controls. It has no faults
+ * unless the test injects them.
  */
 export class Table {
   readonly world: World
@@ -69,13 +69,13 @@ export class Table {
     this.world.spawn({ id, role: 'server', machine: () => tableNode(id, options) })
   }
 
-  /** The nodes that keep what stands there, as one of them sees it. */
+  /** The owners of a ring position according to node `id`. */
   ownersOf(id: string, position: string): readonly string[] {
     const { ring, members } = this.state(id).history
     return ownersAt(ring, position, defaultDhtOptions.replicas).map((owner) => members.get(owner)!.uri)
   }
 
-  /** The same, of a key. */
+  /** The owners of a key according to node `id`. */
   owners(id: string, key: string): readonly string[] {
     return this.ownersOf(id, sha1OfText(key))
   }
@@ -88,7 +88,7 @@ export class Table {
     this.world.run(this.world.nowMs + ms)
   }
 
-  /** Asks a node and waits for its answer, at most so long. */
+  /** Sends a request and waits up to `withinMs` for the response. */
   ask(to: string, request: DhtRequest, withinMs = 2_000): Answer {
     const answer = this.begin(to, request)
     const endMs = this.world.nowMs + withinMs
@@ -98,7 +98,7 @@ export class Table {
     return given
   }
 
-  /** Asks a node; what it has answered by the time one looks. */
+  /** Sends a request and returns a function that polls for the response. */
   begin(to: string, request: DhtRequest): () => Answer | undefined {
     const id = ++this.spawned
     this.world.spawn({ id: `h${id}`, role: 'outside', machine: () => asker(to, id, request) })
@@ -113,12 +113,12 @@ export class Table {
     return this.ask(to, { type: 'PUT', key, value })
   }
 
-  /** The keys a node holds, in the order of the alphabet. */
+  /** The sorted keys that a node stores. */
   keysAt(id: string): readonly string[] {
     return [...this.state(id).items.values()].map(({ key }) => key).sort()
   }
 
-  /** Notes of a node with this name, with their details. */
+  /** The details of a node's notes with this name. */
   notes(id: string, event: string): readonly unknown[] {
     const events = this.world.trace?.events ?? []
     return events.flatMap((one) =>

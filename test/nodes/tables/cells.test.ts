@@ -10,7 +10,7 @@ import {
   wholeNumberOf,
 } from '../../../nodes/tables/cells.ts'
 
-describe('what a cell says', () => {
+describe('cell parsing', () => {
   test.each(['', 'NULL', 'null', '\\N'])('“%s” is a missing value', (cell) => {
     expect(isMissing(cell)).toBe(true)
     expect(textOf(cell)).toBe('')
@@ -30,9 +30,12 @@ describe('what a cell says', () => {
     expect(wholeNumberOf(cell)).toBe(value)
   })
 
-  test.each(['', 'NULL', '1.5', '1e6', '1,000', ' 1', '0x10', '1000000000000000', '٣'])('“%s” is none', (cell) => {
-    expect(wholeNumberOf(cell)).toBeUndefined()
-  })
+  test.each(['', 'NULL', '1.5', '1e6', '1,000', ' 1', '0x10', '1000000000000000', '٣'])(
+    '“%s” is not a whole number',
+    (cell) => {
+      expect(wholeNumberOf(cell)).toBeUndefined()
+    },
+  )
 
   test.each([
     ['79.515', 79_515],
@@ -50,13 +53,13 @@ describe('what a cell says', () => {
   })
 
   test.each(['', '.', '-', 'NULL', '79.5151', '1,5', '1e3', 'NaN', 'Infinity', '1000000000', '$5'])(
-    '“%s” is no amount',
+    '“%s” is not an amount',
     (cell) => {
       expect(thousandthsOf(cell)).toBeUndefined()
     },
   )
 
-  test('every amount is read back from its text', () => {
+  test('amounts round-trip through text', () => {
     fc.assert(
       fc.property(fc.integer({ min: -999_999_999_999, max: 999_999_999_999 }), (thousandths) => {
         expect(thousandthsOf(amountText(thousandths))).toBe(thousandths)
@@ -96,18 +99,18 @@ describe('what a cell says', () => {
     '2024-01-01 10:00:60',
     '01/02/2024 10:00:00',
     '2024-01-01 10:00:00 or so',
-  ])('“%s” is no time', (cell) => {
+  ])('“%s” is not a time', (cell) => {
     expect(timeOf(cell)).toBeUndefined()
   })
 
-  test('dates are those of the calendar', () => {
+  test('only valid calendar dates are accepted', () => {
     expect(['2024-02-29', '2000-02-29', '1999-12-31'].map(dateOf)).toEqual(['2024-02-29', '2000-02-29', '1999-12-31'])
     expect(['1900-02-29', '2024-06-31', '2024-6-1', '2024-01-01 00:00:00'].map(dateOf)).toEqual(
       Array.from({ length: 4 }),
     )
   })
 
-  test('no cell makes them throw or take long', () => {
+  test('never throws or hangs on arbitrary input', () => {
     const cell = fc.oneof(fc.string(), fc.stringMatching(/^[-+0-9.:TZ ]{0,40}$/))
     fc.assert(
       fc.property(cell, (text) => {

@@ -14,6 +14,6 @@ test.each(['=1+1', '+1 free', '-2+3', '@SUM(A1)', '\t=1', '＝1'])(
   },
 )
 
-test('numbers stay numbers, also below zero', () => {
+test('negative numbers are not escaped as formulas', () => {
   expect(spreadsheetLine(['-5.25', '-3', '75.0'])).toBe('-5.25,-3,75.0\n')
 })

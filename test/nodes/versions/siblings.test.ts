@@ -21,7 +21,7 @@ describe('versions of a key', () => {
     expect(valuesOf(merge(first, second))).toEqual(['two'])
   })
 
-  test('two clients that saw the same through one server both keep what they wrote', () => {
+  test('concurrent writes through one server are both kept', () => {
     const first = write(NOTHING, CLEAR, 'a', 'one')
     const second = write(first, first.clock, 'a', 'two')
     const third = write(second, first.clock, 'a', 'three')
@@ -36,7 +36,7 @@ describe('versions of a key', () => {
     expect(valuesOf(write(both, both.clock, 'c', 'merged'))).toEqual(['merged'])
   })
 
-  test('a deletion takes away what it saw, and no write that it did not see', () => {
+  test('a delete removes only the writes that it has seen', () => {
     const first = write(NOTHING, CLEAR, 'a', 'one')
     const gone = write(first, first.clock, 'a', null)
     expect(isTombstone(gone)).toBe(true)
@@ -45,21 +45,21 @@ describe('versions of a key', () => {
     expect(valuesOf(merge(gone, concurrent))).toEqual(['two'])
   })
 
-  test('who counts again from the start under an old name loses what it writes: why a lost disk needs a new name', () => {
+  test('reusing a writer name with a reset counter loses writes, so a lost disk needs a new name', () => {
     const old = write(write(NOTHING, CLEAR, 'a', 'one'), CLEAR, 'a', 'two')
     const forgetful = write(NOTHING, CLEAR, 'a', 'three')
     expect(valuesOf(merge(old, forgetful))).not.toContain('three')
   })
 })
 
-/** Servers that write, each by what it or a client knows, and tell each other at random. */
+/** Random writes and merges among three servers. */
 const STEPS = fc.array(
   fc.record({ server: fc.integer({ min: 0, max: 2 }), other: fc.integer({ min: 0, max: 2 }), sees: fc.boolean() }),
   { maxLength: 20 },
 )
 
 describe('replicas that write and merge at random', () => {
-  test('keep just the writes that no later write has seen, whoever merges with whom', () => {
+  test('keep exactly the writes that no later write has seen', () => {
     fc.assert(
       fc.property(STEPS, (steps) => {
         const replicas: Siblings<string>[] = [NOTHING, NOTHING, NOTHING]
@@ -81,7 +81,7 @@ describe('replicas that write and merge at random', () => {
     )
   })
 
-  test('come to the same in any order, once or twice', () => {
+  test('merge commutatively, associatively and idempotently', () => {
     fc.assert(
       fc.property(STEPS, (steps) => {
         const replicas: Siblings[] = [NOTHING, NOTHING, NOTHING]
@@ -102,7 +102,7 @@ describe('replicas that write and merge at random', () => {
 })
 
 describe('vector clocks', () => {
-  test('tell who knows all that another does, and that neither does where they are concurrent', () => {
+  test('cover earlier and equal clocks, but not concurrent ones', () => {
     const [one, two] = [new Map([['a', 1]]), new Map([['a', 2]])]
     const other = new Map([['b', 1]])
     expect([covers(one, two), covers(two, one)]).toEqual([false, true])

@@ -1,4 +1,4 @@
-// Works in all ways in which a program can go on, and tells each time who it is.
+// Schedules every kind of callback, and each one reports the incarnation that it belongs to.
 import { EventEmitter } from 'node:events'
 import { appendFile, open } from 'node:fs/promises'
 import { createServer, get } from 'node:http'
@@ -7,7 +7,7 @@ import { connect } from 'node:net'
 const { life } = Buffer as unknown as { life: { begin(): () => void } }
 const beat = life.begin()
 if (process.env['LEAK'] === 'yes') {
-  // Node's own classes are the same for all: a way out of a process that is dead.
+  // Node's own classes are shared by all programs, so a dead process can leak a callback through them.
   const shared = EventEmitter as unknown as { last?: () => void }
   shared.last?.()
   shared.last = beat

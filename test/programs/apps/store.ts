@@ -1,4 +1,4 @@
-// Keeps values in a file, and answers when they are in it: a line each, as JSON.
+// A store that appends each write to a file as a JSON line before acknowledging it.
 import { appendFile, open, readFile } from 'node:fs/promises'
 import { createServer } from 'node:net'
 import { createInterface } from 'node:readline'
@@ -15,7 +15,7 @@ for (const line of (await readFile('log', 'utf8').catch(() => '')).split('\n')) 
 
 let last = Promise.resolve()
 
-/** One after the other: what is set last must be last in the file as well. */
+/** Writes are serialized, so that the file has the same order as memory. */
 function set(key: string, value: string) {
   return (last = last.then(() => keep(key, value)))
 }

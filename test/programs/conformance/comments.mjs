@@ -1,2 +1,2 @@
-// Comments of packages name what may not be there, as in require('no-such-package') or import 'no-such-package'.
+// A comment may mention a missing module, as in require('no-such-package') or import 'no-such-package'.
 console.log('runs')

@@ -9,14 +9,14 @@ import { nodeProgram, outsidePromises, World } from '../../../index.ts'
 import { spawn } from '../../support/child-process.ts'
 
 /**
- * Each program here runs in a real Node and in the simulated world, and must print the same there, and end in the same
- * way: so what Petrel finds in a program is a fault of the program.
+ * Each program here must print the same output and exit the same way in real Node and in simulation. That is the
+ * evidence that a failure found by Petrel is the program's own.
  */
 const programs = readdirSync(import.meta.dirname, { recursive: true, encoding: 'utf8' }).filter(
   (path) => path.endsWith('.mjs') && !path.startsWith('support'),
 )
 
-/** Lines that only one of the worlds prints, and why. */
+/** Lines that may appear in only one environment, with the reason. */
 const MAY_DIFFER: readonly (readonly [RegExp, string])[] = [
   [
     /^\(node:\d+\) /,
@@ -24,21 +24,25 @@ const MAY_DIFFER: readonly (readonly [RegExp, string])[] = [
   ],
 ]
 
-/** On a busy machine the timers of a real process may come too late, and so in another order. */
+/** On a busy host, the timers of a real process can fire late and in a different order. */
 const TRIES = 3
 const LIMIT_MS = 20_000
 
-test.each(programs)('%s does the same in both worlds', { timeout: 2 * TRIES * LIMIT_MS }, async (path) => {
-  const program = join(import.meta.dirname, path)
-  const simulated = await simulate(program)
-  let real = await runForReal(program)
-  for (let tries = 1; tries < TRIES && !isDeepStrictEqual(real, simulated); tries++) real = await runForReal(program)
-  expect(simulated).toEqual(real)
-})
+test.each(programs)(
+  '%s behaves the same in Node and in simulation',
+  { timeout: 2 * TRIES * LIMIT_MS },
+  async (path) => {
+    const program = join(import.meta.dirname, path)
+    const simulated = await simulate(program)
+    let real = await runForReal(program)
+    for (let tries = 1; tries < TRIES && !isDeepStrictEqual(real, simulated); tries++) real = await runForReal(program)
+    expect(simulated).toEqual(real)
+  },
+)
 
 interface Outcome {
   readonly lines: readonly string[]
-  /** 1 also for an error that nobody caught, which Node ends with 1 or 7. */
+  /** An uncaught error counts as 1, although Node exits with 1 or 7. */
   readonly exitCode: number | string
 }
 
@@ -72,7 +76,7 @@ async function simulate(program: string): Promise<Outcome> {
     world.kernels.dispose()
     const { events } = world.trace!
     const end = events.findIndex(({ kind }) => kind === 'exit' || kind === 'crash')
-    // What follows is its next start.
+    // Later events belong to the restarted program.
     const lines = events.slice(0, end + 1).flatMap(({ notes }) => notes.map(({ event }) => event))
     const exitCode = /^exit code (\d+)/.exec(events[end]?.reason ?? '')?.[1]
     return { lines: comparable(lines), exitCode: world.findings.length > 0 ? 1 : Number(exitCode) }

@@ -1,4 +1,4 @@
-// node:crypto and the global crypto: what is computed is equal, and what is drawn has the same shape.
+// node:crypto and the global crypto: computed values are equal, and random ones have the same shape.
 import crypto, { webcrypto } from 'node:crypto'
 import { promisify } from 'node:util'
 import { tried } from './support/tell.mjs'

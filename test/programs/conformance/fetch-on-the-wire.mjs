@@ -1,4 +1,4 @@
-// What fetch says to a server, byte for byte, and what it makes of the answers.
+// The exact bytes that fetch sends, and how it parses responses.
 import { once } from 'node:events'
 import http from 'node:http'
 import net from 'node:net'

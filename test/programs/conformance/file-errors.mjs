@@ -1,4 +1,4 @@
-// What node:fs says when something is not possible.
+// The errors of node:fs.
 import fs, { promises } from 'node:fs'
 import { tried } from './support/tell.mjs'
 
@@ -68,7 +68,7 @@ for (const [what, items] of Object.entries(failures)) {
 await tried('writeSync to a file that is only read', () => fs.writeSync(readable, 'x'))
 await tried('ftruncateSync of a file that is only read', () => fs.ftruncateSync(readable, 1))
 await tried('readSync past the buffer', () => fs.readSync(readable, Buffer.alloc(2), 0, 5))
-// These tell their errors differently from function to function.
+// The error details of these calls vary, so only the code is compared.
 const codeOf = async (action) => {
   try {
     await action()
@@ -76,7 +76,7 @@ const codeOf = async (action) => {
     return code
   }
 }
-// Node 26 names the folder, earlier versions don't: the simulated world is the same on all.
+// Only Node 26 includes the path in this error, while the simulation is the same on every version.
 console.log('readFile of a folder:', await codeOf(() => promises.readFile('folder')))
 console.log('readFileSync of a folder:', await codeOf(() => fs.readFileSync('folder')))
 console.log('no callback:', await codeOf(() => fs.readFile('file')))

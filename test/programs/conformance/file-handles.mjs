@@ -1,4 +1,4 @@
-// What fs.promises.open gives.
+// The FileHandle API.
 import { once } from 'node:events'
 import { open, readFile, writeFile } from 'node:fs/promises'
 import { tried } from './support/tell.mjs'

@@ -1,4 +1,4 @@
-// What node:fs does with files and folders, in its three ways.
+// The synchronous, callback and promise APIs of node:fs.
 import fs from 'node:fs'
 import { promisify } from 'node:util'
 import { tried } from './support/tell.mjs'

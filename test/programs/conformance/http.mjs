@@ -1,4 +1,4 @@
-// What node:http does on a connection of its own, and what each end hears.
+// node:http clients and servers, and the events on each end.
 import { once } from 'node:events'
 import http from 'node:http'
 import net from 'node:net'
@@ -142,7 +142,7 @@ const raw = async (...parts) => {
     await sleep(10)
   }
   socket.end()
-  // The order of headers means nothing.
+  // Header order is not significant.
   const lines = (await text(socket)).split('\r\n').map((line) => line.replace(/^Date: .*/, 'Date: then'))
   return lines.sort()
 }
@@ -201,7 +201,7 @@ await tried('a bad protocol', () => http.get('ftp://x'))
 
 console.log(http.STATUS_CODES[418], http.METHODS.includes('PATCH'), http.maxHeaderSize, server instanceof http.Server)
 
-// A server that is gone leaves nothing to the next one on any port.
+// A closed server must not affect the next one.
 for (const round of [1, 2, 3]) {
   const brief = http.createServer((_request, response) => response.end(`round ${round}`)).listen()
   await once(brief, 'listening')

@@ -1,4 +1,4 @@
-// What the language and Node's common parts give: events, streams, messages, printed values.
+// Language features and Node's core utilities: events, streams, messages and value formatting.
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { EventEmitter, getEventListeners, on, once } from 'node:events'
 import readline from 'node:readline'
@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import util from 'node:util'
 import { tried } from './support/tell.mjs'
 
-// Time limits keep no process alive.
+// Timeout signals do not keep a process alive.
 const alive = setInterval(() => {}, 1000)
 const emitter = new EventEmitter({ captureRejections: true })
 emitter.on('error', (error) => console.log('error event', error.message))

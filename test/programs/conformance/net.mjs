@@ -7,7 +7,7 @@ import { eventsOf, told, tried } from './support/tell.mjs'
 const EVENTS = ['lookup', 'connect', 'ready', 'data', 'timeout', 'drain', 'finish', 'end', 'error', 'close']
 const host = '127.0.0.1'
 
-/** Has a server and a client do something, and prints what each of them saw. */
+/** Connects a client to a server and prints the events on each end. */
 async function between(name, serve, call, options = {}) {
   const ends = {}
   const server = net.createServer(options.server ?? {}, (socket) => {

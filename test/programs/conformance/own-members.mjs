@@ -1,4 +1,4 @@
-// Packages give their sockets and servers members of their own, some before Node's constructor has run.
+// Packages add their own properties to sockets and servers, sometimes before Node's constructor has run.
 import dgram from 'node:dgram'
 import { once } from 'node:events'
 import http from 'node:http'

@@ -1,4 +1,4 @@
-// What packages measure, and where.
+// The performance measurement APIs that packages use.
 import { createHistogram, monitorEventLoopDelay, performance, PerformanceObserver } from 'node:perf_hooks'
 import { tried } from './support/tell.mjs'
 

@@ -27,7 +27,7 @@ setTimeout(() => {
   throw new Error('second')
 }, 20)
 
-// As signal-exit has it.
+// The signal-exit package patches `process` like this.
 const { reallyExit } = process
 process.reallyExit = function (code) {
   console.log('really', code)

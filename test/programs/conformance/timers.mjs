@@ -1,4 +1,4 @@
-// The order in which Node goes on, and what its timers take and give.
+// Event loop ordering, and the arguments and return values of timers.
 import { readFile } from 'node:fs'
 import timers, { setImmediate as immediately } from 'node:timers'
 import { scheduler, setImmediate as soon, setInterval as each, setTimeout as sleep } from 'node:timers/promises'
@@ -9,7 +9,7 @@ const order = []
 const note = (word) => () => order.push(word)
 const told = (title) => console.log(title, order.splice(0).join(' '))
 
-// Within a callback the order is fixed; at the top of a module that of a timer and an immediate is not.
+// The order of a timer and an immediate is fixed inside a callback, but not at the top level of a module.
 await new Promise((done) => setTimeout(done, 1))
 setTimeout(() => {
   setTimeout(note('timeout'), 0)

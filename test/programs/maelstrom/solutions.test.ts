@@ -34,13 +34,13 @@ describe.each<[MaelstromOptions['workload'], string, string]>([
     expect(operations.ok).toBeGreaterThan(40)
   })
 
-  test('finds the bug of another', async () => {
+  test('finds the bug in a wrong solution', async () => {
     const { violations } = await firstRuns(scenarioOf('buggy'), 20)
     expect(violations.map(({ summary }) => summary).join()).toContain(wrong)
   })
 })
 
-test('transactions are held to the level that is asked for', async () => {
+test('transactions are checked at the requested isolation level', async () => {
   const scenario = maelstromScenario({
     workload: 'txn-rw-register',
     program: './solutions/transactions.ts',

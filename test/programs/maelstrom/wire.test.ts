@@ -32,7 +32,7 @@ const ECHO = `
     say({ src: dest, dest: src, body: { ...body, type: body.type + '_ok', in_reply_to: body.msg_id } })
   }`
 
-test('a program hears its name first, and then messages, each on a line', async () => {
+test('a program receives init first, as one JSON line', async () => {
   const { verdict, trace } = await run(
     `process.stdin.on('data', (text) => console.error(String(text).trim()))\n${ECHO}`,
   )
@@ -46,7 +46,7 @@ test('a program hears its name first, and then messages, each on a line', async 
   })
 })
 
-test('a program that was killed hears its name again', async () => {
+test('a restarted program receives init again', async () => {
   const { verdict, operations } = await run(ECHO, {
     faults: [{ id: 1, kind: 'kill', node: 'n0', atMs: 3000, restartAfterMs: 1000 }],
   })
@@ -84,17 +84,21 @@ test.each([
 )
 
 test.each([
-  ['prints for people', `console.log('listening')`, 'printed "listening", which is not JSON'],
+  ['prints plain text', `console.log('listening')`, 'printed "listening", which is not JSON'],
   ['leaves out the body', `console.log('{"src":"n0","dest":"c1"}')`, 'an object as "body"'],
-  ['gives another name', `console.log('{"src":"n7","dest":"c1","body":{}}')`, 'must be its own name, "n0"'],
+  ['uses the wrong src', `console.log('{"src":"n7","dest":"c1","body":{}}')`, 'must be its own name, "n0"'],
   ['adds a field', `console.log('{"src":"n0","dest":"c1","body":{},"type":1}')`, '"type" outside its "body"'],
   ['omits the newline', `process.stdout.write('{}')`, 'End each message with a newline'],
-  ['ends', `process.stdin.once('data', () => process.exit())`, 'ended with exit code 0'],
+  ['exits', `process.stdin.once('data', () => process.exit())`, 'ended with exit code 0'],
   ['throws', `process.stdin.once('data', () => bdoy)`, 'ReferenceError: bdoy is not defined, at '],
   ['fails to load', `bdoy`, 'server.js:1:'],
   ['never answers', `process.stdin.resume()`, 'has not answered "init" within 10000 ms'],
-  ['answers in another form', ECHO.replace(`+ '_ok'`, `+ (body.echo ? '_okay' : '_ok')`), 'its type must be "echo_ok"'],
-])('a program that %s is told so', async (_what, source, words) => {
+  [
+    'replies with the wrong type',
+    ECHO.replace(`+ '_ok'`, `+ (body.echo ? '_okay' : '_ok')`),
+    'its type must be "echo_ok"',
+  ],
+])('explains the error in a program that %s', async (_what, source, words) => {
   const { violations } = await run(source)
   expect(violations[0]?.summary).toContain(words)
 })

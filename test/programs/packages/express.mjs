@@ -1,4 +1,4 @@
-// Each server keeps what it is told, and tells the others.
+// Each server stores writes and forwards them to its peers.
 import { hostname } from 'node:os'
 import express from 'express'
 

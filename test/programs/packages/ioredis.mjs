@@ -1,4 +1,4 @@
-// The first node has the values, in a small Redis server; all ask it with ioredis.
+// The first node runs a minimal Redis server, and all nodes access it with ioredis.
 import { createServer } from 'node:http'
 import { hostname } from 'node:os'
 import { text } from 'node:stream/consumers'

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { storms } from './support/storms.mjs'
 
 test.each(['express', 'ioredis', 'ws'])(
-  '%s runs as it is on three nodes, through storms that come out the same again',
+  '%s runs unmodified and deterministically on three nodes under faults',
   { timeout: 120_000 },
   async (name) => {
     const runs = await storms(name, [1, 2, 3])

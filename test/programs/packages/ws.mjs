@@ -1,4 +1,4 @@
-// Each server has a WebSocket to every other, over which it passes on what it is told.
+// Each server forwards writes to every peer over a WebSocket.
 import { createServer } from 'node:http'
 import { hostname } from 'node:os'
 import { text } from 'node:stream/consumers'

@@ -1,12 +1,12 @@
 import { defineScenario, nodeClient, nodeProgram, type Scenario } from '../../../index.ts'
 
-/** What programs did that were alive, and that were dead. */
+/** A scenario with counts of the callbacks run by live and by dead processes. */
 export interface Lives {
   readonly scenario: Scenario
   readonly counts: { deaths: number; alive: number; dead: number }
 }
 
-/** Servers that are killed again and again, and each time are watched for what they do afterwards. */
+/** Servers that are killed repeatedly and monitored for activity after death. */
 export function lives(leak: 'yes' | 'no'): Lives {
   const counts = { deaths: 0, alive: 0, dead: 0 }
   let starting = { isDead: false }

@@ -7,7 +7,7 @@ import type { NodeProgramOptions } from '../../../programs/program-options.ts'
 import { outsidePromises } from '../../../programs/host/microtasks.ts'
 import { World, type WorldOptions } from '../../../sim/world.ts'
 
-/** A folder with these files, for as long as the test takes. */
+/** Creates a project folder that is removed when the test ends. */
 export function project(files: Readonly<Record<string, string>>): string {
   const folder = mkdtempSync(join(tmpdir(), 'petrel-programs-'))
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
@@ -18,14 +18,14 @@ export function project(files: Readonly<Record<string, string>>): string {
   return folder
 }
 
-/** The same, with the packages of this repository. */
+/** Like `project`, with access to this repository's packages. */
 export function projectWithPackages(files: Readonly<Record<string, string>>): string {
   const folder = project(files)
   symlinkSync(join(import.meta.dirname, '../../../node_modules'), join(folder, 'node_modules'))
   return folder
 }
 
-/** Programs by the names of their nodes, each in a file of its own, and the world in which they have run. */
+/** Runs programs given as source text by node name, and returns the finished world. */
 export async function run(
   programs: Readonly<Record<string, string>>,
   {
@@ -39,7 +39,7 @@ export async function run(
   return await runIn(folder, Object.keys(programs), { untilMs, options, ...more })
 }
 
-/** The same with programs that are there: `n1.ts` for the node n1. */
+/** Like `run`, for existing files: node n1 runs `n1.ts`. */
 export async function runIn(
   folder: string,
   nodes: readonly string[],
@@ -75,7 +75,7 @@ export function output(world: World, node = 'n1'): readonly string[] {
   return notes(world, node).map(({ text }) => text)
 }
 
-/** The same with the time at which each line stands in the trace. */
+/** Like `output`, with the virtual time of each line. */
 export function notes(world: World, node = 'n1'): readonly { readonly atMs: number; readonly text: string }[] {
   return world
     .trace!.events.filter((event) => event.node === node)

@@ -1,6 +1,6 @@
 import { defineScenario, dictionary, linearizable, nodeClient, nodeProgram, type Scenario } from '../../../index.ts'
 
-/** An ordinary TCP server that keeps values in a file; `sync`: whether it waits until they are durable. */
+/** A TCP server that stores values in a file. `sync` selects whether it syncs before responding. */
 export function tcpStore(sync: 'yes' | 'no'): Scenario {
   return defineScenario({
     name: 'tcp-store',

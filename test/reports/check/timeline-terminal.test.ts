@@ -11,7 +11,7 @@ function bar(label: string, process: string, invokedAtMs: number, returnedAtMs: 
 
 const UNICODE = { colour: 0, unicode: true } as const
 
-test('a row a process, ends in their order and evenly apart, and no end for what never returned', () => {
+test('draws a row per process with evenly spaced endpoints and an arrow for pending operations', () => {
   const bars = [bar('T1', 'alice', 0, 1), bar('T2', 'bob', 0.5, Infinity), bar('T3', 'alice', 900, 901)]
   expect(timelineLines(bars, UNICODE)).toEqual([
     '    alice  ├──────T1───────┤       ├──T3───┤',
@@ -23,12 +23,12 @@ test('a row a process, ends in their order and evenly apart, and no end for what
   ])
 })
 
-test('what no order has a place for is red', () => {
+test('draws the operation that cannot be ordered in red', () => {
   const [line] = timelineLines([bar('T1', 'a', 0, 1, true)], { colour: 1, unicode: false })
   expect(line).toContain('\u001b[1m\u001b[31m|--T1---|')
 })
 
-test('whatever comes, a line has at most 100 columns, and every process its line', () => {
+test('always draws one line of at most 100 columns per process', () => {
   const names = fc.oneof(fc.constantFrom('a', 'b', '\u001b[2J', '\u202e', 'x'.repeat(200)), fc.string())
   const bars = fc.array(
     fc

@@ -10,10 +10,10 @@ import {
 import { staleFailure, staleResult, staleShrunk } from '../support/stale-read.ts'
 import { failing, passing, undecided } from '../support/sweep.ts'
 
-/** What a program reads: through JSON, as undefined fields and infinities are not there any more. */
+/** Round-trips through JSON, which drops undefined fields and infinities, as a consumer would see it. */
 const read = (document: unknown) => JSON.parse(JSON.stringify(document))
 
-describe('the JSON documents', () => {
+describe('the JSON document', () => {
   test('of a run has the fields of schema 1', () => {
     expect(read(runDocument([failing]))).toEqual({
       schema: 1,
@@ -54,7 +54,7 @@ describe('the JSON documents', () => {
     })
   })
 
-  test('of several scenarios sums them, and the worst verdict is the verdict', () => {
+  test('of several scenarios has their totals and the worst verdict', () => {
     const document = read(runDocument([passing, { ...undecided, scenario: 'other' }, failing]))
     expect(document).toMatchObject({
       schema: 1,
@@ -109,7 +109,7 @@ describe('the JSON documents', () => {
     expect(document.failures[0]).toMatchObject({ property: 'linearizable(x)', atMs: 2310, atEvent: 91 })
   })
 
-  test('of shrinking says what was and what is left', () => {
+  test('of shrinking has the sizes before and after', () => {
     expect(read(shrinkDocument(staleFailure, staleShrunk, 700))).toMatchObject({
       schema: 1,
       command: 'shrink',
@@ -135,7 +135,7 @@ describe('the JSON documents', () => {
     expect(read(listDocument([scenario as never]))).toEqual({ schema: 1, command: 'list', scenarios: [scenario] })
   })
 
-  test('of the benchmark has figures', () => {
+  test('of a benchmark has its results', () => {
     const figure = { name: 'pingpong', value: 5.2e6, unit: 'msg/s', ratio: 0.41 }
     expect(read(benchDocument([figure]))).toEqual({ schema: 1, command: 'bench', figures: [figure] })
   })

@@ -4,7 +4,7 @@ process.on('unhandledRejection', (reason, promise) => {
   setTimeout(() => promise.catch(() => console.log('late')), 1)
 })
 process.on('exit', (code) => console.log('exit', code))
-// Each step begins after the last: on a busy machine timers of one time and another may come due together.
+// The steps are chained, because timers with different delays can fire together on a busy host.
 process.on('rejectionHandled', (promise) => {
   console.log('handled', promise instanceof Promise)
   process.emitWarning('careful', { type: 'OwnWarning', code: 'W1' })

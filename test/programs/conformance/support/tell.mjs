@@ -1,4 +1,4 @@
-/** Prints what an action gives, or what its error tells. */
+/** Prints the result or error of an action. */
 export async function tried(name, action) {
   try {
     console.log(`${name}:`, await action())
@@ -7,7 +7,7 @@ export async function tried(name, action) {
   }
 }
 
-/** All of an error but its stack. */
+/** The fields of an error, without its stack. */
 export function told(error) {
   if (typeof error !== 'object' || error === null) return error
   const { name, message, cause } = error
@@ -20,7 +20,7 @@ export function told(error) {
   }
 }
 
-/** Keeps what an emitter tells, in order. */
+/** Records an emitter's events in order. */
 export function eventsOf(emitter, names) {
   const events = []
   for (const name of names)

@@ -6,7 +6,7 @@ let neighbours: string[] = []
 function take(message: number, from: string): void {
   if (seen.has(message)) return
   seen.add(message)
-  // The bug: a message that a partition takes away is never told again.
+  // The bug: a message lost in a partition is never resent.
   for (const one of neighbours) if (one !== from) void ask(one, { type: 'gossip', message }, isBuggy ? 1 : Infinity)
 }
 

@@ -1,6 +1,6 @@
 import { ask, isBuggy, self, serve } from './node.ts'
 
-/** Adds to the one counter in a store that may show the past: only a compare-and-set tells what it holds now. */
+/** Reads from seq-kv may be stale, so only a compare-and-set confirms the current value. */
 async function add(delta: number): Promise<number> {
   for (;;) {
     const { value = 0 } = await ask('seq-kv', { type: 'read', key: 'count' })
@@ -19,7 +19,7 @@ serve({
     return { type: 'add_ok' }
   },
   read: async () => {
-    // Whoever has written sees nothing that is older than that.
+    // A write acts as a barrier: later reads cannot be older than it.
     await ask('seq-kv', { type: 'write', key: `barrier of ${self}`, value: ++reads })
     const { value = 0 } = await ask('seq-kv', { type: 'read', key: 'count' })
     return { type: 'read_ok', value }

@@ -11,7 +11,7 @@ serve({
     return { type: 'add_ok' }
   },
   merge: ({ elements: others }) => {
-    // The bug: what this node alone knows is forgotten.
+    // The bug: elements that only this node knows are dropped.
     elements = new Set(isBuggy && others.length > elements.size ? others : [...elements, ...others])
     return undefined
   },

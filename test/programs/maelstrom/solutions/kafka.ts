@@ -3,7 +3,7 @@ import { ask, has, isBuggy, nodes, self, serve } from './node.ts'
 
 type Log = [offset: number, message: unknown][]
 
-/** The first node keeps all logs; the others pass on what they are asked. */
+/** The first node stores all logs, and the others forward requests to it. */
 const logs: Record<string, Log> = {}
 const committed: Record<string, number> = {}
 const passOn = (handler: (body: any) => any) => async (body: any) => {
@@ -16,7 +16,7 @@ const passOn = (handler: (body: any) => any) => async (body: any) => {
 serve({
   send: passOn(({ key, msg }) => {
     const log = (logs[key] ??= [])
-    // The bug: the place of the last message counts, though logs are cut off.
+    // The bug: the log length is used as the offset, although logs are truncated.
     const offset = isBuggy ? log.length : (log.at(-1)?.[0] ?? -1) + 1
     log.push([offset, msg])
     if (isBuggy && log.length > 20) log.shift()

@@ -1,6 +1,6 @@
 import { ask, isBuggy, serve, type Body } from './node.ts'
 
-/** What the service knows, and the bug: a value that was read once is remembered. */
+/** Forwards to the lin-kv service. The bug: reads are cached. */
 const known = new Map<unknown, unknown>()
 const passOn = async (body: Body): Promise<Body> => {
   const request: Body = { ...body, msg_id: undefined }

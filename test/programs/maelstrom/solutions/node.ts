@@ -1,5 +1,5 @@
 // oxlint-disable typescript/no-explicit-any -- written as people write such programs
-/** What the solutions share: messages on lines, requests with answers. With `buggy` on its command line each has its bug. */
+/** Line-based messaging and RPC shared by the solutions. The argument `buggy` enables each solution's bug. */
 import { createInterface } from 'node:readline'
 
 export type Body = { type: string; msg_id?: number | undefined; in_reply_to?: number | undefined; [field: string]: any }
@@ -17,7 +17,7 @@ export function send(dest: string, body: Body): void {
   process.stdout.write(`${JSON.stringify({ src: self, dest, body })}\n`)
 }
 
-/** Asks again until there is an answer, unless told to give up. */
+/** Retries until there is a response or `attempts` is reached. */
 export async function ask(dest: string, body: Body, attempts = Infinity): Promise<Body> {
   for (let attempt = 0; attempt < attempts; attempt++) {
     const id = ++lastId

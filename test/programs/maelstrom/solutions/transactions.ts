@@ -4,7 +4,7 @@ import { ask, isBuggy, serve } from './node.ts'
 type Step = [action: 'r' | 'w' | 'append', key: number, value: any]
 type Database = Record<string, any>
 
-/** The whole database is one value, replaced where nobody else has replaced it; the bug is not to look. */
+/** The whole database is one value, updated by compare-and-set. The bug is to overwrite it unconditionally. */
 serve({
   txn: async ({ txn }) => {
     const { value: before = null } = await ask('lin-kv', { type: 'read', key: 'database' })

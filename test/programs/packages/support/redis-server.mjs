@@ -4,7 +4,7 @@ import { createServer } from 'node:net'
 const COMMAND = /^\*(\d+)\r\n/
 const PART = /^\$(\d+)\r\n/
 
-/** The first whole command in a text, and what follows it; undefined where it has not come yet. */
+/** Parses the first command and returns it with the remaining input. Undefined if it is incomplete. */
 function next(input) {
   const head = COMMAND.exec(input)
   if (head === null) return undefined

@@ -1,4 +1,4 @@
-// Loaded by Node itself, as a user's Petrel is, and not by the tests' own loader.
+// Loaded by Node instead of vitest, as Petrel is in a user's project.
 import { defineScenario, executeRun, nodeClient, nodeProgram, outsidePromises, planRun } from 'petrel'
 
 /** Three nodes with one program, and a client that reads and writes over HTTP. */
@@ -20,7 +20,7 @@ const scenarioOf = (name) =>
     properties: [],
   })
 
-/** What came of one storm for each seed. */
+/** Runs the scenario with faults once per seed. */
 export function storms(name, seeds) {
   const scenario = scenarioOf(name)
   return outsidePromises(() => seeds.map((seed) => executeRun(scenario, planRun(scenario, seed, scenario.defaults))))
