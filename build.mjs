@@ -8,8 +8,8 @@ import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
-// npx runs this script when it links the project's own command into its cache: everything is built by then, and
-// another petrel may be running. (A script that fails at that moment breaks npx for this folder from then on.)
+// Skip the build when npx links this project into its cache: it is already built, and another petrel may be running. A
+// failure at that point would also break npx for this folder permanently.
 const { npm_command: command, npm_lifecycle_event: event } = process.env
 if (command !== 'exec' || event !== 'prepare') await build()
 

@@ -6,7 +6,7 @@ import type { Style } from './text/style.ts'
 import { safe, wrap } from './text/text.ts'
 import { count, plural } from './text/words.ts'
 
-/** A kept run, run again. */
+/** A replayed corpus entry. */
 export interface KeptRun {
   /** Its line in the file, counted from 1. */
   readonly line: number
@@ -15,12 +15,12 @@ export interface KeptRun {
   readonly outcome: CorpusOutcome
 }
 
-/** What a kept run must do, and why it is kept. */
+/** Formats an entry's expected result and the reason for keeping it. */
 export function entryLines({ scenario, why, expect }: CorpusEntry, style: Style): readonly string[] {
   return wrap(safe(`  ${expect.padEnd(6)}  ${scenario}: ${why}`, style), COLUMNS, 10)
 }
 
-/** Each of the file's lines, and how to replay it: its token may be long, so its place stands for it. */
+/** Lists the entries with replay commands. These use `FILE:LINE`, because tokens can be long. */
 export function corpusList(
   path: string,
   lines: readonly { readonly line: number; readonly entry: CorpusEntry }[],
@@ -44,7 +44,7 @@ const WORDS: { readonly [Outcome in CorpusOutcome]: string } = {
   'not deterministic': 'NOT DETERMINISTIC',
 }
 
-/** A line for each run, more where something is to be done, and the verdict last. Ends with a line break. */
+/** One line per run, with details for unexpected outcomes, followed by the verdict. Ends with a line break. */
 export function corpusReport(path: string, runs: readonly KeptRun[], style: Style, exitCode: number): string {
   const asExpected = runs.filter(({ outcome }) => outcome === 'as expected').length
   const last = `  ${plural(runs.length, 'kept run')} of ${path}, ${count(asExpected)} as expected (exit ${exitCode})`
@@ -70,7 +70,7 @@ function runLines(path: string, run: KeptRun, style: Style): readonly string[] {
   ]
 }
 
-/** What it was, and what to do about it. */
+/** Describes the outcome and what to do about it. */
 function toldOf({ entry, result, outcome }: KeptRun): string {
   const [violation] = result.violations
   switch (outcome) {

@@ -12,12 +12,12 @@ import { clip, safe } from './text/text.ts'
 import { moment, plural, seedText } from './text/words.ts'
 import { readableTrace, redactorOf } from './activity/readable.ts'
 
-/** Entries of each sort that are shown; the rest is counted. */
+/** The number of entries shown per section. The rest are only counted. */
 const MOST_ENTRIES = 12
 
 /**
- * In what two runs differ, the first divergence first. What is only in the first run stands behind `-`, what is only
- * in the second behind `+`. At most 100 columns wide, ends with a line break.
+ * Formats the differences between two runs, starting with their first divergence. `-` marks the first run and `+` the
+ * second. At most 100 columns wide, and ends with a line break.
  */
 export function differenceReport(difference: RunDifference, traces: Pair<Trace>, style: Style): string {
   if (isSame(difference)) return 'the same run, event for event (exit 0)\n'
@@ -126,7 +126,7 @@ function stateWords(value: unknown): string {
   return value === undefined ? 'not there' : dataWords(value)
 }
 
-/** What a program reads of two runs; what the first alone has is `a`, the second `b`. */
+/** The JSON output of `petrel diff`. The runs are called `a` and `b`. */
 export function differenceDocument(
   difference: RunDifference,
   runs: Pair<{ readonly token: string; readonly traceHash: string }>,

@@ -1,7 +1,7 @@
 import type { SweepSummary } from '../explore/result.ts'
 import { plural, seedText } from './text/words.ts'
 
-/** Whether a sweep that ran each seed twice found one that does not repeat itself: its other findings prove nothing. */
+/** Whether a seed behaved differently when repeated, which makes the sweep's other results unreliable. */
 export function isDiverged({ diverged = [] }: Pick<SweepSummary, 'diverged'>): boolean {
   return diverged.length > 0
 }

@@ -7,7 +7,7 @@ import { COLUMNS, colours, glyphsOf, heading, type Style } from './text/style.ts
 import { clip, safe, wrap } from './text/text.ts'
 import { count, duration, plural, significant } from './text/words.ts'
 
-/** One scenario's search, with what a report of it needs. */
+/** The model checking result for one scenario. */
 export interface ExhaustiveReport {
   readonly scenario: string
   readonly settings: Settings
@@ -18,7 +18,7 @@ export interface ExhaustiveReport {
 
 const NOTES_AT = 58
 
-/** What a search over all behaviours of a small world found, and what it has looked at. Ends with a line break. */
+/** The text report of a model checking result and its coverage. Ends with a line break. */
 export function exhaustiveReport(report: ExhaustiveReport, style: Style): string {
   const sections = [headLines(report, style), pathLines(report, style), figureLines(report, style)]
   return sections
@@ -112,7 +112,7 @@ function exploredWords({ explored, depth, verdict }: ExhaustiveResult): string {
   return verdict === 'violated' ? 'up to the first violation, nearest states first' : 'a part'
 }
 
-/** What the world was allowed to do. */
+/** Describes the bounds of the search. */
 export function boundWords(bounds: Bounds): readonly string[] {
   const { timeouts, timers, drops, duplicates, kills, powerLosses, network, syncs, symmetry, partialOrder } = bounds
   const most = (value: number, what: string, many?: string): readonly string[] =>
@@ -158,7 +158,7 @@ function fields({ scenario, settings, bounds, result, wallMs }: ExhaustiveReport
     statesPerSecond: wallMs > 0 ? Math.round((states * 1000) / wallMs) : null,
     wallMs,
     settings: { nodes, clients, operations, ...(bug === undefined ? {} : { bug }) },
-    // A bound of Infinity, which JSON has not, is null: there is none.
+    // JSON writes an infinite bound as null.
     bounds,
     notJudged: leftOut,
     neverSeen,

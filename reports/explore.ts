@@ -15,7 +15,7 @@ export interface ExploredFuture extends Future {
   readonly token: string
 }
 
-/** What became of a run that was forked at an event: with new luck, or by one intervention. */
+/** The result of forking a run at an event, with new randomness or one intervention. */
 export interface Exploration {
   readonly scenario: string
   readonly seed: number
@@ -30,7 +30,7 @@ export interface Exploration {
   readonly intervention?: Intervention | undefined
 }
 
-/** At most 100 columns wide, a token apart. Ends with a line break. */
+/** At most 100 columns wide, except for tokens. Ends with a line break. */
 export function exploreReport(exploration: Exploration, style: Style): string {
   const { scenario, seed, event, original, reroll, branch, intervention } = exploration
   const [eventLine = ''] = fullTrace({ nodes: [], events: [event] }, style)

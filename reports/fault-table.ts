@@ -8,7 +8,7 @@ const EFFECTS: readonly string[] = Object.values(FAULT_EFFECTS).flat()
 const COUNT_WIDTH = 7
 const GAP = '  '
 
-/** How many faults of each kind took effect: a column for each place where they happen, every kind whether seen or not. */
+/** A table of fault counts with one column per category, including kinds that never occurred. */
 export function faultTable(faults: { readonly [kind: string]: number }, style: Style): readonly string[] {
   const total = Object.values(faults).reduce((sum, times) => sum + times, 0)
   const seen = Object.keys(faults).filter((kind) => faults[kind]! > 0)
@@ -26,7 +26,7 @@ export function faultTable(faults: { readonly [kind: string]: number }, style: S
   ]
 }
 
-/** Cells of one width a column, the name of the place first. */
+/** One column of equally wide cells per category, starting with its heading. */
 function columnsOf(faults: { readonly [kind: string]: number }, style: Style): readonly (readonly string[])[] {
   return Object.entries(FAULT_EFFECTS).map(([place, kinds]) => {
     const nameWidth = Math.max(...kinds.map((kind) => kind.length))
@@ -42,7 +42,7 @@ function paint(line: string, row: number, style: Style): string {
   return row === 0 ? colours(style).dim(line) : line
 }
 
-/** Kinds that are not of the catalogue, such as single messages that shrinking wrote down. */
+/** Kinds outside `FAULT_EFFECTS`, such as the single-message faults that shrinking creates. */
 function otherLines(faults: { readonly [kind: string]: number }, style: Style): readonly string[] {
   const others = Object.entries(faults).filter(([kind, times]) => !EFFECTS.includes(kind) && times > 0)
   if (others.length === 0) return []

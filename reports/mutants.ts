@@ -7,13 +7,15 @@ import type { Style } from './text/style.ts'
 import { clip, safe, wrap } from './text/text.ts'
 import { count, duration, plural, seedText, significant } from './text/words.ts'
 
-/** Cells of a row: the first three are words, the others figures. */
+/** The cells of a row: three of text, followed by numbers. */
 type Row = readonly string[]
 
 const WORDS_IN_A_ROW = 3
 const GAP = '  '
 
-/** What the search makes of each planted bug, beside the baseline, and of the controls. Ends with a line break. */
+/**
+ * The text report of `petrel mutants`: each bug compared with the baseline, and the controls. Ends with a line break.
+ */
 export function mutantsSummary(measurement: Measurement, figures: MutantsFigures, style: Style): string {
   return [
     [verdictLine(measurement, figures, style)],
@@ -86,7 +88,7 @@ function rowsOf(
   ]
 }
 
-/** Of several bugs: the median over them. Of one it would say the same again. */
+/** The median across all bugs, omitted if there is only one. */
 function overallRows({ internal, client }: MutantsFigures['overall'], style: Style): readonly Row[] {
   const bugs = (internal ?? client)?.bugs ?? 0
   return bugs < 2 ? [] : rowsOf([`all ${bugs}`, '', ''], '', internal, client, style)
@@ -107,14 +109,14 @@ function trialCells({ done, found, medianRuns, isAtLeast }: TrialFigures | Media
   return [`${found} of ${done}`, median]
 }
 
-/** Beside long names there is no room for the rarity: the last column is what the table is for. */
+/** Drops the rarity column if long names would push the more important last column out of view. */
 function fitted(rows: readonly Row[]): readonly string[] {
   const lines = aligned(rows)
   if (lines.every((line) => GAP.length + line.length <= COLUMNS)) return lines
   return aligned(rows.map(([bug = '', _rarity, ...rest]) => [bug, '', ...rest]))
 }
 
-/** Words to the left, figures to the right, each column as wide as its widest cell. */
+/** Pads each column to its widest cell, with text left-aligned and numbers right-aligned. */
 function aligned(rows: readonly Row[]): readonly string[] {
   const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)))
   return rows.map((row) =>
@@ -140,7 +142,7 @@ function controlLines(controls: readonly ControlFigures[], style: Style): readon
   })
 }
 
-/** What is still to be done, so that nobody takes a part for the whole. */
+/** Lists the unfinished searches, so that partial results are not mistaken for complete ones. */
 function partialLines({ bugs, controls }: MutantsFigures, style: Style): readonly string[] {
   const parts = [
     ...bugs.flatMap((figures) => {
@@ -176,13 +178,12 @@ function exitLine({ verdict, bugs, controls }: MutantsFigures): string {
   }
 }
 
-/** How far a measurement is. */
 export interface MutantsProgress {
-  /** The one that went on last. */
+  /** The trial that advanced most recently. */
   readonly trial: { readonly key: string; readonly runs: number; readonly budgetRuns: number }
   readonly done: number
   readonly of: number
-  /** Since it was started. */
+  /** The number of runs since this command started. */
   readonly runs: number
   readonly elapsedMs: number
 }

@@ -3,14 +3,13 @@ import type { Style } from './text/style.ts'
 import { clip, safe } from './text/text.ts'
 import { count, duration, shortCount, significant } from './text/words.ts'
 
-/** How far a sweep is. */
+/** The progress of a sweep. */
 export interface Progress {
   readonly runs: number
-  /** Undefined where a length of time decides. */
+  /** Undefined if only the time is limited. */
   readonly plannedRuns?: number | undefined
-  /** Of the wall clock. */
+  /** Wall-clock time. */
   readonly elapsedMs: number
-  /** Where a length of time decides. */
   readonly timeLimitMs?: number | undefined
   readonly faults: number
   readonly failures: readonly { readonly fingerprint: string; readonly count: number }[]

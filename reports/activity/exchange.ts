@@ -2,7 +2,7 @@ import { type Decoded, textOf } from '../../sim/protocols/decoder.ts'
 import { plural } from '../text/words.ts'
 import type { Detail } from './step.ts'
 
-/** A message as a reader sees it. */
+/** A protocol message, formatted for display. */
 export type Part = Decoded<{
   readonly title: string
   readonly preview?: string | undefined
@@ -28,7 +28,7 @@ export function spanOf({ from, start, end }: Decoded<object>): Decoded<object> {
   return { from, start, end }
 }
 
-/** Text as it is. Of binary data only the size, because credentials in it could not be masked. */
+/** Returns text unchanged, but only the size of binary data, in which credentials could not be masked. */
 export function payloadText(bytes: Uint8Array): string {
   const text = textOf(bytes.subarray(0, MAX_PAYLOAD_BYTES))
   const unprintable = text.match(/(?![\t\r\n])[\p{Cc}\ufffd]/gu)?.length ?? 0

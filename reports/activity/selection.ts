@@ -94,7 +94,7 @@ function groupsOf<Item>(items: readonly Item[], keyOf: (item: Item) => unknown):
   return [...groups.values()]
 }
 
-/** Ranks the rows that yield behind all other rows that are preferred, keeping their order. */
+/** Ranks the rows that match `yields` after all other preferred rows, keeping their order. */
 function demote(rows: readonly Row[], yields: (row: Row) => boolean, isPreferred: (row: Row) => boolean): void {
   const offset = rows.reduce((max, row) => (isPreferred(row) && !yields(row) ? Math.max(max, row.rank + 1) : max), 0)
   for (const row of rows) if (yields(row)) row.rank += offset

@@ -27,10 +27,10 @@ th { padding: 2px 10px 2px 0; font-weight: 600; text-align: left } thead th { te
 thead th:first-child { text-align: left; padding-left: 0 } small { color: var(--muted); white-space: nowrap }
 `
 
-/** No page may be asked for anything: all that it needs is in it, and it runs nothing. */
+/** The page is self-contained, so network access and scripts are blocked. */
 const POLICY = "default-src 'none'; style-src 'unsafe-inline'"
 
-/** Charts as one HTML page, each with the table of its figures. It needs no network and no script. */
+/** Renders charts and their data tables as one HTML page that needs no network or script. */
 export function chartPage(title: string, about: string, charts: readonly Chart[]): string {
   const body = `<body>
 <h1>${escapeMarkup(title)}</h1>
@@ -51,7 +51,7 @@ ${chartSvg(chart)}
 </section>`
 }
 
-/** A row for each series, which is the legend too. */
+/** The data table, with one row per series. It doubles as the legend. */
 function table({ x, series }: Chart): string {
   const places = [...new Set(series.flatMap(({ points }) => points.map((point) => point.x)))].sort((a, b) => a - b)
   const row = (one: ChartSeries): string => {

@@ -1,6 +1,6 @@
 import type { ChartAxis } from './chart.ts'
 
-/** Where on the paper a value lies, and at which values there are marks. */
+/** Maps values to drawing coordinates, and lists the tick values. */
 export interface ChartScale {
   readonly at: (value: number) => number
   readonly marks: readonly number[]
@@ -9,7 +9,10 @@ export interface ChartScale {
 const STEPS = [1, 2, 5, 10]
 const MARKS_AT_MOST = 7
 
-/** From `from` to `to` on the paper. A logarithmic scale begins at the least value, a linear one at zero. */
+/**
+ * A scale onto the coordinates `from` to `to`. A logarithmic one starts at the smallest value, and a linear one at
+ * zero.
+ */
 export function scaleOf({ scale }: ChartAxis, values: readonly number[], from: number, to: number): ChartScale {
   const most = Math.max(...values)
   if (scale === 'linear') {
@@ -25,13 +28,13 @@ export function scaleOf({ scale }: ChartAxis, values: readonly number[], from: n
   return { at: (value) => from + ((to - from) * Math.log(value / least)) / width, marks: decades(least, most) }
 }
 
-/** The least of 1, 2, 5, 10, … that makes few marks up to `most`. */
+/** The smallest step of 1, 2, 5, 10, … that gives few enough ticks. */
 function stepFor(most: number): number {
   const size = 10 ** Math.floor(Math.log10(most / MARKS_AT_MOST))
   return size * STEPS.find((step) => most / (size * step) <= MARKS_AT_MOST)!
 }
 
-/** Powers of ten between the two, and the ends where there are too few of them. */
+/** The powers of ten in the range, plus its ends if there are fewer than three. */
 function decades(least: number, most: number): readonly number[] {
   const marks: number[] = []
   for (let mark = 10 ** Math.ceil(Math.log10(least)); mark <= most; mark *= 10) marks.push(mark)

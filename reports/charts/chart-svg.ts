@@ -9,7 +9,7 @@ const LEFT = 70
 const RIGHT = 16
 const TOP = 14
 const BOTTOM = 48
-/** Series are told apart by these, and by the shape of their points. */
+/** The number of series colours. Each also has its own marker shape. */
 const COLOURS = 4
 const DASHES = 2
 
@@ -18,9 +18,9 @@ interface Paper {
   readonly y: ChartScale
 }
 
-/** The chart as an SVG element, which needs the style of the page. A point says its value to whoever points at it. */
+/** Renders a chart as SVG, with a tooltip on each point. It relies on the page's stylesheet. */
 export function chartSvg(chart: Chart): string {
-  // Nothing at zero has a place on a logarithmic axis: it is in the table alone.
+  // A logarithmic axis cannot show zero, so such points appear only in the table.
   const series = chart.series.map((one) => ({ ...one, points: one.points.filter(({ x }) => hasPlace(chart, x)) }))
   const points = series.flatMap((one) => one.points)
   const paper: Paper = {
@@ -44,7 +44,7 @@ ${lines.join('\n')}
 </svg>`
 }
 
-/** Of what was measured, or of what that is measured against: each has signs of its own. */
+/** The style index of a series. Measured and reference series are numbered separately. */
 export function placeOf(one: ChartSeries, series: readonly ChartSeries[]): number {
   return series.filter(({ isReference }) => isReference === one.isReference).indexOf(one)
 }
@@ -80,7 +80,7 @@ function seriesSvg({ name, points, isReference }: ChartSeries, place: number, pa
   return `<g class="${colourClass(place)}"><path class="line" d="M${line}"/>${marks.join('')}</g>`
 }
 
-/** The sign that stands beside the name of a series. */
+/** The legend symbol of a series. */
 export function signSvg({ isReference }: ChartSeries, place: number): string {
   const [kind, drawn] = isReference
     ? ['', `<path class="${dashClass(place)}" d="M0 6H24"/>`]
@@ -107,7 +107,7 @@ function pointSvg(name: string, { x, y, range }: ChartPoint, place: number, pape
   return `${bar}<path class="point" d="${shape(left, top, place)}">${title}</path>`
 }
 
-/** A square, a diamond, a triangle, a cross: colours are not all that everybody sees. */
+/** A square, diamond, triangle or cross, so that series can be distinguished without colour. */
 function shape(left: number, top: number, place: number): string {
   switch (place % COLOURS) {
     case 0:

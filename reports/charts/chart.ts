@@ -1,4 +1,4 @@
-/** A point of a series, with the least and the most of the draws whose middle it is. */
+/** A data point, with the minimum and maximum of the samples that it summarizes. */
 export interface ChartPoint {
   readonly x: number
   readonly y: number
@@ -9,7 +9,7 @@ export interface ChartSeries {
   readonly name: string
   /** In the order of x. */
   readonly points: readonly ChartPoint[]
-  /** True of what was not measured: what it is measured against. */
+  /** True for a reference line rather than a measurement. */
   readonly isReference: boolean
 }
 
@@ -18,10 +18,10 @@ export interface ChartAxis {
   readonly scale: 'linear' | 'logarithmic'
 }
 
-/** One drawing: lines over a common axis, each with its points. */
+/** A line chart with one or more series. */
 export interface Chart {
   readonly title: string
-  /** What is drawn and how it was measured, in sentences. */
+  /** A description of what is shown and how it was measured. */
   readonly about: string
   readonly x: ChartAxis
   readonly y: ChartAxis

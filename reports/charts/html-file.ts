@@ -10,7 +10,7 @@ export interface HtmlFileParts {
   readonly body: string
 }
 
-/** A document that people open from a file and pass on: it is one file, and its policy keeps it from asking anybody. */
+/** Builds a self-contained HTML file that can be shared. Its policy should block network requests. */
 export function htmlFile({ title, policy, style, body }: HtmlFileParts): string {
   return `<!doctype html>
 <html lang="en">

@@ -1,4 +1,4 @@
-/** Text as it stands in HTML or SVG, in an element or a quoted attribute. */
+/** Escapes text for an HTML or SVG element, or a double-quoted attribute. */
 export function escapeMarkup(text: string): string {
   return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;')
 }

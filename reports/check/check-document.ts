@@ -4,7 +4,7 @@ import type { History } from '../../checks/history.ts'
 import type { TransactionVerdict } from '../../checks/transactions/check-transactions.ts'
 import type { Verdict, VerdictName } from '../../checks/verdict.ts'
 
-/** A history out of a file, and what was found. */
+/** A history file and its verdict. */
 export interface CheckedFile {
   readonly name: string
   readonly subject: Subject
@@ -13,11 +13,11 @@ export interface CheckedFile {
   readonly timed: boolean
   readonly history: History
   readonly verdict: Verdict
-  /** Of the judging alone. */
+  /** The time spent checking, excluding parsing. */
   readonly wallMs: number
 }
 
-/** One document for all files: what stands for all of them, then each with its evidence. */
+/** The JSON output of `petrel check`: totals, followed by each file with its evidence. */
 export function checkDocument(checked: readonly CheckedFile[]) {
   const entries = checked.map(fileEntry)
   const sum = (field: 'operations' | 'steps' | 'wallMs') => entries.reduce((total, entry) => total + entry[field], 0)
@@ -35,7 +35,7 @@ export function checkDocument(checked: readonly CheckedFile[]) {
   } as const
 }
 
-/** One that is violated condemns all. */
+/** The worst verdict among the files. */
 export function worst(checked: readonly CheckedFile[]): VerdictName {
   const found = new Set(checked.map(({ verdict }) => verdict.verdict))
   return found.has('violated') ? 'violated' : found.has('unknown') ? 'unknown' : 'ok'
@@ -66,7 +66,7 @@ function fileEntry({ name, format, history, verdict, wallMs, subject }: CheckedF
   } as const
 }
 
-/** The violations of those that matter stand among all violations. */
+/** Only names and counts, since forbidden anomalies are also listed under `violations`. */
 function anomalyEntries({ anomalies }: TransactionVerdict) {
   return anomalies.map(({ name, count }) => ({ name, count }))
 }

@@ -3,7 +3,7 @@ import { checkReport } from './check-report.ts'
 import { element, junitSuites, suiteElement, testcase } from '../documents/junit-xml.ts'
 import { PLAIN } from '../text/style.ts'
 
-/** Histories as JUnit XML: a case a file. An unknown verdict is an `error`. */
+/** Formats results as JUnit XML, with one test case per file. An unknown verdict is an `error`. */
 export function checkJunitDocument(checked: readonly CheckedFile[]): string {
   const name = `check.${checked[0]?.subject.name ?? ''}`
   const counts = {

@@ -12,13 +12,13 @@ import { timelineLines, type Bar } from './timeline-terminal.ts'
 import { count, duration, plural } from '../text/words.ts'
 
 const WORDS = { ok: 'PASS', violated: 'FAIL', unknown: 'UNKNOWN' } as const
-/** So many violations of a file are told in full. */
+/** The number of violations per file that are reported in full. */
 const MOST_TOLD = 3
-/** More bars than these no terminal shows side by side. */
+/** The maximum number of operations that fit in a terminal timeline. */
 const MOST_BARS = 24
 const MOST_ATTEMPTS = 3
 
-/** What was found in each file; of several, a summary. Ends with a line break. */
+/** The text report for each file, with a summary if there are several. Ends with a line break. */
 export function checkReport(checked: readonly CheckedFile[], style: Style): string {
   const reports = checked.map((file) => `${[...headLines(file, style), ...evidenceLines(file, style)].join('\n')}\n`)
   const isShort = checked.every(({ verdict }) => verdict.verdict === 'ok')
@@ -56,14 +56,14 @@ function evidenceLines(file: CheckedFile, style: Style): readonly string[] {
   ]
 }
 
-/** That it passes only if something else was there at first than usual. */
+/** Notes that the history passes only with an inferred initial state. */
 function beginningLines({ verdict }: CheckedFile, style: Style): readonly string[] {
   if (verdict.verdict !== 'ok' || verdict.initial === undefined) return []
   const state = safe(inWords(verdict.initial), style)
   return ['', `  initial   state inferred as ${state} from the first results; set it with --initial`]
 }
 
-/** Of transactions: all that was found, and what it says about each level of isolation. */
+/** For transactions: the anomalies found and the isolation levels that they rule out. */
 function standingLines({ verdict }: CheckedFile, style: Style): readonly string[] {
   if (!('anomalies' in verdict)) return []
   const { anomalies, not, alsoNot, mayHold } = verdict as TransactionVerdict
@@ -74,7 +74,7 @@ function standingLines({ verdict }: CheckedFile, style: Style): readonly string[
   return ['', ...line('FOUND', found), ...line('not', not), ...line('also not', alsoNot), ...line('may hold', mayHold)]
 }
 
-/** What could not be judged of a history in which nothing is wrong. */
+/** Describes what was left unchecked in a history without violations. */
 function undecidedLines(verdict: Verdict, style: Style): readonly string[] {
   const { undecided } = verdict as TransactionVerdict
   return undecided === undefined ? [] : ['', ...wrap(safe(`  open      ${undecided}`, style), COLUMNS, 12)]
@@ -120,14 +120,14 @@ function violationLines(file: CheckedFile, violation: Violation, style: Style): 
   ]
 }
 
-/** Of many: those that the sentences name, and the one that has no place. */
+/** Reduces a large counterexample to the operations in its explanation and the one that cannot be ordered. */
 function mostTelling(core: readonly Bar[], because: readonly string[]): readonly Bar[] {
   const named = new Set(because.flatMap((sentence) => sentence.match(/\bT\d+\b/g) ?? []))
   const telling = core.filter(({ label, isStuck }) => isStuck || named.has(label))
   return (telling.length === 0 ? core : telling).slice(-MOST_BARS)
 }
 
-/** Name and process, with what was asked and answered; when; at which lines. */
+/** The columns for an operation: its label, process, input and result; its times; and its line numbers. */
 function operationParts(label: string, operation: Operation, file: CheckedFile, digits: number): readonly string[] {
   const { process, input, output, outcome, reason, invokedAtMs, returnedAtMs } = operation
   const { invokedAtEvent, returnedAtEvent } = operation
@@ -142,14 +142,14 @@ function operationParts(label: string, operation: Operation, file: CheckedFile, 
   ]
 }
 
-/** Milliseconds, unless some of them took less than one. */
+/** Uses millisecond precision, or microseconds if any operation took less than a millisecond. */
 function digitsFor(operations: readonly Operation[]): number {
   return operations.some(({ invokedAtMs, returnedAtMs }) => returnedAtMs - invokedAtMs < 1) ? 6 : 3
 }
 
 const LEAST_WORDS = 40
 
-/** Each part in a column of its own; the words are cut where they leave no room for the others. */
+/** Aligns the columns, truncating the description if the others need the room. */
 function aligned(rows: readonly (readonly string[])[], style: Style): readonly string[] {
   const clean = rows.map((row) => row.map((part) => safe(part, style)))
   const width = (column: number) => Math.max(0, ...clean.map((row) => row[column]?.length ?? 0))
@@ -162,7 +162,7 @@ function aligned(rows: readonly (readonly string[])[], style: Style): readonly s
   })
 }
 
-/** How far orders came, and what the object was like then. */
+/** The longest valid partial orders and the state after each. */
 function attemptLines({ attempts = [], operations }: Violation, style: Style): readonly string[] {
   const name = (id: number) => {
     const index = operations.indexOf(id)

@@ -3,22 +3,22 @@ import { colours, COLUMNS, glyphsOf } from '../text/style.ts'
 import type { Style } from '../text/style.ts'
 import { clip, safe } from '../text/text.ts'
 
-/** An operation with what it is called: `T1`. */
+/** An operation with its label, such as `T1`. */
 export interface Bar {
   readonly label: string
   readonly operation: Operation
-  /** The one that no order has a place for. */
+  /** True for the operation that fits into no valid order. */
   readonly isStuck: boolean
 }
 
 const WIDEST_NAME = 14
 const INDENT = 4
-/** Columns between two neighbouring ends: enough for a label where there is room, and not so many that bars look long. */
+/** The maximum spacing between endpoints: enough for a label, without suggesting a long duration. */
 const WIDEST_STEP = 8
 
 /**
- * Operations as bars, a row a process: `├──T1──┤`, and `├──T2──►` for one that never returned. Ends stand in their order
- * from left to right, evenly spaced, as what counts is only what came before what.
+ * Draws operations as bars, with one row per process: `├──T1──┤`, or `├──T2──►` if it never returned. Endpoints are
+ * evenly spaced, because only their order matters.
  */
 export function timelineLines(bars: readonly Bar[], style: Style): readonly string[] {
   const rows = new Map<string, Bar[]>()
@@ -38,7 +38,7 @@ export function timelineLines(bars: readonly Bar[], style: Style): readonly stri
 
 interface Place {
   readonly from: number
-  /** The last column; that of the right edge where the operation is open. */
+  /** The bar's last column, which is the right edge if the operation never returned. */
   readonly to: number
 }
 
@@ -73,7 +73,7 @@ function rowText(row: readonly Bar[], places: ReadonlyMap<Bar, Place>, style: St
   let column = 0
   inOrder.forEach((bar, index) => {
     const { from, to } = places.get(bar)!
-    // A process whose operation stays open may go on with another, which then hides the rest of it.
+    // An operation that never returned is cut off where its process starts the next one.
     const next = inOrder[index + 1]
     const until = next === undefined ? to : Math.min(to, places.get(next)!.from - 1)
     if (until < from) return

@@ -11,7 +11,7 @@ import { firstSeedText, plural } from '../text/words.ts'
 import { propertyLabel, violationMarker } from '../text/violation-words.ts'
 import { readableViolation } from '../failure/readable-story.ts'
 
-/** The step shows ten annotations of a kind and drops the rest. */
+/** GitHub shows ten annotations per level and step, and drops the rest. */
 const MOST_ANNOTATIONS = 10
 
 interface Annotation {
@@ -20,15 +20,15 @@ interface Annotation {
   readonly text: string
 }
 
-/** Where an annotation points to, where the scenario's file is known. */
+/** The source location of an annotation. */
 export interface SourceLine {
   readonly file: string
   readonly line?: number
 }
 
 /**
- * Workflow commands for GitHub Actions, a line each, at most ten a level: failures and sweeps without an answer as
- * errors, `sometimes` properties that were never seen as warnings. The tenth counts those left out.
+ * Creates GitHub Actions annotations: errors for failures and inconclusive sweeps, and warnings for problems such as
+ * unreached `sometimes` properties. If a level has more than ten, the tenth counts those omitted.
  */
 export function githubAnnotations(
   summaries: readonly SweepSummary[],
@@ -74,7 +74,7 @@ function annotationsOf(summary: SweepSummary): readonly Annotation[] {
   return [...diverged, ...found, ...unknown, ...warnings, ...unseen]
 }
 
-/** Where in the run of that seed it was certain. */
+/** The event at which the violation was detected, if known. */
 function eventWords({ atEvent }: Violation): string {
   return atEvent === undefined ? '' : `, event #${atEvent}`
 }
@@ -95,14 +95,14 @@ function property(text: string): string {
   return data(text).replaceAll(':', '%3A').replaceAll(',', '%2C')
 }
 
-/** A summary may have one mebibyte of UTF-8. */
+/** GitHub limits a step summary to 1 MiB. */
 const MOST_BYTES = 1024 * 1024
 const TEXT: Style = { colour: 0, unicode: true }
 
 /**
- * The summary of a job in Markdown: sweeps first, then the failures' reports, as many as there is room for.
+ * A Markdown job summary: the sweeps, followed by as many failure reports as fit.
  *
- * @param usedBytes what other commands of the same step have written there: GitHub drops the whole of what is too long
+ * @param usedBytes the size already written by this step. GitHub discards a summary that exceeds the limit.
  */
 export function githubSummary(all: readonly SweepSummary[], usedBytes = 0): string {
   const summaries = all.map(withTokensForShells)

@@ -1,4 +1,4 @@
-/** The elements of JUnit XML, whose strings may come from anywhere. */
+/** Builds JUnit XML elements, escaping all strings. */
 
 export interface Counts {
   readonly tests: number
@@ -12,7 +12,7 @@ export interface Counts {
 export function junitSuites(suites: readonly (Counts & { readonly xml: string })[]): string {
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
-    // What Jenkins reads has no number of skipped tests here: each suite has its own.
+    // Jenkins's schema allows `skipped` only on individual suites.
     `<testsuites name="petrel"${countsOf(sum(suites))}>`,
     ...suites.map(({ xml }) => xml),
     '</testsuites>',
@@ -51,7 +51,10 @@ function sum(suites: readonly Counts[]): Omit<Counts, 'skipped'> {
   }
 }
 
-/** Colours of a terminal, then what XML 1.0 forbids (section 2.2): control characters, lone surrogates, two non-characters. */
+/**
+ * Terminal colour codes, and the characters that XML 1.0 forbids (section 2.2): controls, lone surrogates and two
+ * non-characters.
+ */
 // oxlint-disable-next-line no-control-regex -- what a terminal's colours begin with is a control character
 const ANSI = /\u001b\[[0-9;?]*[ -/]*[@-~]/g
 const FORBIDDEN = /[^\t\n\r\u{20}-\u{d7ff}\u{e000}-\u{fffd}\u{10000}-\u{10ffff}]/gu

@@ -9,9 +9,9 @@ import { hasMaskedShape } from '../text/violation-words.ts'
 import { readableViolation } from '../failure/readable-story.ts'
 
 /**
- * Sweeps as JUnit XML: a suite a scenario; one case for the sweep itself, one for each kind of failure, one for each
- * `sometimes` property (skipped where no run has shown it). An unknown verdict is an `error`, and so is a sweep that does
- * not repeat itself.
+ * Formats sweeps as JUnit XML, with one suite per scenario. There is a test case for the sweep, for each distinct
+ * failure, and for each `sometimes` property (skipped if never reached). An inconclusive or non-deterministic sweep is
+ * an `error`.
  */
 export function junitDocument(summaries: readonly SweepSummary[]): string {
   return junitSuites(summaries.map(suite))
@@ -44,14 +44,14 @@ function suite(summary: SweepSummary): Counts & { readonly xml: string } {
   return { ...counts, xml: suiteElement(scenario, counts, cases) }
 }
 
-/** The one case that is there in every sweep, so that a history of results has something to compare. */
+/** A test case that every sweep has, so that CI can track it across builds. */
 function sweepCase(summary: SweepSummary): string {
   const problem = problemOf(summary)
   const errors = problem === undefined ? [] : [element('error', problem)]
   return testcase(summary.scenario, 'the sweep has an answer', summary.wallMs / 1000, errors)
 }
 
-/** Why the sweep has no answer; undefined where it has one. */
+/** Why the sweep is inconclusive, or undefined if it is not. */
 function problemOf(summary: SweepSummary): { readonly message: string; readonly type: string } | undefined {
   if (isDiverged(summary)) return { message: divergenceSentence(summary), type: 'not deterministic' }
   if (summary.runs === 0) return { message: 'interrupted before the first run ended', type: 'unknown' }

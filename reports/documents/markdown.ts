@@ -5,7 +5,7 @@ export function fenced(text: string, language = 'text'): string {
   return `${fence}${language}\n${text.trimEnd()}\n${fence}\n`
 }
 
-/** Names of a user within a line of Markdown: only what means nothing there. */
+/** Makes a user-supplied name safe for inline Markdown by replacing special characters. */
 export function plainName(name: string): string {
   return name.replace(/[^\w .:/-]/g, '_')
 }

@@ -14,7 +14,7 @@ import { type Step, stepText } from '../activity/step.ts'
 const MOST_CHARACTERS = 50_000
 const LONGEST_LABEL = 200
 
-/** A diagram that says so: an empty document is none. */
+/** A placeholder, because an empty document is not valid Mermaid. */
 export const NOTHING_FAILED = sentenceDiagram('nothing failed')
 
 /** A diagram that holds a sentence and nothing else. */
@@ -97,8 +97,8 @@ function noteLine(
 }
 
 /**
- * Whatever Mermaid would read as its own as the number of its character: `#` and `;`, markup, directives, and the
- * word `end`, which closes a block wherever it stands. Half a character, where the cut fell, is `~`.
+ * Escapes Mermaid syntax as character codes: `#`, `;`, markup, directives, and the word `end`, which closes a block
+ * anywhere. A surrogate left over from truncation becomes `~`.
  */
 function label(text: string): string {
   const line = text.replace(/[\p{Cc}\u2028\u2029]/gu, ' ')

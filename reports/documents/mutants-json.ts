@@ -5,9 +5,9 @@ import type { LevelFigures } from '../../explore/mutants/trial-figures.ts'
 import { seedText } from '../text/words.ts'
 
 /**
- * What `petrel mutants --json` prints. `searches` were asked for and `done` are done; where the two differ, every
- * figure is of those that are done. A median counts what was not found at the budget, and `…IsAtLeast` says that it
- * stands on such a search; it is null before any search is done.
+ * The output of `petrel mutants --json`. Of the requested `searches`, statistics cover only those that are `done`.
+ * Medians count a miss as the full budget, in which case `…IsAtLeast` marks a lower bound. They are null until a search
+ * has finished.
  */
 export function mutantsDocument(measurement: Measurement, figures: MutantsFigures) {
   const { strategy, baseline, oracle, firstSeed, wallMs } = measurement
@@ -46,7 +46,7 @@ function bugEntry(figures: BugFigures) {
   }
 }
 
-/** Over all bugs: the level that is spoken of where there is only room for one, and each that was asked for. */
+/** The statistics across all bugs: the primary oracle's at the top level, and each oracle's in its own field. */
 function overallEntry({ overall: { internal, client } }: MutantsFigures) {
   const first = internal ?? client
   if (first === undefined) return null

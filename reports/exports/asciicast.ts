@@ -9,21 +9,23 @@ import type { Exported, ExportedRun } from './exported-run.ts'
 
 const SIZE: Size = { columns: 80, rows: 24 }
 const STYLE: Style = { colour: 1, unicode: true }
-/** A player shows a moment of the run as long as it took, within these bounds: virtual time is mostly too fast. */
+/**
+ * Virtual time is too fast to watch, so each frame's duration is multiplied by this and clamped to the bounds below.
+ */
 const SLOWER = 20
 const LEAST_SECONDS = 0.25
 const MOST_SECONDS = 1.5
-/** Of a run that passed there is no slice, and nobody watches for an hour. */
+/** Limits the recording of a passing run, which has no causal slice to select events. */
 const MOST_EVENTS = 500
-/** For reading why it failed. */
+/** Time to read the explanation in the last frame. */
 const LAST_SECONDS = 8
 
 const BEGIN = '\x1b[?25l\x1b[?7l\x1b[2J'
 const END = '\x1b[?7h\x1b[?25h'
 
 /**
- * A recording for asciinema, version 2: the screen of `petrel replay --watch` goes from event to event of what led to the
- * failure, and then tells why it is one. Of a run that passed it shows the first events.
+ * An asciinema v2 recording of the `petrel replay --watch` screen. It steps through the events that led to the failure
+ * and then explains it. For a passing run, it shows the first events.
  */
 export function asciicast(run: ExportedRun): Exported {
   const { trace, story } = run
@@ -56,7 +58,7 @@ function* recording(run: ExportedRun): Generator<string> {
   yield event('o', END)
 }
 
-/** The lines that are others now, each written in its place. */
+/** Terminal output that redraws only the changed lines. */
 function changes(before: readonly string[], now: readonly string[]): string {
   return now.map((line, row) => (line === before[row] ? '' : `\x1b[${row + 1};1H${line}`)).join('')
 }
@@ -64,7 +66,7 @@ function changes(before: readonly string[], now: readonly string[]): string {
 interface Scene {
   readonly view: ScreenView
   readonly atMs: number
-  /** Players can jump there. */
+  /** A chapter marker that players can jump to. */
   readonly marker?: string
 }
 

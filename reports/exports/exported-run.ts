@@ -7,23 +7,23 @@ import { sliceOf } from '../trace/slice.ts'
 import { count } from '../text/words.ts'
 import { readableResult, readableStory, recoveryOf } from '../failure/readable-story.ts'
 
-/** What it takes to run it again. */
+/** The inputs needed to repeat the run. */
 export interface Played {
   readonly scenario: Scenario
   readonly plan: RunPlan
   readonly wire: boolean
 }
 
-/** A run that other tools shall read. */
+/** A run to export for other tools. */
 export interface ExportedRun {
   readonly scenario: string
   readonly seed: number
-  /** As it stands in a shell. */
+  /** Quoted for a shell. */
   readonly token: string
   readonly result: RunResult
   readonly trace: Trace
   readonly played: Played
-  /** What failed; undefined of a run that passed. */
+  /** The failure, or undefined if the run passed. */
   readonly story: Story | undefined
 }
 
@@ -41,10 +41,10 @@ export function readableRun(run: ExportedRun): ExportedRun {
   }
 }
 
-/** A document in pieces, as a long one is no string to hold at once. */
+/** A document in chunks, because it may be too large for one string. */
 export interface Exported {
   readonly text: Iterable<string>
-  /** A sentence on what is left out, where the tool could not take it all. */
+  /** Explains what was omitted because of the tool's limits. */
   readonly remark?: string | undefined
 }
 
@@ -56,7 +56,7 @@ export interface FittingEvents {
 
 const MOST_ROWS_OF_SLICE = 200
 
-/** All events, or where those are too many the ones that led to the failure; the first ones of a run that passed. */
+/** Selects all events if they fit. Otherwise, those that led to the failure, or the first ones of a passing run. */
 export function eventsFor(tool: string, { trace, story }: ExportedRun, most: number): FittingEvents {
   const { events } = trace
   if (events.length <= most) return { events }
@@ -74,13 +74,13 @@ export function violationOf({ story }: ExportedRun): Violation | undefined {
   return story?.violation
 }
 
-/** For JSON.stringify, of what it has no form for: Sets and Maps as lists, long whole numbers as texts. */
+/** A JSON replacer that writes Sets and Maps as arrays, and bigints as strings. */
 export function jsonValue(_name: string, value: unknown): unknown {
   if (value instanceof Set || value instanceof Map) return [...value]
   return typeof value === 'bigint' ? String(value) : value
 }
 
-/** Text on one line. */
+/** Replaces control characters and line breaks with spaces. */
 export function inOneLine(text: string): string {
   return text.replace(/[\p{Cc}\u2028\u2029]+/gu, ' ')
 }

@@ -9,14 +9,14 @@ import { perfettoTrace } from './perfetto.ts'
 import { shivizLog } from './shiviz.ts'
 
 interface ExportForm {
-  /** What the tool calls such a file. */
+  /** The file extension. */
   readonly ending: string
   /** Which tool reads it. */
   readonly reader: string
   readonly write: (run: ExportedRun) => Exported
 }
 
-/** The forms of a run for other tools. */
+/** The export formats, by name. */
 export const EXPORTS = {
   markdown: { ending: 'md', reader: 'issues on GitHub and GitLab', write: markdownReport },
   mermaid: { ending: 'mmd', reader: 'Mermaid', write: mermaid },

@@ -1,7 +1,7 @@
 import type { Operation } from '../../checks/history.ts'
 import { type Exported, type ExportedRun, jsonValue } from './exported-run.ts'
 
-/** One end of an operation. */
+/** An invocation or a completion. */
 interface End {
   readonly operation: Operation
   readonly type: 'invoke' | Operation['outcome']
@@ -9,7 +9,9 @@ interface End {
   readonly atEvent: number
 }
 
-/** Both ends of what clients asked, in their order; the cluster's own changes have no place in a history. */
+/**
+ * The invocations and completions in order. Operations with negative ids are not part of the workload and are omitted.
+ */
 function endsOf({ result }: ExportedRun): readonly End[] {
   const ends = result.history
     .filter(({ id }) => id >= 0)
@@ -43,8 +45,8 @@ function jsonLine({ operation, type, atMs }: End): object {
 }
 
 /**
- * The history as Jepsen's `history.edn`: a map a line, times in nanoseconds. After an outcome that nobody knows, a
- * process never works again: the client goes on as another one, as Jepsen's do.
+ * Exports Jepsen's `history.edn`, with one map per line and times in nanoseconds. As in Jepsen, a client gets a new
+ * process number after an unknown outcome.
  */
 export function jepsenHistory(run: ExportedRun): Exported {
   return { text: ednLines(run) }
@@ -68,7 +70,7 @@ function* ednLines(run: ExportedRun): Generator<string> {
   }
 }
 
-/** An input's action, the object it is about, and its argument, `[expected next]` of a compare and set. */
+/** Splits an input into function, key and value. A compare-and-set has the value `[expected next]`. */
 function callOf(input: unknown): { readonly f: string; readonly key?: unknown; readonly value: unknown } {
   if (typeof input !== 'object' || input === null || Array.isArray(input)) return { f: ':call', value: input }
   const fields: { readonly [name: string]: unknown } = { ...input }
@@ -100,7 +102,7 @@ function edn(value: unknown): string {
     .join(', ')}}`
 }
 
-/** JSON's escapes are EDN's, but for those of a letter or two: other control characters stand for themselves. */
+/** EDN has only some of JSON's escapes, so other control characters are written literally. */
 function ednString(text: string): string {
   const escaped = text.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n').replaceAll('\r', '\\r').replaceAll('\t', '\\t')
   return `"${escaped}"`

@@ -8,7 +8,7 @@ import type { Telling } from '../trace/row-words.ts'
 import { jsonValue, violationOf } from './exported-run.ts'
 import type { Exported, ExportedRun } from './exported-run.ts'
 
-/** Virtual time begins here, as nodes' wall clocks do. */
+/** The start of virtual time, matching the nodes' wall clocks. */
 const EPOCH_MS = 1_700_000_000_000n
 
 const KIND = { internal: 1, server: 2, client: 3 } as const
@@ -37,9 +37,9 @@ interface Span extends Link {
 }
 
 /**
- * Traces in OTLP's JSON, for Jaeger, Grafana Tempo and whatever else takes OpenTelemetry: a resource for each node, a
- * trace for each operation of a client, and in it a span for each message that followed from it, from its sending to
- * its arrival or loss. The second arrival of a message is linked to the first.
+ * Exports OTLP JSON for OpenTelemetry tools such as Jaeger and Grafana Tempo. Each node is a resource, each client
+ * operation a trace, and each resulting message a span from sending to arrival or loss. A duplicate is linked to the
+ * original.
  */
 export function otlpTraces(run: ExportedRun): Exported {
   return { text: pieces(run) }
@@ -132,10 +132,10 @@ function parentOf(
   return rootId(operation)
 }
 
-/** The operation from which each event followed, until that had its answer. */
+/** Maps each event to the pending operation that caused it. */
 function operationsOf({ trace }: ExportedRun, graph: CausalGraph): ReadonlyMap<TraceEvent, number> {
   const found = new Map<TraceEvent, number>()
-  /** Events in which a client asked: what it said in them is about that, whatever they came from. */
+  /** The events in which a client invoked an operation. Their messages belong to it, whatever caused the event. */
   const asking = new Map<TraceEvent, number>()
   const ended = new Set<number>()
   for (const event of trace.events) {
@@ -153,7 +153,7 @@ function traceId({ result }: ExportedRun, operation: number): string {
   return `${result.traceHash.padStart(16, '0').slice(-16)}${rootId(operation)}`
 }
 
-/** Above the numbers of all events; the cluster's own changes have numbers below zero. */
+/** An operation's span id, which cannot collide with event numbers. Operation ids may be negative. */
 function rootId(operation: number): string {
   return `f${hex(operation < 0 ? 2 ** 50 - operation : operation, 15)}`
 }

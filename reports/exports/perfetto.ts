@@ -16,7 +16,7 @@ interface ChromeEvent {
   readonly [field: string]: unknown
 }
 
-/** The process of what happens to several nodes. */
+/** The process id for events that belong to no single node. */
 const WORLD = 0
 const THREAD = 1
 
@@ -85,7 +85,7 @@ function* slices(run: ExportedRun, pids: ReadonlyMap<NodeId, number>): Generator
   }
 }
 
-/** Events of one node in one microsecond share it, as an arrow goes to whichever slice is at its time. */
+/** Divides a microsecond among a node's simultaneous events, because arrows attach to slices by timestamp. */
 function* side(
   events: readonly TraceEvent[],
 ): Generator<{ readonly event: TraceEvent; readonly ts: number; readonly dur: number }> {

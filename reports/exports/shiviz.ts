@@ -7,18 +7,18 @@ import type { Exported, ExportedRun } from './exported-run.ts'
 
 /** How ShiViz reads each line. */
 const PARSER = '(?<host>\\S+) (?<clock>\\{.*?\\}) t=(?<t>\\d+) (?<event>.*)'
-/** It draws all events at once, and with more of them a browser hardly moves. */
+/** ShiViz draws all events at once, and becomes unusably slow beyond this. */
 const MOST_EVENTS = 5000
-/** The host of what happens to several nodes. */
+/** The host name for events that belong to no single node. */
 const WORLD = 'faults'
 
 /** A vector clock: how many events of each host are in the past. Never changed, so that many events can share it. */
 type Clock = ReadonlyMap<string, number>
 
 /**
- * A log for ShiViz (bestchai.bitbucket.io/shiviz): the expression that reads it, no delimiter, then a line an event
- * with its vector clock. Of a slice only the events that are in it count, so that each host counts from 1 without gaps.
- * Where a message was lost is told by its sender, as its receiver never knew.
+ * Exports a ShiViz log (bestchai.bitbucket.io/shiviz): the parser expression, an empty delimiter, and one line per
+ * event with its vector clock. Clocks count only exported events, so they have no gaps. A lost message is attributed to
+ * its sender, since the receiver never saw it.
  */
 export function shivizLog(run: ExportedRun): Exported {
   const { events, remark } = eventsFor('ShiViz', run, MOST_EVENTS)
@@ -68,7 +68,7 @@ function hostOf({ kind, node, peer }: TraceEvent): NodeId {
 
 const NOTHING: Clock = new Map()
 
-/** One of the two where it holds the other: of a long run nearly all clocks are the same few. */
+/** Merges two clocks, reusing one that dominates the other. In a long run, nearly all events share a few clocks. */
 function merged(left: Clock = NOTHING, right: Clock = NOTHING): Clock {
   if (left === right || holds(left, right)) return left
   if (holds(right, left)) return right
@@ -83,7 +83,7 @@ function holds(clock: Clock, other: Clock): boolean {
   return true
 }
 
-/** Without blanks, which end a host's name in the log, and each still another than all others. */
+/** Unique host names without whitespace, which would end the name in the log. */
 function hostNames(nodes: readonly NodeId[]): ReadonlyMap<NodeId, string> {
   const names = new Map<NodeId, string>()
   const taken = new Set<string>()

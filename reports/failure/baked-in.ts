@@ -6,7 +6,7 @@ import type { Style } from '../text/style.ts'
 const LEAD = '  BAKED IN failure rate, re-run from:'
 const INDENT = ' '.repeat(10)
 
-/** When the failure was decided: how many futures fail that new luck gives from each instant on, up to where all do. */
+/** Shows the failure rate of reruns from each sampled instant, up to the point where all of them fail. */
 export function bakedInLines({ futures, instants, steepest }: BakedIn, style: Style): readonly string[] {
   const open = instants.map(({ failing }) => failing < futures).lastIndexOf(true)
   const shares = instants.slice(0, open + 2).map(({ atMs, failing }, index) => {

@@ -13,7 +13,7 @@ const NEEDS: { readonly [adversity: string]: string } = {
   disk: 'requires a disk that loses or corrupts synced data; a power loss was not enough',
 }
 
-/** How hard the world must be for the failure, and how the wrong answer was made. Empty where that is not known. */
+/** Shows the class of fault that the failure needs and how the wrong response arose. Empty if that is unknown. */
 export function causeLines({ shrunk }: Story, style: Style): readonly string[] {
   const { cause } = shrunk ?? {}
   if (cause === undefined) return []

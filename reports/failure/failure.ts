@@ -17,9 +17,9 @@ import { readableStory } from './readable-story.ts'
 const MAX_VALUE_LINES = 10
 
 /**
- * The whole report of one failure: what is violated and why in sentences, the faults it needs, the part of the
- * trace that shows it, and what to do next. At most 100 columns wide; a token that does not fit stands on a line of
- * its own, unbroken, so that it can be copied. Ends with a line break.
+ * The text report of a failure: the violation and its explanation, the required faults, the relevant trace and next
+ * steps. It is at most 100 columns wide, except that a long token stays on one line for copying. Ends with a line
+ * break.
  */
 export function failureReport(original: Story, style: Style): string {
   const story = readableStory(original)
@@ -144,7 +144,7 @@ function traceLines(story: Story, style: Style): readonly string[] {
 
 function nextLines(story: Story, style: Style): readonly string[] {
   const { bakedIn, shrunk, violation } = story
-  // The last instant at which it was open.
+  // The last sampled instant before the failure rate rose.
   const open = Math.max(0, (bakedIn?.steepest?.instant ?? 0) - 1)
   const event = bakedIn?.instants[open]?.atEvent ?? violation.atEvent
   const steps = story.next ?? [

@@ -1,7 +1,7 @@
 import type { BakedIn, Failure, RunPlan, RunResult, Shrunk } from '../../explore/result.ts'
 import type { Violation } from '../../checks/verdict.ts'
 
-/** All that a failure report can tell, from a sweep or a replay; what is not known is left out of the report. */
+/** The data for a failure report, from a sweep or a replay. Missing fields are omitted from the report. */
 export interface Story {
   readonly token: string
   readonly violation: Violation
@@ -9,36 +9,36 @@ export interface Story {
   readonly plan?: RunPlan | undefined
   readonly result?: RunResult | undefined
   readonly shrunk?: Shrunk | undefined
-  /** When it was decided. */
+  /** The failure probability over time. */
   readonly bakedIn?: BakedIn | undefined
   readonly scenario: string
   readonly bug?: string | undefined
   readonly seed: number
   readonly fingerprint?: string | undefined
-  /** Its place in the sweep, counted from 1, the sweep's runs, and how many of them fail like this. */
+  /** The run's position in the sweep (from 1), the total number of runs, and how many have this failure. */
   readonly run?: number | undefined
   readonly runs?: number | undefined
   readonly count?: number | undefined
   readonly wallMs?: number | undefined
-  /** What to do next, a command each, where that is not done with a token. */
+  /** Suggested commands, replacing the default ones that take a token. */
   readonly next?: readonly string[] | undefined
   /** The command that reproduces the run. Default: `npx petrel replay` with the token. */
   readonly replay?: string | undefined
   /** Where the HTML report was written. */
   readonly reportPath?: string | undefined
-  /** 7 hex digits over the code that decides a run. */
+  /** The code hash, as 7 hex digits. */
   readonly codeHash?: string | undefined
-  /** Petrel's own. */
+  /** Petrel's version. */
   readonly version?: string | undefined
 }
 
-/** What a sweep or a replay knows beside the failure itself. */
+/** The report data that a `Failure` does not contain. */
 export type StoryContext = Pick<
   Story,
   'plan' | 'result' | 'runs' | 'wallMs' | 'codeHash' | 'version' | 'next' | 'replay' | 'reportPath'
 >
 
-/** The story of a sweep's failure. Without a shrunk one, the run shown is the one in the context. */
+/** Builds the report data for a failure. If it was not shrunk, the run comes from `context`. */
 export function storyOf(failure: Failure, context: StoryContext = {}): Story {
   const result = failure.shrunk?.result ?? context.result
   const same = result?.violations.find(

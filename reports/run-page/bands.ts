@@ -3,13 +3,13 @@ import type { NodeId } from '../../sim/machine/machine.ts'
 import type { Trace, TraceEvent } from '../../sim/events/trace.ts'
 import { kindWords } from '../text/fault-words.ts'
 
-/** How long something was wrong with some nodes, as events. */
+/** The range of events during which a fault was active or a node was down. */
 export interface Band {
   readonly words: string
   readonly from: number
-  /** The last event of the run where nothing ended it. */
+  /** The last event of the run if it never ended. */
   readonly to: number
-  /** Of a partition all but those on its largest side; empty where it concerns all. */
+  /** The affected nodes, or empty for all. For a partition, those outside its largest group. */
   readonly nodes: readonly number[]
 }
 

@@ -21,23 +21,23 @@ import type { Band } from './bands.ts'
 import { activityOf, redactorOf } from '../activity/readable.ts'
 import { type ActivityData, activityData } from './activity-data.ts'
 
-/** What further runs tell of a failure. */
+/** The results of analysing a failure with additional runs. */
 export interface Insight {
   readonly bakedIn?: BakedIn | undefined
   readonly required?: Shrunk['required'] | undefined
   readonly cause?: Cause | undefined
-  /** How many faults the run had before it was made small. */
+  /** The number of faults before shrinking. */
   readonly faultsBefore?: number | undefined
 }
 
-/** What a node came to be; `leads` is 1 where others follow it then. */
+/** A role change. `leads` is 1 for a leader role. */
 export type RoleTaken = readonly [event: number, node: number, glyph: string, words: string, leads: 0 | 1]
 
 export interface ConflictCard {
   readonly name: string
   readonly words: string
   readonly about: string
-  /** Where it ended, or began where it has no end. */
+  /** The operation's return event, or its invocation if it never returned. */
   readonly event: number
 }
 
@@ -45,7 +45,7 @@ export interface FaultLine {
   readonly time: string
   readonly words: string
   readonly proof: string
-  /** 0 where it never began. */
+  /** The event at which the fault began, or 0 if it never did. */
   readonly event: number
 }
 
@@ -63,7 +63,7 @@ export interface PageExport {
   readonly text?: string | undefined
 }
 
-/** What the page says, beside the columns of its events. */
+/** The page's data, apart from the event columns. */
 export interface RunPageData {
   readonly title: string
   readonly verdict: 'ok' | 'violated' | 'unknown'
@@ -87,7 +87,7 @@ export interface RunPageData {
   readonly end: number
   readonly kinds: readonly string[]
   readonly nodes: readonly string[]
-  /** What each is in the system: `server`, `client`. */
+  /** The scenario role of each node, such as `server` or `client`. */
   readonly parts: readonly string[]
   /** Nodes that are columns of the diagram at first. */
   readonly shown: readonly number[]
@@ -96,11 +96,11 @@ export interface RunPageData {
   readonly roles: readonly RoleTaken[]
   readonly timeline: TimelineFile
   readonly exports: readonly PageExport[]
-  /** What is not in the page, in sentences. */
+  /** Notices about data that was omitted from the page. */
   readonly left: readonly string[]
 }
 
-/** Rows of the events and of the nodes' states, each list a column. */
+/** The events and state changes in columnar form. */
 export interface RunColumns {
   /** Microseconds. */
   readonly at: readonly number[]
@@ -109,12 +109,12 @@ export interface RunColumns {
   readonly peer: readonly number[]
   readonly cause: readonly number[]
   readonly operation: readonly number[]
-  /** Numbers of texts; −1 for none. */
+  /** Indexes into `texts`, or −1 for none. */
   readonly words: readonly number[]
   readonly body: readonly number[]
   readonly reason: readonly number[]
   readonly label: readonly number[]
-  /** Of each change of a field: which node, after which event, which field, what it holds then; −1 where it is gone. */
+  /** For each state change: the node, event, field and new value, which is −1 if the field was removed. */
   readonly stateNode: readonly number[]
   readonly stateEvent: readonly number[]
   readonly stateField: readonly number[]
@@ -127,12 +127,12 @@ export interface PackedRun {
   readonly columns: RunColumns
 }
 
-/** Longer payloads and fields are cut: whoever needs them whole has `petrel replay`. */
+/** Longer payloads and fields are truncated. `petrel replay` can show them in full. */
 const LONGEST_BODY = 5000
 const MAX_ITEMS = 300
-/** Of a longer run the payloads would make a page that no browser opens. */
+/** Limits the total text, so that a browser can still open the page. */
 const MOST_CHARACTERS = 100_000_000
-/** Of a longer run only those up to the failure are worth their time and room. */
+/** In a longer run, only the payloads leading up to the failure are included. */
 const MOST_BODIES = 200_000
 const MOST_STATE_CHANGES = 2_000_000
 const MOST_COLUMNS = 12
@@ -141,7 +141,7 @@ const MOST_COLUMNS = 12
 export function runPageData(
   run: ExportedRun,
   insight: Insight,
-  /** From some event on. */
+  /** The node states, which may cover only the later part of the run. */
   captured: Segment | undefined,
   exports: readonly PageExport[],
 ): PackedRun {
@@ -274,7 +274,7 @@ function cardOf({ violation, result }: Story, parts: readonly string[], index: n
   }
 }
 
-/** What a node came to be; nobody is anything while it is down. */
+/** The role change that an event causes. A crash or exit gives the role `down`. */
 function rolesOf(event: TraceEvent, nodes: Numbering): RunPageData['roles'] {
   if (event.kind === 'crash' || event.kind === 'exit') return [[event.number, nodes.of(event.node!), '✕', 'down', 0]]
   const role = event.node === undefined ? undefined : roleChange(event)
@@ -284,7 +284,7 @@ function rolesOf(event: TraceEvent, nodes: Numbering): RunPageData['roles'] {
     : [[event.number, nodes.of(event.node!), roleGlyph(role), roleWords(role), isLeading(role) ? 1 : 0]]
 }
 
-/** Two that are leaders at the same time are the cause of many a failure, so they are told. */
+/** Points out simultaneous leaders, a common cause of failures. */
 function severalLeaders(roles: readonly RoleTaken[], end: number, nodes: readonly string[]): readonly string[] {
   const last = new Map<number, RoleTaken>()
   for (const role of roles) if (role[0] <= end) last.set(role[1], role)
@@ -391,7 +391,7 @@ function long(value: unknown): string {
   return words.length <= LONGEST_BODY ? words : `${words.slice(0, LONGEST_BODY)}…`
 }
 
-/** Each text once, until there are too many. */
+/** Interns strings, and rejects long ones once the size limit is reached. */
 class Texts {
   isFull = false
   private characters = 0

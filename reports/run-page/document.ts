@@ -67,7 +67,7 @@ const BODY = `
 <noscript>Enable JavaScript to view this report.</noscript>
 `
 
-/** Written into the page as they are. */
+/** The code whose source is embedded in the page. */
 const BROWSER_CODE = [
   Viewport,
   before,
@@ -90,10 +90,10 @@ const BROWSER_CODE = [
 /** Vitest rewrites the imported names in a linked package. In the page they are all globals. */
 const VITE_IMPORT = /\b__vi(?:te_ssr)?_import_\d+__\./g
 
-/** No page may be asked for anything: all that it needs is in it. */
+/** The page is self-contained, so network access is blocked. */
 const POLICY = "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'"
 
-/** A run as one HTML page that needs no network, in pieces. */
+/** Renders a run as a self-contained HTML page, in chunks. */
 export function* runPageDocument(run: PackedRun): Generator<string> {
   const code = [
     ...LANE_FUNCTIONS,
@@ -103,7 +103,7 @@ export function* runPageDocument(run: PackedRun): Generator<string> {
     ...WHY_FUNCTIONS,
     ...BROWSER_CODE,
   ]
-  // The data stand in a place of their own, as there may be more of them than a string can have.
+  // The data is streamed into a placeholder, because it may exceed the maximum string length.
   const place = '<!-- data -->'
   const body = `<body id="body">${BODY}<script type="text/plain" id="data">${place}</script>
 <script>

@@ -1,23 +1,23 @@
 import { deflateSync } from 'fflate'
 import type { PackedRun, RunColumns, RunPageData } from './data.ts'
 
-/** What stands in front of the columns. */
+/** The JSON header that precedes the columns. */
 interface Head {
   readonly data: RunPageData
   readonly texts: readonly string[]
   readonly columns: readonly (readonly [name: keyof RunColumns, length: number])[]
 }
 
-/** Times have more digits than 32 bits hold. */
+/** The time column needs more than 32 bits. */
 const WIDE = 'at'
-/** Packing more than this as small as can be takes seconds. */
+/** Maximum compression takes seconds above this size. */
 const LARGE_BYTES = 4_000_000
 /** Divisible by 3, so that the pieces of base64 fit together. */
 const BASE64_BYTES = 3 * 8192
 
 /**
- * All data of a page in one text that means nothing in HTML, whatever strings are in it: the length of the head, the head
- * as JSON, then each column, compressed, in base64.
+ * Packs the page's data as the header length, the JSON header and the columns. The result is compressed and
+ * base64-encoded, so no string in it can be interpreted as HTML.
  */
 export function* pack({ data, texts, columns }: PackedRun): Generator<string> {
   const lists = Object.entries(columns) as [keyof RunColumns, readonly number[]][]

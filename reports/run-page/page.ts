@@ -8,11 +8,11 @@ import type { Story } from '../failure/story.ts'
 import { isTcp } from '../activity/connections.ts'
 import { activityOf } from '../activity/readable.ts'
 
-/** Of a run with more events, and of a longer file, the page has the command that writes it, and not the file. */
+/** Above these sizes, the page offers the export command instead of embedding the file. */
 const MOST_EVENTS = 5000
 const LONGEST_EXPORT = 500_000
 
-/** Following the states of nodes takes longer than all else: of a long run that is done up to the failure. */
+/** Capturing node states is the slowest step, so a long run captures only this many events before the failure. */
 const MAX_CAPTURED_EVENTS = 40_000
 
 /** The HTML report of a failure, in chunks. The story must have a plan and a traced result. */

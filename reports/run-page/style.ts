@@ -30,7 +30,7 @@ body.activity { grid-template: auto auto minmax(0, 1fr) / minmax(0, 1fr) minmax(
 .phase .title { font-style: italic } .step.phase { box-shadow: inset 0 1px var(--grid) } .step.fold { line-height: 16px; font-size: 11px } .fold button { justify-self: start; margin-left: 7px }
 `
 
-/** Colours are named as the painting of operations names them. */
+/** The colour variables have the names that `reports/timeline/painting.ts` uses. */
 export const RUN_PAGE_STYLE = `
 :root { color-scheme: light dark; --mono: ui-monospace, Menlo, Consolas, 'DejaVu Sans Mono', monospace;
   --paper: #fff; --ink: #1a1d21; --muted: #5d636d; --grid: #e2e5ea; --panel: #f5f6f9;

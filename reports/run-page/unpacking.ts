@@ -1,10 +1,8 @@
 import type { RunPageData } from './data.ts'
 
-/*
- * This file runs in the browser, as those in `browser` do: its function is written into the page as it is.
- */
+/* This file runs in the browser: the source of its function is embedded in the page. */
 
-/** The columns as the browser has them. */
+/** The decoded columns. */
 export type Columns = { readonly [name: string]: Int32Array | Float64Array }
 
 export interface UnpackedRun {
@@ -13,7 +11,7 @@ export interface UnpackedRun {
   readonly columns: Columns
 }
 
-/** What `pack` made. */
+/** Decodes the output of `pack`. */
 export async function unpack(text: string): Promise<UnpackedRun> {
   const letters = atob(text)
   const small = new Uint8Array(letters.length)

@@ -2,7 +2,7 @@ import type { History } from '../../checks/history.ts'
 import type { Violation } from '../../checks/verdict.ts'
 import { inputWords, outcomeWords } from '../text/data.ts'
 
-/** What breaks, which operations are called T1, T2 …, and why they are in conflict: a paragraph a line. */
+/** Paragraphs that state the violation, define T1, T2 and so on, and explain the conflict. */
 export function breachWords(
   { property, summary, operations, because }: Violation,
   history: History,

@@ -3,7 +3,7 @@ import { missingAt } from '../../explore/playback/missing.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import type { ScreenView } from './screen.ts'
 
-/** What must hold in a run, and after an event, what is still missing of what must come to hold. */
+/** Lists the run's properties, with the reason why each liveness property does not hold yet at this event. */
 export function propertiesAt(scenario: Scenario, playback: Playback, event: number): ScreenView['properties'] {
   return scenario
     .properties(playback.plan.settings)

@@ -15,38 +15,38 @@ import { heartbeatsIn } from './heartbeats.ts'
 import type { Line } from './line.ts'
 import { partitionSummary, statePanel, type StateView } from './state-panel.ts'
 
-/** The screen on which people step through a run: a line of text for each row of the terminal, and nothing else. */
+/** Renders the interactive screen for stepping through a run, as one string per terminal row. */
 
 export interface Size {
   readonly columns: number
   readonly rows: number
 }
 
-/** What is to be seen. */
+/** The content of the screen. */
 export interface ScreenView extends StateView {
   readonly title: string
-  /** Of the playback's operations. */
+  /** Context for describing the playback's operations. */
   readonly telling: Telling
   /** The index of the selected pending event. */
   readonly next: number
   readonly foldHeartbeats?: boolean
-  /** What is told: a paragraph a line. */
+  /** The explanatory text, one string per paragraph. */
   readonly story: readonly string[]
-  /** All of the story is to be seen, however little room it leaves for the rest. */
+  /** Shows the whole text, even if that leaves little room for the other panels. */
   readonly isStoryWhole: boolean
-  /** What keys do now. */
+  /** The key hints. */
   readonly keys: string
 }
 
-/** A message or a timer that is to come: what happens next, unless someone decides otherwise. */
+/** A pending message or timer. */
 export type Coming =
   | { readonly kind: 'message'; readonly atMs: number; readonly message: CapturedMessage }
   | { readonly kind: 'timer'; readonly atMs: number; readonly node: string; readonly timer: string }
 
-/** Below this nothing can be told apart. */
+/** The smallest usable terminal. */
 const LEAST: Size = { columns: 60, rows: 16 }
 
-/** As many lines as there are rows, each as wide as the terminal at most. */
+/** Returns one line per terminal row, none wider than the terminal. */
 export function drawScreen(view: ScreenView, size: Size, style: Style): readonly string[] {
   const { columns, rows } = size
   if (columns < LEAST.columns || rows < LEAST.rows) {
@@ -104,7 +104,7 @@ function paint({ text, tone }: Line, style: Style): string {
   return tone === undefined ? text : colours(style)[tone](text)
 }
 
-/** Exactly so many lines of exactly so many columns. */
+/** Pads or truncates the lines to exactly this size. */
 function fitted(lines: readonly Line[], columns: number, rows: number, style: Style): readonly Line[] {
   const { ellipsis } = glyphsOf(style)
   return Array.from({ length: rows }, (_, row) => {
@@ -115,14 +115,14 @@ function fitted(lines: readonly Line[], columns: number, rows: number, style: St
 
 function storyLines({ story }: ScreenView, columns: number, most: number, style: Style): readonly Line[] {
   const lines = story.flatMap((paragraph) => {
-    // The second line of an option begins below its words, and not below its number.
+    // Wrapped lines of a numbered option are indented past its number.
     const number = /^[> ]*\d+ {2}/.exec(paragraph)?.[0] ?? ''
     return wrap(safe(paragraph, style), columns - 2, number.length)
   })
   return lines.slice(0, Math.max(3, most)).map((text) => ({ text: ` ${text}` }))
 }
 
-/** What each node is by now, as its notes say. */
+/** Each node's role at this event, according to its trace notes. */
 function rolesAt(playback: Playback, event: number): Map<string, Role> {
   const roles = new Map<string, Role>()
   for (const happened of playback.notesUpTo(event)) followRoles(roles, happened)
@@ -135,7 +135,7 @@ function followRoles(roles: Map<string, Role>, happened: TraceEvent): void {
   if (role !== undefined) roles.set(happened.node!, role)
 }
 
-// ── Space and time ─────────────────────────────────────────────────────────────────────────────────────────────────
+// ── Space-time diagram ─────────────────────────────────────────────────────────────────────────────────────────────
 
 const TIME_WIDTH = 8
 /** The width for an event's description: what it needs at least, and what it gets before columns widen. */
@@ -184,7 +184,9 @@ function spaceTimeLines(
   return [{ text: head, tone: 'bold' }, ...lines.slice(-rows)]
 }
 
-/** Who was down before these events: from what is now back through them, as frames far apart are dear. */
+/**
+ * The nodes that were down before these events. It works backwards from now, because seeking a distant frame is slow.
+ */
 function downBefore(latest: readonly TraceEvent[], now: readonly NodeFrame[]): Set<string> {
   const down = new Set(now.filter(({ up }) => !up).map(({ id }) => id))
   for (const { kind, node = '', label } of [...latest].reverse()) {
@@ -210,9 +212,9 @@ export function eventLine(event: TraceEvent, telling: Telling): string {
     : `${notes} (${happened})`
 }
 
-// ── What comes next ────────────────────────────────────────────────────────────────────────────────────────────────
+// ── Pending events ─────────────────────────────────────────────────────────────────────────────────────────────────
 
-/** Messages under way and armed timers, the soonest first; what a node tells itself is no message to anyone. */
+/** In-flight messages and active timers, earliest first. A node's messages to itself are omitted. */
 export function comingAt(frame: Frame): readonly Coming[] {
   const messages = frame.messages
     .filter(({ from, to }) => from !== to)
@@ -237,7 +239,7 @@ function comingLines(
       tone: isChosen ? 'bold' : undefined,
     }
   })
-  // The chosen one is always to be seen.
+  // Scroll so that the selection stays visible.
   const first = Math.max(0, next - Math.max(0, height - 3))
   return [{ text: 'PENDING MESSAGES AND TIMERS', tone: 'bold' }, ...lines.slice(first)]
 }

@@ -1,6 +1,9 @@
 import type { Operation } from '../../checks/history.ts'
 
-/** Plain data in one short line, for people: `{term: 3, log: [1, 2]}`. It need not be read back by a machine. */
+/**
+ * Formats plain data on one short line for display, such as `{term: 3, log: [1, 2]}`. The result is not meant to be
+ * parsed.
+ */
 export function dataWords(value: unknown, depth = 3, budget?: Budget): string {
   if (typeof value === 'string') return /^[\w.:@/-]+$/.test(value) ? value : JSON.stringify(value)
   if (typeof value === 'bigint') return `${value}n`
@@ -19,7 +22,7 @@ interface Budget {
   items: number
 }
 
-/** As {@link dataWords}, a record's fields bare: `term=3 votes=2`. */
+/** Like {@link dataWords}, but formats an object without braces: `term=3 votes=2`. */
 export function detailWords(detail: unknown): string {
   if (detail === undefined) return ''
   if (typeof detail !== 'object' || detail === null || Symbol.iterator in detail) return dataWords(detail)
@@ -39,8 +42,8 @@ function list<Item>(items: Iterable<Item>, words: (item: Item) => string, separa
 }
 
 /**
- * What was asked, as a call: `set x=1`, `get x`, `cas x 1 2`. An input that names its action in a field of its own
- * (`action`, `operation`, `f` or `type`) reads like that; any other is shown as data.
+ * Formats an input as a call, such as `set x=1` or `cas x 1 2`, if it has an `action`, `operation`, `f` or `type`
+ * field. Any other input is shown as data.
  */
 export function inputWords(input: unknown): string {
   if (typeof input !== 'object' || input === null || Array.isArray(input)) return dataWords(input)
@@ -59,7 +62,7 @@ function isRead(input: { readonly [name: string]: unknown }): boolean {
   return ['get', 'read'].includes(input[actionOf(input) ?? ''] as string)
 }
 
-/** A timer by its key, which is a name or a record written out: `election`, `request timeout id=7`. */
+/** Formats a timer key, which is a name or a JSON object: `election`, `request timeout id=7`. */
 export function timerWords(key: string): string {
   if (!key.startsWith('{"')) return key
   try {
@@ -69,12 +72,12 @@ export function timerWords(key: string): string {
   }
 }
 
-/** The field that names what an input asks for, if one does. */
+/** The name of the field that holds the input's action, if any. */
 export function actionOf(input: { readonly [name: string]: unknown }): string | undefined {
   return ['action', 'operation', 'f', 'type'].find((name) => typeof input[name] === 'string')
 }
 
-/** How it ended: `-> ok`, `-> 0`, `-> no answer`. A write's answer is only that it happened. */
+/** Formats an outcome: `-> ok`, `-> 0`, `-> unknown`. */
 export function outcomeWords(operation: Operation, arrow = '->'): string {
   if (operation.outcome !== 'ok') {
     const reason = operation.reason === undefined ? '' : ` (${operation.reason})`
@@ -83,7 +86,7 @@ export function outcomeWords(operation: Operation, arrow = '->'): string {
   return `${arrow} ${answerWords(operation.output, operation.input)}`
 }
 
-/** An answer alone. A record of one field called `value` is that value; nothing in answer to a write is `ok`. */
+/** Formats a result. `{ value }` is unwrapped, and a write without a result is shown as `ok`. */
 export function answerWords(output: unknown, input: unknown): string {
   if (output === undefined) return 'ok'
   if (output === null)

@@ -1,7 +1,7 @@
 import { type Delay, type Fault, type FaultKind, type Links, type MessageName, NOTED } from '../../sim/faults/faults.ts'
 import { duration, percent, plural, significant } from './words.ts'
 
-/** One sentence for each kind of fault, without its time of beginning: `power loss of n3, back after 210 ms`. */
+/** Describes a fault without its start time: `power loss of n3, back after 210 ms`. */
 export function faultWords(fault: Fault, arrow = '->'): string {
   const sentence = SENTENCES[fault.kind] as (fault: Fault, arrow: string) => string
   const words = sentence(fault, arrow) + lasting(fault) + waking(fault)
@@ -132,7 +132,7 @@ function back(fault: { restartAfterMs?: number; disk?: keyof typeof DISKS; upgra
   return `, back after ${duration(fault.restartAfterMs)}${DISKS[fault.disk ?? 'kept']}${code}`
 }
 
-/** A fault of the disk stops the node only where an error escapes its machine. */
+/** A disk fault stops the node only if its machine does not catch the error. */
 function again(fault: { restartAfterMs?: number }): string {
   return fault.restartAfterMs === undefined ? '' : ` (restart after ${duration(fault.restartAfterMs)} if it crashes)`
 }

@@ -35,7 +35,7 @@ function messageWords({ message }: { readonly message?: number }): string {
   return message === undefined ? 'the next message that arrives' : `message ${message}`
 }
 
-/** With its event: `from #405 on new luck 0x1f`. */
+/** Describes a fork with its event: `from #405 on new random seed 0x1f`. */
 export function forkWords(fork: Fork): string {
   return `${fork.kind === 'new-luck' ? 'from' : 'at'} #${fork.atEvent}${fork.kind === 'new-luck' ? ' on' : ''} ${interventionWords(fork)}`
 }

@@ -1,4 +1,4 @@
-/** A word for a shell, in quotes where it needs them. */
+/** Quotes a shell argument if necessary. */
 export function quoted(word: string): string {
   return /^[\w./:,=@-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`
 }

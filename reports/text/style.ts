@@ -1,9 +1,9 @@
 import { Chalk } from 'chalk'
 import type { ChalkInstance, ColorSupportLevel } from 'chalk'
 
-/** What the terminal can show. Who writes the text decides; nothing in this folder looks at the environment. */
+/** The terminal's capabilities. Callers supply them, because nothing in this folder reads the environment. */
 export interface Style {
-  /** 0 none, 1 sixteen colours, 2 256, 3 all. */
+  /** 0: none, 1: 16 colours, 2: 256 colours, 3: true colour. */
   readonly colour: ColorSupportLevel
   /** False where the terminal has no UTF-8: every character is then ASCII. */
   readonly unicode: boolean
@@ -77,7 +77,7 @@ export function glyphsOf(style: Style): Glyphs {
   return style.unicode ? UNICODE : ASCII
 }
 
-/** A chalk of the level asked for, whatever the environment says. */
+/** A chalk instance for the style's colour level, regardless of the environment. */
 export function colours(style: Style): ChalkInstance {
   return new Chalk({ level: style.colour })
 }

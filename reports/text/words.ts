@@ -1,4 +1,4 @@
-/** Numbers as people read them. No locale of the machine is asked, so that a report is the same everywhere. */
+/** Number formatting. It ignores the host's locale, so reports are the same everywhere. */
 
 /** 12044 → `12,044`. */
 export function count(value: number): string {
@@ -17,12 +17,12 @@ export function shortCount(value: number): string {
   return count(value)
 }
 
-/** `1 fault`, `2 faults`; the plural is given where an `s` does not make it. */
+/** `1 fault`, `2 faults`. Pass `many` for an irregular plural. */
 export function plural(value: number, one: string, many = `${one}s`): string {
   return `${count(value)} ${value === 1 ? one : many}`
 }
 
-/** Three digits that count: 8.46, 84.6, 846, 8,460. */
+/** About three significant digits: 8.46, 84.6, 846, 8,460. */
 export function significant(value: number): string {
   if (value >= 100) return count(value)
   return String(Number(value.toFixed(value >= 10 ? 1 : 2)))
@@ -37,7 +37,7 @@ export function duration(ms: number): string {
   return `${value >= 100 ? count(value) : String(Number(value.toFixed(1)))} ${unit}`
 }
 
-/** A size as computers show files: `512 B`, `8.46 kB`, `1.2 GB`. */
+/** Formats a size in decimal units: `512 B`, `8.46 kB`, `1.2 GB`. */
 export function sizeInWords(bytes: number): string {
   for (const [size, unit] of [
     [1e9, 'GB'],
@@ -54,7 +54,7 @@ export function moment(ms: number): string {
   return Number.isFinite(ms) ? (ms / 1000).toFixed(3) : 'never'
 }
 
-/** A seed in the form every command takes: a bare number of decimal digits would be read as decimal. */
+/** Formats a seed in hexadecimal. Without the prefix, commands could mistake it for a decimal number. */
 export function seedText(seed: number): string {
   return `0x${seed.toString(16)}`
 }
@@ -64,7 +64,7 @@ export function percent(probability: number): string {
   return `${significant(probability * 100)} %`
 }
 
-/** The first seed that failed in some way, and beside it the one whose run is shown. */
+/** Names the first failing seed, and the reported one if it differs. */
 export function firstSeedText({
   seed,
   firstSeed = seed,

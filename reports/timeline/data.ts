@@ -6,13 +6,13 @@ import { duration, plural } from '../text/words.ts'
 
 /** Operations in columns: one row of each list is one operation, in the order of their invocation. */
 export interface TimelineColumns {
-  /** Numbers into the list of processes, and of keys; -1 where there is no key. */
+  /** Indexes into `processes` and `keys`, with -1 for no key. */
   readonly process: readonly number[]
   readonly key: readonly number[]
   /** Milliseconds; null where it never returned. */
   readonly from: readonly number[]
   readonly to: readonly (number | null)[]
-  /** Numbers of events, which order what has the same time; lines of the file, mostly. 0 where there are none. */
+  /** Event numbers, usually line numbers, that break ties in time. 0 if there are none. */
   readonly fromEvent: readonly number[]
   readonly toEvent: readonly number[]
   readonly outcome: readonly Operation['outcome'][]
@@ -23,9 +23,9 @@ export interface TimelineViolation {
   readonly property: string
   readonly summary: string
   readonly because: readonly string[]
-  /** Rows of the columns, T1 first. */
+  /** The rows of the conflicting operations, T1 first. */
   readonly core: readonly number[]
-  /** The row that no order has a place for, or -1. */
+  /** The row of the operation that fits into no valid order, or -1. */
   readonly stuck: number
   readonly attempts: readonly { readonly order: readonly number[]; readonly state: string }[]
 }
@@ -40,7 +40,7 @@ export interface TimelineFile {
   readonly keys: readonly string[]
   readonly operations: TimelineColumns
   readonly violations: readonly TimelineViolation[]
-  /** Orders in which the operations can have come, as rows. */
+  /** The valid orders found, as lists of rows. */
   readonly orders: readonly (readonly number[])[]
 }
 
@@ -64,7 +64,7 @@ export function timelineFile(file: CheckedFile): TimelineFile {
   }
 }
 
-/** A history as the lanes of a page need it. */
+/** Converts a history to the timeline's columnar form. */
 export function timelineColumns(
   history: History,
   describe: (operation: Operation) => string,

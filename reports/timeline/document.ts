@@ -65,12 +65,12 @@ const BODY = `
 <noscript>This page draws the timeline with a script that is part of it, and scripts are switched off.</noscript>
 `
 
-/** No page may be asked for anything: all that it needs is in it. */
+/** The page is self-contained, so network access is blocked. */
 const POLICY = "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'"
 
 /**
- * The operations of histories as one HTML page that needs no network: each a bar on the lane of its process, with the
- * moments at which they can have taken effect, and what conflicts marked.
+ * Renders histories as a self-contained HTML page. Each operation is a bar in its process's lane, with linearization
+ * points and conflicts marked.
  */
 export function timelineDocument(checked: readonly CheckedFile[]): string {
   const files = checked.map(timelineFile)
@@ -86,7 +86,7 @@ new Hands(new TimelinePage(document, window, JSON.parse(document.getElementById(
   return htmlFile({ title, policy: POLICY, style: STYLE, body })
 }
 
-/** JSON that can't end the element it stands in, whatever strings it has. */
+/** JSON that is safe inside a script element. */
 function jsonInScript(value: unknown): string {
   return JSON.stringify(value).replaceAll('<', '\\u003c')
 }

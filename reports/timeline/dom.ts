@@ -1,6 +1,6 @@
 /**
- * What pages use of a browser. The project compiles without the types of a browser, so that nothing
- * else can lean on one by mistake; these few stand in for them.
+ * The browser APIs that report pages use. The project compiles without the DOM types, so that other code cannot depend
+ * on them by accident.
  */
 
 export interface Box {
@@ -10,7 +10,7 @@ export interface Box {
   readonly height: number
 }
 
-/** Of a pointer, a wheel or a key. */
+/** A pointer, wheel or keyboard event. */
 export interface PageEvent {
   readonly key: string
   readonly clientX: number

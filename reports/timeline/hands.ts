@@ -3,11 +3,11 @@ import { rowAt } from './lanes.ts'
 import type { TimelinePage } from './page.ts'
 
 /*
- * This file runs in the browser: its class is written into the page as it is. So it uses nothing but the functions of
- * `lanes.ts`, and what it is given.
+ * This file runs in the browser: the source of its class is embedded in the page. It may refer only to the functions of
+ * `lanes.ts`.
  */
 
-/** What a reader does with pointer, wheel and keys. */
+/** Handles pointer, wheel and keyboard input. */
 export class Hands {
   readonly page: TimelinePage
   drag: { readonly x: number; readonly y: number; readonly moved: boolean } | undefined
@@ -87,7 +87,7 @@ export class Hands {
     page.draw()
   }
 
-  /** To the next operation of the process, or the one before. */
+  /** Selects the next or previous operation of the same process. */
   step(by: 1 | -1): void {
     const { selected, lanes } = this.page
     const lane = selected === -1 ? 0 : lanes.laneOf[selected]!
@@ -96,7 +96,7 @@ export class Hands {
     if (next !== undefined) this.page.goTo(next)
   }
 
-  /** To the operation of another process that is nearest in time. */
+  /** Selects the nearest operation in the adjacent lane. */
   stepLane(by: 1 | -1): void {
     const { selected, lanes } = this.page
     if (selected === -1) {

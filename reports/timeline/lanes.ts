@@ -1,14 +1,14 @@
 import type { TimelineFile } from './data.ts'
 
 /*
- * This file runs in the browser: its functions are written into the page as they are. So they use nothing but each
- * other and what they are given.
+ * This file runs in the browser: the source of its functions is embedded in the page. They may refer only to each
+ * other.
  */
 
-/** Where a file's operations stand: a lane a process, and along it places in time or in the order of all ends. */
+/** The layout of a history: one lane per process, with positions by time or by event order. */
 export interface Lanes {
   readonly lanes: readonly { readonly name: string; readonly rows: readonly number[] }[]
-  /** By row; the places of operations that are left out don't matter. */
+  /** The start and end position of each row. Values for hidden rows are meaningless. */
   readonly from: Float64Array
   readonly to: Float64Array
   /** The lane of each row, -1 for one that is left out. */
@@ -18,7 +18,7 @@ export interface Lanes {
 }
 
 /**
- * @param key only the operations of this key and of none; all where it is -1.
+ * @param key shows only operations with this key or without one. -1 shows all.
  * @param core operations whose lanes come first.
  */
 export function lanesOf(file: TimelineFile, key: number, byTime: boolean, core: readonly number[]): Lanes {
@@ -85,9 +85,9 @@ export function placesInOrder(file: TimelineFile, shown: readonly number[]) {
 }
 
 /**
- * A moment for each operation of an order, within its bar and after those before it: the earliest there is.
+ * The earliest possible linearization point of each operation in the given orders.
  *
- * @returns by row; NaN where a row has none.
+ * @returns a position for each row, or NaN if it has none.
  */
 export function pointsOf(orders: readonly (readonly number[])[], { from, to }: Lanes): Float64Array {
   const points = new Float64Array(from.length).fill(Number.NaN)
@@ -107,7 +107,7 @@ export function rowAt(lanes: Lanes, lane: number, place: number, reach: number):
   let index = firstAfter(lanes, rows, place + reach) - 1
   let best = -1
   let least = reach
-  // A bar that is open runs under all that come later.
+  // An operation that never returned overlaps all later ones, so look back several rows.
   for (let tries = 0; index >= 0 && tries < 64; index--, tries++) {
     const row = rows[index]!
     const distance = Math.max(lanes.from[row]! - place, place - lanes.to[row]!, 0)
@@ -132,5 +132,5 @@ export function firstAfter({ from }: Lanes, rows: readonly number[], place: numb
   return low
 }
 
-/** Written into the page. */
+/** The functions whose source is embedded in the page. */
 export const LANE_FUNCTIONS = [lanesOf, isShown, isOpen, placesInTime, placesInOrder, pointsOf, rowAt, firstAfter]

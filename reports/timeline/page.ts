@@ -7,11 +7,11 @@ import type { Scene } from './painting.ts'
 import { Viewport } from './viewport.ts'
 
 /*
- * This file runs in the browser: its class is written into the page as it is. So it uses nothing but what is written
- * there with it, and what it is given.
+ * This file runs in the browser: the source of its class is embedded in the page. It may refer only to other embedded
+ * code.
  */
 
-/** The page of a timeline: what is looked at, and what the reader does. */
+/** The view state and controls of the timeline page. */
 export class TimelinePage {
   readonly page: Page
   readonly window: PageWindow
@@ -86,7 +86,7 @@ export class TimelinePage {
     this.show(0)
   }
 
-  /** A violation, and all that belongs to it. */
+  /** Selects a violation and shows its operations. */
   show(violation: number): void {
     this.violation = violation
     this.attempt = 0
@@ -160,14 +160,14 @@ export class TimelinePage {
     this.element('attempts-part').hidden = (violation?.attempts ?? []).length === 0
   }
 
-  /** Selects a row, and brings it into sight. */
+  /** Selects a row and scrolls it into view. */
   goTo(row: number): void {
     if (this.lanes.laneOf[row]! < 0) return
     this.viewport.bring(row)
     this.select(row)
   }
 
-  /** -1 for none. */
+  /** Pass -1 to clear the selection. */
   select(row: number): void {
     this.selected = row
     this.tellSelected()
@@ -212,7 +212,7 @@ export class TimelinePage {
     this.draw()
   }
 
-  /** The next of those searched for, or the one before. */
+  /** Jumps to the next or previous search match. */
   nextMatch(step: 1 | -1): void {
     const count = this.matches.length
     if (count === 0) return
@@ -256,7 +256,7 @@ export class TimelinePage {
     dark.addEventListener('change', () => this.draw())
   }
 
-  /** Once, before the browser shows the next picture. */
+  /** Schedules one redraw for the next animation frame. */
   draw(): void {
     if (this.isWaiting) return
     this.isWaiting = true

@@ -4,32 +4,32 @@ import { firstAfter, isOpen } from './lanes.ts'
 import type { Lanes } from './lanes.ts'
 
 /*
- * This file runs in the browser: its functions are written into the page as they are. So they use nothing but each
- * other, those of `lanes.ts`, and what they are given.
+ * This file runs in the browser: the source of its functions is embedded in the page. They may refer only to each other
+ * and to those of `lanes.ts`.
  */
 
-/** All that a picture is made of. */
+/** The inputs for drawing the timeline. */
 export interface Scene {
   readonly file: TimelineFile
   readonly lanes: Lanes
   readonly byTime: boolean
-  /** The places at the left and at the right edge of the bars. */
+  /** The timeline positions at the left and right edges. */
   readonly from: number
   readonly to: number
-  /** How many pixels of lanes are above the picture. */
+  /** The vertical scroll offset in pixels. */
   readonly scroll: number
   readonly width: number
   readonly height: number
-  /** Of the column with the names, and of the row with the scale. */
+  /** The sizes of the name column, the scale and each lane, in pixels. */
   readonly nameWidth: number
   readonly scaleHeight: number
   readonly laneHeight: number
-  /** By row: the moments at which operations can have taken effect. */
+  /** The linearization point of each row. */
   readonly points: Float64Array
-  /** What the operations in conflict are called, by row. */
+  /** The labels of the conflicting operations, by row. */
   readonly labels: ReadonlyMap<number, string>
   readonly stuck: number
-  /** By row, 1 where it was searched for; undefined where nothing was. */
+  /** 1 for each row that matches the search. Undefined without a query. */
   readonly found: Uint8Array | undefined
   readonly selected: number
   readonly colour: (name: string) => string
@@ -72,7 +72,7 @@ export function paintName(pen: Pen, scene: Scene, lane: number): void {
   pen.fillText(scene.lanes.lanes[lane]!.name, scene.nameWidth - 8, middle, scene.nameWidth - 12)
 }
 
-/** Vertical lines at round places, with their times or numbers. */
+/** Draws grid lines at round positions, labelled with times or event numbers. */
 export function paintScale(pen: Pen, scene: Scene): void {
   const { from, to, width, height, nameWidth, scaleHeight, byTime } = scene
   const step = roundStep((to - from) / Math.max(1, (width - nameWidth) / 110))
@@ -112,7 +112,7 @@ export function paintLane(pen: Pen, scene: Scene, lane: number): void {
     }
     const right = pixelOf(scene, Math.min(lanes.to[row]!, to))
     const look = lookOf(scene, row)
-    // Thousands of operations may share a pixel: one of each look stands for them.
+    // Thousands of operations may share a pixel, so skip those that would look the same.
     if (right - drawnTo < 0.5 && look === drawnAs) continue
     drawnTo = right
     drawnAs = look
@@ -178,7 +178,7 @@ export function paintWords(
   if (shown !== '') pen.fillText(shown, left + 4, middle)
 }
 
-/** The moment at which the operation can have taken effect, within its bar. */
+/** Draws the operation's linearization point within its bar. */
 export function paintPoint(pen: Pen, scene: Scene, row: number, bar: Box): void {
   const place = scene.points[row]!
   if (place !== place) return
@@ -194,7 +194,7 @@ export function paintPoint(pen: Pen, scene: Scene, row: number, bar: Box): void 
   pen.stroke()
 }
 
-/** Written into the page. */
+/** The functions whose source is embedded in the page. */
 export const PAINTING_FUNCTIONS = [
   paint,
   topOf,

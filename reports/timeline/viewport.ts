@@ -3,11 +3,11 @@ import { rowAt } from './lanes.ts'
 import type { Lanes } from './lanes.ts'
 
 /*
- * This file runs in the browser: its class is written into the page as it is. So it uses nothing but the functions of
- * `lanes.ts`, and what it is given.
+ * This file runs in the browser: the source of its class is embedded in the page. It may refer only to the functions of
+ * `lanes.ts`.
  */
 
-/** Which part of the lanes is looked at. */
+/** The visible part of the timeline. */
 export class Viewport {
   /** In pixels. */
   readonly nameWidth = 120
@@ -15,7 +15,7 @@ export class Viewport {
   readonly laneHeight = 24
   readonly surface: PageElement
   lanes: Lanes
-  /** The places at both edges. */
+  /** The timeline positions at the left and right edges. */
   from = 0
   to = 1
   /** In pixels. */
@@ -26,7 +26,7 @@ export class Viewport {
     this.lanes = lanes
   }
 
-  /** Of the part with the bars. */
+  /** The width without the name column. */
   get width(): number {
     return Math.max(1, this.surface.getBoundingClientRect().width - this.nameWidth)
   }
@@ -35,12 +35,12 @@ export class Viewport {
     return Math.max(1, this.surface.getBoundingClientRect().height - this.scaleHeight)
   }
 
-  /** Shows some rows as large as fits, or all. */
+  /** Zooms to fit these rows, or everything if there are none. */
   fit(rows: readonly number[]): void {
     const { from, to, first, last, laneOf } = this.lanes
     const shown = rows.filter((row) => laneOf[row]! >= 0)
     const left = shown.length === 0 ? first : Math.min(...shown.map((row) => from[row]!))
-    // One that is open has no end to be shown.
+    // Use the start of an operation that never returned.
     const ends = shown.map((row) => (to[row] === Infinity ? from[row]! : to[row]!))
     const right = shown.length === 0 ? last : Math.max(...ends, left)
     const margin = Math.max((right - left) * 0.06, (last - first) * 1e-6)
@@ -51,7 +51,7 @@ export class Viewport {
     this.pan(0, 0)
   }
 
-  /** Moves as far as a row needs to be in sight. */
+  /** Scrolls a row into view. */
   bring(row: number): void {
     const { from, to, last, laneOf } = this.lanes
     const [left, right] = [from[row]!, Math.min(to[row]!, last)]
@@ -65,7 +65,7 @@ export class Viewport {
     this.pan(0, 0)
   }
 
-  /** @param at what stays where it is, from 0 at the left to 1 at the right. */
+  /** @param at the fixed point of the zoom, from 0 at the left to 1 at the right. */
   zoom(factor: number, at: number): void {
     const { first, last } = this.lanes
     const range = this.to - this.from
@@ -75,7 +75,7 @@ export class Viewport {
     this.pan(0, 0)
   }
 
-  /** In pixels, along the lanes and across them; never out of sight of all. */
+  /** Scrolls horizontally and vertically by these pixel amounts, keeping some content in view. */
   pan(along: number, across: number): void {
     const { first, last, lanes } = this.lanes
     const range = this.to - this.from

@@ -7,13 +7,13 @@ import type { Trace, TraceEvent, TraceKind } from '../../sim/events/trace.ts'
  */
 export interface CausalGraph {
   event(number: number): TraceEvent | undefined
-  /** What the event came from: its cause, or for what a client records the event it was recorded in. */
+  /** The event's cause. For an invocation or return, the event whose handler recorded it. */
   causeOf(event: TraceEvent): TraceEvent | undefined
-  /** What its node saw just before. */
+  /** The previous event on the same node. */
   previousOf(event: TraceEvent): TraceEvent | undefined
 }
 
-/** A node neither sees a message that never arrived, nor the world's plan. */
+/** Nodes do not observe dropped messages or fault events. */
 const UNSEEN: ReadonlySet<TraceKind> = new Set(['drop', 'duplicate', 'fault', 'heal', 'calm'])
 
 export function causalGraph(trace: Trace): CausalGraph {
@@ -41,13 +41,13 @@ export function causalGraph(trace: Trace): CausalGraph {
   }
 }
 
-/** What a node did earlier says less about an event than what the event came from. */
+/** A direct cause is more relevant to an event than the previous event on its node. */
 const CAUSE_DISTANCE = 1
 const PROGRAM_ORDER_DISTANCE = 4
 
 /**
  * Every event in the causal past of the targets, themselves included, with its distance to the nearest of them.
- * Dijkstra's search with one bucket a distance (Dial 1969): linear in the length of the trace.
+ * Dijkstra's search with one bucket per distance (Dial 1969): linear in the length of the trace.
  */
 export function causalPast(graph: CausalGraph, targets: readonly TraceEvent[]): ReadonlyMap<number, number> {
   const distances = new Map<number, number>()
@@ -69,7 +69,7 @@ export function causalPast(graph: CausalGraph, targets: readonly TraceEvent[]): 
   }
 }
 
-/** The events that led to this one from cause to cause, nearest first, at most so many. */
+/** Follows an event's causes backwards, nearest first, up to a limit. */
 export function causeChain(graph: CausalGraph, event: TraceEvent, most: number): readonly TraceEvent[] {
   const chain: TraceEvent[] = []
   const seen = new Set([event.number])

@@ -10,8 +10,8 @@ import { moment } from '../text/words.ts'
 import { readableTrace } from '../activity/readable.ts'
 
 /**
- * Every event of a run, a line each, for `--full`: number, time in seconds, node, what happened, what caused it, what
- * was noted. Lines are given one by one, as a long trace is no string to hold at once. At most 100 columns wide.
+ * Formats every event for `--full`, with its number, time, node, description, cause and notes. Lines are at most 100
+ * columns wide, and are yielded singly because a trace may be too large for one string.
  */
 export function* fullTrace(recorded: Trace, style: Style, violation?: Violation): Generator<string> {
   const trace = readableTrace(recorded)

@@ -1,7 +1,7 @@
 import type { NodeId } from '../../sim/machine/machine.ts'
 import type { Glyphs } from '../text/style.ts'
 
-/** Where a diagram's columns stand; all widths in characters. */
+/** The column layout of a diagram. Widths are in characters. */
 export interface Layout {
   readonly nodes: readonly NodeId[]
   readonly timeWidth: number
@@ -34,7 +34,7 @@ export class Grid {
     if (place >= 0) this.#write(place, text)
   }
 
-  /** From the sender's place to just before the receiver's. `reach` is how many columns before it the line ends. */
+  /** Draws an arrow from the sender to just before the receiver. A custom `head` ends it two columns earlier. */
   arrow(from: NodeId | undefined, to: NodeId | undefined, label: string, head: string | undefined): void {
     const start = this.place(from)
     const end = this.place(to)
@@ -50,7 +50,7 @@ export class Grid {
     this.#write(rightwards ? last : first, head ?? (rightwards ? this.#glyphs.right : this.#glyphs.left))
   }
 
-  /** Between neighbours that no group of the partition has both of. */
+  /** Draws a wall between adjacent nodes that the partition separates. */
   walls(groups: readonly (readonly NodeId[])[], labels: readonly number[]): void {
     const inAny = (node: NodeId) => groups.some((group) => group.includes(node))
     this.#layout.nodes.forEach((left, index) => {

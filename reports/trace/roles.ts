@@ -3,8 +3,8 @@ import type { TraceEvent, TraceNote } from '../../sim/events/trace.ts'
 import { clip } from '../text/text.ts'
 
 /**
- * What a node is at a moment, read from its notes: one whose detail has a `role`, or that says `became leader`; a
- * number called `term`, `epoch` or `view` in the detail goes with it. Systems without such notes have no roles.
+ * A node's role, inferred from trace notes with a `role` detail or a text such as `became leader`. A numeric `term`,
+ * `epoch` or `view` detail is included. Systems without such notes have no roles.
  */
 export interface Role {
   readonly name: string
@@ -31,22 +31,22 @@ export function roleChange(event: TraceEvent): Role | undefined {
   return undefined
 }
 
-/** True of the one that others follow, whatever a system calls it. */
+/** Whether this is a leader role, under any of its common names. */
 export function isLeading({ name }: Role): boolean {
   return /lead|primary|master|coordinat/i.test(name)
 }
 
-/** `L3`: at most four columns. */
+/** Abbreviates a role to at most four columns, such as `L3`. */
 export function roleGlyph(role: Role): string {
   return clip(`${role.name.slice(0, 1).toUpperCase()}${role.term ?? ''}`, 4, '~')
 }
 
-/** `leader, term 3`. */
+/** Formats a role, such as `leader, term 3`. */
 export function roleWords(role: Role): string {
   return role.term === undefined ? role.name : `${role.name}, term ${role.term}`
 }
 
-/** Roles and who is down, as a walk over the trace in order of events. */
+/** Tracks roles and crashed nodes while walking through a trace. */
 export class ClusterWalk {
   readonly roles = new Map<NodeId, Role>()
   readonly down = new Set<NodeId>()
@@ -57,7 +57,7 @@ export class ClusterWalk {
     this.#events = events
   }
 
-  /** As it was once the event with this number was over. Numbers may only grow. */
+  /** Advances to just after the given event. It cannot move backwards. */
   advanceTo(number: number): void {
     for (; this.#next < this.#events.length; this.#next++) {
       const event = this.#events[this.#next] as TraceEvent

@@ -8,7 +8,7 @@ import type { SliceRow } from './slice.ts'
 import { count } from '../text/words.ts'
 import { roleChange } from './roles.ts'
 
-/** What an event's words need to know beside the event: what the operations asked, and which are in conflict. */
+/** The context for describing events: the inputs of operations, and which of them conflict. */
 export interface Telling {
   readonly inputs: ReadonlyMap<number, unknown>
   /** Ids of operations called T1, T2 … */
@@ -23,12 +23,15 @@ export function tellingOf(trace: Trace, violation?: Violation): Telling {
   }
 }
 
-/** The same of a run that has no trace. */
+/** Like `tellingOf`, for a run without a trace. */
 export function tellingOfHistory(history: History): Telling {
   return { inputs: new Map(history.map(({ id, input }) => [id, input])), conflict: [] }
 }
 
-/** What stands at the end of a row: `T2 get x -> 0 #412`. An operation's end says more than the reply that ended it. */
+/**
+ * Describes a row, such as `T2 get x -> 0 #412`. An operation's result is shown in preference to the reply that carried
+ * it.
+ */
 export function rowWords(row: SliceRow, telling: Telling): string {
   const telltale = row.events.filter((event) => event.operation !== undefined || event.kind === 'crash')
   const told = telltale.length === 0 ? row.events : telltale
@@ -113,7 +116,7 @@ function kindOfEventWords(event: TraceEvent, telling: Telling): string {
   }
 }
 
-/** Either end of an operation by what was asked: `set x=1 -> ok (operation 2)`; undefined for any other event. */
+/** Describes an invocation or return with its input: `set x=1 -> ok (operation 2)`. Undefined for other events. */
 export function operationWords(event: TraceEvent, telling: Telling): string | undefined {
   if (event.kind !== 'invoke' && event.kind !== 'return') return undefined
   const input = event.kind === 'invoke' ? event.body : telling.inputs.get(event.operation ?? -1)
@@ -121,7 +124,7 @@ export function operationWords(event: TraceEvent, telling: Telling): string | un
   return input === undefined ? undefined : `${inputWords(input)}${end} (${operationName(event, telling)})`
 }
 
-/** Groups, links and lengths of faults stand in the list of faults; beside the walls their kind is enough. */
+/** Link faults are shown only by kind, since the fault list already gives their details. */
 function shortFaultWords(event: TraceEvent): string {
   const fault = event.body as Fault | undefined
   if (fault === undefined || 'groups' in fault || 'from' in fault || 'to' in fault) return kindWords(event.label)

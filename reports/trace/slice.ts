@@ -7,21 +7,21 @@ import { roleChange } from './roles.ts'
 import { periodicEvents } from './periodic.ts'
 import { isCheckedAtEnd } from '../text/violation-words.ts'
 
-/** One line of a diagram: events of one moment that belong together, as a reply and the end of its operation. */
+/** One row of a diagram: related simultaneous events, such as a reply and the return of its operation. */
 export interface SliceRow {
   readonly events: readonly TraceEvent[]
-  /** Messages lost (or doubled) alike on the same link that this row stands for, itself included. */
+  /** The number of similar drops or duplicates on this link that the row represents, including itself. */
   readonly alike: number
-  /** The violation was certain here. */
+  /** Whether the violation was detected in this row. */
   readonly violated: boolean
   /** True if a message's fields are shown after its type. */
   readonly showsFields?: boolean
 }
 
-/** The part of a trace that shows why. */
+/** The part of a trace that explains a violation. */
 export interface Slice {
   readonly rows: readonly SliceRow[]
-  /** Nodes with a part in it: clients first, then in the order of the trace. */
+  /** The nodes involved: clients first, then the others in trace order. */
   readonly nodes: readonly NodeId[]
   readonly totalEvents: number
   /** For a property checked at the end: how many heartbeats and other periodic events were left out. */
@@ -30,13 +30,13 @@ export interface Slice {
 
 export const MOST_ROWS = 40
 
-/** How many events of each sort are worth a row, and the order in which sorts give way where rows are short. */
+/** The maximum number of events to show in each category. */
 const MOST = { operations: 6, faults: 12, roles: 10, chain: 12, roleChain: 2, losses: 8, notes: 6 } as const
 
 /**
- * At most `mostRows` rows: the operations in conflict, the faults and what they did, role changes and other notes in
- * the causal past, and the messages that link them. Events after the violation are left out. Where clients did little,
- * as in a run that was shrunk, all of it is shown. The same trace and violation give the same slice.
+ * Selects a limited number of rows before the violation: the conflicting operations, faults and their effects, role
+ * changes and other notes in the causal past, and the messages that link them. If there are few operations, as after
+ * shrinking, all are shown. The result is deterministic.
  */
 export function sliceOf(trace: Trace, violation: Violation, mostRows = MOST_ROWS): Slice {
   const graph = causalGraph(trace)
@@ -115,7 +115,9 @@ function sliceOfRun(trace: Trace, violation: Violation, graph: CausalGraph, maxR
   }
 }
 
-/** Where the past begins: the ends of the operations, the event of the violation, the last moment of nodes concerned. */
+/**
+ * The events whose causal past matters: the operations' ends, the violation, and the last events of the nodes involved.
+ */
 function targetsOf(trace: Trace, violation: Violation, graph: CausalGraph): readonly TraceEvent[] {
   const targets = new Map<number, TraceEvent>()
   const add = (event: TraceEvent | undefined) => event !== undefined && targets.set(event.number, event)
@@ -143,19 +145,19 @@ function targetsOf(trace: Trace, violation: Violation, graph: CausalGraph): read
   return [...targets.values()]
 }
 
-/** True where operations are in conflict by what a run has come to: its last event has no part in it, whatever it is. */
+/** Whether a conflict between operations was only attributed to the run's last event, which is then irrelevant. */
 function isOfWholeRun(trace: Trace, { operations, atEvent }: Violation): boolean {
   const last = trace.events.at(-1)
   return operations.length > 0 && last !== undefined && last.number === atEvent && last.operation === undefined
 }
 
-/** What clients did, where that is little. */
+/** The events of all operations, or none if there are too many. */
 function fewOperations(trace: Trace): readonly TraceEvent[] {
   const events = trace.events.filter(({ operation }) => operation !== undefined)
   return new Set(events.map(({ operation }) => operation)).size <= MOST.operations ? events : []
 }
 
-/** After the last operation only what befell nodes can still have a part: an acknowledged write may be lost then. */
+/** After the last operation only faults and crashes can matter, since they may lose an acknowledged write. */
 function endOfStory(trace: Trace, told: readonly TraceEvent[]): number {
   const blows = trace.events.filter(({ kind }) => kind === 'fault' || kind === 'crash')
   return Math.max(0, ...[...told, ...blows.slice(-1)].map(({ number }) => number))
@@ -170,7 +172,7 @@ function isOperation(event: TraceEvent, violation: Violation): boolean {
   return event.operation !== undefined && violation.operations.includes(event.operation)
 }
 
-/** What happened between an operation's invocation and its end, from cause to cause; a few steps for other events. */
+/** The causal chain from an operation's return back to its invocation, or a few steps for other events. */
 function chainToInvocation(
   graph: CausalGraph,
   before: readonly TraceEvent[],
@@ -196,7 +198,7 @@ function notesAndWhatLedToThem(
   ]
 }
 
-/** Of the messages of one type lost or doubled alike on one link, the one nearest to the past, and how many there are. */
+/** Groups similar drops and duplicates on each link. Maps the one causally nearest to the violation to their count. */
 function lossesOf(before: readonly TraceEvent[], past: ReadonlyMap<number, number>): ReadonlyMap<TraceEvent, number> {
   const nearest = new Map<string, { event: TraceEvent; count: number }>()
   const compare = byDistance(past, true)
@@ -214,14 +216,14 @@ function lossesOf(before: readonly TraceEvent[], past: ReadonlyMap<number, numbe
   return new Map([...nearest.values()].map(({ event, count }) => [event, count]))
 }
 
-/** Nearest first; `byCause` measures from what sent a message, as nothing comes after a lost one. */
+/** Sorts by causal distance. `byCause` uses the sending event, since a lost message causes nothing itself. */
 function byDistance(past: ReadonlyMap<number, number>, byCause = false): (a: TraceEvent, b: TraceEvent) => number {
   const far = Number.MAX_SAFE_INTEGER
   const distance = (event: TraceEvent) => past.get(byCause ? event.cause : event.number) ?? far
   return (a, b) => distance(a) - distance(b) || b.number - a.number
 }
 
-/** Takes from each sort in turn while there is room, and puts what it took in order. */
+/** Takes events from the categories in priority order up to the limit, and sorts them. */
 function choose(sorts: readonly (readonly TraceEvent[])[], most: number): readonly TraceEvent[] {
   const chosen = new Map<number, TraceEvent>()
   for (const event of sorts.flat()) {
@@ -250,7 +252,7 @@ function rowsOf(
   }))
 }
 
-/** What happened in the handling of an event, or by a fault at once, is part of it. */
+/** Whether the event happened within a handler in the group, or is the immediate effect of a fault in it. */
 function belongs(event: TraceEvent, group: readonly TraceEvent[], graph: CausalGraph): boolean {
   const cause = graph.causeOf(event)
   return group.some(

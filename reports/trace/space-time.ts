@@ -15,9 +15,9 @@ import { moment } from '../text/words.ts'
 import { violationMarker } from '../text/violation-words.ts'
 
 /**
- * A space-time diagram (Lamport 1978, figure 1) turned on its side: a column a node, a row a moment, an arrow a
- * message at its arrival, `x` where it was lost, a wall where a partition begins between neighbours. A message
- * whose sender has no column names it. At most 100 columns wide.
+ * A space-time diagram (Lamport 1978, figure 1) with a column per node and time running downwards. Arrows show
+ * arrivals, `x` losses, and walls the start of a partition. A message whose sender has no column names it. At most 100
+ * columns wide.
  */
 export function spaceTimeDiagram(trace: Trace, slice: Slice, violation: Violation, style: Style): readonly string[] {
   const telling = tellingOf(trace, violation)
@@ -41,7 +41,7 @@ const WIDEST_COLUMN = 10
 const NARROWEST_COLUMN = 7
 const LAST_COLUMN = 4
 
-/** As many columns as leave room for the least notes, as wide as the longest allows; the nodes with the fewest events give way. */
+/** Fits as many node columns as leave room for the descriptions. Nodes with the fewest events are dropped first. */
 function layoutOf(slice: Slice, longestNote: number): Layout {
   const times = slice.rows.map((row) => moment(at(row)).length)
   const timeWidth = Math.max(9, ...times.map((width) => width + 1))
@@ -115,7 +115,7 @@ function rowLine(
   return [line, `${lifelines}   ${clip(tail.join(' '), width - 2, glyphs.ellipsis)}`]
 }
 
-/** One event in its row. */
+/** Draws one event into its row. */
 export function drawEvent(grid: Grid, event: TraceEvent, glyphs: Glyphs, roles: ReadonlyMap<NodeId, Role>): void {
   const role = roleChange(event)
   const label = role === undefined ? undefined : roleGlyph(role)
@@ -144,7 +144,7 @@ export function drawEvent(grid: Grid, event: TraceEvent, glyphs: Glyphs, roles: 
   }
 }
 
-/** The roles at this moment, and what the fault touches. */
+/** Draws the current roles and marks the fault's target. */
 function drawFault(grid: Grid, event: TraceEvent, roles: ReadonlyMap<NodeId, Role>): void {
   const labels = grid.nodes().map((node) => {
     const role = roles.get(node)

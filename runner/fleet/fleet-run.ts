@@ -11,7 +11,7 @@ import { readResult, writeWork, type Work } from './wire.ts'
 
 export interface FleetRunOptions {
   readonly scenarios: Notice['scenarios']
-  /** Seeds a chunk. */
+  /** The number of seeds per chunk. */
   readonly taskRuns: number
   readonly lostAfterMs: number
 }
@@ -19,19 +19,19 @@ export interface FleetRunOptions {
 /** Chunks in the queue at a time: enough for many workers to find one as soon as they are free. */
 const WINDOW = 64
 const LONGEST_BEAT_MS = 10_000
-/** Of its stream of events: what came while the connection was lost is read later. */
+/** The length of the event stream, which buffers results while the connection is down. */
 const MOST_EVENTS = 20 * WINDOW
 
 interface Waiting {
   readonly work: string
-  /** Reads what came back and gives it to whoever asked. */
+  /** Decodes the result and resolves the task's promise. */
   readonly settle: (returned: unknown) => void
   readonly fail: (error: Error) => void
 }
 
 /**
- * A run that is carried out by a fleet: its chunks of seeds go into a queue of its own on BullMQ, workers anywhere take
- * them, and what they send back is counted once, by the id of the chunk, however often a chunk was run.
+ * Distributes a sweep over a fleet. Chunks of seeds go into a dedicated BullMQ queue for remote workers. Results are
+ * deduplicated by chunk id, so a chunk that runs twice counts once.
  */
 export class FleetRun {
   readonly id = randomBytes(6).toString('hex')
@@ -42,7 +42,7 @@ export class FleetRun {
   private readonly events: QueueEvents
   private readonly waiting = new Map<string, Waiting>()
   private heartbeat: NodeJS.Timeout | undefined
-  /** The last renewal, which is over before the run is. */
+  /** The latest lease renewal, which `end` waits for. */
   private beat = Promise.resolve()
   private tasks = 0
   private answers = 0
@@ -65,7 +65,7 @@ export class FleetRun {
     this.listen()
   }
 
-  /** Tells workers that there is something to do. */
+  /** Announces the run to workers and starts renewing its lease. */
   async begin(): Promise<void> {
     await this.orLost(this.renew())
     this.heartbeat = setInterval(
@@ -76,7 +76,7 @@ export class FleetRun {
     )
   }
 
-  /** Leaves nothing behind in Redis, unless Redis is what was lost. */
+  /** Removes all of the run's data from Redis, unless Redis is unreachable. */
   async end(): Promise<void> {
     clearInterval(this.heartbeat)
     const over = this.beat
@@ -85,7 +85,7 @@ export class FleetRun {
     await this.orLost(over).catch((error: Error) => this.failAll(error))
   }
 
-  /** One runner at a time: closing it drops what it has not got back yet. */
+  /** Only one runner may be open at a time. Closing it discards its pending tasks. */
   readonly openRunner: OpenRunner = (): Runner => ({
     parallel: WINDOW,
     taskRuns: this.options.taskRuns,
@@ -97,7 +97,7 @@ export class FleetRun {
     },
   })
 
-  /** The result is of this kind, whatever the kind of the task. */
+  /** Submits a task. `kind` is the type of its result, which may differ from the task's. */
   private ask<Kind extends TaskKind>(kind: Kind, work: Work, scenarioName: string): Promise<TaskResults[Kind]> {
     const id = `task-${++this.tasks}`
     const scenario = findScenario(this.catalogue, scenarioName)
@@ -110,7 +110,7 @@ export class FleetRun {
     })
   }
 
-  /** What is in the queue already stays as it is. */
+  /** Idempotent: tasks that are already queued are unchanged. */
   private async enqueue(tasks: readonly (readonly [id: string, waiting: Waiting])[]): Promise<void> {
     const opts = { removeOnComplete: true, removeOnFail: true }
     await this.queue.addBulk(tasks.map(([jobId, { work }]) => ({ name: 'task', data: work, opts: { ...opts, jobId } })))
@@ -118,7 +118,7 @@ export class FleetRun {
     await letExpire(this.link, this.queue, ids)
   }
 
-  /** Of a task that is kept but stands in no list, as a Redis short of memory evicts lists, no worker ever hears. */
+  /** Removes jobs that are in no list, which happens when Redis evicts keys. No worker would ever receive them. */
   private async removeStranded(tasks: readonly string[]): Promise<void> {
     await Promise.all(
       tasks.map(async (id) => {
@@ -130,7 +130,7 @@ export class FleetRun {
   private listen(): void {
     const take = (jobId: string, act: (waiting: Waiting) => void): void => {
       const waiting = this.waiting.get(jobId)
-      // Finished a second time, by a worker that was taken for dead: it counts once.
+      // Ignore a second result from a worker that was presumed dead.
       if (waiting === undefined) return
       this.waiting.delete(jobId)
       this.answers++
@@ -142,7 +142,7 @@ export class FleetRun {
     }
     this.events.on('completed', ({ jobId, returnvalue }) => take(jobId, ({ settle }) => settle(returnvalue)))
     this.events.on('failed', ({ jobId, failedReason }) => take(jobId, ({ fail }) => fail(failureOf(failedReason))))
-    // Of a lost connection the link tells; a stream that is not BullMQ's is the end.
+    // The link reports connection errors. Only an unparsable event stream is fatal here.
     this.events.on('error', (error) => error instanceof SyntaxError && this.failAll(error))
     this.queue.on('error', () => undefined)
     this.link.lost.catch((error: Error) => this.failAll(error))
@@ -156,10 +156,7 @@ export class FleetRun {
     }
   }
 
-  /**
-   * Renews the lease, and puts what is still waited for into the queue once more: nothing where it is there, and the
-   * remedy where Redis was restarted without its data, or has lost a part of it.
-   */
+  /** Renews the lease and requeues all pending tasks. That has no effect unless Redis has lost data. */
   private async renew(): Promise<void> {
     const { scenarios, lostAfterMs } = this.options
     await announce(this.link, { schema: 1, id: this.id, lostAfterMs, scenarios })
@@ -190,7 +187,7 @@ export class FleetRun {
   }
 }
 
-/** What BullMQ gives as the reason where too many workers were lost with a job. */
+/** BullMQ's failure reason when too many workers have died while running a job. */
 const STALLED = 'job stalled more than allowable limit'
 
 function failureOf(reason: string): Error {

@@ -17,22 +17,22 @@ import {
 import { readWork, writeResult } from './wire.ts'
 
 export interface FleetWorkerOptions {
-  /** Shown to people. */
+  /** The name used in log messages. */
   readonly name: string
   readonly runner: Runner
-  /** Ends it when the chunks under way are done. */
+  /** Stops the worker once its current chunks are done. */
   readonly signal: AbortSignal
 }
 
-/** A run begins or ends for a worker within this time. */
+/** The interval at which the worker polls for new and finished runs. */
 const LOOK_EVERY_MS = 500
 
-/** Looks for runs and works for each that has the same code; comes and goes as it likes. */
+/** Works on every announced run that has the same code hash. Workers can join and leave at any time. */
 export class FleetWorker {
   private readonly link: Link
   private readonly catalogue: Catalogue
   private readonly options: FleetWorkerOptions
-  /** By id of the run; undefined where it is not for us. */
+  /** The BullMQ worker for each run id, or undefined if this worker refused the run. */
   private readonly runs = new Map<string, Worker | undefined>()
   private readonly leaving = new Set<Promise<void>>()
 
@@ -42,7 +42,7 @@ export class FleetWorker {
     this.options = options
   }
 
-  /** Until the signal, or until Redis is lost, which throws. */
+  /** Runs until the signal aborts. Throws if Redis becomes unreachable. */
   async serve(): Promise<void> {
     const { name, runner, signal } = this.options
     warn(`worker ${name} is waiting for runs at ${this.link.address.shown}, ${runner.parallel} at a time.`)
@@ -51,7 +51,7 @@ export class FleetWorker {
       for (const id of this.runs.keys()) this.leave(id)
       await Promise.race([Promise.all(this.leaving), this.link.lost])
     } finally {
-      // Whose Redis is lost can't be left in good order.
+      // Force the close, because a graceful one needs Redis.
       for (const worker of this.runs.values()) worker?.close(true).catch(() => undefined)
     }
   }
@@ -61,7 +61,7 @@ export class FleetWorker {
       const notices = await currentRuns(this.link)
       for (const notice of notices) if (!this.runs.has(notice.id)) this.runs.set(notice.id, this.join(notice))
       for (const id of this.runs.keys()) if (!notices.some((notice) => notice.id === id)) this.leave(id)
-      // BullMQ's search for dead workers makes keys too, and tells nobody.
+      // BullMQ's check for stalled jobs also creates keys, which need an expiry.
       for (const worker of this.runs.values()) if (worker !== undefined) await letExpire(this.link, worker)
       await delay(LOOK_EVERY_MS, undefined, { signal }).catch(() => undefined)
     }
@@ -88,13 +88,13 @@ export class FleetWorker {
       stalledInterval: lostAfterMs,
       maxStalledCount: MOST_DEATHS - 1,
     })
-    // A lost connection is the link's to tell; a chunk that is gone when it is done belonged to a run that is over.
+    // The link reports connection errors, and a missing job only means that its run has ended.
     worker.on('error', () => undefined)
     warn(`run ${id}: working on ${notice.scenarios.map(({ scenario }) => scenario).join(', ')}.`)
     return worker
   }
 
-  /** Why this worker can't do what the run asks for: other code would give other results. */
+  /** The reason why this worker cannot join a run, if any. Different code would give different results. */
   private refusal({ scenarios }: Notice): string | undefined {
     for (const { scenario: name, code } of scenarios) {
       const scenario = this.catalogue.scenarios.find((candidate) => candidate.name === name)
@@ -116,7 +116,7 @@ export class FleetWorker {
       : writeResult(work.task.kind, await runner.run(work.task))
   }
 
-  /** Finishes what is under way; what it wrote into a queue that was gone by then goes too. */
+  /** Finishes the current chunks, then removes anything that they wrote to an already deleted queue. */
   private leave(id: string): void {
     const worker = this.runs.get(id)
     this.runs.delete(id)

@@ -4,7 +4,7 @@ import { UsageError } from '../../explore/usage-error.ts'
 import type { RedisAddress } from './redis-address.ts'
 import { UnavailableError } from '../terminal/unavailable-error.ts'
 
-/** A connection to Redis that comes back by itself when it was lost, for a while. */
+/** A Redis connection that reconnects automatically for a limited time. */
 export interface Link {
   readonly bullmq: typeof BullMq
   readonly address: RedisAddress
@@ -17,7 +17,7 @@ export interface Link {
 const CONNECT_TIMEOUT_MS = 10_000
 const LONGEST_WAIT_MS = 2000
 
-/** Loaded when a fleet is asked for: nothing else of Petrel needs them. */
+/** Loaded on demand, because only fleets need these packages. */
 async function loadEngine() {
   try {
     return { bullmq: await import('bullmq'), Client: (await import('ioredis')).Redis }
@@ -34,12 +34,12 @@ async function loadEngine() {
 /** Connects, or throws an UnavailableError that says why not. */
 export async function openLink(address: RedisAddress, patienceMs: number): Promise<Link> {
   const { bullmq, Client } = await loadEngine()
-  /** Also of the connections that BullMQ makes in the image of this one. */
+  /** Whether to reconnect. This also applies to the connections that BullMQ duplicates from this one. */
   let comesBack = false
   const redis = new Client(address.url, {
     lazyConnect: true,
     connectTimeout: CONNECT_TIMEOUT_MS,
-    // BullMQ asks for it: a command waits for the connection as long as we have patience.
+    // Required by BullMQ. Commands wait for a reconnection until the link times out.
     maxRetriesPerRequest: null,
     retryStrategy: (times) => (comesBack ? Math.min(times * 100, LONGEST_WAIT_MS) : null),
   })
@@ -59,24 +59,24 @@ export async function openLink(address: RedisAddress, patienceMs: number): Promi
   return { bullmq, address, redis, lost: lossOf(redis, address, patienceMs), close }
 }
 
-/** What listens there may be no Redis, and say nothing at all. */
+/** Rejects after a timeout, since a server that is not Redis may never respond. */
 function silence(timeoutMs: number): Promise<never> {
   return new Promise((_, reject) => {
     setTimeout(() => reject(new Error(`no response within ${timeoutMs / 1000} s`)), timeoutMs).unref()
   })
 }
 
-/** So many questions in a row may stay without an answer; they are counted, as our own process may have been busy. */
+/** The number of ping intervals allowed without a reply. Counting them tolerates stalls of this process. */
 const MOST_UNANSWERED = 8
 
-/** Asks Redis again and again whether it is there: one that was halted keeps its connections open and says nothing. */
+/** Pings Redis periodically, because a suspended server keeps its connections open without responding. */
 function lossOf(redis: Redis, address: RedisAddress, patienceMs: number): Promise<never> {
   const lost = new Promise<never>((_, reject) => {
     let unanswered = 0
     let asked = false
     const ask = async (): Promise<void> => {
       asked = true
-      // A connection that was lost refuses the question; it is asked again.
+      // A ping fails while the connection is down, and is retried.
       const answered = await redis.ping().then(
         () => true,
         () => false,
@@ -94,7 +94,7 @@ function lossOf(redis: Redis, address: RedisAddress, patienceMs: number): Promis
     timer.unref()
     redis.on('end', () => clearInterval(timer))
   })
-  // Whoever waits for it hears of it; until then it is no unhandled rejection.
+  // Avoid an unhandled rejection before a caller awaits it.
   lost.catch(() => undefined)
   return lost
 }

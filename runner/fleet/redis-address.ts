@@ -1,16 +1,15 @@
 import { UsageError } from '../../explore/usage-error.ts'
 
-/** Where Redis is. */
 export interface RedisAddress {
-  /** As it was given, with the password where there is one: never to be printed. */
+  /** The full URL. It may contain a password, so never print it. */
   readonly url: string
-  /** The same without user and password, for people. */
+  /** The URL without credentials, for display. */
   readonly shown: string
 }
 
 const EXAMPLE = 'redis://127.0.0.1:6379'
 
-/** The address from `--redis`, or from the environment, where a password is not seen by others on the machine. */
+/** Reads the address from `--redis` or from the environment, which hides a password from other users of the host. */
 export function redisAddress(given: string | undefined): RedisAddress {
   const url = given ?? process.env['PETREL_REDIS_URL']
   if (url === undefined || url === '')

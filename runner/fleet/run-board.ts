@@ -3,44 +3,44 @@ import { z } from 'zod'
 import type { Link } from './link.ts'
 
 /**
- * Which runs there are, for workers to find: a set of ids, and for each a lease that its process keeps renewing. A run
- * without a lease is abandoned: whoever notices takes its queue away.
+ * The registry through which workers find runs: a set of ids, each with a lease that its owner renews. A run without a
+ * lease is abandoned, and any process that notices deletes its queue.
  */
 
-/** All keys of Petrel in Redis begin so; BullMQ's too. */
+/** The prefix of all of Petrel's Redis keys, including BullMQ's. */
 export const KEY_PREFIX = 'petrel'
 const RUNS_KEY = `${KEY_PREFIX}:runs`
 export const LEASE_MS = 60_000
-/** A chunk that was under way in so many workers that died is given up: it may be what kills them. */
+/** A chunk fails after this many workers have died running it, since it may be the cause. */
 export const MOST_DEATHS = 5
 const LONGEST_NOTICE = 100_000
-/** Redis forgets the queue of a run whose process was killed, even where no other Petrel ever looks. */
+/** The expiry of queue keys, so that a killed run is cleaned up even if no other Petrel process connects. */
 const ABANDONED_MS = 3_600_000
-/** Keys whose own time to live means something: BullMQ looks for dead workers again when the first is gone. */
+/** Keys whose expiry BullMQ relies on. For example, it checks for stalled jobs when `stalled-check` expires. */
 const OWN_EXPIRY = new Set(['stalled-check', 'limiter'])
 /**
- * BullMQ pauses a queue and then takes it away, with the mark of the pause. It says this where somebody else did so
- * between the two steps: all is gone then, as was asked.
+ * BullMQ pauses a queue before deleting it. This error means that another process deleted it in between, which is
+ * harmless.
  */
 const TAKEN_AWAY = 'Cannot obliterate non-paused queue'
 
 const noticeSchema = z.object({
   schema: z.literal(1),
   id: z.string().regex(/^[0-9a-f]{12}$/),
-  /** A worker that says nothing for so long is taken for dead. */
+  /** A worker that is silent for this long is presumed dead. */
   lostAfterMs: z.number().min(1),
-  /** With 7 hex digits of their code. */
+  /** Each scenario with its code hash. */
   scenarios: z.array(z.object({ scenario: z.string(), code: z.string() })).min(1),
 })
 
-/** What workers are told of a run. */
+/** The announcement of a run to workers. */
 export type Notice = z.infer<typeof noticeSchema>
 
 export function queueName(id: string): string {
   return `run-${id}`
 }
 
-/** Says, again and again, that a run goes on. The lease comes first, so that no run is ever seen without one. */
+/** Creates or renews a run's lease. The lease is written first, so a listed run never appears abandoned. */
 export async function announce({ redis }: Link, notice: Notice): Promise<void> {
   await redis.set(leaseKey(notice.id), JSON.stringify(notice), 'PX', LEASE_MS)
   await redis.sadd(RUNS_KEY, notice.id)
@@ -48,8 +48,7 @@ export async function announce({ redis }: Link, notice: Notice): Promise<void> {
 }
 
 /**
- * Said after each change, by the run and by its workers: a list that was empty for a moment is a new key, which would
- * stay for ever.
+ * Renews the expiry of a queue's keys. Call it after each change, since Redis recreates an emptied list without one.
  */
 export async function letExpire({ redis }: Link, queue: QueueBase, tasks: readonly string[] = []): Promise<void> {
   const kept = Object.keys(queue.keys).filter((name) => !OWN_EXPIRY.has(name))
@@ -58,7 +57,7 @@ export async function letExpire({ redis }: Link, queue: QueueBase, tasks: readon
   await pipeline.exec()
 }
 
-/** The runs that go on; of abandoned ones everything is removed. What is no notice of ours is let be. */
+/** Lists the active runs and deletes abandoned ones. Entries that are not valid announcements are ignored. */
 export async function currentRuns(link: Link): Promise<readonly Notice[]> {
   const ids = (await link.redis.smembers(RUNS_KEY)).filter((id) => /^[0-9a-f]{12}$/.test(id)).sort()
   const notices: Notice[] = []
@@ -77,7 +76,7 @@ export async function isCurrent({ redis }: Link, id: string): Promise<boolean> {
   return (await redis.exists(leaseKey(id))) === 1
 }
 
-/** Removes everything of a run; workers that still have some of it stop when they notice. */
+/** Deletes all of a run's data. Its workers stop when they notice. */
 export async function remove(link: Link, id: string): Promise<void> {
   await link.redis.del(leaseKey(id))
   const queue = new link.bullmq.Queue(queueName(id), {

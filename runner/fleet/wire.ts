@@ -7,9 +7,8 @@ import { rawFailureSchema, settingsSchema, sweepRequestSchema, sweepPartSchema }
 import type { Task, TaskKind, TaskResults } from '../sweep/task.ts'
 
 /**
- * Tasks and their results as text in a queue: JSON, in which fields keep their order, with a word for Infinity, as in
- * tokens. What JSON would lose is refused. What is read is of a bounded size and checked field by field before it is
- * used.
+ * Serializes tasks and results as JSON, preserving field order and encoding Infinity as tokens do. Values that JSON
+ * would lose are rejected. Input is limited in size and validated before use.
  */
 
 /** A task, or one whose seeds are to be run twice and compared. */
@@ -17,14 +16,14 @@ export type Work =
   | { readonly verify: false; readonly task: Task }
   | { readonly verify: true; readonly task: Task<'print'> }
 
-/** What is in the queue is no work or result of ours. */
+/** Thrown for a task or result that cannot be serialized or parsed. */
 export class WireError extends Error {
   override readonly name = 'WireError'
 }
 
 const MOST_CHARACTERS = 16 * 1024 * 1024
 const MOST_RUNS = 100_000
-/** Of a fault that lasts for good; no name of anything is just this. */
+/** Encodes Infinity, such as the duration of a permanent fault. No real name is expected to equal it. */
 const INFINITY = '∞'
 
 const count = z.int().min(0)
@@ -60,7 +59,7 @@ const planSchema = z.looseObject({
   endMs: z.number(),
 }) as unknown as z.ZodType<RunPlan>
 
-/** The run itself does not travel: whoever reads it runs the plan again. */
+/** The run's result is not sent. The receiver recomputes it from the plan. */
 const shrunkSchema = z.looseObject({
   plan: planSchema,
   replays: count,
@@ -98,7 +97,7 @@ export function writeResult<Kind extends TaskKind>(kind: Kind, result: TaskResul
   return write(rest)
 }
 
-/** Of the same kind as it was written with. */
+/** `kind` must be the one that the result was written with. */
 export function readResult<Kind extends TaskKind>(scenario: Scenario, kind: Kind, text: unknown): TaskResults[Kind] {
   const result = read(text, RESULTS[kind] as z.ZodType, 'a result')
   return (kind === 'shrink' ? withRun(scenario, result as Shrunk | null) : result) as TaskResults[Kind]
@@ -109,7 +108,7 @@ function withRun(scenario: Scenario, shrunk: Omit<Shrunk, 'result'> | null): Shr
 }
 
 function write(value: unknown): string {
-  // Nothing, where shrinking had no result, is null on the way.
+  // An undefined shrinking result is sent as null.
   return JSON.stringify(value ?? null, (_field, item: unknown) => {
     if (item === Infinity) return INFINITY
     const lost =
@@ -131,7 +130,7 @@ function read<Value>(text: unknown, schema: z.ZodType<Value>, what: string): Val
   const value = decode(text, what)
   const { error } = schema.safeParse(value)
   if (error !== undefined) throw damaged(what, error)
-  // What was checked, not what the check made of it: that has its fields in another order, and tokens would differ.
+  // Return the original, because zod's output reorders fields, which would change tokens.
   return value as Value
 }
 

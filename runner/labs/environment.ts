@@ -87,7 +87,7 @@ export function copyMessage<T>(value: T): T {
   return copy
 }
 
-/** The simulator's own context leads to the history and to the other nodes. */
+/** Wraps the simulator's context, which would give access to the history and to other nodes. */
 export function restrictedContext(ctx: LabContext): LabContext {
   const disk: Disk = {
     read: (path) => ctx.disk.read(path)?.slice(),

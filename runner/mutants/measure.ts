@@ -7,27 +7,27 @@ import { WorkerPool } from '../sweep/worker-pool.ts'
 
 export interface MeasureJob {
   readonly catalogue: Catalogue
-  /** In the order in which they shall be done. */
+  /** In execution order. */
   readonly trials: readonly Trial[]
   readonly oracle: Oracle
   readonly jobs: number
-  /** Of the wall clock, in milliseconds. */
+  /** A wall-clock limit. */
   readonly timeLimitMs?: number | undefined
-  /** Ends it early; what was measured so far counts. */
+  /** Stops early and keeps the partial results. */
   readonly signal: AbortSignal
-  /** How far trials were when an earlier measurement ended, by key. */
+  /** The progress saved by an earlier measurement, by trial key. */
   readonly kept: ReadonlyMap<string, TrialProgress>
-  /** Called whenever a trial is further than it was. */
+  /** Called whenever a trial advances. */
   readonly onProgress: (trial: Trial, progress: TrialProgress, all: ReadonlyMap<string, TrialProgress>) => void
 }
 
-/** A slice takes about this long, so that a time limit and an interruption are met and little is lost by them. */
+/** The target duration of a slice, short enough to honour time limits and interruptions with little lost work. */
 const SLICE_MS = 1000
 const FIRST_SLICE_RUNS = 8
 
 /**
- * Carries out trials, each in slices of runs, as many at a time as there are jobs. A trial stays with its worker, and
- * ends at the very run that decides it: neither the number of workers nor the size of a slice changes the outcome.
+ * Runs trials in parallel, in slices. Each trial stays on one worker and stops at exactly the run that decides it, so
+ * the result does not depend on the number of workers or the slice size.
  */
 export async function measure(job: MeasureJob): Promise<ReadonlyMap<string, TrialProgress>> {
   const progress = new Map(job.kept)

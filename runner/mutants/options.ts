@@ -1,22 +1,22 @@
 import type { StrategyName } from '../../explore/strategies/names.ts'
 import type { Oracle } from '../../explore/mutants/trial.ts'
 
-/** What `petrel mutants` was asked for. Times in milliseconds. */
+/** The options of `petrel mutants`. Times are in milliseconds. */
 export interface MutantsOptions {
   readonly system?: string
-  /** Ids of planted bugs and controls; all of them unless given. */
+  /** Ids of planted bugs and controls. Default: all. */
   readonly bugs?: readonly string[]
-  /** Instead of what each rarity gets. */
+  /** These two override the defaults for each rarity. */
   readonly searches?: number
   readonly budget?: number
   readonly strategy: StrategyName
-  /** False where no other strategy shall be measured beside it. */
+  /** The strategy to compare with, or false for none. */
   readonly baseline: StrategyName | false
   readonly oracle: Oracle
   readonly seed?: number
   readonly jobs?: number
   readonly timeLimit?: number
-  /** A file that keeps what was measured. */
+  /** A file that saves progress, so that the measurement can be resumed. */
   readonly state?: string
   readonly config?: string
   readonly json?: boolean

@@ -5,18 +5,17 @@ import type { TrialProgress } from '../../explore/mutants/trial.ts'
 import { readText } from '../project/read-text.ts'
 
 /**
- * A file that keeps a measurement, so that one that was interrupted goes on where it was: a line of JSON says what is
- * measured, and each line after it how far a trial is. Of several lines about a trial the last counts; a last line
- * that was cut off while it was written counts as never written.
+ * Saves a measurement so that it can be resumed. The first JSON line describes the measurement, and each later one
+ * records a trial's progress. The last line for a trial wins, and a truncated final line is ignored.
  */
 
-/** What must be the same for figures to belong together. */
+/** The settings that must match for results to be combined. */
 const headSchema = z.strictObject({
   schema: z.literal(1),
   kind: z.literal('petrel mutants'),
   code: z.string(),
   firstSeed: z.int().nonnegative(),
-  /** Runs go on past a broken invariant: a client's view was asked for. */
+  /** Whether runs continue after an invariant violation, as the client oracle requires. */
   keepGoing: z.boolean(),
 })
 export type StateHead = Omit<z.infer<typeof headSchema>, 'schema' | 'kind'>
@@ -50,8 +49,8 @@ export class StateFile {
   }
 
   /**
-   * Opens a file, or begins one; gives what it holds, by key. Figures of other code are taken only where nothing is left
-   * to measure, so that none of this code's come to stand beside them.
+   * Opens or creates a file and returns its saved progress. Results from different code are accepted only if they are
+   * complete, so that two versions are never mixed.
    */
   static open(
     path: string,
@@ -64,7 +63,7 @@ export class StateFile {
     const found: Kept = isNew ? { kept: new Map(), code: head.code } : parse(path, text, whole)
     if (found.code !== head.code && !isWhole(found.kept)) throw measuredWith(path, 'a different version of the code')
     if (isNew) change(path, () => writeFileSync(path, `${JSON.stringify(whole)}\n`))
-    // Only shorter: to write it anew on a full disk might lose it.
+    // Only truncate, because rewriting the file on a full disk could lose it.
     else change(path, () => truncateSync(path, Buffer.byteLength(text.slice(0, text.lastIndexOf('\n') + 1))))
     return { file: new StateFile(path), ...found }
   }

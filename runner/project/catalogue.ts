@@ -11,11 +11,11 @@ import { typedProgram } from './typed-program.ts'
 import { filesOf, userFiles } from './user-files.ts'
 import { unknownName } from '../terminal/suggest.ts'
 
-/** The scenarios there are: Petrel's own, and those of the configuration. */
+/** The available scenarios, both bundled and configured. */
 export interface Catalogue {
-  /** The configuration's first; one of them hides one of ours with the same name. Of ours, those that were asked for. */
+  /** The configured scenarios, followed by the requested bundled ones. A configured one overrides a bundled name. */
   readonly scenarios: readonly Scenario[]
-  /** What `run` runs unless told. */
+  /** The scenarios that `petrel run` runs by default. */
   readonly defaults: readonly Scenario[]
   readonly configPath: string | undefined
   /** The user's own files, for the code hash. */
@@ -26,8 +26,8 @@ export interface Catalogue {
 const DEFAULT_SCENARIO = 'raft-kv'
 
 /**
- * Loads the configuration at a path, or the nearest one above the working folder, or none. Of Petrel's own scenarios
- * all are loaded, or only those that a command needs: the named ones, or what `run` runs where the list is empty.
+ * Loads the configuration at `path`, or else the nearest one, if any. `names` limits which bundled scenarios are
+ * loaded, and an empty list selects the default of `petrel run`.
  */
 export async function loadCatalogue(path: string | undefined, names?: readonly string[]): Promise<Catalogue> {
   const configPath = path ?? findConfig(process.cwd())
@@ -69,7 +69,7 @@ export function findScenario(catalogue: Catalogue, name: string): Scenario {
   return unknownName('scenario', name, [...known], more)
 }
 
-/** 7 hex digits of the code that decides this scenario's runs. */
+/** The code hash of a scenario, as 7 hex digits. */
 export function codeOf(catalogue: Catalogue, scenario: Scenario): string {
   if (isConfigured(catalogue, scenario))
     return codeHash(filesOf(scenario, catalogue.files), describeDatabases(scenario))
@@ -77,18 +77,18 @@ export function codeOf(catalogue: Catalogue, scenario: Scenario): string {
   return codeHash(program === undefined ? [] : userFiles(program))
 }
 
-/** The configuration that a scenario is from; undefined for one of ours. */
+/** The configuration file that defines a scenario. Undefined for a bundled one. */
 export function configOf(catalogue: Catalogue, scenario: Scenario): string | undefined {
   return isConfigured(catalogue, scenario) ? catalogue.configPath : undefined
 }
 
-/** The same as a command in the folder must name it; undefined where the command finds it by itself. */
+/** The configuration's path relative to `folder`, or undefined if a command run there would find it anyway. */
 export function configToName(catalogue: Catalogue, scenario: Scenario, folder = process.cwd()): string | undefined {
   const path = configOf(catalogue, scenario)
   return path === undefined || path === findConfig(folder) ? undefined : relative(folder, path)
 }
 
-/** What a printed command about the scenario ends with, so that it finds the same one. */
+/** The `--config` option, if any, that a printed command needs to find this scenario. */
 export function configOption(catalogue: Catalogue, scenario: Scenario, folder?: string): string {
   const path = configToName(catalogue, scenario, folder)
   return path === undefined ? '' : ` --config ${quoted(path)}`

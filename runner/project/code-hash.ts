@@ -9,9 +9,8 @@ const DECIDING_FOLDERS = ['checks', 'explore', 'nodes', 'programs', 'scenarios',
 let shippedCode: Buffer | undefined
 
 /**
- * 7 hex digits that name the code of a run: Petrel's own and the given files, as a token carries them. Run from the
- * sources it is another hash than run from `dist/`, stable all the same. Petrel's own files are read at the first
- * call, once.
+ * Hashes Petrel's code and the given files to the 7 hex digits that tokens store. The sources and `dist/` give
+ * different but stable hashes. Petrel's own files are read only once.
  */
 export function codeHash(extraFiles: readonly string[] = [], databases = ''): string {
   shippedCode ??= digestOf(shippedFiles(DECIDING_FOLDERS))
@@ -31,7 +30,7 @@ export function shippedFiles(folders: readonly string[]): readonly string[] {
   )
 }
 
-/** Over the contents, each after its length; a checkout with other line ends is the same code. */
+/** Hashes the length-prefixed contents, normalizing line endings. */
 function digestOf(paths: readonly string[]): Buffer {
   const hash = createHash('sha256')
   for (const path of paths) {

@@ -6,7 +6,7 @@ import { UsageError } from '../../explore/usage-error.ts'
 import { findConfig } from './load-user-code.ts'
 import { readText } from './read-text.ts'
 
-/** The runs that a project keeps, a line of JSON each, so that two people who add one don't meet in a merge. */
+/** The project's saved runs, with one JSON line each so that additions are easy to merge. */
 
 const FILE_NAME = 'petrel.corpus.jsonl'
 
@@ -55,14 +55,14 @@ function entryOf(path: string, text: string, line: number): CorpusEntry {
   throw badLine(path, line, `${field.length === 0 ? '' : `"${field.join('.')}": `}${message}`)
 }
 
-/** The sentence for a line that is not what it should be. */
+/** The error for an invalid corpus line. */
 export function badLine(path: string, line: number, what: string): UsageError {
   return new UsageError('bad-corpus', `${path}, line ${line}: ${what}.`)
 }
 
 /**
- * Puts an entry into the file: in the place of one that `same` recognises, or behind the last. Whoever adds one at the
- * same time waits, and whoever reads sees the file before or after. Returns what happened to it.
+ * Replaces the entry that `same` matches, or appends a new one. Writers take a lock, and readers see the change
+ * atomically.
  */
 export function addToCorpus(
   path: string,
@@ -92,10 +92,10 @@ function writeWhole(path: string, text: string): void {
 }
 
 const LOCK_RETRY_MS = 20
-/** Adding takes a moment: a lock older than this was left behind by a process that ended. */
+/** A lock is held only briefly, so one older than this was left by a process that died. */
 const LOCK_STALE_MS = 10_000
 
-/** A folder is the lock, as making one either succeeds or finds it there, on every file system. */
+/** Uses a directory as the lock, because `mkdir` is atomic on every file system. */
 function withLock<Value>(lock: string, action: () => Value): Value {
   while (!tryLock(lock)) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, LOCK_RETRY_MS)
   try {
@@ -116,7 +116,7 @@ function tryLock(lock: string): boolean {
   try {
     if (Date.now() - statSync(lock).mtimeMs > LOCK_STALE_MS) rmdirSync(lock)
   } catch {
-    // Another process has just let go of it.
+    // Another process has just released the lock.
   }
   return false
 }

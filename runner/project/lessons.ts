@@ -7,13 +7,13 @@ import { isLesson, loadUserModule } from './load-user-code.ts'
 
 export { lessons }
 
-/** A lesson, and where its scenario is found again. */
+/** A lesson and the catalogue that contains its scenario. */
 export interface FoundLesson {
   readonly lesson: Lesson
   readonly catalogue: Catalogue
 }
 
-/** The lesson of a number, or one that a file exports by default. */
+/** Finds a bundled lesson by number, or loads a file's default export. */
 export async function findLesson(given: string): Promise<FoundLesson> {
   const ours = lessons.get(Number(given))
   if (ours !== undefined) return { lesson: ours, catalogue: catalogueOf(ours) }

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 
-/** Why a user's file does not load, in a sentence that ends with the place: the file, the line, the column. */
+/** Explains why a user's file failed to load, with the source location if it is known. */
 export function describeLoadFailure(path: string, files: readonly string[], error: unknown): string {
   const message = error instanceof Error ? error.message : String(error)
   const reason = (message.split('\n')[0] as string)
@@ -11,7 +11,7 @@ export function describeLoadFailure(path: string, files: readonly string[], erro
   return `${path} failed to load: ${reason}${place === undefined ? '' : `, at ${place}`}.`
 }
 
-/** The first of the user's own lines in the message or the stack; frames of packages and of Node say nothing to them. */
+/** The first location in the user's own files, from the message or the stack. */
 function firstPlace(files: readonly string[], error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined
   for (const line of `${error.message}\n${error.stack ?? ''}`.split('\n')) {
@@ -24,7 +24,7 @@ function firstPlace(files: readonly string[], error: unknown): string | undefine
   return undefined
 }
 
-/** A module that is not there has no stack frame of the importing line: the line that names it is looked up. */
+/** A missing module leaves no stack frame for its import, so this searches the importer for the line. */
 function missingImport(message: string, error: unknown): string | undefined {
   const missing = /^Cannot find module '([^']+)'/.exec(message)?.[1]
   const importer = (error as { readonly requireStack?: readonly string[] } | null)?.requireStack?.[0]

@@ -9,7 +9,7 @@ import type { PetrelConfig } from './config.ts'
 import { describeLoadFailure } from './load-failure.ts'
 import { userFiles } from './user-files.ts'
 
-/** The names a configuration may have, the first one found counts. */
+/** Configuration file names, in order of precedence. */
 const CONFIG_NAMES = ['petrel.config.ts', 'petrel.config.js', 'petrel.config.mjs']
 
 /** A user's configuration, and where it came from. */
@@ -39,7 +39,7 @@ export async function loadUserCode(path: string): Promise<UserCode> {
   return { path: absolute, config: asConfig(absolute, exported), files }
 }
 
-/** What a file of the user's exports by default, and the files that it is made of. */
+/** Loads a user's module. Returns its default export and the source files that it includes. */
 export async function loadUserModule(
   path: string,
 ): Promise<{ readonly exported: unknown; readonly files: readonly string[] }> {

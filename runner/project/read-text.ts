@@ -1,16 +1,16 @@
 import { closeSync, openSync, readSync, statSync } from 'node:fs'
 import { UsageError } from '../../explore/usage-error.ts'
 
-/** Of a file that Petrel wrote and reads whole: tokens, saved runs, corpora, shards, measurements. */
+/** The size limit for files that are read whole: tokens, saved runs, corpora, shards and measurements. */
 export const MOST_FILE_BYTES = 256 * 1024 * 1024
-/** Of a file of configuration, which people write as well. */
+/** The size limit for configuration files. */
 export const MOST_CONFIGURATION_BYTES = 1024 * 1024
-/** Lists and records within one another. */
+/** The maximum nesting depth of JSON. */
 export const MOST_NESTING = 1_000
 
 const CHUNK_BYTES = 1024 * 1024
 
-/** All of a file, or of a pipe, as text. Throws a UsageError where it is longer than any that Petrel writes. */
+/** Reads a whole file or pipe as text. Throws a UsageError if it exceeds the limit. */
 export function readText(path: string, mostBytes = MOST_FILE_BYTES): string {
   refuseLonger(path, mostBytes)
   const file = openSync(path, 'r')
@@ -30,7 +30,7 @@ export function readText(path: string, mostBytes = MOST_FILE_BYTES): string {
   }
 }
 
-/** Throws a UsageError where a file says that it is longer, before anything of it is read. */
+/** Checks the file's size before reading it, and throws a UsageError if it exceeds the limit. */
 export function refuseLonger(path: string, mostBytes: number): void {
   if (statSync(path).size > mostBytes) throw tooLong(path, mostBytes)
 }
@@ -42,7 +42,7 @@ function tooLong(path: string, mostBytes: number): UsageError {
   )
 }
 
-/** True where JSON has more lists and records within one another than anything Petrel writes: who walks through them would end with a full stack. */
+/** Whether JSON is nested more deeply than Petrel ever writes. Traversing it could overflow the stack. */
 export function isNestedTooDeep(json: string): boolean {
   let depth = 0
   for (const [mark] of json.matchAll(/"(?:[^"\\]|\\.)*"|[[\]{}]/g)) {

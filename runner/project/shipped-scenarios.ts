@@ -1,6 +1,6 @@
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 
-/** A scenario that is loaded when it is asked for: who runs it needs none of the others' machines. */
+/** A bundled scenario. Each is loaded on demand, to avoid loading the other systems. */
 export interface ShippedScenario {
   readonly name: string
   readonly load: () => Promise<Scenario>
@@ -47,8 +47,8 @@ export const shippedScenarios: readonly ShippedScenario[] = [
 ]
 
 /**
- * What is in no list, of those that were named: what lessons run, as there is nothing in them that a seed could draw, and
- * what `petrel maelstrom` runs, as it needs a program. Their tokens name them.
+ * Finds named scenarios that tokens can refer to but lists omit: those of lessons, which have fixed plans, and those of
+ * `petrel maelstrom`, which need a program.
  */
 export async function unlistedScenarios(names: readonly string[]): Promise<readonly Scenario[]> {
   const { typedScenarios } = await import('./typed-scenarios.ts')

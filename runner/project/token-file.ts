@@ -6,8 +6,8 @@ import { quoted } from '../../reports/text/quoted.ts'
 import { readText } from './read-text.ts'
 
 /**
- * What stands behind `petrel replay` in a shell: the token itself, or the file in the working folder that it was written
- * to, where it is too long for a line; `suffix` keeps the files of several runs of one seed apart.
+ * The argument for `petrel replay`: the quoted token or, if it is too long, a file in the working folder that this
+ * writes it to. `suffix` distinguishes several runs of one seed.
  */
 export function tokenForPeople(token: string, suffix?: string): string {
   if (token.length <= LONGEST_TOKEN) return quoted(token)
@@ -21,10 +21,10 @@ export function tokenForPeople(token: string, suffix?: string): string {
   }
 }
 
-/** What a person gives to be replayed. */
+/** A replay token or a saved run. */
 export interface Recorded {
   readonly token: string
-  /** What each event held and did, hashed, by event number less one: only a saved run has it. */
+  /** Only in a saved run: the content hash of each event, indexed by event number minus one. */
   readonly contents?: readonly number[]
 }
 
@@ -35,8 +35,8 @@ export function savedRun({ token, contents = [] }: Recorded): string {
 }
 
 /**
- * The token that was given, or what the file holds that was: a token, a saved run, or a report with a token in it;
- * `FILE:3` is the third line of a corpus.
+ * Resolves a replay argument: a token, or a file with a token, a saved run or a report. `FILE:3` selects the third line
+ * of a corpus.
  */
 export function recordedFrom(given: string): Recorded {
   if (/^v\d+\./.test(given.trim())) return { token: given.trim() }
@@ -58,17 +58,17 @@ function recordedIn(path: string, text: string): Recorded {
   const { token, events } = parsed(path, text)
   if (typeof token !== 'string' || (events !== undefined && !Array.isArray(events))) throw notSaved(path)
   if (events === undefined) return { token }
-  // Signed, as hashes of contents are.
+  // Content hashes are signed 32-bit integers.
   return { token, contents: events.map((hash) => Number.parseInt(String(hash), 16) | 0) }
 }
 
-/** In quotes where the scenario's name needs them in a shell. */
+/** Matches a token, which is quoted if its scenario's name requires that in a shell. */
 const TOKEN_IN_TEXT = /(?<=^|\s)(?:'(v\d+\.[^\n]+?\.[0-9a-f]+\.[\w-]+)'|v\d+\.[^\s']+\.[0-9a-f]+\.[\w-]+)/gm
 
-/** What a report says in the place of a long token. */
+/** Matches the file name that a report prints instead of a long token. */
 const TOKEN_FILE_IN_TEXT = /(?<=petrel replay )petrel-[\w-]+\.token\b/g
 
-/** It was written to the working folder, and may have been passed on with its report. */
+/** Looks for a token file next to the report, and then in the working folder. */
 function tokenBeside(report: string, name: string): string {
   const path = [join(dirname(report), name), name].find(isFile)
   if (path !== undefined) return readText(path).trim()
@@ -78,7 +78,7 @@ function tokenBeside(report: string, name: string): string {
   )
 }
 
-/** A report names a failure's token more than once, and the tokens of several failures. */
+/** Extracts the token from a report, which may repeat it or contain several. */
 function tokenIn(path: string, text: string): string {
   if (/^v\d+\.(?:\S+|[^\n]+\.[0-9a-f]+\.[\w-]+)$/.test(text)) return text
   const found = text.matchAll(TOKEN_IN_TEXT)

@@ -9,19 +9,19 @@ import { withTypedProgram } from './typed-program.ts'
 import { recordedFrom, tokenForPeople } from './token-file.ts'
 import { petrelVersion } from './version.ts'
 
-/** A token with all that it takes to run it. */
+/** A parsed token with everything needed to run it. */
 export interface TokenRun {
   readonly token: string
-  /** What each event held and did, where a saved run was given. */
+  /** The content hash of each event, if a saved run was given. */
   readonly contents: readonly number[] | undefined
   readonly catalogue: Catalogue
   readonly scenario: Scenario
   readonly content: TokenContent
-  /** The code is not what the token was made with. */
+  /** Whether the code has changed since the token was created. */
   readonly otherCode: boolean
 }
 
-/** Reads what a person gave as a token or a file with one. Throws a UsageError with a sentence where it is neither. */
+/** Loads a token, or a file that contains one, with its scenario. Throws a UsageError for invalid input. */
 export async function openToken(given: string, configPath: string | undefined): Promise<TokenRun> {
   const { token, contents } = recordedFrom(given)
   try {
@@ -37,7 +37,7 @@ export async function openToken(given: string, configPath: string | undefined): 
   }
 }
 
-/** What stands behind `petrel replay` in a shell: the token, and the configuration where it must be named. */
+/** The arguments for `petrel replay`: the token, and `--config` if it is needed. */
 export function shownToken(
   { token, catalogue, scenario }: Pick<TokenRun, 'token' | 'catalogue' | 'scenario'>,
   suffix?: string,
@@ -45,7 +45,7 @@ export function shownToken(
   return tokenForPeople(token, suffix) + configOption(catalogue, scenario)
 }
 
-/** What a failure report tells of the run of a token; `shown`: how its token stands in a shell. */
+/** Builds the report data for a replayed token. `shown` is the token as it should appear in commands. */
 export function storyOfToken(run: TokenRun, result: RunResult, violation: Violation, shown = shownToken(run)): Story {
   const { catalogue, scenario, content } = run
   return {

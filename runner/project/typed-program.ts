@@ -3,14 +3,14 @@ import type { Scenario, Settings } from '../../explore/scenario/scenario.ts'
 import { UsageError } from '../../explore/usage-error.ts'
 import { resolveFile } from '../../programs/modules/resolve-file.ts'
 
-/** Settings of a scenario whose program stands on the command line: with them a token tells by itself what it ran. */
+/** Settings that record a program given on the command line, so that its tokens are self-contained. */
 export interface TypedProgram {
-  /** As it was typed: a relative path begins at the working directory. */
+  /** The path as the user typed it, relative to the working directory. */
   readonly program: string
   readonly arguments: readonly string[]
 }
 
-/** The file of such a program; undefined where the settings name none. */
+/** Resolves the program in the settings to a file, if they have one. */
 export function typedProgram(settings: Settings & Partial<TypedProgram>): string | undefined {
   const { program } = settings
   if (program === undefined) return undefined
@@ -22,7 +22,7 @@ export function typedProgram(settings: Settings & Partial<TypedProgram>): string
   )
 }
 
-/** The scenario with the program that some settings name, where it has none of its own. */
+/** Copies the program in the settings, if any, into the scenario's defaults. */
 export function withTypedProgram(scenario: Scenario, settings: Settings & Partial<TypedProgram>): Scenario {
   const { program, arguments: given } = settings
   return program === undefined

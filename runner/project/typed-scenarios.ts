@@ -16,7 +16,7 @@ export type { MaelstromSettings }
 
 export const WORKLOADS: readonly string[] = Object.keys(workloads)
 
-/** The scenarios of `petrel maelstrom`, of those that were named: the program is among the settings of a run. */
+/** The `petrel maelstrom` scenarios with these names. Each takes its program from the run's settings. */
 export function typedScenarios(
   names: readonly string[],
   defaults: Partial<MaelstromSettings> = {},

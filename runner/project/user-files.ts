@@ -8,8 +8,8 @@ import { resolveAlias, tsconfigOf } from '../../programs/modules/tsconfig.ts'
 const IMPORT = /\b(?:from|import|require|nodeProgram|nodeClient|program:)\s*\(?\s*(['"])([^'"\n]+)\1/g
 
 /**
- * A file and all it imports by relative paths or tsconfig aliases, directly or not, sorted: the user's own code, without packages. It
- * reads the text, so that it tells the same for code that does not load; a path put together at run time is missed.
+ * A file and all it imports by relative paths or tsconfig aliases, directly or not, sorted: the user's own code,
+ * without packages. It scans the source text, so it also works for code that fails to load, but misses computed paths.
  */
 export function userFiles(entry: string): readonly string[] {
   const found = new Set<string>()

@@ -35,7 +35,7 @@ export interface FailureJob {
   readonly onProgress: (shrunk: number, of: number) => void
 }
 
-/** Shrinking takes seconds each: of a sweep with more kinds of failures than these the rest stays as it was found. */
+/** Shrinking takes seconds per failure, so any beyond this number are reported unshrunk. */
 const MOST_SHRUNK = 8
 
 /** Shrinks each kind of failure, several at a time, and gives each its token. */
@@ -90,7 +90,7 @@ function traced(job: FailureJob, raw: RawFailure, shrunk: Failure['shrunk']): Tr
   }
 }
 
-/** Executes a plan, and gives its run as if its token had been given; the result has its trace. */
+/** Runs a plan with tracing, and wraps it as if it had been loaded from a token. */
 export function openPlan(
   catalogue: Catalogue,
   scenario: Scenario,
@@ -104,7 +104,7 @@ export function openPlan(
   return { run: { token, contents: undefined, catalogue, scenario, content, otherCode: false }, result }
 }
 
-/** The token of a run that was carried out. */
+/** Creates the replay token of a completed run. */
 export function tokenOf(
   catalogue: Catalogue,
   scenario: Scenario,

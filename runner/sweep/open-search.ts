@@ -9,11 +9,11 @@ export interface TrialSlice {
   readonly firstSeed: number
   readonly begun: TrialProgress
   readonly oracle: Oracle
-  /** At most so many runs. */
+  /** The maximum number of runs. */
   readonly count: number
 }
 
-/** The search of the last slice: a worker stays with a trial, so that a search that learns need not learn anew. */
+/** The previous slice's search. A worker stays with one trial, so a guided search can keep its corpus. */
 const last: { key?: string; search?: Search } = {}
 
 export function runSlice(scenario: Scenario, request: SweepRequest, slice: TrialSlice): TrialProgress {

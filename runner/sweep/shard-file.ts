@@ -6,16 +6,16 @@ import { isNestedTooDeep, readText } from '../project/read-text.ts'
 import { sweepRequestSchema, sweepPartSchema } from './part-schema.ts'
 
 /**
- * What `petrel run --shard 2/16 --json` adds to its document, so that `petrel merge` can put the whole sweep together:
- * which part of which seeds it is, and for each scenario what was asked and what came of it.
+ * The data that `petrel run --shard 2/16 --json` adds for `petrel merge`: the shard's position, the seed range, and
+ * each scenario's request and result.
  */
 export interface ShardRecord {
   /** From 1. */
   readonly index: number
   readonly of: number
-  /** Of all shards together. */
+  /** The first seed of the whole sweep. */
   readonly firstSeed: number
-  /** Of all shards together; null where only the time limited them. */
+  /** The number of runs in the whole sweep, or null if only the time was limited. */
   readonly runs: number | null
   readonly scenarios: readonly ScenarioShard[]
 }
@@ -60,7 +60,7 @@ const documentSchema = z.object({
     .optional(),
 })
 
-/** Reads the documents of shards, in any order, and gives them in theirs. Throws where they do not make one whole. */
+/** Reads shard files and sorts them by index. Throws unless they form exactly one complete sweep. */
 export function readShards(paths: readonly string[]): readonly ShardFile[] {
   const shards = paths.map(readShard)
   checkAlike(shards)
@@ -101,7 +101,7 @@ function notAShard(path: string, why: string): UsageError {
   )
 }
 
-/** All shards are of one sweep: the same seeds, scenarios, settings and code. */
+/** Checks that all shards have the same seeds, scenarios, settings and code. */
 function checkAlike([first, ...others]: readonly ShardFile[]): void {
   for (const other of others) {
     const [one, two] = [first!.shard, other.shard]
@@ -131,7 +131,7 @@ function words(value: unknown): string {
   return typeof value === 'string' ? value : JSON.stringify(value)
 }
 
-/** Each shard is there once. */
+/** Checks that each shard is present exactly once. */
 function checkComplete(shards: readonly ShardFile[]): void {
   const { of } = shards[0]!.shard
   const byIndex = new Map<number, string>()

@@ -17,7 +17,7 @@ import { planRun } from '../../explore/plan/plan-run.ts'
 import { firstDifferentCall } from '../../programs/host/calls.ts'
 import { runSlice, type TrialSlice } from './open-search.ts'
 
-/** Work for a worker, as plain data, with what comes of it. */
+/** The input of each kind of worker task, as plain data. */
 export interface Tasks {
   sweep: { readonly firstSeed: number; readonly count: number }
   print: { readonly firstSeed: number; readonly count: number }
@@ -29,7 +29,7 @@ export interface Tasks {
 export interface TaskResults {
   sweep: SweepPart
   print: { readonly part: SweepPart; readonly prints: readonly RunPrint[] }
-  /** Undefined where only the wire shows it: shrinking passes messages by reference. */
+  /** Undefined if the failure needs `wire`, because shrinking passes messages by reference. */
   shrink: Shrunk | undefined
   handler: string
   trial: TrialProgress
@@ -40,25 +40,25 @@ export type TaskKind = keyof Tasks
 export interface Task<Kind extends TaskKind = TaskKind> {
   readonly kind: Kind
   readonly scenario: string
-  /** As workers of every version know it. */
+  /** The request. The field keeps this name for compatibility with workers of other versions. */
   readonly order: SweepRequest
   readonly input: Tasks[Kind]
 }
 
-/** Carries out tasks, some at a time: in this process, in threads, or on other machines. */
+/** Runs tasks concurrently, in worker threads or on other hosts. */
 export interface Runner {
   /** How many tasks at a time keep it busy. */
   readonly parallel: number
-  /** How many seeds to give it at a time, where the clock shall not decide. */
+  /** A fixed number of seeds per task. By default, the size adapts to the measured speed. */
   readonly taskRuns?: number
   run<Kind extends TaskKind>(task: Task<Kind>): Promise<TaskResults[Kind]>
   /** Runs each seed twice, the second time in a thread that has run nothing before, and compares. */
   verify(task: Task<'print'>): Promise<SweepPart>
-  /** Ends it, with whatever is under way. */
+  /** Shuts down, abandoning any tasks in progress. */
   close(): Promise<void>
 }
 
-/** Gives a runner for at most so many tasks at a time as there are. */
+/** Creates a runner with no more parallelism than the given number of tasks. */
 export type OpenRunner = (mostTasks: number) => Runner
 
 const PERFORM: {
@@ -76,7 +76,7 @@ const PERFORM: {
   trial: runSlice,
 }
 
-/** In words, who made an event that differed; with the line where that is an ordinary program. */
+/** Describes the handler of a diverging event, with the source line for a Node.js program. */
 export function sourceOfDifference(scenario: Scenario, request: SweepRequest, seed: number, event: number): string {
   const handler = handlerAt(scenario, request, seed, event)
   const plan = planRun(scenario, seed, request.settings, request)

@@ -2,7 +2,7 @@ import type { SweepPart } from '../../explore/sweep/sweep.ts'
 import { firstDifference } from '../../explore/sweep/verify.ts'
 import type { Runner, Task, TaskResults } from './task.ts'
 
-/** Each seed twice: by the runner, and where nothing has run before. */
+/** Runs each seed twice, the second time in a fresh worker, and compares the results. */
 export async function verify(
   task: Task<'print'>,
   runner: Pick<Runner, 'run'>,

@@ -7,7 +7,7 @@ import type { OpenRunner, Runner, Task, TaskKind, TaskResults } from './task.ts'
 import { verify } from './verify.ts'
 import { workerHeap } from './worker-heap.ts'
 
-/** What a worker is started with, so that it loads the same scenarios: the user's, and those of ours that are named. */
+/** The configuration file and the bundled scenarios that a worker must load. */
 export interface WorkerStart {
   readonly configPath: string | undefined
   readonly scenarios: readonly string[]
@@ -15,7 +15,7 @@ export interface WorkerStart {
 
 export type WorkerAnswer =
   | { readonly ok: true; readonly value: unknown }
-  /** `mistake`: the code of a UsageError, where it was one. */
+  /** `mistake` is the code of the error if it was a UsageError. */
   | { readonly ok: false; readonly error: unknown; readonly mistake?: string }
 
 interface Waiting {
@@ -25,8 +25,8 @@ interface Waiting {
 }
 
 /**
- * Threads on this machine, at most so many as `jobs`. One job has a thread, too: this one hears signals and the clock
- * meanwhile, whatever a machine does.
+ * Runs tasks in up to `jobs` worker threads. Even one job gets a worker, so that the main thread can handle signals and
+ * timers while user code runs.
  */
 export function localRunners(catalogue: Catalogue, jobs: number): OpenRunner {
   return (mostTasks) => new WorkerPool(catalogue, Math.max(1, Math.min(jobs, mostTasks)))
@@ -92,7 +92,7 @@ export class WorkerPool implements Runner {
   }
 }
 
-/** Carries out one task in a worker that has seen no other. */
+/** Runs one task in a new worker. */
 async function runInFreshWorker<Kind extends TaskKind>(
   start: WorkerStart,
   heap: ResourceLimits,

@@ -9,8 +9,8 @@ import type { WorkerAnswer, WorkerStart } from './worker-pool.ts'
 import { outsidePromises } from '../../programs/host/microtasks.ts'
 import { type StopGate, useStopGate } from '../../programs/host/stop-gate.ts'
 
-// In its first hundred runs a worker spends a third of its time on optimizing what it runs. A third of the inlining costs
-// half a second less there, and what runs afterwards is as fast.
+// A worker spends a third of its first hundred runs on JIT compilation. Reducing inlining to a third saves half a
+// second, without slowing later runs.
 setFlagsFromString('--max-inlined-bytecode-size-cumulative=300')
 
 const { configPath, scenarios, gate } = workerData as WorkerStart & { readonly gate: StopGate }
@@ -27,7 +27,7 @@ async function answer(task: Task): Promise<WorkerAnswer> {
     const scenario = findScenario(await catalogue, task.scenario)
     return { ok: true, value: await outsidePromises(() => perform(scenario, task)) }
   } catch (error) {
-    // Of an error's class only the text passes between threads.
+    // An error loses its class between threads, so send the code separately.
     return { ok: false, error, ...(error instanceof UsageError ? { mistake: error.code } : {}) }
   }
 }

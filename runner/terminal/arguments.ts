@@ -16,7 +16,7 @@ export function parseSeed(text: string): number {
   return seed
 }
 
-/** A seed where larger ones are needed for something else. */
+/** Parses a seed with a lower maximum, for commands that derive larger seeds from it. */
 export function parseSeedUpTo(option: string, largest: number): (text: string) => number {
   return (text) => {
     const seed = parseSeed(text)
@@ -83,7 +83,7 @@ export function parseShard(text: string): Shard {
   )
 }
 
-/** `partition,kill`: kinds of the fault catalogue. */
+/** Parses a list of fault kinds, such as `partition,kill`. */
 export function parseNemesis(text: string): readonly FaultKind[] {
   const kinds: readonly string[] = NEMESIS_KINDS
   const words = wordsOf(text)
@@ -96,7 +96,7 @@ export function parseNemesis(text: string): readonly FaultKind[] {
   return words.map((word) => (kinds.includes(word) ? (word as FaultKind) : unknownName('kind of fault', word, kinds)))
 }
 
-/** `R14,R15`: names, at least one. */
+/** Parses a non-empty list of names, such as `R14,R15`. */
 export function parseNames(option: string): (text: string) => readonly string[] {
   return (text) => {
     const names = wordsOf(text)
@@ -112,7 +112,9 @@ function wordsOf(text: string): readonly string[] {
     .filter((word) => word !== '')
 }
 
-/** A program and its arguments, with quotes around what has spaces. No shell reads it, so what only a shell knows is refused. */
+/**
+ * Splits a command line into arguments, honouring quotes. It is run without a shell, so shell operators are rejected.
+ */
 export function parseProgram(option: string): (text: string) => readonly string[] {
   return (text) => {
     const words = text.match(/(?:[^\s"']|"[^"]*"|'[^']*')+/g) ?? []

@@ -1,13 +1,13 @@
-/** What the process says with its exit code. */
+/** The exit codes of the `petrel` command. */
 export const ExitCode = {
   pass: 0,
   violated: 1,
-  /** A budget was spent before an answer. */
+  /** Inconclusive, for example because a budget ran out. */
   unknown: 2,
-  /** Not deterministic, or a replay left the recorded run. */
+  /** A run was not deterministic, or a replay differed from its recording. */
   diverged: 3,
   usage: 64,
-  /** Something that is needed can't be had: a service that does not answer, a port in use, a full disk. */
+  /** A required resource is unavailable, such as a service, a port or disk space. */
   unavailable: 69,
   internal: 70,
   interrupted: 130,
@@ -15,7 +15,7 @@ export const ExitCode = {
 
 const WORST_FIRST: readonly number[] = [ExitCode.interrupted, ExitCode.diverged, ExitCode.violated, ExitCode.unknown]
 
-/** The one that stands for several: what makes the others worthless beats them. */
+/** Combines exit codes. Those that invalidate other results take precedence. */
 export function worstExitCode(codes: readonly number[]): number {
   return WORST_FIRST.find((code) => codes.includes(code)) ?? ExitCode.pass
 }

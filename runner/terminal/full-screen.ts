@@ -1,28 +1,28 @@
 import type { ReadStream, WriteStream } from 'node:tty'
 
-/** What fills the terminal: keys go in, lines come out. */
+/** A full-screen terminal application. */
 export interface FullScreen {
-  /** False where the key ends it. */
+  /** Handles a key. Returns false to quit. */
   press(key: string): boolean
-  /** Time goes on; true where there is something new to see. */
+  /** Called periodically. Returns true if the screen needs redrawing. */
   tick(): boolean
-  /** As many lines as there are rows, each as wide as the window at most. */
+  /** Returns one line per row, none wider than the window. */
   draw(size: { readonly columns: number; readonly rows: number }): readonly string[]
 }
 
-/** As much of a terminal as this needs: tests bring their own. */
+/** The subset of the terminal streams that is used, so that tests can fake them. */
 export type Input = Pick<ReadStream, 'on' | 'off' | 'setRawMode' | 'resume' | 'pause'>
 export type Output = Pick<WriteStream, 'on' | 'off' | 'write' | 'columns' | 'rows'>
 
 const TICK_MS = 60
-/** The other screen, without a cursor and without lines that wrap; and back to how it was. */
+/** Switches to the alternate screen, hides the cursor and disables wrapping. `LEAVE` undoes that. */
 const ENTER = '\x1b[?1049h\x1b[?25l\x1b[?7l\x1b[2J'
 const LEAVE = '\x1b[?7h\x1b[?25h\x1b[?1049l'
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
 /**
- * Fills the terminal until a key or a signal ends it, and leaves it as it was, also where something throws. Gives the
- * signal, where it was one.
+ * Runs the application until a key or signal ends it, and restores the terminal even after an error. Returns the
+ * signal, if any.
  */
 export async function fillTerminal(
   screen: FullScreen,
@@ -72,7 +72,7 @@ export async function fillTerminal(
       process.on('exit', leave)
       for (const signal of SIGNALS) process.on(signal, onSignal)
       input.on('data', onData)
-      // A terminal that is gone has no more keys.
+      // The end of input means that the terminal has closed.
       input.on('end', () => end('SIGHUP'))
       output.on('resize', onSize)
       input.setRawMode(true)
@@ -103,7 +103,7 @@ const NAMES: Readonly<Record<string, string>> = {
   '\x1bOD': 'left',
 }
 
-/** The keys in what a terminal sent: names for those that are no character. */
+/** Splits terminal input into keys, giving names to the special ones. */
 export function keysOf(data: string): readonly string[] {
   // oxlint-disable-next-line no-control-regex -- terminals send control characters
   return (data.match(/\x1b(?:\[[0-9;?]*[ -/]*[@-~]|O[A-Z])|[\s\S]/gu) ?? []).map((key) => NAMES[key] ?? key)

@@ -3,10 +3,7 @@ import { ExitCode } from './exit-code.ts'
 const SIGNALS: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM']
 const MOMENT_MS = 500
 
-/**
- * Ctrl-C, or SIGTERM or another of these signals, once ends the work and prints what was found so far; once more ends
- * the process.
- */
+/** The first signal aborts the work, so that partial results can be printed. A second one exits the process. */
 export function listenForInterruption(signals: readonly NodeJS.Signals[] = SIGNALS): AbortController {
   const controller = new AbortController()
   const isNewWish = wishes()
@@ -20,8 +17,8 @@ export function listenForInterruption(signals: readonly NodeJS.Signals[] = SIGNA
 }
 
 /**
- * Tells, for each signal, whether it is another wish of somebody: signals within a moment are one. A terminal sends
- * Ctrl-C to npm and to what npm runs, and npm passes it on.
+ * Returns a debouncer that reports whether a signal is a new request. One Ctrl-C can arrive twice, because the terminal
+ * sends it to both npm and its child, and npm forwards it.
  */
 export function wishes(): () => boolean {
   let isSameMoment = false
@@ -29,23 +26,23 @@ export function wishes(): () => boolean {
   return () => {
     if (isSameMoment) return false
     isSameMoment = true
-    // Where the process was busy all the while, signals that came in are heard after its timers and before this.
+    // If the process was busy, pending signals are delivered after timers but before `setImmediate`.
     setTimeout(() => setImmediate(end).unref(), MOMENT_MS).unref()
     return true
   }
 }
 
-/** As the first process of a container, which the kernel spares signals that it does not listen to. */
+/** Makes signals end the process when it is PID 1 in a container, where the kernel ignores unhandled signals. */
 export function endAsFirstProcess(): void {
   if (process.pid !== 1) return
   for (const signal of SIGNALS)
     process.on(signal, () => {
-      // Otherwise a command sees to it.
+      // Leave it to the command if that has its own handler.
       if (process.listenerCount(signal) === 1) process.exit(ExitCode.interrupted)
     })
 }
 
-/** Comes when the work shall end. */
+/** Resolves when the signal aborts. */
 export function aborted(signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (signal.aborted) resolve()
@@ -53,9 +50,9 @@ export function aborted(signal: AbortSignal): Promise<void> {
   })
 }
 
-/** What a task comes to, or undefined where the work shall end before that. */
+/** The task's result, or undefined if the signal aborts first. */
 export async function unlessAborted<Result>(task: Promise<Result>, signal: AbortSignal): Promise<Result | undefined> {
-  // One signal outlives many tasks: what was listened for is given up with each.
+  // The signal outlives many tasks, so each must remove its listener.
   const over = new AbortController()
   const end = new Promise<undefined>((resolve) => {
     if (signal.aborted) resolve(undefined)

@@ -3,7 +3,7 @@ import { dirname, join, resolve } from 'node:path'
 import { UsageError } from '../../explore/usage-error.ts'
 import { inChunks } from './output.ts'
 
-/** Said before hours of runs, not after. */
+/** Validates the output path up front, rather than after hours of runs. */
 export function checkOutputFile(path: string | undefined, option = '--output-file'): void {
   if (path === undefined || existsSync(dirname(resolve(path)))) return
   throw new UsageError(
@@ -12,7 +12,7 @@ export function checkOutputFile(path: string | undefined, option = '--output-fil
   )
 }
 
-/** Writes what an option asked for, whole or in pieces; `option` is its name. */
+/** Writes a string or chunks to a file. `option` names the flag in error messages. */
 export function writeReport(option: string, path: string, text: string | Iterable<string>): void {
   try {
     if (typeof text === 'string') writeFileSync(path, text.endsWith('\n') ? text : `${text}\n`)
@@ -35,8 +35,8 @@ function writeAll(file: number, pieces: Iterable<string>): void {
 }
 
 /**
- * Writes a file that was not there before, and gives its name: `run.md`, or `run-2.md` where there is one. What is there
- * stays as it is, also where somebody else writes at the same time.
+ * Creates a file without overwriting another, even under concurrent use. Returns its name, such as `run.md` or
+ * `run-2.md`.
  */
 export function writeNewFile(folder: string, name: string, ending: string, pieces: Iterable<string>): string {
   for (let number = 1; ; number++) {

@@ -5,14 +5,14 @@ export function print(text: string): void {
   process.stdout.write(text.endsWith('\n') ? text : `${text}\n`)
 }
 
-/** A text that comes in pieces, of which there may be millions. */
+/** Prints text that may consist of millions of small strings. */
 export function printPieces(pieces: Iterable<string>): void {
   for (const chunk of inChunks(pieces)) process.stdout.write(chunk)
 }
 
 const CHUNK_CHARACTERS = 1 << 16
 
-/** The same text in few pieces, as each that is written has its price. */
+/** Joins small strings into larger chunks, to reduce the number of writes. */
 export function* inChunks(pieces: Iterable<string>): Generator<string> {
   let chunk = ''
   for (const piece of pieces) {
@@ -24,7 +24,6 @@ export function* inChunks(pieces: Iterable<string>): Generator<string> {
   if (chunk !== '') yield chunk
 }
 
-/** One document and nothing else. */
 export function printJson(document: object): void {
   print(JSON.stringify(document, undefined, 2))
 }
@@ -34,8 +33,8 @@ export function warn(sentence: string): void {
 }
 
 /**
- * Whatever becomes of what this process says, its work goes on to its end, and the exit code tells how it went. Nobody
- * is told where a reader has seen enough; output that a full disk refused is no success.
+ * Keeps the process running after output errors. A closed pipe is ignored. Other errors, such as a full disk, print a
+ * warning and turn a successful exit code into a failure.
  */
 export function outliveReaders(): void {
   process.stderr.on('error', () => undefined)
@@ -50,12 +49,12 @@ export function outliveReaders(): void {
   })
 }
 
-/** For a server at its end: what it said last has a moment to be read, and whoever does not read keeps nothing running. */
+/** Exits a server after a second, which lets its last output drain without waiting for a stalled reader. */
 export function endWithoutReaders(): void {
   setTimeout(() => process.exit(), 1_000).unref()
 }
 
-/** What a machine logs must not get into results that a program reads. */
+/** Keeps logging by user code out of machine-readable output. */
 export function sendConsoleToStderr(): void {
   globalThis.console = new Console(process.stderr, process.stderr)
 }

@@ -1,4 +1,4 @@
-/** Plain data as what JSON can hold: Maps, Sets and typed arrays as lists, bigints as text. */
+/** Converts plain data for JSON: Maps, Sets and typed arrays become arrays, and bigints become strings. */
 export function plainJson(value: unknown): unknown {
   if (typeof value === 'bigint') return String(value)
   if (typeof value !== 'object' || value === null) return value

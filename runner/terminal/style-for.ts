@@ -3,8 +3,8 @@ import type { Style } from '../../reports/text/style.ts'
 type Environment = { readonly [name: string]: string | undefined }
 
 /**
- * What may be written to a stream: `FORCE_COLOR` decides, then `NO_COLOR` (no-color.org), then whether it is a
- * terminal. Characters beyond ASCII only where the locale says UTF-8.
+ * Detects a stream's capabilities. Colour depends on `FORCE_COLOR`, then `NO_COLOR` (no-color.org), then whether it is
+ * a terminal. Unicode requires a UTF-8 locale.
  */
 export function styleFor(stream: { readonly isTTY?: boolean }, environment: Environment = process.env): Style {
   return { colour: colourLevel(stream.isTTY === true, environment), unicode: hasUtf8(environment) }
@@ -23,7 +23,7 @@ function forcedLevel(forced: string): Style['colour'] {
   return forced === '2' ? 2 : forced === '3' ? 3 : 1
 }
 
-/** The first that is set counts, as POSIX has it (Base Definitions, section 8.2). */
+/** The first variable that is set takes precedence (POSIX Base Definitions, section 8.2). */
 function hasUtf8(environment: Environment): boolean {
   const locale = environment['LC_ALL'] || environment['LC_CTYPE'] || environment['LANG'] || ''
   return /utf-?8/i.test(locale) || (locale === '' && environment['WT_SESSION'] !== undefined)

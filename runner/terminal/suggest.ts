@@ -2,7 +2,7 @@ import { nearest, UsageError } from '../../explore/usage-error.ts'
 
 export { nearest }
 
-/** Throws the sentence that helps someone who typed a name that there is not. */
+/** Throws a UsageError for an unknown name, suggesting the closest match. */
 export function unknownName(
   what: string,
   word: string,

@@ -1,4 +1,4 @@
-/** A service that the command needs does not answer, or answers no; the sentence says which and what to do. */
+/** Thrown when a required service is unreachable or refuses the request. The message says what to do. */
 export class UnavailableError extends Error {
   override readonly name = 'UnavailableError'
 }

@@ -8,8 +8,8 @@ import { shippedScenarios as shipped } from '../project/shipped-scenarios.ts'
 import { filesOf, userFiles } from '../project/user-files.ts'
 
 /**
- * The hash of the code under test, as `petrel replay` will reckon it: over what `petrel.config.ts` imports. Without a
- * configuration, over what the test file imports.
+ * The code hash as `petrel replay` computes it, from the imports of `petrel.config.ts`. Without a configuration, it
+ * uses the imports of the test file.
  */
 export async function scenarioCode(scenario: Scenario, testFile: string | undefined): Promise<string> {
   if ((await shipped.find(({ name }) => name === scenario.name)?.load()) === scenario) return codeHash()

@@ -60,7 +60,7 @@ function testDefiner(define: typeof test | typeof test.only | typeof test.skip):
     checkTestOptions(options)
     checkScenario(scenario)
     const timeout = options.timeoutMs ?? timeoutMsFor(seedRange(searchOptions(options)))
-    // Before vitest 3.2 a test is not told that its time is up.
+    // Before vitest 3.2, the context has no abort signal.
     define(name, { timeout }, (context: { readonly signal?: AbortSignal }) =>
       judge(scenario, options, site, context.signal),
     )

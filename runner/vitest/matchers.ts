@@ -17,7 +17,7 @@ interface VerdictMatchers {
 }
 
 declare global {
-  // What vitest makes its own assertions of, in every version alike: the parameters of those have changed.
+  // Extend Chai's interface, which all vitest versions build on. The type parameters of vitest's own have changed.
   namespace Chai {
     interface Assertion extends VerdictMatchers {}
   }

@@ -2,26 +2,26 @@ import type { Pen } from '../../timeline/dom.ts'
 import type { RunModel } from './run-model.ts'
 import type { Rows } from './rows.ts'
 
-/** All that the picture beside the list is made of. */
+/** The inputs for drawing the space-time diagram. */
 export interface DiagramScene {
   readonly model: RunModel
   readonly rows: Rows
-  /** Lines in sight, and how many pixels the first of them is above the edge. */
+  /** The range of visible rows, and how many pixels of the first are scrolled out of view. */
   readonly first: number
   readonly last: number
   readonly offset: number
   readonly rowHeight: number
   readonly width: number
   readonly height: number
-  /** By node, its place from the left; undefined where it has no column. */
+  /** The x coordinate of each node that has a column. */
   readonly places: ReadonlyMap<number, number>
   readonly columnWidth: number
-  /** The line of the cursor. */
+  /** The index of the selected row. */
   readonly selected: number
   readonly colour: (name: string) => string
 }
 
-/** A space-time diagram: a line down for each node, and from line to line for each message. */
+/** Draws the space-time diagram, with a vertical lifeline per node and an arrow per message. */
 export function paintDiagram(pen: Pen, scene: DiagramScene): void {
   const { first, last, rows, places, width, height } = scene
   pen.clearRect(0, 0, width, height)
@@ -41,7 +41,7 @@ export function middleOf({ first, offset, rowHeight }: DiagramScene, index: numb
   return (index - first + 0.5) * rowHeight - offset
 }
 
-/** Between two lines where the event is in neither. */
+/** The y coordinate of an event, which lies between two rows if the event is not listed. */
 export function heightOf(scene: DiagramScene, event: number): number {
   const index = scene.rows.indexOf(event)
   const { events } = scene.rows.at(index)
@@ -49,7 +49,7 @@ export function heightOf(scene: DiagramScene, event: number): number {
   return middleOf(scene, events.includes(event) || event < events.at(-1)! ? index : index + 0.5)
 }
 
-/** Behind the nodes that a fault concerned, as long as it lasted. */
+/** Shades the affected nodes for the duration of each fault. */
 export function paintBands(pen: Pen, scene: DiagramScene): void {
   const { model, rows, first, last, places, columnWidth, colour } = scene
   if (rows.length === 0) return
@@ -83,7 +83,7 @@ export function paintLifeline(pen: Pen, scene: DiagramScene, node: number, x: nu
   }
 }
 
-/** From its sending to its arrival; a lost one ends on the way, with a cross. */
+/** Draws a message from sending to arrival. A lost message ends partway, with a cross. */
 export function paintMessage(pen: Pen, scene: DiagramScene, event: number, index: number): void {
   const { model, places, selected, colour } = scene
   const kind = model.kind(event)
@@ -120,7 +120,7 @@ export function paintMessage(pen: Pen, scene: DiagramScene, event: number, index
   pen.fill()
 }
 
-/** Its sign on the line of its node: a dot, a new role, an operation's end, a crash. */
+/** Draws an event's marker on its node's lifeline, such as a role change, an operation or a crash. */
 export function paintEvent(pen: Pen, scene: DiagramScene, event: number, index: number): void {
   const { model, places, colour } = scene
   const kind = model.kind(event)
@@ -156,5 +156,5 @@ export function paintEvent(pen: Pen, scene: DiagramScene, event: number, index: 
   pen.fill()
 }
 
-/** Written into the page. */
+/** The functions whose source is embedded in the page. */
 export const DIAGRAM_FUNCTIONS = [paintDiagram, middleOf, heightOf, paintBands, paintLifeline, paintMessage, paintEvent]

@@ -2,7 +2,7 @@ import type { PageElement } from '../../timeline/dom.ts'
 import type { RunView } from './run-view.ts'
 import { indent } from './indent.ts'
 
-/** What happened at the cursor: a message with its payload and its fate, and what its receiver said then. */
+/** The details of the selected event: its payload, its delivery and the messages that it caused. */
 export function eventCard(page: RunView): readonly PageElement[] {
   const { model, cursor } = page
   if (cursor < 1) return []
@@ -35,7 +35,7 @@ function saidWords({ model }: RunView, event: number): string {
   return `${model.text('label', event)} to ${model.node(model.of('node', event))}${isLost ? ' (lost)' : ''}`
 }
 
-/** From where it came, and how often it arrived, or why it never did. */
+/** Describes the event's cause and, for a message, its deliveries or the reason for its loss. */
 function fateOf(page: RunView): readonly PageElement[] {
   const { model, cursor } = page
   const kind = model.kind(cursor)
@@ -70,5 +70,5 @@ function fateOf(page: RunView): readonly PageElement[] {
   return [line]
 }
 
-/** Written into the page. */
+/** The functions whose source is embedded in the page. */
 export const CARD_FUNCTIONS = [eventCard, oddsOf, saidWords, fateOf]

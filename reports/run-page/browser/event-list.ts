@@ -2,7 +2,7 @@ import type { PageElement, PageEvent, Surface } from '../../timeline/dom.ts'
 import { paintDiagram } from './diagram.ts'
 import type { RunView } from './run-view.ts'
 
-/** The list of events with the space-time diagram in it. Only the lines in sight are there. */
+/** The event list with its space-time diagram. Only visible rows are rendered. */
 export class EventList {
   readonly page: RunView
   readonly box: PageElement
@@ -11,7 +11,7 @@ export class EventList {
   readonly timeWidth = 52
   /** The line under the pointer; −1 for none. */
   hovered = -1
-  /** By node, its place in the diagram. */
+  /** The x coordinate of each node in the diagram. */
   places: ReadonlyMap<number, number> = new Map()
   columnWidth = 0
 
@@ -32,7 +32,7 @@ export class EventList {
     return this.places.size * this.columnWidth
   }
 
-  /** All lines in pixels; a browser draws nothing higher than some million of them, so that long lists are scaled. */
+  /** The height of all rows. Browsers limit elements to a few million pixels, so scrolling is scaled for long lists. */
   get contentHeight(): number {
     return this.page.rows.length * this.rowHeight
   }
@@ -41,7 +41,7 @@ export class EventList {
     return Math.min(this.contentHeight, 8_000_000)
   }
 
-  /** How many pixels of lines are above the edge. */
+  /** The scroll offset in content pixels. */
   get top(): number {
     const room = this.tallHeight - this.box.clientHeight
     const hidden = this.contentHeight - this.box.clientHeight
@@ -60,7 +60,7 @@ export class EventList {
     this.page.draw()
   }
 
-  /** Moves as far as a line needs to be in sight. */
+  /** Scrolls a row into view. */
   bring(index: number): void {
     const height = this.box.clientHeight
     const place = index * this.rowHeight
@@ -127,7 +127,7 @@ export class EventList {
     return line
   }
 
-  /** Names of nodes with what they are at the cursor. */
+  /** Draws the column headings with each node's role at the selected event. */
   drawHeads(): void {
     const { page, timeWidth, columnWidth } = this
     const heads = [...this.places].map(([node, place]) => {

@@ -4,7 +4,7 @@ import type { RunView } from './run-view.ts'
 /** Which nodes have a column, and which types of events are listed. */
 export class Filters {
   readonly page: RunView
-  /** Nodes that the reader hid, and those that got a column beside the first ones. */
+  /** The nodes that the user has hidden, or added to the default columns. */
   readonly hidden = new Set<number>()
   readonly added = new Set<number>()
   readonly hiddenTypes = new Set<string>()
@@ -49,7 +49,7 @@ export class Filters {
     return label
   }
 
-  /** Of messages their type, of all else its kind. */
+  /** The message type for message events, and otherwise the event kind. */
   typeOf(event: number): string {
     const { model } = this.page
     const kind = model.kind(event)
@@ -70,7 +70,7 @@ export class Filters {
     this.arrange()
   }
 
-  /** An event of nodes that are all hidden is hidden with them; what happens to several nodes never is. */
+  /** An event is hidden if all its nodes are. Events without a node can be hidden only by type. */
   isShown(event: number): boolean {
     if (this.hiddenTypes.size > 0 && this.hiddenTypes.has(this.typeOf(event))) return false
     if (this.hidden.size === 0) return true

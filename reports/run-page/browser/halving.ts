@@ -1,4 +1,4 @@
-/** The last place whose value is at most this one, by halving; 0 where there is none. */
+/** Binary search for the last index whose value is at most `value`. Returns 0 if there is none. */
 export function lastUpTo(length: number, valueAt: (index: number) => number, value: number): number {
   let [low, high] = [0, length - 1]
   while (low < high) {
@@ -9,7 +9,7 @@ export function lastUpTo(length: number, valueAt: (index: number) => number, val
   return Math.max(0, low)
 }
 
-/** The last of ascending numbers that is below this one. */
+/** The largest number below `number` in a sorted list. */
 export function before(ascending: readonly number[], number: number): number | undefined {
   const found = ascending[lastUpTo(ascending.length, (index) => ascending[index]!, number - 1)]
   return found === undefined || found >= number ? undefined : found

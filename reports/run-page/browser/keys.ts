@@ -2,7 +2,7 @@ import type { PageEvent } from '../../timeline/dom.ts'
 import { before } from './halving.ts'
 import type { RunPage } from './run-page.ts'
 
-/** Everything by keyboard. Keys do the same wherever the focus is, but for fields that take text. */
+/** Keyboard shortcuts. They work everywhere except in text fields. */
 export class Keys {
   readonly page: RunPage
 
@@ -36,7 +36,7 @@ export class Keys {
     move()
   }
 
-  /** @param isControl true where the focus is on what has a meaning of its own for some keys. */
+  /** @param isControl whether the focused element handles navigation keys itself. */
   moves(isControl: boolean): { readonly [key: string]: (() => void) | undefined } {
     const { page } = this
     if (page.showsActivity) {

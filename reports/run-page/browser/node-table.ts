@@ -4,12 +4,12 @@ import type { RunView } from './run-view.ts'
 import { indent } from './indent.ts'
 
 /**
- * What each node holds at the cursor: a column a node, a row a field. Fields in which nodes of one part differ come
- * first, as servers that should agree and don't are what a failure is mostly about.
+ * The node states at the selected event, with a column per node and a row per field. Fields that differ between nodes
+ * of one role come first, since most failures involve servers that disagree.
  */
 export class NodeTable {
   readonly page: RunView
-  /** Parts whose other fields are shown too. */
+  /** The sections that the user has expanded. */
   readonly open = new Set<string>()
 
   constructor(page: RunView) {
@@ -32,7 +32,7 @@ export class NodeTable {
     )
   }
 
-  /** Clients know the least of why. */
+  /** Clients come last, because their state rarely explains a failure. */
   rank(part: string): number {
     return part === 'client' ? 1 : 0
   }
@@ -41,7 +41,7 @@ export class NodeTable {
     const { page } = this
     const fields = nodes.map((node) => page.model.fieldsAt(node, page.cursor))
     const names = this.order(fields)
-    // A node that is down holds nothing, and so agrees with all.
+    // Nodes that are down have no state, and are left out of the comparison.
     const alive = fields.filter((own) => own.size > 0)
     const differs = (name: string): boolean => new Set(alive.map((own) => own.get(name)?.value)).size > 1
     const changed = (name: string): boolean => fields.some((own) => this.isNew(own.get(name)))
@@ -70,7 +70,7 @@ export class NodeTable {
     return box
   }
 
-  /** What a node is comes first, then numbers and names, then what takes more room. */
+  /** Orders fields: role and term first, then scalars, then collections. */
   order(fields: readonly ReadonlyMap<string, Field>[]): readonly string[] {
     const names = [...new Set(fields.flatMap((own) => [...own.keys()]))]
     const rank = (name: string): number => {
@@ -80,7 +80,7 @@ export class NodeTable {
     return names.sort((a, b) => rank(a) - rank(b))
   }
 
-  /** True where it changed since the line before that of the cursor. */
+  /** Whether the field changed since the previous row. */
   isNew(field: Field | undefined): boolean {
     const { page } = this
     const before = page.row > 0 ? page.rows.at(page.row - 1).events.at(-1)! : 0
@@ -144,7 +144,7 @@ export class NodeTable {
     return value
   }
 
-  /** How much of long values to leave out, as what differs comes after it: up to the field in which they part. */
+  /** The length of the common prefix to omit from long values, ending before the first field that differs. */
   sameBeginning(values: readonly string[]): number {
     const [first = '', ...others] = values
     if (others.every((value) => value === first)) return 0

@@ -1,15 +1,15 @@
 import { lastUpTo } from './halving.ts'
 import type { RunModel, Row } from './run-model.ts'
 
-/** The lines of the list, however many there are. */
+/** The rows of the event list. */
 export interface Rows {
   readonly length: number
   at(index: number): Row
-  /** The last line that begins no later than an event; 0 where all are later. */
+  /** The index of the last row that starts at or before an event, or 0. */
   indexOf(event: number): number
 }
 
-/** What led to the failure, as the report has it. */
+/** The events that led to the failure, as in the text report. */
 export class StoryRows implements Rows {
   readonly rows: readonly Row[]
 

@@ -2,7 +2,7 @@ import type { RunPageData } from '../data.ts'
 import { lastUpTo } from './halving.ts'
 import type { Columns, UnpackedRun } from '../unpacking.ts'
 
-/** A line of the list: an event, or several of one moment that belong together. */
+/** A row of the list: one event, or several related simultaneous ones. */
 export interface Row {
   readonly events: readonly number[]
   readonly words: string
@@ -13,26 +13,26 @@ export interface Row {
 export interface Field {
   readonly name: string
   readonly value: string
-  /** The event that made it what it is. */
+  /** The event that last changed it. */
   readonly since: number
 }
 
-/** The events of a run, by number, and what can be asked about them. */
+/** The events of a run, with queries over them. */
 export class RunModel {
   readonly data: RunPageData
   readonly texts: readonly string[]
   readonly columns: Columns
   /** How many events there are. */
   readonly length: number
-  /** By event: what its node saw just before; 0 for nothing. */
+  /** For each event, the previous event on its node, or 0. */
   readonly previous: Int32Array
-  /** By node, where its changes begin in the columns. */
+  /** For each node, the index of its first row in the state columns. */
   readonly stateFrom: Int32Array
-  /** By event: what it came from, that is the event in which its message was said or its timer set; 0 for nothing. */
+  /** For each event, the event that sent its message or set its timer, or 0. */
   readonly causes: Int32Array
-  /** By event, in the cone that was asked for last: 1 where it led there, 2 where it followed. */
+  /** The result of the last `markCone`: 1 for events in the causal past, and 2 for the causal future. */
   readonly cone: Uint8Array
-  /** By node, what it came to be, in the order of events. */
+  /** Each node's role changes, in event order. */
   readonly roles: readonly RunPageData['roles'][]
 
   constructor({ data, texts, columns }: UnpackedRun) {
@@ -54,7 +54,7 @@ export class RunModel {
     }
   }
 
-  /** Where the failure was certain; 0 where there is none. */
+  /** The event at which the violation was detected, or 0. */
   get violatedAt(): number {
     return this.data.verdict === 'violated' ? this.data.end : 0
   }
@@ -79,11 +79,11 @@ export class RunModel {
     return event < 1 ? 0 : this.of('at', Math.min(event, this.length)) / 1000
   }
 
-  /** Finds for each event what its node saw before, and what it came from. */
+  /** Fills in `previous` and `causes`. */
   link(): void {
     const { kinds, nodes } = this.data
     const { at, kind, node, cause } = this.columns
-    // A node neither sees a message that never arrived, nor the plan of the run.
+    // Nodes do not observe dropped messages or fault events.
     const unseen = new Set(['drop', 'duplicate', 'fault', 'heal', 'calm'].map((name) => kinds.indexOf(name)))
     const recorded = new Set(['invoke', 'return'].map((name) => kinds.indexOf(name)))
     const last = new Int32Array(nodes.length)
@@ -97,7 +97,7 @@ export class RunModel {
       const before = this.previous[event]!
       const from = cause![index]!
       if (from > 0 && from < event) this.causes[event] = from
-      // What a client records is part of the event in which it did so.
+      // An invocation or return is caused by the event whose handler recorded it.
       else if (before > 0 && recorded.has(kind![index]!) && at![before - 1] === at![index]) this.causes[event] = before
     }
   }
@@ -107,7 +107,7 @@ export class RunModel {
     return 1 + lastUpTo(this.length, (index) => this.columns['at']![index]!, ms * 1000)
   }
 
-  /** Marks what led to an event and what followed from it, among those from the one to the other. */
+  /** Marks the causal past and future of an event, within a range of events. */
   markCone(event: number, from: number, until: number): void {
     const { cone, previous, causes } = this
     cone.fill(0)
@@ -124,7 +124,7 @@ export class RunModel {
     }
   }
 
-  /** Messages that were said while an event was handled: when they arrived, or were lost. */
+  /** The delivery and drop events of the messages that an event sent. */
   saidIn(event: number, most: number): readonly number[] {
     const { cause } = this.columns
     const found: number[] = []
@@ -136,7 +136,7 @@ export class RunModel {
     return found
   }
 
-  /** Other arrivals of the same message. */
+  /** All deliveries and drops of the same message. */
   alike(event: number): readonly number[] {
     const cause = this.of('cause', event)
     if (cause < 1) return []
@@ -145,7 +145,7 @@ export class RunModel {
     )
   }
 
-  /** What a node held after an event. */
+  /** A node's state after an event. */
   fieldsAt(node: number, event: number): ReadonlyMap<string, Field> {
     const fields = new Map<string, Field>()
     const { stateEvent, stateField, stateValue } = this.columns
@@ -158,7 +158,7 @@ export class RunModel {
     return fields
   }
 
-  /** What the node was after an event, such as `L2`, a leader of term 2; undefined where nothing tells. */
+  /** A node's role after an event, such as `L2` for the leader of term 2, if it is known. */
   roleAt(node: number, event: number): RunPageData['roles'][number] | undefined {
     const roles = this.roles[node]!
     const role = roles[lastUpTo(roles.length, (index) => roles[index]![0], event)]

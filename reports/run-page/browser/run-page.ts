@@ -14,11 +14,11 @@ import { tellWhy } from './why.ts'
 import { ActivityView } from './activity-view.ts'
 
 /*
- * The files of this folder run in the browser: their functions and classes are written into the page as they are. So
- * they use nothing but each other, what `reports/timeline` writes into its page, and what they are given.
+ * The code in this folder runs in the browser: the source of its functions and classes is embedded in the page. It may
+ * refer only to other embedded code, including that from `reports/timeline`.
  */
 
-/** The page of a run: one cursor, and all that is shown of the moment at which it stands. */
+/** The HTML report of a run. All panels show the event at the cursor. */
 export class RunPage implements RunView {
   readonly page: Page
   readonly window: PageWindow
@@ -30,7 +30,7 @@ export class RunPage implements RunView {
   readonly activity: ActivityView | undefined
   showsActivity = false
   rows: Rows
-  /** The event that is looked at, and its line. */
+  /** The selected event and its row. */
   cursor: number
   row = 0
   /** True where only what led to the failure is listed. */
@@ -89,7 +89,7 @@ export class RunPage implements RunView {
     return element
   }
 
-  /** A word that leads to an event. */
+  /** A button that jumps to an event. */
   link(event: number, words: string): PageElement {
     const link = this.make('button', words, 'link')
     link.addEventListener('click', () => this.seek(event))
@@ -134,7 +134,7 @@ export class RunPage implements RunView {
     this.seek(this.cursor)
   }
 
-  /** Makes the lines anew, after something was hidden or shown. */
+  /** Rebuilds the rows after a filter has changed. */
   listRows(): void {
     const { model, filters } = this
     const isShown = (event: number): boolean => filters.isShown(event)
@@ -163,7 +163,7 @@ export class RunPage implements RunView {
     this.element('matches').textContent = found
   }
 
-  /** To the next event that was searched for; where nothing was, to the next step of what led to the failure. */
+  /** Jumps to the next search match or, without a query, to the next event that led to the failure. */
   goToNext(by: 1 | -1): void {
     const { model, search, cursor } = this
     if (search.isEmpty) {
@@ -172,7 +172,7 @@ export class RunPage implements RunView {
       if (next !== undefined) this.seek(next)
       return
     }
-    // After the last one comes the first.
+    // Wrap around at the end.
     for (let steps = 1; steps <= model.length; steps++) {
       const event = 1 + ((cursor - 1 + by * steps + model.length) % model.length)
       if (!search.finds(event)) continue
@@ -188,7 +188,7 @@ export class RunPage implements RunView {
     this.seek(row.events.at(-1)!)
   }
 
-  /** Moves the cursor, and with it all that is shown of the moment. */
+  /** Selects an event and updates all panels. */
   seek(event: number): void {
     if (this.showsActivity) return this.activity!.select(this.activity!.rows.find((row) => row.event >= event))
     this.cursor = Math.max(1, Math.min(this.model.length, event))
@@ -203,7 +203,7 @@ export class RunPage implements RunView {
     this.draw()
   }
 
-  /** `#ev=405&hide=n3&all=1&q=lost`: who is given the address sees the same. */
+  /** Stores the view in the URL so that it can be shared: `#ev=405&hide=n3&all=1&q=lost`. */
   writeAddress(): void {
     const { cursor, isStory, model } = this
     const { query } = this.search
@@ -254,7 +254,7 @@ export class RunPage implements RunView {
     return colour
   }
 
-  /** A canvas as large as it is shown, on a screen of any density. */
+  /** Sizes a canvas for the screen's pixel density and returns its context. */
   penOf(surface: Surface, width: number, height: number): Pen {
     const ratio = this.window.devicePixelRatio
     surface.width = Math.round(width * ratio)
@@ -266,7 +266,7 @@ export class RunPage implements RunView {
     return pen
   }
 
-  /** Once, before the browser shows the next picture. */
+  /** Schedules one redraw for the next animation frame. */
   draw(): void {
     if (this.isWaiting || this.showsActivity) return
     this.isWaiting = true

@@ -3,28 +3,27 @@ import type { Rows } from './rows.ts'
 import type { RunModel } from './run-model.ts'
 import type { Search } from './search.ts'
 
-/** What the parts of the page know of it: what is looked at, and how to look at something else. */
+/** The view state and navigation that the page offers to its panels. */
 export interface RunView {
   readonly model: RunModel
   readonly rows: Rows
-  /** The event that is looked at, and its line. */
+  /** The selected event and its row. */
   readonly cursor: number
   readonly row: number
-  /** True where the lines that have nothing to do with the cursor's are dimmed. */
+  /** Whether rows that are causally unrelated to the selected event are dimmed. */
   readonly showsCone: boolean
-  /** What was searched for. */
   readonly search: Search
   /** Nodes that have a column, in their order. */
   readonly columns: readonly number[]
   readonly colour: (name: string) => string
   element(id: string): PageElement
   make(tag: string, text: string, className?: string): PageElement
-  /** A word that leads to an event. */
+  /** A button that jumps to an event. */
   link(event: number, words: string): PageElement
   seek(event: number): void
   goToRow(index: number): void
   hideNode(node: number, isHidden: boolean): void
-  /** After something else is to be listed. */
+  /** Rebuilds the list after a filter has changed. */
   refresh(): void
   copy(text: string): void
   save(name: string, text: string): void

@@ -1,18 +1,15 @@
 import type { RunModel } from './run-model.ts'
 
-/** What one word of a search finds, by the number of each text, node and kind: 1 where it does. */
+/** One search term, with a flag for each text, node and kind that it matches. */
 interface Term {
-  /** Empty for a word that may stand anywhere. */
+  /** Empty if the term may match any field. */
   readonly field: string
   readonly texts: Uint8Array
   readonly nodes: Uint8Array
   readonly kinds: Uint8Array
 }
 
-/**
- * A search for events: words anywhere in them, or `field:words` in one field. Each text is looked at once, however many
- * events have it.
- */
+/** Searches events for `word` or `field:word` terms. Each distinct text is tested only once. */
 export class Search {
   readonly model: RunModel
   readonly query: string
@@ -57,7 +54,7 @@ export class Search {
     })
   }
 
-  /** How many events it finds. */
+  /** The number of matching events. */
   count(): number {
     let found = 0
     for (let event = 1; event <= this.model.length; event++) if (this.finds(event)) found++

@@ -35,7 +35,7 @@ export class Strip {
     box.addEventListener('wheel', (event) => this.wheel(event), { passive: false })
   }
 
-  /** From a little before what is told to where it ends. */
+  /** Zooms to the events that led to the failure, with a small margin. */
   fit(): void {
     const { model } = this.page
     const begin = model.data.story.find(({ events }) => model.atMs(events[0]!) > 0)
@@ -120,7 +120,7 @@ export class Strip {
     }
   }
 
-  /** How many of the futures that begin there fail: a step at each instant that was tried. */
+  /** Draws the failure rate of reruns as a step chart over the sampled instants. */
   paintOdds(pen: Pen, scene: Scene): void {
     const { model, colour } = this.page
     const { futures, instants } = model.data.odds

@@ -1,7 +1,7 @@
 import type { PageElement } from '../../timeline/dom.ts'
 import type { RunView } from './run-view.ts'
 
-/** The side that says what failed, and why: written once, as none of it hangs on the cursor. */
+/** Fills in the panel that explains the failure. It does not depend on the cursor, so this runs once. */
 export function tellWhy(page: RunView): void {
   const { data } = page.model
   const fill = (id: string, children: readonly PageElement[]): void => {
@@ -63,7 +63,7 @@ export function comparison(page: RunView): readonly PageElement[] {
   return [...block('Expected', expected, actual), ...block('Actual', actual, expected)]
 }
 
-/** Its T1, T2 … and #412 lead to their events. */
+/** Renders a sentence with references such as T1 and #412 as links to their events. */
 export function sentence(page: RunView, text: string): PageElement {
   const line = page.make('li', '')
   for (const part of text.split(/\b(T\d+)\b|(#\d+)/)) {
@@ -75,7 +75,7 @@ export function sentence(page: RunView, text: string): PageElement {
   return line
 }
 
-/** A button for each form; where it is not in the page, it copies the command that writes it. */
+/** Adds a button for each export format. If the file is not embedded, the button copies the command that creates it. */
 export function tellExports(page: RunView): void {
   const { data } = page.model
   page.element('exports').replaceChildren(
@@ -91,5 +91,5 @@ export function tellExports(page: RunView): void {
   )
 }
 
-/** Written into the page. */
+/** The functions whose source is embedded in the page. */
 export const WHY_FUNCTIONS = [tellWhy, comparison, sentence, tellExports]
