@@ -154,7 +154,7 @@ function onMessage(node: Broker, client: NodeId, message: BrokerRequest): void {
   }
 }
 
-/** A client's link was full when something was to go to it. */
+/** Retries delivery to a client whose connection was congested. */
 function resume({ state, touched }: Broker, client: NodeId): void {
   for (const { queue } of state.connections.get(client)?.consumers.values() ?? []) touched.add(queue)
 }

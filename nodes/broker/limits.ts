@@ -1,12 +1,12 @@
-/** What the protocol takes. A client refuses what is beyond it at once, and the broker drops it unread. */
+/** Protocol limits. The client throws if they are exceeded, and the broker drops such messages. */
 
-/** Of one message, in bytes: a frame on a stream has 16 MiB. */
+/** The maximum message body, which must fit in a 16 MiB stream frame. */
 export const MOST_BODY_BYTES = 8 * 1024 * 1024
-/** Names of exchanges, queues, consumers and messages, and routing keys, in UTF-8: AMQP has one byte for the length. */
+/** The maximum UTF-8 length of names, message ids and routing keys. AMQP stores the length in one byte. */
 export const MOST_NAME_BYTES = 255
-/** Messages, tags or names in one message of the protocol. */
+/** The maximum number of messages, tags or names in one batch. */
 export const MOST_BATCH = 65_536
-/** Bodies that go together in one message; a longer one goes alone. */
+/** The maximum total body size of a batch. A larger message is sent alone. */
 export const BATCH_BYTES = 1024 * 1024
-/** Of a queue of kind `quorum`, unless it says otherwise. */
+/** The default delivery limit of a quorum queue. */
 export const DELIVERY_LIMIT = 20

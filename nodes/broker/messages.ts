@@ -44,16 +44,16 @@ interface OnConnection {
 }
 
 /** A request that is answered by {@link Done} or {@link Refused} with its id. */
-interface Asked extends OnConnection {
+interface WithRequestId extends OnConnection {
   readonly id: number
 }
 
 // ── The connection ─────────────────────────────────────────────────────────────────────────────────────────────
 
-/** Ends the connection that the node had, if any, and begins this one. */
+/** Opens a connection, closing the node's previous one if any. */
 export interface OpenConnection extends OnConnection {
   readonly type: 'connection.open'
-  /** Each side says something at least this often, and takes the other for gone after twice as long without a word. */
+  /** Each side sends a message at least this often, and disconnects after twice this long without one. */
   readonly heartbeatMs: Millis
 }
 
@@ -61,12 +61,12 @@ export interface Opened extends OnConnection {
   readonly type: 'connection.opened'
 }
 
-/** Ends it in good order. */
+/** Closes the connection gracefully. */
 export interface CloseConnection extends OnConnection {
   readonly type: 'connection.close'
 }
 
-/** The connection is over, or the broker knows of none with this number. */
+/** The broker has closed the connection, or does not know it. */
 export interface Closed extends OnConnection {
   readonly type: 'connection.closed'
   readonly reason: string
@@ -76,7 +76,7 @@ export interface Heartbeat extends OnConnection {
   readonly type: 'connection.heartbeat'
 }
 
-/** The broker runs out of memory or disk. Publishers wait until it is over; consumers go on, and so relieve it. */
+/** The broker is low on memory or disk. Publishers must wait, while consumers continue to drain the queues. */
 export interface Blocked extends OnConnection {
   readonly type: 'connection.blocked'
   readonly reason: string
@@ -88,27 +88,27 @@ export interface Unblocked extends OnConnection {
 
 // ── Exchanges and queues ───────────────────────────────────────────────────────────────────────────────────────
 
-/** Exchanges first, then queues, then bindings. What comes before a refused part is there. */
-export interface Declare extends Asked, BrokerTopology {
+/** Declares exchanges, then queues, then bindings. If one is refused, the earlier ones remain. */
+export interface Declare extends WithRequestId, BrokerTopology {
   readonly type: 'topology.declare'
 }
 
-/** What isn't there is no error. Deleted queues lose their messages, and their consumers hear {@link Cancelled}. */
-export interface Delete extends Asked {
+/** Deletes exchanges and queues, ignoring missing ones. Messages are discarded and consumers get {@link Cancelled}. */
+export interface Delete extends WithRequestId {
   readonly type: 'topology.delete'
   readonly exchanges?: readonly string[]
   readonly queues?: readonly string[]
 }
 
 /** Drops the messages that wait in a queue. Those that were delivered and not acknowledged stay. */
-export interface Purge extends Asked {
+export interface Purge extends WithRequestId {
   readonly type: 'queue.purge'
   readonly queue: string
 }
 
-export interface Done extends Asked {
+export interface Done extends WithRequestId {
   readonly type: 'request.done'
-  /** Of a {@link Declare}: how full its queues are. */
+  /** In the reply to a {@link Declare}, the statistics of its queues. */
   readonly queues?: readonly QueueFigures[]
 }
 
@@ -119,24 +119,24 @@ export interface QueueFigures {
   readonly consumers: number
 }
 
-/** Nothing came of the request, or of the part that the reason names. The connection goes on. */
-export interface Refused extends Asked {
+/** The request, or the part named in the reason, was rejected. The connection stays open. */
+export interface Refused extends WithRequestId {
   readonly type: 'request.refused'
   readonly code: RefusalCode
   readonly reason: string
 }
 
 /**
- * AMQP's codes. 403: not allowed, as for a second exclusive consumer. 404: no such queue or exchange. 405: it belongs to
- * another connection. 406: it is there with other options, or these options don't go together.
+ * AMQP reply codes. 403: access refused, such as a second exclusive consumer. 404: no such queue or exchange. 405:
+ * locked by another connection. 406: it exists with different options, or the options conflict.
  */
 export type RefusalCode = 403 | 404 | 405 | 406
 
 // ── Publishing ─────────────────────────────────────────────────────────────────────────────────────────────────
 
 /**
- * Publishes messages in their order. They are numbered on their connection, from 1 and without a gap. Each is confirmed,
- * in any order. An exchange that isn't there ends the connection.
+ * Publishes messages in order. They are numbered consecutively from 1 on each connection, and may be confirmed in any
+ * order. An unknown exchange closes the connection.
  */
 export interface Publish extends OnConnection {
   readonly type: 'basic.publish'
@@ -152,19 +152,19 @@ export interface Published extends Content {
   readonly mandatory?: boolean
 }
 
-/** What the publisher says, and the consumer is told. */
+/** The part of a message that passes from the publisher to the consumer. */
 export interface Content {
   /** '' is the default exchange. */
   readonly exchange: string
   readonly routingKey: string
-  /** The publisher's name for it, by which a consumer knows a message that was published twice. */
+  /** The publisher's id for the message, which consumers use to detect duplicates. */
   readonly messageId: string
   readonly body: Uint8Array
 }
 
 /**
- * `acked`: every queue that the message belongs in has it, durably where both are durable; or there is none. `nacked`: the
- * broker doesn't have it, as a queue is full and refuses more, or the broker's disk is full. Numbers of messages.
+ * Publisher confirms, by sequence number. `acked`: stored in every matching queue, if any, and synced if both message
+ * and queue are durable. `nacked`: rejected because a queue, the memory or the disk is full.
  */
 export interface Confirm extends OnConnection {
   readonly type: 'basic.confirm'
@@ -172,7 +172,7 @@ export interface Confirm extends OnConnection {
   readonly nacked: readonly number[]
 }
 
-/** Mandatory messages for which there is no queue. They are acked as well, but later. Numbers of messages. */
+/** The sequence numbers of mandatory messages that matched no queue. They are acked afterwards. */
 export interface Return extends OnConnection {
   readonly type: 'basic.return'
   readonly unroutable: readonly number[]
@@ -180,21 +180,21 @@ export interface Return extends OnConnection {
 
 // ── Consuming ──────────────────────────────────────────────────────────────────────────────────────────────────
 
-export interface Consume extends Asked {
+export interface Consume extends WithRequestId {
   readonly type: 'basic.consume'
-  /** The client's name for it, of its own on this connection. */
+  /** The consumer's name, which must be unique on this connection. */
   readonly consumer: string
   readonly queue: string
-  /** So many messages at most are delivered and not yet acknowledged; 0 for no limit. */
+  /** The maximum number of unacknowledged deliveries, or 0 for no limit. */
   readonly prefetch: number
   /** Prevents other consumers on the queue. */
   readonly exclusive?: boolean
-  /** True where messages count as acknowledged once they are sent: what is lost on the way is lost. */
+  /** Treats messages as acknowledged when they are sent, so those in flight can be lost. */
   readonly noAck?: boolean
 }
 
-/** What was delivered stays with the client, which may still acknowledge it. */
-export interface Cancel extends Asked {
+/** Stops a consumer. Its outstanding deliveries can still be acknowledged. */
+export interface Cancel extends WithRequestId {
   readonly type: 'basic.cancel'
   readonly consumer: string
 }
@@ -209,17 +209,17 @@ export interface Cancelled extends OnConnection {
 export interface Deliver extends OnConnection {
   readonly type: 'basic.deliver'
   readonly consumer: string
-  /** The delivery tag of the first; the others follow. Tags are counted on their connection. */
+  /** The first message's delivery tag. Tags are consecutive on each connection. */
   readonly first: number
   readonly messages: readonly Delivered[]
 }
 
 export interface Delivered extends Content {
-  /** False where it was certainly given to nobody before. A message that its publisher repeats is a new one. */
+  /** Whether the message may have been delivered before. A republished message counts as a new one. */
   readonly redelivered: boolean
-  /** How often it came back to its queue, where it did; only queues of kind `quorum` count that. */
+  /** How often the message was requeued, if ever. Only quorum queues count this. */
   readonly deliveryCount?: number
-  /** Why it was dead-lettered, and from which queue, the first time that it was. */
+  /** The reason and queue of the message's first dead-lettering. */
   readonly death?: Death
 }
 
@@ -228,15 +228,15 @@ export interface Death {
   readonly reason: 'rejected' | 'maxlen' | 'delivery_limit'
 }
 
-/** These messages are dealt with, and no others. Unknown tags are ignored. */
+/** Acknowledges exactly these deliveries. Unknown tags are ignored. */
 export interface Ack extends OnConnection {
   readonly type: 'basic.ack'
   readonly tags: readonly number[]
 }
 
 /**
- * These messages are not dealt with. With `requeue` each goes back to its old place in the queue, to be delivered again at
- * once; without, it is dropped or dead-lettered.
+ * Rejects deliveries. With `requeue` they return to their queue for immediate redelivery. Otherwise they are dropped or
+ * dead-lettered.
  */
 export interface Nack extends OnConnection {
   readonly type: 'basic.nack'
@@ -244,7 +244,7 @@ export interface Nack extends OnConnection {
   readonly requeue: boolean
 }
 
-/** A broker to itself: so many messages are settled for good, and no power loss brings them back. */
+/** Sent by the broker to itself after a sync: this many settlements are now durable. */
 export interface LogDurable {
   readonly type: 'log.durable'
   readonly settled: number

@@ -3,17 +3,17 @@ import { type MessageType, type Protocol, protocol } from '../../sim/machine/pro
 import type { BrokerMessage, Content } from './messages.ts'
 import { brokerSchemas, type OnWire } from './schemas.ts'
 
-/** Bytes beside the contents: of a message of the protocol, of each message in it, and of each number. */
+/** The estimated overhead in bytes per protocol message, per published message and per number. */
 const HEADER = 60
 const ENVELOPE = 70
 const NUMBER = 4
 
 type Type<Name extends OnWire> = MessageType<Extract<BrokerMessage, { readonly type: Name }>>
 
-/** What no field can make long need not be encoded to be measured. */
+/** Small messages get a fixed size, which avoids encoding them. */
 const short = { sizeBytes: () => HEADER }
 
-/** All go by stream: the broker counts on their order. Clients are in no address book, so anyone may speak to it. */
+/** All types use streams, because the broker relies on their order. They are open, since clients are not peers. */
 function type<Name extends OnWire>(name: Name, rest: Pick<Type<Name>, 'identity' | 'sizeBytes'>): Type<Name> {
   return { transport: 'stream', open: true, schema: brokerSchemas[name], ...rest }
 }
@@ -73,7 +73,7 @@ function byId(kind: number) {
     mix(mix(connection, kind), id)
 }
 
-/** What messages take on the wire, about. */
+/** Estimates the wire size of messages. */
 export function contentBytes(messages: readonly Content[]): number {
   let bytes = 0
   for (const message of messages) bytes += messageBytes(message)

@@ -4,10 +4,10 @@ import { utf8Length } from '../../sim/encoding/utf8.ts'
 import { MOST_BATCH, MOST_BODY_BYTES, MOST_NAME_BYTES } from './limits.ts'
 import type { BrokerMessage, BrokerReply, BrokerRequest } from './messages.ts'
 
-/** Types of messages that travel. */
+/** The message types that are sent over the network. */
 export type OnWire = (BrokerRequest | BrokerReply)['type']
 
-/** How a message must look that comes from outside. */
+/** Schemas for messages from the network. */
 export type BrokerSchemas = {
   readonly [Type in OnWire]: Schema<Extract<BrokerMessage, { readonly type: Type }>>
 }

@@ -28,14 +28,14 @@ import type { Rules as StorageRules } from '../dht/state/dht.ts'
 import { tendCatchUp, onCatchUpAnswer } from './search/catch-up.ts'
 import { recordArrivals } from './roster/status.ts'
 
-/** Shorter ones take less room in the journal than a file takes on most disks. */
+/** Smaller values stay in the journal, because a file takes at least one disk block. */
 const LARGE_VALUE_BYTES = 4_096
 
-/** Whoever sends nothing for a day has given up. */
+/** An upload that has been idle for a day counts as abandoned. */
 const FORGET_UPLOADS_AFTER_MS = 86_400_000
 
 const MARKERS_WITHIN_MS = 2_000
-/** Long enough for the largest piece on a slow line. */
+/** Long enough to download the largest chunk over a slow connection. */
 const KEEP_CHECKPOINTS_MS = 600_000
 
 const correctRules: SearchRules = {
@@ -49,20 +49,20 @@ const correctRules: SearchRules = {
 }
 
 export interface SearchNodeConfiguration {
-  /** Of its part in the ring that keeps all files. */
+  /** The options of the embedded DHT, which stores the files. */
   readonly storage: Omit<DhtConfiguration, 'completesReads' | 'tellsOfItems' | 'ownWrites'>
-  /** Of its part in the registry of nodes. */
+  /** The options of the node registry. */
   readonly control: ControlConfiguration
-  /** How often the coordinator tells the others who is there. */
+  /** The interval between the coordinator's roster broadcasts. */
   readonly rosterEveryMs?: Millis
-  /** How long pieces stay that belong to no file. */
+  /** How long the chunks of an unfinished upload are kept. */
   readonly forgetUploadsAfterMs?: Millis
-  /** How long a search waits for a member before it asks others; as long as the storage does unless given. */
+  /** How long a search waits for a member before trying others. Default: the storage's `retryMs`. */
   readonly lookAgainMs?: Millis
-  /** How long a checkpoint may take to be recorded by all, while clients wait; and how long it stays when nobody reads it. */
+  /** The timeout for recording a checkpoint, during which clients wait, and how long an unread one is kept. */
   readonly markersWithinMs?: Millis
   readonly keepCheckpointsMs?: Millis
-  /** What the node's name begins with: see the options. */
+  /** The prefix of the node's name, usually the host name. */
   readonly computer?: string | undefined
   readonly isWorker?: boolean
   /** After a restart or an absence, fetch missed writes before vouching for search results. Default: false. */
@@ -72,8 +72,8 @@ export interface SearchNodeConfiguration {
 }
 
 /**
- * A node that keeps files, finds them by their words and gives them back, together with others: a hash table of files
- * and their pieces, and on each node an index of what that node holds. Any node takes any request.
+ * A DistriSearch node. Files and their chunks are stored in a DHT, and each node has a full-text index of the files
+ * that it holds. Any node accepts any request.
  */
 export function searchNode(
   configuration: SearchNodeConfiguration,
@@ -81,13 +81,13 @@ export function searchNode(
   storageOverrides: Partial<StorageRules> = {},
 ): Machine<SearchNodeState, SearchNodeMessage, SearchNodeTimer> {
   const { storage: options, control, rosterEveryMs = 1_000, computer, isWorker = false } = configuration
-  // Nobody stands in for a replica: what a search asks are replicas.
+  // Use strict quorums, because searches query only the primary replicas.
   const ownWrites = options.writeQuorum ?? 2
   const storage: DhtConfiguration = {
     largeValueBytes: LARGE_VALUE_BYTES,
     ...options,
     ownWrites,
-    // While the ring changes, a quorum of answers may lack the last version, and the pieces of the one before are gone.
+    // During a ring change, a quorum could return a stale version whose chunks are already deleted.
     completesReads: true,
     tellsOfItems: true,
   }
@@ -104,7 +104,7 @@ export function searchNode(
     options: { ...waits, computer, isWorker, catchesUp, phiThreshold },
     rules,
   }
-  // All handlers of an incarnation are given the same, so the last one's is kept for the next.
+  // `state` and `ctx` rarely change, so cache the object instead of allocating one per event.
   let last: SearchNode | undefined
   const nodeOf = (state: SearchNodeState, ctx: SearchContext): SearchNode =>
     last?.state === state && last.ctx === ctx ? last : (last = handlingNode(setup, state, ctx))
@@ -161,7 +161,7 @@ function start(setup: SearchSetup, ctx: SearchContext): SearchNodeState {
       ? { catchUp: { isDone: false, view: '', sources: new Map(), hasQuorum: true, inContactMs: ctx.now } }
       : {}),
     ...(options.phiThreshold === undefined ? {} : { arrivals: new Map() }),
-    // So that a late answer to an earlier incarnation is not taken for one to this.
+    // Start at a random id, so that replies to an earlier incarnation do not match new requests.
     nextId: ctx.random.named('searches').integer(0, 0xffffffff) * 1_048_576,
     tasks: new Map(),
     searches: new Map(),
@@ -252,7 +252,7 @@ function onMessage(node: SearchNode, from: NodeId, message: SearchMessage): void
   }
 }
 
-/** The storage has answered what this node asked of it. */
+/** Dispatches the storage's response to the task that requested it. */
 function onStorageAnswer(node: SearchNode, { id, answer }: ClientAnswer): void {
   const { tasks } = node.state
   const task = tasks.get(id)

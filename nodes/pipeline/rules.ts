@@ -7,29 +7,29 @@ import { type Places, type Standing, standingOf } from './fencing/places.ts'
 import { isComplete, isKnown, type Keeper, type KeptSession } from './keeping/keeper.ts'
 import { noteParcel, type Store, syncStore } from './keeping/store.ts'
 
-/** Decisions that a planted bug takes in another way. */
+/** The pipeline's critical decisions. A planted bug replaces one of them. */
 export interface Rules {
-  /** Whether a parcel was counted before. */
+  /** Whether a parcel is a duplicate. */
   isKnown(session: KeptSession, parcel: Batch | End, delivery: Delivery): boolean
-  /** Whether a stage has all that it needs to give its result. */
+  /** Whether a stage has all its input and can produce its result. */
   isComplete(session: KeptSession, step: Step): boolean
-  /** Writes down what was counted. */
+  /** Appends a processed parcel to the journal. */
   note(store: Store, disk: Disk, keeper: Keeper, parcel: Batch | End, body: Uint8Array): void
-  /** Before a batch that was counted is acknowledged. */
+  /** Called before a processed batch is acknowledged. */
   makeDurable(store: Store, disk: Disk): void
-  /** Which instance of a step a worker is; undefined where the step is left to others. */
+  /** The instance of a step that a worker runs, or undefined if it runs none. */
   instanceOf(step: Step, worker: number): number | undefined
-  /** True where a batch is only acknowledged once what came of it is on a disk. */
+  /** Whether a worker acknowledges a batch only after its effect is durable. */
   readonly acknowledgesLast: boolean
-  /** The same for what the gateway tells clients. */
+  /** Whether the gateway acknowledges a batch only after the broker has confirmed it. */
   readonly takesLast: boolean
-  /** Whether a session is over, so that what still comes of it is dropped. */
+  /** Whether a session has ended, so that its late batches are dropped. */
   isOver(keeper: Keeper, session: string): boolean
-  /** Whether a worker has the place that it claims. */
+  /** Evaluates a worker's claim to its queues. */
   standingOf(places: Places, claim: Claim): Standing
-  /** Of a gateway that knows of none. */
+  /** Picks the epoch for a gateway with an empty disk. */
   firstEpoch(random: Random): number
-  /** What the gateway takes for the ends of the tables of a client that has left; none where the session is over. */
+  /** The end markers to publish for an abandoned upload. If there are none, the session is aborted. */
   endsFor(session: KeptSession, sources: readonly string[]): readonly End[]
 }
 

@@ -5,7 +5,7 @@ import { type BrokerConfiguration, messageBroker } from '../broker.ts'
 
 export type BrokerBug = Bug<Rules>
 
-/** In the order of their ids. */
+/** All planted broker bugs, sorted by id. */
 export const brokerBugs: readonly BrokerBug[] = [
   {
     id: 'M01',

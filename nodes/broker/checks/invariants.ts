@@ -3,7 +3,7 @@ import { itemsOf } from '../state/fifo.ts'
 import type { BrokerState } from '../state/state.ts'
 import { brokerState, workerState } from './looking.ts'
 
-/** Messages wait in the order in which they were published, those that came back before all others. */
+/** Ready messages are in publication order, with requeued messages first. */
 const inOrder: AlwaysProperty = always('messages wait in their order', (_view, _memory, changed) => {
   for (const { queue, returned, fresh } of brokerState(changed)?.queues.values() ?? []) {
     let last = 0
@@ -44,9 +44,9 @@ const oneActive: AlwaysProperty = always('a single active consumer is alone', (_
 })
 
 interface Settled {
-  /** What queues held after the last event, as `queue/number`. */
+  /** The messages in queues after the last event, as `queue/number`. */
   present: Set<string>
-  /** What they held no more, and how many messages were settled by then. */
+  /** Removed messages, each with the value of `log.settled` at its removal. */
   readonly gone: Map<string, number>
   readonly forGood: Set<string>
   settled: number
@@ -54,8 +54,8 @@ interface Settled {
   incarnation: number
 }
 
-/** Once the settling of a message is durable, no queue has it again, whatever crashes. */
-const settledForGood: AlwaysProperty<Settled> = always(
+/** A durably settled message never reappears in its queue, even after a crash. */
+const staysSettled: AlwaysProperty<Settled> = always(
   'what is settled for good does not come back',
   (_view, memory: Settled, changed) => {
     const state = brokerState(changed)
@@ -78,7 +78,7 @@ const settledForGood: AlwaysProperty<Settled> = always(
 
 function hasChanged(memory: Settled, { log, nextMessage }: BrokerState, { incarnation }: NodeView): boolean {
   if (memory.incarnation !== incarnation) {
-    // The count begins anew, and what a crash may have taken back is as it is now.
+    // A restart resets the counter and may undo settlements that were not durable.
     memory.gone.clear()
     memory.present.clear()
   } else if (memory.settled === log.settled + log.settledDurably && memory.next === nextMessage) return false
@@ -95,14 +95,14 @@ function heldIn({ messages }: BrokerState): Set<string> {
 }
 
 interface Seen {
-  /** What was delivered, by client, connection and tag; and whether a worker had had the message by then. */
+  /** Deliveries by client, connection and tag, and whether a worker had already received the message. */
   readonly deliveries: Map<string, { readonly message: string; readonly wasSeen: boolean }>
-  /** Messages that a worker has had. */
+  /** The messages that any worker has received. */
   readonly seen: Set<string>
   readonly nextTags: Map<string, number>
 }
 
-/** A worker is told where another one may have had a message before it was sent. */
+/** A message that a worker has already received is redelivered with the `redelivered` flag. */
 const flagged: AlwaysProperty<Seen> = always(
   'redeliveries carry the flag',
   (_view, { deliveries, seen, nextTags }: Seen, changed) => {
@@ -130,4 +130,4 @@ const flagged: AlwaysProperty<Seen> = always(
   () => ({ deliveries: new Map(), seen: new Set(), nextTags: new Map() }),
 )
 
-export const brokerInvariants: readonly AlwaysProperty[] = [inOrder, prefetchHeld, oneActive, settledForGood, flagged]
+export const brokerInvariants: readonly AlwaysProperty[] = [inOrder, prefetchHeld, oneActive, staysSettled, flagged]

@@ -5,7 +5,7 @@ import type { WorkerState } from '../trial/worker.ts'
 export const BROKER_ROLE = 'broker'
 export const WORKER_ROLE = 'worker'
 
-/** The states of nodes that are up, as properties look at them. */
+/** Returns a node's broker state, or undefined if it is down or has another role. */
 export function brokerState(node: NodeView): BrokerState | undefined {
   return node.role === BROKER_ROLE ? (node.state as BrokerState | undefined) : undefined
 }

@@ -4,17 +4,17 @@ import { messageIds, type PublishInput } from '../trial/producer.ts'
 import { trialTargets } from '../trial/routes.ts'
 import { workerState } from './looking.ts'
 
-type Asked = Operation<PublishInput, 'confirmed' | 'returned'>
+type PublishCall = Operation<PublishInput, 'confirmed' | 'returned'>
 
 /**
- * Every message that was confirmed is dealt with, in each queue that it belongs in. Once all of them are, none was lost
- * before; nobody publishes any more some time before the end.
+ * Every confirmed message is processed from each queue that it was routed to. Publishing stops well before the end of
+ * the run, so the queues have time to drain.
  */
 export const nothingLost: EventuallyProperty = eventually(
   'no confirmed message is lost',
   (view, history) => {
     const done = new Set(view.nodes.flatMap((node) => [...(workerState(node)?.done ?? [])]))
-    for (const { id, input, outcome, output } of history as readonly Asked[]) {
+    for (const { id, input, outcome, output } of history as readonly PublishCall[]) {
       if (outcome !== 'ok' || output !== 'confirmed') continue
       for (const queue of trialTargets[input.route]) {
         const missing = messageIds(id, input).find((message) => !done.has(`${queue}/${message}`))
@@ -27,9 +27,9 @@ export const nothingLost: EventuallyProperty = eventually(
   { atEnd: true },
 )
 
-/** A publisher hears that there is no queue for a message before it hears that the message is dealt with. */
+/** An unroutable message is returned to its publisher before it is confirmed, and no other message is returned. */
 export const unroutableReturned: HistoryProperty = inHistory('what has no queue is returned', (history) => {
-  for (const { id, input, outcome, output } of history as readonly Asked[]) {
+  for (const { id, input, outcome, output } of history as readonly PublishCall[]) {
     const expected = trialTargets[input.route].length === 0 ? 'returned' : 'confirmed'
     if (outcome === 'ok' && output !== expected)
       return { summary: `what was published for ${input.route} was ${String(output)}`, operations: [id] }

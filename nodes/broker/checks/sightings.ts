@@ -3,7 +3,7 @@ import { risingCount } from '../../rising-count.ts'
 import type { Tally } from '../state/state.ts'
 import { brokerState } from './looking.ts'
 
-/** What a sweep must have seen, or its silence on the properties means little: counts that a broker keeps. */
+/** Creates a coverage property from one of the broker's counters. */
 function counted(name: string, count: keyof Tally): SometimesProperty {
   return risingCount(name, (node) => brokerState(node)?.tally[count] ?? 0)
 }
@@ -18,5 +18,5 @@ export const brokerSightings: readonly SometimesProperty[] = [
   counted('publishers had to wait', 'alarms'),
 ]
 
-/** What a broker notes at rare and fragile steps: a search draws faults near them. */
+/** Trace notes that mark rare, fragile steps. The search injects faults near them. */
 export const brokerMoments: readonly string[] = ['recovered', 'moved old messages', 'publishers wait']

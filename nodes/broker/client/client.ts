@@ -108,8 +108,8 @@ export function brokerClient(options: BrokerClientOptions): BrokerClient {
     isMessage: (message): message is BrokerReply => REPLIES.has(message.type),
     isTimer: (timer): timer is BrokerClientTimer => TIMERS.has(timer),
     onMessage: (state, ctx, from, message) => {
-      const isOfNow = from === broker && message.connection === state.connection && isConnected(state)
-      return isOfNow ? hear(options, state, ctx, message) : undefined
+      const isCurrent = from === broker && message.connection === state.connection && isConnected(state)
+      return isCurrent ? hear(options, state, ctx, message) : undefined
     },
     onTimer: (state, ctx, timer) => timeIsUp(options, state, ctx, timer),
     onPeer: (state, ctx, peer, status) =>

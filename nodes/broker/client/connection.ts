@@ -24,7 +24,7 @@ export interface BrokerClientOptions {
 }
 
 export interface ConsumerOptions {
-  /** Its name in {@link BrokerEvent}s. */
+  /** The consumer's name in {@link BrokerEvent}s. */
   readonly consumer: string
   readonly queue: string
   /** The maximum number of unacknowledged deliveries. */
@@ -36,7 +36,7 @@ export interface ConsumerOptions {
 export type BrokerClientTimer = 'broker: connect' | 'broker: heartbeat' | 'broker: resend'
 
 export interface BrokerClientState {
-  /** `waiting` for the next attempt; `opening` and `declaring` until the broker has answered. */
+  /** `waiting` is the backoff between attempts. `opening` and `declaring` wait for the broker's reply. */
   status: 'waiting' | 'opening' | 'declaring' | 'open' | 'closed'
   connection: number
   /** Failed attempts since the last stable connection, plus nacks since the last confirm. */
@@ -57,7 +57,7 @@ const BACKOFF_MS = [50, 5_000] as const
 const MOST_DOUBLINGS = 20
 
 export function begin(options: BrokerClientOptions, ctx: ClientContext): BrokerClientState {
-  // A late answer to an earlier incarnation must not be taken for one to this one.
+  // Start at a random number, so that replies to an earlier incarnation do not match this connection.
   const connection = ctx.random.named('broker connections').integer(0, 0xffffffff) * 1_024
   const state: BrokerClientState = {
     status: 'waiting',
@@ -87,7 +87,7 @@ function connect(
   ctx.setTimer('broker: heartbeat', heartbeatMs / 2)
 }
 
-function lose(
+function disconnect(
   { backoffMs }: BrokerClientOptions,
   state: BrokerClientState,
   ctx: ClientContext,
@@ -116,7 +116,7 @@ export function hear(
     case 'connection.opened':
       if (state.status !== 'opening') return undefined
       state.status = 'declaring'
-      askForAll(state, ctx, options)
+      declareAndConsume(state, ctx, options)
       return undefined
     case 'request.done':
       if (!state.asked.delete(message.id) || state.asked.size > 0) return undefined
@@ -127,15 +127,15 @@ export function hear(
     case 'request.refused': {
       const { code, reason } = message
       ctx.send(broker, { type: 'connection.close', connection })
-      lose(options, state, ctx, reason)
+      disconnect(options, state, ctx, reason)
       return { event: 'refused', code, reason }
     }
     case 'connection.closed':
-      return lose(options, state, ctx, message.reason)
+      return disconnect(options, state, ctx, message.reason)
     case 'consumer.cancelled':
-      // Its queue was deleted: the next connection declares it again.
+      // The consumer's queue was deleted. Reconnect to declare it again.
       ctx.send(broker, { type: 'connection.close', connection })
-      return lose(options, state, ctx, `the queue of consumer ${message.consumer} was deleted`)
+      return disconnect(options, state, ctx, `the queue of consumer ${message.consumer} was deleted`)
     case 'connection.blocked':
       outbox.isBlocked = true
       return { event: 'blocked', reason: message.reason }
@@ -170,7 +170,7 @@ export function timeIsUp(
       sendWaiting(options, state, ctx)
       return undefined
     case 'broker: heartbeat':
-      if (ctx.now - state.heardAtMs > 2 * heartbeatMs) return lose(options, state, ctx, 'heartbeat timeout')
+      if (ctx.now - state.heardAtMs > 2 * heartbeatMs) return disconnect(options, state, ctx, 'heartbeat timeout')
       ctx.send(broker, { type: 'connection.heartbeat', connection: state.connection })
       ctx.setTimer('broker: heartbeat', heartbeatMs / 2)
       return undefined
@@ -185,7 +185,7 @@ export function streamChanged(
 ): BrokerEvent | undefined {
   const wasDown = state.isDown
   state.isDown = status === 'down'
-  if (status === 'down') return isConnected(state) ? lose(options, state, ctx, 'the connection broke') : undefined
+  if (status === 'down') return isConnected(state) ? disconnect(options, state, ctx, 'the connection broke') : undefined
   if (wasDown && state.status !== 'open') connect(options, state, ctx)
   return undefined
 }
@@ -200,14 +200,14 @@ export function isConnected({ status }: BrokerClientState): boolean {
   return status !== 'waiting' && status !== 'closed'
 }
 
-/** The wait before an attempt, where the first one has the number 1. */
+/** Returns the delay range before an attempt. Attempts are numbered from 1. */
 function backoff([first, longest]: readonly [Millis, Millis] = BACKOFF_MS, attempt: number): readonly [Millis, Millis] {
-  const most = Math.min(longest, first * (1 << Math.min(Math.max(attempt - 1, 0), MOST_DOUBLINGS)))
-  return [most / 2, most]
+  const maxMs = Math.min(longest, first * (1 << Math.min(Math.max(attempt - 1, 0), MOST_DOUBLINGS)))
+  return [maxMs / 2, maxMs]
 }
 
-/** The topology, and then the consumers: the broker carries out in this order what it is asked. */
-function askForAll(
+/** Declares the topology and then starts the consumers. The broker handles requests in order. */
+function declareAndConsume(
   state: BrokerClientState,
   ctx: ClientContext,
   { broker, topology = {}, consumers = [], inbox }: BrokerClientOptions,
@@ -228,7 +228,7 @@ function askForAll(
   ctx.send(broker, { type: 'basic.consume', connection, id: id + 1, ...consumer })
 }
 
-/** No two connections have one of the same name, as the broker may not know yet that the one before is over. */
+/** Names the reply queue after the connection, because the broker may not have deleted the previous one yet. */
 export function inboxOf(inbox: string, { connection }: BrokerClientState): string {
   return `${inbox}.${connection}`
 }

@@ -3,23 +3,23 @@ import { utf8Length } from '../../../sim/encoding/utf8.ts'
 import { BATCH_BYTES, MOST_BATCH, MOST_BODY_BYTES, MOST_NAME_BYTES } from '../limits.ts'
 import type { Publish, Published } from '../messages.ts'
 
-/** What was published and is not confirmed. All of it is published again after a break, in the order it was said in. */
+/** Unconfirmed messages. After a reconnect, all of them are published again in order. */
 export interface Outbox {
-  /** By `messageId`, as all that follow. */
+  /** Messages not yet sent, by `messageId`. */
   waiting: Map<string, Published>
-  /** On its way, by number; in their order. */
+  /** Messages in flight, by sequence number. */
   sent: Map<number, Published>
   sentBytes: number
-  /** Nacked, and published again a little later. */
+  /** Nacked messages waiting for a retry, by `messageId`. */
   refused: Map<string, Published>
-  /** The ids of all of them, and the bytes of their bodies. */
+  /** The ids and total body size of all unconfirmed messages. */
   readonly ids: Set<string>
   bytes: number
   nextNumber: number
   isBlocked: boolean
 }
 
-/** So many bytes of bodies at most are under way, so that a broker that takes no more is not buried. */
+/** Limits the body bytes in flight, so that a stalled broker is not flooded. */
 const WINDOW_BYTES = 8 * 1024 * 1024
 
 export function newOutbox(): Outbox {
@@ -35,7 +35,7 @@ export function newOutbox(): Outbox {
   }
 }
 
-/** Takes messages in; those whose id waits for its confirm are here already. */
+/** Queues messages, skipping any whose id is already unconfirmed. */
 export function post(outbox: Outbox, messages: readonly Published[]): void {
   for (const message of messages) {
     checkMessage(message)
@@ -57,7 +57,7 @@ function checkMessage({ exchange, routingKey, messageId, body }: Published): voi
     invariant(utf8Length(name) <= MOST_NAME_BYTES, `'${name}' is too long a name: ${MOST_NAME_BYTES} bytes are allowed`)
 }
 
-/** The next messages to go, as many as may be under way; one call, one batch. Undefined where none may. */
+/** Returns the next batch to send, or undefined if there is none, the window is full or the broker is blocking. */
 export function nextBatch(outbox: Outbox, connection: number): Publish | undefined {
   if (outbox.isBlocked || outbox.sentBytes >= WINDOW_BYTES || outbox.waiting.size === 0) return undefined
   const first = outbox.nextNumber
@@ -74,7 +74,7 @@ export function nextBatch(outbox: Outbox, connection: number): Publish | undefin
   return { type: 'basic.publish', connection, first, messages }
 }
 
-/** Messages that are over and done with: their ids. Unknown numbers are of messages that were returned before. */
+/** Removes confirmed or returned messages and returns their ids. Unknown numbers were already returned. */
 export function settle(outbox: Outbox, numbers: readonly number[]): readonly string[] {
   const ids: string[] = []
   for (const number of numbers) {
@@ -102,13 +102,13 @@ function takeSent(outbox: Outbox, number: number): Published | undefined {
   return message
 }
 
-/** What was nacked goes again, before what has not gone at all. */
+/** Moves nacked messages to the front of the queue. */
 export function retryRefused(outbox: Outbox): void {
   outbox.waiting = new Map([...outbox.refused, ...outbox.waiting])
   outbox.refused = new Map()
 }
 
-/** Nobody will say what became of the messages under way. The next connection counts from 1. */
+/** Requeues the messages in flight, whose confirms will never arrive. Sequence numbers restart at 1. */
 export function connectionLost(outbox: Outbox): void {
   retryRefused(outbox)
   const again = [...outbox.sent.values()].map((message) => [message.messageId, message] as const)

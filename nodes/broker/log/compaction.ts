@@ -4,14 +4,13 @@ import type { Segment } from '../state/state.ts'
 import { append, isDiskFull, noticeFull, pathOf, syncLog } from './log.ts'
 import { contentOf, messageRecord, type MessageRecord } from './records.ts'
 
-/** The log may be so many times as long as what is needed of it, and a few segments more. */
+/** The log may grow to this multiple of its live data, plus `SPARE_SEGMENTS`. */
 const MOST_WASTE = 2
 const SPARE_SEGMENTS = 4
 
 /**
- * To be done after each event. Gives back the oldest segments once no queue holds a message of theirs. Where a few old
- * messages keep a long log alive, they move to its end: so a byte is written a second time only for another one that is
- * given back.
+ * Runs after each event. Deletes the oldest segments once they have no live messages. If a few old messages pin a long
+ * log, they are copied to its end, so a byte is rewritten only to reclaim at least another.
  */
 export function reclaim(broker: Broker): void {
   if (isWasteful(broker)) moveOldest(broker)
@@ -33,7 +32,7 @@ function moveOldest(broker: Broker): void {
     for (const message of segment.live) move(broker, message, segment, recordAt(bytes, offsetOf(broker, message), path))
     ctx.note('moved old messages', { segment: number })
   } catch (error) {
-    // Nothing is lost by waiting; what has moved is in its new place.
+    // It is safe to stop here and retry later. The messages moved so far stay moved.
     if (!isDiskFull(error)) throw error
     noticeFull(broker)
   }
@@ -43,7 +42,7 @@ function offsetOf({ state }: Broker, number: number): number {
   return state.messages.get(number)!.offset
 }
 
-/** In the log it is then once more what it was, with the queues that hold it now. */
+/** Rewrites a message at the end of the log, with the queues that currently hold it. */
 function move(broker: Broker, number: number, from: Segment, record: unknown): void {
   const { messages, queues, log, tally } = broker.state
   const message = messages.get(number)!
@@ -70,10 +69,10 @@ function dropSpent(broker: Broker): void {
     spent.push(number)
   }
   if (spent.length === 0) return
-  // What has moved must be durable in its new place.
+  // Moved messages must be durable before their old segment is deleted.
   syncLog(broker)
   for (const number of spent) {
-    // One after the other: of the files that a power loss brings back, none is missing in between.
+    // Sync after each removal, so that a power loss cannot leave a gap between segments.
     ctx.disk.remove(pathOf(number))
     ctx.disk.sync()
     log.bytes -= log.segments.get(number)!.bytes

@@ -4,17 +4,17 @@ import type { StoredContent, StoredMessage } from '../state/state.ts'
 import { pathOf } from './log.ts'
 import { contentOf, type MessageRecord } from './records.ts'
 
-/** What a body takes in memory beside its bytes, about; and what is known of a message whose body is on the disk. */
+/** The estimated memory overhead of a cached body, and of each message's index entry. */
 const CONTENT_BYTES = 200
 const INDEX_BYTES = 200
-/** The share of the memory that bodies may take. */
+/** The fraction of the memory limit available for cached bodies. */
 const CONTENT_SHARE = 0.5
 
 export function memoryOf({ state }: Broker): number {
   return state.log.contentBytes + INDEX_BYTES * state.messages.size
 }
 
-/** Keeps a body in memory, if there is room: of one that is in it already nothing changes. */
+/** Caches a message's body if there is room. */
 export function keep(broker: Broker, number: number, content: StoredContent): void {
   const { messages, log } = broker.state
   const { segment } = messages.get(number)!
@@ -26,8 +26,8 @@ export function forget({ state }: Broker, number: number, { segment, bodyBytes }
 }
 
 /**
- * What was published, from memory or from the disk. Who reads one message of a segment soon wants those behind it, so they
- * come along.
+ * Returns a message's content from the cache or the disk. A disk read also caches the segment's later messages, which
+ * will be needed soon.
  */
 export function contentOfMessage(broker: Broker, number: number): StoredContent {
   const { state, ctx } = broker
@@ -48,8 +48,8 @@ export function contentOfMessage(broker: Broker, number: number): StoredContent 
 }
 
 /**
- * Counts a body in, and gives up others where it must: those of the newest segments, which are read last. False where
- * nothing newer than its own segment is left to give up.
+ * Reserves cache space, evicting bodies from the newest segments, which are needed last. Returns false if there is
+ * still no room after evicting all segments newer than `own`.
  */
 function makeRoom({ state, options }: Broker, bodyBytes: number, own: number): boolean {
   const { log, tally } = state

@@ -6,7 +6,7 @@ import { isDurable, topologyRecord } from './records.ts'
 
 const FOLDER = 'log/'
 const DIGITS = 10
-/** This file is there where {@link Log.isExact}: it can be taken away where there is no room to write. */
+/** This file exists while {@link Log.isExact} is true. Unlike writing a record, deleting it works on a full disk. */
 export const EXACT_PATH = 'exact'
 
 export function newLog(): Log {
@@ -30,7 +30,7 @@ export function pathOf(segment: number): string {
   return FOLDER + String(segment).padStart(DIGITS, '0')
 }
 
-/** The numbers of the segments on a disk, rising. */
+/** Extracts the segment numbers from a sorted list of paths. */
 export function segmentsIn(paths: readonly string[]): readonly number[] {
   return paths.filter((path) => path.startsWith(FOLDER)).map((path) => Number(path.slice(FOLDER.length)))
 }
@@ -39,14 +39,14 @@ export function newSegment(): Segment {
   return { bytes: 0, live: new Set(), contents: new Map() }
 }
 
-/** Where a record was put. */
+/** A record's location in the log. */
 export interface Place {
   readonly segment: number
   readonly offset: number
   readonly recordBytes: number
 }
 
-/** Adds a record; durable once {@link syncLog} is. Throws a DiskError where the disk is full, and has added nothing. */
+/** Appends a record, which {@link syncLog} makes durable. Throws a DiskError and adds nothing if the disk is full. */
 export function append(broker: Broker, record: AnyPlainData): Place {
   const { log } = broker.state
   if (log.journal.length >= broker.options.segmentBytes) beginSegment(broker)
@@ -60,8 +60,8 @@ export function append(broker: Broker, record: AnyPlainData): Place {
 }
 
 /**
- * A segment begins with all there is to know but the messages, so that older ones can go. What is in the one before is
- * durable first: of the segments on a disk, only the last one may be torn.
+ * Starts a segment with the full durable topology, so that older segments can be deleted. The previous segment is
+ * synced first, so only the last one can ever be torn.
  */
 export function beginSegment(broker: Broker): void {
   const { state, ctx } = broker
@@ -76,26 +76,23 @@ export function beginSegment(broker: Broker): void {
   log.bytes += journal.length
 }
 
-/** What the broker says from now on waits until everything recorded is durable. */
+/** Syncs the log. Messages sent after this call are held until the sync completes. */
 export function syncLog({ state, ctx }: Broker): void {
   syncJournal(state.log.journal, ctx.disk)
 }
 
-/** Whether something could not be written for want of room. */
+/** Whether an error is ENOSPC. */
 export function isDiskFull(error: unknown): boolean {
   return error instanceof DiskError && error.code === 'ENOSPC'
 }
 
-/** Publishers wait from now on, and the disk is tried again and again. */
+/** Marks the disk as full, which blocks publishers, and schedules a retry. */
 export function noticeFull(broker: Broker): void {
   broker.state.log.isFull = true
   awaitFlush(broker)
 }
 
-/**
- * Adds a record that needs no sync of its own, as a power loss may take it. Where the disk is full it waits: then this is
- * false.
- */
+/** Appends a record that a later flush will sync. If the disk is full, defers it and returns false. */
 export function appendLater(broker: Broker, record: LaterRecord): boolean {
   const { log } = broker.state
   if (log.deferred.length === 0) {
@@ -118,13 +115,13 @@ function awaitFlush({ state, ctx, options }: Broker): void {
   ctx.setTimer('log', options.flushMs)
 }
 
-/** Makes durable what needed no sync of its own; where the disk was full, as soon as there is room. */
+/** Writes any deferred records and syncs the log. Retries later if the disk is still full. */
 export function flush(broker: Broker): void {
   const { state, ctx } = broker
   const { log } = state
   log.isFlushing = false
   try {
-    // Where nothing waits, a record that says nothing shows whether there is room.
+    // If nothing is deferred, probe for free space with a no-op record.
     if (log.isFull && log.deferred.length === 0) append(broker, ['settled', ''])
     while (log.deferred.length > 0) {
       append(broker, log.deferred[0]!)
@@ -141,7 +138,7 @@ export function flush(broker: Broker): void {
   ctx.send(ctx.self, { type: 'log.durable', settled: log.settled })
 }
 
-/** From now on the log tells which messages may have been delivered. */
+/** Persists each queue's delivery mark, so that recovery knows which messages may have been delivered. */
 export function becomeExact(broker: Broker): void {
   const { state, ctx } = broker
   for (const queue of state.queues.values())
@@ -152,8 +149,8 @@ export function becomeExact(broker: Broker): void {
 }
 
 /**
- * Messages up to this number may be delivered from now on. A consumer is told whether one may have seen a message before,
- * also after a power loss, so it is in the log first; a good deal ahead, as this takes a sync.
+ * Persists that messages up to this number may be delivered, so that `redelivered` is correct after a power loss. The
+ * mark is set well ahead, because each update needs a sync.
  */
 export function allowDelivery(broker: Broker, queue: QueueState, number: number): void {
   const { state, ctx, options } = broker

@@ -4,18 +4,18 @@ import type { BrokerState, QueueState, StoredContent } from '../state/state.ts'
 import type { Binding, Exchange, Queue } from '../topology.ts'
 
 /**
- * The records of the log:
+ * The log's records:
  *
  *     ['segment', version, number, next message, exchanges, [queue, deliverable up to], bindings]
- *     ['message', number, is persistent, content …, [queue, how often it came back]]
- *     ['settled', queue, number …]              over and done with, in this queue
- *     ['returned', queue, number …]             came back
+ *     ['message', number, is persistent, content …, [queue, requeue count]]
+ *     ['settled', queue, number …]              removed from this queue
+ *     ['returned', queue, number …]             requeued
  *     ['deliverable', queue, number]            messages up to this one may have been delivered
  *     ['declared', exchanges, queues, bindings]
  *     ['deleted', exchange names, queue names]
  *
- * Only what is durable is in those about exchanges and queues. A message whose number was there before has moved, and is in
- * the queues that the last record names.
+ * Only durable exchanges and queues are declared. A repeated message number means that compaction moved the message,
+ * and its last record lists its queues.
  */
 export const VERSION = 1
 

@@ -7,19 +7,19 @@ import type { Binding, Exchange, Queue } from '../topology.ts'
 import { EXACT_PATH, newSegment, pathOf, type Place, segmentsIn } from './log.ts'
 import { type MessageRecord, type TopologyRecord, VERSION } from './records.ts'
 
-/** So many messages at most are not durable at a time. */
+/** An upper bound on the number of unsynced messages. */
 const NUMBERS_PER_INCARNATION = 1_048_576
 
 interface Recovery {
   readonly state: BrokerState
   readonly disk: Disk
-  /** Of each message, how often it came back to the queues that hold it. */
+  /** For each message, the queues that hold it and its requeue count in each. */
   readonly holders: Map<number, Map<string, number>>
 }
 
 /**
- * Fills a new state with what the last incarnations left, a segment at a time, or says in a sentence why this node must not
- * run: the disk lost something that it had promised to keep.
+ * Rebuilds the state from the log, one segment at a time. Returns an error message if durable data is missing or
+ * corrupt.
  */
 export function recoverLog(state: BrokerState, disk: Disk): string | undefined {
   const recovery: Recovery = { state, disk, holders: new Map() }
@@ -43,10 +43,10 @@ function readSegment(recovery: Recovery, number: number, isLast: boolean): void 
   const { log } = state
   const path = pathOf(number)
   const { journal, records, offsets, cutBytes } = recoverJournal(disk, path)!
-  // A segment is only begun once all of the one before is durable.
+  // A segment is synced before the next one starts, so only the last can be torn.
   if (!isLast && (cutBytes > 0 || records.length === 0)) throw new JournalDamaged(path, journal.length)
   if (records.length === 0) {
-    // The power failed as it was being made: nothing in it was promised.
+    // Power failed while this segment was being created, so nothing in it was confirmed.
     disk.remove(path)
     return
   }
@@ -68,7 +68,7 @@ function replay(recovery: Recovery, record: readonly PlainData[], place: Place):
       beginSegment(recovery, record as unknown as TopologyRecord)
       return
     case 'message':
-      takeIn(recovery, record as MessageRecord, place)
+      recoverMessage(recovery, record as MessageRecord, place)
       return
     case 'settled':
       for (const number of rest) holders.get(number)?.delete(queue)
@@ -96,7 +96,7 @@ function replay(recovery: Recovery, record: readonly PlainData[], place: Place):
   }
 }
 
-/** What a segment begins with is all that there is to know of exchanges and queues. */
+/** A segment's first record replaces the whole topology. */
 function beginSegment(recovery: Recovery, record: TopologyRecord): void {
   const { state } = recovery
   const [, version, number, nextMessage, exchanges, queues, bindings] = record
@@ -123,16 +123,20 @@ function forgetQueue({ state, holders }: Recovery, queue: string): void {
   for (const queues of holders.values()) queues.delete(queue)
 }
 
-function takeIn({ state, holders }: Recovery, record: MessageRecord, { segment, offset, recordBytes }: Place): void {
+function recoverMessage(
+  { state, holders }: Recovery,
+  record: MessageRecord,
+  { segment, offset, recordBytes }: Place,
+): void {
   const [, number, isPersistent, , , , body, , , queues] = record
   state.nextMessage = Math.max(state.nextMessage, number + 1)
-  // Nobody asked for more of a transient message, or of a queue that is not durable, than that it lasts until a restart.
+  // Transient messages and non-durable queues do not survive a restart.
   const held = queues.filter(([queue]) => isPersistent && state.queues.has(queue))
   holders.set(number, new Map(held))
   state.messages.set(number, { segment, offset, recordBytes, bodyBytes: body.length, isPersistent, queues: [] })
 }
 
-/** Each message to the queues that hold it, in the order of the numbers. */
+/** Puts the recovered messages into their queues in number order. */
 function fillQueues({ state, holders }: Recovery): void {
   const { log, messages, queues } = state
   for (const number of [...messages.keys()].sort((one, other) => one - other)) {
@@ -153,7 +157,7 @@ function fillQueues({ state, holders }: Recovery): void {
   }
   for (const segment of log.segments.values()) log.bytes += segment.bytes
   const newest = state.nextMessage - 1
-  // Consumers may have had messages that a power loss took from the log: their numbers are not given to others.
+  // Skip ahead, because consumers may have received messages that a power loss removed from the log.
   state.nextMessage += NUMBERS_PER_INCARNATION
   for (const queue of queues.values()) {
     if (!log.isExact) queue.deliverableUpTo = Math.max(queue.deliverableUpTo, newest)

@@ -4,7 +4,7 @@ import type { BrokerState } from '../state/state.ts'
 
 const REASONS = { memory: 'the broker is low on memory', disk: 'the disk of the broker is full' } as const
 
-/** To be done after each event: publishers hear when they are to wait, and when to go on. Nobody else does. */
+/** Runs after each event. Blocks or unblocks publishers when a memory or disk alarm starts or ends. */
 export function watchResources(broker: Broker): void {
   const { state, options, ctx } = broker
   const isLow = memoryOf(broker) > options.memoryBytes
@@ -18,7 +18,7 @@ export function watchResources(broker: Broker): void {
   for (const client of publishersOf(state)) warn(broker, client)
 }
 
-/** Tells a publisher how things are. */
+/** Sends the current alarm state to a publisher. */
 export function warn({ state, ctx }: Broker, client: string): void {
   const { connection } = state.connections.get(client)!
   if (state.alarm === null) ctx.send(client, { type: 'connection.unblocked', connection })

@@ -20,7 +20,7 @@ export function openConnection(broker: Broker, client: NodeId, { connection, hea
   ctx.send(client, { type: 'connection.opened', connection })
 }
 
-/** With a reason, it is told to the client. What the client has not acknowledged waits for others. */
+/** Closes a connection and requeues its unacknowledged messages. Notifies the client if a reason is given. */
 export function endConnection(broker: Broker, client: NodeId, reason?: string): void {
   const { state, ctx, outgoing } = broker
   const connection = state.connections.get(client)
@@ -36,7 +36,7 @@ export function endConnection(broker: Broker, client: NodeId, reason?: string): 
   ctx.cancelTimer({ type: 'deliver', client })
 }
 
-/** Each side says something now and then, and takes the other for gone after twice as long without a word. */
+/** Sends a heartbeat, or closes the connection if the client's heartbeat or an acknowledgement is overdue. */
 export function onHeartbeat(broker: Broker, client: NodeId): void {
   const { state, ctx } = broker
   const { connection, heartbeatMs, heardAtMs, unacked } = state.connections.get(client)!

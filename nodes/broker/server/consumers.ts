@@ -12,11 +12,11 @@ export function cancelConsumer({ state, touched }: Broker, client: NodeId, conne
   const place = queue.consumers.findIndex((key) => key.client === client && key.consumer === name)
   queue.consumers.splice(place, 1)
   if (place < queue.turn) queue.turn--
-  // Another one may be the active consumer now.
+  // Another consumer may now become the single active one.
   touched.add(consumer.queue)
 }
 
-/** With all that is in it. Its consumers hear of it. */
+/** Deletes a queue with its messages, and notifies its consumers. */
 export function deleteQueue(broker: Broker, name: string): void {
   const { state, ctx } = broker
   const queue = state.queues.get(name)!

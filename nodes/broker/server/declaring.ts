@@ -21,9 +21,9 @@ type Request = Declare | Delete | Purge | Consume | Cancel
 export function onRequest(broker: Broker, client: NodeId, connection: Connection, request: Request): void {
   const { ctx, state } = broker
   const { id } = request
-  const refusal = carryOut(broker, client, connection, request)
+  const refusal = execute(broker, client, connection, request)
   if (state.log.isFull && (request.type === 'topology.declare' || request.type === 'topology.delete')) {
-    // What it has changed is not durable, and nobody may count on it.
+    // The change could not be made durable, so it must not be confirmed.
     endConnection(broker, client, 'the disk is full')
     return
   }
@@ -32,16 +32,16 @@ export function onRequest(broker: Broker, client: NodeId, connection: Connection
   if (refusal !== undefined) ctx.send(client, { type: 'request.refused', connection: number, id, ...refusal })
   else if (request.type !== 'topology.declare') ctx.send(client, { type: 'request.done', connection: number, id })
   else {
-    const queues = (request.queues ?? []).map(({ queue }) => figuresOf(state.queues.get(queue)!))
+    const queues = (request.queues ?? []).map(({ queue }) => statsOf(state.queues.get(queue)!))
     ctx.send(client, { type: 'request.done', connection: number, id, queues })
   }
 }
 
-function figuresOf(state: QueueState) {
+function statsOf(state: QueueState) {
   return { queue: state.queue.queue, messages: readyIn(state), consumers: state.consumers.length }
 }
 
-function carryOut(broker: Broker, client: NodeId, connection: Connection, request: Request): Refusal | undefined {
+function execute(broker: Broker, client: NodeId, connection: Connection, request: Request): Refusal | undefined {
   switch (request.type) {
     case 'topology.declare':
       return declare(broker, client, request)
@@ -61,7 +61,7 @@ function carryOut(broker: Broker, client: NodeId, connection: Connection, reques
   }
 }
 
-// ── What there is ──────────────────────────────────────────────────────────────────────────────────────────────
+// ── Topology ───────────────────────────────────────────────────────────────────────────────────────────────────
 
 function declare(broker: Broker, client: NodeId, declared: Declare): Refusal | undefined {
   const { exchanges = [], queues = [], bindings = [] } = declared
@@ -84,9 +84,9 @@ function declareExchange(broker: Broker, exchange: Exchange): Refusal | undefine
   const { exchanges } = broker.state
   const made = newExchange(exchange)
   const name = exchange.exchange
-  const there = exchanges.get(name)?.exchange
-  if (there !== undefined) {
-    const isSame = there.kind === made.exchange.kind && there.durable === made.exchange.durable
+  const existing = exchanges.get(name)?.exchange
+  if (existing !== undefined) {
+    const isSame = existing.kind === made.exchange.kind && existing.durable === made.exchange.durable
     return isSame ? undefined : { code: 406, reason: `exchange '${name}' already exists with different options` }
   }
   if (name.startsWith('amq.')) return { code: 403, reason: `exchange '${name}' has a reserved name` }
@@ -112,11 +112,11 @@ const QUEUE_DEFAULTS = {
 function declareQueue(broker: Broker, client: NodeId, queue: Queue): Refusal | undefined {
   const { queues } = broker.state
   const name = queue.queue
-  const there = queues.get(name)
-  if (there !== undefined) {
-    if (there.owner !== null && there.owner !== client) return locked(name)
+  const existing = queues.get(name)
+  if (existing !== undefined) {
+    if (existing.owner !== null && existing.owner !== client) return locked(name)
     for (const [option, value] of Object.entries(QUEUE_DEFAULTS) as [Exclude<keyof Queue, 'queue'>, unknown][]) {
-      const [was, is] = [there.queue[option] ?? value, queue[option] ?? value]
+      const [was, is] = [existing.queue[option] ?? value, queue[option] ?? value]
       if (was !== is)
         return { code: 406, reason: `queue '${name}' already exists with ${option} ${String(was)}, not ${String(is)}` }
     }

@@ -8,21 +8,21 @@ import { readyIn, settle, takeHead } from './queue.ts'
 import type { Broker, OutgoingDeliveries } from '../state/handling.ts'
 import type { Connection, Consumer, ConsumerKey, QueueState } from '../state/state.ts'
 
-/** So many bytes go to one client in one event, and no more while so many messages wait in its link. */
+/** The maximum bytes sent to one client per event. Delivery also pauses at `MAX_WAITING` unsent batches. */
 const MOST_BYTES = 4 * BATCH_BYTES
-const MOST_WAITING = 16
+const MAX_WAITING = 16
 const RESUME_MS = 2
 
-/** To be done after each event: what may go to consumers goes. */
+/** Runs after each event to deliver from the queues that it affected. */
 export function deliverAll(broker: Broker): void {
   for (const name of broker.touched) {
     const queue = broker.state.queues.get(name)
     if (queue !== undefined) deliverFrom(broker, queue)
   }
-  for (const [connection, outgoing] of broker.outgoing) say(broker, connection, outgoing)
+  for (const [connection, outgoing] of broker.outgoing) flushBatch(broker, connection, outgoing)
 }
 
-/** Messages from the head of the queue to its consumers, in turn, as far as they have room. */
+/** Delivers a queue's messages round-robin to the consumers that have capacity. */
 export function deliverFrom(broker: Broker, queue: QueueState): void {
   while (readyIn(queue) > 0) {
     const next = nextConsumer(broker, queue)
@@ -45,7 +45,7 @@ function nextConsumer(broker: Broker, queue: QueueState): ConsumerKey | undefine
   return undefined
 }
 
-/** One consumer at a time where the queue says so: the one that has been there longest. */
+/** Returns how many consumers may receive messages. With `singleActiveConsumer`, only the oldest may. */
 export function activeConsumers({ queue, consumers }: QueueState): number {
   return queue.singleActiveConsumer === true ? Math.min(1, consumers.length) : consumers.length
 }
@@ -54,9 +54,9 @@ export function hasRoom({ prefetch, unacked, noAck }: Consumer): boolean {
   return noAck || prefetch === 0 || unacked < prefetch
 }
 
-/** A client that reads slowly is waited for, so that its link does not fill the memory. */
+/** Applies backpressure for a slow client, so that its outgoing buffer does not fill the memory. */
 function isLinkFree({ ctx, outgoing }: Broker, connection: Connection, client: NodeId): boolean {
-  const isFree = (outgoing.get(connection)?.allBytes ?? 0) < MOST_BYTES && ctx.outboxLength(client) < MOST_WAITING
+  const isFree = (outgoing.get(connection)?.allBytes ?? 0) < MOST_BYTES && ctx.outboxLength(client) < MAX_WAITING
   if (!isFree) ctx.setTimer({ type: 'deliver', client }, RESUME_MS)
   return isFree
 }
@@ -71,7 +71,7 @@ export function deliver(
   const consumer = connection.consumers.get(name)!
   allowDelivery(broker, queue, number)
   const tag = connection.nextTag++
-  take(broker, connection, client, name, tag, deliveredAs(broker, queue, number))
+  addToBatch(broker, connection, client, name, tag, deliveredAs(broker, queue, number))
   if (consumer.noAck) settle(broker, queue, [number])
   else {
     connection.unacked.set(tag, {
@@ -97,8 +97,8 @@ export function isRedelivered(queue: QueueState, number: number): boolean {
   return queue.returns.has(number) || number <= queue.doubtfulUpTo
 }
 
-/** Messages for one consumer go together. */
-function take(
+/** Adds a delivery to the client's batch, flushing first if the consumer changes or the batch is full. */
+function addToBatch(
   broker: Broker,
   connection: Connection,
   client: NodeId,
@@ -112,14 +112,14 @@ function take(
     broker.outgoing.set(connection, outgoing)
   }
   const { length } = message.body
-  if (outgoing.consumer !== consumer || outgoing.bytes + length > BATCH_BYTES) say(broker, connection, outgoing)
+  if (outgoing.consumer !== consumer || outgoing.bytes + length > BATCH_BYTES) flushBatch(broker, connection, outgoing)
   if (outgoing.messages.length === 0) Object.assign(outgoing, { consumer, first: tag })
   outgoing.messages.push(message)
   outgoing.bytes += length
   outgoing.allBytes += length
 }
 
-function say({ ctx }: Broker, { connection }: Connection, outgoing: OutgoingDeliveries): void {
+function flushBatch({ ctx }: Broker, { connection }: Connection, outgoing: OutgoingDeliveries): void {
   const { client, consumer, first, messages } = outgoing
   if (messages.length === 0) return
   ctx.send(client, { type: 'basic.deliver', connection, consumer, first, messages })

@@ -10,7 +10,7 @@ import type { Broker } from '../state/handling.ts'
 import type { Connection } from '../state/state.ts'
 import { store } from './storing.ts'
 
-/** Publishers are asked to wait when the memory is full, and what they say all the same is taken up to this share of it. */
+/** Publishers are blocked at the memory limit. Messages that still arrive are accepted up to this multiple of it. */
 const MOST_MEMORY = 1.25
 
 export function onPublish(broker: Broker, client: NodeId, connection: Connection, { first, messages }: Publish): void {
@@ -39,14 +39,14 @@ export function onPublish(broker: Broker, client: NodeId, connection: Connection
   if (unknown !== undefined) endConnection(broker, client, `404: there is no exchange '${unknown}'`)
 }
 
-/** False where not every queue has it: the publisher must hear of that, and try again. */
+/** Stores a message. Returns false, which causes a nack, unless every queue accepted it. */
 function accept(broker: Broker, message: Published, queues: readonly string[]): boolean {
   const { state, options, rules } = broker
   if (state.log.isFull || memoryOf(broker) > MOST_MEMORY * options.memoryBytes) return false
   const open = queues.filter((name) => {
     const queue = state.queues.get(name)!
     if (!isFull(queue) || queue.queue.overflow !== 'reject-publish') return true
-    // Consumers that can take messages now make room.
+    // Try to make room by delivering to ready consumers.
     deliverFrom(broker, queue)
     return !isFull(queue) || !rules.refusesWhenFull(queue)
   })

@@ -5,7 +5,7 @@ import { clear, first, insertSorted, itemsOf, lengthOf, push, shift } from '../s
 import type { Broker } from '../state/handling.ts'
 import type { QueueState } from '../state/state.ts'
 
-/** How many messages wait. */
+/** The number of messages ready for delivery. */
 export function readyIn({ fresh, returned }: QueueState): number {
   return lengthOf(fresh) + lengthOf(returned)
 }
@@ -28,21 +28,21 @@ export function enqueue(broker: Broker, queue: QueueState, number: number): void
   broker.touched.add(queue.queue.queue)
 }
 
-/** The message at the head, which waits no more. Those that came back are older than all others. */
+/** Removes the message at the head of the queue. Requeued messages come first. */
 export function takeHead({ state }: Broker, queue: QueueState): number | undefined {
   const number = first(queue.returned) === undefined ? shift(queue.fresh) : shift(queue.returned)
   if (number !== undefined) queue.readyBytes -= state.messages.get(number)!.bodyBytes
   return number
 }
 
-/** To their old places, or as near the head as what has gone meanwhile leaves them. */
+/** Requeues messages as close to their original positions as possible. */
 export function toOldPlaces(queue: QueueState, numbers: readonly number[]): void {
   // A quorum queue redelivers in the order of return.
   if (queue.queue.kind === 'quorum') for (const number of numbers) push(queue.returned, number)
   else insertSorted(queue.returned, numbers)
 }
 
-/** Messages that had left the lists of what waits are in them again. */
+/** Makes messages that were taken from the queue ready again. */
 export function putBack(broker: Broker, queue: QueueState, numbers: readonly number[]): void {
   if (numbers.length === 0) return
   broker.rules.requeue(queue, numbers)
@@ -50,14 +50,14 @@ export function putBack(broker: Broker, queue: QueueState, numbers: readonly num
   broker.touched.add(queue.queue.queue)
 }
 
-/** These messages are over and done with in this queue, and in no list of it any more. */
+/** Permanently removes messages from a queue. The caller must already have taken them from its lists. */
 export function settle(broker: Broker, queue: QueueState, numbers: readonly number[]): void {
   if (numbers.length === 0) return
   if (isDurable(queue)) appendLater(broker, ['settled', queue.queue.queue, ...numbers])
   release(broker, queue, numbers)
 }
 
-/** Of what no queue holds any more, nothing is kept. */
+/** Drops a queue's references to messages, and frees those that no queue holds. */
 export function release(broker: Broker, queue: QueueState, numbers: readonly number[]): void {
   const { messages, log } = broker.state
   for (const number of numbers) {
@@ -73,7 +73,7 @@ export function release(broker: Broker, queue: QueueState, numbers: readonly num
   log.settled += numbers.length
 }
 
-/** Takes out all that waits. */
+/** Removes and returns all ready messages. */
 export function takeAll(queue: QueueState): readonly number[] {
   const numbers = [...itemsOf(queue.returned), ...itemsOf(queue.fresh)]
   clear(queue.returned)

@@ -1,6 +1,6 @@
 import type { BrokerState, ExchangeState } from '../state/state.ts'
 
-/** The queues that a message belongs in; undefined where there is no such exchange. */
+/** Returns the queues that match a routing key, or undefined if the exchange does not exist. */
 export function route(state: BrokerState, exchange: string, routingKey: string): readonly string[] | undefined {
   if (exchange === '') return state.queues.has(routingKey) ? [routingKey] : []
   const found = state.exchanges.get(exchange)
@@ -18,14 +18,14 @@ function boundQueues({ exchange, bindings }: ExchangeState, routingKey: string):
   return [...queues]
 }
 
-/** An empty key has no word. */
+/** Splits a topic key. An empty key has no words. */
 function wordsOf(key: string): readonly string[] {
   return key === '' ? [] : key.split('.')
 }
 
-/** `*` is one word, `#` any number of them. The rows of the table of who fits whom are worked off one after the other. */
+/** Matches a topic pattern by dynamic programming. `*` matches one word, and `#` any number. */
 export function fits(pattern: readonly string[], words: readonly string[]): boolean {
-  /** Whether the pattern so far fits the first so many words. */
+  /** `fitting[n]` is whether the pattern so far matches the first n words. */
   let fitting = [true, ...words.map(() => false)]
   for (const part of pattern) {
     const next = [part === '#' && fitting[0]!]

@@ -18,7 +18,7 @@ export function onNack(broker: Broker, connection: Connection, tags: readonly nu
   }
 }
 
-/** Messages that a consumer has had, by queue. Tags that are not known are left out. */
+/** Removes deliveries from the unacknowledged set and groups their messages by queue. Unknown tags are ignored. */
 export function takeBack(
   { state, touched }: Broker,
   { unacked, consumers }: Connection,
@@ -41,7 +41,7 @@ export function takeBack(
   return byQueue
 }
 
-/** Messages are not dealt with, and wait once more; but not for ever where the queue has a limit. */
+/** Requeues messages. Those over the delivery limit are dropped or dead-lettered instead. */
 export function comeBack(broker: Broker, queue: QueueState, numbers: readonly number[]): void {
   const { kind, deliveryLimit = kind === 'quorum' ? DELIVERY_LIMIT : Infinity } = queue.queue
   const spent: number[] = []

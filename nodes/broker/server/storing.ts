@@ -7,7 +7,7 @@ import { route } from './routing.ts'
 import type { Broker, DropReason } from '../state/handling.ts'
 import type { QueueState, StoredContent } from '../state/state.ts'
 
-/** Puts a message into the log and into queues; false where the disk is full. */
+/** Appends a message to the log and to its queues. Returns false if the disk is full. */
 export function store(
   broker: Broker,
   content: StoredContent,
@@ -49,17 +49,14 @@ function dropHead(broker: Broker, queue: QueueState): void {
   }
 }
 
-/**
- * Messages leave a queue without having been dealt with: dropped, or passed on to where the queue says. False where there
- * was no room on the disk to pass one on: it goes back to its place.
- */
+/** Drops or dead-letters messages. If the disk is too full to dead-letter one, requeues it and returns false. */
 export function letGo(broker: Broker, queue: QueueState, numbers: readonly number[], reason: DropReason): boolean {
   const { deadLetterExchange } = queue.queue
   if (deadLetterExchange === undefined) {
     settle(broker, queue, numbers)
     return true
   }
-  const stuck = numbers.filter((number) => !passOn(broker, queue, number, deadLetterExchange, reason))
+  const stuck = numbers.filter((number) => !deadLetter(broker, queue, number, deadLetterExchange, reason))
   settle(
     broker,
     queue,
@@ -70,10 +67,16 @@ export function letGo(broker: Broker, queue: QueueState, numbers: readonly numbe
 }
 
 /**
- * The copy is in the log before the message is gone from it. One that goes round among queues without a consumer's word is
- * dropped at its second visit.
+ * Stores the dead-lettered copy, before the original is settled. To break cycles, a message never revisits a queue
+ * unless a consumer has rejected it in between.
  */
-function passOn(broker: Broker, { queue }: QueueState, number: number, exchange: string, reason: DropReason): boolean {
+function deadLetter(
+  broker: Broker,
+  { queue }: QueueState,
+  number: number,
+  exchange: string,
+  reason: DropReason,
+): boolean {
   const { state } = broker
   const content = contentOfMessage(broker, number)
   const passed = reason === 'rejected' ? [] : [...(content.passed ?? []), queue.queue]

@@ -1,11 +1,11 @@
-/** Numbers in their order, taken from the front: plain data. */
+/** A FIFO queue of numbers, as plain data. */
 export interface Fifo {
   items: number[]
-  /** Where the front is; what lies before it is gone. */
+  /** The index of the first item. Earlier items have been removed. */
   head: number
 }
 
-/** How many that are gone may stay before the rest moves up. */
+/** The array is compacted once it has more removed items than this, and they are the majority. */
 const MOST_GONE = 1_024
 
 export function newFifo(items: number[] = []): Fifo {
@@ -41,12 +41,12 @@ export function clear(fifo: Fifo): void {
   fifo.head = 0
 }
 
-/** All that are in it, in order. */
+/** Returns the remaining items in order. */
 export function itemsOf({ items, head }: Fifo): readonly number[] {
   return head === 0 ? items : items.slice(head)
 }
 
-/** Puts numbers, in any order, to their places in a list that rises. */
+/** Inserts numbers and keeps the queue in ascending order. */
 export function insertSorted(fifo: Fifo, added: readonly number[]): void {
   if (added.length === 0) return
   fifo.items = [...itemsOf(fifo), ...added].sort((one, other) => one - other)

@@ -3,10 +3,10 @@ import type { BrokerMessage, Death, Delivered } from '../messages.ts'
 import type { BrokerState, Connection, Consumer, QueueState, StoredContent } from './state.ts'
 
 export type BrokerTimer =
-  /** Settled messages become durable, and what the disk had no room for is tried again. */
+  /** Syncs settlements and retries writes that failed on a full disk. */
   | 'log'
   | { readonly type: 'heartbeat'; readonly client: NodeId }
-  /** A client's link was full: on with what waits for it. */
+  /** Retries delivery to a client whose connection was congested. */
   | { readonly type: 'deliver'; readonly client: NodeId }
 
 export type BrokerContext = Context<BrokerMessage, BrokerTimer>
@@ -18,28 +18,28 @@ export interface BrokerOptions {
   readonly segmentBytes: number
   /** An acknowledgement is durable after this time at the latest, or with the next confirm. */
   readonly flushMs: Millis
-  /** So many message numbers ahead are marked as delivered, so that not each delivery costs a sync. */
+  /** How far ahead messages are marked as possibly delivered, to avoid a sync for each delivery. */
   readonly markAhead: number
   /** A consumer that holds a delivery this long is disconnected. Default: 30 minutes, as in RabbitMQ. */
   readonly consumerTimeoutMs: Millis
 }
 
-/** What a planted bug may change: each is what a correct broker does, by a name. */
+/** The broker's critical decisions. A planted bug replaces one of them. */
 export interface Rules {
-  /** Before a persistent message is confirmed. */
+  /** Called before a persistent message is confirmed. */
   readonly makeDurable: (broker: Broker) => void
-  /** Where messages go that come back to a queue. */
+  /** Puts requeued messages back into a queue. */
   readonly requeue: (queue: QueueState, messages: readonly number[]) => void
   /** Which deliveries an acknowledgement of these tags settles. */
   readonly settledBy: (connection: Connection, tags: readonly number[]) => readonly number[]
-  /** True where a consumer may get one more. */
+  /** Whether a consumer is below its prefetch limit. */
   readonly hasRoom: (consumer: Consumer) => boolean
   readonly isRedelivered: (queue: QueueState, message: number) => boolean
-  /** The consumers of a queue that may get messages now. */
+  /** How many of a queue's consumers, oldest first, may receive messages. */
   readonly activeConsumers: (queue: QueueState) => number
-  /** True where a segment's messages are needed no more. */
+  /** Whether a segment can be deleted. */
   readonly isSpent: (broker: Broker, segment: number) => boolean
-  /** True where a queue refuses a message that it has no room for. */
+  /** Whether a full `reject-publish` queue rejects new messages. */
   readonly refusesWhenFull: (queue: QueueState) => boolean
   /** Records in a message why it is being dead-lettered from a queue. */
   readonly markDead: (content: StoredContent, queue: string, reason: DropReason) => StoredContent
@@ -48,25 +48,25 @@ export interface Rules {
 /** Messages expire only in `rabbitmq()`. */
 export type DropReason = Death['reason'] | 'expired'
 
-/** A broker that handles an event. */
+/** Everything that an event handler needs: the configuration, the mutable state and the context. */
 export interface Broker {
   readonly options: BrokerOptions
   readonly rules: Rules
   readonly state: BrokerState
   readonly ctx: BrokerContext
-  /** Queues whose messages may go on their way once the event is dealt with. */
+  /** The queues to deliver from at the end of this event. */
   readonly touched: Set<string>
   readonly outgoing: Map<Connection, OutgoingDeliveries>
 }
 
-/** What goes to one client when the event is dealt with. */
+/** The deliveries batched for one client during an event. */
 export interface OutgoingDeliveries {
   readonly client: NodeId
   consumer: string
   first: number
   messages: Delivered[]
-  /** Of the messages that were not said yet. */
+  /** The body size of the unsent batch. */
   bytes: number
-  /** Of all for this client in this event. */
+  /** The body size of all deliveries to this client in this event. */
   allBytes: number
 }

@@ -7,12 +7,12 @@ import type { Fifo } from './fifo.ts'
 export interface BrokerState {
   readonly exchanges: Map<string, ExchangeState>
   readonly queues: Map<string, QueueState>
-  /** What some queue holds, by number. Numbers rise in the order in which messages came to their queues. */
+  /** The messages that any queue holds, by number. Numbers increase in arrival order. */
   readonly messages: Map<number, StoredMessage>
   nextMessage: number
   readonly connections: Map<NodeId, Connection>
   readonly log: Log
-  /** Why publishers wait, where they do. */
+  /** The reason that publishers are blocked, if any. */
   alarm: 'memory' | 'disk' | null
   readonly tally: Tally
 }
@@ -23,26 +23,26 @@ export interface ExchangeState {
   readonly bindings: Map<string, string[]>
 }
 
-/** A queue's messages are in three places: never delivered, come back, and with a consumer. */
+/** A queue. Each of its messages is fresh, returned or unacked. */
 export interface QueueState {
   readonly queue: Queue
   /** The node whose connection an exclusive queue belongs to. */
   readonly owner: NodeId | null
   readonly fresh: Fifo
-  /** Delivered before, and so with lower numbers than all that are fresh. */
+  /** Requeued messages, whose numbers are lower than those of all fresh ones. */
   readonly returned: Fifo
-  /** How often messages came back, of those that did. */
+  /** The requeue count of each message that has been requeued. */
   readonly returns: Map<number, number>
-  /** With a consumer. */
+  /** The messages delivered but not yet acknowledged. */
   readonly unacked: Set<number>
-  /** Bytes of the bodies that wait. */
+  /** The total body size of the ready messages. */
   readyBytes: number
-  /** In the order in which they came; the next one to get a message is at `turn`. */
+  /** Oldest first. `turn` is the index of the next to receive a message. */
   readonly consumers: ConsumerKey[]
   turn: number
-  /** Messages up to this number may be delivered: the log says so, durably. */
+  /** The persisted mark up to which messages may be delivered. */
   deliverableUpTo: number
-  /** Up to this number they may have been delivered by an earlier incarnation. */
+  /** Messages up to this number may have been delivered before the last restart. */
   doubtfulUpTo: number
 }
 
@@ -51,26 +51,26 @@ export interface ConsumerKey {
   readonly consumer: string
 }
 
-/** Where a message is in the log, and what there is to know without reading it. */
+/** A message's location in the log and its in-memory metadata. */
 export interface StoredMessage {
   segment: number
   offset: number
   recordBytes: number
   readonly bodyBytes: number
-  /** False where a restart may lose it. */
+  /** False for a transient message, which a restart discards. */
   readonly isPersistent: boolean
   /** The names of the queues that hold it. */
   queues: readonly string[]
 }
 
-/** What the log holds of a message, beside the queues it is in. */
+/** A message's content as stored in the log. */
 export interface StoredContent {
   readonly exchange: string
   readonly routingKey: string
   readonly messageId: string
   readonly body: Uint8Array
   readonly death?: Death
-  /** Queues that dropped it without a consumer's word: it does not go round among them. */
+  /** The queues that dead-lettered it since its last rejection, for cycle detection. */
   readonly passed?: readonly string[]
 }
 
@@ -81,7 +81,7 @@ export interface Connection {
   readonly consumers: Map<string, Consumer>
   readonly unacked: Map<number, Unacked>
   nextTag: number
-  /** True once it has published: only then an alarm concerns it. */
+  /** Whether the connection has published. Only publishers are blocked by alarms. */
   isPublisher: boolean
 }
 
@@ -100,7 +100,7 @@ export interface Unacked {
   readonly message: number
 }
 
-/** How often rare things happened, for those who look on. */
+/** Counters for coverage properties. */
 export interface Tally {
   requeued: number
   deadLettered: number
@@ -113,37 +113,37 @@ export interface Tally {
 }
 
 /**
- * All that outlives an incarnation, as records in files that are only appended to, the segments. A message is in one place
- * of it, whatever queues hold it, and is read back from there when its body is in memory no more.
+ * The broker's persistent state, in append-only segment files. A message is stored once for all its queues, and is read
+ * back if its body is not cached.
  */
 export interface Log {
   /** The newest segment. */
   journal: Journal
   newest: number
-  /** By number, from the oldest that is needed. */
+  /** The retained segments by number, oldest first. */
   readonly segments: Map<number, Segment>
   /** Bytes of bodies in memory. */
   contentBytes: number
   /** Bytes of all segments, and of the records of messages that some queue holds. */
   bytes: number
   liveBytes: number
-  /** The disk had no room the last time. */
+  /** Whether the last write failed because the disk was full. */
   isFull: boolean
-  /** Records that wait for room. None of them is promised to anyone. */
+  /** Records waiting for disk space. None of them has been confirmed to a client. */
   deferred: LaterRecord[]
-  /** Counts messages that were settled; and those whose settling no power loss takes back. */
+  /** The number of settlements since startup, and how many of them are durable. */
   settled: number
   settledDurably: number
   isFlushing: boolean
-  /** The log tells which messages may have been delivered; otherwise each of them may. */
+  /** Whether the logged delivery marks are valid. If not, any message may have been delivered. */
   isExact: boolean
 }
 
 export interface Segment {
   bytes: number
-  /** Messages that lie here and that some queue holds. */
+  /** The messages in this segment that are still in some queue. */
   readonly live: Set<number>
-  /** Those of them that are in memory. */
+  /** The cached bodies of those messages. */
   readonly contents: Map<number, StoredContent>
 }
 

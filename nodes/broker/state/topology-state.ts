@@ -23,7 +23,7 @@ export function newQueue(queue: Queue, owner: NodeId | null = null): QueueState 
   }
 }
 
-/** False where it is bound with this key already. */
+/** Adds a binding. Returns false if it already exists. */
 export function bind(state: BrokerState, { exchange, queue, routingKey = '' }: Binding): boolean {
   const { bindings } = state.exchanges.get(exchange)!
   const bound = bindings.get(routingKey) ?? []

@@ -9,7 +9,7 @@ export interface PublishOperation {
   readonly input: PublishInput
 }
 
-/** So many messages to publish at once, with bodies of so many bytes. */
+/** Publishes `messages` messages of `bytes` bytes each. */
 export type PublishInput = {
   readonly action: 'publish'
   readonly route: Route
@@ -24,19 +24,19 @@ export interface TrialTimings {
 
 interface ProducerState {
   readonly broker: BrokerClientState
-  /** The place in the workload of the operation under way, or of the next one. */
+  /** The index of the current or next operation. */
   at: number
-  /** Messages of this operation of whose fate nothing is known yet. */
+  /** The current operation's unconfirmed message ids. */
   readonly open: Set<string>
-  /** The clock begins at 0 with each incarnation; the workload's begins this much earlier. */
+  /** The workload time at which this incarnation's clock started. */
   readonly offsetMs: Millis
 }
 
 type ProducerTimer = BrokerClientTimer | 'publish' | 'go on'
 type ProducerContext = ClientContext<BrokerMessage, ProducerTimer>
 
-/** After so many heartbeats without a word the producer goes on. The client still publishes until there is a confirm. */
-const PATIENCE = 5
+/** An operation times out after this many heartbeat intervals. The broker client keeps retrying its messages. */
+const TIMEOUT_HEARTBEATS = 5
 
 /** Publishes the messages of a workload, one operation after the other. */
 export function producer(
@@ -57,21 +57,21 @@ export function producer(
     const messages = messageIds(id, input).map((messageId) => ({ ...trialRoutes[input.route], messageId, body }))
     for (const { messageId } of messages) state.open.add(messageId)
     client.publish(state.broker, ctx, messages)
-    ctx.setTimer('go on', PATIENCE * timings.heartbeatMs)
+    ctx.setTimer('go on', TIMEOUT_HEARTBEATS * timings.heartbeatMs)
   }
-  const goOn = (state: ProducerState, ctx: ProducerContext): void => {
+  const advance = (state: ProducerState, ctx: ProducerContext): void => {
     ctx.cancelTimer('go on')
     state.open.clear()
     state.at++
     awaitNext(state, ctx)
   }
-  const hear = (state: ProducerState, ctx: ProducerContext, event: BrokerEvent | undefined): void => {
+  const onBrokerEvent = (state: ProducerState, ctx: ProducerContext, event: BrokerEvent | undefined): void => {
     if (event?.event !== 'confirmed' && event?.event !== 'unroutable') return
     let wasOpen = false
     for (const id of event.messageIds) if (state.open.delete(id)) wasOpen = true
     if (!wasOpen || state.open.size > 0) return
     ctx.history.ok(operations[state.at]!.id, event.event === 'confirmed' ? 'confirmed' : 'returned')
-    goOn(state, ctx)
+    advance(state, ctx)
   }
 
   return {
@@ -84,20 +84,20 @@ export function producer(
       return state
     },
     onMessage: (state, ctx, from, message) => {
-      if (client.isMessage(message)) hear(state, ctx, client.onMessage(state.broker, ctx, from, message))
+      if (client.isMessage(message)) onBrokerEvent(state, ctx, client.onMessage(state.broker, ctx, from, message))
     },
     onTimer: (state, ctx, timer) => {
       if (timer === 'publish') publish(state, ctx)
       else if (timer === 'go on') {
         ctx.history.info(operations[state.at]!.id, 'no confirm in time')
-        goOn(state, ctx)
-      } else hear(state, ctx, client.onTimer(state.broker, ctx, timer))
+        advance(state, ctx)
+      } else onBrokerEvent(state, ctx, client.onTimer(state.broker, ctx, timer))
     },
-    onPeer: (state, ctx, peer, status) => hear(state, ctx, client.onPeer(state.broker, ctx, peer, status)),
+    onPeer: (state, ctx, peer, status) => onBrokerEvent(state, ctx, client.onPeer(state.broker, ctx, peer, status)),
   }
 }
 
-/** The names of the messages of an operation. */
+/** Returns the ids of an operation's messages. */
 export function messageIds(operation: number, { messages }: PublishInput): readonly string[] {
   return Array.from({ length: messages }, (_, place) => `${operation}.${place}`)
 }

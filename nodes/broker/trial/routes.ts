@@ -1,7 +1,7 @@
 import type { Published } from '../messages.ts'
 import type { BrokerTopology } from '../topology.ts'
 
-/** The queues of the trial, each of another kind, and what each worker consumes. */
+/** The scenario's topology, with one queue per broker feature. Every worker consumes all of them. */
 export const trialTopology: BrokerTopology = {
   exchanges: [{ exchange: 'events', kind: 'topic' }],
   queues: [
@@ -17,7 +17,7 @@ export const trialTopology: BrokerTopology = {
   ],
 }
 
-/** Consumers never deal with what is in it, until the broker gives up and passes it on. */
+/** Workers always requeue this queue's messages, so they reach the delivery limit and are dead-lettered. */
 export const FRAGILE = 'fragile'
 
 export const trialQueues = ['tasks', 'audit', 'narrow', FRAGILE, 'dead'] as const
@@ -34,7 +34,7 @@ export const trialRoutes: Readonly<Record<Route, Pick<Published, 'exchange' | 'r
   nowhere: { exchange: '', routingKey: 'nowhere' },
 }
 
-/** The queues in which consumers must find what was published there. */
+/** The queues from which each route's messages must eventually be processed. */
 export const trialTargets: Readonly<Record<Route, readonly string[]>> = {
   task: ['tasks'],
   event: ['tasks', 'audit'],

@@ -14,9 +14,9 @@ import { FRAGILE, trialQueues, trialTopology } from './routes.ts'
 export interface WorkerState {
   readonly broker: BrokerClientState
   readonly journal: Journal
-  /** What it has dealt with, as `queue/messageId`; its journal has the same. */
+  /** The processed messages, as `queue/messageId`. Also persisted in the journal. */
   readonly done: Set<string>
-  /** What it was given and has not acknowledged. */
+  /** The unacknowledged deliveries. */
   held: HeldMessage[]
   readonly prefetch: number
 }
@@ -28,20 +28,20 @@ export interface HeldMessage {
 
 export interface WorkerOptions extends TrialTimings {
   readonly prefetch: number
-  /** How long it thinks, at most, before it deals with some of what it has. */
+  /** The maximum delay before it processes some of its deliveries. */
   readonly thinksMs: Millis
 }
 
 type WorkerContext = Context<BrokerMessage, BrokerClientTimer | 'work'>
 
 const JOURNAL_PATH = 'done'
-/** How likely it deals with a message now, and how likely it gives one back instead. */
-const NOW = 0.7
-const GIVES_BACK = 0.1
+/** The probability of picking a delivery in each round, and of then requeueing it instead of processing it. */
+const PICK_PROBABILITY = 0.7
+const REQUEUE_PROBABILITY = 0.1
 
 /**
- * Consumes every queue as a careful machine does: what it makes of a message is durable before it acknowledges it. It takes
- * messages in any order, and now and then gives one back.
+ * A consumer of all queues that persists each result before acknowledging it. It processes messages in random order and
+ * requeues some.
  */
 export function worker(
   broker: NodeId,
@@ -51,7 +51,7 @@ export function worker(
   const consumers = trialQueues.map((queue) => ({ consumer: queue, queue, prefetch }))
   const client = brokerClient({ broker, topology: trialTopology, consumers, ...timings })
 
-  const hear = (state: WorkerState, ctx: WorkerContext, event: BrokerEvent | undefined): void => {
+  const onBrokerEvent = (state: WorkerState, ctx: WorkerContext, event: BrokerEvent | undefined): void => {
     if (event?.event === 'disconnected' || event?.event === 'refused') state.held = []
     if (event?.event !== 'delivered') return
     for (const delivery of event.deliveries) state.held.push({ queue: event.consumer, delivery })
@@ -59,19 +59,19 @@ export function worker(
   }
 
   const work = (state: WorkerState, ctx: WorkerContext): void => {
-    const chosen = state.held.filter(() => ctx.random.chance(NOW))
-    const givenBack = chosen.filter(({ queue }) => queue === FRAGILE || ctx.random.chance(GIVES_BACK))
-    const dealtWith = chosen.filter((held) => !givenBack.includes(held))
+    const chosen = state.held.filter(() => ctx.random.chance(PICK_PROBABILITY))
+    const requeued = chosen.filter(({ queue }) => queue === FRAGILE || ctx.random.chance(REQUEUE_PROBABILITY))
+    const processed = chosen.filter((held) => !requeued.includes(held))
     state.held = state.held.filter((held) => !chosen.includes(held))
-    for (const { queue, delivery } of dealtWith) {
+    for (const { queue, delivery } of processed) {
       const name = `${queue}/${delivery.messageId}`
       if (state.done.has(name)) continue
       state.done.add(name)
       appendRecord(state.journal, ctx.disk, name)
     }
     syncJournal(state.journal, ctx.disk)
-    client.ack(state.broker, ctx, dealtWith.map(deliveryOf))
-    client.nack(state.broker, ctx, givenBack.map(deliveryOf), true)
+    client.ack(state.broker, ctx, processed.map(deliveryOf))
+    client.nack(state.broker, ctx, requeued.map(deliveryOf), true)
     if (state.held.length > 0) ctx.setTimer('work', [0, thinksMs])
   }
 
@@ -81,13 +81,13 @@ export function worker(
       return { broker: client.start(ctx), journal, done: new Set(records as readonly string[]), held: [], prefetch }
     },
     onMessage: (state, ctx, from, message) => {
-      if (client.isMessage(message)) hear(state, ctx, client.onMessage(state.broker, ctx, from, message))
+      if (client.isMessage(message)) onBrokerEvent(state, ctx, client.onMessage(state.broker, ctx, from, message))
     },
     onTimer: (state, ctx, timer) => {
       if (timer === 'work') work(state, ctx)
-      else hear(state, ctx, client.onTimer(state.broker, ctx, timer))
+      else onBrokerEvent(state, ctx, client.onTimer(state.broker, ctx, timer))
     },
-    onPeer: (state, ctx, peer, status) => hear(state, ctx, client.onPeer(state.broker, ctx, peer, status)),
+    onPeer: (state, ctx, peer, status) => onBrokerEvent(state, ctx, client.onPeer(state.broker, ctx, peer, status)),
   }
 }
 

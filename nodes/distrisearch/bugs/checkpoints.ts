@@ -1,6 +1,6 @@
 import type { SearchBug } from './bug.ts'
 
-/** What can go wrong with checkpoints. */
+/** Planted bugs in checkpoints. */
 export const checkpointBugs: readonly SearchBug[] = [
   {
     id: 'as-published-checkpoint',

@@ -5,8 +5,8 @@ import { type BugOption, findBug } from '../../planted-bug.ts'
 import { searchNode, type SearchNodeConfiguration } from '../node.ts'
 
 /**
- * In the order of their ids: holes of the design as it was first published, ways to fence off nobody, and what can go wrong
- * with the files of its hash table, which knows these bugs itself.
+ * Flaws in DistriSearch's original design, fencing bugs, and the DHT's file bugs, whose rules are applied to the
+ * storage. Sorted by id.
  */
 export const searchBugs: readonly SearchBug[] = [
   {

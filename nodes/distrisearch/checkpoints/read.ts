@@ -16,12 +16,12 @@ import type { CheckpointPart, Reading, Requester, Section } from '../state/state
 
 type PieceRequest = Extract<ReadCheckpoint, { readonly type: 'CHECKPOINT PIECE' }>
 
-/** Of each member, in one answer. */
+/** The maximum number of files per member in one reply. */
 const MOST_FILES = 100
 
 /**
- * A checkpoint is read as the ring is: a member may have missed a write, so files are those that enough members have between
- * them. A piece is the same everywhere, and one member after the other is asked for it.
+ * Reads from a checkpoint. A member may have missed writes, so file lists are merged from a quorum. Chunks are
+ * immutable, so replicas are tried one at a time.
  */
 export function readCheckpoint(node: SearchNode, asker: Requester, request: ReadCheckpoint): void {
   const { state, ctx, dht } = node
@@ -33,7 +33,7 @@ export function readCheckpoint(node: SearchNode, asker: Requester, request: Read
     return
   }
   const left = part.members.filter((member) => mayHold(part, member.id, request))
-  // What this node itself has need not be sent, and who is down keeps others waiting.
+  // Try this node first and suspected members last.
   const rankOf = (member: Member): number => (member.uri === ctx.self ? 0 : isDoubtful(dht, member) ? 2 : 1)
   left.sort((one, other) => rankOf(one) - rankOf(other))
   const reading: Reading = { id: state.nextId++, asker, request, part, answers: new Map(), left }
@@ -55,14 +55,14 @@ function askNext(node: SearchNode, reading: Reading): void {
     return
   }
   ctx.setTimer({ type: 'reading', id }, dht.options.requestTimeoutMs)
-  if (member.uri === ctx.self) takeIn(node, reading, member.id, ownPart(node, request))
+  if (member.uri === ctx.self) handleReply(node, reading, member.id, ownPart(node, request))
   else ctx.send(member.uri, { type: 'ReadPart', id, request })
 }
 
 const NO_PIECE: FileAnswer = { status: 404, message: 'the checkpoint has no such piece' }
 const TOO_FEW: FileAnswer = { status: 503, message: 'too few of the nodes that keep this checkpoint answer' }
 
-/** True where no acknowledged piece could have been missed. */
+/** Whether enough replicas have replied to be sure that the chunk does not exist. */
 function lacksPiece({ dht }: SearchNode, { request, part, answers }: Reading): boolean {
   return (
     request.type === 'CHECKPOINT PIECE' && coverOf(dht, true)(sectionOf(part, request).homes, new Set(answers.keys()))
@@ -81,18 +81,18 @@ export function onReadPart(node: SearchNode, from: NodeId, { id, request }: Read
 export function onPartRead(node: SearchNode, from: NodeId, { id, answer }: PartRead): void {
   const reading = node.state.checkpoints.readings.get(id)
   const member = reading?.part.members.find(({ uri }) => uri === from)
-  if (reading !== undefined && member !== undefined) takeIn(node, reading, member.id, answer)
+  if (reading !== undefined && member !== undefined) handleReply(node, reading, member.id, answer)
 }
 
-/** Whoever was asked last is silent. */
+/** Handles a timeout by trying the next member, if any. */
 export function onReadingTimer(node: SearchNode, id: number): void {
   const reading = node.state.checkpoints.readings.get(id)
   if (reading !== undefined) askNext(node, reading)
 }
 
-function takeIn(node: SearchNode, reading: Reading, member: string, answer: FileAnswer): void {
+function handleReply(node: SearchNode, reading: Reading, member: string, answer: FileAnswer): void {
   const { request, part, answers } = reading
-  // Who can't read all that it holds has nothing to say, as if it were down.
+  // A member that cannot read its part counts as down.
   if (answer.status !== 503) answers.set(member, answer)
   if (request.type === 'CHECKPOINT PIECE') {
     if (answer.status === 200) conclude(node, reading, answer)
@@ -109,7 +109,7 @@ function conclude({ state, ctx }: SearchNode, { id, asker }: Reading, answer: Fi
   ctx.send(asker.node, { type: 'Answer', id: asker.id, answer })
 }
 
-/** Of each file the latest version, up to where all have told what they hold. */
+/** Merges pages, keeping each file's latest version, up to the position that all pages cover. */
 function merged(answers: readonly FileAnswer[]): FileAnswer {
   const [next] = answers.flatMap((answer) => answer.next ?? []).sort(comparePositions)
   const latest = new Map<Position, FileVersion>()
@@ -123,27 +123,27 @@ function merged(answers: readonly FileAnswer[]): FileAnswer {
   return { status: 200, files, ...(next === undefined ? {} : { next }) }
 }
 
-/** What this node itself holds. */
+/** Reads from this node's part of a checkpoint. */
 function ownPart(node: SearchNode, request: ReadCheckpoint): FileAnswer {
   const { state, ctx, options } = node
   const { checkpoint } = request
   const part = state.checkpoints.parts.get(checkpoint)
   if (part === undefined) return { status: 503, message: 'this node keeps that checkpoint no longer' }
   ctx.setTimer({ type: 'checkpoint', id: checkpoint }, options.keepCheckpointsMs)
-  if (request.type === 'CHECKPOINT FILES') return filesBehind(node, part, request.after)
+  if (request.type === 'CHECKPOINT FILES') return filesAfter(node, part, request.after)
   const siblings = readAt(node, part, positionOf(pieceKey(request.upload, request.hash)))
   if (siblings === undefined) return DAMAGED
   const bytes = valuesOf(siblings).find((value) => value instanceof Uint8Array)
   return bytes === undefined ? NO_PIECE : { status: 200, bytes }
 }
 
-function filesBehind(node: SearchNode, part: CheckpointPart, after: Position | ''): FileAnswer {
+function filesAfter(node: SearchNode, part: CheckpointPart, after: Position | ''): FileAnswer {
   const { items, members } = part
   const positions = (part.files ??= [...items].flatMap(([at, { key }]) => (isFileKey(key) ? [at] : [])).sort())
   const first = positions.findIndex((position) => position > after)
   if (first < 0) return { status: 200, files: [] }
   const some = positions.slice(first, first + MOST_FILES).map((position) => items.get(position)!)
-  // All members answer at once.
+  // The members' replies are merged, so each gets a share of the size limit.
   const fit = fitting(some, node.dht.options.maxBytesPerMessage / members.length)
   const files: FileVersion[] = []
   for (const { key } of fit) {
@@ -158,7 +158,7 @@ function filesBehind(node: SearchNode, part: CheckpointPart, after: Position | '
 
 const DAMAGED: FileAnswer = { status: 503, message: 'this node has lost a value of the checkpoint' }
 
-/** Undefined where it is not as it was written. */
+/** Returns undefined if the item is corrupt. */
 function readAt({ dht }: SearchNode, { items }: CheckpointPart, position: Position): Siblings | undefined {
   const item = items.get(position)
   if (item === undefined) return NOTHING

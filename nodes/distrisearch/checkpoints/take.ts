@@ -11,32 +11,30 @@ import type { SearchNode } from '../state/search-node.ts'
 import type { CheckpointPart, Checkpoints, Requester, SearchContext, SearchNodeState } from '../state/state.ts'
 
 /**
- * A checkpoint is a consistent cut through all members of the ring, by Chandy and Lamport's algorithm: each records what it
- * holds when the first marker comes, and says nothing before it has sent markers itself. Two things are simpler here, and
- * one is harder, than in their paper:
+ * Takes a consistent snapshot of all members with Chandy and Lamport's algorithm. Each member records its items on the
+ * first marker, and sends its own markers before any other message. It differs from the paper in three ways:
  *
- * - What is on its way need not be recorded. Whoever gives something away keeps it until the other has it on its disk, so
- *   nothing that was acknowledged is ever only on its way.
- * - Recording copies nothing: items are replaced and never changed, and the files that they name stay for as long.
- * - Clients take no part, and may carry a cause from one node to another faster than a marker comes: so they are answered
- *   only once everyone has recorded. See `output-commit.ts`.
+ * - Messages in flight are not recorded. A sender keeps data until the receiver has it on disk, so an acknowledged
+ *   write is never only in flight.
+ * - Recording copies no data. Items are immutable, and their files are pinned.
+ * - Clients relay no markers but can carry causality between nodes, so responses are held until all members have
+ *   recorded. See `output-commit.ts`.
  *
- * A marker that is lost, as a stream broke or a node died, never comes again. Then not everyone says that it has recorded,
- * and the checkpoint fails. Members that are down from the start are left out, as clients are, where the others hold every
- * acknowledged write between them.
+ * Markers are not resent, so a broken stream or a crash fails the checkpoint. Members that are already down are treated
+ * like clients, provided that the rest hold every acknowledged write.
  */
 export function takeCheckpoint(node: SearchNode, asker: Requester): void {
   const { state, ctx, dht, rules } = node
   const { standing, history, identity } = state.storage
-  // While the ring changes, what belongs to one member may yet be at another, which need not be one.
+  // During a ring change, data may still be on a node that is no longer a member.
   if (standing !== 'member' || !isSettled(state.storage)) {
-    tell(node, asker, { status: 503, message: 'the ring is changing: try again in a moment' })
+    respond(node, asker, { status: 503, message: 'the ring is changing: try again in a moment' })
     return
   }
   const everyone = { members: [...history.members.values()], sections: sectionsOf(dht) }
   const members = everyone.members.filter((member) => member.id === identity.id || !isDoubtful(dht, member))
   if (!rules.holdAll(dht, everyone, new Set(members.map(({ id }) => id)))) {
-    tell(node, asker, { status: 503, message: 'too many nodes are down: the others do not hold all files' })
+    respond(node, asker, { status: 503, message: 'too many nodes are down: the others do not hold all files' })
     return
   }
   const checkpoint = state.nextId++
@@ -44,7 +42,7 @@ export function takeCheckpoint(node: SearchNode, asker: Requester): void {
   takePart(node, checkpoint, ctx.self, members)
 }
 
-/** From here on everything that this node says to a member comes behind the marker. */
+/** Records this node's items and sends markers, which precede all its later messages to members. */
 function takePart(node: SearchNode, checkpoint: number, initiator: NodeId, members: readonly Member[]): void {
   const { state, ctx, dht, options } = node
   const { recordings, known } = state.checkpoints
@@ -72,7 +70,7 @@ export function onMarker(node: SearchNode, from: NodeId, marker: Marker): void {
   const { checkpoint, initiator, view, members } = marker
   const { checkpoints, storage } = node.state
   if (!checkpoints.known.has(checkpoint)) {
-    // In another view things may have moved on: without this node's part the checkpoint fails.
+    // In a different view, keys may have moved. Ignoring the marker makes the checkpoint fail.
     if (view !== storage.history.view || !members.includes(storage.identity.id)) return
     const all = [...storage.history.members.values()]
     takePart(
@@ -86,14 +84,14 @@ export function onMarker(node: SearchNode, from: NodeId, marker: Marker): void {
   if (recording !== undefined) keepPart(node, checkpoint, recording)
 }
 
-/** A marker has come from everyone, so everyone has recorded. */
+/** Stores this node's part once all markers have arrived, which means that every member has recorded. */
 function keepPart(node: SearchNode, checkpoint: number, recording: Recording<never, CheckpointPart>): void {
   const { state, ctx, options } = node
   const { recordings, parts } = state.checkpoints
   recordings.delete(checkpoint)
   parts.set(checkpoint, recording.held)
   ctx.setTimer({ type: 'checkpoint', id: checkpoint }, options.keepCheckpointsMs)
-  sayUnsaid(state, ctx)
+  sendHeldBack(state, ctx)
   if (recording.initiator === ctx.self) onRecorded(node, ctx.self, { type: 'Recorded', checkpoint })
   else ctx.send(recording.initiator, { type: 'Recorded', checkpoint })
 }
@@ -107,24 +105,24 @@ export function onRecorded(node: SearchNode, from: NodeId, { checkpoint }: Recor
   state.checkpoints.begun.delete(checkpoint)
   state.tally.checkpoints++
   ctx.note('has taken a checkpoint', { checkpoint })
-  tell(node, begun.asker, { status: 200, checkpoint })
+  respond(node, begun.asker, { status: 200, checkpoint })
 }
 
-/** A marker or a word of a member is missing, and will not come any more. */
+/** Aborts a checkpoint whose markers or confirmations have not all arrived in time. */
 export function giveUpRecording(node: SearchNode, checkpoint: number): void {
   const { state, ctx } = node
   const { recordings, begun } = state.checkpoints
   if (recordings.delete(checkpoint)) {
-    sayUnsaid(state, ctx)
+    sendHeldBack(state, ctx)
     pinFiles(state)
   }
   const asker = begun.get(checkpoint)?.asker
   begun.delete(checkpoint)
   const message = 'a node did not answer, or the ring has changed: no checkpoint was taken; try again'
-  if (asker !== undefined) tell(node, asker, { status: 503, message })
+  if (asker !== undefined) respond(node, asker, { status: 503, message })
 }
 
-/** Nobody reads it any more. */
+/** Discards a checkpoint that is no longer being read. */
 export function forgetCheckpoint({ state }: SearchNode, checkpoint: number): void {
   state.checkpoints.parts.delete(checkpoint)
   pinFiles(state)
@@ -134,7 +132,7 @@ function pinFiles({ checkpoints, storage }: SearchNodeState): void {
   storage.files.arePinned = checkpoints.recordings.size + checkpoints.parts.size > 0
 }
 
-/** The context of a handler: while a checkpoint is recorded, what it says to others than members is kept back. */
+/** Wraps a handler's context to hold back messages to non-members while a checkpoint is being recorded. */
 export function committing(state: SearchNodeState, ctx: SearchContext): SearchContext {
   const { checkpoints, tally } = state
   if (checkpoints.recordings.size === 0) return ctx
@@ -150,11 +148,11 @@ function isOutsider({ recordings }: Checkpoints, to: NodeId): boolean {
   return [...recordings.values()].some(({ held }) => held.members.every(({ uri }) => uri !== to))
 }
 
-function sayUnsaid({ checkpoints }: SearchNodeState, ctx: SearchContext): void {
+function sendHeldBack({ checkpoints }: SearchNodeState, ctx: SearchContext): void {
   if (checkpoints.recordings.size > 0) return
   for (const { to, message } of checkpoints.unsaid.splice(0)) ctx.send(to, message)
 }
 
-function tell({ ctx }: SearchNode, asker: Requester, answer: FileAnswer): void {
+function respond({ ctx }: SearchNode, asker: Requester, answer: FileAnswer): void {
   ctx.send(asker.node, { type: 'Answer', id: asker.id, answer })
 }

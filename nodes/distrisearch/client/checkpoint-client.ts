@@ -4,13 +4,13 @@ import type { FileAnswer, FileRequest } from '../messages/requests.ts'
 import type { SearchNodeMessage } from '../state/state.ts'
 import { isWholeUpload, operationOf } from './operations.ts'
 
-/** The node that is to begin it. */
+/** A workload operation that starts a checkpoint on `node`. */
 export interface CheckpointInput {
   readonly action: 'checkpoint'
   readonly node: NodeId
 }
 
-/** What a checkpoint holds: files with the operations that uploaded them; and of which of them it lacks a piece. */
+/** A checkpoint's files, each with the id of its upload operation, and those whose content is incomplete. */
 export interface CheckpointOutput {
   readonly files: readonly (readonly [file: string, upload: number])[]
   readonly damaged: readonly string[]
@@ -25,7 +25,7 @@ export interface CheckpointOperation {
 interface CheckpointClientConfiguration {
   readonly servers: readonly NodeId[]
   readonly operations: readonly CheckpointOperation[]
-  /** How long one server may take over a step, and how long a checkpoint may take with all that is in it. */
+  /** The timeout for one request, and for taking and reading the whole checkpoint. */
   readonly serverTimeoutMs: Millis
   readonly timeToRetryMs: Millis
 }
@@ -33,15 +33,15 @@ interface CheckpointClientConfiguration {
 type ClientTimer = 'next' | 'retry' | 'give up'
 
 interface State {
-  /** Place of the next operation. */
+  /** The index of the next operation. */
   next: number
   current: CheckpointOperation | null
-  /** Of the last request: only its answer counts; 0 before the first. */
+  /** The id of the latest request, or 0 before the first. Other replies are ignored. */
   asked: number
   checkpoint: number | null
-  /** Up to where the files are listed; null: all are. */
+  /** The cursor of the file listing, or null once it is complete. */
   after: string | null
-  /** Those that are yet to be read, the first of them in part. */
+  /** The files still to download. `pieces` has the chunks of the first. */
   readonly left: FileVersion[]
   readonly pieces: Uint8Array[]
   readonly output: { readonly files: (readonly [string, number])[]; readonly damaged: string[] }
@@ -51,7 +51,7 @@ type Ctx = ClientContext<SearchNodeMessage, ClientTimer>
 
 const PAUSE_MS = 50
 
-/** An administrator: has checkpoints taken, and reads them through, whichever node answers. */
+/** A simulated administrator that takes checkpoints and reads them back through random nodes. */
 export function checkpointClient(
   client: CheckpointClientConfiguration,
 ): ClientMachine<State, SearchNodeMessage, ClientTimer> {
@@ -71,7 +71,7 @@ export function checkpointClient(
     onTimer: (state, ctx, timer) => {
       if (timer === 'next') begin(client, state, ctx)
       else if (state.current === null) return
-      else if (timer === 'retry') ask(client, state, ctx, state.current)
+      else if (timer === 'retry') sendRequest(client, state, ctx, state.current)
       else finish(client, state, ctx, () => ctx.history.fail(state.current!.id, 'no whole checkpoint in time'))
     },
   }
@@ -84,7 +84,7 @@ function nothingRead(): Pick<State, 'checkpoint' | 'after' | 'left' | 'pieces' |
 function awaitNext({ operations }: CheckpointClientConfiguration, { next }: State, ctx: Ctx): void {
   const operation = operations[next]
   if (operation === undefined) return
-  // Its own clock begins anew with each start: by that one it would wait again for all the time that has passed.
+  // Use the run's elapsed time, because a restart resets the client's own clock.
   ctx.setTimer('next', Math.max(0, operation.atMs - (ctx.history.elapsedMs?.() ?? ctx.now)))
 }
 
@@ -93,11 +93,16 @@ function begin(client: CheckpointClientConfiguration, state: State, ctx: Ctx): v
   Object.assign(state, nothingRead(), { current: operation, asked: 0 })
   ctx.history.invoke(operation.id, { ...operation.input })
   ctx.setTimer('give up', client.timeToRetryMs)
-  ask(client, state, ctx, operation)
+  sendRequest(client, state, ctx, operation)
 }
 
-function ask(client: CheckpointClientConfiguration, state: State, ctx: Ctx, { id, input }: CheckpointOperation): void {
-  // Each operation has luck of its own, so that taking another one away changes nothing here.
+function sendRequest(
+  client: CheckpointClientConfiguration,
+  state: State,
+  ctx: Ctx,
+  { id, input }: CheckpointOperation,
+): void {
+  // Each operation has its own random stream, so removing one does not affect the others.
   const server = state.asked === 0 ? input.node : ctx.random.named(`operation ${id}`).pick(client.servers)
   state.asked = ctx.random.named('requests').integer(1, 0xffffffff)
   ctx.send(server, { type: 'Request', id: state.asked, request: nextRequest(state) })
@@ -125,10 +130,10 @@ function onAnswer(
   } else takePiece(state, answer)
   if (state.after === null && state.left.length === 0) {
     finish(client, state, ctx, () => ctx.history.ok(operation.id, state.output))
-  } else ask(client, state, ctx, operation)
+  } else sendRequest(client, state, ctx, operation)
 }
 
-/** Of the first file that is left. */
+/** Adds a chunk to the current file, and verifies the file once it is complete. */
 function takePiece({ left, pieces, output }: State, { bytes }: FileAnswer): void {
   const { node, path, upload, content } = left[0]!
   if (bytes !== undefined) pieces.push(bytes)
@@ -140,8 +145,8 @@ function takePiece({ left, pieces, output }: State, { bytes }: FileAnswer): void
   pieces.length = 0
 }
 
-function finish(client: CheckpointClientConfiguration, state: State, ctx: Ctx, tell: () => void): void {
-  tell()
+function finish(client: CheckpointClientConfiguration, state: State, ctx: Ctx, recordOutcome: () => void): void {
+  recordOutcome()
   state.current = null
   ctx.cancelTimer('retry')
   ctx.cancelTimer('give up')

@@ -18,9 +18,9 @@ import {
 export interface SearchClientConfiguration {
   readonly servers: readonly NodeId[]
   readonly operations: readonly SearchOperation[]
-  /** How long one server may take over a step. */
+  /** The timeout for one request to one server. */
   readonly serverTimeoutMs: Millis
-  /** How long an operation may take. */
+  /** The timeout for a whole operation. */
   readonly timeToRetryMs: Millis
   readonly pauseMs?: Millis
 }
@@ -28,37 +28,37 @@ export interface SearchClientConfiguration {
 type ClientTimer = 'next' | 'retry' | 'give up'
 
 interface ClientState {
-  /** Place of the next operation in the workload. */
+  /** The index of the next operation in the workload. */
   next: number
-  /** What is added to a workload's time to make it a time of this incarnation. */
+  /** The offset from workload time to this incarnation's clock. */
   readonly shiftMs: Millis
   current: SearchOperation | null
-  /** An upload sends its pieces and then the file; a download asks for the file and then for its pieces. */
+  /** An upload sends its chunks and then the file record. A download fetches the record and then the chunks. */
   step: number
   attempts: number
-  /** True while the last attempt may take effect yet. */
+  /** Whether the last attempt may still take effect. */
   isOpen: boolean
   server: NodeId
-  /** Who was asked in this operation, and has said nothing since. */
+  /** The servers that were contacted in this operation and have not replied. */
   silent: readonly NodeId[]
   /** What the current operation uploads. */
   upload: { readonly content: FileContent; readonly pieces: readonly Uint8Array[] } | null
   file: FileVersion | null
   readonly pieces: Uint8Array[]
-  /** The upload of which a piece was not found. */
+  /** The id of the upload for which a chunk was not found. */
   missing: string
 }
 
 type Ctx = ClientContext<SearchNodeMessage, ClientTimer>
 
-/** Each attempt at a step has a number of its own. */
+/** Request ids encode the operation, the step and the attempt. */
 const ATTEMPTS = 64
 const STEPS = 16
 const PAUSE_MS = 50
-/** A client that has fallen behind by so much leaves out what was due, so that the run can come to rest. */
+/** Operations that are later than this are skipped, so that the system can settle before the run ends. */
 const LATE_MS = 2_500
 
-/** A client: does its operations one after the other, each step at any node, and tries another one where it must. */
+/** A client that runs its operations sequentially. Each step goes to a random node and is retried on another. */
 export function searchClient(
   client: SearchClientConfiguration,
 ): ClientMachine<ClientState, SearchNodeMessage, ClientTimer> {
@@ -66,17 +66,17 @@ export function searchClient(
     start: (ctx) => start(client, ctx),
     onMessage: (state, ctx, from, message) => {
       state.silent = state.silent.filter((server) => server !== from)
-      if (message.type === 'Answer') hear(client, state, ctx, message.id, message.answer)
+      if (message.type === 'Answer') onResponse(client, state, ctx, message.id, message.answer)
       else if (message.type === 'storage/Answer') {
         const { id, answer } = message.message as { id: number; answer: { status: FileAnswer['status'] } }
-        hear(client, state, ctx, id, { status: answer.status })
+        onResponse(client, state, ctx, id, { status: answer.status })
       }
     },
     onTimer: (state, ctx, timer) => {
       if (timer === 'next') begin(client, state, ctx)
       else if (state.current === null) return
       else if (timer === 'give up') giveUp(client, state, ctx, state.current)
-      else if (mayRepeat(state, state.current.input)) ask(client, state, ctx, state.current)
+      else if (mayRepeat(state, state.current.input)) sendRequest(client, state, ctx, state.current)
     },
     onPeer: (state, ctx, peer, status) => {
       if (status === 'down' && state.current !== null && state.server === peer) {
@@ -88,7 +88,7 @@ export function searchClient(
 
 function start(client: SearchClientConfiguration, ctx: Ctx): ClientState {
   const { operations } = client
-  // Behind the last that was begun: what was left out before it stays left out.
+  // Resume after the last operation that was started, so that skipped operations stay skipped.
   let next = operations.length
   while (next > 0 && !ctx.history.begun(operations[next - 1]!.id)) next--
   const shiftMs = next > 0 && next < operations.length ? -operations[next]!.atMs : 0
@@ -129,16 +129,21 @@ function begin(client: SearchClientConfiguration, state: ClientState, ctx: Ctx):
   state.pieces.length = 0
   ctx.history.invoke(operation.id, operation.input)
   ctx.setTimer('give up', client.timeToRetryMs)
-  ask(client, state, ctx, operation)
+  sendRequest(client, state, ctx, operation)
 }
 
-/** A version that is numbered where it arrives would be another one if it arrived twice. */
+/** Whether a retry is safe. A write without its own revision number would create a second version. */
 function mayRepeat({ step, isOpen, upload }: ClientState, input: SearchInput): boolean {
   const isPiece = upload !== null && step < upload.pieces.length
   return !isOpen || isPiece || !('isNumbered' in input) || input.isNumbered
 }
 
-function ask(client: SearchClientConfiguration, state: ClientState, ctx: Ctx, operation: SearchOperation): void {
+function sendRequest(
+  client: SearchClientConfiguration,
+  state: ClientState,
+  ctx: Ctx,
+  operation: SearchOperation,
+): void {
   const { input } = operation
   const id = (operation.id * STEPS + state.step) * ATTEMPTS + Math.min(state.attempts, ATTEMPTS - 1)
   state.server = serverFor(client, state, ctx, operation)
@@ -155,8 +160,8 @@ function ask(client: SearchClientConfiguration, state: ClientState, ctx: Ctx, op
 }
 
 /**
- * Each operation has luck of its own, so that taking another one away changes nothing here. Silent nodes are passed
- * over: to wait for one at several steps would use up the operation's time.
+ * Picks a server, avoiding silent ones so that they do not use up the operation's time. Each operation has its own
+ * random stream, so removing one does not affect the others.
  */
 function serverFor(
   { servers }: SearchClientConfiguration,
@@ -169,8 +174,8 @@ function serverFor(
   const random = ctx.random.named(`operation ${id}`)
   const drawn = random.pick(others.length === 0 ? servers : others)
   if (!silent.includes(drawn)) return drawn
-  const hopeful = others.filter((other) => !silent.includes(other))
-  return hopeful.length === 0 ? drawn : random.pick(hopeful)
+  const responsive = others.filter((other) => !silent.includes(other))
+  return responsive.length === 0 ? drawn : random.pick(responsive)
 }
 
 type FileInput = Exclude<SearchInput, { readonly node: NodeId }>
@@ -191,7 +196,13 @@ function requestFor({ step, upload: own, file, pieces }: ClientState, id: number
   return { type: 'STORE FILE', file: { ...name, upload, content, ...(input.isNumbered ? { revision: id + 1 } : {}) } }
 }
 
-function hear(client: SearchClientConfiguration, state: ClientState, ctx: Ctx, id: number, answer: FileAnswer): void {
+function onResponse(
+  client: SearchClientConfiguration,
+  state: ClientState,
+  ctx: Ctx,
+  id: number,
+  answer: FileAnswer,
+): void {
   const { current, step } = state
   if (current === null || Math.floor(id / ATTEMPTS) !== current.id * STEPS + step) return
   if (answer.status === 503) {
@@ -203,10 +214,10 @@ function hear(client: SearchClientConfiguration, state: ClientState, ctx: Ctx, i
   if (output === 'goes on') {
     state.step++
     state.attempts = 0
-    ask(client, state, ctx, current)
+    sendRequest(client, state, ctx, current)
     return
   }
-  // Refused for what has come of its upload, while an earlier attempt may take effect yet.
+  // The upload was rejected as abandoned, but an earlier attempt may still take effect.
   const isOpen = answer.status === 409 && answer.file === undefined && state.attempts > 1
   if (output === undefined && isOpen) ctx.history.info(current.id, answer.message)
   else if (output === undefined) ctx.history.fail(current.id, answer.message)
@@ -214,7 +225,7 @@ function hear(client: SearchClientConfiguration, state: ClientState, ctx: Ctx, i
   finish(client, state, ctx)
 }
 
-/** What the operation has come to with this answer; undefined where it failed. */
+/** Returns the operation's output, `goes on` if it has more steps, or undefined if it failed. */
 function outputOf(state: ClientState, { input }: SearchOperation, answer: FileAnswer): object | 'goes on' | undefined {
   const { status } = answer
   switch (input.action) {
@@ -243,7 +254,7 @@ function downloaded(state: ClientState, { status, file, bytes }: FileAnswer): ob
   const upload = operationOf(state.file.upload)
   if (bytes === undefined) {
     if (state.missing === state.file.upload) return { upload, isWhole: false }
-    // It may have been replaced meanwhile: then there is a later one.
+    // The file may have been replaced in the meantime, so look it up again.
     state.missing = state.file.upload
     state.file = null
     state.pieces.length = 0
@@ -254,7 +265,7 @@ function downloaded(state: ClientState, { status, file, bytes }: FileAnswer): ob
   return { upload, isWhole: isWholeUpload(upload, state.pieces) }
 }
 
-/** What only reads tells nobody anything; any other request may yet take effect. */
+/** Ends an operation that timed out. A read fails, but any other operation may still take effect. */
 function giveUp(client: SearchClientConfiguration, state: ClientState, ctx: Ctx, { id, input }: SearchOperation): void {
   const isReading = input.action === 'search' || input.action === 'download'
   if (isReading) ctx.history.fail(id, 'no answer in time')

@@ -2,22 +2,22 @@ import type { Millis, NodeId } from '../../../sim/machine/machine.ts'
 import { isSameValue } from '../../versions/siblings.ts'
 import { type FileContent, type FileName, sha256Of } from '../files/version.ts'
 
-/** What the workload asks for. The number of a version is that of its operation, or the node's to give. */
+/** A workload operation. With `isNumbered`, the revision comes from the operation id; otherwise the node assigns it. */
 export type SearchInput =
   | { readonly action: 'upload' | 'delete'; readonly file: string; readonly isNumbered: boolean }
   | { readonly action: 'download'; readonly file: string }
   | { readonly action: 'search'; readonly isThorough: boolean }
-  /** Of one node: that it join, or leave. */
+  /** Tells a node to join or leave the ring. */
   | { readonly action: 'join' | 'leave'; readonly node: NodeId }
 
 export interface SearchOperation {
   readonly id: number
-  /** Not before this time of the workload. */
+  /** The earliest start time, relative to the start of the workload. */
   readonly atMs: Millis
   readonly input: SearchInput
 }
 
-/** In the text of every file. */
+/** A word that occurs in every generated file. */
 export const COMMON_WORD = 'petrel'
 
 /** `c1/birch.txt` is the file `birch.txt` of c1. */
@@ -35,10 +35,10 @@ export function operationOf(upload: string): number {
 }
 
 const MOST_PIECES = 3
-/** More than all else that is kept of a file. */
+/** Larger than a file's metadata record. */
 export const PIECE_BYTES = 800
 
-/** What an operation uploads follows from its number, so that whoever downloads it knows what it should be. */
+/** Derives an upload's chunks from its operation id, so that any client can verify a download. */
 export function piecesOf(operation: number): readonly Uint8Array[] {
   return Array.from({ length: 1 + (operation % MOST_PIECES) }, (_, piece) => {
     const bytes = new Uint8Array(PIECE_BYTES)
@@ -61,7 +61,7 @@ export function contentOf(operation: number, pieces: readonly Uint8Array[]): Fil
   }
 }
 
-/** True where the bytes are all that the operation uploaded. */
+/** Whether these chunks are exactly what the operation uploaded. */
 export function isWholeUpload(operation: number, pieces: readonly Uint8Array[]): boolean {
   const uploaded = piecesOf(operation)
   return pieces.length === uploaded.length && pieces.every((piece, place) => isSameValue(piece, uploaded[place]!))

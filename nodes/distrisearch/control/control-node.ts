@@ -7,22 +7,22 @@ import type { RaftState, RaftTimer } from '../../raft/state/state.ts'
 import { type Registry, registry } from './registry.ts'
 
 export interface ControlConfiguration extends Partial<RaftOptions> {
-  /** The nodes that keep the registry: five to seven at most, however many nodes there are. */
+  /** The nodes that replicate the registry with Raft. Use at most five to seven, whatever the cluster's size. */
   readonly voters: readonly NodeId[]
   readonly serverTimeoutMs?: Millis
   readonly timeToRetryMs?: Millis
 }
 
 export interface ControlState {
-  /** Null where this node is no voter, or is one no more, as its disk was lost with what it had promised. */
+  /** Null if this node is not a voter, or has lost its disk and so must not vote again. */
   readonly server: RaftState<Registry> | null
   readonly agent: AgentState
 }
 
-/** What clients are told, and what their own node asks them. */
+/** The message types for the Raft client. All others go to the Raft server. */
 const FOR_AGENT: ReadonlySet<string> = new Set(['Ask', 'ClientReply', 'StatusReply'])
 
-/** Asks the registry for its node, and on a voter keeps it with the others. */
+/** The control plane of a node: a registry client and, on voters, a Raft server. */
 export function controlNode(
   configuration: ControlConfiguration,
 ): Machine<ControlState, RaftMessage, RaftTimer | AgentTimer> {

@@ -7,30 +7,30 @@ export const STATUSES = ['HEALTHY', 'DEGRADED', 'DOWN'] as const
 export type ServiceStatus = (typeof STATUSES)[number]
 
 export interface Service {
-  /** Counts the starts of the node: who was there before it speaks for it no more. */
+  /** The node's start count. Registrations from earlier starts are rejected. */
   readonly epoch: number
   readonly status: ServiceStatus
-  /** Since when it has been up, or down, by the registry's clock; and how long it was both before. */
+  /** When the current up or down period began, in registry time. `upMs` and `downMs` total the earlier periods. */
   readonly sinceMs: Millis
   readonly upMs: Millis
   readonly downMs: Millis
   readonly failures: number
 }
 
-/** Who is there, and who looks after them: replicated by Raft. */
+/** The registry of nodes and their status, replicated by Raft. */
 export interface Registry {
-  /** Higher with each coordinator: what an earlier one still says is refused by it. */
+  /** The fencing token. It increases with each coordinator, and reports with an older one are rejected. */
   token: number
-  /** For how long there have been coordinators: only they move it on, so a time that nobody watched counts for nothing. */
+  /** Registry time. Only coordinators advance it, so periods without one do not count. */
   clockMs: Millis
   readonly services: Map<NodeId, Service>
 }
 
 export type RegistryCommand =
-  /** Answers the token of a new coordinator. */
+  /** Issues a fencing token to a new coordinator. */
   | { readonly action: 'lead' }
   | { readonly action: 'register'; readonly node: NodeId; readonly epoch: number; readonly atMs: Millis }
-  /** By the coordinator: since when the node is so; null: it has left. */
+  /** The coordinator's report of a node's status since `atMs`. Null means that it has left. */
   | {
       readonly action: 'report'
       readonly token: number
@@ -38,10 +38,10 @@ export type RegistryCommand =
       readonly status: ServiceStatus | null
       readonly atMs: Millis
     }
-  /** By the coordinator: so late it is, though nothing has happened. */
+  /** Advances registry time when there is nothing else to report. */
   | { readonly action: 'tick'; readonly token: number; readonly atMs: Millis }
 
-/** Every command answers a token, or whether it was done. */
+/** The registry's state machine. `lead` returns a token, and other commands return whether they were accepted. */
 export const registry: StateMachine<Registry, RegistryCommand> = {
   empty: () => ({ token: 0, clockMs: 0, services: new Map() }),
   apply: (data, command) => {
@@ -71,7 +71,7 @@ export const registry: StateMachine<Registry, RegistryCommand> = {
 
 type Condition = Omit<Service, 'epoch'>
 
-/** A node that is suspected is still up. */
+/** Applies a status change to the uptime totals. DEGRADED counts as up. */
 function changed(service: Condition, status: ServiceStatus, atMs: Millis): Condition {
   const wasDown = service.status === 'DOWN'
   const isDown = status === 'DOWN'

@@ -1,6 +1,6 @@
 import type { FileName } from './version.ts'
 
-/** Of a node, with all below it; all of the node's where the path is empty. */
+/** A folder on a node, including its subfolders. An empty path means all of the node's files. */
 export type Folder = FileName
 
 export function isInAny(folders: readonly Folder[], { node, path }: FileName): boolean {

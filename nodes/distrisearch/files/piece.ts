@@ -1,16 +1,16 @@
 const PIECE = 'piece/'
 
-/** Names a piece of an upload by its content. Pieces of other uploads are others, so that each can go with its file. */
+/** The storage key of a chunk. Chunks are not shared between uploads, so they can be deleted with their file. */
 export function pieceKey(upload: string, hash: string): string {
   return `${PIECE}${upload}/${hash}`
 }
 
-/** Undefined where the key is that of something else. */
+/** Returns the upload id in a chunk's key, or undefined for any other key. */
 export function uploadOfPiece(key: string): string | undefined {
   return key.startsWith(PIECE) ? key.slice(PIECE.length, key.lastIndexOf('/')) : undefined
 }
 
-/** Where it stands that an upload was given up, so that its file comes too late. */
+/** The key that marks an upload as abandoned, so that its file is rejected. */
 export function abandonedKey(upload: string): string {
   return `abandoned/${upload}`
 }

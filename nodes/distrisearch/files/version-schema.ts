@@ -19,5 +19,5 @@ const content = z.strictObject({
 
 export const versionFields = { ...fileName, upload: uploadSchema, content: content.nullable() }
 
-/** A version as it is kept, and as it is shown. */
+/** A file version, as stored and as returned to clients. */
 export const versionSchema = z.strictObject({ ...versionFields, revision: revisionSchema })

@@ -3,47 +3,47 @@ import { sha256 } from '@noble/hashes/sha2.js'
 import { remembered } from '../../remembered.ts'
 import { versionSchema } from './version-schema.ts'
 
-/** Whose file it is, and where it lies there. */
+/** Identifies a file by its source node and its path there. */
 export interface FileName {
   readonly node: string
   readonly path: string
 }
 
 /**
- * What the system keeps for itself lies beside the files, and is replicated as they are; no search finds it. No
- * computer's name begins so.
+ * Whether a name belongs to a system record. These are replicated like files but hidden from searches. No host name
+ * starts with a dot.
  */
 export function isOfSystem({ node }: Pick<FileName, 'node'>): boolean {
   return node.startsWith('.')
 }
 
 export interface FileContent {
-  /** What people filter by, such as `pdf`. */
+  /** The file type used by filters, such as `pdf`. */
   readonly type: string
   readonly sizeBytes: number
   readonly modifiedMs: number
-  /** SHA-256 of all of it, and of each of its pieces in their order, in hexadecimal digits. */
+  /** The hex SHA-256 of the whole file. `pieces` has those of its chunks, in order. */
   readonly hash: string
   readonly pieces: readonly string[]
-  /** Of each piece but the last, which may be shorter. */
+  /** The chunk size. The last chunk may be shorter. */
   readonly pieceBytes: number
-  /** The words to find it by. */
+  /** The extracted text to index. */
   readonly text: string
 }
 
-/** What is known of a file at one time: never changed, a later one takes its place. */
+/** An immutable version of a file. */
 export interface FileVersion extends FileName {
-  /** Higher than that of every version its writer knew: a logical clock, as wall clocks lose writes. */
+  /** Higher than any revision that the writer had seen. Ordering by wall clock would lose writes. */
   readonly revision: number
-  /** Names this upload, and no other; its pieces lie under it. */
+  /** The unique upload id, under which the chunks are stored. */
   readonly upload: string
-  /** Null: the file was deleted. That is remembered, so that no late copy brings it back. */
+  /** Null for a tombstone, which stops a stale copy from resurrecting the file. */
   readonly content: FileContent | null
 }
 
 export type VersionName = Pick<FileVersion, 'revision' | 'upload'>
 
-/** With its length in front, so that no two pairs run together. */
+/** A file's storage key. The length prefix keeps different node and path pairs from colliding. */
 export function fileKey({ node, path }: FileName): string {
   return `file/${node.length}:${node}${path}`
 }
@@ -56,7 +56,7 @@ export function sha256Of(bytes: Uint8Array): string {
   return bytesToHex(sha256(bytes))
 }
 
-/** True where the one takes the place of the other: all nodes agree, also on writers that knew nothing of each other. */
+/** Whether `one` supersedes `other`. The upload id breaks ties, so all nodes agree on concurrent writes. */
 export function isLater(one: VersionName, other: VersionName): boolean {
   return one.revision === other.revision ? one.upload > other.upload : one.revision > other.revision
 }
@@ -65,14 +65,14 @@ export function encodeVersion(version: FileVersion): string {
   return JSON.stringify(version)
 }
 
-/** The latest of the values that are kept of a file; undefined where there is none. */
+/** Returns the latest version among a key's values, if any. */
 export function latestOf(values: readonly unknown[]): FileVersion | undefined {
   let latest: FileVersion | undefined
   for (const version of versionsIn(values)) if (latest === undefined || isLater(version, latest)) latest = version
   return latest
 }
 
-/** What is no version counts for nothing. */
+/** Parses file versions, skipping invalid values. */
 export function versionsIn(values: readonly unknown[]): readonly FileVersion[] {
   return values.flatMap((value) => (typeof value === 'string' ? (versionIn(value) ?? []) : []))
 }

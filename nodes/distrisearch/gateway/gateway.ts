@@ -4,19 +4,19 @@ import type { FileAnswer, FileRequest, NodeHealth, ShownNode } from '../messages
 import { SUBSCRIPTION_MS } from '../roster/events.ts'
 
 export interface GatewayConfiguration {
-  /** Nodes that are known to all; it hears of the others from them. */
+  /** The nodes from which the gateway discovers the others. */
   readonly seeds: readonly NodeId[]
-  /** How often it asks who is there. */
+  /** The interval between refreshes of the node list. */
   readonly rosterEveryMs?: Millis
-  /** A node that takes longer is done without: the next one is asked. */
+  /** How long to wait for one node before trying the next. */
   readonly patienceMs?: Millis
-  /** How long a request may take, whoever answers. */
+  /** The timeout of the whole request, including retries. */
   readonly requestTimeoutMs?: Millis
 }
 
-interface Errand {
+interface PendingRequest {
   readonly asker: NodeId
-  /** As the asker numbered it. */
+  /** The client's request id. */
   readonly id: number
   readonly request: FileRequest
   readonly untilMs: Millis
@@ -25,15 +25,15 @@ interface Errand {
 
 export interface GatewayState {
   nodes: readonly NodeId[]
-  /** To whom no connection leads. */
+  /** The nodes whose connection is down. */
   readonly severed: Set<NodeId>
-  readonly errands: Map<number, Errand>
+  readonly errands: Map<number, PendingRequest>
   nextId: number
-  /** Of its own question who is there. */
+  /** The id of the latest request for the node list. */
   rosterId: number
-  /** Counts requests, so that all nodes get their share. */
+  /** The round-robin counter. */
   turn: number
-  /** Peers in its process that want to hear of events, and until when. */
+  /** The in-process event subscribers, with their expiry times. */
   readonly subscribers: Map<NodeId, Millis>
 }
 
@@ -42,8 +42,8 @@ type Ctx = Context<SearchMessage, GatewayTimer>
 type Gateway = Required<GatewayConfiguration>
 
 /**
- * Takes requests of clients and has nodes carry them out, in turn; it keeps nothing itself. Where a node is gone, or
- * silent, the next one is asked: so requests must be such as may be carried out twice.
+ * A stateless gateway that distributes client requests round-robin. It retries on another node after a failure or
+ * timeout, so requests must be idempotent.
  */
 export function searchGateway(configuration: GatewayConfiguration): Machine<GatewayState, SearchMessage, GatewayTimer> {
   const gateway: Gateway = { rosterEveryMs: 1_000, patienceMs: 3_000, requestTimeoutMs: 20_000, ...configuration }
@@ -64,15 +64,15 @@ export function searchGateway(configuration: GatewayConfiguration): Machine<Gate
     },
     onMessage: (state, ctx, from, message) => onMessage(gateway, state, ctx, from, message),
     onTimer: (state, ctx, timer) => {
-      if (timer === 'roster') askWhoIsThere(gateway, state, ctx)
-      else passOn(gateway, state, ctx, timer.id)
+      if (timer === 'roster') requestRoster(gateway, state, ctx)
+      else forward(gateway, state, ctx, timer.id)
     },
     onPeer: (state, ctx, peer, status) => {
       if (status === 'up') state.severed.delete(peer)
       else state.severed.add(peer)
       if (status === 'up') return
       for (const [id, { asked }] of Array.from(state.errands)) {
-        if (asked.at(-1) === peer) passOn(gateway, state, ctx, id)
+        if (asked.at(-1) === peer) forward(gateway, state, ctx, id)
       }
     },
   }
@@ -86,9 +86,15 @@ function onMessage(gateway: Gateway, state: GatewayState, ctx: Ctx, from: NodeId
         ctx.send(from, { type: 'Answer', id, answer: { status: 200, health: healthOf(gateway, state) } })
         break
       }
-      const errand: Errand = { asker: from, id, request, untilMs: ctx.now + gateway.requestTimeoutMs, asked: [] }
-      state.errands.set(state.nextId, errand)
-      passOn(gateway, state, ctx, state.nextId++)
+      const pending: PendingRequest = {
+        asker: from,
+        id,
+        request,
+        untilMs: ctx.now + gateway.requestTimeoutMs,
+        asked: [],
+      }
+      state.errands.set(state.nextId, pending)
+      forward(gateway, state, ctx, state.nextId++)
       break
     }
     case 'Answer':
@@ -107,24 +113,24 @@ function onMessage(gateway: Gateway, state: GatewayState, ctx: Ctx, from: NodeId
   }
 }
 
-/** What it needs is somebody to ask. */
+/** The gateway is healthy once it has a node list. */
 function healthOf({ seeds }: Gateway, { nodes }: GatewayState): NodeHealth {
   const problem = nodes === seeds ? 'the gateway knows no nodes yet' : null
   return { problem, files: 0, bytes: 0, filesLackingCopies: 0 }
 }
 
-/** To the next node that was not asked yet; where all were, it begins with them again as long as there is time. */
-function passOn(gateway: Gateway, state: GatewayState, ctx: Ctx, id: number): void {
-  const errand = state.errands.get(id)
-  if (errand === undefined) return
-  const { asked, request, untilMs } = errand
+/** Forwards a request to an untried node. Once all have been tried, it starts over until the deadline. */
+function forward(gateway: Gateway, state: GatewayState, ctx: Ctx, id: number): void {
+  const pending = state.errands.get(id)
+  if (pending === undefined) return
+  const { asked, request, untilMs } = pending
   if (ctx.now >= untilMs) {
     answer(state, ctx, id, { status: 503, message: 'no node has answered in time', mayTakeEffect: true })
     return
   }
-  const able = state.nodes.filter((node) => !state.severed.has(node))
-  const left = able.filter((node) => !asked.includes(node))
-  const choice = left.length > 0 ? left : able.length > 0 ? able : state.nodes
+  const reachable = state.nodes.filter((node) => !state.severed.has(node))
+  const left = reachable.filter((node) => !asked.includes(node))
+  const choice = left.length > 0 ? left : reachable.length > 0 ? reachable : state.nodes
   const to = choice[state.turn++ % choice.length]
   if (to !== undefined) {
     asked.push(to)
@@ -138,14 +144,14 @@ function onAnswer(state: GatewayState, ctx: Ctx, id: number, given: FileAnswer):
 }
 
 function answer(state: GatewayState, ctx: Ctx, id: number, given: FileAnswer): void {
-  const errand = state.errands.get(id)!
+  const pending = state.errands.get(id)!
   state.errands.delete(id)
   ctx.cancelTimer({ type: 'errand', id })
-  ctx.send(errand.asker, { type: 'Answer', id: errand.id, answer: given })
+  ctx.send(pending.asker, { type: 'Answer', id: pending.id, answer: given })
 }
 
-/** Another one each time, as one may be down. */
-function askWhoIsThere({ rosterEveryMs }: Gateway, state: GatewayState, ctx: Ctx): void {
+/** Requests the node list from a different node each time, in case one is down. */
+function requestRoster({ rosterEveryMs }: Gateway, state: GatewayState, ctx: Ctx): void {
   const { nodes } = state
   state.rosterId = state.nextId++
   const to = nodes[state.turn++ % nodes.length]
@@ -161,7 +167,7 @@ function learn({ seeds }: Gateway, state: GatewayState, ctx: Ctx, shown: readonl
   state.nodes = nodes
 }
 
-/** One node is enough: it hears from the others what happens there. */
+/** Subscribing to one node is enough, because it relays the others' events. */
 function subscribe(state: GatewayState, ctx: Ctx): void {
   const to = state.nodes.find((node) => !state.severed.has(node))
   if (to !== undefined) ctx.send(to, { type: 'Subscribe' })

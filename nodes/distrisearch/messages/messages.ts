@@ -3,13 +3,13 @@ import type { Position } from '../../ring/ring.ts'
 import type { Service } from '../control/registry.ts'
 import type { FileAnswer, FileRequest, FoundFile, Holding, ReadCheckpoint, Search, SearchEvent } from './requests.ts'
 
-/** From behind the first position up to and with the second; all of the ring where they are the same. */
+/** The ring interval (after, upTo], which is the whole ring if the ends are equal. */
 export type Arc = readonly [after: Position, upTo: Position]
 
-/** Look in these arcs. As all that is said of contents it is said in a view, to a member. */
+/** Asks a member to search these arcs. Like storage requests, it is valid only for one view and member id. */
 export interface Look {
   readonly type: 'Look'
-  /** Of the search, and of this part of it. */
+  /** The ids of the search and of this sub-request. */
   readonly id: number
   readonly part: number
   readonly view: string
@@ -24,11 +24,11 @@ export interface Seen {
   readonly part: number
   readonly view: string
   readonly hits: readonly FoundFile[]
-  /** False while this member has not taken in all that it holds: others must answer for it, if they can. */
+  /** False if this member's results may be incomplete, so that other replicas must be asked. */
   readonly isWhole: boolean
 }
 
-/** From the coordinator: who is there, and what each holds. The token tells it from those before it. */
+/** The coordinator's broadcast of all nodes' status and storage use, with its fencing token. */
 export interface RosterMessage {
   readonly type: 'Roster'
   readonly token: number
@@ -37,13 +37,13 @@ export interface RosterMessage {
   readonly holdings: ReadonlyMap<NodeId, Holding>
 }
 
-/** What a node is called, and what it holds of files: in answer to its coordinator. */
+/** A node's name and storage use, sent in reply to a Roster. */
 export interface HoldingMessage {
   readonly type: 'Holding'
   readonly holding: Holding
 }
 
-/** Whoever says so hears of events for some seconds: a node of those that begin there, a peer in its process of all. */
+/** Subscribes to events for a limited time. Members get the receiver's own events, and others get all events. */
 export interface Subscribe {
   readonly type: 'Subscribe'
 }
@@ -53,15 +53,15 @@ export interface Happened {
   readonly event: SearchEvent
 }
 
-/** To oneself: the token is durable. */
+/** Sent to self once the fencing token is durable. */
 export interface Heeded {
   readonly type: 'Heeded'
   readonly token: number
 }
 
 /**
- * Of Chandy and Lamport's algorithm: all that was said on this stream before it belongs to the checkpoint, and nothing that
- * comes behind it. The checkpoint is one of these members, in this view.
+ * A Chandy-Lamport marker, which separates the messages before the checkpoint from those after it. It also lists the
+ * checkpoint's view and members.
  */
 export interface Marker {
   readonly type: 'Marker'
@@ -71,13 +71,13 @@ export interface Marker {
   readonly members: readonly string[]
 }
 
-/** To the initiator: a marker has come from everyone, and this member keeps its part until it has been read. */
+/** Tells the initiator that this member has received all markers and stored its part. */
 export interface Recorded {
   readonly type: 'Recorded'
   readonly checkpoint: number
 }
 
-/** To another that took part: what of this does it hold? */
+/** Requests data from another member's part of a checkpoint. */
 export interface ReadPart {
   readonly type: 'ReadPart'
   readonly id: number

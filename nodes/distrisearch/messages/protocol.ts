@@ -7,7 +7,7 @@ import { registry, registrySchemas } from '../control/registry.ts'
 import type { SearchMessage } from './messages.ts'
 import { searchSchemas as schemas } from './schemas.ts'
 
-/** What nodes of DistriSearch say themselves, and what their parts say. */
+/** The DistriSearch protocol, including the messages of its embedded DHT and Raft. */
 export function distriSearchProtocol(contents: Transport = 'stream', gossip: Transport = 'datagram'): Protocol {
   return {
     ...protocol<SearchMessage>({
@@ -15,11 +15,11 @@ export function distriSearchProtocol(contents: Transport = 'stream', gossip: Tra
       Seen: { transport: contents, schema: schemas.Seen, identity: ({ id, part }) => mix(mix(id, part), 2) },
       Roster: { transport: contents, schema: schemas.Roster, identity: ({ token }) => mix(token, 5) },
       Holding: { transport: contents, schema: schemas.Holding },
-      // Gateways are no members, and ask as clients do.
+      // Open, because gateways are not members.
       Subscribe: { transport: contents, schema: schemas.Subscribe, open: true },
       Happened: { transport: contents, schema: schemas.Happened },
       Heeded: { transport: 'local', schema: schemas.Heeded },
-      // As contents, which they must not overtake: a checkpoint is one only where these go by stream.
+      // Markers must stay in order with storage messages, so checkpoints are consistent only over streams.
       Marker: { transport: contents, schema: schemas.Marker },
       Recorded: { transport: contents, schema: schemas.Recorded },
       ReadPart: { transport: 'stream', schema: schemas.ReadPart },

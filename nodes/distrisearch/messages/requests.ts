@@ -10,10 +10,10 @@ export type Consistency = (typeof CONSISTENCY_LEVELS)[number]
 
 export interface Search {
   readonly type: 'SEARCH'
-  /** As the full-text index takes them: words, `"a phrase"`, `prefix*`. */
+  /** The full-text query: words, `"a phrase"` or `prefix*`. */
   readonly words: string
   readonly types?: readonly string[]
-  /** The files of these uploads, whatever their words are. */
+  /** Finds the files with these upload ids instead of matching words. */
   readonly uploads?: readonly string[]
   /** Lists files and system records in key order instead of matching words. */
   readonly list?: { readonly keyPrefix: string; readonly afterKey: string }
@@ -21,7 +21,7 @@ export interface Search {
   readonly folder?: string
   /** The same folder in another Unicode normalization form. */
   readonly folderAlias?: string
-  /** Only what lies in one of these: for those who may not read all. */
+  /** Restricts results to these folders, for callers who may not read everything. */
   readonly within?: readonly Folder[]
   readonly minimumBytes?: number
   readonly maximumBytes?: number
@@ -29,43 +29,43 @@ export interface Search {
   readonly modifiedUntilMs?: number
   readonly limit: number
   /**
-   * True where every acknowledged change must be seen: then so many replicas are asked as a read needs, and each hit is
-   * looked up. Otherwise one replica is enough, which may be behind for a moment.
+   * Guarantees that every acknowledged change is seen, by querying a read quorum and verifying uncertain hits.
+   * Otherwise one replica is enough, which may be briefly stale.
    */
   readonly isThorough?: boolean
   /** The result is complete only if every replica has answered. */
   readonly needsAllReplicas?: boolean
-  /** Of which trace it is a part, where somebody records that. Nodes pass it on, and decide nothing by it. */
+  /** The tracing context, if tracing is enabled. Nodes only pass it on. */
   readonly trace?: TraceContext
 }
 
-/** As OpenTelemetry writes it into the headers of a request: `traceparent`, and what else its user has chosen. */
+/** OpenTelemetry propagation headers, such as `traceparent`. */
 export type TraceContext = Readonly<Record<string, string>>
 
-/** What clients ask any node. */
+/** A client request, which any node accepts. */
 export type FileRequest =
-  /** A piece of an upload that is to come: before its file, so that nobody finds a file without content. */
+  /** Stores a chunk. Chunks are stored before their file, so a visible file always has its content. */
   | { readonly type: 'STORE PIECE'; readonly upload: string; readonly hash: string; readonly bytes: Uint8Array }
   | { readonly type: 'FETCH PIECE'; readonly upload: string; readonly hash: string }
-  /** A new version. Its writer numbers it; without a number it follows the last one that is found. */
+  /** Stores a new version. Without a revision, it gets the latest revision plus one. */
   | { readonly type: 'STORE FILE'; readonly file: Omit<FileVersion, 'revision'> & { readonly revision?: number } }
   | ({ readonly type: 'FIND FILE'; readonly consistency?: Consistency } & FileName)
   /** Which nodes hold the latest version. */
   | ({ readonly type: 'FIND COPIES' } & FileName)
   | { readonly type: 'NODES' }
-  /** A digest of all that the asked node holds. */
+  /** A digest of all items on the receiving node. */
   | { readonly type: 'MERKLE ROOT' }
-  /** How the asked node itself is. */
+  /** The health of the receiving node. */
   | { readonly type: 'HEALTH' }
   | CheckpointRequest
   | Search
 
-/** What administrators ask, to save all files as they are at one moment. */
+/** An administrator's request to take or read a consistent snapshot of all files. */
 export type CheckpointRequest = { readonly type: 'TAKE CHECKPOINT' } | ReadCheckpoint
 
-/** Of any node that took part in it. */
+/** Reads a checkpoint through any node that took part in it. */
 export type ReadCheckpoint =
-  /** The files behind a position of the ring, so many as fit into an answer; '' from the beginning. */
+  /** Lists a page of files after a ring position. Use '' for the first page. */
   | { readonly type: 'CHECKPOINT FILES'; readonly checkpoint: number; readonly after: Position | '' }
   | {
       readonly type: 'CHECKPOINT PIECE'
@@ -76,49 +76,49 @@ export type ReadCheckpoint =
 
 export interface Holding {
   readonly name: string
-  /** True where it takes no requests of clients. */
+  /** Whether the node is a worker, which serves no clients. */
   readonly isWorker: boolean
   readonly files: number
   readonly bytes: number
 }
 
-/** A node as its coordinator sees it; without one, as the asked node does. */
+/** A node's status according to the coordinator or, without one, the responding node. */
 export interface ShownNode extends Holding {
   readonly url: string
   readonly status: ServiceStatus
   readonly isCoordinator: boolean
   readonly isSelf: boolean
-  /** Null: the registry does not know it yet. */
+  /** Null if the node is not registered yet. */
   readonly record: ServiceRecord | null
 }
 
-/** How long the registry has seen a node up and down, what lasts included, and how often it went down. */
+/** A node's total uptime and downtime, including the current period, and its number of failures. */
 export interface ServiceRecord {
   readonly upMs: Millis
   readonly downMs: Millis
   readonly failures: number
 }
 
-/** A node as it sees itself. */
+/** A node's report of its own health. */
 export interface NodeHealth {
-  /** Why it can't do all that it is there for; null: it can. */
+  /** Why the node is not fully operational, or null if it is. */
   readonly problem: string | null
   readonly files: number
   readonly bytes: number
-  /** Files that fewer nodes keep than should, as some are down, or there are too few. Each is counted by one node. */
+  /** The number of under-replicated files. Each is counted by only one node. */
   readonly filesLackingCopies: number
 }
 
-/** What happens to nodes and files, for whoever wants to hear of it. */
+/** An event sent to subscribers. */
 export type SearchEvent =
   | { readonly type: 'node_joined' | 'node_left' | 'leader_elected'; readonly node: string; readonly url: string }
-  /** A node is down, so what it holds has a copy less. */
+  /** A node is down, so its files have one replica fewer. */
   | { readonly type: 'replication_required'; readonly node: string; readonly url: string }
   | ({ readonly type: 'file_indexed' | 'file_deleted' } & FileName)
 
 export type StoreFile = Extract<FileRequest, { readonly type: 'STORE FILE' }>
 
-/** A file as a search shows it. */
+/** A search hit. */
 export interface FoundFile extends FileName {
   readonly revision: number
   readonly upload: string
@@ -127,23 +127,23 @@ export interface FoundFile extends FileName {
   readonly sizeBytes: number
   readonly modifiedMs: number
   readonly snippet: string
-  /** Where in the snippet the words stand. */
+  /** The ranges of the snippet to highlight. */
   readonly marked: readonly (readonly [from: number, to: number])[]
   readonly score: number
 }
 
 export interface FileAnswer {
-  /** As HTTP has them: 409 where a later version is known, 503 where it may be tried again. */
+  /** An HTTP status. 409 means that a later version exists or the upload has expired, and 503 can be retried. */
   readonly status: 200 | 400 | 404 | 409 | 413 | 503
-  /** What is wrong, where the status is not 200. */
+  /** The error message, if the status is not 200. */
   readonly message?: string
-  /** True where the status is 503 and what was asked may be done yet; otherwise it is certain that nothing was. */
+  /** Set on a 503 if the request may still take effect. Otherwise it definitely had none. */
   readonly mayTakeEffect?: boolean
   readonly file?: FileVersion
   readonly bytes?: Uint8Array
-  /** The best first, each file once. */
+  /** The hits, best first and without duplicates. */
   readonly hits?: readonly FoundFile[]
-  /** Members that did not answer, by name; `isWhole`: others answered for them, so that nothing is missing. */
+  /** The names of the members that did not reply. `isWhole` is still true if other replicas covered for them. */
   readonly unanswered?: readonly string[]
   readonly isWhole?: boolean
   /** Names of the nodes that hold the file. */
@@ -151,9 +151,9 @@ export interface FileAnswer {
   readonly nodes?: readonly ShownNode[]
   readonly root?: string
   readonly health?: NodeHealth
-  /** Names the checkpoint that was taken. */
+  /** The id of the new checkpoint. */
   readonly checkpoint?: number
-  /** Of a checkpoint, those of the system included; and where to go on, where there are more. */
+  /** A page of a checkpoint's files, including system records. `next` is the cursor if there are more. */
   readonly files?: readonly FileVersion[]
   readonly next?: Position
 }

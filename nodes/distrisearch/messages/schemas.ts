@@ -12,13 +12,13 @@ import { STATUSES } from '../control/registry.ts'
 import type { SearchMessage } from './messages.ts'
 import { CONSISTENCY_LEVELS } from './requests.ts'
 
-/** How a message must look that comes from outside; what is too long for the storage that one refuses. */
+/** Schemas for messages from the network. The storage enforces its own limit on value size. */
 export type SearchSchemas = {
   readonly [Type in SearchMessage['type']]: Schema<Extract<SearchMessage, { readonly type: Type }>>
 }
 
 export const MOST_HITS = 1_000
-/** Of those that are public. */
+/** The maximum number of public folders. */
 export const MOST_FOLDERS = 1_000
 const MOST_ARCS = 100_000
 const MOST_MEMBERS = 10_000

@@ -1,7 +1,7 @@
 import { always, type AlwaysProperty } from '../../../checks/property.ts'
 import { searchState } from './search-state.ts'
 
-/** A node never goes back to an earlier coordinator, not even when it starts again, unless its disk was harmed. */
+/** A node never accepts an older coordinator's token, even after a restart, unless its disk was damaged. */
 export const heedsLatest: AlwaysProperty<Map<string, number>> = always(
   'nobody heeds a coordinator that was replaced',
   (_view, heeded: Map<string, number>, changed) => {

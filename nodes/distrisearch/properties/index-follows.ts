@@ -3,7 +3,7 @@ import { valuesOf } from '../../versions/siblings.ts'
 import { isFileKey, latestOf } from '../files/version.ts'
 import { searchState } from './search-state.ts'
 
-/** Replicas are equal in the end; so each finds the same once its index has all that it holds, and nothing else. */
+/** Each node's index ends up matching its stored files, so converged replicas give the same search results. */
 export const indexFollows: EventuallyProperty = eventually(
   'every replica finds what it holds',
   (view) => {

@@ -8,8 +8,8 @@ import { fileKey, type FileVersion, isFileKey, isLater, latestOf } from '../file
 import { searchState } from './search-state.ts'
 
 /**
- * What clients may count on. Each file has one writer, which does one thing after the other; so at any time the file is
- * as its last acknowledged change left it, or as one left it that has begun since.
+ * Client guarantees. Each file has one sequential writer, so at any time it must reflect the last acknowledged write or
+ * one that began later.
  */
 
 type Write = Operation<Extract<SearchInput, { readonly isNumbered: boolean }>, object>
@@ -24,7 +24,7 @@ function writesByFile(history: History): ReadonlyMap<string, readonly Write[]> {
   return files
 }
 
-/** The last change that was acknowledged before the first time, or null, and those that may show by the second. */
+/** Returns the writes that a read may see: the last acknowledged by `fromMs` (or null), and later ones. */
 function possible(writes: readonly Write[], fromMs: number, untilMs: number): readonly (Write | null)[] {
   let last = writes.length - 1
   while (last >= 0 && !(writes[last]!.outcome === 'ok' && writes[last]!.returnedAtMs <= fromMs)) last--
@@ -32,18 +32,18 @@ function possible(writes: readonly Write[], fromMs: number, untilMs: number): re
     (write, place) =>
       write.outcome !== 'fail' &&
       write.invokedAtMs < untilMs &&
-      // One that its writer did not number, and of which nobody knows, may come at any time yet.
+      // An unnumbered write with an unknown outcome can take effect at any later time.
       (place > last || (write.outcome !== 'ok' && !write.input.isNumbered)),
   )
   return [writes[last] ?? null, ...since]
 }
 
-/** The upload that shows then; null: no such file. */
+/** The upload that is visible after this write, or null if the file does not exist. */
 function shown(write: Write | null): number | null {
   return write?.input.action === 'upload' ? write.id : null
 }
 
-function breachOf(
+function violationOf(
   file: string,
   writes: readonly Write[],
   reader: Operation,
@@ -63,7 +63,7 @@ interface Found {
   readonly isWhole: boolean
 }
 
-/** A thorough search that was answered for all of the ring finds each file as it is, and none that was deleted. */
+/** A complete, thorough search returns the current version of each file, and no deleted file. */
 export const searchesAreTrue: HistoryProperty = inHistory('a search finds the files as they are', (history) => {
   const files = writesByFile(history)
   for (const search of history as History<SearchInput>) {
@@ -73,14 +73,14 @@ export const searchesAreTrue: HistoryProperty = inHistory('a search finds the fi
     if (uploads.size < found.files.length) return { summary: 'T1 was shown a file twice', operations: [search.id] }
     if (!found.isWhole || !search.input.isThorough) continue
     for (const [file, writes] of files) {
-      const breach = breachOf(file, writes, search, uploads.get(file) ?? null)
-      if (breach !== undefined) return breach
+      const violation = violationOf(file, writes, search, uploads.get(file) ?? null)
+      if (violation !== undefined) return violation
     }
   }
   return undefined
 })
 
-/** A file that was acknowledged downloads whole, and one that was deleted does not. */
+/** A download returns the file's current version in full, or nothing if it was deleted. */
 export const downloadsAreWhole: HistoryProperty = inHistory(
   'a download gives the file as it is, and whole',
   (history) => {
@@ -89,8 +89,8 @@ export const downloadsAreWhole: HistoryProperty = inHistory(
       const { input, output, id } = download
       if (input.action !== 'download' || !hasAnswer(download)) continue
       const { upload, isWhole } = output as { readonly upload: number | null; readonly isWhole: boolean }
-      const breach = breachOf(input.file, files.get(input.file) ?? [], download, upload)
-      if (breach !== undefined) return breach
+      const violation = violationOf(input.file, files.get(input.file) ?? [], download, upload)
+      if (violation !== undefined) return violation
       if (!isWhole)
         return { summary: `T1 uploaded ${input.file}, and T2 got only parts of it`, operations: [upload!, id] }
     }
@@ -99,8 +99,8 @@ export const downloadsAreWhole: HistoryProperty = inHistory(
 )
 
 /**
- * A checkpoint is the files as they were at one moment. That was not before it was asked for, nor before anything was begun
- * that it holds; so whatever was acknowledged by then must be in it, and nothing that nobody had begun by its end.
+ * A checkpoint shows all files at one instant, which is after its request and after the start of every write in it. It
+ * must include all writes acknowledged by then, and none that began after it returned.
  */
 export const checkpointsAreCuts: HistoryProperty = inHistory(
   'a checkpoint holds the files of one moment',
@@ -114,8 +114,8 @@ export const checkpointsAreCuts: HistoryProperty = inHistory(
       const begunAtMs = held.map(([, upload]) => writes.get(upload)?.invokedAtMs ?? 0)
       const atMs = Math.max(checkpoint.invokedAtMs, ...begunAtMs)
       for (const [file, changes] of files) {
-        const breach = breachOf(file, changes, { ...checkpoint, invokedAtMs: atMs }, uploads.get(file) ?? null)
-        if (breach !== undefined) return breach
+        const violation = violationOf(file, changes, { ...checkpoint, invokedAtMs: atMs }, uploads.get(file) ?? null)
+        if (violation !== undefined) return violation
       }
       const unknown = held.find(([file]) => !files.has(file))
       if (unknown !== undefined || damaged.length > 0) {
@@ -127,7 +127,7 @@ export const checkpointsAreCuts: HistoryProperty = inHistory(
   },
 )
 
-/** In the end each file is kept as it was left, with all of its pieces, by nodes that are up. */
+/** At the end, live nodes hold each file's final version and all its chunks. */
 export const filesAreKept: HistoryProperty = afterwards('no acknowledged file is lost', (history, view) => {
   const { latest, keys } = keptIn(view)
   for (const [file, writes] of writesByFile(history)) {

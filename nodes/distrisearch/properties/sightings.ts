@@ -7,7 +7,7 @@ function counted(name: string, count: keyof SearchTally): SometimesProperty {
   return risingCount(name, (node) => searchState(node)?.tally[count] ?? 0)
 }
 
-/** What a sweep must have seen, or its silence on the properties means little. */
+/** Coverage properties. A passing sweep means little unless it reached these situations. */
 export const searchSightings: readonly SometimesProperty[] = [
   counted('others answered a search for a silent member', 'stoodIn'),
   counted('a slow member was spared in a search', 'spared'),
@@ -17,7 +17,7 @@ export const searchSightings: readonly SometimesProperty[] = [
   counted('a coordinator that was replaced was refused', 'staleTokens'),
 ]
 
-/** The same of checkpoints. */
+/** Coverage properties for checkpoints. */
 export const checkpointSightings: readonly SometimesProperty[] = [
   counted('a checkpoint was taken', 'checkpoints'),
   counted('a client was answered only once everyone had recorded', 'keptBack'),

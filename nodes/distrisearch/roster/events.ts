@@ -5,10 +5,10 @@ import type { SearchEvent } from '../messages/requests.ts'
 import type { SearchNode } from '../state/search-node.ts'
 import { nodeNameAt } from './holdings.ts'
 
-/** Who wants to go on hearing must say so before this is over. */
+/** A subscription expires unless it is renewed within this time. */
 export const SUBSCRIPTION_MS: Millis = 15_000
 
-/** A peer in this process hears of everything, so this node hears from all others what happens there. */
+/** Adds a subscriber. A non-member wants all events, so this node then subscribes to every other member. */
 export function onSubscribe(node: SearchNode, from: NodeId): void {
   const { state, ctx } = node
   state.subscribers.set(from, ctx.now + SUBSCRIPTION_MS)
@@ -22,7 +22,7 @@ function isMember({ state }: SearchNode, from: NodeId): boolean {
   return memberAt(state.storage.history.members, from) !== undefined
 }
 
-/** Of what begins at this node all subscribers hear; of what others told only those in this process. */
+/** Sends local events to all subscribers, and relayed events only to non-members. */
 export function publish(node: SearchNode, event: SearchEvent, isOwn: boolean): void {
   const { state, ctx } = node
   for (const [subscriber, untilMs] of state.subscribers) {
@@ -31,17 +31,17 @@ export function publish(node: SearchNode, event: SearchEvent, isOwn: boolean): v
   }
 }
 
-/** Each node hears from the coordinator who is there, and tells those in its process what is new of that. */
+/** Compares a new roster with the previous one and publishes the differences as events. */
 export function tellOfChanges(node: SearchNode, from: NodeId, services: ReadonlyMap<NodeId, Service>): void {
   const { roster, subscribers } = node.state
   if (subscribers.size === 0 || roster.coordinator === null) return
-  const tell = (type: 'node_joined' | 'node_left' | 'leader_elected' | 'replication_required', url: NodeId): void =>
+  const emit = (type: 'node_joined' | 'node_left' | 'leader_elected' | 'replication_required', url: NodeId): void =>
     publish(node, { type, node: nodeNameAt(node, url, url), url }, false)
-  if (from !== roster.coordinator.node) tell('leader_elected', from)
+  if (from !== roster.coordinator.node) emit('leader_elected', from)
   for (const [url, { status }] of services) {
     const before = roster.services.get(url)
-    if (before === undefined) tell('node_joined', url)
-    else if (status === 'DOWN' && before.status !== 'DOWN') tell('replication_required', url)
+    if (before === undefined) emit('node_joined', url)
+    else if (status === 'DOWN' && before.status !== 'DOWN') emit('replication_required', url)
   }
-  for (const url of roster.services.keys()) if (!services.has(url)) tell('node_left', url)
+  for (const url of roster.services.keys()) if (!services.has(url)) emit('node_left', url)
 }

@@ -14,7 +14,7 @@ function problemOf(node: SearchNode): string | null {
   const { standing, inForce } = node.state.storage
   if (standing === 'leaving' || standing === 'removed') return 'the node is leaving the ring'
   if (standing !== 'member') return 'the node has not joined a ring yet'
-  // Until then it serves nobody, and were one of the others to go now, it would wait for that one.
+  // Until the ring settles, this node cannot serve requests, and stopping another member would block it.
   if (inForce.length === 0) return 'the ring membership has not reached all nodes yet'
   // Without a quorum it cannot catch up. It then serves what it has, and its searches are marked incomplete.
   const { catchUp } = node.state
@@ -22,7 +22,7 @@ function problemOf(node: SearchNode): string | null {
   return isIndexed(node) ? null : 'the node is still indexing its files'
 }
 
-/** Of those that keep a file and are up, the first one counts it. */
+/** Counts under-replicated files. Each is counted only by its first live replica. */
 function filesLackingCopies(node: SearchNode): number {
   const { files, storage } = node.state
   const { history, identity, quorums } = storage

@@ -4,10 +4,10 @@ import type { Holding, ServiceRecord, ShownNode } from '../messages/requests.ts'
 import type { SearchNode } from '../state/search-node.ts'
 import { statusOf } from './status.ts'
 
-/** Digits of its id that tell a node from others of the same computer. */
+/** The number of id digits that distinguish nodes on one host. */
 const ID_DIGITS = 8
 
-/** What this node is called as long as it has its disk: files that it watches lie under this name. */
+/** The node's name, which lasts as long as its disk. Its watched files are stored under this name. */
 export function ownName({ state, ctx, options }: SearchNode): string {
   const { id } = state.storage.identity
   return options.computer === undefined ? ctx.self : `${options.computer}-${id.slice(0, ID_DIGITS)}`
@@ -20,7 +20,7 @@ export function ownHolding(node: SearchNode): Holding {
   return { name: ownName(node), isWorker: node.options.isWorker, files: files.size, bytes }
 }
 
-/** The coordinator hears what the others hold, and tells all with its next word. */
+/** Records a member's storage use on the coordinator, for the next roster. */
 export function onHolding({ state }: SearchNode, from: NodeId, holding: Holding): void {
   const { roster, storage } = state
   const holdings = new Map(roster.holdings).set(from, holding)
@@ -29,7 +29,7 @@ export function onHolding({ state }: SearchNode, from: NodeId, holding: Holding)
   roster.holdings = holdings
 }
 
-/** A coordinator that was silent for so many of its turns is none as far as people are told. */
+/** A coordinator is no longer shown after missing this many roster broadcasts. */
 const SILENT_TURNS = 5
 
 /** All members of the ring, in the order of their names. */
@@ -56,7 +56,7 @@ function recordOf({ status, sinceMs, upMs, downMs, failures }: Service, clockMs:
   return status === 'DOWN' ? { upMs, downMs: downMs + lastsMs, failures } : { upMs: upMs + lastsMs, downMs, failures }
 }
 
-/** What a member is called; until that is known, what the ring calls it. */
+/** Returns a member's node name, or its DHT name until that is known. */
 export function nodeNameAt(node: SearchNode, url: NodeId, ringName: string): string {
   return url === node.ctx.self ? ownName(node) : (node.state.roster.holdings.get(url)?.name ?? ringName)
 }

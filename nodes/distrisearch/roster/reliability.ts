@@ -1,9 +1,9 @@
 import type { Millis } from '../../../sim/machine/machine.ts'
 import type { ServiceRecord } from '../messages/requests.ts'
 
-/** As they are usually estimated: observed time by the number of failures. Null: it has not failed yet. */
+/** Each mean is the observed time divided by the number of failures, or null if there were none. */
 export interface Reliability {
-  /** The part of the time in which it was up. */
+  /** The fraction of time for which the node was up. */
   readonly availability: number
   readonly meanTimeToFailureMs: Millis | null
   readonly meanTimeToRepairMs: Millis | null

@@ -10,10 +10,10 @@ import { ownHolding } from './holdings.ts'
 import { silentMsOf, statusOf } from './status.ts'
 
 const TOKEN_PATH = 'roster/token'
-/** What of the registry's time may be lost with its coordinator. */
+/** Limits how much registry time is lost when a coordinator fails. */
 const TICK_EVERY_MS: Millis = 60_000
 
-/** The highest token that this node has heeded outlives it: else a restart would let an old coordinator in again. */
+/** Recovers the highest accepted fencing token. Without it, a restarted node could accept an old coordinator. */
 export function recoverRoster(ctx: SearchContext): Roster {
   const token = recoverToken(ctx)
   if (token > 0) ctx.send(ctx.self, { type: 'Heeded', token })
@@ -39,7 +39,7 @@ function recoverToken(ctx: SearchContext): number {
   }
 }
 
-/** Once in a while the coordinator looks after the registry, and tells all what it says. */
+/** Runs periodically. On the coordinator, broadcasts the roster and updates the registry. */
 export function tendRoster(node: SearchNode): void {
   const { state, ctx, options } = node
   ctx.setTimer('roster', options.rosterEveryMs)
@@ -47,7 +47,7 @@ export function tendRoster(node: SearchNode): void {
   const { server } = control
   if (server?.role !== 'leader') return
   if (roster.leadership?.term !== server.term) {
-    ask(node, { action: 'lead' }, server.term)
+    submit(node, { action: 'lead' }, server.term)
     return
   }
   const { token, behindMs } = roster.leadership
@@ -58,7 +58,7 @@ export function tendRoster(node: SearchNode): void {
   correctOne(node, roster.leadership)
 }
 
-/** The first node of which the registry does not say what the heartbeats do: that it has started, or how it is. */
+/** Submits one update for the first node whose registry entry disagrees with its heartbeats. */
 function correctOne(node: SearchNode, { token, behindMs }: Exclude<Roster['leadership'], null>): void {
   const { control, storage } = node.state
   const { services, clockMs } = control.server!.data
@@ -66,22 +66,22 @@ function correctOne(node: SearchNode, { token, behindMs }: Exclude<Roster['leade
   for (const { id, uri } of storage.history.members.values()) {
     const epoch = id === storage.identity.id ? storage.generation : (storage.records.get(id)?.generation ?? 0)
     if ((services.get(uri)?.epoch ?? 0) >= epoch) continue
-    ask(node, { action: 'register', node: uri, epoch, atMs })
+    submit(node, { action: 'register', node: uri, epoch, atMs })
     return
   }
   for (const [name, { status }] of services) {
     const now = statusOf(node, name)
     if (now === status) continue
-    // It is noticed late that a node is down.
+    // Failures are detected late, so backdate them to the last heartbeat.
     const sinceMs = now === 'DOWN' ? Math.max(0, atMs - silentMsOf(node, name)) : atMs
-    ask(node, { action: 'report', token, node: name, status: now, atMs: sinceMs })
+    submit(node, { action: 'report', token, node: name, status: now, atMs: sinceMs })
     return
   }
-  if (atMs - clockMs >= TICK_EVERY_MS) ask(node, { action: 'tick', token, atMs })
+  if (atMs - clockMs >= TICK_EVERY_MS) submit(node, { action: 'tick', token, atMs })
 }
 
-/** One question at a time. */
-function ask(node: SearchNode, command: RegistryCommand, term = 0): void {
+/** Submits a registry command, unless one is already pending. */
+function submit(node: SearchNode, command: RegistryCommand, term = 0): void {
   const { state, ctx, whole } = node
   if (state.roster.question !== null) return
   const id = state.nextId++
@@ -106,13 +106,13 @@ export function onRegistryAnswer(node: SearchNode, id: number, result: AskedOutc
   if (result.answer === false && (roster.leadership?.token ?? 0) < (control.server?.data.token ?? 0)) {
     roster.leadership = null
   }
-  // A ring may have many nodes that start at once.
+  // Continue immediately, since many nodes may have started at once.
   if (control.server?.role === 'leader' && roster.leadership?.term === control.server.term) {
     correctOne(node, roster.leadership)
   }
 }
 
-/** What a coordinator says counts until a later one has spoken. */
+/** Accepts a roster unless a coordinator with a higher token has been seen. */
 export function onRoster(node: SearchNode, from: NodeId, { token, services, clockMs, holdings }: RosterMessage): void {
   const { state, ctx, rules } = node
   const { roster } = state

@@ -4,10 +4,10 @@ import type { ServiceStatus } from '../control/registry.ts'
 import type { SearchNode } from '../state/search-node.ts'
 import { expectArrivals, noteArrival, silenceMs, type Memory } from '../../phi-accrual/phi-accrual.ts'
 
-/** A node that was silent for so many times as long as it takes to suspect it counts as down. */
+/** A node counts as down after this multiple of `suspectAfterMs`. */
 const DOWN_AFTER = 3
 
-/** By the heartbeats that spread in the ring; null where the node has left it. */
+/** Derives a node's status from the gossiped heartbeats. Returns null if it has left the ring. */
 export function statusOf(node: SearchNode, name: NodeId): ServiceStatus | null {
   const { state, ctx, dht } = node
   const { history, heartbeats, identity } = state.storage
@@ -18,7 +18,7 @@ export function statusOf(node: SearchNode, name: NodeId): ServiceStatus | null {
   return isSuspected(heartbeats, member.id, ctx.now, downAfterMs(node, member.id)) ? 'DOWN' : 'DEGRADED'
 }
 
-/** How long nobody has heard of the node; 0 where that is not known. */
+/** The time since a node's last heartbeat, or 0 if unknown. */
 export function silentMsOf({ state, ctx }: SearchNode, name: NodeId): Millis {
   const { history, heartbeats } = state.storage
   const member = Array.from(history.members.values()).find(({ uri }) => uri === name)

@@ -11,17 +11,17 @@ interface Share {
 }
 
 /**
- * Who is to be asked now, so that few members cover the ring: each time the one that has most of what is still open
- * (the greedy cover of Chvátal, 1979). Who was silent is not asked for the same once more, and who is not able only where
- * nobody else is left.
+ * Picks a small set of members that covers the rest of the ring, always taking the one with the most uncovered sections
+ * (the greedy set cover of Chvátal, 1979). No member is asked twice for a section, and unhealthy members are a last
+ * resort.
  *
- * @param isAble true of a member of which an answer is expected
- * @param first the section to begin with: among equals the first is taken, and not always the same
+ * @param isHealthy Whether a member is expected to reply.
+ * @param first The section to start with. Varying it breaks ties differently and spreads the load.
  */
 export function chooseMembers(
   dht: Dht,
   gathering: Gathering,
-  isAble: (member: Member) => boolean,
+  isHealthy: (member: Member) => boolean,
   first: number,
 ): readonly Part[] {
   const { sections, parts, search } = gathering
@@ -38,7 +38,7 @@ export function chooseMembers(
   let open = sections.map((_, place) => (place + first) % sections.length)
   for (;;) {
     open = open.filter((place) => !isCovered(sections[place]!.homes, counted[place]!))
-    const share = largest(open.map((place) => [place, candidates(dht, gathering, isAble, place, asked[place]!)]))
+    const share = largest(open.map((place) => [place, candidates(dht, gathering, isHealthy, place, asked[place]!)]))
     if (share === undefined) return chosen
     const { member, sections: places } = share
     for (const place of places) {
@@ -49,7 +49,7 @@ export function chooseMembers(
   }
 }
 
-/** True where these members know all that is to be found; of a thorough search, every acknowledged write. */
+/** Returns a test for whether members cover a section: one replica per ring, or a read quorum if `isThorough`. */
 export function coverOf(dht: Dht, isThorough: boolean): (homes: Homes, members: ReadonlySet<string>) => boolean {
   return isThorough
     ? (homes, members) => seesEverything(dht.state.quorums, homes, members)
@@ -68,14 +68,14 @@ export function coverFor(
 function candidates(
   dht: Dht,
   { sections }: Gathering,
-  isAble: (member: Member) => boolean,
+  isHealthy: (member: Member) => boolean,
   place: number,
   asked: ReadonlySet<string>,
 ): readonly Member[] {
   const { identity, history } = dht.state
   const left = sections[place]!.members.filter(({ id }) => !asked.has(id) && !history.gone.has(id))
-  const able = left.filter((member) => member.id === identity.id || isAble(member))
-  return able.length > 0 ? able : left
+  const healthy = left.filter((member) => member.id === identity.id || isHealthy(member))
+  return healthy.length > 0 ? healthy : left
 }
 
 function largest(open: readonly (readonly [place: number, members: readonly Member[]])[]): Share | undefined {

@@ -13,7 +13,7 @@ import { isExpectedToAnswer, noteAsked, noteAnswered, noteSilent } from './slow-
 import { findHere, knowsAll, updated } from './look.ts'
 import { isWithin, joined, sectionsOf } from './sections.ts'
 
-/** A search is scattered over members that have all of the ring between them, and what they find is gathered. */
+/** Starts a scatter-gather search across members that together cover the ring. */
 export function beginSearch(node: SearchNode, asker: Requester, search: Search): void {
   const { state, ctx, dht } = node
   const { inForce } = state.storage
@@ -36,40 +36,40 @@ export function beginSearch(node: SearchNode, asker: Requester, search: Search):
   }
   state.searches.set(gathering.id, gathering)
   state.tally.searches++
-  goOn(node, gathering)
+  advance(node, gathering)
 }
 
-/** Asks whoever else is needed; where that is nobody, and nobody is awaited, it is done with what it has. */
-function goOn(node: SearchNode, gathering: Gathering): void {
+/** Queries more members as needed. Finishes the search once no further reply is needed or expected. */
+function advance(node: SearchNode, gathering: Gathering): void {
   const { state, ctx, dht, options } = node
   const { view } = state.storage.history
   if (gathering.view !== view) Object.assign(gathering, { view, sections: sectionsOf(dht), parts: [] })
   const first = ctx.random.integer(0, Math.max(0, gathering.sections.length - 1))
-  const isAble = (member: Member): boolean => isExpectedToAnswer(node, member)
-  for (const part of chooseMembers(dht, gathering, isAble, first)) ask(node, gathering, part)
-  // This node itself may have nothing to say yet, and others must be asked for that.
+  const isHealthy = (member: Member): boolean => isExpectedToAnswer(node, member)
+  for (const part of chooseMembers(dht, gathering, isHealthy, first)) query(node, gathering, part)
+  // The local results may have been incomplete, in which case other replicas are needed.
   if (gathering.parts.some(({ outcome }) => outcome === 'silent')) {
-    for (const part of chooseMembers(dht, gathering, isAble, first)) ask(node, gathering, part)
+    for (const part of chooseMembers(dht, gathering, isHealthy, first)) query(node, gathering, part)
   }
   if (isAwaited(node, gathering)) ctx.setTimer({ type: 'search', id: gathering.id }, options.lookAgainMs)
   else conclude(node, gathering)
 }
 
-function ask(node: SearchNode, gathering: Gathering, part: Part): void {
+function query(node: SearchNode, gathering: Gathering, part: Part): void {
   const { state, ctx } = node
   const { id, view, search, sections, parts } = gathering
   const arcs = joined(part.sections.map((place) => sections[place]!.arc))
   const { id: to, uri } = part.member
   parts.push(part)
   if (to === state.storage.identity.id) {
-    takeIn(node, gathering, part, findHere(node, arcs, search), knowsAll(node, arcs, search))
+    addResults(node, gathering, part, findHere(node, arcs, search), knowsAll(node, arcs, search))
     return
   }
   noteAsked(node, part.member)
   ctx.send(uri, { type: 'Look', id, part: parts.length - 1, view, to, arcs, search })
 }
 
-function takeIn(
+function addResults(
   { options }: SearchNode,
   gathering: Gathering,
   part: Part,
@@ -81,7 +81,7 @@ function takeIn(
   else merge(gathering, part, hits)
 }
 
-/** Of two versions the later one counts. */
+/** Merges hits, keeping each file's latest version. */
 function merge({ found }: Gathering, part: Part, hits: readonly FoundFile[]): void {
   for (const hit of hits) {
     const key = fileKey(hit)
@@ -96,12 +96,12 @@ export function onSeen(node: SearchNode, from: NodeId, { id, part: place, view, 
   const part = gathering?.parts[place]
   if (gathering?.view !== view || part?.member.uri !== from || gathering.lookUps !== null) return
   if (part.outcome === 'awaited') noteAnswered(node, part.member)
-  takeIn(node, gathering, part, hits, isWhole)
-  if (!isWhole) goOn(node, gathering)
+  addResults(node, gathering, part, hits, isWhole)
+  if (!isWhole) advance(node, gathering)
   else if (!isAwaited(node, gathering)) conclude(node, gathering)
 }
 
-/** Who has not answered by now is silent: others are asked in its place. */
+/** Marks pending sub-requests as timed out, and tries other replicas until the deadline. */
 export function onSearchTimer(node: SearchNode, id: number): void {
   const gathering = node.state.searches.get(id)
   if (gathering === undefined || gathering.lookUps !== null) return
@@ -110,16 +110,16 @@ export function onSearchTimer(node: SearchNode, id: number): void {
     gathering.parts.filter(({ outcome }) => outcome === 'awaited'),
   )
   if (node.ctx.now >= gathering.untilMs) conclude(node, gathering)
-  else goOn(node, gathering)
+  else advance(node, gathering)
 }
 
-/** A connection broke: nothing comes from there for now. */
+/** Reassigns the sub-requests of a peer whose connection has broken. */
 export function onLostPeer(node: SearchNode, peer: NodeId): void {
   for (const gathering of Array.from(node.state.searches.values())) {
     const lost = gathering.parts.filter(({ member, outcome }) => outcome === 'awaited' && member.uri === peer)
     if (lost.length === 0 || gathering.lookUps !== null) continue
     giveUp(node, lost)
-    goOn(node, gathering)
+    advance(node, gathering)
   }
 }
 
@@ -130,7 +130,7 @@ function giveUp(node: SearchNode, parts: readonly Part[]): void {
   }
 }
 
-/** False where all is covered, or nobody is left who could still answer. */
+/** Whether the ring is not yet covered and a reply is still pending. */
 function isAwaited(node: SearchNode, gathering: Gathering): boolean {
   return gathering.parts.some(({ outcome }) => outcome === 'awaited') && !isCoveredByAnswers(node, gathering)
 }
@@ -154,7 +154,7 @@ function conclude(node: SearchNode, gathering: Gathering): void {
   const doubtful = search.isThorough === true ? hits.filter((hit) => !isCertain(node, gathering, hit)) : []
   gathering.lookUps = doubtful.length
   if (doubtful.length === 0) {
-    tell(node, gathering)
+    respond(node, gathering)
     return
   }
   found.clear()
@@ -165,8 +165,8 @@ function conclude(node: SearchNode, gathering: Gathering): void {
 }
 
 /**
- * A replica that has missed a change shows what is no more. But where enough have answered for a file, they have every
- * acknowledged change of it between them: if all of them show the same, none of them missed any.
+ * Whether a hit needs no verification. A stale replica can return an old version, but a read quorum includes every
+ * acknowledged write, so the hit is current if a whole quorum returned the same upload.
  */
 function isCertain({ dht }: SearchNode, { parts, sections }: Gathering, hit: FoundFile): boolean {
   const key = fileKey(hit)
@@ -187,17 +187,17 @@ export function onLookedUp(node: SearchNode, search: number, hit: FoundFile, { s
   if (now !== hit) state.tally.outdated++
   if (now !== undefined) gathering.found.set(fileKey(hit), now)
   if (status === 503) gathering.isWhole = false
-  if (--gathering.lookUps! === 0) tell(node, gathering)
+  if (--gathering.lookUps! === 0) respond(node, gathering)
 }
 
-/** By score; equal ones by whose they are and their path, the same at every node. */
+/** Returns the top hits by score. Ties are broken by key, so every node gives the same order. */
 function best({ found, search }: Gathering): readonly FoundFile[] {
   const hits = Array.from(found.entries())
   hits.sort(([key, one], [otherKey, other]) => other.score - one.score || (key < otherKey ? -1 : 1))
   return hits.slice(0, search.limit).map(([, hit]) => hit)
 }
 
-function tell(node: SearchNode, gathering: Gathering): void {
+function respond(node: SearchNode, gathering: Gathering): void {
   const { state, ctx } = node
   const { id, asker, parts, isWhole } = gathering
   const silent = parts.flatMap(({ member, outcome }) => (outcome === 'answered' ? [] : [member]))

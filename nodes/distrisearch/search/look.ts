@@ -14,7 +14,7 @@ import { readItem } from '../../dht/state/long-values.ts'
 import { valuesOf, NOTHING } from '../../versions/siblings.ts'
 import { hasHandedOver, isUpToDate } from './catch-up.ts'
 
-/** Another asks what is found here. In another view nobody can say what this node should have. */
+/** Handles another node's sub-request. If the views differ, starts a gossip exchange instead of replying. */
 export function onLook(node: SearchNode, from: NodeId, { id, part, view, to, arcs, search }: Look): void {
   const { dht, ctx } = node
   const { state } = dht
@@ -33,7 +33,7 @@ export function onLook(node: SearchNode, from: NodeId, { id, part, view, to, arc
   }
 }
 
-/** False while this node has not taken in all that it holds: it may know of files, and can't say that there are no others. */
+/** Whether this node's results for these arcs are complete, so that a missing hit means there is no such file. */
 export function knowsAll(node: SearchNode, arcs: readonly Arc[], { uploads, isThorough }: Search): boolean {
   if (hasHandedOver(node.state, arcs)) return false
   // A thorough search asks a quorum, which tolerates a replica that is behind.
@@ -43,18 +43,18 @@ export function knowsAll(node: SearchNode, arcs: readonly Arc[], { uploads, isTh
 
 export function findHere(node: SearchNode, arcs: readonly Arc[], search: Search): readonly FoundFile[] {
   if (search.trace !== undefined) node.ctx.note('looks', { trace: search.trace })
-  const isAsked = (id: string): boolean => arcs.some((arc) => isWithin(id, arc))
-  return search.list === undefined ? find(node.state.files, search, isAsked) : listed(node, search, isAsked)
+  const isIncluded = (id: string): boolean => arcs.some((arc) => isWithin(id, arc))
+  return search.list === undefined ? find(node.state.files, search, isIncluded) : listed(node, search, isIncluded)
 }
 
 function listed(
   { state, dht }: SearchNode,
   { list, limit }: Search,
-  isAsked: (id: string) => boolean,
+  isIncluded: (id: string) => boolean,
 ): readonly FoundFile[] {
   const { keyPrefix, afterKey } = list!
   const items = [...state.storage.items].filter(
-    ([id, { key }]) => key.startsWith(keyPrefix) && key > afterKey && isAsked(id),
+    ([id, { key }]) => key.startsWith(keyPrefix) && key > afterKey && isIncluded(id),
   )
   const found: FoundFile[] = []
   for (const [id] of items.sort(([, one], [, other]) => (one.key < other.key ? -1 : 1))) {
@@ -65,26 +65,26 @@ function listed(
   return found
 }
 
-/** Whoever asks for uploads removes those that nobody has, and a file that was lost here may be of one of them. */
+/** The upload cleanup deletes chunks that have no file, so a corrupt file record must make the result incomplete. */
 function hasLostFile({ state }: SearchNode): boolean {
   return Array.from(state.storage.items.values()).some(({ key, isLost }) => isLost && isFileKey(key))
 }
 
-/** The hit as it is by now, where another version than the one that was found is known; undefined where that is no hit. */
+/** Updates a hit to the file's latest version. Returns undefined if that version no longer matches. */
 export function updated(hit: FoundFile, version: FileVersion, search: Search): FoundFile | undefined {
   if (version.upload === hit.upload) return hit
   const file = described(fileKey(version), version)
   if (file === undefined) return undefined
   if (search.list !== undefined) return unranked(file)
   const [found] = find(new Map([[file.id, file]]), search)
-  // Alone in an index it would be rated otherwise than among others.
+  // Keep the old score, because one from a single-file index is not comparable.
   return found === undefined ? undefined : { ...found, score: hit.score }
 }
 
 function find(
   files: Map<string, IndexedVersion>,
   search: Search,
-  isAsked?: (id: string) => boolean,
+  isIncluded?: (id: string) => boolean,
 ): readonly FoundFile[] {
   const {
     type: _type,
@@ -96,9 +96,9 @@ function find(
     folderAlias,
     ...request
   } = search
-  if (uploads !== undefined) return ofUploads(files, uploads, isAsked)
+  if (uploads !== undefined) return ofUploads(files, uploads, isIncluded)
   const isShown = (id: string): boolean =>
-    isAsked?.(id) !== false &&
+    isIncluded?.(id) !== false &&
     (within === undefined || isInAny(within, files.get(id)!.file)) &&
     (folder === undefined || isBelow(files.get(id)!.file, folder, folderAlias))
   return fullTextIndex(files)
@@ -116,9 +116,9 @@ function isBelow({ node, path }: FileName, folder: string, alias = folder): bool
 function ofUploads(
   files: ReadonlyMap<string, IndexedVersion>,
   uploads: readonly string[],
-  isAsked: (id: string) => boolean = () => true,
+  isIncluded: (id: string) => boolean = () => true,
 ): readonly FoundFile[] {
-  const found = [...files.values()].filter(({ id, upload }) => uploads.includes(upload) && isAsked(id))
+  const found = [...files.values()].filter(({ id, upload }) => uploads.includes(upload) && isIncluded(id))
   return found.map(unranked)
 }
 

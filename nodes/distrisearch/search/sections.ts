@@ -4,7 +4,7 @@ import { everyHome, homesOf } from '../../dht/requests/quorum.ts'
 import type { Arc } from '../messages/messages.ts'
 import type { Section } from '../state/state.ts'
 
-/** The ring, cut wherever another member takes over, by any ring that is in force. */
+/** Splits the ring at every token of every ring in force. */
 export function sectionsOf(dht: Dht): readonly Section[] {
   const tokens = dht.rules.ringsToAsk(dht.state).flatMap(({ ring }) => ring.map(({ position }) => position))
   const ends = [...new Set(tokens)].sort(comparePositions)
@@ -18,7 +18,7 @@ export function isWithin(position: Position, [after, upTo]: Arc): boolean {
   return after < upTo ? position > after && position <= upTo : position > after || position <= upTo
 }
 
-/** Arcs that follow on each other become one. */
+/** Merges adjacent arcs. */
 export function joined(arcs: readonly Arc[]): readonly Arc[] {
   const all: Arc[] = []
   for (const [after, upTo] of arcs) {

@@ -10,11 +10,11 @@ import type { Member } from '../../dht/messages/member.ts'
 import type { SearchNode } from '../state/search-node.ts'
 
 /**
- * A member may send heartbeats in time and answer searches too late, for its disk is slow or it has too much to do. Each
- * search would wait for it in vain, so after some of these a circuit breaker has others asked at once.
+ * A member with a slow disk or a high load can send heartbeats on time but answer searches late. After this many
+ * timeouts in a row, a circuit breaker makes searches skip it.
  */
 const FAILURES = 3
-/** A member is spared for so many times as long as a search waits for it: that is the most its trials cost. */
+/** The circuit stays open for this many search timeouts, which limits the time lost to trial requests. */
 const OPEN_FOR_WAITS = 20
 
 function breakerOf({ options }: SearchNode): BreakerOptions {

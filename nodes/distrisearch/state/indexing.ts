@@ -5,19 +5,19 @@ import { type FileVersion, isFileKey, isOfSystem, latestOf } from '../files/vers
 import type { SearchNode } from './search-node.ts'
 import type { IndexedVersion } from './state.ts'
 
-/** Characters of text: more are not taken in at a time, as all else waits meanwhile. A node that starts has all to take in. */
+/** The characters indexed per event. Indexing blocks the node, and at startup there is a lot of it. */
 const SLICE_LENGTH = 32_768
 
-/** True where the index has all that the storage holds. */
+/** Whether the index is up to date with the storage. */
 export function isIndexed({ state }: Pick<SearchNode, 'state'>): boolean {
   const { changed } = state.storage
   return changed === null || changed.size === 0
 }
 
-/** Takes into the index what has come, changed or gone in the storage since the last time, on whatever way. */
+/** Applies the storage's changes to the index, whether they came from writes, migration or repair. */
 export function indexChanges({ state, ctx, dht }: Pick<SearchNode, 'state' | 'ctx' | 'dht'>): void {
   const { changed, items } = state.storage
-  // What is left of a slice has a turn of its own: no message has to wait for it.
+  // A backlog is handled by the `index` timer, so that it does not delay messages.
   if (changed === null || changed.size === 0 || state.isCatchingUp) return
   const index = fullTextIndex(state.files)
   let length = 0
@@ -30,7 +30,7 @@ export function indexChanges({ state, ctx, dht }: Pick<SearchNode, 'state' | 'ct
     changed.delete(position)
     const item = items.get(position)
     const siblings = item !== undefined && isFileKey(item.key) ? readItem(dht, position) : NOTHING
-    // What is lost here will come again.
+    // A corrupt item is indexed once it has been repaired.
     if (siblings === undefined) continue
     const version = latestOf(valuesOf(siblings))
     const file = version === undefined ? undefined : indexed(position, version)
@@ -42,12 +42,12 @@ export function indexChanges({ state, ctx, dht }: Pick<SearchNode, 'state' | 'ct
   }
 }
 
-/** Undefined where the file was deleted, or is none of people's. */
+/** Converts a version for the index. Returns undefined for tombstones and system records. */
 export function indexed(id: string, version: FileVersion): IndexedVersion | undefined {
   return isOfSystem(version) ? undefined : described(id, version)
 }
 
-/** The same for system records too. */
+/** Like `indexed`, but includes system records. */
 export function described(id: string, version: FileVersion): IndexedVersion | undefined {
   const { node, path, revision, upload, content } = version
   if (content === null) return undefined

@@ -5,21 +5,21 @@ import type { DhtRequest } from '../../dht/messages/requests.ts'
 import type { FileVersion } from '../files/version.ts'
 import type { CheckpointPart, SearchContext, SearchNodeState, SearchParts, Task } from './state.ts'
 
-/** Rules on which the system's promises hang, each by itself, so that a planted bug is one other rule. */
+/** The decisions that the system's guarantees depend on. A planted bug replaces one of them. */
 export interface SearchRules {
-  /** True where a new version takes the place of those that were read just before, and stands beside all others. */
+  /** Whether a write first reads the file, so that it replaces exactly the versions that it has seen. */
   readonly readsFirst: boolean
-  /** The number of a new version: the writer's own, or one that follows the last that is known. */
+  /** Returns a new version's revision: the writer's own, or the latest plus one. */
   readonly revisionOf: (given: number | undefined, last: FileVersion | undefined, ctx: SearchContext) => number
-  /** True where an upload goes on only once a quorum holds the piece. */
+  /** Whether a chunk is acknowledged only after a quorum has stored it. */
   readonly awaitsPieces: boolean
-  /** True where the index follows what such a message brought. */
+  /** Whether the changes caused by this message type are indexed. */
   readonly indexes: (type: string) => boolean
-  /** True where a coordinator with this token was replaced by one that this node has heeded. */
+  /** Whether a coordinator's token is older than the highest accepted one. */
   readonly isStale: (token: number, heeded: number) => boolean
-  /** True where the token that was heeded outlives a restart. */
+  /** Whether the accepted token is persisted. */
   readonly keepsToken: boolean
-  /** True where these members hold all of a checkpoint between them. */
+  /** Whether these members together hold all of a checkpoint. */
   readonly holdAll: (
     dht: Dht,
     part: Pick<CheckpointPart, 'members' | 'sections'>,
@@ -28,24 +28,24 @@ export interface SearchRules {
 }
 
 export interface SearchOptions {
-  /** What the node's name begins with, such as that of its computer; a part of its id follows. Its address unless given. */
+  /** The prefix of the node's name, followed by part of its id. Without it, the name is the node's address. */
   readonly computer: string | undefined
-  /** True where it takes no requests of clients, which others are told. */
+  /** Whether the node serves no clients. This is shown in the roster. */
   readonly isWorker: boolean
   readonly rosterEveryMs: Millis
   readonly catchesUp: boolean
   readonly phiThreshold: number | undefined
-  /** Pieces without a file are removed when their node has had no other piece of their upload for so long. */
+  /** An upload without a file counts as abandoned once no new chunk has arrived for this long. */
   readonly forgetUploadsAfterMs: Millis
-  /** Who is asked in a search and silent for so long is done without: others are asked in its place. */
+  /** How long a search waits for a member before trying other replicas. */
   readonly lookAgainMs: Millis
-  /** A checkpoint is given up where not everyone has recorded it in this time: so long clients may wait for answers. */
+  /** The timeout for recording a checkpoint. Client responses can be held for this long. */
   readonly markersWithinMs: Millis
-  /** Of a checkpoint that nobody has read for so long nothing is kept. */
+  /** A checkpoint is discarded if it has not been read for this long. */
   readonly keepCheckpointsMs: Millis
 }
 
-/** What a node is made with. */
+/** A node's immutable configuration. */
 export interface SearchSetup {
   readonly whole: Composed<SearchParts>
   readonly storage: DhtSetup
@@ -53,15 +53,15 @@ export interface SearchSetup {
   readonly rules: SearchRules
 }
 
-/** A node that handles an event. */
+/** Everything that an event handler needs: the configuration, the mutable state and the context. */
 export interface SearchNode extends SearchSetup {
   readonly state: SearchNodeState
   readonly ctx: SearchContext
-  /** Its storage, for functions of that part. */
+  /** The embedded DHT node, for calling its functions directly. */
   readonly dht: Dht
 }
 
-/** Asks the ring, of which this node is a part as any other; the answer comes as a message with the task's number. */
+/** Sends a request to the embedded DHT. The response arrives as a message and is dispatched by `task`. */
 export function askStorage(node: SearchNode, task: Task, request: DhtRequest): void {
   const { state, ctx, whole } = node
   const id = state.nextId++

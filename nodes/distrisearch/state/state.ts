@@ -22,11 +22,11 @@ import type {
 } from '../messages/requests.ts'
 import type { Arrivals } from '../../phi-accrual/phi-accrual.ts'
 
-/** The machines that a node is put together from. */
+/** The machines that a node is composed of. */
 export type SearchParts = {
-  /** Keeps files and their pieces. */
+  /** Stores files and their chunks. */
   readonly storage: ReturnType<typeof dhtNode>
-  /** Keeps the registry of nodes, or asks those that do. */
+  /** Replicates or queries the node registry. */
   readonly control: ReturnType<typeof controlNode>
 }
 
@@ -37,7 +37,7 @@ export type SearchNodeTimer =
   | 'index'
   | 'uploads'
   | { readonly type: 'search'; readonly id: number }
-  /** Of a checkpoint: not everyone has recorded it; nobody reads it; a member has not answered a reading. */
+  /** Checkpoint timers: the recording timeout, the expiry, and the timeout of a read. */
   | { readonly type: 'markers' | 'checkpoint' | 'reading'; readonly id: number }
 export type SearchContext = Context<SearchNodeMessage, SearchNodeTimer>
 
@@ -46,40 +46,40 @@ export interface Requester {
   readonly id: number
 }
 
-/** What the storage was asked for, and why. */
+/** The purpose of a pending storage request. */
 export type Task =
   | { readonly kind: 'read'; readonly asker: Requester; readonly request: FileRequest }
-  /** `file`: where it is one and no piece; `replaced`: the versions that it takes the place of. */
+  /** Writes a chunk or, with `file`, a version that supersedes those in `replaced`. */
   | {
       readonly kind: 'write'
       readonly asker: Requester
       readonly file?: FileVersion
       readonly replaced: readonly FileVersion[]
     }
-  /** Whether the upload of a file that is to be stored was given up. */
+  /** Checks whether a file's upload was marked as abandoned. */
   | { readonly kind: 'admit'; readonly asker: Requester; readonly request: StoreFile }
-  /** It is written down that an upload was given up. */
+  /** Marks an upload as abandoned. */
   | { readonly kind: 'mark'; readonly upload: string }
-  /** Who has which version of a file. */
+  /** Finds which nodes hold which version of a file. */
   | { readonly kind: 'copies'; readonly asker: Requester }
-  /** Pieces that belong to no file any more, one after the other. */
+  /** Deletes unreferenced chunks, one at a time. */
   | { readonly kind: 'forget'; readonly keys: readonly string[] }
   | { readonly kind: 'look up'; readonly search: number; readonly hit: FoundFile }
 
-/** A part of the ring that the same members keep, by each ring in force. */
+/** An arc whose keys all have the same replicas in every ring in force. */
 export interface Section {
   readonly arc: Arc
   readonly homes: Homes
-  /** Of all homes, each once. */
+  /** The distinct replicas across all rings. */
   readonly members: readonly Member[]
 }
 
-/** What one member was asked for: these sections, by their places. */
+/** A search's sub-request to one member, with the indices of its sections. */
 export interface Part {
   readonly member: Member
   readonly sections: readonly number[]
   outcome: 'awaited' | 'answered' | 'silent'
-  /** The uploads that it found, by the keys of their files. */
+  /** The upload ids that it returned, by file key. */
   readonly shown: Map<string, string>
   /** Hits of a member that may be behind. They are used only if the result is incomplete anyway. */
   fallback?: readonly FoundFile[]
@@ -90,19 +90,19 @@ export interface Gathering {
   readonly asker: Requester
   readonly search: Search
   readonly untilMs: Millis
-  /** The view of its sections: with another view it begins anew. */
+  /** The view that `sections` was computed for. A view change restarts the search. */
   view: string
   sections: readonly Section[]
   parts: Part[]
-  /** By the key of each file. */
+  /** The merged hits, by file key. */
   readonly found: Map<string, FoundFile>
-  /** Hits that are looked up before they are shown; null while members are asked. */
+  /** The number of hits still being verified. Null while members are being queried. */
   lookUps: number | null
-  /** True where all of the ring was covered by answers. */
+  /** Whether the replies covered the whole ring. */
   isWhole: boolean
 }
 
-/** A file in the index, with what else a search shows of it. */
+/** An indexed file with the extra fields that a hit needs. */
 export interface IndexedVersion extends IndexedFile {
   readonly file: FileName
   readonly revision: number
@@ -110,55 +110,55 @@ export interface IndexedVersion extends IndexedFile {
   readonly hash: string
 }
 
-/** What this node knows of the others from their coordinator. */
+/** This node's copy of the coordinator's roster. */
 export interface Roster {
-  /** Who spoke last as such, and when, on this node's clock; null: nobody yet. */
+  /** The sender and local arrival time of the latest roster, or null before the first. */
   coordinator: { readonly node: NodeId; readonly heardMs: Millis } | null
-  /** Of the last coordinator that spoke; and the last that it will know again after a restart. */
+  /** The latest accepted fencing token. `heeded` is the latest that is durable. */
   token: number
   heeded: number
   services: ReadonlyMap<NodeId, Service>
-  /** Of the registry, when the coordinator spoke last. */
+  /** The registry time in the latest roster. */
   clockMs: Millis
   holdings: ReadonlyMap<NodeId, Holding>
-  /** What the registry was asked for; with a term where it is the token for that term. */
+  /** The pending registry command. `term` is set if it requests a token for that term, and is otherwise 0. */
   question: { readonly id: number; readonly term: number } | null
-  /** Of this node as the coordinator: its term in the registry's log, its token, and what its clock lacks to the registry's. */
+  /** On the coordinator: its Raft term, its token, and the offset from its clock to registry time. */
   leadership: { readonly term: number; readonly token: number; readonly behindMs: Millis } | null
 }
 
-/** What this node held for a checkpoint, and who else took part. */
+/** This node's part of a checkpoint, and the list of participants. */
 export interface CheckpointPart {
   readonly members: readonly Member[]
   readonly sections: readonly Section[]
-  /** No copies: an item is never changed but replaced, and files that it names stay for as long. */
+  /** A shallow copy. Items are immutable, and their files are pinned. */
   readonly items: ReadonlyMap<Position, StoredItem>
-  /** Where those of the items stand that are files, in order; null until somebody asks. */
+  /** The sorted positions of the file records. Computed on first use. */
   files: readonly Position[] | null
 }
 
-/** Something is read of a checkpoint: from all members, or from one after the other. */
+/** A checkpoint read in progress. */
 export interface Reading {
   readonly id: number
   readonly asker: Requester
   readonly request: ReadCheckpoint
   readonly part: CheckpointPart
-  /** By the ids of the members. */
+  /** The replies, by member id. */
   readonly answers: Map<string, FileAnswer>
-  /** Who may be asked yet. */
+  /** The members not yet asked. */
   readonly left: Member[]
 }
 
 export interface Checkpoints {
-  /** Those of which markers are still to come. */
+  /** The checkpoints that are still waiting for markers. */
   readonly recordings: Recordings<never, CheckpointPart>
-  /** What is to be said to others than members once they have come. */
+  /** Messages to non-members, held until all markers have arrived. */
   readonly unsaid: { readonly to: NodeId; readonly message: SearchNodeMessage }[]
-  /** Those that this node has begun: for whom, and which members have not said yet that they have their part. */
+  /** The checkpoints that this node initiated, with their client and the members that have not confirmed. */
   readonly begun: Map<number, { readonly asker: Requester; readonly awaited: Set<NodeId> }>
   /** Parts that can be read. */
   readonly parts: Map<number, CheckpointPart>
-  /** All that this incarnation took part in: a marker that comes late begins none of them anew. */
+  /** The ids of all checkpoints seen since startup, so that a late marker does not restart one. */
   readonly known: Set<number>
   readonly readings: Map<number, Reading>
 }
@@ -191,24 +191,26 @@ export interface SearchNodeState extends ComposedState<SearchParts> {
   readonly catchUp?: CatchUp
   /** Recent heartbeat intervals by member id. Absent without phi-accrual detection. */
   readonly arrivals?: Map<string, Arrivals>
-  /** Files that are held here, by the position of their key: what the index is made from. */
+  /** The indexed local files, by key position. */
   readonly files: Map<Position, IndexedVersion>
-  /** True while more has changed than is taken into the index at once. */
+  /** Whether an indexing backlog is waiting for the `index` timer. */
   isCatchingUp: boolean
   nextId: number
   readonly tasks: Map<number, Task>
   readonly searches: Map<number, Gathering>
-  /** By the ids of members: who answered the last searches too late. */
+  /** The circuit breakers for searches, by member id. */
   readonly circuits: Circuits
   readonly roster: Roster
   readonly checkpoints: Checkpoints
-  /** Who hears of events, and until when, on this node's clock. */
+  /** The event subscribers, with their expiry times. */
   readonly subscribers: Map<NodeId, Millis>
-  /** Of which this node has pieces: how many, since when, and since when it is known that they were given up. */
+  /**
+   * The uploads whose chunks this node owns: the chunk count, the last activity, and when each was marked abandoned.
+   */
   readonly uploads: Map<string, Upload>
-  /** The uploads of which it asked last whether they have files. */
+  /** The latest query for which of these uploads have a file. */
   usage: { readonly id: number; readonly uploads: readonly string[] } | null
-  /** Counted for what a sweep must have seen. */
+  /** Counters for coverage properties. */
   readonly tally: SearchTally
 }
 
@@ -219,21 +221,21 @@ export interface Upload {
 }
 
 export interface SearchTally {
-  /** Uploads without a file of which the pieces were removed. */
+  /** Abandoned uploads whose chunks were deleted. */
   abandoned: number
   searches: number
   /** Searches in which others answered for a member that did not. */
   stoodIn: number
-  /** How often a member was passed over in a search, as it had answered the last ones too late. */
+  /** The times that a circuit breaker made a search skip a member. */
   spared: number
   /** Searches that ended without an answer for some part of the ring. */
   inPart: number
   /** Hits that a look-up showed to be outdated. */
   outdated: number
-  /** Words of coordinators that had been replaced. */
+  /** Rosters rejected because of an old fencing token. */
   staleTokens: number
   /** Checkpoints that were begun here and that all members have recorded. */
   checkpoints: number
-  /** What was said to clients only once everyone had recorded. */
+  /** Messages held back during a checkpoint. */
   keptBack: number
 }

@@ -21,7 +21,7 @@ import { readItem } from '../../dht/state/long-values.ts'
 import { positionOf } from '../../dht/state/items.ts'
 import { valuesOf, NOTHING } from '../../versions/siblings.ts'
 
-/** Files and pieces are keys of the storage, which acknowledges a write once a quorum holds it. */
+/** Handles a file request. Files and chunks are DHT keys, so a write is acknowledged once a quorum has it. */
 export function beginRequest(
   node: SearchNode,
   asker: Requester,
@@ -48,13 +48,13 @@ export function beginRequest(
       askStorage(node, { kind: 'copies', asker }, { type: 'COPIES', key: fileKey(request) })
       break
     case 'NODES':
-      tell(node, asker, { status: 200, nodes: shownNodes(node) })
+      respond(node, asker, { status: 200, nodes: shownNodes(node) })
       break
     case 'MERKLE ROOT':
-      tell(node, asker, { status: 200, root: merkleRoot(node) })
+      respond(node, asker, { status: 200, root: merkleRoot(node) })
       break
     case 'HEALTH':
-      tell(node, asker, { status: 200, health: healthOf(node) })
+      respond(node, asker, { status: 200, health: healthOf(node) })
       break
   }
 }
@@ -81,23 +81,23 @@ function showUnanimous(node: SearchNode, asker: Requester, { copies = [] }: Answ
   const names = behind.map(({ name, uri }) => nodeNameAt(node, uri, name)).join(', ')
   if (behind.length === 0) showFile(node, asker, latest)
   else
-    tell(node, asker, {
+    respond(node, asker, {
       status: 503,
       message: `strong consistency needs every replica; unreachable or behind: ${names}`,
     })
 }
 
-/** What is there already decides what may take its place. */
+/** Reads the current versions first, since they determine the new revision and any conflict. */
 function beginFile(node: SearchNode, asker: Requester, request: StoreFile): void {
   if (node.rules.readsFirst) read(node, asker, request, fileKey(request.file))
   else storeFile(node, asker, request, { status: 404 })
 }
 
-/** A file whose pieces may be gone already would be one that nobody can download. */
+/** Rejects a file whose upload was marked as abandoned, because its chunks may already be deleted. */
 export function onAdmitted(node: SearchNode, asker: Requester, request: StoreFile, { status }: Answer): void {
   if (status === 404) beginFile(node, asker, request)
-  else if (status === 200) tell(node, asker, { status: 409, message: TOO_LATE })
-  else tell(node, asker, { status: 503, message: 'too few nodes answer to say whether its pieces are there' })
+  else if (status === 200) respond(node, asker, { status: 409, message: TOO_LATE })
+  else respond(node, asker, { status: 503, message: 'too few nodes answer to say whether its pieces are there' })
 }
 
 const TOO_LATE =
@@ -113,26 +113,26 @@ function storePiece(
   { upload, hash, bytes }: Extract<FileRequest, { readonly type: 'STORE PIECE' }>,
 ): void {
   if (sha256Of(bytes) !== hash) {
-    tell(node, asker, { status: 400, message: 'the hash is not that of the bytes' })
+    respond(node, asker, { status: 400, message: 'the hash is not that of the bytes' })
     return
   }
   const request: KeyRequest = { type: 'PUT', key: pieceKey(upload, hash), value: bytes }
   askStorage(node, { kind: 'write', asker, replaced: [] }, request)
-  if (!node.rules.awaitsPieces) tell(node, asker, { status: 200 })
+  if (!node.rules.awaitsPieces) respond(node, asker, { status: 200 })
 }
 
 export function onRead(node: SearchNode, asker: Requester, request: FileRequest, answer: Answer): void {
   const { status, message, values = [], bytes = [] } = answer
   if (request.type === 'STORE FILE' && (status === 200 || status === 404)) storeFile(node, asker, request, answer)
-  else if (status !== 200) tell(node, asker, { status, ...(message === undefined ? {} : { message }) })
+  else if (status !== 200) respond(node, asker, { status, ...(message === undefined ? {} : { message }) })
   else if (answer.copies !== undefined) showUnanimous(node, asker, answer)
   else if (request.type === 'FIND FILE') showFile(node, asker, latestOf(values))
-  else tell(node, asker, { status, bytes: bytes[0]! })
+  else respond(node, asker, { status, bytes: bytes[0]! })
 }
 
 /**
- * It replaces those versions that were read, and no others: what is written at the same time stays beside it, and all
- * nodes take the same one for the later. So a request that comes late, or twice, never undoes what came after it.
+ * Writes a version that replaces only those just read. Concurrent writes become siblings, and all nodes pick the same
+ * winner. A late or duplicated request therefore never undoes a later one.
  */
 function storeFile(
   node: SearchNode,
@@ -142,9 +142,9 @@ function storeFile(
 ): void {
   const last = latestOf(values)
   const version: FileVersion = { ...file, revision: node.rules.revisionOf(file.revision, last, node.ctx) }
-  // Of one number there are two only where two writers took it at the same time.
+  // Two versions can share a revision only if they were written concurrently.
   if (last !== undefined && last.upload !== version.upload && last.revision >= version.revision) {
-    tell(node, asker, {
+    respond(node, asker, {
       status: 409,
       message: 'there is another version of this file with this number or a higher one',
       file: last,
@@ -156,14 +156,18 @@ function storeFile(
   askStorage(node, { kind: 'write', asker, file: version, replaced }, request)
 }
 
-/** Once a quorum has the new version, nobody finds those before it any more, and their pieces may go. */
+/** Responds to a write. Once a quorum has the new version, the replaced versions' chunks are deleted. */
 export function onWritten(
   node: SearchNode,
   { asker, file, replaced }: Extract<Task, { readonly kind: 'write' }>,
   { status, message }: Answer,
 ): void {
   const mayTakeEffect = status === 503
-  tell(node, asker, { status, ...(message === undefined ? {} : { message }), ...(mayTakeEffect && { mayTakeEffect }) })
+  respond(node, asker, {
+    status,
+    ...(message === undefined ? {} : { message }),
+    ...(mayTakeEffect && { mayTakeEffect }),
+  })
   if (status !== 200) return
   if (file !== undefined && !isOfSystem(file)) {
     const { path, content } = file
@@ -179,14 +183,14 @@ export function forget(node: SearchNode, [key, ...keys]: readonly string[]): voi
   if (key !== undefined) askStorage(node, { kind: 'forget', keys }, { type: 'DELETE', key })
 }
 
-/** Who has the latest of all versions that anyone has; nobody where that is a deletion. */
+/** Responds with the nodes that hold the latest version, or none if that is a tombstone. */
 export function onCopies(node: SearchNode, asker: Requester, { status, message, copies = [] }: Answer): void {
   const held = copies.map(({ name, uri, values }) => ({ name, uri, version: latestOf(values ?? []) }))
   const latest = latestOf(copies.flatMap(({ values }) => values ?? []))
   const isThere = latest !== undefined && latest.content !== null
   const holders = held.filter(({ version }) => isThere && version?.upload === latest.upload)
   const names = holders.map(({ name, uri }) => nodeNameAt(node, uri, name))
-  tell(node, asker, { status, ...(message === undefined ? {} : { message }), copies: names })
+  respond(node, asker, { status, ...(message === undefined ? {} : { message }), copies: names })
 }
 
 function merkleRoot({ state }: SearchNode): string {
@@ -198,10 +202,11 @@ function merkleRoot({ state }: SearchNode): string {
 }
 
 function showFile(node: SearchNode, asker: Requester, file: FileVersion | undefined): void {
-  if (file === undefined || file.content === null) tell(node, asker, { status: 404, message: 'there is no such file' })
-  else tell(node, asker, { status: 200, file })
+  if (file === undefined || file.content === null)
+    respond(node, asker, { status: 404, message: 'there is no such file' })
+  else respond(node, asker, { status: 200, file })
 }
 
-function tell({ ctx }: SearchNode, asker: Requester, answer: FileAnswer): void {
+function respond({ ctx }: SearchNode, asker: Requester, answer: FileAnswer): void {
   ctx.send(asker.node, { type: 'Answer', id: asker.id, answer })
 }

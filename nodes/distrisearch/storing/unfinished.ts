@@ -10,32 +10,31 @@ import { askStorage, type SearchNode } from '../state/search-node.ts'
 import { forget } from './requests.ts'
 
 /**
- * Pieces come before their file, so those of an upload that was given up belong to none. The first replica of a piece
- * removes it in three steps, so that no upload that is still under way loses one without being told:
+ * Chunks are stored before their file, so an abandoned upload leaves orphans. A chunk's first replica deletes it in
+ * three steps, so that an active upload never silently loses one:
  *
- * 1. When no piece of the upload has come here for long, and no file of it is found, the upload is marked as abandoned.
- * 2. From then on its file is refused. One that was let in just before has been written once any message and any node has
- *    had its time: as long as a deletion is remembered.
- * 3. If there is no file of it then either, the pieces go. The mark stays, as the name may come again at any time.
+ * 1. If no new chunk has arrived for a long time and the upload has no file, it is marked as abandoned.
+ * 2. Its file is now rejected. A write admitted just before gets `collectAfterMs` to complete.
+ * 3. If there is still no file, the chunks are deleted. The mark stays, since the upload id could reappear.
  *
- * All times are those of one incarnation, so a restart only makes it later.
+ * The times are not persisted, so a restart only delays the cleanup.
  */
 
-/** Uploads asked about at once: a search with more hits than it shows could hide that one of them is in use. */
+/** Limits the uploads per query, because a truncated result could hide that one of them has a file. */
 const MOST_AT_ONCE = 100
-/** So many looks until an upload is old enough. */
-const LOOKS = 4
+/** The number of checks per expiry period. */
+const CHECKS_PER_PERIOD = 4
 
 export function tendUploads(node: SearchNode): void {
   const { state, ctx, options, dht } = node
-  ctx.setTimer('uploads', options.forgetUploadsAfterMs / LOOKS)
+  ctx.setTimer('uploads', options.forgetUploadsAfterMs / CHECKS_PER_PERIOD)
   const { storage, uploads } = state
   if (storage.standing !== 'member' || !isSettled(storage)) return
   const held = piecesOfUploads(node)
   for (const upload of uploads.keys()) if (!held.has(upload)) uploads.delete(upload)
   for (const [upload, { length: pieces }] of held) {
     const known = uploads.get(upload)
-    // Whoever sends more of it has not given it up.
+    // A new chunk means that the upload is still active.
     if (known === undefined || (known.pieces < pieces && known.markedMs === null)) {
       uploads.set(upload, { pieces, sinceMs: ctx.now, markedMs: null })
     }
@@ -52,7 +51,7 @@ export function tendUploads(node: SearchNode): void {
   beginSearch(node, { node: ctx.self, id: state.usage.id }, search)
 }
 
-/** The keys of the pieces that this node is the first to keep, by their uploads. */
+/** Returns the keys of the chunks whose first replica is this node, by upload id. */
 function piecesOfUploads({ state }: SearchNode): ReadonlyMap<string, readonly string[]> {
   const { items, history, identity } = state.storage
   const found = new Map<string, string[]>()
@@ -67,7 +66,7 @@ function piecesOfUploads({ state }: SearchNode): ReadonlyMap<string, readonly st
   return found
 }
 
-/** Which of the uploads have a file. Where that is not certain of all, they are asked about another time. */
+/** Handles the query for which uploads have a file. An incomplete result is ignored, and the query repeated later. */
 export function onUsage(node: SearchNode, id: number, { status, hits = [], isWhole }: FileAnswer): void {
   const { state, ctx, dht } = node
   const { usage, uploads } = state
@@ -84,7 +83,7 @@ export function onUsage(node: SearchNode, id: number, { status, hits = [], isWho
     } else if (known.markedMs === null) {
       askStorage(node, { kind: 'mark', upload }, { type: 'PUT', key: abandonedKey(upload), value: '' })
     } else if (ctx.now - known.markedMs >= dht.options.collectAfterMs) {
-      // It may have been marked after it was asked about.
+      // The age is checked again here, because the upload may have been marked after the query began.
       state.tally.abandoned++
       ctx.note('removes an upload without a file', { upload })
       forget(node, held.get(upload) ?? [])
@@ -92,7 +91,7 @@ export function onUsage(node: SearchNode, id: number, { status, hits = [], isWho
   }
 }
 
-/** The time of those that were let in before counts from when a quorum knows of the mark. */
+/** Starts the grace period once a quorum has stored the mark. */
 export function onMarked({ state, ctx }: SearchNode, upload: string, { status }: Answer): void {
   const known = state.uploads.get(upload)
   if (status === 200 && known !== undefined) state.uploads.set(upload, { ...known, markedMs: ctx.now })

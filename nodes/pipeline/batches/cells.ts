@@ -1,7 +1,7 @@
 import { decodePlain, encodePlain } from '../../../sim/encoding/encoding.ts'
 import { type Column, packed, unpacked } from './columns.ts'
 
-/** Rows as clients send them: texts in the order of a source's columns. */
+/** A row as a client sends it: strings in the order of the source's columns. */
 export type Cells = readonly string[]
 
 export function encodeCells(rows: readonly Cells[]): Uint8Array {
@@ -9,7 +9,7 @@ export function encodeCells(rows: readonly Cells[]): Uint8Array {
   return encodePlain(Array.from({ length: width }, (_, place) => packed(rows.map((cells) => cells[place]!))))
 }
 
-/** Undefined where the bytes are no rows of so many columns. */
+/** Returns undefined unless the bytes are valid rows with `width` columns. */
 export function decodeCells(bytes: Uint8Array, width: number): readonly Cells[] | undefined {
   try {
     const columns = (decodePlain(bytes) as readonly Column[]).map((column) => textsIn(column))

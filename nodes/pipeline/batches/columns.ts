@@ -1,8 +1,8 @@
 import type { PlainData } from '../../../sim/machine/machine.ts'
 
 /**
- * The values of a column, in as few pieces as they allow: texts as one long text and the length of each, whole numbers as a
- * typed array, anything else as the list that it is. To write and read each value by itself takes several times as long.
+ * A packed column. Strings are one concatenated string plus their lengths, integers are a typed array, and anything
+ * else is a plain array. This is several times faster to encode and decode than separate values.
  */
 export type Column = readonly PlainData[] | Uint8Array | Int32Array | Texts
 
@@ -22,10 +22,10 @@ export function packed(values: readonly PlainData[]): Column {
   return isWithin(values, -0x80000000, 0x7fffffff) ? new Int32Array(values) : values
 }
 
-/** Throws where the column is none. */
+/** Throws if the column is malformed. */
 export function unpacked(column: Column): ArrayLike<PlainData> {
   if (Array.isArray(column) || ArrayBuffer.isView(column)) return column
-  // A record with a `length` would make as many rows as it likes out of a few bytes.
+  // Otherwise a tiny object with a huge `length` could allocate any number of rows.
   if (!('text' in column)) throw new TypeError('a column that is no list')
   const { text, lengths } = column
   const texts: string[] = []
@@ -40,10 +40,10 @@ function areTexts(values: readonly PlainData[]): values is readonly string[] {
   return true
 }
 
-/** Whether all are whole numbers within these bounds. */
-function isWithin(values: readonly PlainData[], least: number, most: number): values is readonly number[] {
+/** Whether all values are integers within these bounds. */
+function isWithin(values: readonly PlainData[], min: number, max: number): values is readonly number[] {
   for (const value of values)
-    if (!Number.isInteger(value) || Object.is(value, -0) || (value as number) < least || (value as number) > most)
+    if (!Number.isInteger(value) || Object.is(value, -0) || (value as number) < min || (value as number) > max)
       return false
   return true
 }

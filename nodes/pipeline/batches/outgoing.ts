@@ -9,16 +9,16 @@ import { transform } from '../stages/transform.ts'
 import { MOST_BODY_BYTES } from '../../broker/limits.ts'
 
 /**
- * The messages by which a batch, or the end of a lane, goes on from the stage or source that gave it. Each step behind it
- * gets one, and of a step that divides its keys each instance gets one, even where it has no rows: they are counted.
+ * Returns the messages that send a batch or an end marker to each downstream step. Every instance of a partitioned step
+ * gets one, even if it has no rows, because batches are counted.
  */
 export function outgoing(plan: Plan, parcel: Batch | End): readonly Published[] {
-  // Most steps take all rows, and then it is the same bytes for each.
+  // Most steps receive the whole batch, so encode it only once.
   let whole: Uint8Array | undefined
   return (plan.takers.get(parcel.from) ?? []).flatMap((step): readonly Published[] => {
     if (step.instances === 0) return outgoing(plan, passed(step, parcel))
     const queues = queuesFor(plan, step, parcel)
-    const parts = parcel.kind === 'end' || step.passes ? [] : divided(step, queues.length, parcel)
+    const parts = parcel.kind === 'end' || step.passes ? [] : partition(step, queues.length, parcel)
     return queues.map((queue, at) => {
       const rows = parts[at]
       if (rows === undefined || rows === (parcel as Batch).rows)
@@ -34,15 +34,15 @@ function queuesFor(plan: Plan, step: Step, parcel: Batch | End): readonly string
   return [queues[hashPlain(nameOf(parcel), 0) % queues.length]!]
 }
 
-/** What a stage that passes batches on makes of one; its name says where it comes from now. */
+/** Applies a streaming stage to a batch. The result keeps its lane and sequence number. */
 export function passed({ name, stage }: Step, parcel: Batch | End, table?: ReadonlyMap<Key, Row>): Batch | End {
   if (parcel.kind === 'end') return { ...parcel, from: name }
   return { ...parcel, from: name, rows: transform(stage as Filter | Group | Join, parcel.rows, table) }
 }
 
 /**
- * Of two unconfirmed messages with one id only the first is published. So the id has the epoch: a client that has not
- * heard that its session was lost opens it again in the next one, and what is void must not stand in for what counts.
+ * Builds the broker message for a parcel. The client ignores a message whose id is still unconfirmed, so the id
+ * includes the epoch. Otherwise a stale batch could suppress the same batch of a session reopened in a new epoch.
  */
 export function publishedTo(queue: string, parcel: Parcel, body = encodeParcel(parcel)): Published {
   if (body.length > MOST_BODY_BYTES)
@@ -51,8 +51,8 @@ export function publishedTo(queue: string, parcel: Parcel, body = encodeParcel(p
   return { exchange: '', routingKey: queue, messageId: `${queue} ${name}`, body }
 }
 
-/** Rows with equal keys go to one instance, whichever batch they are in. */
-function divided(step: Step, instances: number, { from, rows }: Batch): readonly (readonly Row[])[] {
+/** Partitions rows by key hash, so that equal keys always go to the same instance. */
+function partition(step: Step, instances: number, { from, rows }: Batch): readonly (readonly Row[])[] {
   const needed = neededBy(step, from, rows)
   if (instances === 1) return [needed]
   const parts = tabulate(instances, (): Row[] => [])

@@ -5,51 +5,51 @@ import { tabulate } from '../../../sim/machine/lists.ts'
 import type { Row } from '../declaration/pipeline.ts'
 import { type Column, packed, unpacked } from './columns.ts'
 
-/** What goes through the queues of a pipeline. */
+/** A message in a pipeline's queues. */
 export type Parcel = Batch | End | Over | Epoch
 
 interface OfSession {
   readonly session: string
-  /** That of the gateway when the session began. */
+  /** The gateway's epoch when the session began. */
   readonly epoch: number
 }
 
 interface OfLane extends OfSession {
-  /** The stage or source that gave the rows. */
+  /** The stage or source that produced the rows. */
   readonly from: string
   readonly lane: number
 }
 
 /**
- * The rows of a batch. It has a name of its own: session, stage, lane and sequence. What is derived from a batch is named
- * after it, so that whoever derives it again gives it the same name.
+ * A batch of rows, identified by session, stage, lane and sequence number. Derived batches take their id from it, so
+ * reprocessing produces the same ids and can be deduplicated.
  */
 export interface Batch extends OfLane {
   readonly kind: 'batch'
   readonly sequence: number
-  /** May be none: a batch that a filter has emptied counts like any other. */
+  /** May be empty. A batch that a filter has emptied is still counted. */
   readonly rows: readonly Row[]
 }
 
-/** So many batches the lane has, from 0 on. It may come before them. */
+/** An end marker with the lane's total number of batches. It can arrive before them. */
 export interface End extends OfLane {
   readonly kind: 'end'
   readonly batches: number
 }
 
-/** The session is over before its answers: told by the gateway to all, and asked of the gateway by whoever can't go on. */
+/** Ends a session. The gateway sends it to the stages, and a failing stage sends it to the gateway. */
 export interface Over extends OfSession {
   readonly kind: 'over'
   readonly reason: string
 }
 
-/** Told by the gateway to all stages: whatever is of an earlier epoch is void. */
+/** Sent by the gateway to all stateful stages, to discard everything from earlier epochs. */
 export interface Epoch {
   readonly kind: 'epoch'
   readonly epoch: number
 }
 
-/** Of a {@link Parcel}, what tells it from all others of its queue. */
+/** Returns an id for a {@link Parcel} that is unique within its queue and epoch. */
 export function nameOf(parcel: Parcel): string {
   if (parcel.kind === 'epoch') return `epoch ${parcel.epoch}`
   if (parcel.kind === 'over') return `${parcel.session} over`
@@ -57,7 +57,7 @@ export function nameOf(parcel: Parcel): string {
   return `${session} ${from} ${lane} ${parcel.kind === 'end' ? 'end' : parcel.sequence}`
 }
 
-/** Rows by columns, as the names of fields need to be said only once. */
+/** Rows in columnar form, which stores each field name only once. */
 type Table = {
   readonly fields: readonly string[]
   readonly columns: readonly Column[]
@@ -69,13 +69,13 @@ export function encodeParcel(parcel: Parcel): Uint8Array {
   return encodePlain(parcel.kind === 'batch' ? { ...parcel, rows: tableOf(parcel.rows) } : { ...parcel })
 }
 
-/** Throws where the bytes are no parcel. */
+/** Throws if the bytes cannot be decoded. */
 export function decodeParcel(body: Uint8Array): Parcel {
   const parcel = decodePlain(body) as unknown as Parcel
   return parcel.kind === 'batch' ? { ...parcel, rows: rowsOf(parcel.rows as unknown as Table) } : parcel
 }
 
-/** Undefined where the bytes are no parcel: a queue takes what anyone publishes. */
+/** Returns undefined for an invalid parcel, since anyone can publish to a queue. */
 export function readParcel(body: Uint8Array): Parcel | undefined {
   try {
     const parcel = decodeParcel(body)
@@ -112,7 +112,7 @@ function rowsOf({ fields, columns }: Table): readonly Row[] {
   if (fields.length === 0) return []
   const values = columns.map(unpacked)
   const { length } = values[0]!
-  // One long column beside many empty ones would make far more cells than there are bytes.
+  // Otherwise one long column and many empty ones could expand a few bytes into a huge number of cells.
   if (values.some((column) => column.length !== length)) throw new RangeError('columns of unequal length')
   return tabulate(length, (index) => {
     const row: Fields = {}

@@ -1,10 +1,10 @@
-/** Which batches of a lane have come, in whatever order they did. */
+/** Tracks which batches of a lane have arrived, in any order. */
 export interface Progress {
-  /** All before this one have. */
+  /** All batches below this sequence number have arrived. */
   next: number
-  /** Of those behind it, these. */
+  /** The batches above `next` that have arrived. */
   readonly beyond: Set<number>
-  /** How many there are, once that is known. */
+  /** The total number of batches, once the end marker has arrived. */
   batches: number | null
 }
 
@@ -25,7 +25,7 @@ export function come(progress: Progress, sequence: number): void {
   while (progress.beyond.delete(progress.next)) progress.next++
 }
 
-/** True once all batches have come that there are, whoever brought them. */
+/** Whether the end marker and all batches have arrived. */
 export function isWhole({ next, batches }: Progress): boolean {
   return next === batches
 }

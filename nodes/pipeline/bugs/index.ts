@@ -16,7 +16,7 @@ export type PipelineBug = Bug<Rules>
 const WRONG = 'answers are those of a plain computation'
 const STUCK = 'all sessions of living clients are answered'
 
-/** In the order of their ids. */
+/** The planted pipeline bugs, sorted by id. */
 export const pipelineBugs: readonly PipelineBug[] = [
   {
     id: 'as-published-buffer',
@@ -161,7 +161,7 @@ export const pipelineBugs: readonly PipelineBug[] = [
   },
 ]
 
-/** Those that show where a gateway loses its disk. */
+/** Planted bugs that show only if the gateway loses its disk. */
 export const gatewayBugs: readonly PipelineBug[] = [
   {
     id: 'as-published-clock',
@@ -172,7 +172,7 @@ export const gatewayBugs: readonly PipelineBug[] = [
   },
 ]
 
-/** As if what has come of each table were all of it. */
+/** Builds end markers that treat each partly uploaded table as complete. */
 function endsOfCutTables(session: KeptSession, sources: readonly string[]): readonly End[] {
   return lanesOf(session, REFUSED, sources.length).flatMap(({ next: batches }, place): readonly End[] => {
     const end = { kind: 'end', session: session.session, epoch: session.epoch, batches } as const

@@ -3,7 +3,7 @@ import type { ClientState } from '../client/state.ts'
 import type { GatewayState } from '../gateway/state.ts'
 import type { WorkerState } from '../worker/state.ts'
 
-/** The states of nodes that are up, as properties look at them: told apart by what they have. */
+/** Returns a node's state if it is a live worker. Node types are recognized by their fields. */
 export function workerState({ state }: NodeView): WorkerState | undefined {
   return hasField(state, 'giving') ? (state as WorkerState) : undefined
 }

@@ -2,7 +2,7 @@ import { eventually, type EventuallyProperty, type Property, type SometimesPrope
 import { risingCount } from '../../rising-count.ts'
 import { clientState, gatewayState, workerState } from './looking.ts'
 
-/** No session is stuck, whatever crashed: every client that lives gets the answers to all that it sent. */
+/** Despite crashes, every live client gets the results of all its uploads. */
 const allAnswered: EventuallyProperty = eventually(
   'all sessions of living clients are answered',
   (view) => {
@@ -18,7 +18,9 @@ const allAnswered: EventuallyProperty = eventually(
   { atEnd: true },
 )
 
-/** With real processes, where a run lasts until it holds. In simulation a slow clock may leave an upload for after the end. */
+/**
+ * Only for real processes, where the run waits for it. In simulation, a slow clock can delay an upload past the end.
+ */
 export const allSent: EventuallyProperty = eventually('clients have sent all that they were to send', (view) => {
   const late = view.nodes.find((node) => {
     const client = clientState(node)
@@ -27,7 +29,7 @@ export const allSent: EventuallyProperty = eventually('clients have sent all tha
   return late && `${late.id} has more to send`
 })
 
-/** Every stage frees what it kept, of sessions that were answered and of those that were ended. */
+/** Every stage frees the state of finished and aborted sessions. */
 const nothingLeft: EventuallyProperty = eventually(
   'nothing is kept of sessions that are over',
   (view) => {
@@ -41,8 +43,8 @@ const nothingLeft: EventuallyProperty = eventually(
   { atEnd: true },
 )
 
-/** What a sweep must have seen, or its silence on the answers means little. */
-const sightings: readonly SometimesProperty[] = [
+/** Coverage properties. A passing sweep means little unless it reached these situations. */
+const coverage: readonly SometimesProperty[] = [
   risingCount('a batch that had come before was dropped', (node) => workerState(node)?.tally.duplicates ?? 0),
   risingCount('a batch was delivered to a worker again', (node) => workerState(node)?.tally.redelivered ?? 0),
   risingCount('a batch came after its session was over', (node) => workerState(node)?.tally.late ?? 0),
@@ -53,7 +55,7 @@ const sightings: readonly SometimesProperty[] = [
   risingCount('the session of a client that had left was ended', (node) => gatewayState(node)?.tally.aborted ?? 0),
 ]
 
-/** Where gateways lose their disks. */
+/** A coverage property for scenarios in which the gateway loses its disk. */
 export const gatewayLost: SometimesProperty = risingCount(
   'a stage forgot what a gateway had left that lost its disk',
   (node) => workerState(node)?.tally.forgotten ?? 0,
@@ -65,4 +67,4 @@ export const brokerLost: SometimesProperty = risingCount('the gateway detected t
 })
 
 /** Properties that apply to every pipeline. Each scenario checks its own results separately. */
-export const pipelineProperties: readonly Property[] = [allAnswered, nothingLeft, ...sightings]
+export const pipelineProperties: readonly Property[] = [allAnswered, nothingLeft, ...coverage]

@@ -40,7 +40,7 @@ export function pipelineClient(
       const { attempt } = state
       if (from !== options.gateway || attempt === null) return
       const heard = message as GatewayMessage
-      if (heard.session === attempt.session.name) hearGateway(clientOf(state, ctx), attempt, heard)
+      if (heard.session === attempt.session.name) onGatewayMessage(clientOf(state, ctx), attempt, heard)
     },
     onTimer: (state, ctx, timer) => {
       const client = clientOf(state, ctx)
@@ -66,33 +66,33 @@ function meansOf({ options, state, ctx }: Client): SessionMeans {
   return { options, journal: state.journal, ctx }
 }
 
-/** The next upload begins at its time, or as soon as the one before is over. */
+/** Schedules the next upload at its planned time, or now if that has passed. */
 function planNext({ uploads, state, ctx }: Client): void {
   const upload = uploads[state.at]
   if (upload === undefined) return
-  // The clock began anew with this start, and so does the time that is left.
+  // A restart resets the clock, so reschedule the remaining uploads from now.
   if (ctx.now === 0) state.offsetMs = state.at === 0 ? 0 : upload.atMs
   ctx.setTimer('next', Math.max(0, upload.atMs - state.offsetMs - ctx.now))
 }
 
-/** Begins a session for the upload, which the disk knows before the gateway does. */
+/** Starts a session, and persists its id before contacting the gateway. */
 function begin(client: Client, number: number): void {
   const { state, ctx, uploads } = client
   const name = randomUuid(ctx.random.named('sessions'))
   state.attempt = newAttempt(name, number)
-  note(client, { kind: 'session', id: uploads[state.at]!.id, name, attempt: number })
+  persist(client, { kind: 'session', id: uploads[state.at]!.id, name, attempt: number })
   ask(state.attempt.session, meansOf(client))
 }
 
-function hearGateway(client: Client, attempt: Attempt, message: GatewayMessage): void {
-  const news = hear(attempt.session, meansOf(client), message)
-  // One that is refused asks again: there may be room by then.
-  if (news?.type === 'session.opened' || news?.type === 'session.taken') giveMore(client, attempt)
-  else if (news?.type === 'session.answers') keepAnswers(client, attempt, news)
-  else if (news?.type === 'session.over') over(client, attempt, news.reason)
+function onGatewayMessage(client: Client, attempt: Attempt, message: GatewayMessage): void {
+  const update = hear(attempt.session, meansOf(client), message)
+  // A refusal needs no handling, because the `ask` timer retries.
+  if (update?.type === 'session.opened' || update?.type === 'session.taken') sendMore(client, attempt)
+  else if (update?.type === 'session.answers') keepAnswers(client, attempt, update)
+  else if (update?.type === 'session.over') over(client, attempt, update.reason)
 }
 
-function giveMore(client: Client, attempt: Attempt): void {
+function sendMore(client: Client, attempt: Attempt): void {
   const { uploads, options, state } = client
   const { session } = attempt
   const { batches } = uploads[state.at]!
@@ -107,7 +107,7 @@ function keepAnswers(client: Client, attempt: Attempt, { part, isLast, json }: A
     return
   }
   attempt.json = JSON.stringify(attempt.answers)
-  note(client, { kind: 'answers', json: attempt.json })
+  persist(client, { kind: 'answers', json: attempt.json })
   leave(attempt.session, meansOf(client), true)
 }
 
@@ -126,7 +126,7 @@ function end(client: Client, result: Result): void {
   const { id } = uploads[state.at++]!
   state.attempt = null
   state.results.set(id, result)
-  note(client, { kind: 'result', id, result })
+  persist(client, { kind: 'result', id, result })
   if (state.isRecorded) {
     if (result.json === null) ctx.history.fail(id, result.reason)
     else ctx.history.ok(id, JSON.parse(result.json))
@@ -136,8 +136,8 @@ function end(client: Client, result: Result): void {
   planNext(client)
 }
 
-/** What the client says after this waits until the disk has the record. */
-function note({ state, ctx }: Client, record: ClientRecord): void {
+/** Persists a record. Messages sent after this call wait for the sync. */
+function persist({ state, ctx }: Client, record: ClientRecord): void {
   appendRecord(state.journal, ctx.disk, record)
   syncJournal(state.journal, ctx.disk)
 }

@@ -4,7 +4,7 @@ import { replaySession } from './session.ts'
 import { type Attempt, type ClientRecord, type ClientState, newAttempt, type Result } from './state.ts'
 import type { Upload } from './uploads.ts'
 
-/** What the client knows of its uploads after a start or a crash. */
+/** Recovers the client's upload progress from its journal. */
 export function recoverClient(disk: Disk, uploads: readonly Upload[]): ClientState {
   const { journal, records } = openJournal(disk, 'uploads')
   const { attempt, results } = replay(records as unknown as readonly ClientRecord[])

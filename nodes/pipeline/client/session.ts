@@ -5,42 +5,42 @@ import { come, hasCome, newProgress, type Progress, isWhole } from '../batches/p
 import type { GatewayMessage, PipelineMessage, SendBatch } from '../gateway/messages.ts'
 import type { ClientBatch } from './uploads.ts'
 
-/** A session with the gateway, as its client sees it: all that a crash must not end, whoever the client is. */
+/** The client side of a resumable session, shared by all client implementations. */
 export interface Session {
   readonly name: string
-  /** Digests of the batches that were given before a crash, by name: equal rows must come under equal names again. */
+  /** Digests of the batches sent before a crash, by id. A resumed upload must repeat the same rows. */
   readonly givenBefore: Map<string, string>
-  /** Which batches the gateway has, by source: also those of which it said so before a crash. */
+  /** The batches that the gateway has acknowledged, by source, including before a crash. */
   readonly taken: Map<string, Progress>
-  /** Batches that were given and are not taken, by name, in their order. */
+  /** The unacknowledged batches by id, in order. */
   readonly waiting: Map<string, SendBatch>
-  /** True while the gateway is there and serves the session. */
+  /** Whether the gateway is connected and has opened the session. */
   isOpen: boolean
-  /** The first batch that waited when it last asked: if it is still the first, what was sent may be lost. */
+  /** The oldest unacknowledged batch at the last keep-alive. If it is unchanged at the next, the batches are resent. */
   firstWhenAsked: string | undefined
-  /** Parts of the answers that the client has for good, and those that it has heard. */
+  /** The number of result parts that the client has stored (`part`) and received (`heard`). */
   part: number
   heard: number
-  /** Once the client wants no more of the session; the gateway has yet to say that it is over. */
+  /** Set while the client waits for the gateway to confirm that it has left. */
   leaving: { readonly hasAnswers: boolean } | null
 }
 
 export interface SessionOptions {
   readonly gateway: NodeId
-  /** It says so often that it is there, and sends again what was not taken meanwhile. */
+  /** The interval of keep-alives and retransmissions. */
   readonly askEveryMs: Millis
-  /** Tells batches apart; SHA-1 unless given. */
+  /** Hashes a batch. Default: SHA-1. */
   readonly digest?: (rows: Uint8Array) => string
 }
 
-/** What a session needs of the machine that has it. */
+/** What a session needs from its owning machine. */
 export interface SessionMeans {
   readonly options: SessionOptions
   readonly journal: Journal
   readonly ctx: Pick<Context<PipelineMessage, 'ask'>, 'send' | 'setTimer' | 'disk'>
 }
 
-/** What a journal has of a session. */
+/** A session's journal records. */
 export type SessionRecord =
   | { readonly kind: 'given'; readonly source: string; readonly batch: number; readonly digest: string }
   | { readonly kind: 'taken'; readonly source: string; readonly batch: number }
@@ -64,7 +64,7 @@ export function replaySession(session: Session, record: SessionRecord): void {
   else come(progressOf(session, record.source), record.batch)
 }
 
-/** Says that the client is there and wants to go on; or that it does not. */
+/** Sends a keep-alive, or repeats the request to leave. */
 export function ask({ name: session, part, taken, leaving }: Session, { options, ctx }: SessionMeans): void {
   const { gateway, askEveryMs } = options
   if (leaving === null) ctx.send(gateway, { type: 'session.open', session, part, isBegun: taken.size > 0 })
@@ -73,11 +73,11 @@ export function ask({ name: session, part, taken, leaving }: Session, { options,
 }
 
 /**
- * Sends a batch until it is taken; it may be already, as a crash came between. `other`: the session has other rows under
- * this name, and can't go on with these.
+ * Sends a batch and retries until it is acknowledged. Returns `taken` if that happened before a crash, or `other` if
+ * different rows were sent under this id, in which case the session cannot continue.
  */
-export function give(session: Session, means: SessionMeans, batch: ClientBatch): 'waits' | 'taken' | 'other' {
-  const { options, journal, ctx } = means
+export function give(session: Session, owner: SessionMeans, batch: ClientBatch): 'waits' | 'taken' | 'other' {
+  const { options, journal, ctx } = owner
   const name = nameOf(batch)
   const digest = (options.digest ?? sha1)(batch.rows)
   const before = session.givenBefore.get(name)
@@ -86,7 +86,7 @@ export function give(session: Session, means: SessionMeans, batch: ClientBatch):
   if (batch.rows.length === 0) progressOf(session, batch.source).batches = batch.batch + 1
   if (hasCome(progressOf(session, batch.source), batch.batch)) return 'taken'
   if (before === undefined) {
-    note(means, { kind: 'given', source: batch.source, batch: batch.batch, digest })
+    note(owner, { kind: 'given', source: batch.source, batch: batch.batch, digest })
     syncJournal(journal, ctx.disk)
   }
   const message: SendBatch = { type: 'session.batch', session: session.name, ...batch }
@@ -95,35 +95,35 @@ export function give(session: Session, means: SessionMeans, batch: ClientBatch):
   return 'waits'
 }
 
-/** The client has the answers up to this part for good, and wants it; what it says of a part before a crash is void. */
-export function goOnFrom(session: Session, means: SessionMeans, part: number): void {
+/** Acknowledges the earlier result parts and requests this one. Ignored unless it is the next part to receive. */
+export function goOnFrom(session: Session, owner: SessionMeans, part: number): void {
   if (part !== session.heard) return
   session.part = part
-  ask(session, means)
+  ask(session, owner)
 }
 
-/** The client has its answers for good, or wants none: its place is free for another. */
-export function leave(session: Session, means: SessionMeans, hasAnswers: boolean): void {
+/** Ends the session and frees its slot on the gateway. */
+export function leave(session: Session, owner: SessionMeans, hasAnswers: boolean): void {
   session.leaving = { hasAnswers }
-  ask(session, means)
+  ask(session, owner)
 }
 
-/** Gives the message back where it says something new to the machine that has the session. */
-export function hear(session: Session, means: SessionMeans, message: GatewayMessage): GatewayMessage | undefined {
+/** Handles a gateway message. Returns it for the owning machine, unless it is a duplicate. */
+export function hear(session: Session, owner: SessionMeans, message: GatewayMessage): GatewayMessage | undefined {
   switch (message.type) {
     case 'session.opened':
-      opened(session, means)
+      opened(session, owner)
       return message
     case 'session.status': {
       const sources = [...session.taken].filter(([, progress]) => isWhole(progress)).map(([source]) => source)
       if (sources.length > 0)
-        means.ctx.send(means.options.gateway, { type: 'session.sent', session: session.name, sources })
+        owner.ctx.send(owner.options.gateway, { type: 'session.sent', session: session.name, sources })
       return message
     }
     case 'session.taken':
       if (!session.waiting.delete(nameOf(message))) return undefined
       come(progressOf(session, message.source), message.batch)
-      note(means, { kind: 'taken', source: message.source, batch: message.batch })
+      note(owner, { kind: 'taken', source: message.source, batch: message.batch })
       return message
     case 'session.answers':
       if (message.part !== session.heard || !session.isOpen || session.leaving !== null) return undefined
@@ -134,10 +134,10 @@ export function hear(session: Session, means: SessionMeans, message: GatewayMess
   }
 }
 
-/** The connection to the gateway is there, or gone. */
-export function reconnected(session: Session, means: SessionMeans, status: 'up' | 'down'): void {
+/** Handles a change in the connection to the gateway. */
+export function reconnected(session: Session, owner: SessionMeans, status: 'up' | 'down'): void {
   session.isOpen = false
-  if (status === 'up') ask(session, means)
+  if (status === 'up') ask(session, owner)
 }
 
 function opened(session: Session, { options, ctx }: SessionMeans): void {

@@ -35,16 +35,16 @@ export interface ClientState {
 export interface Attempt {
   readonly session: Session
   readonly number: number
-  /** All batches before this one were given. */
+  /** The index of the next batch to send. */
   given: number
-  /** The lines of each answer, as far as they have come. */
+  /** The result lines received so far. */
   answers: AnswerLines
-  /** All answers, once the disk has them. */
+  /** The complete results, once they are persisted. */
   json: string | null
 }
 
 export interface Result {
-  /** The answers; null where there are none. */
+  /** The results as JSON, or null if the upload failed. */
   readonly json: string | null
   readonly reason: string
 }
@@ -58,7 +58,7 @@ export type ClientRecord =
 
 export type ClientTimer = 'next' | 'ask'
 
-/** All that one handler needs. */
+/** Everything that an event handler needs. */
 export interface Client {
   readonly uploads: readonly Upload[]
   readonly options: Required<ClientOptions>

@@ -17,20 +17,20 @@ import {
 } from './session.ts'
 
 export interface UploaderOptions extends Omit<SessionOptions, 'askEveryMs'> {
-  /** Who has the files. */
+  /** The peer that reads the input files and writes the results. */
   readonly source: NodeId
   /** A UUID. */
   readonly session: string
-  /** 5 s unless given. */
+  /** The keep-alive interval. Default: 5 s. */
   readonly askEveryMs?: Millis
 }
 
 export interface UploaderState {
   readonly journal: Journal
   readonly session: Session
-  /** True once the source was told to begin. */
+  /** Whether the source has been told to start sending. */
   hasBegun: boolean
-  /** What the source gave under the name of a batch has changed since it was sent, and the session was left. */
+  /** Names the batch whose rows have changed since it was first sent, which ends the session. */
   other: string | null
   /** Why the machine ended. */
   ending: { readonly kind: 'over' | 'refused'; readonly reason: string } | null
@@ -41,9 +41,9 @@ type Ctx = Context<PipelineMessage, 'ask'>
 const ASK_EVERY_MS = 5_000
 
 /**
- * A client of a pipeline that has one session, between the gateway and a peer that reads files and writes answers, both of
- * any length. It sees to it that everything arrives, whoever crashes. The source says what a client says to a gateway, and
- * hears what a gateway says; with each start it gives all batches, and gets all answers, from the beginning.
+ * A single-session client that relays between the gateway and a source peer, which streams files and results of any
+ * size. It makes delivery reliable across crashes. The source uses the normal client protocol, and on every start sends
+ * all batches and receives all results from the beginning.
  */
 export function pipelineUploader({
   source,
@@ -54,7 +54,7 @@ export function pipelineUploader({
   const options = { ...rest, askEveryMs }
   const meansOf = ({ journal }: UploaderState, ctx: Ctx): SessionMeans => ({ options, journal, ctx })
 
-  const hearSource = (state: UploaderState, ctx: Ctx, message: ClientMessage): void => {
+  const onSourceMessage = (state: UploaderState, ctx: Ctx, message: ClientMessage): void => {
     const { session } = state
     const means = meansOf(state, ctx)
     if (session.leaving !== null) return
@@ -70,16 +70,16 @@ export function pipelineUploader({
     }
   }
 
-  const hearGateway = (state: UploaderState, ctx: Ctx, message: GatewayMessage): void => {
-    const news = hear(state.session, meansOf(state, ctx), message)
-    if (news === undefined) return
-    if (news.type === 'session.over' || news.type === 'session.refused') {
-      state.ending = { kind: news.type === 'session.over' ? 'over' : 'refused', reason: news.reason }
-      ctx.exit(news.reason)
-    } else if (news.type !== 'session.opened') ctx.send(source, news)
+  const onGatewayMessage = (state: UploaderState, ctx: Ctx, message: GatewayMessage): void => {
+    const update = hear(state.session, meansOf(state, ctx), message)
+    if (update === undefined) return
+    if (update.type === 'session.over' || update.type === 'session.refused') {
+      state.ending = { kind: update.type === 'session.over' ? 'over' : 'refused', reason: update.reason }
+      ctx.exit(update.reason)
+    } else if (update.type !== 'session.opened') ctx.send(source, update)
     else if (!state.hasBegun) {
       state.hasBegun = true
-      ctx.send(source, news)
+      ctx.send(source, update)
     }
   }
 
@@ -93,8 +93,8 @@ export function pipelineUploader({
     },
     onMessage: (state, ctx, from, message) => {
       if (!('session' in message) || message.session !== name) return
-      if (from === source) hearSource(state, ctx, message as ClientMessage)
-      else if (from === options.gateway) hearGateway(state, ctx, message as GatewayMessage)
+      if (from === source) onSourceMessage(state, ctx, message as ClientMessage)
+      else if (from === options.gateway) onGatewayMessage(state, ctx, message as GatewayMessage)
     },
     onTimer: (state, ctx) => ask(state.session, meansOf(state, ctx)),
     onPeer: (state, ctx, peer, status) => {

@@ -21,7 +21,7 @@ export interface ClientTable {
 
 const NOTHING = new Uint8Array(0)
 
-/** The batches of tables, one table after the other. The same rows always give the same batches. */
+/** Splits tables into batches deterministically. An empty batch ends each table. */
 export function batchesOf(tables: readonly ClientTable[], rowsPerBatch: number): readonly ClientBatch[] {
   return tables.flatMap(({ source, rows }) => {
     const count = Math.ceil(rows.length / rowsPerBatch)

@@ -1,9 +1,9 @@
 import type { Entity } from '../../tables/entity.ts'
 
-/** Plain data by the names of its fields. All rows that a stage gives have the same fields. */
+/** A record of plain data. All rows that a stage outputs must have the same fields. */
 export type Row = object
 
-/** Rows with equal keys meet in one place. */
+/** A partitioning key. Rows with equal keys go to the same instance. */
 export type Key = string | number
 
 /**
@@ -26,49 +26,46 @@ export type Stage = Filter | Group | Aggregate | Top | Join
 
 export type Answer = WholeAnswer | SortedAnswer
 
-/** The lines of one answer, out of all its rows. */
+/** A result that is computed from all its rows in memory. */
 export interface WholeAnswer {
-  /** A stage; or `refused`, for the {@link RefusedRows} of all sources. */
+  /** A stage name, or `refused` for the {@link RefusedRows} of all sources. */
   readonly from: string
   lines(rows: readonly Row[]): Iterable<readonly string[]>
 }
 
-/** An answer of any length, with a line for each row. Its rows need not fit into memory. */
+/** A sorted result with one line per row. Its rows need not fit in memory. */
 export interface SortedAnswer {
   readonly from: string
-  /** An order that leaves no two different rows equal. */
+  /** A total order: different rows must not compare equal. */
   compare(one: Row, other: Row): number
   line(row: Row): readonly string[]
 }
 
 interface Taking {
-  /** The stage or source whose rows it takes. */
+  /** The input stage or source. */
   readonly from: string
 }
 
-/** Stages that keep nothing. */
+/** A stateless stage. */
 interface Passing extends Taking {
-  /**
-   * How many workers share its batches, any of which may get any batch. Without a number it has no queue of its own, and
-   * is done wherever the rows come from.
-   */
+  /** The number of workers that share its queue. By default it has no queue and runs inline in the upstream stage. */
   readonly instances?: number
 }
 
-/** Stages that keep what they took until nothing more can come, and only then give rows. */
+/** A stateful stage, which outputs rows only after it has received all its input. */
 interface Keeping extends Taking {
-  /** Among so many the keys are divided; 1 unless given. */
+  /** The number of partitions. Default: 1. */
   readonly instances?: number
 }
 
-/** Lets some rows pass, and makes others of them. */
+/** Keeps the rows that pass `where` and transforms them with `select`. */
 export interface Filter extends Passing {
   readonly kind: 'filter'
   where?(row: Row): boolean
   select?(row: Row): Row
 }
 
-/** Makes one row of those with an equal key, batch by batch: less to send to the stage that does so for all. */
+/** Merges rows with equal keys within each batch, to reduce the traffic to a following aggregate. */
 export interface Group extends Passing {
   readonly kind: 'group'
   select?(row: Row): Row
@@ -76,39 +73,39 @@ export interface Group extends Passing {
   merge(one: Row, other: Row): Row
 }
 
-/** Makes one row of all with an equal key. */
+/** Merges all rows with equal keys. */
 export interface Aggregate extends Keeping {
   readonly kind: 'aggregate'
   by(row: Row): Key
   merge(one: Row, other: Row): Row
 }
 
-/** The first rows of each group, in an order that leaves no two different rows equal. */
+/** Keeps the first rows of each group. `compare` must be a total order. */
 export interface Top extends Keeping {
   readonly kind: 'top'
-  /** One group of all unless given. */
+  /** The grouping key. Default: one group for all rows. */
   by?(row: Row): Key
   compare(one: Row, other: Row): number
-  /** All of them unless given. */
+  /** The number of rows kept per group. Default: all. */
   readonly count?: number
 }
 
 /**
- * Gives each row what a table has for its key. It keeps the rows until the table is whole, so group them before, where
- * they are many, or broadcast the table.
+ * Joins each row with the table entry for its key. Rows are buffered until the table is complete, so if there are many,
+ * aggregate them first or broadcast the table.
  */
 export interface Join extends Keeping {
   readonly kind: 'join'
   /**
-   * True where each instance has the whole table in its memory. Then rows are not divided by their keys: any instance
-   * takes any batch, and gives it on at once. Only what comes before the table is whole has to wait.
+   * Keeps the whole table in memory on every instance. Any instance can then join any batch immediately, and only
+   * batches that arrive before the table is complete are buffered.
    */
   readonly broadcast?: boolean
   on(row: Row): Key
   /** The stage or source that is the table. */
   readonly table: string
   by(entry: Row): Key
-  /** Of two entries with one key, what counts. */
+  /** Resolves two table entries with the same key. */
   merge(one: Row, other: Row): Row
   join(row: Row, entry: Row | undefined): Row
 }

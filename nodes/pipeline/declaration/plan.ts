@@ -2,31 +2,31 @@ import type { BrokerTopology, Queue } from '../../broker/topology.ts'
 import type { Entity } from '../../tables/entity.ts'
 import type { Answer, Key, Pipeline, Row, Stage } from './pipeline.ts'
 
-/** The rows that were refused, as if they were a source: each source is a lane of it. */
+/** A pseudo-source of rejected rows, with one lane per real source. */
 export const REFUSED = 'refused'
-/** The last step of all, which the gateway does. */
+/** The final step, which runs on the gateway. */
 export const ANSWERS = 'answers'
 
-/** A stage in its place. */
+/** A stage with its execution details. */
 export interface Step {
   readonly name: string
   /** Undefined for {@link ANSWERS}. */
   readonly stage: Stage | undefined
-  /** True where each instance has a queue of its own, and something on its disk. */
+  /** Whether the step is stateful, with a queue and disk state per instance. */
   readonly keeps: boolean
-  /** True where each batch goes on by itself, under its own name, and false where a result comes of all of them. */
+  /** Whether the step streams batches one by one under their own ids, instead of producing one final result. */
   readonly passes: boolean
-  /** 0 where it is done wherever its rows come from. */
+  /** 0 if the step runs inline in its upstream stage. */
   readonly instances: number
   /**
-   * What must have come as a whole before it gives anything, and in how many lanes. A lane is a sequence of batches that
-   * are counted from 0: a source has one, and a stage that gives a result one for each instance. Other stages leave the
-   * lanes of their rows as they are.
+   * The step's inputs and their lane counts. A stateful step waits for all of them to complete. A lane is a sequence of
+   * batches numbered from 0. A source has one, a stage with a final result has one per instance, and streaming stages
+   * keep their input's lanes.
    */
   readonly inputs: ReadonlyMap<string, number>
 }
 
-/** A pipeline that fits together. */
+/** A validated pipeline. */
 export interface Plan {
   readonly name: string
   readonly version: string
@@ -35,14 +35,14 @@ export interface Plan {
   readonly sources: ReadonlyMap<string, Entity<Row>>
   readonly answers: Readonly<Record<string, Answer>>
   readonly steps: ReadonlyMap<string, Step>
-  /** Who takes the rows of a stage or source. */
+  /** The downstream steps of each stage and source. */
   readonly takers: ReadonlyMap<string, readonly Step[]>
 }
 
 const NAME = /^[a-z]\w{0,39}$/i
 const KEEPING: ReadonlySet<string> = new Set(['aggregate', 'top', 'join'])
 
-/** Throws a TypeError that says what does not fit. */
+/** Validates a pipeline and plans its steps. Throws a TypeError if it is invalid. */
 export function planOf({ name, version = '', sources, stages, answers }: Pipeline): Plan {
   const lanes = new Map<string, number>([
     ...sources.map((source) => [source.name, 1] as const),
@@ -104,7 +104,7 @@ function must(condition: boolean, sentence: string): asserts condition {
   if (!condition) throw new TypeError(sentence)
 }
 
-/** True for rows that a step keeps only until it can give them on. */
+/** Whether this is the streamed input of a broadcast join, which is buffered only until the table is complete. */
 export function isPassing({ passes, inputs }: Step, from: string): boolean {
   return passes && !inputs.has(from)
 }
@@ -113,12 +113,12 @@ function hasBroadcastTable(stage: Stage): boolean {
   return stage.kind === 'join' && stage.broadcast === true
 }
 
-/** The queue of an instance of a stage that keeps rows, or that all instances share. */
+/** Returns a queue name. Stateful steps have one queue per instance, and stateless steps share one. */
 export function queueOf({ name }: Plan, step: Step, instance = 0): string {
   return step.keeps ? `${name}.${step.name}.${instance}` : `${name}.${step.name}`
 }
 
-/** The queues of all stages that keep something, but for those that don't fit. */
+/** Returns the queues of the stateful stages that pass `fits`. */
 export function keepingQueues(plan: Plan, fits: (step: Step) => boolean = () => true): readonly string[] {
   return [...plan.steps.values()]
     .filter((step) => step.keeps && step.stage !== undefined && fits(step))
@@ -129,7 +129,7 @@ export function gatewayQueue(plan: Plan): string {
   return queueOf(plan, plan.steps.get(ANSWERS)!)
 }
 
-/** The key by which a step divides the rows of an input among its instances. */
+/** Returns the function that partitions one of a step's inputs. */
 export function keyOf({ stage }: Step, from: string): (row: Row) => Key {
   if (stage?.kind === 'aggregate') return (row) => stage.by(row)
   if (stage?.kind === 'top') return (row) => stage.by?.(row) ?? ''
@@ -138,15 +138,15 @@ export function keyOf({ stage }: Step, from: string): (row: Row) => Key {
 }
 
 /**
- * All queues, which every node declares before it publishes, so that no message is without one. A batch that was given back
- * too often goes to the gateway, which ends its session.
+ * Returns all queues. Every node declares them before publishing, so no message is unroutable. A batch that reaches the
+ * delivery limit is dead-lettered to the gateway, which ends its session.
  */
 export function topologyOf(plan: Plan, deliveryLimit: number): BrokerTopology {
   const answers = gatewayQueue(plan)
   const queues = [...plan.steps.values()].flatMap((step) =>
     Array.from({ length: step.keeps ? step.instances : Math.min(step.instances, 1) }, (_, instance): Queue => {
       const queue = queueOf(plan, step, instance)
-      // Of two that keep rows of one instance, each would have a part of what belongs together.
+      // Two consumers on a stateful queue would each get only part of the partition's rows.
       const consumers = { singleActiveConsumer: step.keeps }
       if (queue === answers) return { queue, ...consumers }
       const limit = { deliveryLimit, deadLetterExchange: '', deadLetterRoutingKey: answers }

@@ -2,9 +2,9 @@ import { z } from 'zod'
 import { decodePlain, encodePlain } from '../../../sim/encoding/encoding.ts'
 
 /**
- * A place is the queues whose rows a worker keeps. Two disks must not share one, as each would have a part of a session.
- * So workers claim their places, and the gateway knows which disk has which. Whenever a disk takes the place of another, a
- * new epoch begins, and a worker enters that only if the gateway has said that its disk has the place: a fencing token.
+ * A worker's claim to its place: the stateful queues that it consumes. Two disks must never share a place, because each
+ * would hold only part of a session, so the gateway tracks which disk has which. When one disk replaces another, a new
+ * epoch begins. A worker enters it only with the gateway's grant, so the epoch is a fencing token.
  */
 export interface Claim {
   readonly kind: 'claim'
@@ -12,20 +12,20 @@ export interface Claim {
   readonly disk: string
   /** Grows with each start from this disk. */
   readonly generation: number
-  /** Tells starts from copies of one disk, whose generations are equal. */
+  /** A random id that distinguishes starts from copies of one disk, whose generations are equal. */
   readonly start: number
-  /** The latest that the worker has met. */
+  /** The highest epoch that the worker has seen. */
   readonly epoch: number
-  /** The queue for the answer. */
+  /** The reply queue. */
   readonly inbox: string
   /** Missing if the worker runs without self-checks. */
   readonly layout?: string
 }
 
 export type Answer =
-  /** The disk has the place in this epoch. */
+  /** The claim is granted for this epoch. */
   | { readonly kind: 'granted'; readonly epoch: number }
-  /** Another disk has it now, or a later start from this one. */
+  /** Another disk, or a later start from this one, holds the place. */
   | { readonly kind: 'superseded' }
   /** The worker and the gateway have different layouts. */
   | { readonly kind: 'mismatch' }
@@ -61,7 +61,7 @@ export function encodeClaim(claim: Claim): Uint8Array {
   return encodePlain({ ...claim })
 }
 
-/** Undefined where the bytes are no claim. */
+/** Returns undefined if the bytes are not a valid claim. */
 export function readClaim(body: Uint8Array): Claim | undefined {
   const claim = read(body) as Partial<Claim> | undefined
   const { kind, queues, disk, generation, start, epoch, inbox } = claim ?? {}
@@ -77,7 +77,7 @@ export function encodeAnswer(answer: Answer): Uint8Array {
   return encodePlain({ ...answer })
 }
 
-/** Undefined where the bytes are no answer. */
+/** Returns undefined if the bytes are not a valid reply. */
 export function readAnswer(body: Uint8Array): Answer | undefined {
   const answer = read(body) as Answer | undefined
   const isAnswer =

@@ -1,23 +1,23 @@
 import type { Claim } from './claims.ts'
 
-/** What a worker notes of the disk that it has. */
+/** The identity that a worker stores on its disk. */
 export interface OwnDisk extends Pick<Claim, 'generation'> {
-  /** Drawn once. */
+  /** A random id, generated once per disk. */
   readonly disk: string
 }
 
-/** Which disk has which place, as the gateway knows it: by queue. */
+/** The gateway's record of which disk holds each stateful queue. */
 export type Places = Map<string, Holder>
 
 interface Holder extends Pick<Claim, 'disk' | 'generation' | 'start' | 'inbox'> {
-  /** Disks that had the place before. */
+  /** The disks that held the queue earlier. */
   readonly former: readonly string[]
 }
 
 export type Standing =
-  /** Nobody else has had the place since the disk had it. */
+  /** The queues are unclaimed or already belong to this disk. */
   | 'holds'
-  /** The disk is new, and whatever another one kept is lost. */
+  /** A new disk takes over, and the previous holder's state is lost. */
   | 'replaces'
   | 'superseded'
 
@@ -32,7 +32,7 @@ function isLaterThan({ disk, generation, start, former }: Holder, claim: Claim):
   return generation === claim.generation ? start !== claim.start : generation > claim.generation
 }
 
-/** Gives the place to the disk that claims it. */
+/** Assigns the claimed queues to the claiming disk. */
 export function grant(places: Places, { queues, disk, generation, start, inbox }: Claim): void {
   for (const queue of queues) {
     const before = places.get(queue)
@@ -42,7 +42,7 @@ export function grant(places: Places, { queues, disk, generation, start, inbox }
   }
 }
 
-/** Where those hear of it who had the place by another start, if they are still there. */
+/** Returns the inboxes of the processes that this claim supersedes. */
 export function rivalsOf(places: Places, claim: Claim, standing: Standing): ReadonlySet<string> {
   const rivals = holdersOf(places, claim).filter(
     ({ disk, start }) => start !== claim.start && (standing === 'replaces' || disk === claim.disk),
@@ -50,7 +50,7 @@ export function rivalsOf(places: Places, claim: Claim, standing: Standing): Read
   return new Set(rivals.map(({ inbox }) => inbox))
 }
 
-/** Whether the same start has the place by an earlier claim. */
+/** Whether this process already holds all the queues that it claims. */
 export function isGranted(places: Places, { queues, disk, start }: Claim): boolean {
   return queues.every((queue) => places.get(queue)?.disk === disk && places.get(queue)?.start === start)
 }

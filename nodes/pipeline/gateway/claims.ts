@@ -7,7 +7,7 @@ import { whenConfirmed } from '../worker/confirms.ts'
 import { beginEpoch } from './epochs.ts'
 import type { Gateway } from './state.ts'
 
-/** Says to a worker whether it has its place, and to who had it before that this is over. What is no claim is dropped. */
+/** Grants or rejects a claim and notifies superseded workers. Also stores probe reports, and drops anything else. */
 export function answerClaim(gateway: Gateway, delivery: Delivery): void {
   const { client, state, ctx, rules, plan, options } = gateway
   const { places, store, keeper } = state
@@ -24,14 +24,14 @@ export function answerClaim(gateway: Gateway, delivery: Delivery): void {
   else if (standing === 'superseded') messages.push(answerTo(claim.inbox, { kind: 'superseded' }))
   else {
     for (const inbox of rivalsOf(places, claim, standing)) messages.push(answerTo(inbox, { kind: 'superseded' }))
-    // Before the place is noted: if a crash comes between, the claim comes again, and finds the same.
+    // Start the epoch before recording the grant, so that after a crash the redelivered claim does so again.
     if (standing === 'replaces' || claim.epoch > keeper.epoch)
       beginEpoch(gateway, Math.max(claim.epoch, keeper.epoch) + 1)
     // Probes must find the current inbox after a restart too.
     const hasMoved = options.selfChecks && claim.queues.some((queue) => places.get(queue)?.inbox !== claim.inbox)
-    const isNews = !isGranted(places, claim) || hasMoved
+    const hasChanged = !isGranted(places, claim) || hasMoved
     grant(places, claim)
-    if (isNews) {
+    if (hasChanged) {
       noteOwn(store, ctx.disk, places)
       syncStore(store, ctx.disk)
     }
@@ -41,7 +41,7 @@ export function answerClaim(gateway: Gateway, delivery: Delivery): void {
   client.publish(state.broker, ctx, messages)
 }
 
-/** Where the connection is gone that the inbox belonged to, nobody needs the answer. */
+/** Builds a reply to a worker. It is not mandatory, because the inbox disappears with the worker's connection. */
 export function answerTo(inbox: string, answer: Answer): Published {
   const epoch = answer.kind === 'granted' ? ` ${answer.epoch}` : ''
   const messageId = `${inbox} ${answer.kind}${epoch}`

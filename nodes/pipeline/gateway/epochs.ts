@@ -6,9 +6,8 @@ import type { Gateway } from './state.ts'
 import { adoptLayout } from '../keeping/layout.ts'
 
 /**
- * When a disk is lost, a part of all sessions under way is: with a new epoch the stages forget the rest. A gateway that has
- * lost its own can't know how far epochs had come, so it draws one. A worker that knows of a later one says so with its
- * claim, and the gateway begins the next one after that.
+ * Starts a new epoch. A lost disk takes part of every active session with it, so all stages must discard the rest. A
+ * gateway that has lost its own disk picks a random epoch, and moves past any higher one that a worker's claim reports.
  */
 export function beginEpoch(gateway: Gateway, epoch: number): void {
   const { state, ctx } = gateway
@@ -19,7 +18,7 @@ export function beginEpoch(gateway: Gateway, epoch: number): void {
   tellEpoch(gateway)
 }
 
-/** With each start, as a crash may have come before all stages were told. */
+/** Sends the epoch to all stateful stages. Repeated at every start, in case a crash interrupted it. */
 export function tellEpoch({ plan, client, state, ctx }: Gateway): void {
   const { epoch } = state.keeper
   client.publish(

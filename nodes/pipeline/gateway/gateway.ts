@@ -76,14 +76,14 @@ export function pipelineGateway(
       if (options.selfChecks) checkLayout(gateway)
       if (keeper.epoch === 0) beginEpoch(gateway, rules.firstEpoch(ctx.random))
       else tellEpoch(gateway)
-      goOn(gateway)
+      resume(gateway)
       ctx.setTimer('left', options.resumeWithinMs / 4)
       return state
     },
     onMessage: (state, ctx, from, message) => {
       const gateway = gatewayOf(state, ctx)
       if (client.isMessage(message)) {
-        hear(gateway, client.onMessage(state.broker, ctx, from, message))
+        onBrokerEvent(gateway, client.onMessage(state.broker, ctx, from, message))
         if (from === options.broker) onInspection(gateway, message)
       } else if (message.type === 'session.open') openFor(gateway, from, message)
       else if (message.type === 'session.batch') takeBatch(gateway, from, message)
@@ -98,21 +98,22 @@ export function pipelineGateway(
       else if (timer === 'left') {
         endLeft(gateway)
         ctx.setTimer('left', options.resumeWithinMs / 4)
-      } else hear(gateway, client.onTimer(state.broker, ctx, timer))
+      } else onBrokerEvent(gateway, client.onTimer(state.broker, ctx, timer))
     },
-    onPeer: (state, ctx, peer, status) => hear(gatewayOf(state, ctx), client.onPeer(state.broker, ctx, peer, status)),
+    onPeer: (state, ctx, peer, status) =>
+      onBrokerEvent(gatewayOf(state, ctx), client.onPeer(state.broker, ctx, peer, status)),
   }
 }
 
-/** What a crash interrupted goes on. */
-function goOn(gateway: Gateway): void {
+/** Resumes the work that a crash interrupted. */
+function resume(gateway: Gateway): void {
   const { step, state, rules } = gateway
   const { sessions, ended } = state.keeper
   for (const session of sessions.values()) if (rules.isComplete(session, step)) answer(gateway, session)
   for (const [session, { reason, isNews }] of ended) if (isNews) tellStages(gateway, session, reason)
 }
 
-function hear(gateway: Gateway, event: BrokerEvent | undefined): void {
+function onBrokerEvent(gateway: Gateway, event: BrokerEvent | undefined): void {
   const { client, state, ctx } = gateway
   if (event !== undefined) trackBroker(gateway, event)
   if (event?.event === 'delivered') collect(gateway, event.deliveries)
@@ -124,8 +125,8 @@ function hear(gateway: Gateway, event: BrokerEvent | undefined): void {
   }
 }
 
-/** Of a sorted answer, rows go to the disk when many are in memory. */
-function keepInOrder(
+/** Spills a sorted result's rows to disk when too many are in memory. */
+function spillSorted(
   { plan, options, state, ctx }: Gateway,
   session: KeptSession,
   from: string,
@@ -141,7 +142,7 @@ function keepInOrder(
   }
 }
 
-/** Rows of answers, and word of sessions that can't go on. */
+/** Handles the gateway's queue: result batches, session failures and workers' claims. */
 function collect(gateway: Gateway, deliveries: readonly Delivery[]): void {
   const { step, rules, client, state, ctx } = gateway
   const { keeper } = state
@@ -153,7 +154,7 @@ function collect(gateway: Gateway, deliveries: readonly Delivery[]): void {
     if (parcel === undefined) others.push(delivery)
     if (parcel === undefined || parcel.kind === 'epoch') continue
     const session = keeper.sessions.get(parcel.session)
-    // One that is over, or that a gateway before this one had.
+    // The session has ended or belongs to an earlier epoch.
     if (session === undefined || parcel.epoch !== keeper.epoch) continue
     const { death } = delivery
     if (parcel.kind === 'over') failed.set(parcel.session, parcel.reason)
@@ -164,7 +165,7 @@ function collect(gateway: Gateway, deliveries: readonly Delivery[]): void {
       rules.note(state.store, ctx.disk, keeper, parcel, delivery.body)
       measure(session, parcel, delivery.body.length)
       attempt(
-        () => limitMemory(session, gateway.options, (rows) => keepInOrder(gateway, session, parcel.from, rows)),
+        () => limitMemory(session, gateway.options, (rows) => spillSorted(gateway, session, parcel.from, rows)),
         (reason) => void failed.set(parcel.session, `${ANSWERS}: ${reason}`),
       )
       touched.add(session)

@@ -12,7 +12,7 @@ import type { Gateway, TakenBatch } from './state.ts'
 import { attempt } from '../worker/attempt.ts'
 import type { Published } from '../../broker/messages.ts'
 
-/** A batch of a client: its rows are checked, and go on. The client hears that it is taken once the broker has all of it. */
+/** Validates and publishes a client's batch. It is acknowledged once the broker has confirmed all its messages. */
 export function takeBatch(gateway: Gateway, from: NodeId, message: SendBatch): void {
   const { client, state, ctx, options, rules } = gateway
   const { session, source, batch } = message
@@ -57,7 +57,7 @@ export function tellTaken({ ctx }: Gateway, { client, session, source, batch }: 
 
 type Lane = Pick<Batch, 'session' | 'epoch' | 'from' | 'lane'>
 
-/** The rows that say something, and word of the others. */
+/** Builds one batch of valid rows and one of rejection counts. */
 function batchesOf(plan: Plan, lane: Lane, sequence: number, { accepted, refused }: CheckedRows): readonly Batch[] {
   return [
     { kind: 'batch', ...lane, sequence, rows: accepted },
@@ -65,7 +65,7 @@ function batchesOf(plan: Plan, lane: Lane, sequence: number, { accepted, refused
   ]
 }
 
-/** A table has so many batches. */
+/** Builds the end markers for a table and its rejected rows. */
 function endsOf(plan: Plan, lane: Lane, batches: number): readonly End[] {
   return [
     { kind: 'end', ...lane, batches },
@@ -82,7 +82,7 @@ interface CheckedRows {
   readonly refused: readonly RefusedRows[]
 }
 
-/** Undefined where the bytes are no rows of the table. No bytes are no rows. */
+/** Parses a batch, or returns undefined if it is malformed. Empty bytes give no rows. */
 function readRows(entity: Entity<Row>, bytes: Uint8Array): CheckedRows | undefined {
   const table = bytes.length === 0 ? [] : decodeCells(bytes, entity.columns.length)
   if (table === undefined) return undefined

@@ -6,11 +6,11 @@ import { runsOf } from '../keeping/run-files.ts'
 import { type Head, headsOf, takeFirst } from '../keeping/runs.ts'
 import type { AnswerLines } from './messages.ts'
 
-/** How far the answers of a session were put into parts. They are never in memory as a whole, so they may be of any length. */
+/** The cursor for splitting a session's results into parts. Results are streamed, so they can be of any size. */
 export interface Parts {
-  /** The place of the answer whose turn it is. */
+  /** The index of the current result. */
   answer: number
-  /** Of its lines those that come next; undefined where it has not begun. */
+  /** The remaining lines of that result, or undefined before it starts. */
   ahead: { readonly lines: readonly Line[]; next: number; readonly heads: Head[] } | undefined
   /** The first line of the next part. */
   first: Named | undefined
@@ -30,7 +30,7 @@ export function newParts(): Parts {
   return { answer: 0, ahead: undefined, first: undefined, latest: undefined }
 }
 
-/** Makes the next part, of about so many characters. The same rows always give the same parts. */
+/** Builds the next part, of about `length` characters. The same rows always give the same parts. */
 export function nextPart(
   parts: Parts,
   disk: Disk,
@@ -39,7 +39,7 @@ export function nextPart(
   length: number,
 ): Part {
   const { latest } = parts
-  // All answers are named once, also those without lines.
+  // The first part lists every result, so that empty ones appear too.
   const lines: Record<string, Line[]> =
     latest === undefined ? Object.fromEntries(Object.keys(answers).map((name) => [name, []])) : {}
   let named = parts.first ?? nextLine(parts, disk, session, answers)

@@ -7,7 +7,7 @@ import type { PipelineMessage, SessionMessage } from './messages.ts'
 type Type = SessionMessage['type']
 type Message<Name extends Type> = Extract<SessionMessage, { readonly type: Name }>
 
-/** Of the rows of one batch, encoded. What a stage makes of them must fit into a message of the broker. */
+/** The maximum encoded size of a batch. A stage's output for it must still fit in a broker message. */
 export const MOST_BATCH_BYTES = 2 * 1024 * 1024
 const HEADER = 100
 
@@ -49,7 +49,7 @@ function type<Name extends Type>(
     Message<Name>
   >
   const identity = (message: Message<Name>): number => mix(mixText(0, message.session), number(message))
-  // Clients are in no address book.
+  // Open, because clients are not configured peers.
   return { transport: 'stream', open: true, schema, identity, sizeBytes }
 }
 

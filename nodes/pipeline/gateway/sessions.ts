@@ -10,7 +10,7 @@ import type { Gateway, Served } from './state.ts'
 import { statusOf } from './status.ts'
 import { attempt } from '../worker/attempt.ts'
 
-/** A client begins a session, or is still there. It wants this part of the answers, as soon as there are any. */
+/** Opens a session or handles its keep-alive, and sends the requested result part if it is ready. */
 export function openFor(gateway: Gateway, client: NodeId, { session, part, isBegun }: OpenSession): void {
   const { state, ctx, options } = gateway
   const { keeper, tally } = state
@@ -56,13 +56,13 @@ export function servedOf({ state, ctx }: Gateway, session: string): Served {
   return served
 }
 
-/** All answers are there. */
+/** Starts sending results once they are complete. */
 export function answer(gateway: Gateway, { session }: KeptSession): void {
   servedOf(gateway, session).parts = newParts()
   sendAnswers(gateway, session)
 }
 
-/** Sends the part that the client wants. Where that is not the next one, they are made anew, one at a time. */
+/** Sends the requested part. If it is not the next one, the parts before it are regenerated, one per event. */
 function sendAnswers(gateway: Gateway, session: string): void {
   const { plan, options, state, ctx } = gateway
   const served = state.served.get(session)!
@@ -87,13 +87,13 @@ function sendAnswers(gateway: Gateway, session: string): void {
   else if (!part.isLast) ctx.setTimer('parts', 0)
 }
 
-/** Goes on where clients wait for a later part than the one that was made last. */
+/** Continues regenerating parts for clients that have requested a later one. */
 export function sendLate(gateway: Gateway): void {
   for (const [session, { parts, part }] of gateway.state.served)
     if (parts !== null && (parts.latest?.part ?? 0) < part) sendAnswers(gateway, session)
 }
 
-/** The client wants no more of its session, which makes room for another. */
+/** Ends a session at its client's request, which frees its slot. */
 export function left(gateway: Gateway, client: NodeId, { session, hasAnswers }: LeaveSession): void {
   const { state, ctx } = gateway
   if (!state.keeper.sessions.has(session)) {
@@ -105,7 +105,7 @@ export function left(gateway: Gateway, client: NodeId, { session, hasAnswers }: 
   finish(gateway, session, hasAnswers ? ANSWERED : 'its client has left')
 }
 
-/** The session is over: all stages that have something of it forget it, and drop what still comes. */
+/** Ends a session. The stages then discard its state and any late batches. */
 export function finish(gateway: Gateway, session: string, reason: string): void {
   const { state, ctx } = gateway
   if (state.keeper.ended.has(session)) return
@@ -128,12 +128,12 @@ export function tellStages(gateway: Gateway, session: string, reason: string): v
   client.publish(state.broker, ctx, messages)
 }
 
-/** A stage that has given its result has forgotten the session; one that passes batches on has a table until it is told. */
+/** After a success, only broadcast joins still have state. Other stages freed theirs when they sent their result. */
 function queuesToTell({ plan }: Gateway, reason: string): readonly string[] {
   return keepingQueues(plan, ({ passes }) => passes || reason !== ANSWERED)
 }
 
-/** Ends the sessions whose clients have left: what they sent is a part, and nobody knows of what. */
+/** Aborts the sessions of silent clients. Their uploads may be incomplete, so they must not produce results. */
 export function endLeft(gateway: Gateway): void {
   const { plan, client, state, ctx, options, rules } = gateway
   for (const session of state.keeper.sessions.values()) {

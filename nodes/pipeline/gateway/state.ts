@@ -30,7 +30,7 @@ export interface GatewayState {
   readonly store: Store
   /** The results, which are also persisted in the store. */
   readonly keeper: Keeper
-  /** Also in the store. */
+  /** The owners of the stateful queues, also persisted in the store. */
   readonly places: Places
   readonly confirms: Confirms<GatewayDue>
   /** Download progress by session. It is not persisted. */
@@ -54,11 +54,11 @@ export interface Probes {
   stalledSessions: number
 }
 
-/** A session's client, and what it has of the answers. */
+/** A session's client and its download progress. */
 export interface Served {
   client: NodeId | null
   heardAtMs: Millis
-  /** Once all answers are there. */
+  /** Null until the results are complete. */
   parts: Parts | null
   /** The part that the client wants next. */
   part: number
@@ -67,13 +67,13 @@ export interface Served {
 }
 
 export type GatewayDue =
-  /** A worker has its answer. */
+  /** The reply to a worker's claim is confirmed, so the claim can be acknowledged. */
   | { readonly kind: 'answered'; readonly claim: Delivery }
   | TakenBatch
-  /** All stages know that the session is over. */
+  /** The session's end is confirmed in all stages' queues. */
   | { readonly kind: 'told'; readonly session: string }
 
-/** The broker has a batch of a client. */
+/** The broker has confirmed a client's batch. */
 export interface TakenBatch {
   readonly kind: 'taken'
   readonly client: NodeId
@@ -85,7 +85,7 @@ export interface TakenBatch {
 export type GatewayTimer = BrokerClientTimer | 'left' | 'parts' | 'probe'
 export type GatewayContext = Context<PipelineMessage, GatewayTimer>
 
-/** All that one handler needs. */
+/** Everything that an event handler needs. */
 export interface Gateway {
   readonly plan: Plan
   /** The step that collects the answers. */

@@ -5,23 +5,23 @@ import { come, hasCome, isWhole, newProgress, type Progress } from '../batches/p
 import { isPassing, type Step } from '../declaration/plan.ts'
 import { keep, type Kept, newKept } from '../stages/kept.ts'
 
-/** What one instance of a stage keeps. */
+/** The state of one instance of a stateful stage. */
 export interface Keeper {
   readonly step: string
-  /** Of all that it has; 0 before it has anything. */
+  /** The epoch of all its sessions, or 0 before the first. */
   epoch: number
   readonly sessions: Map<string, KeptSession>
-  /** Sessions that are over here: what still comes of them is dropped. */
+  /** Tombstones of ended sessions, whose late batches are dropped. */
   readonly ended: Map<string, Ending>
 }
 
 export interface KeptSession {
   readonly session: string
   readonly epoch: number
-  /** By stage and lane. */
+  /** The received batches, by input stage and lane. */
   readonly progress: Map<string, Progress>
   readonly kept: Kept
-  /** By stage, for each run of its rows that is on the disk: how many files it has. */
+  /** The file count of each run spilled to disk, by input stage. */
   readonly runs: Map<string, number[]>
   heardAtMs: Millis
   /** Totals since this process started. */
@@ -30,7 +30,7 @@ export interface KeptSession {
 
 export interface Ending {
   readonly reason: string
-  /** True where others must hear of it, and may not know yet. */
+  /** Whether other nodes may still need to be notified. */
   readonly isNews: boolean
 }
 
@@ -38,14 +38,14 @@ export function newKeeper(step: string): Keeper {
   return { step, epoch: 0, sessions: new Map(), ended: new Map() }
 }
 
-/** Nothing that is of another epoch counts any more. */
+/** Enters an epoch, discarding all sessions. */
 export function enter(keeper: Keeper, epoch: number): void {
   keeper.epoch = epoch
   keeper.sessions.clear()
   keeper.ended.clear()
 }
 
-/** Begins the session where it is new. */
+/** Returns a session's state, creating it if needed. */
 export function sessionOf({ sessions, epoch }: Keeper, session: string, now: Millis): KeptSession {
   let known = sessions.get(session)
   if (known === undefined) {
@@ -67,7 +67,7 @@ export function isKnown(session: KeptSession, parcel: Batch | End): boolean {
   return parcel.kind === 'end' ? progress.batches !== null : hasCome(progress, parcel.sequence)
 }
 
-/** Makes a parcel part of the state. */
+/** Applies a batch or an end marker to a session's state. */
 export function count(step: Step, session: KeptSession, parcel: Batch | End): void {
   const progress = progressOf(session, parcel)
   if (parcel.kind === 'end') progress.batches = parcel.batches
@@ -78,23 +78,23 @@ export function count(step: Step, session: KeptSession, parcel: Batch | End): vo
   }
 }
 
-/** A batch that came before the table with which its rows are joined. */
+/** A batch that arrived before its join table was complete. */
 export interface Early {
   readonly parcel: Uint8Array
 }
 
-/** The rows of a stage that were in memory are in a run of so many files. */
+/** Records that an input's in-memory rows were spilled to a run of `files` files. */
 export function countRun({ kept, runs }: KeptSession, from: string, files: number): void {
   if (!kept.lists.delete(from)) kept.merged.clear()
   runs.set(from, [...(runs.get(from) ?? []), files])
 }
 
-/** True once everything has come that a step takes, from each lane. */
+/** Whether every lane of every input is complete. */
 export function isComplete(session: KeptSession, { inputs }: Step): boolean {
   return [...inputs].every(([from, lanes]) => lanesOf(session, from, lanes).every(isWhole))
 }
 
-/** What has come of each lane of an input. */
+/** Returns the progress of each lane of an input. */
 export function lanesOf({ progress }: KeptSession, from: string, lanes: number): readonly Progress[] {
   return tabulate(lanes, (lane) => progress.get(`${from} ${lane}`) ?? newProgress())
 }

@@ -9,19 +9,19 @@ import { readRunFile, runsOf } from './run-files.ts'
 import { firstOf, type Head, headsOf, takeFirst, writeRun } from './runs.ts'
 import type { Store } from './store.ts'
 
-/** What a stage gives, as far as it is made. */
+/** A cursor over a stage's output. */
 export interface Result {
   readonly rows: readonly Row[]
-  /** The place of the first of them that was not given. */
+  /** The index of the next row to send. */
   next: number
-  /** Of an aggregate that has some of its rows on the disk: what is left to merge. */
+  /** The spilled runs that remain to be merged. */
   readonly heads: Head[]
 }
 
-/** As many as clients have in a batch. */
+/** The typical number of rows in a client's batch. */
 const ROWS_OF_BATCH = 1_000
 
-/** Where a stage has a row for each of many keys, or many batches that came early, those in memory go to the disk. */
+/** Moves a stage's rows or early batches to disk if there are more than `rowsInMemory`. */
 export function spill(
   store: Store,
   disk: Disk,
@@ -41,7 +41,7 @@ export function spill(
   if (stage?.kind === 'join') writeRun(store, disk, keeper, session, stage.table, [...merged.values()])
 }
 
-/** Of a session that a stage has all of. After a crash the same rows come in the same order. */
+/** Starts the output of a complete session. After a crash, it yields the same rows in the same order. */
 export function beginResult(disk: Disk, step: Step, session: KeptSession): Result {
   const { stage, name } = step
   const { kept, runs } = session
@@ -54,7 +54,7 @@ export function beginResult(disk: Disk, step: Step, session: KeptSession): Resul
   return { rows: resultOf(step, whole), next: 0, heads: [] }
 }
 
-/** Batches that came before the table of a join, in any order. */
+/** Starts reading the batches that arrived before a join's table, in any order. */
 export function beginEarly(disk: Disk, { name, stage }: Step, session: KeptSession): Result {
   const { from } = stage!
   const heads = headsOf(disk, runsOf(session, name, from), session.kept.lists.get(from) ?? [], inAnyOrder)
@@ -70,7 +70,7 @@ function inAnyOrder(): number {
   return 0
 }
 
-/** So many rows more; none once all are given. */
+/** Returns up to `count` more rows, or none at the end. */
 export function nextRows(result: Result, disk: Disk, { stage }: Step, count: number): readonly Row[] {
   const { heads } = result
   if (heads.length === 0) return result.rows.slice(result.next, (result.next += count))
@@ -86,7 +86,7 @@ export function nextRows(result: Result, disk: Disk, { stage }: Step, count: num
   return rows
 }
 
-/** The part of a table that is asked for, which is all that has to be in memory. */
+/** Loads only the table entries that the buffered rows refer to. */
 function entriesFor(disk: Disk, step: string, stage: Join, session: KeptSession): Map<Key, Row> {
   const { merged, lists } = session.kept
   const wanted = new Set([...lists.values()].flat().map((row) => stage.on(row)))
@@ -108,7 +108,7 @@ function comparing({ by }: Aggregate): (one: Row, other: Row) => number {
   return (one, other) => compareKeys(by(one), by(other))
 }
 
-/** Keys are equal where a Map takes them for one. */
+/** Orders keys, with the same equality as a Map. */
 function compareKeys(one: Key, other: Key): number {
   if (typeof one !== typeof other) return typeof one < typeof other ? -1 : 1
   if (one < other) return -1

@@ -4,22 +4,22 @@ import { type Batch, decodeParcel, encodeParcel } from '../batches/parcel.ts'
 import type { Row } from '../declaration/pipeline.ts'
 import type { Keeper, KeptSession } from './keeper.ts'
 
-/** Rows that went from memory to the disk together. */
+/** A set of rows spilled to disk together. */
 export interface Run {
   readonly path: string
   readonly files: number
 }
 
-/** As a machine reads files as a whole, each has only so many rows. */
+/** Machines read whole files, so runs are split into files of this many rows. */
 const ROWS_PER_FILE = 1_000
 const FOLDER = 'runs/'
 
-/** What a step has on the disk of the rows that came from one place. */
+/** Returns the runs that a step has spilled for one input. */
 export function runsOf({ session, runs }: KeptSession, step: string, from: string): readonly Run[] {
   return (runs.get(from) ?? []).map((files, run) => ({ path: pathOf(step, session, from, run), files }))
 }
 
-/** Returns how many files there are. Those that a crash has left of the same run are replaced. */
+/** Writes a run and returns its file count. Replaces any files that a crash left for the same run. */
 export function writeRunFiles(
   disk: Disk,
   step: string,
@@ -39,7 +39,7 @@ export function writeRunFiles(
   return files
 }
 
-/** Throws a FileDamaged where the disk has changed them. */
+/** Reads one file of a run. Throws FileDamaged if it is missing or corrupt. */
 export function readRunFile(disk: Disk, { path }: Run, file: number): readonly Row[] {
   const name = `${path}/${file}`
   const image = dataOf(disk.read(name) ?? new Uint8Array(0), name)
@@ -52,7 +52,7 @@ export function removeRuns(disk: Disk, step: string, session: KeptSession): void
       for (let file = 0; file < files; file++) disk.remove(`${path}/${file}`)
 }
 
-/** Removes what a crash has left of runs that no session has. */
+/** Removes the orphaned run files that a crash has left. */
 export function removeStrayRuns(disk: Disk, keepers: ReadonlyMap<string, Keeper>): void {
   for (const path of disk.list(FOLDER)) {
     const [, step = '', session = '', from = '', run, file] = path.split('/')

@@ -4,13 +4,10 @@ import type { Keeper, KeptSession } from './keeper.ts'
 import { readRunFile, type Run, writeRunFiles } from './run-files.ts'
 import { noteRun, type Store } from './store.ts'
 
-/**
- * Any number of rows, sorted by merging: those that came last are in memory, and those before them in runs on the disk, each
- * of which is sorted.
- */
+/** An external merge sort. The newest rows are in memory, and older ones are in sorted runs on disk. */
 type Compare = (one: Row, other: Row) => number
 
-/** Where a merge is in one run. */
+/** A merge's cursor in one run. */
 export interface Head {
   /** Undefined for the rows in memory. */
   readonly run: Run | undefined
@@ -20,7 +17,7 @@ export interface Head {
   at: number
 }
 
-/** Makes a run of the rows in memory, which are all that came from there. After a crash in the middle the same happens again. */
+/** Spills all of an input's in-memory rows as a run. If a crash interrupts this, it is repeated later. */
 export function writeRun(
   store: Store,
   disk: Disk,
@@ -30,12 +27,12 @@ export function writeRun(
   rows: readonly Row[],
 ): void {
   const files = writeRunFiles(disk, keeper.step, session, from, rows)
-  // The journal may say that there is a run only once there is one.
+  // The run must be durable before the journal refers to it.
   disk.sync()
   noteRun(store, disk, keeper, session, from, files)
 }
 
-/** The beginning of all runs, and of the rows in memory, which are sorted as well. */
+/** Returns a heap of cursors over the runs and the in-memory rows, which must also be sorted. */
 export function headsOf(disk: Disk, runs: readonly Run[], inMemory: readonly Row[], compare: Compare): Head[] {
   const onDisk = runs.map((run): Head => ({ run, file: 1, rows: readRunFile(disk, run, 0), at: 0 }))
   const last: Head = { run: undefined, file: 0, rows: inMemory, at: 0 }
@@ -43,12 +40,12 @@ export function headsOf(disk: Disk, runs: readonly Run[], inMemory: readonly Row
   return heads.sort((one, other) => compareHeads(compare, one, other))
 }
 
-/** The first row of all that are left, which stays. */
+/** Returns the smallest remaining row without removing it. */
 export function firstOf([head]: readonly Head[]): Row | undefined {
   return head?.rows[head.at]
 }
 
-/** The first row of all that are left. */
+/** Removes and returns the smallest remaining row. */
 export function takeFirst(heads: Head[], disk: Disk, compare: Compare): Row | undefined {
   const [head] = heads
   if (head === undefined) return undefined
@@ -66,7 +63,7 @@ export function takeFirst(heads: Head[], disk: Disk, compare: Compare): Row | un
   return row
 }
 
-/** Puts the first head in its place: no head comes after those at twice its place (a binary heap). */
+/** Restores the binary heap after its first cursor has changed. */
 function sink(heads: Head[], compare: Compare): void {
   for (let place = 0; ;) {
     const left = 2 * place + 1

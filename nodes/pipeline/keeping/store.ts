@@ -16,27 +16,27 @@ import { count, countRun, type Ending, enter, type Keeper, type KeptSession, new
 import { measure } from './memory.ts'
 
 /**
- * Everything that a node keeps, on its disk. A batch and its name are one record, so that none is counted without being
- * known, or the other way round; and all stages share one journal, so that a busy node needs few syncs.
+ * A node's persistent state. A batch's id and rows are one record, so deduplication and processing are atomic. All
+ * stages share one journal, so a busy node needs few syncs.
  */
 export interface Store {
   journal: Journal
-  /** At this length the journal is replaced by one that says only what is left of it. */
+  /** The journal size that triggers compaction. */
   replaceAt: number
   readonly keepers: ReadonlyMap<string, Keeper>
-  /** Of a worker which disk it has, and of the gateway who has which; undefined where nothing was noted yet. */
+  /** A worker's disk identity, or the gateway's queue assignments. Undefined until first recorded. */
   own: OwnDisk | Places | undefined
 }
 
 type StoreRecord =
-  /** The first is the name of the step. */
+  /** The first element of each record is the step's name. */
   | readonly [string, 'parcel', Uint8Array]
   | readonly [string, 'session', string, Pick<KeptSession, 'progress' | 'kept' | 'runs'>]
   | readonly [string, 'run', string, RunOfRows]
   | readonly [string, 'ended', string, Ending]
   | readonly [string, 'epoch', number]
 
-/** Of the node as a whole, and no step. */
+/** A record about the node itself, with an empty step name. */
 type OwnRecord = readonly ['', 'own', OwnDisk | Places]
 
 interface RunOfRows {
@@ -45,10 +45,10 @@ interface RunOfRows {
 }
 
 const PATH = 'kept'
-/** So many sessions of a stage at least are remembered as over. */
+/** The number of session tombstones per stage that compaction keeps. */
 const MOST_ENDED = 10_000
 
-/** Recovers what was there before a crash. A node whose disk has lost something of it ends. */
+/** Recovers the store from disk. Exits the node if the journal is corrupt. */
 export function openStore(ctx: Context<never>, steps: readonly Step[], replaceAt: number): Store {
   const keepers = new Map(steps.map(({ name }) => [name, newKeeper(name)]))
   try {
@@ -75,7 +75,7 @@ function recoverStore(
       continue
     }
     const step = byName.get(record[0])
-    // Of a stage that was here once.
+    // Skip the records of stages that this node no longer runs.
     if (step !== undefined) replay(step, keepers.get(step.name)!, record, now)
   }
   removeStrayRuns(disk, keepers)
@@ -103,17 +103,17 @@ function replay(step: Step, keeper: Keeper, record: StoreRecord, now: Millis): v
   }
 }
 
-/** Notes what a stage has counted. Durable, as all that is noted here, with the next {@link syncStore}. */
+/** Records a processed parcel. Like all records here, it is durable after the next {@link syncStore}. */
 export function noteParcel(store: Store, disk: Disk, { step }: Keeper, body: Uint8Array): void {
   append(store, disk, [step, 'parcel', body])
 }
 
-/** Notes that there is such a session, before anything has come of it. */
+/** Records a new session before any of its batches arrive. */
 export function noteSession(store: Store, disk: Disk, { step }: Keeper, session: KeptSession): void {
   append(store, disk, sessionRecord(step, session))
 }
 
-/** Notes that rows of a stage went from memory to a run on the disk, which must be durable by now. */
+/** Records a spilled run, whose files must already be durable. */
 export function noteRun(
   store: Store,
   disk: Disk,
@@ -126,43 +126,43 @@ export function noteRun(
   append(store, disk, [step, 'run', session.session, { from, files }])
 }
 
-/** Notes whose disk this is, or who has which, instead of what was noted before. */
+/** Replaces the node's disk identity or queue assignments. */
 export function noteOwn(store: Store, disk: Disk, own: OwnDisk | Places): void {
   store.own = own
   append(store, disk, ['', 'own', own])
 }
 
-/** Frees what a session took, and remembers that it is over. */
+/** Frees a session's state and leaves a tombstone. */
 export function endSession(store: Store, disk: Disk, keeper: Keeper, session: string, ending: Ending): void {
   const kept = keeper.sessions.get(session)
   keeper.sessions.delete(session)
   keeper.ended.set(session, ending)
   append(store, disk, [keeper.step, 'ended', session, ending])
   if (kept === undefined || kept.runs.size === 0) return
-  // The runs may go only once nobody looks for them after a crash.
+  // Sync first, or recovery could look for the deleted runs.
   syncStore(store, disk)
   removeRuns(disk, keeper.step, kept)
 }
 
-/** Frees all that is of earlier epochs. Of each step one record says both, so that no crash can come between. */
+/** Enters a new epoch and frees all sessions. One record per step does both, so it is atomic. */
 export function enterEpoch(store: Store, disk: Disk, keepers: readonly Keeper[], epoch: number): void {
   const outdated = keepers.flatMap(({ step, sessions }) => [...sessions.values()].map((session) => ({ step, session })))
   for (const keeper of keepers) {
     enter(keeper, epoch)
     append(store, disk, [keeper.step, 'epoch', epoch])
   }
-  // The runs may go only once nobody looks for them after a crash.
+  // Sync first, or recovery could look for the deleted runs.
   syncStore(store, disk)
   for (const { step, session } of outdated) removeRuns(disk, step, session)
 }
 
-/** Everyone has heard why the session is over. A crash may forget that, and then they hear it again. */
+/** Records that a session's end was announced. If a crash loses this, it is just announced again. */
 export function toldEnding(store: Store, disk: Disk, keeper: Keeper, session: string): void {
   const ending = keeper.ended.get(session)
   if (ending?.isNews === true) endSession(store, disk, keeper, session, { ...ending, isNews: false })
 }
 
-/** What the node says after this waits until all that was noted is durable. */
+/** Syncs the journal. Messages sent after this call are held until the sync completes. */
 export function syncStore({ journal }: Store, disk: Disk): void {
   syncJournal(journal, disk)
 }
@@ -184,7 +184,7 @@ function append(store: Store, disk: Disk, record: StoreRecord | OwnRecord): void
   store.replaceAt = Math.max(store.replaceAt, 2 * image.length)
 }
 
-/** What is left of all that was noted. */
+/** Returns the records that reproduce a stage's state, dropping its oldest tombstones. */
 function recordsOf({ step, epoch, sessions, ended }: Keeper): readonly StoreRecord[] {
   const forgotten = [...ended.keys()].slice(0, Math.max(0, ended.size - MOST_ENDED))
   for (const session of forgotten) ended.delete(session)

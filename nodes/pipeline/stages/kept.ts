@@ -2,16 +2,16 @@ import { joined, mergeInto } from './transform.ts'
 import type { Key, Row, Top } from '../declaration/pipeline.ts'
 import { isPassing, type Step } from '../declaration/plan.ts'
 
-/** What an instance of a stage has made of the rows of a session, up to now. */
+/** The rows that one stage instance has accumulated for a session. */
 export interface Kept {
-  /** One row for each key: of an aggregate, and of the table of a join. */
+  /** One row per key, for an aggregate or a join table. */
   readonly merged: Map<Key, Row>
-  /** All rows that still count: by group in a `top`, by where they come from in an answer, and of a join in one list. */
+  /** Buffered rows: by group for a `top`, by input for results, and in one list for a join. */
   readonly lists: Map<Key, Row[]>
 }
 
 const ALL = ''
-/** A group of a `top` is put in order, and cut, when it has so many times the rows that it gives. */
+/** A `top` group is sorted and truncated when it reaches this multiple of `count`. */
 const CUT_AT = 4
 
 export function newKept(): Kept {
@@ -51,7 +51,7 @@ function cut(stage: Top, list: Row[]): void {
   if (list.length > (stage.count ?? Infinity)) list.length = stage.count!
 }
 
-/** The rows that a stage gives once it has all: in the same order each time, also after a crash. */
+/** Returns a complete stage's output. The order is deterministic, even across crashes. */
 export function resultOf({ stage }: Step, { merged, lists }: Kept): readonly Row[] {
   switch (stage?.kind) {
     case 'aggregate':
@@ -68,7 +68,7 @@ export function resultOf({ stage }: Step, { merged, lists }: Kept): readonly Row
   }
 }
 
-/** The rows of a batch that a stage needs to see: what is not among the first of a batch is not among the first of all. */
+/** Prefilters a batch for a `top` stage. A row outside its batch's top N cannot be in the overall top N. */
 export function neededBy(step: Step, from: string, rows: readonly Row[]): readonly Row[] {
   if (step.stage?.kind !== 'top' || step.stage.count === undefined) return rows
   const kept = newKept()

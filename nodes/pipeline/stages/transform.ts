@@ -3,7 +3,7 @@ import type { Filter, Group, Join, Key, Row } from '../declaration/pipeline.ts'
 type Table = ReadonlyMap<Key, Row>
 const NO_TABLE: Table = new Map()
 
-/** What becomes of the rows of one batch in a stage that passes them on. */
+/** Applies a streaming stage to one batch of rows. */
 export function transform(stage: Filter | Group | Join, rows: readonly Row[], table = NO_TABLE): readonly Row[] {
   if (stage.kind === 'join') return joined(stage, rows, table)
   if (stage.kind === 'group') return grouped(stage, rows)

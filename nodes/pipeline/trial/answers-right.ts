@@ -7,8 +7,8 @@ import { expectedAnswers, type PlainComputation } from './plain-computation.ts'
 type Lines = Readonly<Record<string, readonly (readonly string[])[]>>
 
 /**
- * Whatever a client was told equals the plain computation over what it sent, row for row. A client that crashed on the way
- * tells by its state what it got in the end, as its history says only that nobody knew.
+ * Every client's results equal those of the reference implementation, row for row. For a client that crashed and
+ * resumed, the history has no outcome, so its results are read from its state.
  */
 export function answersRight<Input>(
   tablesOf: (input: Input) => readonly ClientTable[],
@@ -16,12 +16,12 @@ export function answersRight<Input>(
 ): HistoryProperty {
   return afterwards('answers are those of a plain computation', (history, view) => {
     for (const { id, input, outcome, output } of history as readonly Operation<Input, Lines>[]) {
-      const told = [...(outcome === 'ok' ? [output!] : []), ...keptAnswers(view, id)]
-      if (told.length === 0) continue
+      const received = [...(outcome === 'ok' ? [output!] : []), ...keptAnswers(view, id)]
+      if (received.length === 0) continue
       const expected = expectedAnswers(newComputation(), tablesOf(input))
-      for (const answers of told) {
-        const breach = difference(answers, expected, id)
-        if (breach !== undefined) return breach
+      for (const answers of received) {
+        const violation = difference(answers, expected, id)
+        if (violation !== undefined) return violation
       }
     }
     return undefined
@@ -37,16 +37,16 @@ function keptAnswers({ nodes }: ClusterView, id: number): readonly Lines[] {
 
 function difference(answers: Lines, expected: Lines, operation: number): Breach | undefined {
   for (const [name, rows] of Object.entries(expected)) {
-    const told = (answers[name] ?? []).map((cells) => cells.join(', '))
+    const received = (answers[name] ?? []).map((cells) => cells.join(', '))
     const right = rows.map((cells) => cells.join(', '))
-    const place = Array.from({ length: Math.max(told.length, right.length) }, (_, at) => at).find(
-      (at) => told[at] !== right[at],
+    const place = Array.from({ length: Math.max(received.length, right.length) }, (_, at) => at).find(
+      (at) => received[at] !== right[at],
     )
     if (place === undefined) continue
     const rowOf = (lines: readonly string[]): string =>
       `row ${place + 1} of ${lines.length}: ${lines[place] ?? 'missing'}`
     const summary = `a client received a wrong answer to ${name}`
-    return { summary, operations: [operation], expected: rowOf(right), actual: rowOf(told) }
+    return { summary, operations: [operation], expected: rowOf(right), actual: rowOf(received) }
   }
   return undefined
 }

@@ -3,11 +3,11 @@ import type { MadeTable } from '../../tables/made-table.ts'
 import type { ClientTable } from '../client/uploads.ts'
 import type { Row } from '../declaration/pipeline.ts'
 
-/** The answers of a pipeline as one process computes them that has all rows: whatever else computes them must agree. */
+/** A single-process reference implementation that a pipeline's results must match. */
 export interface PlainComputation {
-  /** In the order in which they are read. */
+  /** The tables, in the order in which they must be read. */
   readonly tables: readonly TakenTable[]
-  /** @param top so many rows of each group, in answers that rank them */
+  /** @param top The number of rows per group in ranked results. */
   answers(top?: number): Readonly<Record<string, Iterable<readonly string[]>>>
 }
 
@@ -20,7 +20,7 @@ export function taking<Taken extends object>(entity: Entity<Taken>, take: (row: 
   return { entity, take: take as TakenTable['take'] }
 }
 
-/** A table as a client sends it, with the columns that are needed. `given` has those that are in no file. */
+/** Projects generated tables onto the columns that a client sends. `given` supplies the virtual columns. */
 export function clientTable(
   { name, columns }: Entity<Row>,
   made: readonly (MadeTable & { readonly given?: Readonly<Record<string, string>> })[],
@@ -33,7 +33,7 @@ export function clientTable(
   return { source: name, rows }
 }
 
-/** What a client must be told: all answers; and how many rows say nothing, and why. */
+/** Returns the expected results, including the counts of rejected rows by reason. */
 export function expectedAnswers(
   computation: PlainComputation,
   sent: readonly ClientTable[],

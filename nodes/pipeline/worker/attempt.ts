@@ -1,6 +1,6 @@
 import { DiskError } from '../../../sim/machine/machine.ts'
 
-/** What a function of the pipeline throws ends the session: it would throw again. A disk may be better at another time. */
+/** Passes errors from pipeline functions to `failed`, since a retry would fail too. Disk errors are rethrown. */
 export function attempt<Result>(act: () => Result, failed: (reason: string) => Result): Result {
   try {
     return act()

@@ -13,8 +13,8 @@ const SUPERSEDED =
 const MISMATCH = "its number of workers or query settings differ from the gateway's. Use one configuration on all hosts"
 
 /**
- * Tells the gateway whose disk keeps rows here, and which epoch it has met: on each connection, so that a worker which was
- * cut off hears that another one has its place, and where a batch is of another epoch than the worker.
+ * Claims this worker's queues from the gateway. Sent on every connection, so that a partitioned worker learns that it
+ * was replaced, and whenever a batch has a different epoch.
  */
 export function claimPlace({ plan, places, options, client, state, ctx }: Worker, epoch: number): void {
   if (places.length === 0) return
@@ -26,16 +26,16 @@ export function claimPlace({ plan, places, options, client, state, ctx }: Worker
   client.publish(broker, ctx, [{ exchange: '', routingKey: gatewayQueue(plan), messageId, body: encodeClaim(claim) }])
 }
 
-/** Keeps a batch, and does not acknowledge it, until the gateway has said whose it is. */
+/** Holds a batch from a newer epoch, unacknowledged, until the gateway replies to a claim. */
 export function setAside(worker: Worker, step: string, delivery: Delivery, epoch: number): void {
   const { place, broker } = worker.state
-  // Those of an earlier connection come again.
+  // Deliveries from an earlier connection will be redelivered.
   const still = (place.aside.get(step) ?? []).filter(({ connection }) => connection === broker.connection)
   place.aside.set(step, [...still, delivery])
   claimPlace(worker, epoch)
 }
 
-/** What the gateway says of the place. Returns the batches that waited for it, by step. */
+/** Handles the gateway's replies and probes. Returns the batches that were held, by step. */
 export function hearOfPlace(worker: Worker, answers: readonly Delivery[]): ReadonlyMap<string, readonly Delivery[]> {
   const { client, state, ctx } = worker
   const { place, broker } = state
@@ -46,7 +46,7 @@ export function hearOfPlace(worker: Worker, answers: readonly Delivery[]): Reado
 
     if (answer?.kind === 'probe') answerProbe(worker, answer.round, answer.sessions)
     if (answer?.kind !== 'superseded' && answer?.kind !== 'mismatch') continue
-    // What it has not acknowledged goes to the other one at once.
+    // Close first, so that unacknowledged batches go to the replacement immediately.
     client.close(broker, ctx)
     ctx.exit(answer.kind === 'mismatch' ? MISMATCH : SUPERSEDED)
     return new Map()
@@ -56,7 +56,7 @@ export function hearOfPlace(worker: Worker, answers: readonly Delivery[]): Reado
   return aside
 }
 
-/** All stages forget what they have of earlier epochs. */
+/** Enters an epoch, discarding all stages' sessions from earlier ones. */
 function enter({ state, ctx }: Worker, epoch: number): void {
   const outdated = [...state.store.keepers.values()].filter((keeper) => keeper.epoch < epoch)
   for (const { step, sessions } of outdated) {

@@ -1,11 +1,11 @@
 import type { Published } from '../../broker/messages.ts'
 
-/** What is to be done once the broker has confirmed messages: plain data, to be kept in a machine's state. */
+/** Actions waiting for publisher confirms. It is plain data, so it can be kept in a machine's state. */
 export interface Confirms<Due> {
   next: number
-  /** Messages that belong together, and how many of them are not confirmed. */
+  /** Each group's action and its number of unconfirmed messages. */
   readonly groups: Map<number, { left: number; readonly due: Due }>
-  /** The groups that a message is in: two where the same was derived twice. */
+  /** The groups that wait for each message id. There are several if a batch was processed twice. */
   readonly groupsOf: Map<string, readonly number[]>
 }
 
@@ -13,7 +13,7 @@ export function newConfirms<Due>(): Confirms<Due> {
   return { next: 0, groups: new Map(), groupsOf: new Map() }
 }
 
-/** Notes what is due once the broker has all of these messages, of which there is at least one. */
+/** Registers an action for when all these messages are confirmed. The list must not be empty. */
 export function whenConfirmed<Due>(confirms: Confirms<Due>, messages: readonly Published[], due: Due): void {
   const group = confirms.next++
   confirms.groups.set(group, { left: messages.length, due })
@@ -21,7 +21,7 @@ export function whenConfirmed<Due>(confirms: Confirms<Due>, messages: readonly P
     confirms.groupsOf.set(messageId, [...(confirms.groupsOf.get(messageId) ?? []), group])
 }
 
-/** What is due now that the broker has these messages. */
+/** Records confirms and returns the actions that are now due. */
 export function confirmed<Due>(confirms: Confirms<Due>, messageIds: readonly string[]): readonly Due[] {
   const due: Due[] = []
   for (const id of messageIds) {

@@ -10,24 +10,24 @@ import { attempt } from './attempt.ts'
 import { whenConfirmed } from './confirms.ts'
 import type { Giving, Due, Worker } from './state.ts'
 
-/** So many batches of a result at most are on their way. */
-const MOST_GIVEN = 32
+/** The maximum number of unconfirmed batches per result. */
+const MAX_UNCONFIRMED = 32
 
-/** The stage has all that there is of a session: what it makes of it goes on. After a crash it does so anew. */
+/** Starts sending a stage's output once its input is complete. After a crash, it starts from the beginning. */
 export function give(worker: Worker, step: Step, { session }: KeptSession): void {
   const name = `${step.name} ${session}`
   if (worker.state.giving.has(name)) return
   const giving = { result: undefined, nextBatch: 0, isWhole: false, unconfirmed: 0 }
   worker.state.giving.set(name, giving)
-  if (step.passes) giveEarly(worker, step, session, giving)
-  else giveMore(worker, step, session, giving)
+  if (step.passes) sendEarlyBatches(worker, step, session, giving)
+  else sendResultBatches(worker, step, session, giving)
 }
 
-/** The table of a join is there: batches that came before it go on, under their own names. */
-function giveEarly(worker: Worker, step: Step, session: string, giving: Giving): void {
+/** Joins and sends the batches that arrived before the table was complete, under their original ids. */
+function sendEarlyBatches(worker: Worker, step: Step, session: string, giving: Giving): void {
   const { plan, state, ctx } = worker
   const kept = state.store.keepers.get(step.name)!.sessions.get(session)!
-  while (!giving.isWhole && giving.unconfirmed < MOST_GIVEN) {
+  while (!giving.isWhole && giving.unconfirmed < MAX_UNCONFIRMED) {
     const messages = attempt(
       () => {
         giving.result ??= beginEarly(ctx.disk, step, kept)
@@ -45,11 +45,11 @@ function giveEarly(worker: Worker, step: Step, session: string, giving: Giving):
     giving.unconfirmed++
     publish(worker, messages, { kind: 'gave', stage: step.name, session })
   }
-  // After a crash some of them may go on again, and are known where they come.
+  // A crash can make this node send them again, but the receivers deduplicate them.
   if (giving.isWhole && giving.unconfirmed === 0) kept.kept.lists.delete(step.stage!.from)
 }
 
-function giveMore(worker: Worker, step: Step, session: string, giving: Giving): void {
+function sendResultBatches(worker: Worker, step: Step, session: string, giving: Giving): void {
   const { plan, options, rules } = worker
   const { epoch } = worker.state.store.keepers.get(step.name)!
   const lane = { session, epoch, from: step.name, lane: rules.instanceOf(step, options.instance)! }
@@ -61,7 +61,7 @@ function giveMore(worker: Worker, step: Step, session: string, giving: Giving): 
       : { kind: 'batch', ...lane, sequence: giving.nextBatch++, rows }
     return outgoing(plan, parcel)
   }
-  while (!giving.isWhole && giving.unconfirmed < MOST_GIVEN) {
+  while (!giving.isWhole && giving.unconfirmed < MAX_UNCONFIRMED) {
     const messages = attempt(
       () => options.guard(session, `${step.name} result ${giving.nextBatch}`, nextMessages),
       (reason) => fail(worker, step, session, `${step.name}: ${reason}`),
@@ -87,7 +87,7 @@ function fail(worker: Worker, step: Step, session: string, reason: string): unde
   tellGateway(worker, step.name, session, reason)
 }
 
-/** The broker has a batch of a result. What the stage kept can go once it has all of them. */
+/** Handles the confirm of an output batch. The stage's state is freed after the last one. */
 export function gave(worker: Worker, stage: string, session: string): void {
   const { plan, state, ctx } = worker
   const name = `${stage} ${session}`
@@ -97,10 +97,10 @@ export function gave(worker: Worker, stage: string, session: string): void {
   giving.unconfirmed--
   const step = plan.steps.get(stage)!
   if (step.passes) {
-    giveEarly(worker, step, session, giving)
+    sendEarlyBatches(worker, step, session, giving)
     return
   }
-  giveMore(worker, step, session, giving)
+  sendResultBatches(worker, step, session, giving)
   if (!giving.isWhole || giving.unconfirmed > 0) return
   state.giving.delete(name)
   const { store } = state
@@ -108,14 +108,14 @@ export function gave(worker: Worker, stage: string, session: string): void {
   syncStore(store, ctx.disk)
 }
 
-/** The session can't go on: the gateway tells its client, and everyone else. */
+/** Reports a failed session to the gateway, which notifies the client and the other stages. */
 export function tellGateway(worker: Worker, stage: string, session: string, reason: string): void {
   const { epoch } = worker.state.store.keepers.get(stage)!
   const message = publishedTo(gatewayQueue(worker.plan), { kind: 'over', session, epoch, reason })
   publish(worker, [message], { kind: 'told', stage, session })
 }
 
-/** Publishes messages, and notes what is due once they are confirmed. */
+/** Publishes messages and registers an action for when they are confirmed. */
 export function publish({ client, state, ctx }: Worker, messages: readonly Published[], due: Due): void {
   whenConfirmed(state.confirms, messages, due)
   client.publish(state.broker, ctx, messages)

@@ -4,11 +4,11 @@ import type { OwnDisk } from '../fencing/places.ts'
 import { noteOwn, type Store, syncStore } from '../keeping/store.ts'
 import { randomUuid } from '../../uuid.ts'
 
-/** What a worker knows of its place. */
+/** The state of a worker's claim to its queues. */
 export interface Place {
-  /** Undefined before the first claim of this start. */
+  /** A random id for this start. Undefined before the first claim. */
   start: number | undefined
-  /** By step, batches of a later epoch, in which the place may be another's. */
+  /** Batches from a newer epoch, by step. They are held because another worker may now own the queue. */
   aside: Map<string, readonly Delivery[]>
 }
 
@@ -16,13 +16,13 @@ export function newPlace(): Place {
   return { start: undefined, aside: new Map() }
 }
 
-/** Draws what tells this disk and this start from others. A claim waits until the disk has it. */
+/** Returns the ids of this disk and this start. The first call persists a new generation before any claim is sent. */
 export function beginPlace(place: Place, store: Store, { disk, random }: Context<never>): OwnDisk & { start: number } {
   const known = store.own as OwnDisk | undefined
   if (known !== undefined && place.start !== undefined) return { ...known, start: place.start }
-  const luck = random.named('places')
-  const start = (place.start = luck.integer(0, 0xffffffff))
-  const own = { disk: known?.disk ?? randomUuid(luck), generation: (known?.generation ?? 0) + 1 }
+  const stream = random.named('places')
+  const start = (place.start = stream.integer(0, 0xffffffff))
+  const own = { disk: known?.disk ?? randomUuid(stream), generation: (known?.generation ?? 0) + 1 }
   noteOwn(store, disk, own)
   syncStore(store, disk)
   return { ...own, start }

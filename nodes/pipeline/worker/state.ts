@@ -26,42 +26,42 @@ export interface WorkerState {
   readonly tally: Tally
 }
 
-/** The result of a stage, which goes on batch by batch. */
+/** The progress of sending a stage's output. */
 export interface Giving {
   /** Undefined before its first batch. */
   result: Result | undefined
   nextBatch: number
-  /** All of it has been sent, and word of its end. */
+  /** Whether all batches and the end marker have been sent. */
   isWhole: boolean
   unconfirmed: number
 }
 
 export type Due =
-  /** The batch is dealt with. */
+  /** The input batch can be acknowledged. */
   | { readonly kind: 'acknowledge'; readonly delivery: Delivery }
-  /** A batch of a result has arrived. */
+  /** An output batch is confirmed. */
   | { readonly kind: 'gave'; readonly stage: string; readonly session: string }
-  /** The gateway knows that the session is over. */
+  /** The failure report to the gateway is confirmed. */
   | { readonly kind: 'told'; readonly stage: string; readonly session: string }
 
-/** What happened since the start. */
+/** Counters since startup. */
 export interface Tally {
   received: number
   duplicates: number
   late: number
   redelivered: number
   recovered: number
-  /** Sessions of an earlier epoch. */
+  /** Sessions discarded by a new epoch. */
   forgotten: number
 }
 
 export type WorkerTimer = BrokerClientTimer | 'idle'
 export type WorkerContext = Context<BrokerMessage, WorkerTimer>
 
-/** All that one handler needs. */
+/** Everything that an event handler needs. */
 export interface Worker {
   readonly plan: Plan
-  /** The queues whose rows it keeps. */
+  /** The stateful queues that it consumes. */
   readonly places: readonly string[]
   /** All queues that it consumes. */
   readonly queues: readonly string[]

@@ -12,7 +12,7 @@ import { give, publish, tellGateway } from './giving.ts'
 import type { Worker } from './state.ts'
 import { limitMemory, measure } from '../keeping/memory.ts'
 
-/** Batches for a stage that keeps nothing: each is dealt with once the broker has what it became. */
+/** Processes batches for a stateless stage. Each is acknowledged once the broker has confirmed its output. */
 export function passOn(worker: Worker, step: Step, deliveries: readonly Delivery[]): void {
   const { state, client, ctx, options, places } = worker
   // Only the gateway's grant shows that this worker routes rows as the new epoch requires.
@@ -43,12 +43,12 @@ function passOne(
   publish(worker, messages, { kind: 'acknowledge', delivery })
 }
 
-/** Batches for a stage that keeps rows: they are dealt with once its disk has what they add. */
+/** Processes batches for a stateful stage. They are acknowledged once they are on disk. */
 export function takeIn(worker: Worker, step: Step, keeper: Keeper, deliveries: readonly Delivery[]): void {
   const { client, state, ctx, rules } = worker
   const touched = new Set<KeptSession>()
   const failed = new Map<string, string>()
-  /** Those that are not dealt with yet. */
+  /** The deliveries that must not be acknowledged yet. */
   const waiting = new Set<Delivery>()
   for (const delivery of deliveries) {
     if (delivery.redelivered) state.tally.redelivered++
@@ -62,7 +62,7 @@ export function takeIn(worker: Worker, step: Step, keeper: Keeper, deliveries: r
     }
     if (epoch < keeper.epoch) {
       state.tally.late++
-      // It comes late, or the gateway has lost its disk and does not know of this epoch.
+      // Either the batch is stale, or the gateway has lost its disk and must learn of this epoch.
       claimPlace(worker, keeper.epoch)
       continue
     }
@@ -95,7 +95,7 @@ export function takeIn(worker: Worker, step: Step, keeper: Keeper, deliveries: r
     if (keeper.sessions.get(session.session) === session && rules.isComplete(session, step)) give(worker, step, session)
 }
 
-/** Returns why the session can't go on, where it can't. */
+/** Applies one parcel. Returns an error message if the session must fail. */
 function takeOne(
   { rules, ctx, state, options }: Worker,
   step: Step,

@@ -63,18 +63,20 @@ export function pipelineWorker(
         tally: { received: 0, duplicates: 0, late: 0, redelivered: 0, recovered: 0, forgotten: 0 },
       }
       if (options.selfChecks) adoptLayout(ctx.disk, plan, true, () => startOver(workerOf(state, ctx)))
-      for (const step of keeping) goOn(workerOf(state, ctx), step)
+      for (const step of keeping) resume(workerOf(state, ctx), step)
       ctx.setTimer('idle', options.idleMs / 4)
       return state
     },
     onMessage: (state, ctx, from, message) => {
-      if (client.isMessage(message)) hear(workerOf(state, ctx), client.onMessage(state.broker, ctx, from, message))
+      if (client.isMessage(message))
+        onBrokerEvent(workerOf(state, ctx), client.onMessage(state.broker, ctx, from, message))
     },
     onTimer: (state, ctx, timer) => {
       if (timer === 'idle') endIdle(workerOf(state, ctx))
-      else hear(workerOf(state, ctx), client.onTimer(state.broker, ctx, timer))
+      else onBrokerEvent(workerOf(state, ctx), client.onTimer(state.broker, ctx, timer))
     },
-    onPeer: (state, ctx, peer, status) => hear(workerOf(state, ctx), client.onPeer(state.broker, ctx, peer, status)),
+    onPeer: (state, ctx, peer, status) =>
+      onBrokerEvent(workerOf(state, ctx), client.onPeer(state.broker, ctx, peer, status)),
   }
 }
 
@@ -89,8 +91,8 @@ function stepsOf({ steps }: Plan, { instance, stages }: WorkerOptions, rules: Ru
   )
 }
 
-/** What a crash interrupted goes on. */
-function goOn(worker: Worker, step: Step): void {
+/** Resumes the work that a crash interrupted. */
+function resume(worker: Worker, step: Step): void {
   const { state, rules } = worker
   const { sessions, ended } = state.store.keepers.get(step.name)!
   for (const session of sessions.values()) {
@@ -100,7 +102,7 @@ function goOn(worker: Worker, step: Step): void {
   for (const [session, { reason, isNews }] of ended) if (isNews) tellGateway(worker, step.name, session, reason)
 }
 
-function hear(worker: Worker, event: BrokerEvent | undefined): void {
+function onBrokerEvent(worker: Worker, event: BrokerEvent | undefined): void {
   const { plan, state, ctx, client, rules } = worker
   if (event?.event === 'connected') claimPlace(worker, latestEpoch(worker))
   if (event?.event === 'delivered') {
@@ -125,7 +127,7 @@ function take(worker: Worker, step: Step, deliveries: readonly Delivery[]): void
   else takeIn(worker, step, keeper, deliveries)
 }
 
-/** The gateway ends what its client leaves. This is for where there is none any more. */
+/** Expires idle sessions. Normally the gateway ends them, so this matters only if it is gone. */
 function endIdle(worker: Worker): void {
   const { state, ctx, options } = worker
   for (const [stage, keeper] of state.store.keepers) {
