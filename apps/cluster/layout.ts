@@ -8,6 +8,8 @@ export interface Layout {
   readonly parametersFile: string
   /** Of the key of a system with accounts. */
   readonly keyFile: string
+  /** The cluster id. A cluster of an earlier release has none until its members have agreed on one. */
+  readonly idFile: string
   /** A folder in it for each server: its disk, and a lock while it runs. */
   readonly data: string
   /** Held by the `petrel up` that runs here. */
@@ -22,6 +24,7 @@ export function layoutOf(directory: string): Layout {
     configuration,
     parametersFile: join(configuration, 'params.json'),
     keyFile: join(configuration, 'access.key'),
+    idFile: join(configuration, 'cluster.id'),
     data: join(root, 'data'),
     up: join(root, 'up'),
   }

@@ -12,6 +12,7 @@ import { defaultDirectory } from './layout.ts'
 import { type OpenNode, openNodeOptions, ownKeyFile } from './open-node.ts'
 import type { ServerWishes } from './server-wishes.ts'
 import { DEFAULT_TOKENS } from './setup/set-up.ts'
+import { rememberedSeeds } from './ring/find-ring.ts'
 
 /** What the command line says of a node that joins a ring by itself, without any set-up. */
 export interface OwnWords {
@@ -74,7 +75,8 @@ export function nodeByItself(system: AnySystem, words: OwnWords & ServerWishes):
       "--seeds: joining requires the cluster's key. Copy access.key from another node and pass it with --key.",
     )
   }
-  const firstDisk = isFirst ? system.electorate?.disk(url) : undefined
+  // A first node that rejoins after a disk loss has forgotten its votes.
+  const firstDisk = isFirst && rememberedSeeds(dataDirectory).length === 0 ? system.electorate?.disk(url) : undefined
   return { ...openNodeOptions(system, node, words), ...(firstDisk === undefined ? {} : { firstDisk }) }
 }
 

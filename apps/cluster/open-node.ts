@@ -14,6 +14,7 @@ import { clientPort } from './client-port.ts'
 import { type ServerWishes, tapFor } from './server-wishes.ts'
 import { checkBug } from './bug-guard.ts'
 import { isLoopback } from '../../runtime/net/addresses/loopback.ts'
+import { rememberedSeeds } from './ring/find-ring.ts'
 
 export interface OpenNode {
   /** Its name, and where people and other nodes reach it. */
@@ -26,6 +27,7 @@ export interface OpenNode {
   readonly dataDirectory: string
   /** Its own, in its data, unless given. */
   readonly keyFile?: string | undefined
+  readonly idFile?: string
   /** The nodes that set-up gave a vote, where its system elects. */
   readonly voters?: readonly string[] | undefined
 }
@@ -36,7 +38,8 @@ export interface OpenNode {
  */
 export function openNodeOptions(system: OpenSystem, node: OpenNode, wishes: ServerWishes): HostOptions {
   checkBug(system, wishes.bug, node.dataDirectory)
-  const { url, listen, seeds, tokens, parameters, insistsOn, dataDirectory, voters } = node
+  const { url, listen, tokens, parameters, insistsOn, dataDirectory, voters } = node
+  const seeds = [...node.seeds, ...rememberedSeeds(dataDirectory)]
   const { keyFile = ownKeyFile(dataDirectory) } = node
   const { bug, folder, role, log = silentLog } = wishes
   const configuration: OpenNodeConfiguration<unknown> = {
@@ -69,6 +72,7 @@ export function openNodeOptions(system: OpenSystem, node: OpenNode, wishes: Serv
     listen,
     dataDirectory,
     limits: system.limits,
+    cluster: { idFile: node.idFile, members: system.membersIn, isAuxiliary: role === 'gateway' },
     ...waysIn(system, { ...node, keyFile }, edge, services, wishes),
     ...tapFor(system, configuration, wishes),
   }

@@ -26,7 +26,13 @@ export function serverOptions(layout: Layout, system: AnySystem, self: NodeId, w
     const node = readOpenNode(layout, system, self)
     return openNodeOptions(
       system,
-      { ...node, parameters: readParameters(layout, system), dataDirectory, keyFile: layout.keyFile },
+      {
+        ...node,
+        parameters: readParameters(layout, system),
+        dataDirectory,
+        keyFile: layout.keyFile,
+        idFile: layout.idFile,
+      },
       wishes,
     )
   }
@@ -62,6 +68,8 @@ export function serverOptions(layout: Layout, system: AnySystem, self: NodeId, w
     peers: servers,
     listen,
     dataDirectory,
+    cluster: { idFile: layout.idFile, members: system.membersIn },
+    services: system.services(self, dataDirectory),
     ...tls,
     ...tapFor(system, configuration, wishes),
   }

@@ -10,6 +10,10 @@ import {
   replicasAsParameters,
 } from './parameters.ts'
 import type { AnyMachine } from '../../sim/machine/machine.ts'
+import { ringMembers } from '../cluster/ring/ring-members.ts'
+import { JOURNAL_PATH } from '../../nodes/dht/state/persistence.ts'
+import type { DhtState } from '../../nodes/dht/state/state.ts'
+import { dhtHealth } from './health.ts'
 
 const MiB = 1024 * 1024
 
@@ -24,7 +28,9 @@ export const dhtKvSystem: OpenSystem<DhtParameters> = {
   defaultParameters: defaultDhtParameters,
   parameters: dhtParametersSchema,
   server,
-  http: dhtHttp,
+  membersIn: (state) => ringMembers(state as DhtState),
+  journalPath: JOURNAL_PATH,
+  http: (parameters) => ({ ...dhtHttp(parameters), services: { health: dhtHealth(parameters) } }),
   // A key of which there are many concurrent values, each as long as it may be, travels in one message.
   limits: { frameBytes: 96 * MiB, outboxBytes: 384 * MiB, frameMs: 30_000 },
   replicated: replicasAsParameters,

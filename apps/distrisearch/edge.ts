@@ -16,7 +16,7 @@ import { Uploads } from './files/uploads.ts'
 import { accountRoutes } from './http/account-routes.ts'
 import { checkpointRoutes } from './http/checkpoint-routes.ts'
 import { fileRoutes } from './http/file-routes.ts'
-import { healthRoutes } from './http/health-routes.ts'
+import { healthRoutes, whyNotReady } from './http/health-routes.ts'
 import { nodeRoutes, ringAnswer, ringRoutes } from './http/node-routes.ts'
 import { uploadRoutes } from './http/upload-routes.ts'
 import { SearchMetrics } from './metrics.ts'
@@ -25,6 +25,7 @@ import type { SearchParameters } from './parameters.ts'
 import { SearchTracing } from './tracing.ts'
 import { Reindexer } from './agent/reindexer.ts'
 import { rpcRoute } from './http/rpc-route.ts'
+import { passiveService } from '../../runtime/host/services.ts'
 
 /** One request may bring a large file over a slow line. */
 const REQUEST_MS = 6 * 3_600_000
@@ -78,7 +79,8 @@ export function searchEdge(
       sessions,
       metrics,
       tracing,
-      extractor: { start: async () => undefined, receive: () => undefined, stop: () => extractor.close() },
+      health: { ...passiveService, whyNotReady: () => whyNotReady(desk) },
+      extractor: { ...passiveService, stop: () => extractor.close() },
     },
   }
 }

@@ -16,6 +16,9 @@ import {
   searchParametersSchema,
 } from './parameters.ts'
 import { hasWatched } from './agent/known-files.ts'
+import { ringMembers } from '../cluster/ring/ring-members.ts'
+import { JOURNAL_PATH } from '../../nodes/dht/state/persistence.ts'
+import type { SearchNodeState } from '../../nodes/distrisearch/state/state.ts'
 
 const MiB = 1024 * 1024
 /** Contents are long, and to send them again to a node that has much to do gives it more. */
@@ -36,6 +39,12 @@ export const distriSearchSystem: OpenSystem<SearchParameters> = {
   defaultParameters: defaultSearchParameters,
   parameters: searchParametersSchema,
   server,
+  membersIn: (state) => {
+    // A gateway has no storage.
+    const { storage } = state as Partial<SearchNodeState>
+    return storage === undefined ? [] : ringMembers(storage)
+  },
+  journalPath: `storage/${JOURNAL_PATH}`,
   http: searchEdge,
   client: searchClient,
   access: searchAccess,

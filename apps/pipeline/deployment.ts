@@ -11,6 +11,7 @@ import { makeFolder } from '../../runtime/disk/make-folder.ts'
 import { formatAddress } from '../../runtime/net/addresses/address-book.ts'
 import { schemaWords } from '../../runtime/schema-words.ts'
 import type { HostOptions } from '../../runtime/host/host-machine.ts'
+import type { ClusterOptions } from '../../runtime/host/cluster-identity.ts'
 
 export const GATEWAY = 'gateway'
 export const BROKER = 'broker'
@@ -152,4 +153,10 @@ export function versionOf({ settings = {} }: PipelineDeployment): string {
 
 export function settingsOf(version: string): Readonly<Record<string, string>> {
   return Object.fromEntries(new URLSearchParams(version))
+}
+
+/** The `cluster` option of a node. Monitors and supervisors come and go, so they do not count as members. */
+export function clusterOf({ idFile }: Layout, deployment: PipelineDeployment, self: NodeId): ClusterOptions {
+  const members = pipelineNodes({ ...deployment, monitors: 0 })
+  return { idFile, members: () => members, isAuxiliary: !members.includes(self) }
 }

@@ -32,6 +32,7 @@ import {
   supervisorOf,
   tlsOf,
   versionOf,
+  clusterOf,
 } from './deployment.ts'
 
 /**
@@ -81,6 +82,7 @@ export async function pipelineNode(
     self,
     ...tlsOf(layout, deployment),
     peers: peersOf(deployment),
+    cluster: clusterOf(layout, deployment, self),
     dataDirectory: dataDirectoryOf(layout, self),
   }
   const monitors = monitorsOf(deployment)

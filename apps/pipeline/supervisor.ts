@@ -3,7 +3,7 @@ import { supervisorNode } from '../../nodes/supervisor/supervisor-node.ts'
 import { dataDirectoryOf, type Layout } from '../cluster/layout.ts'
 import { hostMachine, type HostedMachine } from '../../runtime/host/host-machine.ts'
 import type { PeerService } from '../../runtime/host/services.ts'
-import { peersOf, type PipelineDeployment, tlsOf } from './deployment.ts'
+import { peersOf, type PipelineDeployment, tlsOf, clusterOf } from './deployment.ts'
 
 const PROCESSES = 'processes'
 
@@ -25,6 +25,7 @@ export async function hostSupervisor(
     protocol: supervisorProtocol,
     services: { [PROCESSES]: processes },
     peers: peersOf(deployment),
+    cluster: clusterOf(layout, deployment, self),
     dataDirectory: dataDirectoryOf(layout, self),
   })
 }

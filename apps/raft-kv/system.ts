@@ -10,6 +10,10 @@ import { raftKvClient } from './client.ts'
 import { type RaftParameters, SESSION_TTL_MS } from './parameters.ts'
 import type { System, ServerInput } from '../cluster/system/system.ts'
 import type { AnyMachine } from '../../sim/machine/machine.ts'
+import type { RaftState } from '../../nodes/raft/state/state.ts'
+import { raftHealth } from './health.ts'
+import { RollbackGuard } from './rollback-guard.ts'
+import { backupSource } from './backup.ts'
 
 const parameters = z
   .strictObject({
@@ -47,6 +51,12 @@ export const raftKvSystem: System<RaftParameters> = {
   },
   parameters,
   server,
+  membersIn: (state) => (state as RaftState).configuration.servers,
+  services: (self, dataDirectory) => {
+    const guard = new RollbackGuard(self, dataDirectory)
+    // No server can have a name with a dot.
+    return { '.guard': guard, '.health': raftHealth(self, () => guard.knownCommit), '.backup': backupSource() }
+  },
   disk: formatServer,
   client: raftKvClient,
   withBugs: async () => {

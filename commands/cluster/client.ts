@@ -15,6 +15,7 @@ import type { Shown } from '../../apps/cluster/system/system.ts'
 import { clientPage } from './client-page.ts'
 import { ringClient } from './ring-client.ts'
 import { tlsFor, withTlsScheme } from '../../apps/cluster/tls.ts'
+import { backupWork } from './backups.ts'
 
 export interface ClientOptions {
   readonly directory?: string
@@ -52,10 +53,15 @@ export async function clientCommand(name: string, words: readonly string[], opti
   if (work === undefined && options.json === true) {
     throw new UsageError('no-request', `--json requires a request, such as petrel client ${name} get KEY --json.`)
   }
+  // These need no session, and `verify` and `recover` must work without a configuration.
+  const backup = backupWork(place, words)
+  if (typeof backup === 'function') return report(await backup(), words, options.json === true)
   const { signal } = listenForInterruption(['SIGINT', 'SIGTERM', 'SIGHUP'])
   const session = await ClientSession.open(place)
   const done =
-    work === undefined ? converse(place, session, signal) : doOnce(session, work, words, options.json === true)
+    work === undefined
+      ? converse(place, session, signal)
+      : work(session).then((shown) => report(shown, words, options.json === true))
   try {
     return await Promise.race([done, interrupted(session, signal)])
   } finally {
@@ -66,6 +72,8 @@ export async function clientCommand(name: string, words: readonly string[], opti
 /** What the words ask for, to be done in a session; or a sentence that says what is wrong with them. */
 function workOf(place: SessionOptions, words: readonly string[], address?: Address): Work | string {
   const { layout, system, timeoutMs: patienceMs = PATIENCE_MS } = place
+  const backup = backupWork(place, words)
+  if (backup !== undefined) return backup
   const work = memberWork(words, address)
   if (typeof work === 'string') return work
   if (work !== undefined) return (session) => work(new Operator({ layout, system, session, patienceMs, say: warn }))
@@ -73,8 +81,7 @@ function workOf(place: SessionOptions, words: readonly string[], address?: Addre
   return typeof request === 'string' ? request : (session) => session.ask(request)
 }
 
-async function doOnce(session: ClientSession, work: Work, words: readonly string[], json: boolean): Promise<number> {
-  const shown = await work(session)
+function report(shown: Shown, words: readonly string[], json: boolean): number {
   show(shown, words, json)
   return exitCodeOf(shown)
 }
@@ -140,7 +147,13 @@ async function converse(place: SessionOptions, session: ClientSession, signal: A
 /** Of several requests: what was no request, what nobody knows of, what was not done, and then an answer that is no. */
 const WORST_FIRST = [ExitCode.usage, ExitCode.unknown, ExitCode.unavailable, ExitCode.violated]
 
-const OWN_HELP = ['history          show earlier requests', 'help             show this list', 'quit             exit']
+const OWN_HELP = [
+  'backup FILE      write a verified backup',
+  'verify FILE      check a backup',
+  'history          show earlier requests',
+  'help             show this list',
+  'quit             exit',
+]
 
 async function carryOut(
   place: SessionOptions,

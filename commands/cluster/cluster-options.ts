@@ -147,6 +147,7 @@ function addSetup(program: Command): void {
     .addOption(tokensOption())
     .addOption(replicasOption())
     .addOption(tlsOption())
+    .option('--restore <file>', 'raft-kv, dht-kv: create the cluster with the data of this backup')
     .option('--force', 'Overwrite the existing configuration and keep the data')
     .addOption(jsonOption())
 
@@ -263,7 +264,7 @@ function addNode(program: Command): void {
     )
     .option(
       '--metrics <port>',
-      'Serve /metrics and /healthz on a loopback port or on HOST:PORT',
+      'Serve /metrics, /healthz and /readyz on a loopback port or on HOST:PORT',
       parseListenAddress('--metrics'),
     )
     .addOption(brokerOption())
@@ -283,8 +284,10 @@ function addNode(program: Command): void {
 const CLIENT_REQUESTS = `
 Requests:
   raft-kv       get KEY, set KEY VALUE, add KEY VALUE, cas KEY OLD NEW,
-                delete KEY, leader, status, add|remove|replace|transfer SERVER
-  dht-kv        status, add [NODE], remove NODE, replace NODE
+                delete KEY, leader, status, add|remove|replace|transfer SERVER,
+                backup FILE, verify FILE, recover SERVER FILE
+  dht-kv        status, add [NODE], remove NODE, replace NODE, backup FILE,
+                verify FILE
   distrisearch  search WORDS, get NODE/PATH [FILE], put FILE [PATH],
                 delete NODE/PATH, login [USER], add-user USER [ROLE],
                 password USER, remove-user USER, publish|unpublish NODE/PATH,
@@ -316,7 +319,7 @@ function addClient(program: Command): void {
     )
     .option(
       '--address <address>',
-      `HOST:PORT of the new server (add, replace), the node to contact (distrisearch) or the gateway (${PIPELINES})`,
+      `HOST:PORT of the new server (add, replace), the node to contact (distrisearch, dht-kv backup) or the gateway (${PIPELINES})`,
     )
     .option('--data <folder>', `${PIPELINES}: folder with the input CSV files`)
     .option('--results <folder>', `${PIPELINES}: output folder; results go in a session_ID subfolder`)

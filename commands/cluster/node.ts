@@ -3,19 +3,23 @@ import type { HostOptions } from '../../runtime/host/host-machine.ts'
 import { jsonLog } from '../../runtime/log/json-log.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { endWithoutReaders } from '../../runner/terminal/output.ts'
-import { defaultDirectory, layoutOf } from '../../apps/cluster/layout.ts'
+import { defaultDirectory, layoutOf, type Layout } from '../../apps/cluster/layout.ts'
 import { serverOptions } from '../../apps/cluster/server-options.ts'
 import { FileKeeper } from '../../apps/cluster/members/file-keeper.ts'
 import { nodeByItself, type OwnWords, refuseOwnWords } from '../../apps/cluster/node-by-itself.ts'
 import type { ServerWishes } from '../../apps/cluster/server-wishes.ts'
 import { type Log, silentLog } from '../../runtime/log/log.ts'
 import { systemOf } from '../../apps/index.ts'
-import type { AnySystem, NodeRole } from '../../apps/cluster/system/system.ts'
+import type { AnySystem, NodeRole, OpenSystem } from '../../apps/cluster/system/system.ts'
 import { type TlsOptions, tlsWishes } from './tls-options.ts'
 import { refuseFolder } from './watched-folder.ts'
-import { exitCodeAfter, runNode } from './run-node.ts'
+import { exitCodeAfter, runNode, starting } from './run-node.ts'
 import { markingRealData } from '../../apps/cluster/bug-guard.ts'
 import { usesTls, withTlsScheme } from '../../apps/cluster/tls.ts'
+import { findRing } from '../../apps/cluster/ring/find-ring.ts'
+import { nodesHere } from '../../apps/cluster/ring/node-files.ts'
+import { ownKeyFile } from '../../apps/cluster/open-node.ts'
+import { endWithSupervisor } from '../../runtime/supervisor/parent-watchdog.ts'
 
 /** After so long a node that is to join says that nobody has answered. */
 const ALONE_MS = 5_000
@@ -52,10 +56,17 @@ export async function nodeCommand(name: string, id: string | undefined, options:
     } satisfies Log,
     onProblem: (sentence: string) => log.error({ recording: options.record }, sentence),
   }
-  const server = id === undefined ? nodeByItself(system, wishes) : configured(system, id, wishes)
+  const makeServer = (): HostOptions =>
+    id === undefined ? nodeByItself(system, wishes) : configured(system, id, wishes)
+  let server = makeServer()
   refuseFolder(system, options, [server.dataDirectory])
   const self = id ?? server.self
   log = await jsonLog(self)
+  if (
+    system.membership === 'open' &&
+    (await rejoins(system, server, id === undefined ? undefined : layout, options, log))
+  )
+    server = makeServer()
   const seeds = Object.keys((id === undefined ? server.peers : undefined) ?? {})
   const alone = warnIfAlone(system, seeds, log)
   const keeper = keeperOf(system, options, log)
@@ -88,6 +99,24 @@ function keeperOf(system: AnySystem, { directory }: NodeOptions, log: Log): File
   return new FileKeeper(layoutOf(directory ?? defaultDirectory(system.name)), system, (sentence) =>
     log.warn({}, sentence),
   )
+}
+
+/** Whether a node without seeds turns out to have a ring already. A standalone node has no layout. */
+async function rejoins(
+  system: OpenSystem,
+  server: HostOptions,
+  layout: Layout | undefined,
+  { key, role }: NodeOptions,
+  log: Log,
+): Promise<boolean> {
+  const nodes = layout && nodesHere(layout, system)
+  const seeds = nodes?.find(({ url }) => url === server.self)?.seeds ?? Object.keys(server.peers ?? {})
+  if (role === 'gateway' || seeds.some((seed) => seed !== server.self)) return false
+  const keyFile = layout?.keyFile ?? key ?? ownKeyFile(server.dataDirectory)
+  const others = nodes?.map(({ url }) => url).filter((url) => url !== server.self)
+  // The search can wait indefinitely, and has nothing to shut down.
+  endWithSupervisor(() => undefined)
+  return starting(server, findRing({ system, server, keyFile, configured: others, log }))
 }
 
 function configured(

@@ -12,11 +12,13 @@ import type { OpenSystem, Shown } from '../../apps/cluster/system/system.ts'
 import { clientCredentials } from '../../runtime/tls/node-fetch.ts'
 import { readKey } from '../../runtime/tls/key-file.ts'
 import { printable } from '../../apps/cluster/printable.ts'
+import { backupWork } from './backups.ts'
 
 /** Nodes hand over what they hold before they go, and that may be much. */
 const PATIENCE_MS = 120_000
 
-const KEYS = ' Read and write keys over HTTP: curl -d \'{"type":"GET","key":"bird"}\' http://127.0.0.1:7101.'
+const KEYS =
+  ' Read and write keys over HTTP: curl -d \'{"type":"GET","key":"bird"}\' http://127.0.0.1:7101. Back them up with backup FILE.'
 
 interface RingClientOptions {
   readonly layout: Layout
@@ -31,6 +33,9 @@ export async function ringClient(
   words: readonly string[],
   { layout, timeout, json, address }: RingClientOptions,
 ): Promise<number> {
+  const backup = backupWork({ layout, system, client: '', timeoutMs: timeout, address }, words)
+  if (typeof backup === 'string') throw new UsageError('bad-request', backup)
+  if (backup !== undefined) return show(await backup(), words, json)
   const operator = new RingOperator({ layout, system, patienceMs: timeout ?? PATIENCE_MS, say: warn })
   const wantsCertificate = system.access === undefined && words.join(' ') === 'certificate'
   const own = wantsCertificate

@@ -15,7 +15,7 @@ import { endWithSupervisor } from '../../runtime/supervisor/parent-watchdog.ts'
 /** Runs a node in this process until it is asked to end, or ends by itself. */
 export async function runNode(options: HostOptions, metrics?: Address): Promise<HostEnd> {
   const signals = heedSignals()
-  const node = await begin(options)
+  const node = await starting(options, hostMachine(options))
   endWithSupervisor(() => void node.stop())
   if (metrics !== undefined) {
     const { address } = await serveFigures(node, metrics, options.services)
@@ -32,9 +32,10 @@ export function exitCodeAfter(self: string, { how, reason, error }: HostEnd): nu
   return how === 'failed' ? ExitCode.internal : ExitCode.pass
 }
 
-async function begin(options: HostOptions): Promise<HostedMachine> {
+/** Awaits a step of a node's start, and explains an address or directory that is in use. */
+export async function starting<Result>(options: HostOptions, step: Promise<Result>): Promise<Result> {
   try {
-    return await hostMachine(options)
+    return await step
   } catch (error) {
     if (error instanceof DataDirectoryInUse) throw new UnavailableError(error.message)
     const places = error instanceof ListenError ? [error.address] : options.listen!

@@ -7,6 +7,8 @@ import { planAddresses, readAddresses } from '../../apps/cluster/setup/plan-addr
 import { setUp } from '../../apps/cluster/setup/set-up.ts'
 import { openSetUp } from '../../apps/cluster/setup/open-set-up.ts'
 import { systemOf } from '../../apps/index.ts'
+import { withBackup } from './backups.ts'
+import { plural } from '../../reports/text/words.ts'
 
 export interface SetupOptions {
   readonly servers?: number
@@ -19,6 +21,7 @@ export interface SetupOptions {
   readonly replicas?: number
   readonly force?: boolean
   readonly tls?: boolean
+  readonly restore?: string
   readonly json?: boolean
 }
 
@@ -34,16 +37,25 @@ export async function setupCommand(name: string, options: SetupOptions): Promise
           basePort: options.basePort,
         })
       : readAddresses(options.addresses)
-  const { servers, clients, withoutDisk } = setUp(layout, system, {
+  const { restoredKeys, ...wanted } = await withBackup(layout, system, options.restore, {
     addresses,
     clients: options.clients ?? system.defaults.clients,
     ...openSetUp(system, options),
     force: options.force === true,
     tls: options.tls,
   })
+  const { servers, clients, withoutDisk } = setUp(layout, system, wanted)
   if (options.json === true) {
     const places = Object.fromEntries(Object.entries(addresses).map(([id, at]) => [id, formatAddress(at)]))
-    printJson({ schema: 1, command: 'setup', directory: layout.directory, servers: places, clients, withoutDisk })
+    printJson({
+      schema: 1,
+      command: 'setup',
+      directory: layout.directory,
+      servers: places,
+      clients,
+      withoutDisk,
+      restoredKeys,
+    })
   } else {
     print(
       [
@@ -51,6 +63,7 @@ export async function setupCommand(name: string, options: SetupOptions): Promise
         ...servers.map((id) => `  ${id}  ${formatAddress(addresses[id]!)}`),
         `  clients: ${clients.join(', ') || 'none'}; parameters: ${layout.parametersFile}`,
         ...withoutDisk.map((id) => `  ${id} has no disk here, and will not start without one`),
+        ...(restoredKeys === undefined ? [] : [`  restored ${plural(restoredKeys, 'key')} from ${options.restore}`]),
         `Next: petrel up ${name} --directory ${quoted(layout.directory)}`,
       ].join('\n'),
     )

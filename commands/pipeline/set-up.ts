@@ -19,6 +19,7 @@ import { createClusterKey } from '../../runtime/tls/key-file.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import { settingsIn } from '../pipeline-flags.ts'
 import { BROKER_VARIABLE, type BrokerFlags, brokerUrl } from './broker-url.ts'
+import { chooseClusterId } from '../../apps/cluster/setup/cluster-id.ts'
 
 /** The flags that `petrel setup` and `petrel up` share. */
 export interface DeploymentFlags extends BrokerFlags {
@@ -79,6 +80,7 @@ export async function pipelineSetupCommand(entry: PipelineEntry, flags: SetupFla
 }
 
 export function saveDeployment(layout: Layout, system: string, deployment: PipelineDeployment): void {
+  if (readDeployment(layout, system) === undefined) chooseClusterId(layout)
   // A key that has gone missing must be copied again: a new one would not match the other hosts.
   if (deployment.tls === true && readDeployment(layout, system)?.tls !== true) createClusterKey(layout.keyFile)
   writeDeployment(layout, system, deployment)

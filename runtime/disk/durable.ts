@@ -1,4 +1,4 @@
-import { closeSync, fsync, fsyncSync, openSync, writeFileSync } from 'node:fs'
+import { closeSync, fsync, fsyncSync, openSync, writeFileSync, renameSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { makeFolder } from './make-folder.ts'
@@ -53,4 +53,12 @@ function passOver(error: NodeJS.ErrnoException): void {
 function foldersAbove(path: string): readonly string[] {
   const above = dirname(resolve(path))
   return above === resolve(path) ? [] : [above, ...foldersAbove(above)]
+}
+
+/** Replaces a file atomically and durably: a reader finds either the old or the new content. */
+export function replaceDurably(path: string, content: string): void {
+  const temporary = `${path}.${process.pid}.new`
+  writeDurably(temporary, content)
+  renameSync(temporary, path)
+  syncWayToNow(path)
 }

@@ -20,6 +20,10 @@ import type { PeerServices } from './services.ts'
 import { type MutualTlsOptions, mutualTls } from '../tls/node-transport.ts'
 import { plaintextWarning } from '../net/addresses/loopback.ts'
 import { makePrivateFolder } from '../disk/make-folder.ts'
+import { ClusterIdentity, type ClusterOptions, labelAtStart } from './cluster-identity.ts'
+import { labelFileOf, readLabel, writeLabel } from './data/cluster-files.ts'
+import type { ClusterLabel } from '../net/cluster-label.ts'
+import { Outgoing } from '../net/outgoing.ts'
 
 export interface HostOptions {
   readonly self: NodeId
@@ -55,6 +59,8 @@ export interface HostOptions {
   readonly streams?: StreamTransport
   /** Encrypts all traffic between nodes and rejects peers that do not have the cluster key. */
   readonly tls?: MutualTlsOptions
+  /** Gives the cluster an id, and refuses data and peers of other clusters. */
+  readonly cluster?: ClusterOptions
 }
 
 /** A machine that runs in this process. */
@@ -107,6 +113,7 @@ export interface TrafficFigures {
 
 /** Kinds of notes that are counted apart. */
 const MOST_NOTES = 256
+const AGREE_EVERY_MS = 250
 const LOOPBACK: Address = { host: '127.0.0.1', port: 0 }
 
 /**
@@ -143,14 +150,23 @@ async function newNode(options: HostOptions): Promise<HostedNode> {
     onLost: (error) => node?.lose(error),
   })
   try {
+    const label = labelData(options)
     makePrivateFolder(diskFolderOf(options.dataDirectory))
     if (options.firstDisk !== undefined) writeDisk(options.dataDirectory, options.firstDisk)
-    node = new HostedNode(options, lock)
+    node = new HostedNode(options, lock, label)
     return node
   } catch (error) {
     lock.unlock()
     throw error
   }
+}
+
+function labelData({ dataDirectory, cluster }: HostOptions): ClusterLabel | undefined {
+  if (cluster === undefined) return undefined
+  const label = labelAtStart(dataDirectory, cluster)
+  const file = labelFileOf(dataDirectory)
+  if (readLabel(file)?.status !== label.status) writeLabel(file, label)
+  return label
 }
 
 class HostedNode implements HostedMachine {
@@ -166,12 +182,14 @@ class HostedNode implements HostedMachine {
   private readonly host: Host
   private readonly links: Links
   private readonly lock: DataLock
+  private readonly identity: ClusterIdentity | undefined
+  private agreeing: NodeJS.Timeout | undefined
   private readonly notes = new Map<string, number>()
   private resolveEnded!: (end: HostEnd) => void
   private isOpen = false
   private isStopping = false
 
-  constructor(options: HostOptions, lock: DataLock) {
+  constructor(options: HostOptions, lock: DataLock, label: ClusterLabel | undefined) {
     this.options = options
     this.lock = lock
     this.self = options.self
@@ -183,9 +201,22 @@ class HostedNode implements HostedMachine {
     this.ended = new Promise((resolve) => {
       this.resolveEnded = resolve
     })
-    const types = new MessageTypes(options.protocol)
+    const ofServices: Protocol = Object.assign({}, ...this.services.map(([, { protocol }]) => protocol))
+    const types = new MessageTypes(options.protocol, ofServices)
     this.host = this.makeHost(types)
-    this.links = this.makeLinks(types)
+    this.identity = label && this.makeIdentity(label)
+    this.links = this.makeLinks(types, ofServices)
+    for (const [, service] of this.services)
+      service.attach?.({
+        state: () => this.state(),
+        send: (to, message) =>
+          this.links.send(
+            to,
+            types.find(message.type)?.transport === 'datagram' ? 'datagram' : 'stream',
+            new Outgoing(message),
+          ),
+        exit: (reason) => this.host.end({ how: 'exit', reason }),
+      })
   }
 
   async open(): Promise<void> {
@@ -194,9 +225,16 @@ class HostedNode implements HostedMachine {
     this.listening = await this.links.open(listen ?? (own === undefined ? [LOOPBACK] : [own]))
     this.isOpen = true
     for (const [id, service] of this.services) await service.start((message) => this.deliver(id, message))
-    this.log.info({ node: self, seed: this.seed, listening: this.listening.streams }, 'started')
+    this.log.info(
+      { node: self, seed: this.seed, cluster: this.identity?.label, listening: this.listening.streams },
+      'started',
+    )
     this.warnIfExposed()
     this.host.start()
+    const { identity } = this
+    if (identity === undefined || identity.label.status === 'final' || !this.isRunning) return
+    this.agreeing = setInterval(() => identity.agree(), AGREE_EVERY_MS)
+    identity.agree()
   }
 
   private warnIfExposed(): void {
@@ -313,7 +351,24 @@ class HostedNode implements HostedMachine {
     this.notes.set(counted, (this.notes.get(counted) ?? 0) + 1)
   }
 
-  private makeLinks(types: MessageTypes): Links {
+  private makeIdentity(label: ClusterLabel): ClusterIdentity {
+    const { self, dataDirectory, cluster, placeOf } = this.options
+    return new ClusterIdentity(dataDirectory, label, cluster!, {
+      self,
+      log: this.log,
+      state: () => this.state(),
+      isPeer: (id) => this.book.isPeer(id),
+      canJoin: (id) => placeOf?.(id) !== undefined,
+      onChange: () => {
+        this.links.datagrams.updateLabel()
+        this.links.streams.updateLabel()
+      },
+      onFailure: (error) => this.lose(error),
+    })
+  }
+
+  private makeLinks(types: MessageTypes, ofServices: Protocol): Links {
+    const interceptors = this.services.flatMap(([, service]) => (service.intercept === undefined ? [] : [service]))
     const { linkFaults, services = {}, streams, tap } = this.options
     const { host } = this
     return new Links(
@@ -322,6 +377,7 @@ class HostedNode implements HostedMachine {
         incarnation: host.incarnation.startedAt,
         reserved: new Set([this.self, ...Object.keys(services)]),
         book: this.book,
+        cluster: this.identity,
         types,
         dialects: new Dialects(types.hash, this.limits.outsiders),
         limits: this.limits,
@@ -330,7 +386,10 @@ class HostedNode implements HostedMachine {
         beforeLeaving: tap?.keep,
         listener: {
           isBusy: () => host.isBusy(),
-          received: (from, message, bytes) => host.received(from, message, bytes),
+          received: (from, message, bytes) => {
+            for (const service of interceptors) if (service.intercept!(from, message)) return
+            if (!Object.hasOwn(ofServices, message.type)) host.received(from, message, bytes)
+          },
           peerChanged: (peer, status) => host.peerChanged(peer, status),
         },
       },
@@ -340,6 +399,7 @@ class HostedNode implements HostedMachine {
 
   /** Gives everything back. */
   private async tidy(end: HostEnd): Promise<void> {
+    clearInterval(this.agreeing)
     const fields = { node: this.self, reason: end.reason, stack: end.error?.stack }
     if (end.how === 'failed') this.log.error(fields, 'failed')
     else this.log.info(fields, end.how)

@@ -62,7 +62,7 @@ const RISING: readonly Rising[] = [
  * durations. The client library loads on first use.
  */
 export async function metricsOf(node: HostedMachine, services: PeerServices = {}): Promise<Registry> {
-  const { Counter, Gauge, Histogram, Registry: NewRegistry, collectDefaultMetrics } = await import('prom-client')
+  const { Counter, Histogram, Registry: NewRegistry, collectDefaultMetrics } = await import('prom-client')
   const registry = new NewRegistry()
   registry.setDefaultLabels({ node: node.self })
   collectDefaultMetrics({ register: registry })
@@ -79,17 +79,10 @@ export async function metricsOf(node: HostedMachine, services: PeerServices = {}
     })
     registry.registerMetric(counter)
   }
-  const gauge = (name: string, help: string, read: () => number): void => {
-    const made: InstanceType<typeof Gauge> = new Gauge({
-      name,
-      help,
-      registers: [],
-      collect: (): void => made.set(read()),
-    })
-    registry.registerMetric(made)
-  }
-  gauge('petrel_waiting', 'Outputs waiting for a disk sync', () => node.figures.waiting)
-  gauge('petrel_connections', 'Stream connections, including those being established', () => node.figures.connections)
+  await addGauges(registry, {
+    petrel_waiting: ['Outputs waiting for a disk sync', () => node.figures.waiting],
+    petrel_connections: ['Stream connections, including those being established', () => node.figures.connections],
+  })
   const syncs = new Histogram({
     name: 'petrel_sync_seconds',
     help: 'Disk sync duration',
@@ -106,4 +99,21 @@ function byTransport(datagrams: number, streams: number): readonly (readonly [st
     ['datagram', datagrams],
     ['stream', streams],
   ]
+}
+
+/** Registers gauges, by name, that are read on each scrape. */
+export async function addGauges(
+  registry: Registry,
+  gauges: Readonly<Record<string, readonly [help: string, read: () => number]>>,
+): Promise<void> {
+  const { Gauge } = await import('prom-client')
+  for (const [name, [help, read]] of Object.entries(gauges)) {
+    const gauge: InstanceType<typeof Gauge> = new Gauge({
+      name,
+      help,
+      registers: [],
+      collect: (): void => gauge.set(read()),
+    })
+    registry.registerMetric(gauge)
+  }
 }

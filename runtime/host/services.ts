@@ -1,5 +1,6 @@
 import type { Registry } from 'prom-client'
 import type { NodeId, PlainData, Tagged } from '../../sim/machine/machine.ts'
+import type { Protocol } from '../../sim/machine/protocol.ts'
 
 /**
  * An in-process peer of a machine, such as an HTTP server or a supervisor. It receives the messages that the machine
@@ -8,6 +9,14 @@ import type { NodeId, PlainData, Tagged } from '../../sim/machine/machine.ts'
 export interface PeerService {
   /** Starts the service. `deliver` sends a message to the machine and returns false if the node has stopped. */
   readonly start: (deliver: (message: Tagged) => boolean) => Promise<void>
+  /** Called before `start`. */
+  readonly attach?: (host: ServiceHost) => void
+  /** Messages that this service exchanges with other nodes. They never reach the machine and are not recorded. */
+  readonly protocol?: Protocol
+  /** Sees each message from another node first. Returning true withholds it from the machine. */
+  readonly intercept?: (from: NodeId, message: Tagged) => boolean
+  /** Why the node cannot serve clients right now. Makes `/readyz` respond with 503. */
+  readonly whyNotReady?: () => string | undefined | Promise<string | undefined>
   readonly receive: (message: Tagged) => void
   /** Called whenever the machine calls `ctx.note`. */
   readonly onNote?: (event: string, detail: PlainData) => void
@@ -20,3 +29,20 @@ export interface PeerService {
 }
 
 export type PeerServices = Readonly<Record<NodeId, PeerService>>
+
+/** The node that a service runs in. */
+export interface ServiceHost {
+  /** The machine's state, or undefined before it has started. Do not modify it. */
+  readonly state: () => unknown
+  /** Sends a message of the service's protocol to another node. */
+  readonly send: (to: NodeId, message: Tagged) => void
+  /** Stops the node at once, because it must not run. */
+  readonly exit: (reason: string) => void
+}
+
+/** The base of a service that exchanges no messages with its machine. */
+export const passiveService: PeerService = {
+  start: async () => undefined,
+  receive: () => undefined,
+  stop: async () => undefined,
+}

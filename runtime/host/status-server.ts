@@ -15,7 +15,8 @@ export interface StatusServer {
 }
 
 /**
- * Serves `GET /healthz` (200 while the node runs, then 503) and `GET /metrics` (Prometheus format, including the node's
+ * Serves `GET /healthz` (200 while the node runs, then 503), `GET /readyz` (200 while it can serve clients) and
+ * `GET /metrics` (Prometheus format, including the node's
  * services).
  */
 export async function serveStatus(
@@ -36,8 +37,15 @@ export async function serveStatus(
       const status = !isRunning ? 'ending' : problem === undefined ? 'ok' : 'degraded'
       const body = { node: self, status, problem, events: figures.events, waiting: figures.waiting }
       end(response, status === 'ok' ? 200 : 503, 'application/json', `${JSON.stringify(body)}\n`)
+    } else if (path === '/readyz') {
+      const problems = Object.values(services ?? {}).map(
+        async (service) => service.problem?.() ?? service.whyNotReady?.(),
+      )
+      const problem = node.isRunning ? (await Promise.all(problems)).find(Boolean) : 'the node is stopping'
+      const body = { node: node.self, status: problem === undefined ? 'ready' : 'not ready', problem }
+      end(response, problem === undefined ? 200 : 503, 'application/json', `${JSON.stringify(body)}\n`)
     } else if (path === '/metrics') end(response, 200, registry.contentType, await registry.metrics())
-    else end(response, 404, 'text/plain', 'Not found. Use /healthz or /metrics.\n')
+    else end(response, 404, 'text/plain', 'Not found. Use /healthz, /readyz or /metrics.\n')
   }
   const server = createServer({ requestTimeout: REQUEST_MS, headersTimeout: REQUEST_MS }, (request, response) => {
     answer(request, response).catch(() => end(response, 500, 'text/plain', 'Failed to collect the metrics.\n'))

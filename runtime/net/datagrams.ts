@@ -9,6 +9,7 @@ import { headerOf, seal, unseal } from './header.ts'
 import type { LinkContext } from './link-context.ts'
 import { listenError } from './addresses/listen-error.ts'
 import type { Outgoing } from './outgoing.ts'
+import { decodeLabel, encodeLabel, LABEL_BYTES, OTHER_CLUSTER } from './cluster-label.ts'
 
 const LENGTH_BYTES = 4
 /** What is said to one node at the same time shares a datagram up to this size: one that fits an Ethernet frame. */
@@ -27,7 +28,7 @@ export class Datagrams {
   readonly sent = { datagrams: 0, bytes: 0, messages: 0 }
   readonly received = { datagrams: 0, bytes: 0, messages: 0 }
   private readonly context: LinkContext
-  private readonly header: Uint8Array
+  private header!: Uint8Array
   private readonly sockets: { readonly socket: Socket; readonly isSix: boolean }[] = []
   private readonly packs = new Map<NodeId, Pack>()
   private flushing: NodeJS.Immediate | undefined
@@ -37,7 +38,14 @@ export class Datagrams {
 
   constructor(context: LinkContext) {
     this.context = context
-    this.header = headerOf(context.self, context.incarnation)
+    this.updateLabel()
+  }
+
+  /** Rebuilds the header, which ends with the cluster label if there is one. */
+  updateLabel(): void {
+    const { self, incarnation, cluster } = this.context
+    const label = cluster === undefined ? [] : [Uint8Array.of(0, 0, 0, LABEL_BYTES), encodeLabel(cluster.label)]
+    this.header = Buffer.concat([headerOf(self, incarnation, cluster !== undefined), ...label])
   }
 
   /** Listens; resolves with the addresses, whose ports are known by then. */
@@ -190,9 +198,14 @@ export class Datagrams {
       context.drops.count('not the sender it claims to be', place(), from)
       return
     }
+    const start = header.end + (header.hasLabel ? LENGTH_BYTES + LABEL_BYTES : 0)
+    if (context.cluster?.admits(from, decodeLabel(bytes.subarray(header.end + LENGTH_BYTES, start))) === false) {
+      context.drops.count(OTHER_CLUSTER, place(), from)
+      return
+    }
     context.dialects.heard(from, header.protocolHash)
     if (context.listener.isBusy()) context.drops.count('too busy', place())
-    else this.unpack(bytes, header.end, from, isPeer, { host, port })
+    else this.unpack(bytes, start, from, isPeer, { host, port })
   }
 
   private unpack(bytes: Uint8Array, start: number, from: NodeId, isPeer: boolean, place: Address): void {

@@ -1,7 +1,7 @@
 /**
  * Frames on a stream: the length of what follows (4 bytes, big-endian), the kind (1 byte), and the content.
  */
-export const FrameKind = { hello: 1, welcome: 2, refused: 3, message: 4, alive: 5 } as const
+export const FrameKind = { hello: 1, welcome: 2, refused: 3, message: 4, alive: 5, label: 6 } as const
 
 export const FRAME_HEADER_BYTES = 5
 

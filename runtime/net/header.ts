@@ -11,6 +11,8 @@ export interface Header {
   /** Of the protocol that the sender speaks, or was spoken to in. */
   readonly protocolHash: number
   readonly incarnation: number
+  /** Whether a cluster label follows. This is the top bit of the incarnation, which earlier releases only compare. */
+  readonly hasLabel: boolean
   /** Where what it stands in front of begins, in bytes. */
   readonly end: number
 }
@@ -24,9 +26,10 @@ const PROTOCOL_AT = 3
 const CHECKSUM_AT = 7
 const CHECKED_FROM = 11
 const FIXED_BYTES = 18
+const HAS_LABEL = 0x8000
 
 /** The header of all that one incarnation says, but for the protocol's hash and the checksum. */
-export function headerOf(self: NodeId, incarnation: number): Uint8Array {
+export function headerOf(self: NodeId, incarnation: number, hasLabel = false): Uint8Array {
   const name = new TextEncoder().encode(self)
   if (name.length === 0 || name.length > MOST_NAME_BYTES) {
     throw new RangeError(`"${self}" is not a valid node name: it must be 1 to ${MOST_NAME_BYTES} bytes long`)
@@ -36,7 +39,7 @@ export function headerOf(self: NodeId, incarnation: number): Uint8Array {
   bytes[0] = MAGIC_HIGH
   bytes[1] = MAGIC_LOW
   bytes[2] = WIRE_VERSION
-  view.setUint16(CHECKED_FROM, Math.floor(incarnation / 2 ** 32))
+  view.setUint16(CHECKED_FROM, Math.floor(incarnation / 2 ** 32) | (hasLabel ? HAS_LABEL : 0))
   view.setUint32(CHECKED_FROM + 2, incarnation >>> 0)
   bytes[FIXED_BYTES - 1] = name.length
   bytes.set(name, FIXED_BYTES)
@@ -61,8 +64,9 @@ export function unseal(bytes: Uint8Array): Header | string {
   if (end === FIXED_BYTES || end > bytes.length) return 'no sender'
   const from = nameAt(bytes, end)
   if (from === undefined) return 'no sender'
-  const incarnation = view.getUint16(CHECKED_FROM) * 2 ** 32 + view.getUint32(CHECKED_FROM + 2)
-  return { from, protocolHash: view.getUint32(PROTOCOL_AT), incarnation, end }
+  const high = view.getUint16(CHECKED_FROM)
+  const incarnation = (high & ~HAS_LABEL) * 2 ** 32 + view.getUint32(CHECKED_FROM + 2)
+  return { from, protocolHash: view.getUint32(PROTOCOL_AT), incarnation, hasLabel: high >= HAS_LABEL, end }
 }
 
 const decoder = new TextDecoder('utf-8', { fatal: true })

@@ -5,6 +5,7 @@ import type { LinkFaults } from './link-faults.ts'
 import type { AddressBook } from './addresses/address-book.ts'
 import type { Dialects } from './dialects.ts'
 import type { MessageTypes } from './message-types.ts'
+import type { ClusterGate } from './cluster-label.ts'
 
 /** Who hears what comes in. */
 export interface LinkListener {
@@ -25,6 +26,7 @@ export interface LinkContext {
   readonly book: AddressBook
   readonly types: MessageTypes
   readonly dialects: Dialects
+  readonly cluster?: ClusterGate | undefined
   readonly limits: HostLimits
   readonly drops: Drops
   readonly faults: LinkFaults | undefined

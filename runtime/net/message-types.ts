@@ -18,12 +18,15 @@ export class MessageTypes {
   readonly hash: number
   private readonly types: ReadonlyMap<string, WireType>
 
-  constructor(protocol: Protocol) {
-    const entries = Object.entries(protocol).map(
+  /** The messages of services are left out of the hash, which the first release requires to match. */
+  constructor(protocol: Protocol, ofServices: Protocol = {}) {
+    const entries = Object.entries({ ...protocol, ...ofServices }).map(
       ([name, { transport, schema, open }]) => [name, { transport, schema, isOpen: open === true }] as const,
     )
     this.types = new Map(entries)
-    const words = entries.map(([name, { transport }]) => `${name} ${transport}`).sort()
+    const words = Object.entries(protocol)
+      .map(([name, { transport }]) => `${name} ${transport}`)
+      .sort()
     this.hash = crc32(words.join('\n'))
   }
 

@@ -14,6 +14,7 @@ import { isFree } from '../setup/plan-addresses.ts'
 import { refuseMixedFamilies } from '../setup/set-up.ts'
 import { foundersHere, foundersOf, serversWithData, writeFounders } from '../setup/founders.ts'
 import { placesHere, writeServer } from './member-files.ts'
+import { labelNewData } from '../setup/cluster-id.ts'
 
 /** Who is to become a member. */
 export interface Wish {
@@ -43,7 +44,10 @@ export async function prepareServer(
   const node = wish.name ?? nextName(members.servers, names)
   refuseOtherWords(members.servers, node)
   const address = wish.address ?? known?.servers[node] ?? (await nextPlace(places, members, wish))
-  refuseTaken(places, node, address)
+  const hasVacated = (id: NodeId): boolean =>
+    !members.answering.includes(id) &&
+    (id === wish.replaces || files.some((one) => one.node === id && one.state === 'removed'))
+  refuseTaken(Object.fromEntries(Object.entries(places).filter(([id]) => !hasVacated(id))), node, address)
   refuseMixedFamilies({ ...places, [node]: address })
   const hasData = existsSync(diskFolderOf(dataDirectoryOf(layout, node)))
   if (!hasData && known === undefined) {
@@ -132,6 +136,7 @@ function writeNewDisk(layout: Layout, system: System, node: NodeId, founders: re
   makeFolder(aside)
   writeDisk(aside, system.disk(node))
   writeFounders(aside, founders)
+  labelNewData(layout, aside)
   makeFolder(layout.data)
   renameSync(aside, dataDirectoryOf(layout, node))
   syncWayToNow(dataDirectoryOf(layout, node))

@@ -1,6 +1,7 @@
 import type { Millis } from '../../../sim/machine/machine.ts'
 import type { ShownEvent, ShownMember } from '../../../nodes/dht/messages/requests.ts'
-import type { Fetch } from '../../../runtime/tls/node-fetch.ts'
+import { type Fetch, clusterFetch } from '../../../runtime/tls/node-fetch.ts'
+import type { OpenSystem } from '../system/system.ts'
 
 /** A node that is halted takes connections, and says nothing. */
 const ANSWER_MS: Millis = 3_000
@@ -49,4 +50,9 @@ export async function thereAt(fetchFrom: Fetch, url: string): Promise<readonly S
 
 export function reasonIn({ body }: HttpReply): string {
   return (body as { readonly error?: string }).error ?? 'it gave no reason'
+}
+
+/** Sends requests to a ring's nodes with the rights of whoever holds the key. */
+export function operatorFetch({ access, scheme }: OpenSystem, keyFile: string): Fetch {
+  return access?.fetch(keyFile) ?? (scheme === 'https' ? clusterFetch(keyFile) : fetch)
 }

@@ -1,12 +1,12 @@
 import type { ShownMember } from '../../../nodes/dht/messages/requests.ts'
 import type { Address, Millis, NodeId } from '../../../sim/machine/machine.ts'
-import { type Fetch, clusterFetch } from '../../../runtime/tls/node-fetch.ts'
+import type { Fetch } from '../../../runtime/tls/node-fetch.ts'
 import type { OpenSystem, Shown } from '../system/system.ts'
 import { attempt, NotDone } from '../attempt.ts'
 import type { OpenNodeConfiguration } from '../configuration.ts'
 import type { Layout } from '../layout.ts'
 import { nodesHere, removeNode, writeNode } from './node-files.ts'
-import { ask, membersAt, reasonIn, thereAt } from './ring-nodes.ts'
+import { ask, membersAt, reasonIn, thereAt, operatorFetch } from './ring-nodes.ts'
 
 export interface RingOperatorOptions {
   readonly layout: Layout
@@ -33,8 +33,7 @@ export class RingOperator {
   constructor(options: RingOperatorOptions) {
     this.options = options
     const { system, layout } = options
-    this.fetch =
-      system.access?.fetch(layout.keyFile) ?? (system.scheme === 'https' ? clusterFetch(layout.keyFile) : fetch)
+    this.fetch = operatorFetch(system, layout.keyFile)
   }
 
   /** What the ring looks like, to the first node here that answers. */

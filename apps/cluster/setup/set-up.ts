@@ -3,20 +3,22 @@ import { isIPv6 } from 'node:net'
 import { join } from 'node:path'
 import { UsageError } from '../../../explore/usage-error.ts'
 import type { Address, NodeId } from '../../../sim/machine/machine.ts'
-import { syncWayToNow } from '../../../runtime/disk/durable.ts'
-import { diskFolderOf, writeDisk } from '../../../runtime/host/data/disk-image.ts'
+import { syncWayToNow, writeDurably } from '../../../runtime/disk/durable.ts'
+import { writeDisk, hasDisk } from '../../../runtime/host/data/disk-image.ts'
 import { makeFolder, makePrivateFolder } from '../../../runtime/disk/make-folder.ts'
 import { formatAddress } from '../../../runtime/net/addresses/address-book.ts'
 import { nodeUrl } from '../../../runtime/net/addresses/node-url.ts'
-import type { AnySystem, DeployedSystem, OpenSystem, System } from '../system/system.ts'
+import type { AnySystem, DeployedSystem, OpenSystem } from '../system/system.ts'
 import { configurationFile, dataDirectoryOf, type Layout } from '../layout.ts'
-import { isSameSet, writeFounders } from './founders.ts'
+import { isSameSet, writeFounders, serversWithData } from './founders.ts'
 import type { Addresses } from './plan-addresses.ts'
-import { refuseOtherServers, setUpBefore } from './set-up-again.ts'
+import { refuseOtherServers, setUpBefore, refuseMovedRing } from './set-up-again.ts'
 import { writeJson } from './write-json.ts'
 import { createClusterKey } from '../../../runtime/tls/key-file.ts'
 import { usesTls, withTlsScheme } from '../tls.ts'
-import { rawParameters } from '../configuration.ts'
+import { rawParameters, isSetUp } from '../configuration.ts'
+import { chooseClusterId, drawClusterId, labelNewData } from './cluster-id.ts'
+import { FOUNDER_FILE, hasRun } from '../ring/find-ring.ts'
 
 export interface SetUpOptions {
   readonly addresses: Addresses
@@ -29,6 +31,8 @@ export interface SetUpOptions {
   readonly force?: boolean
   /** Enables mutual TLS. A cluster that has it keeps it. */
   readonly tls?: boolean | undefined
+  /** The initial disk of each server, when a backup is restored. */
+  readonly disks?: ReadonlyMap<NodeId, ReadonlyMap<string, Uint8Array>> | undefined
 }
 
 export interface SetUp {
@@ -54,9 +58,15 @@ export function setUp(layout: Layout, plain: AnySystem, options: SetUpOptions): 
   if (before !== undefined && system.membership === 'fixed') refuseOtherServers(layout, system, before, servers)
   if (!force) refuseExisting(layout, system)
   if (options.tls === true) refuseRenaming(layout, plain)
+  if (system.membership === 'open') refuseMovedRing(layout, system, addresses)
   try {
-    if (system.membership === 'fixed' && before === undefined) writeDisks(layout, system, servers)
-    if (system.membership === 'open' && !hasFiles(layout.data)) writeVotes(layout, system, addresses)
+    // A ring without voters needs no initial disks, so its configuration alone shows that it exists.
+    const isNew =
+      system.membership === 'fixed'
+        ? before === undefined
+        : !hasFiles(layout.data) && (system.electorate !== undefined || !isSetUp(layout))
+    if (isNew) writeDisks(layout, system, options)
+    else if (!isSetUp(layout)) chooseClusterId(layout)
     makePrivateFolder(layout.data)
     writeConfiguration(layout, system, options, clientNames, before?.founders ?? servers)
   } catch (error) {
@@ -64,13 +74,14 @@ export function setUp(layout: Layout, plain: AnySystem, options: SetUpOptions): 
     if (code === undefined) throw error
     throw new UsageError('not-writable', `${layout.directory} can't be set up (${message}).`)
   }
-  const hasDisk = (id: NodeId): boolean => hasFiles(diskFolderOf(dataDirectoryOf(layout, id)))
-  const withoutDisk = servers.filter((id) => system.membership === 'fixed' && !hasDisk(id))
+
+  const withoutDisk = servers.filter((id) => system.membership === 'fixed' && !hasDisk(dataDirectoryOf(layout, id)))
   return { servers, clients: clientNames, withoutDisk }
 }
 
 function refuseRenaming(layout: Layout, system: AnySystem): void {
-  if (system.membership === 'fixed' || system.scheme === 'https' || usesTls(layout) || !hasFiles(layout.data)) return
+  if (system.membership === 'fixed' || system.scheme === 'https' || usesTls(layout)) return
+  if (!serversWithData(layout).some((id) => hasRun(system, dataDirectoryOf(layout, id)))) return
   throw new UsageError(
     'no-tls',
     `Cannot enable TLS in ${layout.directory}: the ring identifies its nodes by their http:// URLs. Set up a new cluster in another --directory and copy the data.`,
@@ -124,13 +135,20 @@ function refuseExisting({ directory, configuration, data }: Layout, system: Depl
 }
 
 /** In a folder beside, so that there are all of them or none. */
-function writeDisks({ data, directory }: Layout, system: System, servers: readonly NodeId[]): void {
+function writeDisks(layout: Layout, system: AnySystem, { addresses, disks }: SetUpOptions): void {
+  const { data, directory } = layout
+  const servers = Object.keys(addresses)
+  drawClusterId(layout)
   const aside = join(directory, 'data.new')
   rmSync(aside, { recursive: true, force: true })
+  makePrivateFolder(aside)
   for (const id of servers) {
-    makeFolder(join(aside, id))
-    writeDisk(join(aside, id), system.disk(id))
-    writeFounders(join(aside, id), servers)
+    const folder = join(aside, id)
+    makePrivateFolder(folder)
+    labelNewData(layout, folder)
+    writeDisk(folder, disks?.get(id) ?? initialDisk(system, addresses, id))
+    if (system.membership === 'fixed') writeFounders(folder, servers)
+    else if (id === servers[0] && disks === undefined) writeDurably(join(folder, FOUNDER_FILE), '')
   }
   // An empty folder in the way is no one's.
   rmSync(data, { recursive: true, force: true })
@@ -139,12 +157,10 @@ function writeDisks({ data, directory }: Layout, system: System, servers: readon
 }
 
 /** A disk that was lost has forgotten its votes, so they are written before any node has run, and never again. */
-function writeVotes(layout: Layout, system: OpenSystem, addresses: Addresses): void {
-  const voters = votersOf(system, addresses) ?? []
-  for (const [node, address] of Object.entries(addresses)) {
-    const url = nodeUrl(address, system.scheme)
-    if (voters.includes(url)) writeDisk(dataDirectoryOf(layout, node), system.electorate!.disk(url))
-  }
+function initialDisk(system: AnySystem, addresses: Addresses, id: NodeId): ReadonlyMap<string, Uint8Array> {
+  if (system.membership === 'fixed') return system.disk(id)
+  const url = nodeUrl(addresses[id]!, system.scheme)
+  return votersOf(system, addresses)?.includes(url) === true ? system.electorate!.disk(url) : new Map()
 }
 
 /** The first ones, an odd number of them: one more would have to agree, and none more may fail. */

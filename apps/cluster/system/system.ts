@@ -34,6 +34,8 @@ export interface DeployedSystem<Parameters = any> {
   /** The file of parameters as it is written, with the values that they have unless someone changes them. */
   readonly defaultParameters: Readonly<Record<string, unknown>>
   readonly parameters: Schema<Parameters>
+  /** The cluster's members according to a server's state. */
+  readonly membersIn: (state: unknown) => readonly NodeId[]
   /** Ids of the bugs that `server` can plant. Only the result of `withBugs` has any. */
   readonly bugs?: readonly string[]
   /** Loads a variant of the system whose servers accept `bug`. Production servers never load that code. */
@@ -50,6 +52,8 @@ export interface System<Parameters = any> extends DeployedSystem<Parameters> {
   /** What set-up writes on the disk of a new server. */
   readonly disk: (self: NodeId) => ReadonlyMap<string, Uint8Array>
   readonly client: SystemClient<Parameters>
+  /** The services that run beside a server. */
+  readonly services: (self: NodeId, dataDirectory: string) => PeerServices
 }
 
 /** What a node of an open system is made from: plain data, and what a recording keeps of it. */
@@ -140,6 +144,8 @@ export interface OpenSystem<Parameters = any> extends DeployedSystem<Parameters>
   /** What people and programs ask a node, over HTTP. */
   readonly http: (parameters: Parameters, surroundings: NodeSurroundings) => NodeEdge
   readonly electorate?: Electorate
+  /** The path of the ring journal on the disk. A node that has it has run before. */
+  readonly journalPath: string
   /** What people ask any node, beside what concerns the ring itself. */
   readonly client?: OpenSystemClient
   readonly access?: SystemAccess

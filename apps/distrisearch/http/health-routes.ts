@@ -12,8 +12,12 @@ export function healthRoutes(desk: Desk): readonly ServedRoute[] {
   ]
 }
 
-async function readiness(desk: Desk): Promise<HttpAnswer> {
+export async function whyNotReady(desk: Desk): Promise<string | undefined> {
   const { health, message = 'the node does not answer' } = await desk.ask({ type: 'HEALTH' })
-  const problem = health === undefined ? message : health.problem
-  return problem === null ? found({ status: 'ready' }) : refused(503, problem)
+  return health === undefined ? message : (health.problem ?? undefined)
+}
+
+async function readiness(desk: Desk): Promise<HttpAnswer> {
+  const problem = await whyNotReady(desk)
+  return problem === undefined ? found({ status: 'ready' }) : refused(503, problem)
 }

@@ -38,20 +38,32 @@ export function foundedDisks(
       tokens: Array.from({ length: tokens }, (_, token) => digest(`token ${token}`)),
     }
   })
+  const items = keys.map((key) => ({ key, siblings: write(NOTHING, new Map(), FOUNDER, 'any') }))
+  return settledDisks(members, items, { replicas, ringFrom })
+}
+
+/** The disks of a settled ring of these members, by URL, with each item at its owners. */
+export function settledDisks(
+  members: readonly Member[],
+  items: readonly Item[],
+  {
+    replicas,
+    ringFrom,
+    foundedAtMs = 0,
+  }: { readonly replicas: number; readonly ringFrom?: RingFrom | undefined; readonly foundedAtMs?: number },
+): ReadonlyMap<NodeId, ReadonlyMap<string, Uint8Array>> {
   const events = members.map((member, place): MembershipEvent => ({
     clock: place + 1,
     author: member.id,
     serial: 1,
-    timestampMs: place,
+    timestampMs: foundedAtMs + place,
     type: 'ADD',
     member,
   }))
   const { view, ring: places } = historyOf(events, byLogicalClock, ringFrom)
   const settled = ringInForce(view, members)
-  const itemsOf = ({ id }: Member): readonly Item[] =>
-    keys
-      .filter((key) => ownersAt(places, positionOf(key), replicas).includes(id))
-      .map((key) => ({ key, siblings: write(NOTHING, new Map(), FOUNDER, 'any') }))
+  const owners = items.map(({ key }) => ownersAt(places, positionOf(key), replicas))
+  const itemsOf = ({ id }: Member): readonly Item[] => items.filter((_, index) => owners[index]!.includes(id))
   return new Map(members.map((member) => [member.uri, formatNode(member, events, settled, itemsOf(member))]))
 }
 

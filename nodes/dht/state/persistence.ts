@@ -38,7 +38,7 @@ import { isTombstone } from '../../versions/siblings.ts'
  *     ['out']                          clears `inForce`: the node is no longer a member
  *     ['synced', view]
  */
-const JOURNAL_PATH = 'dht/journal'
+export const JOURNAL_PATH = 'dht/journal'
 const VERSION = 1
 
 export function recordIdentity({ journal, identity, quorums, hasAgreed }: DhtState, disk: Disk): void {

@@ -10,7 +10,13 @@ export function diskFolderOf(dataDirectory: string): string {
 /** Durably initializes a node's disk with these files. Returns false and changes nothing if the disk already exists. */
 export function writeDisk(dataDirectory: string, files: ReadonlyMap<string, Uint8Array>): boolean {
   const folder = diskFolderOf(dataDirectory)
-  if (existsSync(folder) && readdirSync(folder).length > 0) return false
+  if (hasDisk(dataDirectory)) return false
   for (const [path, bytes] of files) writeDurably(join(folder, path), bytes)
   return true
+}
+
+/** Whether the node's disk holds any file. */
+export function hasDisk(dataDirectory: string): boolean {
+  const folder = diskFolderOf(dataDirectory)
+  return existsSync(folder) && readdirSync(folder).length > 0
 }

@@ -2,6 +2,7 @@ import type { Socket } from 'node:net'
 import type { Millis } from '../../../sim/machine/machine.ts'
 import type { HostLimits } from '../limits.ts'
 import { FrameKind, FrameReader, frameOf, type PartialBytes } from '../frames.ts'
+import type { ClusterLabel } from '../cluster-label.ts'
 
 const HANDSHAKE_FRAME_BYTES = 256
 /** Frames are joined into writes of about this size. */
@@ -31,6 +32,9 @@ export class Connection {
   isOpen = false
   /** The latest of the other end's attempts to connect that it has told of. */
   remoteDials = 0
+  remoteLabel: ClusterLabel | undefined
+  /** Continues the handshake once the label that the greeting announced has arrived. */
+  afterLabel: (() => void) | undefined
   /** Messages given to it that the operating system has not taken. */
   unsent = 0
   /** Of frames that were not given to the socket yet. */

@@ -1,8 +1,8 @@
 import type { NodeId } from '../../../sim/machine/machine.ts'
-import type { Dialects } from '../dialects.ts'
-import { frameOf } from '../frames.ts'
+import { frameOf, FrameKind } from '../frames.ts'
 import { headerOf, seal, unseal } from '../header.ts'
 import type { LinkContext } from '../link-context.ts'
+import { encodeLabel } from '../cluster-label.ts'
 
 const DIALS_BYTES = 6
 
@@ -11,28 +11,31 @@ export interface Greeting {
   readonly from: NodeId
   readonly protocolHash: number
   readonly incarnation: number
+  readonly hasLabel: boolean
   /** Tells an attempt that this end has given up from one it has made since. */
   readonly dials: number
 }
 
 /** Greetings of one incarnation. */
 export class Greetings {
-  private readonly header: Uint8Array
-  private readonly dialects: Dialects
+  private readonly context: LinkContext
 
-  constructor({ self, incarnation, dialects }: LinkContext) {
-    this.header = headerOf(self, incarnation)
-    this.dialects = dialects
+  constructor(context: LinkContext) {
+    this.context = context
   }
 
   /** The frame of a kind that greets a node. */
-  frame(kind: number, to: NodeId, dials: number): Uint8Array {
-    const content = new Uint8Array(this.header.length + DIALS_BYTES)
+  frame(kind: number, to: NodeId, dials: number, withLabel = true): Uint8Array {
+    const { self, incarnation, dialects, cluster } = this.context
+    const label = withLabel ? cluster?.label : undefined
+    const header = headerOf(self, incarnation, label !== undefined)
+    const content = new Uint8Array(header.length + DIALS_BYTES)
     const view = new DataView(content.buffer)
-    view.setUint16(this.header.length, Math.floor(dials / 2 ** 32))
-    view.setUint32(this.header.length + 2, dials >>> 0)
-    seal(content, this.header, this.dialects.hashFor(to))
-    return frameOf(kind, content)
+    view.setUint16(header.length, Math.floor(dials / 2 ** 32))
+    view.setUint32(header.length + 2, dials >>> 0)
+    seal(content, header, dialects.hashFor(to))
+    const frame = frameOf(kind, content)
+    return label === undefined ? frame : Buffer.concat([frame, frameOf(FrameKind.message, encodeLabel(label))])
   }
 
   /** What the other end says; or, in a few words of a fixed set, why it is no greeting. */
@@ -42,7 +45,7 @@ export class Greetings {
     if (content.length !== header.end + DIALS_BYTES) return 'cut short'
     const view = new DataView(content.buffer, content.byteOffset, content.byteLength)
     const dials = view.getUint16(header.end) * 2 ** 32 + view.getUint32(header.end + 2)
-    const { from, incarnation, protocolHash } = header
-    return { from, incarnation, protocolHash, dials }
+    const { from, incarnation, protocolHash, hasLabel } = header
+    return { from, incarnation, protocolHash, hasLabel, dials }
   }
 }

@@ -4,12 +4,13 @@ import { decodeMessage } from '../../../sim/encoding/wire.ts'
 import { formatAddress, numericHost } from '../addresses/address-book.ts'
 import { Connection, type ConnectionListener } from './connection.ts'
 import { FRAME_HEADER_BYTES, finishFrame, frameOf, FrameKind, type PartialBytes } from '../frames.ts'
-import { Greetings } from './greeting.ts'
+import { Greetings, type Greeting } from './greeting.ts'
 import type { LinkContext } from '../link-context.ts'
 import type { Outgoing } from '../outgoing.ts'
 import { newPeer, type Peer } from './peer.ts'
 import type { StreamListener, StreamTransport } from './stream-transport.ts'
 import { isLoopback } from '../addresses/loopback.ts'
+import { decodeLabel, encodeLabel, OTHER_CLUSTER } from '../cluster-label.ts'
 
 /** What all connections together may hold of frames that are not whole yet. */
 const MOST_PARTIAL_BYTES = 256 * 1024 * 1024
@@ -246,10 +247,54 @@ export class Streams implements ConnectionListener {
   onFrame(connection: Connection, kind: number, content: Uint8Array): boolean {
     if (connection.isOpen && kind === FrameKind.message) this.onMessage(connection, content)
     else if (connection.isOpen && kind === FrameKind.alive) return true
-    else if (!connection.isOpen && kind === FrameKind.hello) this.onHello(connection, content)
-    else if (!connection.isOpen && kind === FrameKind.welcome) this.onWelcome(connection, content)
+    else if (connection.isOpen ? kind === FrameKind.label : connection.afterLabel !== undefined)
+      this.onLabel(connection, content)
+    else if (!connection.isOpen && (kind === FrameKind.hello || kind === FrameKind.welcome))
+      this.onGreeting(connection, kind, content)
     else if (!connection.isOpen && kind === FrameKind.refused) this.onRefused(connection)
     else this.refuse(connection, 'a frame out of place')
+    return true
+  }
+
+  private onGreeting(connection: Connection, kind: number, content: Uint8Array): void {
+    const greeting = this.greetings.read(content)
+    if (typeof greeting === 'string') {
+      this.refuse(connection, greeting)
+      return
+    }
+    const proceed = (): void =>
+      kind === FrameKind.hello ? this.onHello(connection, greeting) : this.onWelcome(connection, greeting)
+    if (greeting.hasLabel) connection.afterLabel = proceed
+    else proceed()
+  }
+
+  private onLabel(connection: Connection, content: Uint8Array): void {
+    const { afterLabel } = connection
+    connection.afterLabel = undefined
+    connection.remoteLabel = decodeLabel(content)
+    if (connection.remoteLabel === undefined) this.refuse(connection, 'not a valid cluster label')
+    else if (afterLabel !== undefined) afterLabel()
+    else if (this.isForeign(connection, this.connections.get(connection)!.id)) connection.fail(OTHER_CLUSTER)
+  }
+
+  /** Announces this node's new label, and closes the connections that it rules out. */
+  updateLabel(): void {
+    for (const [connection, peer] of this.connections) {
+      if (!connection.isOpen || peer === undefined) continue
+      if (this.isForeign(connection, peer.id)) connection.fail(OTHER_CLUSTER)
+      else this.sendLabel(connection)
+    }
+  }
+
+  private sendLabel(connection: Connection): void {
+    const { cluster } = this.context
+    if (cluster !== undefined && connection.remoteLabel !== undefined)
+      connection.control(frameOf(FrameKind.label, encodeLabel(cluster.label)))
+  }
+
+  private isForeign(connection: Connection, from: NodeId): boolean {
+    if (this.context.cluster?.admits(from, connection.remoteLabel) !== false) return false
+    this.context.drops.count(OTHER_CLUSTER, placeOf(connection), from)
     return true
   }
 
@@ -268,20 +313,22 @@ export class Streams implements ConnectionListener {
   }
 
   /** Someone connects: it may have to wait for an attempt of ours, or it takes the place of a connection that was. */
-  private onHello(connection: Connection, content: Uint8Array): void {
-    const { book, faults, reserved, self } = this.context
-    const greeting = this.greetings.read(content)
-    if (typeof greeting === 'string') {
-      this.refuse(connection, greeting)
-      return
-    }
-    const { from } = greeting
+  private onHello(connection: Connection, greeting: Greeting): void {
+    const { book, cluster, faults, reserved, self } = this.context
+    const { from, hasLabel } = greeting
     if (
       !this.isProved(connection, from) ||
       reserved.has(from) ||
       (!this.isAuthenticated && book.isPeer(from) && !book.isFrom(from, numericHost(connection.remote.host ?? '')))
     ) {
       this.refuse(connection, 'not the sender it claims to be', from)
+      return
+    }
+    if (this.isForeign(connection, from)) {
+      // With our label, the other end finds the mismatch too, and logs it.
+      if (hasLabel && cluster?.label.status !== 'new')
+        connection.control(this.greetings.frame(FrameKind.welcome, from, this.dials))
+      connection.end()
       return
     }
     this.context.dialects.heard(from, greeting.protocolHash)
@@ -297,7 +344,7 @@ export class Streams implements ConnectionListener {
       return
     }
     connection.remoteDials = greeting.dials
-    connection.control(this.greetings.frame(FrameKind.welcome, from, this.dials))
+    connection.control(this.greetings.frame(FrameKind.welcome, from, this.dials, hasLabel))
     this.establish(peer ?? this.add(from), connection, greeting.incarnation)
   }
 
@@ -313,18 +360,19 @@ export class Streams implements ConnectionListener {
     connection.fail('refused by the other end')
   }
 
-  private onWelcome(connection: Connection, content: Uint8Array): void {
+  private onWelcome(connection: Connection, greeting: Greeting): void {
     const peer = this.connections.get(connection)
-    const greeting = this.greetings.read(content)
-    if (typeof greeting === 'string') this.refuse(connection, greeting)
-    else if (
+    if (
       peer === undefined ||
       greeting.from !== peer.id ||
       peer.dialling !== connection ||
       !this.isProved(connection, greeting.from)
     ) {
       this.refuse(connection, 'not the sender it claims to be', greeting.from)
-    } else {
+    } else if (this.isForeign(connection, peer.id)) connection.fail(OTHER_CLUSTER)
+    else {
+      // The label may have changed since our greeting.
+      this.sendLabel(connection)
       connection.remoteDials = greeting.dials
       this.establish(peer, connection, greeting.incarnation)
     }

@@ -1,0 +1,108 @@
+import { setTimeout } from 'node:timers/promises'
+import type { Answer, ShownEvent } from '../../nodes/dht/messages/requests.ts'
+import type { Fetch } from '../../runtime/tls/node-fetch.ts'
+import { NotDone } from '../cluster/attempt.ts'
+import type { BackupEntry } from '../cluster/backup-file.ts'
+import { thereAt } from '../cluster/ring/ring-nodes.ts'
+
+const CONCURRENT_READS = 16
+const RETRY_MS = 250
+
+interface Ring {
+  readonly fetch: Fetch
+  /** How long each step is retried. */
+  readonly retryForMs: number
+}
+
+/** Reads every key of a running ring. Each has the values it had at some time during the backup. */
+export async function* dhtEntries(ring: Ring, urls: readonly string[]): AsyncGenerator<BackupEntry> {
+  const { members, keys } = await retry(ring, () => listKeys(ring, urls))
+  let turn = 0
+  for (let first = 0; first < keys.length; first += CONCURRENT_READS) {
+    const reads = keys
+      .slice(first, first + CONCURRENT_READS)
+      .map((key) => retry(ring, () => readKey(ring, members[turn++ % members.length]!, key)))
+    yield* (await Promise.all(reads)).filter((entry) => entry.length > 1)
+  }
+}
+
+/**
+ * A handover can move a key from a node that has not been listed to one that has. While the membership is unchanged, a
+ * key only moves to its primaries and stays there, so a second pass finds it.
+ */
+async function listKeys(ring: Ring, urls: readonly string[]): Promise<Record<'members' | 'keys', readonly string[]>> {
+  const known = await Promise.all(urls.map((url) => thereAt(ring.fetch, url)))
+  const members = [...new Set(known.flatMap((events) => events ?? []).map(({ uri }) => uri))]
+  if (members.length === 0) throw new NotDone(`no member of a ring responds at ${urls.join(', ')}`)
+  const before = await agreedMembership(ring, members)
+  const keys = new Set<string>()
+  for (const member of [...members, ...members]) {
+    let after: string | undefined
+    do {
+      const page: Answer = await request(ring, member, `/items?limit=1000${after ? `&after=${after}` : ''}`)
+      for (const { key } of page.items!) keys.add(key)
+      after = page.next
+    } while (after)
+  }
+  if (before !== (await agreedMembership(ring, members))) throw new NotDone('the membership is changing')
+  return { members, keys: [...keys] }
+}
+
+async function agreedMembership(ring: Ring, members: readonly string[]): Promise<string> {
+  const views = await Promise.all(
+    members.map(async (member) => {
+      const events = await request<readonly ShownEvent[]>(ring, member, '/events')
+      // The events do not show that a member has begun to leave.
+      const { members: staying = [] } = await request(ring, member, '/ring')
+      if (staying.some(({ uri }) => !members.includes(uri))) throw new NotDone('the membership is changing')
+      return JSON.stringify([events, staying.map(({ nodeId }) => nodeId)])
+    }),
+  )
+  if (new Set(views).size > 1) throw new NotDone('the nodes disagree about the membership')
+  return views[0]!
+}
+
+/** Accepts only an answer that includes every acknowledged write. A deleted key has no values. */
+async function readKey(ring: Ring, member: string, key: string): Promise<BackupEntry> {
+  const { values, isComplete } = await request(ring, member, '/', { type: 'GET', key })
+  if (values === undefined) return [key]
+  if (values.length === 0) throw new NotDone(`${shortened(key)} has a binary value, which HTTP cannot read`)
+  if (isComplete === true) return [key, ...values]
+  // With small quorums no answer is marked complete, but read repair makes the copies agree.
+  const { copies } = await request(ring, member, '/copies', { key })
+  const agree = copies!.every(
+    ({ values: held, isReplica }) =>
+      held !== null && (held.length > 0 || !isReplica) && held.every((value) => values.includes(value)),
+  )
+  if (agree) return [key, ...values]
+  throw new NotDone(`the replicas of ${shortened(key)} are unreachable or differ`)
+}
+
+function shortened(key: string): string {
+  return JSON.stringify(key.slice(0, 80))
+}
+
+async function request<Body = Answer>(ring: Ring, member: string, path: string, body?: object): Promise<Body> {
+  const unreachable = (): never => {
+    throw new NotDone(
+      `${member} does not respond, and may hold keys that no other member has. Start it, or remove it with petrel client dht-kv remove`,
+    )
+  }
+  const post = body && { method: 'POST', body: JSON.stringify(body) }
+  const response = await ring
+    .fetch(member + path, { ...post, signal: AbortSignal.timeout(Math.ceil(ring.retryForMs)) })
+    .catch(unreachable)
+  const answer = (await response.json().catch(unreachable)) as Body & { readonly error?: string }
+  if (response.ok || (response.status === 404 && path === '/')) return answer
+  throw new NotDone(`${member} answered ${response.status}: ${answer.error}`)
+}
+
+async function retry<Result>({ retryForMs }: Ring, step: () => Promise<Result>): Promise<Result> {
+  for (const untilMs = performance.now() + retryForMs; ; await setTimeout(RETRY_MS)) {
+    try {
+      return await step()
+    } catch (error) {
+      if (!(error instanceof NotDone) || performance.now() > untilMs) throw error
+    }
+  }
+}

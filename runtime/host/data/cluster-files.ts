@@ -1,0 +1,30 @@
+import { randomBytes } from 'node:crypto'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { MOST_CONFIGURATION_BYTES, readText } from '../../../runner/project/read-text.ts'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
+import { replaceDurably } from '../../disk/durable.ts'
+import type { ClusterLabel } from '../../net/cluster-label.ts'
+
+/** The label of a data directory. */
+export function labelFileOf(dataDirectory: string): string {
+  return join(dataDirectory, 'cluster.id')
+}
+
+/** The first digit sorts the ids of new nodes last, so that a node which joins late cannot change a proposal. */
+export function drawLabel(status: ClusterLabel['status']): ClusterLabel {
+  return { id: (status === 'new' ? 'f' : 'c') + randomBytes(16).toString('hex').slice(1), status }
+}
+
+/** A label file has one line: the id, followed by the status unless that is final. */
+export function writeLabel(file: string, { id, status }: ClusterLabel): void {
+  replaceDurably(file, status === 'final' ? `${id}\n` : `${id} ${status}\n`)
+}
+
+export function readLabel(file: string): ClusterLabel | undefined {
+  if (!existsSync(file)) return undefined
+  const text = readText(file, MOST_CONFIGURATION_BYTES).trim().toLowerCase()
+  const [, id, status = 'final'] = /^([\da-f]{32})(?: (new|proposed))?$/.exec(text) ?? []
+  if (id !== undefined) return { id, status: status as ClusterLabel['status'] }
+  throw new UsageError('bad-data', `${file} is damaged. Copy it from another node of the same cluster.`)
+}
