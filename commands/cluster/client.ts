@@ -22,18 +22,18 @@ export interface ClientOptions {
   readonly name: string
   readonly timeout?: number
   readonly json?: boolean
-  /** Where a server that is added is reached. */
+  /** The address of the server being added. */
   readonly address?: string
-  /** Where to serve the page instead: a port or an address. */
+  /** Serves the web page on this port or address instead. */
   readonly http?: string
 }
 
 type Work = (session: ClientSession) => Promise<Shown>
 
-/** How long a server that is added may take to start, unless a request is given another time. */
-const PATIENCE_MS = 30_000
+/** The default time that a newly added server may take to start. */
+const DEFAULT_TIMEOUT_MS = 30_000
 
-/** One request, for scripts; or, without words, one after the other as a person types them, or a file has them. */
+/** Sends one request or, without arguments, reads requests from standard input. */
 export async function clientCommand(name: string, words: readonly string[], options: ClientOptions): Promise<number> {
   const layout = layoutOf(options.directory ?? defaultDirectory(name))
   const system = withTlsScheme(await systemOf(name), tlsFor(layout).tls !== undefined)
@@ -60,7 +60,7 @@ export async function clientCommand(name: string, words: readonly string[], opti
   const session = await ClientSession.open(place)
   const done =
     work === undefined
-      ? converse(place, session, signal)
+      ? runInteractively(place, session, signal)
       : work(session).then((shown) => report(shown, words, options.json === true))
   try {
     return await Promise.race([done, interrupted(session, signal)])
@@ -69,9 +69,9 @@ export async function clientCommand(name: string, words: readonly string[], opti
   }
 }
 
-/** What the words ask for, to be done in a session; or a sentence that says what is wrong with them. */
+/** Parses the arguments into an action on a session, or returns an error message. */
 function workOf(place: SessionOptions, words: readonly string[], address?: Address): Work | string {
-  const { layout, system, timeoutMs: patienceMs = PATIENCE_MS } = place
+  const { layout, system, timeoutMs: patienceMs = DEFAULT_TIMEOUT_MS } = place
   const backup = backupWork(place, words)
   if (backup !== undefined) return backup
   const work = memberWork(words, address)
@@ -100,7 +100,7 @@ async function interrupted(session: ClientSession, signal: AbortSignal): Promise
   return ExitCode.interrupted
 }
 
-/** What is no answer to the question goes to standard error, so that a script reads values and nothing else. */
+/** Errors go to standard error, so that scripts read only values from standard output. */
 function show({ outcome, text, document }: Shown, words: readonly string[], json: boolean): void {
   if (json) printJson({ schema: 1, command: 'client', request: words, outcome, ...document })
   else if (outcome === 'yes' || words[0] === 'status') print(text)
@@ -112,21 +112,21 @@ function exitCodeOf({ outcome }: Shown): number {
   return codes[outcome]
 }
 
-/** Until there is no more to read, or someone says quit. */
-async function converse(place: SessionOptions, session: ClientSession, signal: AbortSignal): Promise<number> {
+/** Runs requests until the input ends or the user types `quit`. */
+async function runInteractively(place: SessionOptions, session: ClientSession, signal: AbortSignal): Promise<number> {
   const { system } = place
-  const isPerson = process.stdin.isTTY === true
+  const isInteractive = process.stdin.isTTY === true
   const asked: string[] = []
   const codes: number[] = []
   const lines = createInterface({
     input: process.stdin,
     signal,
-    ...(isPerson ? { output: process.stdout } : {}),
+    ...(isInteractive ? { output: process.stdout } : {}),
     prompt: `${system.name}> `,
   })
-  if (isPerson) print('Type help for the commands, or quit to exit.')
+  if (isInteractive) print('Type help for the commands, or quit to exit.')
   const prompt = (): void => {
-    if (isPerson) lines.prompt()
+    if (isInteractive) lines.prompt()
   }
   prompt()
   for await (const line of lines) {
@@ -136,15 +136,15 @@ async function converse(place: SessionOptions, session: ClientSession, signal: A
     else if (words[0] === 'history') print(asked.map((text, index) => `${index + 1}  ${text}`).join('\n'))
     else if (words.length > 0) {
       asked.push(line.trim())
-      codes.push(await carryOut(place, session, words))
+      codes.push(await runRequest(place, session, words))
     }
     prompt()
   }
   lines.close()
-  return isPerson ? ExitCode.pass : (WORST_FIRST.find((code) => codes.includes(code)) ?? ExitCode.pass)
+  return isInteractive ? ExitCode.pass : (WORST_FIRST.find((code) => codes.includes(code)) ?? ExitCode.pass)
 }
 
-/** Of several requests: what was no request, what nobody knows of, what was not done, and then an answer that is no. */
+/** Exit code priority for several requests: invalid request, unknown outcome, failure, negative result. */
 const WORST_FIRST = [ExitCode.usage, ExitCode.unknown, ExitCode.unavailable, ExitCode.violated]
 
 const OWN_HELP = [
@@ -155,7 +155,7 @@ const OWN_HELP = [
   'quit             exit',
 ]
 
-async function carryOut(
+async function runRequest(
   place: SessionOptions,
   session: ClientSession,
   words: ReturnType<typeof splitWords>,

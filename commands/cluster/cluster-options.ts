@@ -52,8 +52,8 @@ const recordOption = () =>
   new Option('--record <folder>', 'Record the inputs and outputs of each server for petrel replay <folder>')
 
 /**
- * The data pipeline of this name, whose nodes have roles, and which is started and asked in its own way; undefined for
- * other systems. An option that means nothing to the system is refused.
+ * Returns the data pipeline with this name, or undefined for other systems. Pipelines have their own command
+ * implementations. Throws for an option that does not apply to the system.
  */
 function pipelineFor(
   system: string,

@@ -21,22 +21,22 @@ import { nodesHere } from '../../apps/cluster/ring/node-files.ts'
 import { ownKeyFile } from '../../apps/cluster/open-node.ts'
 import { endWithSupervisor } from '../../runtime/supervisor/parent-watchdog.ts'
 
-/** After so long a node that is to join says that nobody has answered. */
+/** A joining node warns after this long without a response from its seeds. */
 const ALONE_MS = 5_000
 
 export interface NodeOptions extends OwnWords, TlsOptions {
   readonly directory?: string
-  /** Where `/metrics` and `/healthz` are. */
+  /** The address for `/metrics` and `/healthz`. */
   readonly metrics?: Address
   readonly bug?: string
-  /** Whose files it keeps findable. */
+  /** The folder to watch and index. */
   readonly folder?: string
   readonly role?: NodeRole
-  /** The folder to record it in. */
+  /** The folder for the recording. */
   readonly record?: string
 }
 
-/** One server of a system in this process, until it is asked to end. Its log is on standard error, an object a line. */
+/** Runs one server in this process until it is stopped. It logs JSON lines to standard error. */
 export async function nodeCommand(name: string, id: string | undefined, options: NodeOptions): Promise<number> {
   const bundled = await systemOf(name)
   const plain = options.bug === undefined ? bundled : await bundled.withBugs()
@@ -48,13 +48,13 @@ export async function nodeCommand(name: string, id: string | undefined, options:
   const wishes = {
     ...others,
     ...tlsWishes(system, options),
-    // The log is named after the node, which is known later.
+    // Forwards lazily, because the logger needs the node name, which is not known yet.
     log: {
-      info: (fields, sentence) => log.info(fields, sentence),
-      warn: (fields, sentence) => log.warn(fields, sentence),
-      error: (fields, sentence) => log.error(fields, sentence),
+      info: (fields, message) => log.info(fields, message),
+      warn: (fields, message) => log.warn(fields, message),
+      error: (fields, message) => log.error(fields, message),
     } satisfies Log,
-    onProblem: (sentence: string) => log.error({ recording: options.record }, sentence),
+    onProblem: (message: string) => log.error({ recording: options.record }, message),
   }
   const makeServer = (): HostOptions =>
     id === undefined ? nodeByItself(system, wishes) : configured(system, id, wishes)
@@ -84,20 +84,20 @@ export async function nodeCommand(name: string, id: string | undefined, options:
   return exitCodeAfter(self, end)
 }
 
-/** A node that is to join says once that it is still alone; it goes on asking, as its seeds may be yet to start. */
+/** Warns once if the node has not joined. The node keeps trying, because its seeds may not have started yet. */
 function warnIfAlone(system: AnySystem, seeds: readonly string[], log: Log): NodeJS.Timeout | undefined {
   if (seeds.length === 0) return undefined
   const names = seeds.join(', ')
   const seed = system.membership === 'open' && system.scheme === 'https' ? 'seed with the same key' : 'seed'
-  const sentence = `has not joined a ring yet: no ${seed} has responded at ${names}. The URL must match the seed's --host. Retrying`
-  return setTimeout(() => log.warn({ seeds }, sentence), ALONE_MS).unref()
+  const message = `has not joined a ring yet: no ${seed} has responded at ${names}. The URL must match the seed's --host. Retrying`
+  return setTimeout(() => log.warn({ seeds }, message), ALONE_MS).unref()
 }
 
-/** Whoever started it, as `petrel up` does, looks after the files of all. */
+/** A supervised node needs no FileKeeper: its parent, such as `petrel up`, maintains the files of all nodes. */
 function keeperOf(system: AnySystem, { directory }: NodeOptions, log: Log): FileKeeper | undefined {
   if (system.membership === 'open' || process.channel !== undefined) return undefined
-  return new FileKeeper(layoutOf(directory ?? defaultDirectory(system.name)), system, (sentence) =>
-    log.warn({}, sentence),
+  return new FileKeeper(layoutOf(directory ?? defaultDirectory(system.name)), system, (message) =>
+    log.warn({}, message),
   )
 }
 

@@ -11,7 +11,7 @@ const RETRY_MS = 2_000
 
 export type Restore = (urls: readonly string[], keyFile: string) => Promise<Shown>
 
-/** What brings back the files of a checkpoint; undefined where there is none to bring back. It is refused where it can't be done. */
+/** Returns the function that restores the checkpoint in `folder`, if given. Throws if restoring is not possible. */
 export function restoreFrom(system: AnySystem, layout: Layout, folder: string | undefined): Restore | undefined {
   if (folder === undefined) return undefined
   const work = system.membership === 'open' ? system.client?.workOf(['restore', resolvePath(folder)]) : undefined
@@ -29,7 +29,7 @@ export function restoreFrom(system: AnySystem, layout: Layout, folder: string | 
   return work
 }
 
-/** Hears the notes of a node, and restores once, when it has joined. */
+/** Returns a note listener that runs the restore once the node has joined. */
 export function restoreOnceJoined(
   restore: Restore | undefined,
   layout: Layout,

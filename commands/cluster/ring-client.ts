@@ -14,8 +14,8 @@ import { readKey } from '../../runtime/tls/key-file.ts'
 import { printable } from '../../apps/cluster/printable.ts'
 import { backupWork } from './backups.ts'
 
-/** Nodes hand over what they hold before they go, and that may be much. */
-const PATIENCE_MS = 120_000
+/** A leaving node first hands over its data, which can take a long time. */
+const DEFAULT_TIMEOUT_MS = 120_000
 
 const KEYS =
   ' Read and write keys over HTTP: curl -d \'{"type":"GET","key":"bird"}\' http://127.0.0.1:7101. Back them up with backup FILE.'
@@ -27,7 +27,7 @@ interface RingClientOptions {
   readonly address?: Address | undefined
 }
 
-/** One request about the nodes of a ring. Its keys are asked for over HTTP, by whoever wants them. */
+/** Sends one administrative request to a ring. Keys are read and written over HTTP instead. */
 export async function ringClient(
   system: OpenSystem,
   words: readonly string[],
@@ -36,7 +36,7 @@ export async function ringClient(
   const backup = backupWork({ layout, system, client: '', timeoutMs: timeout, address }, words)
   if (typeof backup === 'string') throw new UsageError('bad-request', backup)
   if (backup !== undefined) return show(await backup(), words, json)
-  const operator = new RingOperator({ layout, system, patienceMs: timeout ?? PATIENCE_MS, say: warn })
+  const operator = new RingOperator({ layout, system, patienceMs: timeout ?? DEFAULT_TIMEOUT_MS, say: warn })
   const wantsCertificate = system.access === undefined && words.join(' ') === 'certificate'
   const own = wantsCertificate
     ? () => clientCertificate(layout)
@@ -69,7 +69,7 @@ async function clientCertificate({ keyFile, directory }: Layout): Promise<Shown>
   return { outcome: 'yes', text: [key, cert, ca].map((pem) => pem.trim()).join('\n'), document: { key, cert, ca } }
 }
 
-/** Those of the set-up here; where there is none, one that was started by itself. Others are not shown the key. */
+/** The nodes of the local cluster, or else a standalone node. The key is never sent to any other node. */
 function nodesToAsk(layout: Layout, system: OpenSystem): [urls: readonly string[], keyFile: string] {
   const urls = nodesHere(layout, system).map(({ url }) => url)
   return urls.length > 0 ? [urls, layout.keyFile] : [[ownUrl(system)], ownKeyFile(ownDirectory(system))]

@@ -12,7 +12,7 @@ import { formatAddress } from '../../runtime/net/addresses/address-book.ts'
 import { ListenError } from '../../runtime/net/addresses/listen-error.ts'
 import { endWithSupervisor } from '../../runtime/supervisor/parent-watchdog.ts'
 
-/** Runs a node in this process until it is asked to end, or ends by itself. */
+/** Runs a node in this process until it is stopped or exits. */
 export async function runNode(options: HostOptions, metrics?: Address): Promise<HostEnd> {
   const signals = heedSignals()
   const node = await starting(options, hostMachine(options))
@@ -24,7 +24,7 @@ export async function runNode(options: HostOptions, metrics?: Address): Promise<
   return signals.stop(node)
 }
 
-/** The exit code of a node's process; throws a sentence where the node can't run. */
+/** The exit code of a node process. Throws an UnavailableError if the node cannot run. */
 export function exitCodeAfter(self: string, { how, reason, error }: HostEnd): number {
   if (error instanceof DataDirectoryInUse) throw new UnavailableError(`${self} stopped: ${reason}.`)
   if (how === 'exit') throw new UnavailableError(`${self} cannot run: ${reason}.`)
@@ -52,7 +52,7 @@ async function serveFigures(node: HostedMachine, address: Address, services?: Pe
   }
 }
 
-/** A sentence for what people meet; anything else as it is. */
+/** Converts common listen errors to helpful messages and returns other errors unchanged. */
 export function addressTaken(error: unknown, what: string): unknown {
   const { code } = error as NodeJS.ErrnoException
   if (code === 'EADDRINUSE')

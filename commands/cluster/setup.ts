@@ -25,7 +25,7 @@ export interface SetupOptions {
   readonly json?: boolean
 }
 
-/** Writes the configuration of each server and client of a system, and the disks that the servers begin with. */
+/** Writes the configuration of each server and client, and the servers' initial data directories. */
 export async function setupCommand(name: string, options: SetupOptions): Promise<number> {
   const system = await systemOf(name)
   const layout = layoutOf(options.directory ?? defaultDirectory(name))

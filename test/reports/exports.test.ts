@@ -13,7 +13,7 @@ import { schemaFindings } from './support/junit-schema.ts'
 import { parseXml } from './support/xml.ts'
 
 describe('JUnit', () => {
-  test('has a suite a scenario, with failures, errors and what was never seen', () => {
+  test('has one suite per scenario, with failures, errors and unreached coverage properties', () => {
     const root = parseXml(junitDocument([failing, undecided]))
     expect([root.name, root.attributes]).toEqual([
       'testsuites',
@@ -41,7 +41,7 @@ describe('JUnit', () => {
     })
   })
 
-  test('says that a sweep which was interrupted at once has no answer', () => {
+  test('reports an error for a sweep that was interrupted before its first run ended', () => {
     const root = parseXml(junitDocument([{ ...passing, runs: 0 }]))
     expect(root.attributes).toMatchObject({ errors: '1' })
     expect(root.children[0]?.children[0]?.children[0]?.attributes).toEqual({
@@ -50,7 +50,7 @@ describe('JUnit', () => {
     })
   })
 
-  test('is what Jenkins takes: its schema knows these attributes and no others', () => {
+  test('uses only attributes that the Jenkins schema allows', () => {
     const sweeps = [failing, undecided, passing, { ...passing, diverged: [{ seed: 1, event: 2, handler: 'n1' }] }]
     expect(schemaFindings(parseXml(junitDocument(sweeps)))).toEqual([])
     expect(schemaFindings({ name: 'testsuites', attributes: { skipped: '1' }, children: [], text: '' })).toEqual([
@@ -58,7 +58,7 @@ describe('JUnit', () => {
     ])
   })
 
-  test('is well-formed whatever the names, and counts what it has', () => {
+  test('is well-formed and has correct counts for arbitrary names', () => {
     fc.assert(
       fc.property(fc.array(hostileSweeps, { maxLength: 3 }), (sweeps) => {
         const root = parseXml(junitDocument(sweeps))
@@ -77,8 +77,8 @@ describe('JUnit', () => {
   })
 })
 
-describe('GitHub', () => {
-  test('gets an annotation a failure and a warning for what was never seen', () => {
+describe('GitHub Actions output', () => {
+  test('has an error annotation per failure and a warning per unreached coverage property', () => {
     expect(githubAnnotations([failing], () => ({ file: 'scenarios/raft,kv.ts', line: 12 }))).toEqual([
       '::error file=scenarios/raft%2Ckv.ts,line=12,title=raft-kv%3A linearizable(x)::' +
         'stale read: 2 operations cannot be ordered (37 of 1,000 runs, first seed 0x5eed1f, event #91)%0Anpx petrel replay v1.raft-kv.5eed1f.kQ4x',
@@ -86,14 +86,14 @@ describe('GitHub', () => {
     ])
   })
 
-  test('gets at most ten annotations of a level, the last of which counts the rest', () => {
+  test('has at most ten annotations per level, the last of which counts the omitted ones', () => {
     const failures = Array.from({ length: 25 }, () => staleFailure)
     const lines = githubAnnotations([{ ...failing, failures }])
     expect(lines.filter((line) => line.startsWith('::error'))).toHaveLength(10)
     expect(lines[9]).toBe('::error title=petrel::and 16 more, see the summary of the job')
   })
 
-  test('can be told nothing but annotations, whatever the names', () => {
+  test('escapes names so that they cannot inject workflow commands', () => {
     fc.assert(
       fc.property(hostileSweeps, (sweep) => {
         for (const line of githubAnnotations([sweep], () => ({ file: sweep.scenario }))) {
@@ -103,7 +103,7 @@ describe('GitHub', () => {
     )
   })
 
-  test('gets a summary with every report in a fence that its text cannot close', () => {
+  test('puts each report in the job summary inside a code fence that its text cannot close', () => {
     const text = githubSummary([{ ...failing, neverSeen: ['```` <b>'] }, passing])
     expect(text).toContain('### raft-kv: FAILED (1,000 runs)')
     expect(text).toContain('### raft-kv: passed (1,000 runs)')
@@ -111,7 +111,7 @@ describe('GitHub', () => {
     expect(text).toContain('VIOLATED linearizable(x)')
   })
 
-  test('gets at most a mebibyte, and is told what is left out', () => {
+  test('truncates the job summary to 1 MiB', () => {
     const failures = Array.from({ length: 600 }, (_, index) => ({ ...staleFailure, fingerprint: String(index) }))
     const text = githubSummary([{ ...failing, failures }])
     expect(Buffer.byteLength(text)).toBeLessThanOrEqual(1024 * 1024)
@@ -133,7 +133,7 @@ describe('Mermaid', () => {
     expect(lines.at(-2)).toBe('  p2->>p1: 2.310 T2 -#62; 0 #35;91 #60;== STALE READ')
   })
 
-  test('has only lines of its own, and at most 50,000 characters, whatever the names', () => {
+  test('escapes arbitrary names and stays within 50,000 characters', () => {
     fc.assert(
       fc.property(stories, ({ result, violation }) => {
         const trace = result?.trace ?? staleTrace
@@ -147,14 +147,14 @@ describe('Mermaid', () => {
     )
   })
 
-  test('is one diagram a document: several are fenced in Markdown, and none is a diagram as well', () => {
+  test('puts multiple diagrams in separate Markdown fences, and has a placeholder diagram if nothing failed', () => {
     const diagram = mermaidDiagram(staleTrace, sliceOf(staleTrace, staleViolation), staleViolation)
     const blocks = mermaidMarkdown([diagram, diagram]).split('```mermaid\n').slice(1)
     expect(blocks.map((block) => block.trimEnd())).toEqual([`${diagram}\`\`\``, `${diagram}\`\`\``])
     expect(NOTHING_FAILED).toMatch(/^sequenceDiagram\n/)
   })
 
-  test('leaves rows out where labels are too long', () => {
+  test('stays within the size limit when labels are very long', () => {
     const events = staleTrace.events.map((event) => ({ ...event, label: ';'.repeat(1000) }))
     const trace = { ...staleTrace, events }
     const slice = sliceOf(trace, staleViolation)
@@ -164,7 +164,7 @@ describe('Mermaid', () => {
 })
 
 describe('the full trace', () => {
-  test('has a line an event', () => {
+  test('has one line per event', () => {
     const lines = [...fullTrace(staleTrace, PLAIN, staleViolation)]
     expect(lines).toHaveLength(staleTrace.events.length)
     expect(lines.slice(78, 82)).toEqual([
@@ -175,7 +175,7 @@ describe('the full trace', () => {
     ])
   })
 
-  test('is at most 100 columns wide, whatever happened', () => {
+  test('is at most 100 columns wide for any trace', () => {
     fc.assert(
       fc.property(stories, fc.boolean(), ({ result }, unicode) => {
         for (const line of fullTrace(result?.trace ?? staleTrace, { colour: 0, unicode }))

@@ -48,7 +48,7 @@ const ALL: Readonly<Record<string, TrialProgress>> = {
   'dice/C1/default/2': clean,
 }
 
-test('the table has each bug with what any check and what clients saw, beside the baseline, and the controls', () => {
+test('the table compares each bug with the baseline under both oracles, and lists the controls', () => {
   expect(summary(ALL)).toBe(`PASS mutants  25,366 runs, strategy default, first seed 0x1, in 61 s
 
   found       searches that found it, and runs to the first hit in the median search
@@ -63,7 +63,7 @@ test('the table has each bug with what any check and what clients saw, beside th
 `)
 })
 
-/** A second game, found by every search of both strategies. */
+/** A second scenario, whose bug is found by every search of both strategies. */
 const OTHER = { ...dice(2, 2, 'rare'), name: 'loaded dice' }
 const BOTH: Readonly<Record<string, TrialProgress>> = {
   ...ALL,
@@ -73,7 +73,7 @@ const BOTH: Readonly<Record<string, TrialProgress>> = {
   'loaded dice/D1/uniform/2': { runs: 20, hit: hit(8), clientHit: hit(20), unknown: 0 },
 }
 
-test('several bugs have a last line for all of them: the medians over the bugs', () => {
+test('a table with several bugs ends with the medians across bugs', () => {
   const lines = summary(BOTH, 'uniform', [dice(2, 2, 'rare'), OTHER]).split('\n')
   const at = lines.findIndex((line) => line.startsWith('  all 2'))
   expect(lines.slice(at, at + 3)).toEqual([
@@ -83,7 +83,7 @@ test('several bugs have a last line for all of them: the medians over the bugs',
   ])
 })
 
-test('the document has the same over all bugs, by each oracle, and null before anything is done', () => {
+test('the JSON document has overall statistics per oracle, which are null until a search completes', () => {
   const measurement = measured(BOTH, 'uniform', [dice(2, 2, 'rare'), OTHER])
   const { overall } = mutantsDocument(measurement, mutantsFigures(measurement))
   expect(overall).toMatchObject({ bugs: 2, medianRuns: 12, baselineMedianRuns: 1304, baselineMedianIsAtLeast: true })
@@ -92,7 +92,7 @@ test('the document has the same over all bugs, by each oracle, and null before a
   expect(mutantsDocument(blank, mutantsFigures(blank)).overall).toBeNull()
 })
 
-test('what is missing is said, and a reported control stands out with its seed', () => {
+test('reports incomplete searches, and a false alarm on a control with its seed', () => {
   const { 'dice/D1/uniform/2': _uniform, 'dice/correct/default/2': _correct, ...part } = ALL
   const text = summary({ ...part, 'dice/C1/default/1': { runs: 5000, hit: hit(9), unknown: 2 } })
   expect(text).toMatch(/^FAIL mutants/)
@@ -102,7 +102,7 @@ test('what is missing is said, and a reported control stands out with its seed',
   expect(text).toContain('false alarm on: C1 (exit 1)')
 })
 
-test('before anything is done there is no median, and no verdict', () => {
+test('shows no median and an unknown verdict until a search completes', () => {
   const text = summary({})
   expect(text).toMatch(/^UNKNOWN mutants {2}0 runs/)
   expect(text).toMatch(/D1 +rare +clients +5,000 +0 of 0 +\? +0 of 0 +\? +-/)
@@ -114,7 +114,7 @@ test('no line is wider than 100 columns', () => {
     expect(line.length).toBeLessThanOrEqual(100)
 })
 
-test('beside a long name the rarity gives way, and no figure is cut off', () => {
+test('drops the rarity column instead of truncating numbers when a bug name is long', () => {
   const id = 'as-published-endless-forwarding'
   const scenario = dice(2, 2, 'very rare')
   const progress = Object.fromEntries(Object.entries(ALL).map(([key, trial]) => [key.replace('D1', id), trial]))
@@ -123,7 +123,7 @@ test('beside a long name the rarity gives way, and no figure is cut off', () => 
   expect(text).not.toContain('very rare')
 })
 
-test('progress fits its line', () => {
+test('the progress line is truncated to the terminal width', () => {
   const progress = {
     trial: { key: 'dice/D1/default/2', runs: 1200, budgetRuns: 5000 },
     done: 3,

@@ -8,7 +8,7 @@ import { failing, hostileSweeps, passing, undecided } from './support/sweep.ts'
 import { staleFailure } from './support/stale-read.ts'
 
 describe('the summary of a sweep', () => {
-  test('says what was simulated, what went wrong on purpose, and the verdict', () => {
+  test('shows what was simulated, the injected faults and the verdict', () => {
     expect(`\n${sweepSummary(passing, { colour: 0, unicode: true })}`).toBe(`
 PASS raft-kv  1,000 runs, seeds 0x1 to 0x3e8, in 9.1 s, 110 runs/s
 
@@ -41,7 +41,7 @@ PASS raft-kv  1,000 runs, seeds 0x1 to 0x3e8, in 9.1 s, 110 runs/s
 `)
   })
 
-  test('lists failures by fingerprint with their count, and what no run has shown', () => {
+  test('lists failures by fingerprint with their counts, and unreached coverage properties', () => {
     const text = sweepSummary(failing, PLAIN)
     expect(text).toContain('FAIL raft-kv  1,000 runs')
     expect(text).toContain('  never seen  read served by a follower: no evidence from 1,000 runs\n')
@@ -63,20 +63,20 @@ PASS raft-kv  1,000 runs, seeds 0x1 to 0x3e8, in 9.1 s, 110 runs/s
     expect(sweepSummary({ ...passing, faults }, PLAIN)).toContain('4 took effect, of 3 of 39 kinds')
   })
 
-  test('says why there is no answer', () => {
+  test('explains an inconclusive result', () => {
     expect(sweepSummary(undecided, PLAIN)).toMatch(
       /3 runs ended without a verdict\n\n {2}inconclusive: the budget of 5,000,000 steps was spent \(exit 2\)\n$/,
     )
   })
 
-  test('speaks of one run where there is one, and of no pace where no time passed', () => {
+  test('uses the singular for one run, and omits the rate if no time elapsed', () => {
     const text = sweepSummary({ ...passing, runs: 1, firstSeed: 0x5eed1f, wallMs: 0 }, PLAIN)
     expect(text).toContain('PASS raft-kv  1 run, seed 0x5eed1f, in 0 ms\n')
     expect(text).not.toMatch(/NaN|Infinity|median/)
     expect(text).toContain('every property held in the run (exit 0)')
   })
 
-  test('is at most 100 columns wide with or without colours, whatever the names', () => {
+  test('is at most 100 columns wide for arbitrary names, with or without colours', () => {
     fc.assert(
       fc.property(hostileSweeps, fc.boolean(), (summary, unicode) => {
         const text = sweepSummary(summary, { colour: 0, unicode })
@@ -92,7 +92,7 @@ PASS raft-kv  1,000 runs, seeds 0x1 to 0x3e8, in 9.1 s, 110 runs/s
 describe('the progress line', () => {
   const progress = { runs: 412, plannedRuns: 1000, elapsedMs: 3700, faults: 12_044, failures: [] }
 
-  test('shows runs, pace, faults, time left and failures by fingerprint', () => {
+  test('shows runs, rate, faults, time left and failures by fingerprint', () => {
     expect(progressLine(progress, PLAIN)).toBe('412/1,000 runs  111/s  12,044 faults  6 s left')
     const { fingerprint } = staleFailure
     expect(progressLine({ ...progress, failures: [{ fingerprint, count: 12 }] }, PLAIN)).toMatch(
@@ -100,13 +100,13 @@ describe('the progress line', () => {
     )
   })
 
-  test('counts down to a time limit where no number of runs is set', () => {
+  test('counts down to the time limit when no run count is set', () => {
     expect(progressLine({ ...progress, plannedRuns: undefined, timeLimitMs: 60_000 }, PLAIN)).toBe(
       '412 runs  111/s  12,044 faults  57 s left',
     )
   })
 
-  test('says nothing of what is not known at the start', () => {
+  test('omits the time left before the first run ends', () => {
     expect(progressLine({ ...progress, runs: 0, elapsedMs: 0 }, PLAIN)).toBe('0/1,000 runs  0/s  12,044 faults')
   })
 

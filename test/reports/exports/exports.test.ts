@@ -14,7 +14,7 @@ import { chromeTraceFindings } from './support/chrome-trace.ts'
 import { isTracesData, spansOf } from './support/otlp-schema.ts'
 import { readShiviz, shivizFindings } from './support/shiviz.ts'
 
-const told: Story = {
+const staleStory: Story = {
   token: 'v1.raft-kv.5eed1f.kQ4x',
   scenario: 'raft-kv',
   seed: 0x5eed1f,
@@ -30,23 +30,23 @@ function runOf(story: Story): ExportedRun {
   return { scenario, seed, token, result, trace: result.trace ?? staleTrace, played, story }
 }
 
-const stale = runOf({ ...told, result: { ...staleResult, trace: staleTrace } })
+const stale = runOf({ ...staleStory, result: { ...staleResult, trace: staleTrace } })
 const passed: ExportedRun = { ...stale, story: undefined }
 
 function written(name: ExportName, run: ExportedRun): string {
   return [...EXPORTS[name].write(run).text].join('')
 }
 
-/** Whatever anybody calls a node, and whatever a message holds. */
-function always(name: ExportName, check: (text: string, run: ExportedRun) => void): void {
+/** Checks an export on generated runs with arbitrary node names and message contents. */
+function checkGeneratedRuns(name: ExportName, check: (text: string, run: ExportedRun) => void): void {
   const property = fc.property(stories, (story) => {
     check(written(name, runOf(story)), runOf(story))
   })
   fc.assert(property, { numRuns: 40 })
 }
 
-describe('ShiViz', () => {
-  test('gets vector clocks in which a message is after its sending', () => {
+describe('the ShiViz export', () => {
+  test('has consistent vector clocks for every event, including lost messages', () => {
     const events = readShiviz(written('shiviz', stale))
     expect(events).toHaveLength(staleTrace.events.length)
     expect(shivizFindings(events)).toEqual([])
@@ -54,7 +54,7 @@ describe('ShiViz', () => {
     expect(lost?.host).toBe('n2')
   })
 
-  test('gets the causal slice of a long run, counted anew', () => {
+  test('reduces a long run to its causal slice and renumbers the clocks', () => {
     const last = staleTrace.events.length
     const more = Array.from({ length: 6000 }, (_, index) => ({
       ...staleTrace.events[0]!,
@@ -70,22 +70,22 @@ describe('ShiViz', () => {
     expect(shivizFindings(events)).toEqual([])
   })
 
-  test('can read it, whatever the names', () => {
-    always('shiviz', (text, { trace }) => {
+  test('is valid for arbitrary names', () => {
+    checkGeneratedRuns('shiviz', (text, { trace }) => {
       const events = readShiviz(text)
       expect(events).toHaveLength(trace.events.length)
       expect(shivizFindings(events)).toEqual([])
     })
   })
 
-  test('the check finds a gap', () => {
+  test('the validator used here detects a gap in a vector clock', () => {
     const gap = [{ host: 'n1', clock: new Map([['n1', 2]]), event: '' }]
     expect(shivizFindings(gap)).toHaveLength(2)
   })
 })
 
-describe('Perfetto', () => {
-  test('gets an arrow for each message that arrived', () => {
+describe('the Perfetto export', () => {
+  test('has a flow arrow for each delivered message', () => {
     const { traceEvents } = JSON.parse(written('perfetto', stale))
     expect(chromeTraceFindings(traceEvents)).toEqual([])
     const arrows = traceEvents.filter(({ ph }: { readonly ph: string }) => ph === 'f')
@@ -93,13 +93,13 @@ describe('Perfetto', () => {
     expect(arrows).toHaveLength(delivered.length)
   })
 
-  test('can read it, whatever the names', () => {
-    always('perfetto', (text) => expect(chromeTraceFindings(JSON.parse(text).traceEvents)).toEqual([]))
+  test('is valid for arbitrary names', () => {
+    checkGeneratedRuns('perfetto', (text) => expect(chromeTraceFindings(JSON.parse(text).traceEvents)).toEqual([]))
   })
 })
 
-describe('OpenTelemetry', () => {
-  test('gets a trace for each operation, whose spans have their parents', () => {
+describe('the OpenTelemetry export', () => {
+  test('has one trace per operation and contains the parent of every span', () => {
     const document = JSON.parse(written('otlp', stale))
     expect(isTracesData(document)).toBe(true)
     const spans = spansOf(document)
@@ -111,8 +111,8 @@ describe('OpenTelemetry', () => {
       if (parentSpanId !== undefined) expect(ids).toContain(`${traceId} ${parentSpanId}`)
   })
 
-  test('can read it, whatever the names; no span ends before it begins', () => {
-    always('otlp', (text) => {
+  test('is valid for arbitrary names, and no span ends before it starts', () => {
+    checkGeneratedRuns('otlp', (text) => {
       const document = JSON.parse(text)
       expect(isTracesData(document)).toBe(true)
       for (const { startTimeUnixNano, endTimeUnixNano } of spansOf(document))
@@ -120,7 +120,7 @@ describe('OpenTelemetry', () => {
     })
   })
 
-  test('the check knows a number from its text', () => {
+  test('the validator used here rejects a numeric timestamp', () => {
     const spans = [{ traceId: 'a'.repeat(32), spanId: 'b'.repeat(16), name: 'x', kind: 1, startTimeUnixNano: 5 }]
     expect(isTracesData({ resourceSpans: [{ scopeSpans: [{ spans }] }] })).toBe(false)
   })
@@ -134,7 +134,7 @@ describe('Mermaid', () => {
     await expect(mermaid.parse('sequenceDiagram\n  a ->>> b')).rejects.toThrow('participant')
   })
 
-  test('parses it, whatever the names', async () => {
+  test('parses the diagram for arbitrary names', async () => {
     const property = fc.asyncProperty(stories, async (story) => {
       await mermaid.parse(written('mermaid', runOf(story)))
     })
@@ -149,7 +149,7 @@ describe('histories', () => {
     expect(operations[0]!.invokedAtMs).toBeCloseTo(staleResult.history[0]!.invokedAtMs)
   })
 
-  test("a process of Jepsen's never works again after an outcome that nobody knows", () => {
+  test('the EDN export never reuses a Jepsen process number after an unknown outcome', () => {
     const [operation] = staleResult.history
     const history = [0, 1, 2].map((id) => ({
       ...operation!,
@@ -170,9 +170,17 @@ describe('asciinema', () => {
     const plan = { ...lesson.plan, settings: { ...lesson.plan.settings, bug } }
     const result = executeRun(lesson.scenario, plan, { trace: true })
     const [violation] = result.violations
-    const story = violation && { ...told, scenario: lesson.scenario.name, violation, plan, result }
+    const story = violation && { ...staleStory, scenario: lesson.scenario.name, violation, plan, result }
     const played = { scenario: lesson.scenario, plan, wire: false }
-    return { scenario: lesson.scenario.name, seed: 1, token: told.token, result, trace: result.trace!, played, story }
+    return {
+      scenario: lesson.scenario.name,
+      seed: 1,
+      token: staleStory.token,
+      result,
+      trace: result.trace!,
+      played,
+      story,
+    }
   }
 
   test.each([
@@ -204,9 +212,9 @@ describe('asciinema', () => {
   })
 })
 
-test('Markdown holds the command that repeats the run, and no markup of a user', () => {
+test('the Markdown export contains the replay command and no unescaped user markup', () => {
   expect(written('markdown', stale)).toContain('```sh\nnpx petrel replay v1.raft-kv.5eed1f.kQ4x\n```')
-  always('markdown', (text) => {
+  checkGeneratedRuns('markdown', (text) => {
     const outside = text.replace(/^(`{3,})\w+\n.*?\n\1$/gms, '')
     expect(outside).not.toMatch(/[<`[\]*]/)
   })

@@ -10,7 +10,7 @@ import { staleFailure, stalePlan, staleResult } from '../support/stale-read.ts'
 const context = { runs: 500, wallMs: 2100, codeHash: '9c1f2ab', version: '0.3.1' }
 
 describe('the report of a failure', () => {
-  test('tells a stale read from the contradiction to the cause', () => {
+  test('explains a stale read, from the contradiction to its cause', () => {
     expect(`\n${failureReport(storyOf(staleFailure, context), PLAIN)}`).toBe(`
 FAIL raft-kv --bug R23 > linearizable(x)          seed 0x5eed1f  run 117/500  sim 2.31 s  wall 2.1 s
   replay   npx petrel replay v1.raft-kv.5eed1f.kQ4x      # code 9c1f2ab  petrel 0.3.1
@@ -57,7 +57,7 @@ FAIL raft-kv --bug R23 > linearizable(x)          seed 0x5eed1f  run 117/500  si
 `)
   })
 
-  test('puts a token that does not fit on a line of its own, unbroken', () => {
+  test('prints a long token unwrapped on its own line', () => {
     const token = `v1.raft-kv.5eed1f.${'k'.repeat(300)}`
     const lines = failureReport(storyOf({ ...staleFailure, token }, context), PLAIN).split('\n')
     expect(lines.slice(1, 4)).toEqual([
@@ -67,7 +67,7 @@ FAIL raft-kv --bug R23 > linearizable(x)          seed 0x5eed1f  run 117/500  si
     ])
   })
 
-  test('names the nodes where the property is about states', () => {
+  test('names the nodes involved in a violated state invariant', () => {
     const violation = {
       property: 'election safety',
       shape: 'two leaders in one term',
@@ -87,7 +87,7 @@ FAIL raft-kv --bug R23 > linearizable(x)          seed 0x5eed1f  run 117/500  si
     expect(report).toContain('causal past of the violation')
   })
 
-  test('counts a failure that many runs show, and suggests to shrink one that was not', () => {
+  test('shows how many runs failed, and suggests shrinking a failure that is not shrunk', () => {
     const report = failureReport(
       storyOf({ ...staleFailure, shrunk: undefined, count: 37 }, { ...context, plan: stalePlan, result: staleResult }),
       PLAIN,
@@ -99,18 +99,18 @@ FAIL raft-kv --bug R23 > linearizable(x)          seed 0x5eed1f  run 117/500  si
     )
   })
 
-  test('leaves out what is not known', () => {
+  test('omits the faults and the trace when they are unavailable', () => {
     const report = failureReport(storyOf({ ...staleFailure, shrunk: undefined }), PLAIN)
     expect(report).not.toMatch(/FAULTS|TRACE|T1 {2}/)
     expect(report).toContain('a contradiction')
   })
 
-  test('shows a run without events without a diagram', () => {
+  test('omits the diagram for a run without events', () => {
     const result = { ...staleResult, trace: { nodes: [], events: [] } }
     expect(failureReport({ ...storyOf(staleFailure), result }, PLAIN)).not.toContain('TRACE')
   })
 
-  test('takes numbers of events from the shrunk run, not from the one that first failed', () => {
+  test('uses event numbers from the shrunk run instead of the original run', () => {
     const violation = { ...staleFailure.violation, atEvent: 4000, atMs: 9000 }
     expect(failureReport(storyOf({ ...staleFailure, violation }), PLAIN)).toContain('(event #91, T+2.310s)')
   })
@@ -122,7 +122,7 @@ FAIL raft-kv --bug R23 > linearizable(x)          seed 0x5eed1f  run 117/500  si
     expect(plain(coloured)).toBe(uncoloured)
   })
 
-  test('is at most 100 columns wide and one column a character, whatever it has to tell', () => {
+  test('is at most 100 columns wide and uses only single-width characters for any failure', () => {
     fc.assert(
       fc.property(stories, fc.boolean(), (story, unicode) => {
         const report = failureReport(story, { colour: 0, unicode })

@@ -9,7 +9,7 @@ const END_FAILURES = {
   Q08: 'v2.replicated-data.15.lojaAI2QsW7DMAxEf6XgTBSiKFly_qFD5yCDIiutUcc2EnsojPx7Twmydcgk3uH4eNBGmXZ0zMW5NhHTN5S6fNJGjtGfstpUYP_Qbi82snVeWra2sYHVt2rYO6OBnQZjWBrxwtr4FkkJNh6YTgB2pomaY-VfabfROHUFgzLloS_jglmYprlc0tJPY5Xqmbr1oT9gtAZ8Oq5fwH2aSDemsaKGtJQx_9bIXlgMLg7TFQrpbp2HPt8R0NjoEPKsNZQw4jnfg-XJH1Aq2iDG-YBGM0Ib9VgTtc-y94201IuutuzHeYW5UcqPS3QpYzrXX1v6ZQD78b55MSai-Y2fTPcfswnv8F-mthqiAHq4_QE',
 } as const
 
-/** Replays one of them. */
+/** Replays the shrunk failure of a planted bug. */
 export async function endFailure(bug: keyof typeof END_FAILURES) {
   const run = await openToken(END_FAILURES[bug], undefined)
   const result = executeRun(run.scenario, run.content.plan, { trace: true })

@@ -7,7 +7,9 @@ import { TRACE_KINDS } from '../../../sim/events/trace.ts'
 import type { Story } from '../../../reports/failure/story.ts'
 import { stalePlan, staleResult, staleShrunk } from './stale-read.ts'
 
-/** Stories that no simulator would tell: any text anywhere, causes that go nowhere, events of nodes nobody knows. */
+/**
+ * Generates malformed failures for fuzzing the reports: arbitrary text, dangling causes and events of unknown nodes.
+ */
 
 const NASTY = [
   '',

@@ -1,6 +1,6 @@
 import type { XmlElement } from './xml.ts'
 
-/** What the schema of Jenkins' xUnit plugin (junit-10.xsd) knows of the elements that a report may have. */
+/** The elements and attributes allowed by the schema of Jenkins' xUnit plugin (junit-10.xsd). */
 const ELEMENTS: Readonly<
   Record<string, { readonly required: readonly string[]; readonly optional: readonly string[]; readonly in: string }>
 > = {
@@ -12,7 +12,7 @@ const ELEMENTS: Readonly<
   skipped: { in: 'testcase', required: [], optional: ['type', 'message'] },
 }
 
-/** Where a document breaks the schema, in words. */
+/** Returns a message for each schema violation in a document. */
 export function schemaFindings({ name, attributes, children }: XmlElement, parent = ''): readonly string[] {
   const rule = ELEMENTS[name]
   if (rule === undefined || rule.in !== parent) return [`${name} may not stand in ${parent || 'the document'}`]

@@ -6,8 +6,8 @@ import type { Trace } from '../../../sim/events/trace.ts'
 import { TraceBuilder } from './trace-builder.ts'
 
 /**
- * A leader that answers reads from its own state, cut off with one client: the others elect a new leader and take a
- * write, and the old one, unaware, serves the value from before.
+ * A hand-written stale read. A leader that serves reads from local state is partitioned together with one client. The
+ * other nodes elect a new leader and accept a write, and the old leader then returns the old value.
  */
 const partition: Fault = {
   id: 17,

@@ -39,7 +39,7 @@ export const undecided: SweepSummary = {
   unknown: 3,
 }
 
-/** Sweeps with any text in any place. */
+/** Sweep summaries with arbitrary text in their string fields. */
 export const hostileSweeps: fc.Arbitrary<SweepSummary> = fc
   .record({
     found: fc.array(stories, { maxLength: 4 }),

@@ -2,7 +2,7 @@ import type { TraceEvent, TraceKind, TraceNote } from '../../../sim/events/trace
 
 type Extra = Partial<Omit<TraceEvent, 'number' | 'atUs' | 'kind' | 'notes'>> & { readonly notes?: readonly TraceNote[] }
 
-/** Writes a trace by hand: events are numbered as they come, times are in milliseconds. */
+/** Builds a trace by hand. Events are numbered in the order they are added, and times are in milliseconds. */
 export class TraceBuilder {
   readonly events: TraceEvent[] = []
 

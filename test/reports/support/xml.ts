@@ -7,7 +7,7 @@ export interface XmlElement {
 
 const TOKEN = /<\?xml [^?]*\?>|<(\/?)([\w-]+)((?: [\w-]+="[^"<]*")*)(\/?)>|([^<]+)/gy
 
-/** A parser for the XML that reports write and nothing else; throws on anything that is not well-formed. */
+/** Parses the subset of XML that reports use. Throws if the input is not well-formed. */
 export function parseXml(source: string): XmlElement {
   const root: XmlElement = { name: '', attributes: {}, children: [], text: '' }
   const open = [root]

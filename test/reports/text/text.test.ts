@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { clipNames } from '../../../reports/text/text.ts'
 
-test('names that begin alike show the part that differs where they are cut', () => {
+test('truncated names with a common prefix keep the part that differs', () => {
   expect(clipNames(['broker-0.kafka.local', 'broker-1.kafka.local', 'n1'], 7, '…')).toEqual([
     '…0.kaf…',
     '…1.kaf…',

@@ -10,7 +10,7 @@ import type { Fault, FaultKind } from '../../../sim/faults/faults.ts'
 const lasting = { atMs: 0, forMs: 300 }
 const message = { from: 'n1', to: 'n3', type: 'AppendEntries', identity: 7, occurrence: 1 }
 
-const SENTENCES: {
+const DESCRIPTIONS: {
   readonly [Kind in FaultKind]: readonly [Omit<Extract<Fault, { kind: Kind }>, 'id' | 'kind'>, string]
 } = {
   loss: [{ ...lasting, probability: 0.2, from: ['n1'] }, '20 % of messages lost n1 -> all for 300 ms'],
@@ -107,30 +107,30 @@ const SENTENCES: {
   'corrupted-message': [{ atMs: 0, message: { ...message, occurrence: 0 } }, 'AppendEntries n1 -> n3 corrupted'],
 }
 
-describe('the words for a fault', () => {
-  test.each(Object.entries(SENTENCES))('%s', (kind, [fields, sentence]) => {
-    expect(faultWords({ id: 1, kind, ...fields } as Fault)).toBe(sentence)
+describe('fault descriptions', () => {
+  test.each(Object.entries(DESCRIPTIONS))('%s', (kind, [fields, description]) => {
+    expect(faultWords({ id: 1, kind, ...fields } as Fault)).toBe(description)
   })
 
-  test('exist for every kind of the catalogue', () => {
-    expect(FAULT_KINDS.filter((kind) => !(kind in SENTENCES))).toEqual([])
+  test('exist for every fault kind', () => {
+    expect(FAULT_KINDS.filter((kind) => !(kind in DESCRIPTIONS))).toEqual([])
   })
 
-  test('say how a process wakes, where it is not in order', () => {
+  test('mention when a paused process handles messages before timers on resuming', () => {
     expect(faultWords({ id: 1, kind: 'pause', node: 'n3', atMs: 0, forMs: 300, timersLast: true })).toBe(
       'pause of n3 for 300 ms, then messages before timers',
     )
   })
 
-  test('say where the calm does not heal it', () => {
+  test('mention when a fault is permanent', () => {
     expect(faultWords({ id: 1, kind: 'pause', node: 'n3', atMs: 0, forMs: 300, forGood: true })).toBe(
       'pause of n3, permanently',
     )
   })
 })
 
-describe('numbers', () => {
-  test('are grouped, short where there is little room, and never long fractions', () => {
+describe('number formatting', () => {
+  test('groups digits, abbreviates large counts, rounds fractions and pluralizes', () => {
     expect([0, 999, 12_044, 1e9].map(count)).toEqual(['0', '999', '12,044', '1,000,000,000'])
     expect([99_999, 100_000, 1_234_567, 50_000_000, 2e9].map(shortCount)).toEqual([
       '99,999',
@@ -148,7 +148,7 @@ describe('numbers', () => {
     ])
   })
 
-  test('of time have the unit that fits', () => {
+  test('picks a suitable unit for durations', () => {
     expect([0, 0.5, 210, 2310, 119_999, 270_000, 10_000_000, 1e9].map(duration)).toEqual([
       '0 ms',
       '0.5 ms',
@@ -162,13 +162,13 @@ describe('numbers', () => {
     expect([2310, Infinity].map(moment)).toEqual(['2.310', 'never'])
   })
 
-  test('that are seeds say that they are hexadecimal', () => {
+  test('prints seeds in hexadecimal with a 0x prefix', () => {
     expect([0x5eed1f, 10, Number.MAX_SAFE_INTEGER].map(seedText)).toEqual(['0x5eed1f', '0xa', '0x1fffffffffffff'])
   })
 })
 
-describe('data', () => {
-  test('is short, whatever it is', () => {
+describe('data formatting', () => {
+  test('abbreviates long, deeply nested and binary values', () => {
     expect(dataWords({ term: 3, log: [1, 'a b'], at: new Map([['k', new Set([1])]]), bytes: new Uint8Array(3) })).toBe(
       '{term: 3, log: [1, "a b"], at: {k => {1}}, bytes: <3 bytes>}',
     )
@@ -176,7 +176,7 @@ describe('data', () => {
     expect(dataWords([[[['deep']]]])).toBe('[[[..]]]')
   })
 
-  test('that was asked and answered reads like a call', () => {
+  test('prints the input and outcome of an operation like a call', () => {
     expect(inputWords({ action: 'set', key: 'x', value: 1 })).toBe('set x=1')
     expect(inputWords({ f: 'cas', key: 'x', from: 1, to: 2 })).toBe('cas x from=1 to=2')
     expect(inputWords(['anything'])).toBe('[anything]')
@@ -188,14 +188,14 @@ describe('data', () => {
   })
 })
 
-test('a timer reads like a call where it is a record, and as it is where it is a name', () => {
+test('an object timer is printed like a call, and a string timer unchanged', () => {
   expect(timerWords('{"id":7,"type":"request timeout"}')).toBe('request timeout id=7')
   expect(timerWords('election')).toBe('election')
   expect(timerWords('{"not a record')).toBe('{"not a record')
 })
 
 describe('roles', () => {
-  test('are read from notes that say what a node became or is', () => {
+  test('are parsed from "became ..." notes and from notes with a role field', () => {
     expect(roleOf({ event: 'became leader', detail: { term: 3 } })).toEqual({ name: 'leader', term: 3 })
     expect(roleOf({ event: 'elected', detail: { role: 'primary', view: 7 } })).toEqual({ name: 'primary', term: 7 })
     expect(roleOf({ event: 'committed', detail: { index: 3 } })).toBeUndefined()
@@ -204,14 +204,14 @@ describe('roles', () => {
 })
 
 describe('text', () => {
-  test('cannot move the cursor, change colours or turn the line round', () => {
+  test('has control, bidirectional and wide characters escaped', () => {
     expect(safe('a\u001b[2J\u202eb\n\u00ad🐦é', { colour: 0, unicode: true })).toBe(
       'a\\x1b[2J\\u{202e}b\\n\\xad\\u{1f426}é',
     )
     expect(safe('é', { colour: 0, unicode: false })).toBe('\\xe9')
   })
 
-  test('is broken at spaces, or anywhere where there are none', () => {
+  test('is wrapped at spaces, or mid-word if it has none', () => {
     expect(wrap('one two three', 8, 2)).toEqual(['one two', '  three'])
     expect(wrap('x'.repeat(10), 4)).toEqual(['xxxx', 'xxxx', 'xx'])
     expect(wrap('', 4)).toEqual([''])

@@ -10,7 +10,7 @@ import { TraceBuilder } from '../support/trace-builder.ts'
 const at = (events: readonly TraceEvent[], number: number) => events[number - 1] as TraceEvent
 
 describe('the causal past', () => {
-  test('has what a node saw before and what was sent to it, and nothing else', () => {
+  test("contains only a node's earlier events and those that led to messages it received", () => {
     const build = new TraceBuilder()
     const startA = build.start(0, 'a')
     const startB = build.start(0, 'b')
@@ -25,7 +25,7 @@ describe('the causal past', () => {
     expect(past.get(timer)).toBeLessThan(past.get(unrelated) as number)
   })
 
-  test('does not take a lost message for something its receiver saw', () => {
+  test('excludes the sender of a lost message', () => {
     const build = new TraceBuilder()
     const sent = build.timer(1, 'a', 'tick')
     build.drop(1, 'a', 'b', 'Hello', sent, 1, 'partition')
@@ -34,7 +34,7 @@ describe('the causal past', () => {
     expect([...past.keys()]).toEqual([after])
   })
 
-  test('follows causes one by one, and ends where a damaged trace has a circle', () => {
+  test('terminates when a corrupt trace has a cycle of causes', () => {
     const events: TraceEvent[] = [1, 2].map((number) => ({
       number,
       atUs: number,
@@ -51,27 +51,27 @@ describe('the causal past', () => {
 })
 
 describe('the slice', () => {
-  test('puts clients first and shows each of them that has a part', () => {
+  test('lists the clients involved before the servers', () => {
     expect(sliceOf(staleTrace, staleViolation).nodes).toEqual(['c1', 'c2', 'n1', 'n2', 'n3'])
   })
 
-  test('draws the reply that ended an operation and its end as one row', () => {
+  test('merges a reply and the operation it completes into one row', () => {
     const rows = sliceOf(staleTrace, staleViolation).rows.map((row) => row.events.map((event) => event.kind).join('+'))
     expect(rows.at(-1)).toBe('deliver+return')
     expect(rows.filter((row) => row === 'timer+invoke')).toHaveLength(1)
   })
 
-  test('counts losses of one kind instead of showing each', () => {
+  test('folds similar message losses into one row with a count', () => {
     const losses = sliceOf(staleTrace, staleViolation).rows.filter((row) => row.events[0]?.kind === 'drop')
     expect(losses.map((row) => row.alike)).toEqual([20, 20, 1, 1])
   })
 
-  test('shows the operations and the fault even where there is room for six rows', () => {
+  test('keeps the operations and the fault when limited to six rows', () => {
     const shown = sliceOf(staleTrace, staleViolation, 6).rows.flatMap((row) => row.events.map((event) => event.kind))
     expect(shown.sort()).toEqual(['deliver', 'fault', 'invoke', 'invoke', 'return', 'return'])
   })
 
-  test('has nothing of what came after the violation', () => {
+  test('excludes events after the violation', () => {
     const events = [...staleTrace.events]
     const last = events.length
     events.push({ number: last + 1, atUs: 9e6, kind: 'calm', label: 'calm', cause: 0, notes: [] })
@@ -79,7 +79,7 @@ describe('the slice', () => {
     expect(Math.max(...rows.flatMap((row) => row.events.map((event) => event.number)))).toBe(last)
   })
 
-  test('ends with the story where the whole run was judged, and shows all that clients did where it is little', () => {
+  test('ends at the last relevant event for an end-of-run violation, and shows all operations if there are few', () => {
     const build = new TraceBuilder()
     const put = build.timer(1, 'c1', 'ask')
     build.invoke(1, 'c1', 1, { action: 'put' }, put)
@@ -96,11 +96,11 @@ describe('the slice', () => {
     expect([shown.at(-1)!.number, rows.findIndex(({ violated }) => violated)]).toEqual([crash, rows.length - 1])
   })
 
-  test('of nothing is nothing', () => {
+  test('is empty for an empty trace', () => {
     expect(sliceOf({ nodes: [], events: [] }, staleViolation)).toEqual({ rows: [], nodes: [], totalEvents: 0 })
   })
 
-  test('never has more than 40 rows, in order, and is the same each time', () => {
+  test('is deterministic, ordered and at most 40 rows long', () => {
     fc.assert(
       fc.property(stories, ({ result, violation }) => {
         const trace = result?.trace ?? staleTrace
@@ -113,8 +113,8 @@ describe('the slice', () => {
     )
   })
 
-  test('of 20,000 events looks at each a bounded number of times', () => {
-    let looks = 0
+  test('reads a trace of 20,000 events a bounded number of times per event', () => {
+    let reads = 0
     const build = new TraceBuilder()
     for (let number = 1; number <= 20_000; number++) {
       build.deliver(
@@ -130,7 +130,7 @@ describe('the slice', () => {
       (event) =>
         new Proxy(event, {
           get: (target, key) => {
-            looks++
+            reads++
             return Reflect.get(target, key)
           },
         }),
@@ -140,6 +140,6 @@ describe('the slice', () => {
       { ...staleViolation, operations: [], atEvent: 20_000, nodes: ['n1', 'n2'] },
     )
     expect(slice.rows.length).toBeGreaterThan(10)
-    expect(looks).toBeLessThan(20_000 * 100)
+    expect(reads).toBeLessThan(20_000 * 100)
   })
 })

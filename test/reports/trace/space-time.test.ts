@@ -14,7 +14,7 @@ function diagram(build: TraceBuilder, nodes: readonly string[], found: Violation
 }
 
 describe('the space-time diagram', () => {
-  test('draws lines, arrows and walls where the terminal has them', () => {
+  test('draws lifelines, arrows and partitions with Unicode characters when available', () => {
     const lines = spaceTimeDiagram(staleTrace, sliceOf(staleTrace, staleViolation), staleViolation, {
       colour: 0,
       unicode: true,
@@ -47,7 +47,7 @@ describe('the space-time diagram', () => {
     ])
   })
 
-  test('gives columns to the busiest nodes where there are too many, and names a sender without one', () => {
+  test('gives columns to the busiest nodes if there are too many, and names a sender that has no column', () => {
     const build = new TraceBuilder()
     const nodes = Array.from({ length: 12 }, (_, index) => `node${index}`)
     let cause = build.invoke(0, 'node0', 1, { action: 'get', key: 'x' })

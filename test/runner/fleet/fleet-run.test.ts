@@ -32,7 +32,7 @@ async function fleetRun(): Promise<{ readonly fleet: FleetRun; readonly link: Li
   return { fleet, link: opened }
 }
 
-/** A worker of the test's own: it gives back what it is told to. */
+/** Starts a fake worker that responds to each job with the result of `answer`. */
 function work(
   { redis, bullmq }: Link,
   id: string,
@@ -61,7 +61,7 @@ function sweepOver(fleet: FleetRun): Promise<SweepPart> {
 }
 
 describe.skipIf(!hasRedis)('a run on a fleet', () => {
-  test('counts a chunk once that is reported twice', async () => {
+  test('counts a chunk once even if it is reported twice', async () => {
     const { fleet, link: opened } = await fleetRun()
     work(opened, fleet.id, async (part, jobId) => {
       const returnvalue = writeResult('sweep', part)
@@ -72,21 +72,21 @@ describe.skipIf(!hasRedis)('a run on a fleet', () => {
     expect(await sweepOver(fleet)).toEqual(sweepSeeds(raftKv, request, 1, RUNS))
   })
 
-  test('refuses what is no result of a chunk', async () => {
+  test('rejects a malformed chunk result', async () => {
     const { fleet, link: opened } = await fleetRun()
     work(opened, fleet.id, (part) => Promise.resolve(JSON.stringify({ ...part, traceHash: 'none' })))
     await expect(sweepOver(fleet)).rejects.toThrow('a result that this version of Petrel does not support: traceHash')
   })
 
-  test('fails with the reason where a chunk fails', async () => {
+  test("fails with the worker's error when a chunk fails", async () => {
     const { fleet, link: opened } = await fleetRun()
     work(opened, fleet.id, () => Promise.reject(new Error('the machine threw')))
     await expect(sweepOver(fleet)).rejects.toThrow('a worker of the fleet failed: the machine threw')
   })
 
-  test('says so in words of its own where worker after worker is lost with a chunk', async () => {
+  test('explains the failure when a chunk repeatedly loses its worker', async () => {
     const { fleet, link: opened } = await fleetRun()
-    // It takes a chunk and never renews its hold, as one that died; after the first loss the queue gives up.
+    // Acts like a crashed worker: it takes a chunk and never renews the lock. The queue gives up after the first stall.
     const dying = new opened.bullmq.Worker(queueName(fleet.id), () => new Promise(() => undefined), {
       connection: opened.redis,
       prefix: 'petrel',
@@ -101,7 +101,7 @@ describe.skipIf(!hasRedis)('a run on a fleet', () => {
     await expect(sweepOver(fleet)).rejects.toThrow('workers in a row were lost on the same chunk of runs')
   })
 
-  test('finds its work again in a Redis that lost everything', async () => {
+  test('requeues its work after Redis loses all data', async () => {
     const { fleet, link: opened } = await fleetRun()
     const part = sweepOver(fleet)
     for (const key of await keysOf(opened.redis, fleet.id)) await opened.redis.del(key)
@@ -109,7 +109,7 @@ describe.skipIf(!hasRedis)('a run on a fleet', () => {
     expect(await part).toEqual(sweepSeeds(raftKv, request, 1, RUNS))
   })
 
-  test('leaves nothing when it ends', async () => {
+  test('removes its Redis keys when it ends', async () => {
     const { fleet, link: opened } = await fleetRun()
     const dropped = fleet.openRunner(1)
     void dropped.run({ kind: 'sweep', scenario: raftKv.name, order: request, input: { firstSeed: 1, count: 1 } })
@@ -122,11 +122,11 @@ describe.skipIf(!hasRedis)('a run on a fleet', () => {
 })
 
 describe.skipIf(!hasRedis)('a worker of a fleet', () => {
-  test('lets the list of chunks under way expire, which it makes after the run was killed', async () => {
+  test('sets an expiry on the list of active chunks that it creates after the run was killed', async () => {
     const opened = await link()
     const { redis, bullmq } = opened
     const id = randomBytes(6).toString('hex')
-    // Under a name that the workers of other tests don't know.
+    // A unique name keeps the workers of other tests from taking this run.
     const scenario = { ...raftKv, name: `only-${id}` }
     const own: Catalogue = { ...catalogue, scenarios: [scenario] }
     const scenarios = [{ scenario: scenario.name, code: codeOf(own, scenario) }]
@@ -153,7 +153,7 @@ describe.skipIf(!hasRedis)('a worker of a fleet', () => {
   })
 })
 
-describe.skipIf(!hasRedis)('the board of runs', () => {
+describe.skipIf(!hasRedis)('the registry of runs', () => {
   const notice: Notice = {
     schema: 1,
     id: '0ddc0de0ddc0',
@@ -161,7 +161,7 @@ describe.skipIf(!hasRedis)('the board of runs', () => {
     scenarios: [{ scenario: 'a', code: 'b' }],
   }
 
-  test('shows a run as long as its lease lasts, and then takes all that is left of it away', async () => {
+  test('lists a run until its lease expires, and then deletes its keys', async () => {
     const opened = await link()
     const { redis, bullmq } = opened
     await announce(opened, notice)
@@ -175,26 +175,26 @@ describe.skipIf(!hasRedis)('the board of runs', () => {
     expect(await keysOf(redis, notice.id)).toEqual([])
   })
 
-  test('lets several remove a run at the same time, as its workers do when it ends', async () => {
+  test('allows concurrent removal of a run, as by its workers when it ends', async () => {
     const opened = await link()
     const { redis, bullmq } = opened
     await announce(opened, notice)
     const queue = new bullmq.Queue(queueName(notice.id), { connection: redis, prefix: 'petrel' })
     await queue.add('task', 'work')
     await queue.close()
-    // On one connection they keep step: both pause the queue before the first takes it away.
+    // Sharing a connection keeps the calls in lockstep: both pause the queue before either deletes it.
     await Promise.all([remove(opened, notice.id), remove(opened, notice.id)])
     expect(await keysOf(redis, notice.id)).toEqual([])
   })
 
-  test('expires where nobody looks at it any more', async () => {
+  test('has an expiry in Redis', async () => {
     const opened = await link()
     onTestFinished(() => remove(opened, notice.id))
     await announce(opened, notice)
     expect(await opened.redis.pttl('petrel:runs')).toBeGreaterThan(0)
   })
 
-  test('passes over what is no notice', async () => {
+  test('skips malformed run announcements', async () => {
     const opened = await link()
     onTestFinished(async () => {
       await opened.redis.del(`petrel:lease:${notice.id}`)

@@ -17,7 +17,7 @@ function worker(folder: string, url = REDIS_URL): Running {
   return start(folder, ['fleet', 'work', '--redis', url, '--jobs', '1'])
 }
 
-/** What the run left in Redis goes, also where the test fails. */
+/** Returns the id of a run, and deletes its Redis keys when the test ends, even on failure. */
 async function idOf(run: Running): Promise<string> {
   const [, id = ''] = await run.said(RUN_OPENED)
   const client = redisClient()
@@ -29,7 +29,7 @@ async function idOf(run: Running): Promise<string> {
   return id
 }
 
-/** The document of a run, without what the clock says. */
+/** The JSON output of a run, without the wall time. */
 async function documentOf(run: Running): Promise<object> {
   const { stdout, stderr } = await run.ended
   if (stdout === '') throw new Error(stderr)
@@ -37,7 +37,7 @@ async function documentOf(run: Running): Promise<object> {
   return document
 }
 
-/** What happens in a run's queue. */
+/** Opens the queue of a run and subscribes to its events. */
 function eventsOf(id: string): { readonly events: QueueEvents; readonly queue: Queue } {
   const options = { connection: redisClient(), prefix: 'petrel' }
   const events = new QueueEvents(`run-${id}`, { ...options, lastEventId: '0' })
@@ -49,7 +49,7 @@ function eventsOf(id: string): { readonly events: QueueEvents; readonly queue: Q
   return { events, queue }
 }
 
-/** Stops a worker for good while it has a chunk under way, and says which one. */
+/** Kills a worker while it is processing a chunk, and returns the job id. */
 async function killAtWork(victim: Running, id: string): Promise<string> {
   const { events, queue } = eventsOf(id)
   const own = async (): Promise<Job | undefined> =>
@@ -60,7 +60,7 @@ async function killAtWork(victim: Running, id: string): Promise<string> {
       if (looking) return
       looking = true
       victim.signal('SIGSTOP')
-      // Asked twice: what it had sent by the time it stopped has been heard by the second answer.
+      // Query twice: by the second reply, Redis has processed everything the worker sent before it was stopped.
       const found = (await own()) === undefined ? undefined : await own()
       if (found === undefined) victim.signal('SIGCONT')
       else {
@@ -78,7 +78,7 @@ async function killAtWork(victim: Running, id: string): Promise<string> {
 describe.skipIf(!hasRedis)('a fleet', { timeout: 180_000 }, () => {
   const SWEEP = 'raft-kv --bug R14 --runs 300 --operations 60 --duration 3s --no-shrink --json'.split(' ')
 
-  test('of three workers, one of which is killed in the middle, gives what one process gives', async () => {
+  test('gives the same result as a single process when one of three workers is killed mid-run', async () => {
     const folder = temporaryFolder()
     const workers = [worker(folder), worker(folder), worker(folder)]
     const run = start(folder, ['fleet', 'run', ...SWEEP, '--redis', REDIS_URL, '--chunk', '10', '--lost-after', '1s'])
@@ -97,7 +97,7 @@ describe.skipIf(!hasRedis)('a fleet', { timeout: 180_000 }, () => {
     expect(await keysOf(redisClient(), id)).toEqual([])
   })
 
-  test('takes work only for the code that the worker has, and says which it lacks', async () => {
+  test('gives work only to workers with matching code, and the others report the mismatch', async () => {
     const [folder, other] = [freshProject(), freshProject()]
     editMachine(other, 'const recovered =', 'void 0\n      const recovered =')
     const run = start(folder, ['fleet', 'run', '--runs', '40', '--redis', REDIS_URL, '--json'])
@@ -113,7 +113,7 @@ describe.skipIf(!hasRedis)('a fleet', { timeout: 180_000 }, () => {
     expect(await keysOf(redisClient(), id)).toEqual([])
   })
 
-  test('verifies, shrinks, learns, and ends with the first failure, as one process does', async () => {
+  test('matches a single process when verifying, shrinking, using the guided strategy and stopping at a failure', async () => {
     const folder = freshProject()
     worker(folder)
     for (const options of [
@@ -127,7 +127,7 @@ describe.skipIf(!hasRedis)('a fleet', { timeout: 180_000 }, () => {
     }
   })
 
-  test('leaves nothing behind when it is interrupted', async () => {
+  test('removes its Redis keys when interrupted', async () => {
     const run = start(temporaryFolder(), ['fleet', 'run', 'raft-kv', '--runs', '100000', '--redis', REDIS_URL])
     const id = await idOf(run)
     expect(await keysOf(redisClient(), id)).not.toEqual([])
@@ -138,7 +138,7 @@ describe.skipIf(!hasRedis)('a fleet', { timeout: 180_000 }, () => {
     expect(await keysOf(redisClient(), id)).toEqual([])
   })
 
-  test('goes on when a lost Redis comes back', async () => {
+  test('continues after reconnecting to Redis', async () => {
     const folder = freshProject()
     const proxy = await redisProxy()
     const run = start(folder, [
@@ -162,7 +162,7 @@ describe.skipIf(!hasRedis)('a fleet', { timeout: 180_000 }, () => {
     expect(await documentOf(run)).toEqual(await documentOf(start(folder, ['run', '--runs', '200', '--json'])))
   })
 
-  test('puts chunks back that Redis has lost from its list of what waits, as one does that is short of memory', async () => {
+  test('requeues chunks after Redis loses the wait list, as in an eviction', async () => {
     const folder = freshProject()
     const options = ['--runs', '40', '--chunk', '10', '--lost-after', '1s', '--redis', REDIS_URL, '--json']
     const run = start(folder, ['fleet', 'run', ...options])
@@ -176,10 +176,10 @@ describe.skipIf(!hasRedis)('a fleet', { timeout: 180_000 }, () => {
   })
 
   test.each([
-    ['stays lost', 'cut', 'disconnected and did not reconnect within'],
-    ['says nothing more', 'halt', 'has not responded for'],
+    ['stays disconnected', 'cut', 'disconnected and did not reconnect within'],
+    ['stops responding', 'halt', 'has not responded for'],
   ] as const)(
-    'gives up a Redis that %s, with a sentence and exit 69, in the run and in the worker',
+    'exits 69 with an error message in both the run and the worker when Redis %s',
     async (_how, end, words) => {
       const folder = freshProject()
       const proxy = await redisProxy()
@@ -193,7 +193,7 @@ describe.skipIf(!hasRedis)('a fleet', { timeout: 180_000 }, () => {
         expect(stderr).toMatch(new RegExp(`petrel: Redis at redis://127\\.0\\.0\\.1:\\d+ ${words} 2 s\\.\n$`))
         expect({ status, stdout }).toEqual({ status: 69, stdout: '' })
       }
-      // It could not clean up; whoever looks next after its lease has run out does.
+      // The run could not clean up. The next worker to check after its lease expires does so instead.
       const client = redisClient()
       await client.del(`petrel:lease:${id}`)
       const next = worker(folder)
@@ -205,19 +205,19 @@ describe.skipIf(!hasRedis)('a fleet', { timeout: 180_000 }, () => {
   )
 })
 
-describe('a fleet whose Redis is not to be had says so', () => {
+describe('a fleet reports that Redis is unavailable', () => {
   const ended = (args: readonly string[], environment: NodeJS.ProcessEnv = {}): Promise<Ended> =>
     start(temporaryFolder(), ['fleet', ...args], environment).ended
 
   test.each([
     [
-      'where none is named',
+      'when no address is given',
       [],
       /No Redis address was given\. Use --redis redis:\/\/127\.0\.0\.1:6379 or set PETREL_REDIS_URL/,
     ],
-    ['where the address is none', ['--redis', 'localhost:6379'], /--redis is not a valid Redis URL/],
-    ['where the address is of something else', ['--redis', 'http://secret@a'], /--redis is not a valid Redis URL/],
-    ['where the database is no number', ['--redis', 'redis://a/b'], /--redis is not a valid Redis URL/],
+    ['when the address is not a URL', ['--redis', 'localhost:6379'], /--redis is not a valid Redis URL/],
+    ['when the URL has another scheme', ['--redis', 'http://secret@a'], /--redis is not a valid Redis URL/],
+    ['when the database is not a number', ['--redis', 'redis://a/b'], /--redis is not a valid Redis URL/],
   ])('%s, with exit 64', async (_where, options, sentence) => {
     const { status, stdout, stderr } = await ended(['run', ...options])
     expect(stderr).toMatch(sentence)
@@ -227,13 +227,13 @@ describe('a fleet whose Redis is not to be had says so', () => {
 
   test.each([
     [
-      'refuses the password',
+      'rejects the password',
       '-WRONGPASS invalid username-password pair or user is disabled.\r\n',
       /denied access \(WRONGPASS/,
     ],
     ['asks for a password', '-NOAUTH Authentication required.\r\n', /denied access \(NOAUTH Authentication required/],
-    ['is no Redis', 'HTTP/1.1 400 Bad Request\r\n\r\n', /can't be reached \(Unknown RESP type/],
-  ])('where it %s, with exit 69 and without the password', async (_what, line, sentence) => {
+    ['is not Redis', 'HTTP/1.1 400 Bad Request\r\n\r\n', /can't be reached \(Unknown RESP type/],
+  ])('when the server %s, with exit 69 and without printing the password', async (_what, line, sentence) => {
     const port = await answeringServer(line)
     const url = `redis://petrel:secret@127.0.0.1:${port}`
     for (const command of ['run', 'work']) {
@@ -245,7 +245,7 @@ describe('a fleet whose Redis is not to be had says so', () => {
     }
   })
 
-  test('where nothing listens, with exit 69', async () => {
+  test('when the connection is refused, with exit 69', async () => {
     const { status, stderr } = await ended(['work', '--redis', 'redis://127.0.0.1:1'])
     expect(stderr).toMatch(
       /Redis at redis:\/\/127\.0\.0\.1:1 can't be reached \(.*ECONNREFUSED.*\): check that it is running/,
@@ -253,7 +253,7 @@ describe('a fleet whose Redis is not to be had says so', () => {
     expect(status).toBe(69)
   })
 
-  test('where BullMQ is not installed, with exit 64; everything else works', async () => {
+  test('when BullMQ is not installed, with exit 64, while petrel run still works', async () => {
     const folder = temporaryFolder()
     const modules = join(folder, 'node_modules')
     mkdirSync(join(modules, 'petrel'), { recursive: true })
@@ -262,7 +262,7 @@ describe('a fleet whose Redis is not to be had says so', () => {
     for (const name of readdirSync(join(ROOT, 'node_modules')))
       if (!/^\.|^(?:petrel|bullmq|ioredis)$/.test(name))
         symlinkSync(join(ROOT, 'node_modules', name), join(modules, name))
-    // An empty folder, since where there is none Node looks in the folders above as well.
+    // Without this empty directory, Node would look for the package in parent directories.
     mkdirSync(join(modules, 'bullmq'))
     const command = join(modules, 'petrel', 'dist', 'cli.js')
     const without = (args: readonly string[]): Promise<Ended> => start(folder, args, {}, command).ended

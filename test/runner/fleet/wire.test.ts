@@ -12,22 +12,22 @@ const request: SweepRequest = {
 const part = sweepSeeds(raftKv, request, 1, 12)
 const [failure] = part.failures
 
-describe('what passes through a queue', () => {
+describe('queue payloads', () => {
   test.each<[string, Work]>([
     ['a chunk', { verify: false, task: task('sweep', { firstSeed: 1, count: 12 }) }],
     ['a chunk to be verified', { verify: true, task: task('print', { firstSeed: 1, count: 12 }) }],
     ['a failure to be shrunk', { verify: false, task: task('shrink', { failure: failure! }) }],
-  ])('%s comes out as it went in', (_what, work) => {
+  ])('%s round-trips', (_what, work) => {
     expect(readWork(writeWork(work))).toEqual(work)
   })
 
-  test('the result of a chunk comes out as it went in, with its fields in their order', () => {
+  test('a chunk result round-trips with its field order preserved', () => {
     const read = readResult(raftKv, 'sweep', writeResult('sweep', part))
     expect(read).toEqual(part)
     expect(JSON.stringify(read)).toBe(JSON.stringify(part))
   })
 
-  test('a shrunk failure comes out with its plan, faults that last for good and all, and the run it gives', () => {
+  test('a shrunk failure round-trips with its plan, including permanent faults, and its run result', () => {
     const shrunk = shrinkFailure(raftKv, planRun(raftKv, failure!.seed, request.settings), failure!.fingerprint)
     const forGood = { ...shrunk, plan: { ...shrunk.plan, faults: shrunk.plan.faults.map(lasting) } }
     const read = readResult(raftKv, 'shrink', writeResult('shrink', forGood))!
@@ -36,12 +36,12 @@ describe('what passes through a queue', () => {
     expect(read.result.traceHash).toBe(executeRun(raftKv, forGood.plan).traceHash)
   })
 
-  test('a failure that could not be shrunk comes out as none', () => {
+  test('the undefined result of an unsuccessful shrink round-trips', () => {
     expect(readResult(raftKv, 'shrink', writeResult('shrink', undefined))).toBeUndefined()
   })
 
   test.each([
-    ['is no text', { verify: false }, /not a string of at most/],
+    ['is not a string', { verify: false }, /not a string of at most/],
     ['is too long', 'x'.repeat(16 * 1024 * 1024 + 1), /not a string of at most 16777216 characters/],
     ['is not JSON', 'nonsense', /can't be read/],
     ['lacks a field', '{"verify":false}', /work that this version of Petrel does not support: task/],
@@ -50,13 +50,13 @@ describe('what passes through a queue', () => {
       written({ kind: 'format-disk' }),
       /work that this version of Petrel does not support: task\.kind/,
     ],
-    ['asks for too much', written({ input: { firstSeed: 1, count: 1e9 } }), /does not support: count/],
+    ['requests too many runs', written({ input: { firstSeed: 1, count: 1e9 } }), /does not support: count/],
     [
-      'can not be verified',
+      'cannot be verified',
       JSON.stringify({ verify: true, task: task('sweep', { firstSeed: 1, count: 1 }) }),
       /requests --verify/,
     ],
-  ])('work that %s is refused', (_what, text, sentence) => {
+  ])('work that %s is rejected', (_what, text, sentence) => {
     expect(() => readWork(text)).toThrow(sentence)
   })
 
@@ -65,14 +65,14 @@ describe('what passes through a queue', () => {
     ['runs', -1],
     ['okCounts', [1, 2]],
     ['failures', [{ ...failure, seeds: [] }]],
-  ])('a result whose %s is wrong is refused', (field, value) => {
+  ])('a result with an invalid %s is rejected', (field, value) => {
     const text = JSON.stringify({ ...part, [field]: value })
     expect(() => readResult(raftKv, 'sweep', text)).toThrow(
       new RegExp(`a result that this version of Petrel does not support: ${field}`),
     )
   })
 
-  test('what JSON would lose is refused, not lost', () => {
+  test('a value that JSON cannot represent is rejected instead of silently dropped', () => {
     const [seed] = part.failures.map((item) => item.seed)
     const plan = planRun(raftKv, seed!, request.settings)
     const strange = { id: 1, client: 0, atMs: 1, input: new Map([['a', 1]]) }

@@ -11,7 +11,7 @@ function freshPath(): string {
   return join(temporaryFolder(), 'state.jsonl')
 }
 
-test('what was kept is there again, of each trial what was said last', () => {
+test('reopening restores the latest saved progress of each trial', () => {
   const path = freshPath()
   const { file, kept } = StateFile.open(path, HEAD)
   expect(kept).toEqual(new Map())
@@ -26,7 +26,7 @@ test('what was kept is there again, of each trial what was said last', () => {
   )
 })
 
-test('a line that was cut off in the middle counts as never written, and the next one stands by itself', () => {
+test('a truncated last line is ignored and does not corrupt the next one', () => {
   const path = freshPath()
   const { file } = StateFile.open(path, HEAD)
   file.keep('a/1', { runs: 8, unknown: 0 })
@@ -39,16 +39,16 @@ test('a line that was cut off in the middle counts as never written, and the nex
 })
 
 test.each([
-  ['other code', { ...HEAD, code: 'fff0000' }, /measured with a different version of the code/],
+  ['different code', { ...HEAD, code: 'fff0000' }, /measured with a different version of the code/],
   ['another first seed', { ...HEAD, firstSeed: 2 }, /measured with another --seed/],
   ['another oracle', { ...HEAD, keepGoing: false }, /measured with another --oracle/],
-])('figures of %s are not mixed with these', (_what, head, sentence) => {
+])('rejects a state file measured with %s', (_what, head, sentence) => {
   const path = freshPath()
   StateFile.open(path, HEAD)
   expect(() => StateFile.open(path, head)).toThrow(sentence)
 })
 
-test('a file of something else is refused and left as it is', () => {
+test('an unrelated file is rejected and left unchanged', () => {
   const path = freshPath()
   for (const text of ['my notes', 'my notes\n', '{}\n{}\n']) {
     writeFileSync(path, text)
@@ -58,7 +58,7 @@ test('a file of something else is refused and left as it is', () => {
   expect(() => StateFile.open(join(path, 'below'), HEAD)).toThrow(/Use a writable file/)
 })
 
-test('a damaged line is named', () => {
+test('reports the number of a corrupt line', () => {
   const path = freshPath()
   const { file } = StateFile.open(path, HEAD)
   file.keep('a/1', { runs: 8, unknown: 0 })

@@ -6,12 +6,12 @@ import { execFileSync } from '../../support/child-process.ts'
 import { ROOT } from '../../support/compiler.ts'
 import { temporaryFolder, writeFiles } from '../../support/temp-folder.ts'
 
-test('is 7 hex digits, the same at every call', () => {
+test('the code hash is 7 hex digits and stable across calls', () => {
   expect(codeHash()).toMatch(/^[0-9a-f]{7}$/)
   expect(codeHash()).toBe(codeHash())
 })
 
-test('changes with the user’s files, and only with their contents', () => {
+test('the code hash depends on the contents of user files, but not on their order or line endings', () => {
   const folder = temporaryFolder({ 'a.ts': 'one\ntwo\n', 'b.ts': 'three' })
   const files = [join(folder, 'a.ts'), join(folder, 'b.ts')]
   const before = codeHash(files)

@@ -27,19 +27,19 @@ const CONFIG = `
 const PROJECT = { 'petrel.config.ts': CONFIG, 'scenarios/counter.ts': SCENARIO }
 
 describe('findConfig', () => {
-  test('looks in the folder and in those above it', () => {
+  test('searches the directory and its ancestors', () => {
     const folder = temporaryFolder(PROJECT)
     mkdirSync(join(folder, 'a', 'b'), { recursive: true })
     expect(findConfig(join(folder, 'a', 'b'))).toBe(join(folder, 'petrel.config.ts'))
   })
 
-  test('prefers the nearest, and TypeScript where a folder has both', () => {
+  test('prefers the nearest config, and TypeScript over JavaScript in the same directory', () => {
     const folder = temporaryFolder({ ...PROJECT, 'a/petrel.config.mjs': '', 'petrel.config.js': '' })
     expect(findConfig(join(folder, 'a'))).toBe(join(folder, 'a', 'petrel.config.mjs'))
     expect(findConfig(folder)).toBe(join(folder, 'petrel.config.ts'))
   })
 
-  test('finds nothing where there is none', () => {
+  test('returns undefined if there is no config', () => {
     expect(findConfig(temporaryFolder())).toBeUndefined()
   })
 })
@@ -52,13 +52,13 @@ describe('loadUserCode', () => {
     expect(loaded.files).toEqual([join(folder, 'petrel.config.ts'), join(folder, 'scenarios', 'counter.ts')])
   })
 
-  test('takes a file whose default export is one scenario', async () => {
+  test('accepts a file whose default export is a single scenario', async () => {
     const folder = temporaryFolder({ 'one.ts': `${SCENARIO}\nexport default counter` })
     const { config } = await loadUserCode(join(folder, 'one.ts'))
     expect(config.scenarios.map(({ name }) => name)).toEqual(['counter'])
   })
 
-  test('gives the user the very classes that Petrel itself uses', async () => {
+  test('resolves imports of petrel to the same classes that Petrel itself uses', async () => {
     const folder = temporaryFolder({
       'one.ts': `import { DiskError } from 'petrel'\n${SCENARIO}\nexport default { ...counter, kind: DiskError }`,
     })
@@ -66,7 +66,7 @@ describe('loadUserCode', () => {
     expect((config.scenarios[0] as unknown as { kind: unknown }).kind).toBe(DiskError)
   })
 
-  test.each(['petrel.config.js', 'petrel.config.mjs'])('loads %s of a project of ES modules', async (name) => {
+  test.each(['petrel.config.js', 'petrel.config.mjs'])('loads %s in an ES module project', async (name) => {
     const text = `import { name } from './name.mjs'\nexport default { scenarios: [{ ...${EMPTY}, name }] }`
     const folder = temporaryFolder({
       'package.json': '{ "type": "module" }',
@@ -93,7 +93,7 @@ describe('loadUserCode', () => {
   })
 })
 
-describe('user code that is wrong gets a sentence with the place', () => {
+describe('invalid user code produces an error message with its location', () => {
   const cases: readonly [what: string, files: Readonly<Record<string, string>>, sentence: string][] = [
     [
       'a syntax error',
@@ -101,7 +101,7 @@ describe('user code that is wrong gets a sentence with the place', () => {
       'DIR/one.ts failed to load: Unexpected token, at DIR/one.ts:2:25.',
     ],
     [
-      'a throw, in a file that it imports',
+      'an exception in an imported file',
       { 'one.ts': "import './two.ts'", 'two.ts': "\n\nthrow new Error('too wet')" },
       'DIR/one.ts failed to load: too wet, at DIR/two.ts:3:7.',
     ],
@@ -111,23 +111,23 @@ describe('user code that is wrong gets a sentence with the place', () => {
       'DIR/one.ts failed to load: Unexpected token, at DIR/two.mjs:2:10.',
     ],
     [
-      'a file that is not there',
+      'a missing file',
       { 'one.ts': "import 'node:fs'\nimport { a } from './nope.ts'\nexport default a" },
       "DIR/one.ts failed to load: Cannot find module './nope.ts', at DIR/one.ts:2.",
     ],
     [
-      'a package that is not there',
+      'a missing package',
       { 'one.ts': "\nimport a from 'petrel-of-nobody'\nexport default a" },
       "DIR/one.ts failed to load: Cannot find module 'petrel-of-nobody', at DIR/one.ts:2.",
     ],
-    ['a throw of something else', { 'one.ts': "throw 'up'" }, 'DIR/one.ts failed to load: up.'],
+    ['a thrown value that is not an Error', { 'one.ts': "throw 'up'" }, 'DIR/one.ts failed to load: up.'],
     [
       'no default export',
       { 'one.ts': 'export const a = 1' },
       'DIR/one.ts must have a configuration or a scenario as its default export, for example: export default defineConfig({ scenarios: [counter] })',
     ],
     [
-      'something else in the list',
+      'a list item that is not a scenario',
       { 'one.ts': `${SCENARIO}\nexport default { scenarios: [counter, 5] }` },
       'DIR/one.ts: item 2 of `scenarios` is not a scenario.',
     ],

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { recordedFrom } from '../../../runner/project/token-file.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 
-test('a report stands for its token also where that was too long for it, and is in a file beside it', () => {
+test('reads the token of a report from the separate token file that the report names', () => {
   const folder = temporaryFolder()
   const report = join(folder, 'failure.txt')
   writeFileSync(report, 'FAIL register\n  replay   npx petrel replay petrel-register-2.token   # code 16e5d15\n')

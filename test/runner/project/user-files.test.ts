@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { userFiles } from '../../../runner/project/user-files.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 
-test('finds what is imported in every way, directly or not, once, and no package', () => {
+test('finds each file once through every kind of import, transitively, and excludes packages', () => {
   const folder = temporaryFolder({
     'main.ts': `
       import { a } from './a.ts'

@@ -4,7 +4,10 @@ import { execFileSync } from '../../support/child-process.ts'
 const BALLAST_BYTES = 16_000_000
 const built = (path: string) => JSON.stringify(new URL(`../../../dist/${path}`, import.meta.url).href)
 
-/** What two minor collections leave of a run whose plan carries ballast, as a share of that. `check` is a property's. */
+/**
+ * Returns the fraction of a plan's ballast that survives two minor GCs after the run. `check` is the source of a
+ * property's check function.
+ */
 function shareLeft(check: string): number {
   const program = `
     import { always } from ${built('checks/property.js')}
@@ -26,17 +29,17 @@ function shareLeft(check: string): number {
     gc({ type: 'minor' })
     gc({ type: 'minor' })
     console.log(process.memoryUsage().heapUsed - before)`
-  // A compiler at work holds on to what it has seen.
+  // Disable the optimizing compilers, which retain objects while they compile.
   const flags = ['--expose-gc', '--no-opt', '--no-maglev', '--min-semi-space-size=64', '--input-type=module']
   return Number(execFileSync(process.execPath, [...flags, '--eval', program], { encoding: 'utf8' })) / BALLAST_BYTES
 }
 
-describe('a run that is over', () => {
-  test('is gone with the next minor collection, so that a sweep does not copy every world to the old generation', () => {
+describe('a finished run', () => {
+  test('is freed by minor GC, so a sweep does not promote every world to the old generation', () => {
     expect(shareLeft('() => {}')).toBeLessThan(0.5)
   })
 
-  test('stays where a property holds on to its view', () => {
+  test('is retained if a property keeps a reference to its view', () => {
     expect(shareLeft('(view) => void (globalThis.kept = view)')).toBeGreaterThan(0.5)
   })
 })

@@ -5,7 +5,7 @@ import { sweep } from '../../../runner/sweep/sweep.ts'
 import { perform, type Runner } from '../../../runner/sweep/task.ts'
 import { echo } from '../vitest/echo.ts'
 
-test('a guided sweep listens for an interruption once, however often it learns', async () => {
+test('a guided sweep adds only one abort listener across epochs', async () => {
   const scenario = echo({ defaults: { operations: 2, durationMs: 200 } })
   const runner: Runner = {
     parallel: 1,

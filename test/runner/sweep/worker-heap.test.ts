@@ -5,7 +5,7 @@ const GIBIBYTE = 2 ** 30
 const oldMib = (workers: number, gibibytes: number) => workerHeap(workers, gibibytes * GIBIBYTE).maxOldGenerationSizeMb
 
 describe('the heap of a worker', () => {
-  test('is 2 GiB where all can have as much, and no more on a larger computer', () => {
+  test('is capped at 2 GiB when the host has enough memory', () => {
     expect([oldMib(2, 7), oldMib(4, 16), oldMib(4, 256)]).toEqual([2048, 2048, 2048])
   })
 
@@ -13,11 +13,11 @@ describe('the heap of a worker', () => {
     expect(oldMib(3, 4)).toBe(1024)
   })
 
-  test('is 512 MiB however many there are', () => {
+  test('is at least 512 MiB regardless of the worker count', () => {
     expect(oldMib(64, 4)).toBe(512)
   })
 
-  test('has no limit of its own where the worker is alone', () => {
+  test('has no explicit limit when there is only one worker', () => {
     expect(oldMib(1, 4)).toBeUndefined()
   })
 })

@@ -2,23 +2,23 @@ import { stat } from 'node:fs'
 import { expect, test, vi } from 'vitest'
 import { wishes } from '../../../runner/terminal/interruption.ts'
 
-test('signals within a moment are one wish; a later one is another', async () => {
+test('signals in quick succession count as one interrupt, and a later signal as another', async () => {
   vi.useFakeTimers()
-  const isNewWish = wishes()
-  expect([isNewWish(), isNewWish()]).toEqual([true, false])
+  const isNewInterrupt = wishes()
+  expect([isNewInterrupt(), isNewInterrupt()]).toEqual([true, false])
   await vi.advanceTimersByTimeAsync(400)
-  expect(isNewWish()).toBe(false)
+  expect(isNewInterrupt()).toBe(false)
   await vi.advanceTimersByTimeAsync(200)
-  expect([isNewWish(), isNewWish()]).toEqual([true, false])
+  expect([isNewInterrupt(), isNewInterrupt()]).toEqual([true, false])
   vi.useRealTimers()
 })
 
-test('a signal that came in while the process was busy belongs to the moment in which it was sent', async () => {
-  const isNewWish = wishes()
-  expect(isNewWish()).toBe(true)
-  // The answer of a file system comes in as signals do.
-  const heard = new Promise<boolean>((resolve) => stat('.', () => resolve(isNewWish())))
+test('a signal that was delayed by a blocked event loop does not count as a new interrupt', async () => {
+  const isNewInterrupt = wishes()
+  expect(isNewInterrupt()).toBe(true)
+  // File system callbacks run in the same event loop phase as signal handlers.
+  const delivered = new Promise<boolean>((resolve) => stat('.', () => resolve(isNewInterrupt())))
   const startedMs = performance.now()
   while (performance.now() - startedMs < 700);
-  expect(await heard).toBe(false)
+  expect(await delivered).toBe(false)
 })

@@ -5,12 +5,12 @@ const terminal = { isTTY: true }
 const pipe = {}
 
 test.each([
-  ['FORCE_COLOR beats NO_COLOR', pipe, { FORCE_COLOR: '1', NO_COLOR: '1' }, 1],
-  ['FORCE_COLOR=0 beats a terminal', terminal, { FORCE_COLOR: '0' }, 0],
-  ['NO_COLOR beats a terminal', terminal, { NO_COLOR: '1' }, 0],
-  ['an empty NO_COLOR says nothing', terminal, { NO_COLOR: '', TERM: 'xterm-256color' }, 2],
+  ['FORCE_COLOR overrides NO_COLOR', pipe, { FORCE_COLOR: '1', NO_COLOR: '1' }, 1],
+  ['FORCE_COLOR=0 disables colour on a terminal', terminal, { FORCE_COLOR: '0' }, 0],
+  ['NO_COLOR disables colour on a terminal', terminal, { NO_COLOR: '1' }, 0],
+  ['an empty NO_COLOR is ignored', terminal, { NO_COLOR: '', TERM: 'xterm-256color' }, 2],
   ['a pipe has no colour', pipe, { TERM: 'xterm-256color' }, 0],
-  ['a dumb terminal has none', terminal, { TERM: 'dumb' }, 0],
+  ['a dumb terminal has no colour', terminal, { TERM: 'dumb' }, 0],
 ])('%s', (_rule, stream, environment, level) => {
   expect(styleFor(stream, environment).colour).toBe(level)
 })
@@ -20,6 +20,6 @@ test.each([
   [{ LC_ALL: 'C', LANG: 'en_US.UTF-8' }, false],
   [{ LC_ALL: '', LANG: 'de_DE.utf8' }, true],
   [{}, false],
-])('characters beyond ASCII only where the locale says UTF-8: %j', (environment, unicode) => {
+])('uses Unicode only in a UTF-8 locale: %j', (environment, unicode) => {
   expect(styleFor(pipe, environment).unicode).toBe(unicode)
 })

@@ -4,7 +4,7 @@ import { workloadClient } from '../../../nodes/workload-client.ts'
 import type { Machine } from '../../../sim/machine/machine.ts'
 import { protocol } from '../../../sim/machine/protocol.ts'
 
-/** A system as small as they come: servers that answer with what they were sent, or, with the bug, forget it in a restart. */
+/** A minimal system: servers echo the request id and report whether they have restarted. */
 export type EchoMessage =
   | { readonly type: 'say'; readonly id: number }
   | { readonly type: 'said'; readonly id: number; readonly restarted: boolean }

@@ -28,7 +28,7 @@ simulationTest('an expected failure is searched for past the requested runs', fa
 const site = callSite(callSite)
 
 describe('simulate', () => {
-  test('ends at the first failure, shrunk, with a token that replays it', async () => {
+  test('stops at the first failure, shrinks it and returns a token that replays it', async () => {
     const scenario = echo()
     const summary = await simulate(scenario, { bug: 'restarts' })
     expect(summary).not.toBeOk()
@@ -40,7 +40,7 @@ describe('simulate', () => {
     expect(replayed.violations[0]!.property).toBe('no server was restarted')
   })
 
-  test('runs the seeds of the environment', async () => {
+  test('honours PETREL_SEED and PETREL_RUNS', async () => {
     vi.stubEnv('PETREL_SEED', '5')
     vi.stubEnv('PETREL_RUNS', '3')
     const { firstSeed, runs } = await simulate(echo())
@@ -48,7 +48,7 @@ describe('simulate', () => {
     expect([firstSeed, runs]).toEqual([5, 3])
   })
 
-  test('leaves the event loop its turn, with fake timers too', async () => {
+  test('yields to the event loop, even with fake timers', async () => {
     vi.useFakeTimers()
     const order: string[] = []
     const running = simulate(echo(), { runs: 1 }).then(() => order.push('simulated'))
@@ -59,7 +59,7 @@ describe('simulate', () => {
     expect(order).toEqual(['others', 'simulated'])
   })
 
-  test('also within a run, which stays the same run, whatever others do meanwhile', () => {
+  test('yields during a run, and interleaving another run does not change the trace', () => {
     const scenario = echo({ defaults: { operations: 1000, durationMs: 20_000 } })
     const plans = [1, 2].map((seed) => planRun(scenario, seed, scenario.defaults))
     const [one, other] = plans.map((plan) => runInTurns(scenario, plan))
@@ -74,13 +74,13 @@ describe('simulate', () => {
     expect(hash).toBe(executeRun(scenario, plans[0]!).traceHash)
   })
 
-  test('ends within a run once vitest has given the test up', async () => {
+  test('stops mid-run when the test is aborted', async () => {
     const scenario = echo({ defaults: { operations: 1_000_000, durationMs: 1e9 } })
     const given = run(scenario, { runs: 1 }, 'abc1234', AbortSignal.timeout(100))
     await expect(given).rejects.toThrow('timeout')
   })
 
-  test('says of an unknown bug which there are', async () => {
+  test('lists the available bugs when given an unknown one', async () => {
     await expect(simulate(echo(), { bug: 'R2' })).rejects.toThrow(
       'echo has no planted bug "R2". Available bugs: restarts.',
     )
@@ -106,7 +106,7 @@ describe('simulate', () => {
 })
 
 describe('the message of a failed simulation test', () => {
-  test('has the contradiction, the fault, the replay line, and the seed for here', async () => {
+  test('contains the contradiction, the fault, the replay command and the seed to rerun', async () => {
     const summary = await simulate(echo(), { bug: 'restarts' })
     const message = failureMessage(summary, false, 'abc1234', site)!
     expect(message).toContain('echo: no server was restarted does not hold: a restarted server answered')
@@ -124,18 +124,18 @@ describe('the message of a failed simulation test', () => {
     ).toBeLessThanOrEqual(110)
   })
 
-  test('says that what never happened was not tested, unless one seed was asked for', async () => {
+  test('reports unreached coverage properties unless a single seed was requested', async () => {
     const summary = await simulate(echo({ properties: [neverHappens] }), { runs: 2 })
     expect(failureMessage(summary, false, 'abc1234', site)).toContain('not reached in 2 runs: "pigs fly"')
     expect(failureMessage(summary, true, 'abc1234', site)).toBeUndefined()
   })
 
-  test('says that a sweep in which next to nothing succeeded is no evidence', async () => {
+  test('reports no evidence when too few operations succeeded', async () => {
     const summary = await simulate(echo({ evidence: 1, network: { loss: 0.5 } }), { runs: 2 })
     expect(failureMessage(summary, false, 'abc1234', site)).toContain('echo: the verdict is unknown: no evidence')
   })
 
-  test('comes with the place in the user’s file', () => {
+  test("has a stack trace that points to the user's file", () => {
     const { stack } = new SimulationFailure('wet', site)
     expect(stack!.split('\n')[0]).toBe('SimulationFailure: wet')
     expect(stack!.split('\n')[1]).toContain('vitest.test.ts')
@@ -148,34 +148,34 @@ describe('the matchers', () => {
   const violated = check([{ ...operation, id: 0, input: { action: 'read' }, output: 9 }], casRegister)
   const unknown = { verdict: 'unknown' as const, steps: 5, reason: 'undecided after 5 steps' }
 
-  test('toBeOk takes ok alone', () => {
+  test('toBeOk passes only for an ok verdict', () => {
     expect(ok).toBeOk()
     expect(unknown).not.toBeOk()
     expect(() => expect(unknown).toBeOk()).toThrow('the verdict is unknown: undecided after 5 steps')
     expect(() => expect(violated).toBeOk()).toThrow(/the verdict is violated\nlinearizable: /)
   })
 
-  test('toHaveNoViolation takes what is unknown, too', () => {
+  test('toHaveNoViolation also passes for an unknown verdict', () => {
     expect(ok).toHaveNoViolation()
     expect(unknown).toHaveNoViolation()
     expect(violated).not.toHaveNoViolation()
   })
 
-  test('take the result of a run', () => {
+  test('accept a run result', () => {
     const scenario = echo()
     expect(executeRun(scenario, planRun(scenario, 1, scenario.defaults))).toBeOk()
   })
 
-  test('refuse what has no verdict', () => {
+  test('reject a value without a verdict', () => {
     expect(() => expect(42).toBeOk()).toThrow('toBeOk expects the result of check()')
   })
 })
 
-describe('a break point', () => {
+describe('a breakpoint', () => {
   test('stops at the event, from a seed and from a token', async () => {
     const scenario = echo()
     const world = runTo(scenario, 3, 50)
-    // What is recorded in the handling of the event belongs to it.
+    // The trace also includes entries recorded while the event was handled.
     const { events } = world.trace!
     expect([events[49]!.number, events.at(-1)!.atUs]).toEqual([50, events[49]!.atUs])
     expect(world.state('n1')).toEqual({ restarted: false })
@@ -186,7 +186,7 @@ describe('a break point', () => {
     expect(runTo(scenario, failures[0]!.token, atEvent!).trace!.events.at(-1)!.number).toBe(atEvent)
   })
 
-  test('beyond the end of the run is refused', () => {
+  test('is rejected if it is past the end of the run', () => {
     expect(() => runTo(echo(), 1, 1_000_000)).toThrow(/The run has \d+ events, so it cannot stop at #1000000/)
   })
 })

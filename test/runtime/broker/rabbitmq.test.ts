@@ -5,13 +5,13 @@ import { reservePorts } from '../../support/ports.ts'
 import { queueParameters } from '../../../runtime/broker/amqp-topology.ts'
 
 test.each(['', 'localhost', 'amqp://shop:50%off@127.0.0.1', 'amqp://shop:50#off@127.0.0.1', 'http://127.0.0.1:5672'])(
-  '%j is no address of a RabbitMQ',
+  'rejects %j as a RabbitMQ URL',
   async (url) => {
     await expect(rabbitMq(url)).rejects.toThrow('Invalid RabbitMQ URL')
   },
 )
 
-test('a machine hears why there is no RabbitMQ, and may try again', async () => {
+test('a machine receives the reason for a failed RabbitMQ connection and can retry', async () => {
   const [port] = await reservePorts(1)
   const broker = await rabbitMq(`amqp://guest:guest@127.0.0.1:${port}`)
   const heard: BrokerReply[] = []

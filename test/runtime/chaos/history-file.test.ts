@@ -13,7 +13,7 @@ test('a history is written line by line', () => {
   expect([readFileSync(path, 'utf8'), file.problem]).toEqual(['{"one":1}\n{"two":2}\n', undefined])
 })
 
-test.skipIf(!existsSync('/dev/full'))('a full disk is said once, and breaks nobody who writes', () => {
+test.skipIf(!existsSync('/dev/full'))('a full disk is recorded as a problem without throwing', () => {
   const file = new HistoryFile('/dev/full')
   file.add('{}')
   file.add('{}')

@@ -13,25 +13,25 @@ function linksUnder(...faults: Fault[]): InjectedLinkFaults {
   return links
 }
 
-describe('links under a plan', () => {
-  test('have the latency of the network when nothing is wrong', () => {
+describe('injected link faults', () => {
+  test('leave the network latency unchanged when none is active', () => {
     expect(linksUnder().datagram('n2')).toEqual([2])
     expect(linksUnder().frame('n2')).toBe(2)
   })
 
-  test('that are cut carry nothing until it ends, neither way where the cut has two sides', () => {
+  test('a partition drops datagrams, holds frames until it ends and blocks connections', () => {
     const links = linksUnder({ ...lasting, kind: 'partition', groups: [['n1'], ['n2']] })
     expect([links.datagram('n2'), links.frame('n2'), links.connects('n2')]).toEqual([[], 102, false])
     expect(links.datagram('n3')).toEqual([2])
   })
 
-  test('that are cut one way still hear the other', () => {
+  test('a one-way partition allows datagrams in the other direction but blocks connections', () => {
     const links = linksUnder({ ...lasting, kind: 'one-way-partition', from: ['n2'], to: ['n1'] })
     expect(links.datagram('n2')).toEqual([2])
     expect(links.connects('n2')).toBe(false)
   })
 
-  test('lose, double, slow and hold what they are told to', () => {
+  test('drop, duplicate, delay and hold datagrams', () => {
     expect(linksUnder({ ...lasting, kind: 'loss', probability: 1 }).datagram('n2')).toEqual([])
     expect(linksUnder({ ...lasting, kind: 'duplication', probability: 1, to: ['n2'] }).datagram('n2')).toEqual([2, 2])
     expect(linksUnder({ ...lasting, kind: 'slow-link', factor: 5, to: ['n3'] }).datagram('n2')).toEqual([2])
@@ -39,7 +39,7 @@ describe('links under a plan', () => {
     expect(linksUnder({ ...lasting, kind: 'clog' }).datagram('n2')).toEqual([100])
   })
 
-  test('are as far and as wide as the network says, and narrower where a fault says so', () => {
+  test('apply zone latency and network bandwidth, which a bandwidth fault reduces', () => {
     const zones = {
       nodes: [['n1'], ['n2']],
       latencyMs: [
@@ -65,7 +65,7 @@ describe('links under a plan', () => {
   })
 })
 
-test('a disk under a plan is full, fails and is slow for its own node only', () => {
+test('injected disk faults affect only the targeted node', () => {
   const disk = new InjectedDiskFaults('n1', [1, 1], randomStream(1, 'test'))
   disk.setActiveFaults([
     { fault: { ...lasting, kind: 'disk-full', node: 'n1' }, leftMs: 100 },

@@ -7,18 +7,18 @@ import { dhtKv } from '../../../scenarios/dht-kv.ts'
 import { raftKv } from '../../../scenarios/raft-kv.ts'
 
 const plan = planRun(raftKv, 1, raftKv.defaults)
-const calm: Seen = { history: [], broken: [], endMs: plan.endMs, busy: undefined }
+const emptyRun: Seen = { history: [], broken: [], endMs: plan.endMs, busy: undefined }
 
 function operation(id: number, over: Partial<Operation>): Operation {
   const base = { process: 'c1', input: { action: 'get', key: 'x' }, output: null, outcome: 'ok' } as const
   return { id, invokedAtMs: id * 10, returnedAtMs: id * 10 + 5, ...base, ...over } as Operation
 }
 
-/** A second into the calm, and never answered. */
+/** An operation that starts well into the recovery phase and fails. */
 const unserved = [operation(1, { outcome: 'fail', output: undefined, invokedAtMs: plan.calmAtMs + 1_800 })]
 
-describe('what a run against real processes is judged by', () => {
-  test('is what looks at the history alone, or is visible to clients', () => {
+describe('checking a run against real processes', () => {
+  test('uses only history properties and client-visible properties', () => {
     const visible = raftKv.properties(raftKv.defaults).filter(isVisible)
     expect(visible.map(({ name }) => name)).toEqual(['linearizable', 'clients are served in the calm'])
     expect(
@@ -33,21 +33,21 @@ describe('what a run against real processes is judged by', () => {
 
   test('a machine that threw is a violation', () => {
     const broken = [{ node: 'n2', reason: 'a handler threw: Error: no', atMs: 7 }]
-    const { verdict, violations } = judgeRun(raftKv, plan, { ...calm, broken }, true)
+    const { verdict, violations } = judgeRun(raftKv, plan, { ...emptyRun, broken }, true)
     expect({ verdict, summary: violations[0]!.summary }).toEqual({
       verdict: 'violated',
       summary: 'n2: a handler threw: Error: no',
     })
   })
 
-  test('a read that nobody wrote is a violation, also of a run that was cut short', () => {
+  test('reading a value that was never written is a violation, even in an interrupted run', () => {
     const history = [operation(0, {}), operation(1, { output: 'ghost' })]
     for (const isWhole of [true, false])
-      expect(judgeRun(raftKv, plan, { ...calm, history }, isWhole).verdict).toBe('violated')
+      expect(judgeRun(raftKv, plan, { ...emptyRun, history }, isWhole).verdict).toBe('violated')
   })
 
-  test('clients that nobody serves in the calm are a violation, but not of a run that was cut short', () => {
-    const seen = { ...calm, history: unserved, endMs: plan.endMs + 5_000 }
+  test('unserved clients in the recovery phase are a violation unless the run was interrupted', () => {
+    const seen = { ...emptyRun, history: unserved, endMs: plan.endMs + 5_000 }
     expect(judgeRun(raftKv, plan, seen, true)).toMatchObject({
       verdict: 'violated',
       violations: [{ property: 'clients are served in the calm' }],
@@ -55,11 +55,11 @@ describe('what a run against real processes is judged by', () => {
     expect(judgeRun(raftKv, plan, seen, false).verdict).toBe('ok')
   })
 
-  test('where the computer left processes out in the calm, nobody can tell, and says so', () => {
+  test('the verdict is unknown if the host stalled processes during the recovery phase', () => {
     const lateness = new Lateness(plan.calmAtMs)
     lateness.of('n2', 300, plan.calmAtMs + 2_000)
     lateness.of('n3', 900, plan.calmAtMs + 2_000)
-    const seen = { ...calm, history: unserved, endMs: plan.endMs + 5_000, busy: lateness.inWords }
+    const seen = { ...emptyRun, history: unserved, endMs: plan.endMs + 5_000, busy: lateness.inWords }
     expect(judgeRun(raftKv, plan, seen, true)).toEqual({
       verdict: 'unknown',
       reason:
@@ -69,7 +69,7 @@ describe('what a run against real processes is judged by', () => {
   })
 })
 
-test('lateness in the storm, of those who wake from it, or too short to matter is no excuse', () => {
+test('ignores stalls that are short or began in the fault phase', () => {
   const lateness = new Lateness(1_000)
   lateness.of('n1', 5_000, 900)
   lateness.of('n1', 5_000, 1_500)

@@ -10,12 +10,12 @@ import { raftKv } from '../../../scenarios/raft-kv.ts'
 const plan = planRun(dhtKv, 1, dhtKv.defaults)
 const count = (view: ClusterView): number => view.nodes[0]!.state as number
 
-/** A run whose only node counts how often it was looked at. */
-function looking(...properties: readonly Property[]) {
-  return lookingWhere(() => 0, ...properties)
+/** Runs the final check on a single node whose state is the number of times it has been inspected. */
+function checkFinalState(...properties: readonly Property[]) {
+  return checkWithStalls(() => 0, ...properties)
 }
 
-function lookingWhere(leftOutMs: () => number, ...properties: readonly Property[]) {
+function checkWithStalls(leftOutMs: () => number, ...properties: readonly Property[]) {
   let looks = 0
   const scenario: Scenario = { ...dhtKv, properties: () => properties }
   const look = async (): Promise<ClusterView> => {
@@ -29,8 +29,8 @@ function lookingWhere(leftOutMs: () => number, ...properties: readonly Property[
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
 
-describe('the last look into the nodes of a run', () => {
-  test('asks for what must hold in the end, where a scenario lets it', () => {
+describe('the final inspection of node states', () => {
+  test('checks end-of-run properties only if the scenario allows it', () => {
     const seen = dhtKv.properties(dhtKv.defaults).filter((property) => isSeenLast(dhtKv, property))
     expect(seen.map(({ name }) => name)).toEqual([
       'no acknowledged write is lost',
@@ -45,30 +45,30 @@ describe('the last look into the nodes of a run', () => {
   test('is repeated until each property has held once', async () => {
     const atTwo = eventually('two', (view) => (count(view) === 2 ? undefined : 'not two'))
     const atThree = afterwards('three', (_history, view) => (count(view) >= 3 ? undefined : { summary: 'not yet' }))
-    const { found, looks } = looking(atTwo, atThree)
+    const { found, looks } = checkFinalState(atTwo, atThree)
     await vi.advanceTimersByTimeAsync(60_000)
     expect([await found, looks()]).toEqual([[], 3])
   })
 
-  test('gives what has not come about for long', async () => {
+  test('reports properties that never held before the timeout', async () => {
     const never = eventually('never', () => 'it did not come')
     const once = eventually('once', (view) => (count(view) === 1 ? undefined : 'gone again'))
-    const { found } = looking(never, once)
+    const { found } = checkFinalState(never, once)
     await vi.advanceTimersByTimeAsync(60_000)
     expect(await found).toEqual([expect.objectContaining({ property: 'never', summary: 'it did not come' })])
   })
 
-  test('is patient with nodes that the computer has left out', async () => {
+  test('extends the timeout while the host stalls nodes', async () => {
     const beganMs = performance.now()
     const halfTheTime = () => (performance.now() - beganMs) / 2
     const late = eventually('late', (view) => (count(view) === 70 ? undefined : 'it did not come'))
-    const { found } = lookingWhere(halfTheTime, late)
+    const { found } = checkWithStalls(halfTheTime, late)
     await vi.advanceTimersByTimeAsync(60_000)
     expect(await found).toEqual([])
   })
 
-  test('makes a run violated, or, where the computer was busy, unknown', async () => {
-    const { found } = looking(eventually('never', () => 'it did not come'))
+  test('makes the verdict violated, or unknown if the host was busy', async () => {
+    const { found } = checkFinalState(eventually('never', () => 'it did not come'))
     await vi.advanceTimersByTimeAsync(60_000)
     const violations = (await found) as Judgement['violations']
     const ok: Judgement = { verdict: 'ok', reason: undefined, violations: [] }

@@ -14,35 +14,36 @@ import { raftKv } from '../../../scenarios/raft-kv.ts'
 import { ROOT } from '../../support/compiler.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 
-/** One whose network loses nothing and whose disks are quick, and whose clients ask the leader and are patient. */
+/** This seed gives a lossless network, fast disks, and clients that contact the leader and have long timeouts. */
 const SEED = 2_636
 const SERVERS = ['n1', 'n2', 'n3']
 const SETS_EACH = 25
 const SET_EVERY_MS = 40
 const SLOW_AT_MS = 600
-const DARK_AT_MS = 1_300
+const POWER_LOSS_AT_MS = 1_300
 const SETTINGS: Settings = { nodes: 3, clients: 6, operations: 2 * 6 * SETS_EACH, durationMs: 6_000 }
 
 /**
- * Three servers, so that the leader and one other commit. While the disks of both others take longer than they have,
- * each of them can say once that it holds an entry which it does not: what is said behind a sync under way waits for
- * that one. Whichever says so last, the leader commits that entry, and no other that comes after. The power fails; the
- * leader, which alone has the entry on its disk, is gone for good, and the two that are back, a majority, have lost it.
- * So it does not matter how fast anything happens, only that a client sets something between the slow disks and the
- * dark: each does so every few hundredths of a second, for most of one. Nobody sets a key twice, and each is read in
- * the calm, so that nothing that was lost is hidden.
+ * With three servers, the leader commits once one follower acknowledges. Both followers get syncs that outlast the
+ * power. With the bug, each can acknowledge one entry that is not yet durable, because later messages wait for the
+ * pending sync. The leader commits up to the later of those entries and no further. Then the power fails. The leader
+ * has the only durable copy and never returns, so the restarted followers form a majority without the entry.
+ *
+ * The outcome does not depend on host speed, provided that a client writes between the slowdown and the power loss.
+ * Each client writes every 40 ms during those 700 ms. Every key is written once and read in the recovery phase, so a
+ * lost write cannot be masked.
  */
 function powerFailsOnSlowDisks(settings: Settings): RunPlan {
   const leads = raftKv.faults.leads!
   const faults = SERVERS.flatMap((node): Unnumbered[] => {
     const when = { note: leads, spares: [node] }
-    const forMs = DARK_AT_MS - SLOW_AT_MS
+    const forMs = POWER_LOSS_AT_MS - SLOW_AT_MS
     return [
       { kind: 'slow-sync', node, byMs: 20_000, atMs: SLOW_AT_MS, forMs, when },
-      { kind: 'power-loss', node, atMs: DARK_AT_MS, restartAfterMs: 20, when },
+      { kind: 'power-loss', node, atMs: POWER_LOSS_AT_MS, restartAfterMs: 20, when },
     ]
   })
-  faults.push({ kind: 'power-loss', node: NOTED, atMs: DARK_AT_MS, forGood: true, when: { note: leads } })
+  faults.push({ kind: 'power-loss', node: NOTED, atMs: POWER_LOSS_AT_MS, forGood: true, when: { note: leads } })
   const plan = planRun(raftKv, SEED, settings)
   return {
     ...plan,
@@ -51,7 +52,7 @@ function powerFailsOnSlowDisks(settings: Settings): RunPlan {
   }
 }
 
-/** Sets keys that nobody else sets, and reads in the calm what another client has set. */
+/** Each client writes its own keys, then reads another client's keys in the recovery phase. */
 function operationsOf(client: number, { settings, calmAtMs }: RunPlan): readonly PlannedOperation[] {
   const { clients } = settings
   return Array.from({ length: 2 * SETS_EACH }, (_, index) => {
@@ -65,7 +66,7 @@ function operationsOf(client: number, { settings, calmAtMs }: RunPlan): readonly
   })
 }
 
-/** With real processes, which only the built command can start. */
+/** Imports from dist/, because only built code can start the server processes. */
 async function run(bug?: string): Promise<ChaosRun> {
   const built = (name: string): string => pathToFileURL(join(ROOT, 'dist/runtime/chaos', name)).href
   const { runOnce } = (await import(built('run.js'))) as typeof Run
@@ -91,12 +92,12 @@ async function run(bug?: string): Promise<ChaosRun> {
   })
 }
 
-test('the plan is of a quick network and quick disks', () => {
+test('the chosen seed gives a lossless network and fast disks', () => {
   expect(planRun(raftKv, SEED, SETTINGS)).toMatchObject({ network: { loss: 0 }, syncMs: [0.2, 2] })
 })
 
 test(
-  'R15: killed servers that had acknowledged what was not on their disks lose an acknowledged write, and a client sees it',
+  'R15: a client observes a lost write when servers that acknowledge before syncing are killed',
   { timeout: 90_000 },
   async () => {
     const { verdict, violations, made, madeInstead } = await run('R15')
@@ -106,7 +107,7 @@ test(
   },
 )
 
-test('killed servers that acknowledge what is on their disks lose nothing under the same plan', async () => {
+test('servers that sync before acknowledging lose nothing under the same plan', async () => {
   const { operations, violations, made, madeInstead } = await run()
   expect([made.get('slow-sync'), madeInstead.get('power-loss')]).toEqual([2, 3])
   expect(operations.ok).toBeGreaterThan(0)

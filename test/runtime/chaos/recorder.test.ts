@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { seesWrites } from '../../../nodes/dht/properties/sees-writes.ts'
 import { ChaosRecorder } from '../../../runtime/chaos/recorder.ts'
 
-/** `early` ends as said, then `late` is written, and then a read shows `early` alone. */
+/** Checks a history that writes `early` with the given outcome, writes `late`, and then reads only `early`. */
 function verdictAfter(outcome: 'ok' | 'info') {
   let nowMs = 0
   const recorder = new ChaosRecorder(
@@ -24,6 +24,6 @@ test('a write that its client gave up on may take effect later, as in simulation
   expect(verdictAfter('info')).toBe('ok')
 })
 
-test('a write that was answered may not', () => {
+test('an acknowledged write may not take effect after a later write', () => {
   expect(verdictAfter('ok')).toBe('violated')
 })

@@ -4,7 +4,7 @@ import { Storm, type FaultTarget } from '../../../runtime/chaos/storm.ts'
 import { raftKv } from '../../../scenarios/raft-kv.ts'
 import type { Fault } from '../../../sim/faults/faults.ts'
 
-/** A clock that stands until it is told to go on, and processes that only write down what is done to them. */
+/** Sets up a manual clock and fake processes that record the actions applied to them. */
 function stage(
   faults: readonly Fault[],
   calmAtMs = 1_000,
@@ -40,7 +40,7 @@ function stage(
   return { storm, done, goTo }
 }
 
-test('faults come in their time and go in their time, and the calm ends what is left', () => {
+test('faults start and end on schedule, and the recovery phase ends any that remain', () => {
   const { storm, done, goTo } = stage([
     { id: 1, kind: 'pause', node: 'n1', atMs: 10, forMs: 20 },
     { id: 2, kind: 'kill', node: 'n2', atMs: 15, restartAfterMs: 5 },
@@ -52,7 +52,7 @@ test('faults come in their time and go in their time, and the calm ends what is 
   expect(done).toEqual([...expected, '1000 faults ', '1000 calm'])
 })
 
-test('what lasts for good outlasts the calm', () => {
+test('a permanent fault stays active in the recovery phase', () => {
   const cut: Fault = { id: 1, kind: 'partition', groups: [['n1'], ['n2']], atMs: 5, forMs: 10, forGood: true }
   const { storm, goTo } = stage([cut])
   storm.begin()
@@ -60,7 +60,7 @@ test('what lasts for good outlasts the calm', () => {
   expect(storm.activeFaults().map(({ fault }) => fault.kind)).toEqual(['partition'])
 })
 
-test('a fault that waits for a moment hits whoever wrote the note', () => {
+test('a triggered fault targets the node that emitted the note', () => {
   const when = { note: 'became leader', occurrence: 2 }
   const { storm, done, goTo } = stage([{ id: 1, kind: 'kill', node: '@noted', atMs: 7, when }])
   storm.begin()
@@ -71,7 +71,7 @@ test('a fault that waits for a moment hits whoever wrote the note', () => {
   expect(done).toEqual(['57 crash n2'])
 })
 
-test('what cannot be made is counted and nothing is done, and what is made as less is counted apart', () => {
+test('unsupported faults are skipped and counted, and downgraded faults are counted separately', () => {
   const { storm, done, goTo } = stage([
     { id: 1, kind: 'bit-rot', node: 'n1', atMs: 1 },
     { id: 2, kind: 'pause', node: 'c1', atMs: 2, forMs: 5 },
@@ -88,7 +88,7 @@ test('what cannot be made is counted and nothing is done, and what is made as le
   expect([...storm.made]).toEqual([])
 })
 
-test('of a service that the user runs only the links fail, and it restarts where it can', () => {
+test('a user-provided service gets only link faults, and restarts when possible', () => {
   let restarts = 0
   const faults: readonly Fault[] = [
     { id: 1, kind: 'kill', node: 'n2', atMs: 1, restartAfterMs: 5 },
@@ -117,7 +117,7 @@ test('of a service that the user runs only the links fail, and it restarts where
   ])
 })
 
-test('every fault of a plan of the simulation is carried out, made as less, or said to be left out', () => {
+test('every scheduled fault in a plan is counted as injected, downgraded or skipped', () => {
   for (let seed = 1; seed <= 30; seed++) {
     const plan = planRun(raftKv, seed, raftKv.defaults)
     const { storm, goTo } = stage(plan.faults, plan.calmAtMs)

@@ -5,7 +5,7 @@ import { specsOf, systemUnderTest } from '../../../runtime/chaos/system-under-te
 import { chord } from '../../../scenarios/chord.ts'
 import { raftKv } from '../../../scenarios/raft-kv.ts'
 
-test('a seed has the plan that it has in simulation: operations, network, disks, faults, the calm', () => {
+test('a seed produces the same plan as in simulation', () => {
   for (let seed = 1; seed <= 20; seed++) {
     const settings = { ...raftKv.defaults, clients: 30, operations: 1_200 }
     for (const strategy of ['cycles', 'default'] as const)
@@ -18,12 +18,12 @@ test('a seed has the plan that it has in simulation: operations, network, disks,
   }
 })
 
-test('all that processes make of one request is the same', () => {
+test('the same request always produces the same system', () => {
   const request = { scenario: raftKv, seed: 11, settings: raftKv.defaults, strategy: 'cycles' } as const
   expect(JSON.stringify(systemUnderTest(request))).toBe(JSON.stringify(systemUnderTest(request)))
 })
 
-test('timeouts are longer than in simulation, and nothing else is other', () => {
+test('the topology differs from simulation only in having doubled timeouts', () => {
   const heard: unknown[] = []
   const scenario: Scenario = {
     ...raftKv,
@@ -36,7 +36,7 @@ test('timeouts are longer than in simulation, and nothing else is other', () => 
   expect(heard.at(-1)).toEqual({ settings: raftKv.defaults, operations: plan.operations, timeoutFactor: 2 })
 })
 
-test('nodes that come later are known from the start, by the index of what brings them', () => {
+test('nodes that join later are known from the start, keyed by their spawn index', () => {
   const seed = Array.from({ length: 100 }, (_, place) => place + 1).find((one) =>
     planRun(chord, one, chord.defaults).faults.some(({ kind }) => kind === 'spawn'),
   )!

@@ -17,7 +17,7 @@ const operation: fc.Arbitrary<DiskOperation> = fc.oneof(
   fc.record({ kind: fc.constant('remove' as const), path }),
 )
 
-/** As a disk takes it, which refuses to change what is not there. */
+/** Applies an operation to a reference disk, which rejects changes to missing files. */
 function perform(disk: MemoryDisk, change: DiskOperation): void {
   if (change.kind === 'write') disk.write(change.path, change.offset, change.bytes)
   else if (change.kind === 'truncate') disk.truncate(change.path, change.length)
@@ -25,7 +25,7 @@ function perform(disk: MemoryDisk, change: DiskOperation): void {
   else disk.remove(change.path)
 }
 
-test('reads see each file as it will be once all that waits is done', () => {
+test('reads reflect all queued operations', () => {
   fc.assert(
     fc.property(fc.array(operation, { maxLength: 12 }), (wanted) => {
       const before = new MemoryDisk(new Map([['a', Uint8Array.of(1, 2, 3)]]))

@@ -19,14 +19,14 @@ const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
 const text = (content: Uint8Array | undefined): string | undefined =>
   content === undefined ? undefined : new TextDecoder().decode(content)
 
-/** Resolves when everything said so far has been carried out. */
+/** Resolves when all queued operations have completed. */
 const settled = (disk: FileDisk): Promise<void> =>
   new Promise((resolve) => {
     disk.sync()
     disk.emit(resolve)
   })
 
-test('what is said after a sync waits for it, and reads see all that was said', async () => {
+test('operations issued after a sync wait for it, while reads see all queued writes', async () => {
   const folder = temporaryFolder()
   const disk = diskIn(folder)
   const said: string[] = []
@@ -43,9 +43,9 @@ test('what is said after a sync waits for it, and reads see all that was said', 
   expect(readFileSync(join(folder, 'log'), 'utf8')).toBe('ONE two ')
 })
 
-test('without anything to make durable nothing waits', async () => {
+test('a sync with nothing to flush does not delay output', async () => {
   const disk = diskIn(temporaryFolder())
-  // The first sync covers what another process left there, or took away.
+  // The first sync flushes files that a previous process wrote or removed.
   await settled(disk)
   const said: string[] = []
   disk.sync()
@@ -53,7 +53,7 @@ test('without anything to make durable nothing waits', async () => {
   expect(said).toEqual(['at once'])
 })
 
-test('names change behind a sync as they were said', async () => {
+test('renames and removals queued behind a sync apply in order', async () => {
   const folder = temporaryFolder()
   const disk = diskIn(folder)
   disk.append('a/new', bytes('x'))
@@ -71,7 +71,7 @@ test('names change behind a sync as they were said', async () => {
   expect(disk.list()).toEqual(['a/current'])
 })
 
-test('appends that meet behind a sync share the next one', async () => {
+test('appends queued behind a sync share the next sync', async () => {
   const disk = diskIn(temporaryFolder())
   const journal: Journal = { path: 'journal', length: 0, syncedLength: 0 }
   const order: number[] = []
@@ -92,13 +92,13 @@ test('appends that meet behind a sync share the next one', async () => {
     look()
   })
   expect(order).toEqual(Array.from({ length: 50 }, (_, record) => record))
-  // All came at once: they were one sync.
+  // All callbacks ran in the same turn, so they shared one sync.
   expect(turns).toBe(0)
   await settled(disk)
   expect(recoverJournal(disk, 'journal')?.records).toHaveLength(51)
 })
 
-test('a journal and an atomic file are found again by the next process', async () => {
+test('the next process recovers a journal and an atomic file', async () => {
   const folder = temporaryFolder()
   const first = diskIn(folder)
   const journal: Journal = { path: 'raft/journal', length: 0, syncedLength: 0 }
@@ -112,7 +112,7 @@ test('a journal and an atomic file are found again by the next process', async (
   expect(readAtomically(second, 'meta')).toEqual({ vote: 'n2' })
 })
 
-test('a file becomes no longer than anyone can start with again: the disk is full first', () => {
+test('reports a full disk before a file grows too large to read on restart', () => {
   const folder = temporaryFolder({ log: '' })
   const path = join(folder, 'log')
   const longest = 2 ** 31 - 1
@@ -127,7 +127,7 @@ test('a file becomes no longer than anyone can start with again: the disk is ful
 
 const OPEN_FILES = '/proc/self/fd'
 
-test.runIf(existsSync(OPEN_FILES))('of many files, few are open', async () => {
+test.runIf(existsSync(OPEN_FILES))('limits the number of open file descriptors', async () => {
   const folder = temporaryFolder()
   const paths = Array.from({ length: 300 }, (_, place) => `runs/${place}`)
   const openBefore = readdirSync(OPEN_FILES).length
@@ -154,7 +154,7 @@ test('a path cannot leave the folder', () => {
   expect(() => disk.read('/etc/hostname')).toThrow(DiskError)
 })
 
-test('what another process left behind is durable only after the first sync, as nobody knows whether it was', async () => {
+test('files from a previous process count as durable only after the first sync', async () => {
   const folder = temporaryFolder({ 'a/log': 'one' })
   const disk = diskIn(folder)
   const said: string[] = []
@@ -166,7 +166,7 @@ test('what another process left behind is durable only after the first sync, as 
   expect([said, disk.durableLength('a/log')]).toEqual([['durable'], 3])
 })
 
-test('what is renamed before it is durable becomes so by the next sync', async () => {
+test('a file renamed before it is durable becomes durable with the next sync', async () => {
   const disk = diskIn(temporaryFolder())
   disk.append('new', bytes('one'))
   disk.rename('new', 'current')
@@ -175,7 +175,7 @@ test('what is renamed before it is durable becomes so by the next sync', async (
   expect([text(disk.read('current')), disk.durableLength('current')]).toEqual(['one', 3])
 })
 
-test('a handler that throws keeps what it wrote before its first sync, and says nothing', () => {
+test('a handler that throws keeps the writes before its first sync and sends nothing', () => {
   const folder = temporaryFolder()
   const disk = diskIn(folder)
   const said: string[] = []
@@ -190,7 +190,7 @@ test('a handler that throws keeps what it wrote before its first sync, and says 
   expect([said, readFileSync(join(folder, 'log'), 'utf8')]).toEqual([[], 'one two '])
 })
 
-test('a group that a power loss keeps in part leaves a journal that recovers, whichever part it is', async () => {
+test('a journal recovers whichever record of a group commit is lost in a power failure', async () => {
   const folder = temporaryFolder()
   const disk = diskIn(folder)
   const { journal } = openJournal(disk, 'log')
@@ -215,7 +215,7 @@ test('a group that a power loss keeps in part leaves a journal that recovers, wh
     const before = places.filter(({ from }) => from < lost.from).map(({ record }) => record)
     expect(recoverJournal(after, 'log')!.records).toEqual(['first', ...before])
   }
-  // Later records vouch for the group: from then on a hole in it is damage.
+  // A later record proves that the group was synced, so a hole in it is now corruption.
   emit('fifth')
   await settled(disk)
   const damaged = diskIn(temporaryFolder())

@@ -11,7 +11,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }))
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
 const text = (read: Uint8Array | undefined): string | undefined => read && new TextDecoder().decode(read)
 
-test('a disk that holds back shows all that was written, and a killed process leaves what was synced', async () => {
+test('with holdsBack, reads see all writes but only synced data survives a kill', async () => {
   const faults: DiskFaults = { operation: () => undefined, sync: () => 0, holdsBack: true }
   let tell: () => void = () => undefined
   const durable = new Promise<void>((resolve) => (tell = resolve))
@@ -28,7 +28,7 @@ test('a disk that holds back shows all that was written, and a killed process le
   after.close()
 })
 
-test('appends to one file that wait while a disk that holds back syncs share the next sync', async () => {
+test('with holdsBack, appends to one file that are queued behind a sync share the next sync', async () => {
   let syncs = 0
   const faults: DiskFaults = { operation: () => undefined, sync: () => (syncs++, 1), holdsBack: true }
   const disk = new FileDisk(folder, { faults, onFailure: () => undefined })

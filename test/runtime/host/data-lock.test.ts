@@ -13,7 +13,9 @@ interface Holder {
   readonly kill: () => Promise<void>
 }
 
-/** A process that takes the lock of a folder, says so, and goes on saying that it holds it when asked by SIGUSR2. */
+/**
+ * Starts a process that locks a directory and prints the outcome. On SIGUSR2 it checks that it still holds the lock.
+ */
 function holder(folder: string): Holder {
   const script = `
     import { lockDataDirectory } from ${JSON.stringify(join(ROOT, 'dist/runtime/host/data/data-lock.js'))}
@@ -38,17 +40,17 @@ function holder(folder: string): Holder {
   }
 }
 
-/** The lock that a process of another container made. */
+/** A lock created by a process in another container. */
 const FOREIGN = JSON.stringify({ pid: 7, started: '1', place: 'elsewhere', token: 'foreign' })
 
-/** Another process takes a directory over. */
+/** Simulates another process taking over the directory. */
 function replaceLock(folder: string): void {
   writeFileSync(join(folder, 'new'), FOREIGN)
   renameSync(join(folder, 'new'), lockFileOf(folder))
 }
 
 describe('a data directory', () => {
-  test('belongs to one process at a time, until that gives it back', async () => {
+  test('has one lock holder at a time, until it is unlocked', async () => {
     const folder = join(temporaryFolder(), 'deep', 'data')
     const first = await lockDataDirectory(folder)
     await expect(lockDataDirectory(folder)).rejects.toThrow(DataDirectoryInUse)
@@ -62,7 +64,7 @@ describe('a data directory', () => {
     expect(readdirSync(folder)).toEqual([])
   })
 
-  test('of a process that died is taken over, one of a process that lives is not, be it halted', async () => {
+  test('can be taken over from a dead process but not from a suspended one', async () => {
     const folder = temporaryFolder()
     const first = holder(folder)
     await until(() => first.text() !== '', first.text)
@@ -76,7 +78,7 @@ describe('a data directory', () => {
     expect(readdirSync(folder)).toEqual([])
   })
 
-  test('that several take at the same moment goes to one of them, also where a dead process left its lock', async () => {
+  test('goes to exactly one of several processes that race for a stale lock', async () => {
     const folder = temporaryFolder()
     const dead = holder(folder)
     await until(() => dead.text() !== '')
@@ -89,7 +91,7 @@ describe('a data directory', () => {
     expect(readdirSync(folder)).toEqual(['lock'])
   })
 
-  test('with a lock that makes no sense is left alone, and its owner told what to do', async () => {
+  test('is not taken over if its lock is unreadable, and the error explains what to do', async () => {
     const folder = temporaryFolder()
     writeFileSync(join(folder, 'lock'), 'mine')
     await expect(lockDataDirectory(folder)).rejects.toThrow(
@@ -97,20 +99,23 @@ describe('a data directory', () => {
     )
   })
 
-  test.skipIf(process.platform !== 'linux')('with a lock of the first release is judged by its process', async () => {
-    const folder = temporaryFolder()
-    const started = readFileSync('/proc/self/stat', 'utf8').split(') ')[1]!.split(' ')[19]
-    writeFileSync(join(folder, 'lock'), JSON.stringify({ pid: process.pid, started, token: '0123456789abcdef' }))
-    await expect(lockDataDirectory(folder)).rejects.toThrow(DataDirectoryInUse)
-    // The number came again.
-    writeFileSync(join(folder, 'lock'), JSON.stringify({ pid: process.pid, started: '1', token: '0123456789abcdef' }))
-    const { unlock } = await lockDataDirectory(folder)
-    unlock()
-  })
+  test.skipIf(process.platform !== 'linux')(
+    'honours a lock in the format of the first release while its process is alive',
+    async () => {
+      const folder = temporaryFolder()
+      const started = readFileSync('/proc/self/stat', 'utf8').split(') ')[1]!.split(' ')[19]
+      writeFileSync(join(folder, 'lock'), JSON.stringify({ pid: process.pid, started, token: '0123456789abcdef' }))
+      await expect(lockDataDirectory(folder)).rejects.toThrow(DataDirectoryInUse)
+      // A different start time means that the pid was reused.
+      writeFileSync(join(folder, 'lock'), JSON.stringify({ pid: process.pid, started: '1', token: '0123456789abcdef' }))
+      const { unlock } = await lockDataDirectory(folder)
+      unlock()
+    },
+  )
 })
 
-describe('a process that cannot be asked, of another container or host,', () => {
-  test('keeps its data directory as long as it gives signs of life, whatever its clock says', async () => {
+describe('a lock holder in another container or on another host', () => {
+  test('keeps its data directory while it sends heartbeats, regardless of its clock', async () => {
     const folder = temporaryFolder()
     writeFileSync(lockFileOf(folder), FOREIGN)
     let atS = 2_000_000_000
@@ -124,7 +129,7 @@ describe('a process that cannot be asked, of another container or host,', () => 
     expect(readFileSync(lockFileOf(folder), 'utf8')).toBe(FOREIGN)
   })
 
-  test('loses it after a while of silence, to one of those who wait', async () => {
+  test('loses the directory to one waiting process after its heartbeats stop', async () => {
     const folder = temporaryFolder()
     writeFileSync(lockFileOf(folder), FOREIGN)
     const rivals = await Promise.allSettled([lockDataDirectory(folder), lockDataDirectory(folder)])
@@ -133,12 +138,12 @@ describe('a process that cannot be asked, of another container or host,', () => 
     expect(readdirSync(folder)).toEqual([])
   })
 
-  test('may have been halted: then it notices before it does anything else', async () => {
+  test('detects a takeover as soon as it resumes from being suspended', async () => {
     const folder = temporaryFolder()
     const first = holder(folder)
     await until(() => first.text() === 'locked\n', first.text)
     first.signal('SIGSTOP')
-    // For longer than it relies on what it has seen.
+    // Wait until the holder's last check of the lock has expired.
     await new Promise((resolve) => setTimeout(resolve, 1_100))
     replaceLock(folder)
     first.signal('SIGUSR2')
@@ -149,7 +154,7 @@ describe('a process that cannot be asked, of another container or host,', () => 
   })
 })
 
-test('a node whose data directory is taken over ends, writes nothing more, and leaves the lock alone', async () => {
+test('a node whose data directory is taken over stops, writes nothing more and leaves the new lock intact', async () => {
   const folder = temporaryFolder()
   const disk = join(folder, 'disk', 'log')
   const node = await hosted(

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Deadlines } from '../../../runtime/host/incarnation/deadlines.ts'
 
-test('items come out by their deadline, and those of one deadline as they were put in', () => {
+test('items are taken in deadline order, with ties in insertion order', () => {
   fc.assert(
     fc.property(fc.array(fc.nat(20), { maxLength: 60 }), (times) => {
       const deadlines = new Deadlines<readonly [number, number]>()

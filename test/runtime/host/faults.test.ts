@@ -7,7 +7,7 @@ import { heard, hosted, pair, until, type Word, type WordContext } from './suppo
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
 
 describe('a faulty disk', () => {
-  test('that is full says so with a typed error, which a machine may live with', async () => {
+  test('throws a typed error that the machine can handle when it is full', async () => {
     const diskFaults: DiskFaults = { operation: (use) => (use === 'grow' ? 'ENOSPC' : undefined), sync: () => 0 }
     const codes: string[] = []
     const node = await hosted(
@@ -28,7 +28,7 @@ describe('a faulty disk', () => {
     expect(codes).toEqual(['ENOSPC'])
   })
 
-  test('whose sync fails stops the node, and what waited for it is never said', async () => {
+  test('stops the node when a sync fails, without sending the messages that waited for it', async () => {
     const diskFaults: DiskFaults = { operation: () => undefined, sync: () => 'fails' }
     const [a, b] = await pair(
       {
@@ -46,7 +46,7 @@ describe('a faulty disk', () => {
     expect(heard(b)).toEqual([])
   })
 
-  test('that is slow holds back what waits, and nothing else', async () => {
+  test('delays messages behind a slow sync, but not timers', async () => {
     let syncs = 0
     const diskFaults: DiskFaults = { operation: () => undefined, sync: () => (syncs++ === 0 ? 40 : 0) }
     const node = await hosted(
@@ -65,7 +65,7 @@ describe('a faulty disk', () => {
     expect(heard(node)).toEqual(['timer meanwhile', 'local 1 from a'])
   })
 
-  test('that is slower than what comes in makes the node drop datagrams, not swell', async () => {
+  test('makes the node drop datagrams instead of queueing without bound when it cannot keep up', async () => {
     const diskFaults: DiskFaults = { operation: () => undefined, sync: () => 200 }
     const tick = (ctx: WordContext): void => {
       for (let n = 0; n < 100; n++) ctx.send('b', { type: 'datagram', n })
@@ -87,12 +87,12 @@ describe('a faulty disk', () => {
       most = Math.max(most, b.figures.waiting)
       return (b.figures.drops.get('too busy') ?? 0) > 200
     })
-    // Beyond the limit comes only what one datagram brought.
+    // The queue can exceed the limit only by the work that one datagram produces.
     expect(most).toBeLessThan(500 + 3 * 3_000)
   })
 })
 
-test('a tap sees each input before anything comes of it, and all that is said', async () => {
+test('a tap sees each input before it is handled, and every output', async () => {
   const seen: string[] = []
   const outputs: Output[] = []
   const tap: InputTap = {
@@ -147,7 +147,7 @@ test('a tap sees each input before anything comes of it, and all that is said', 
   expect([delayMs >= 3, delayMs <= 4]).toEqual([true, true])
 })
 
-test('a tap keeps what a node was told before any byte of what it says has left', async () => {
+test("a tap flushes a node's inputs before the resulting messages are sent", async () => {
   for (const type of ['datagram', 'stream'] as const) {
     const seen: string[] = []
     const tap: InputTap = {

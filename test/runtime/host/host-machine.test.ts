@@ -8,7 +8,7 @@ import { heard, hosted, listener, pair, until, words, type WordContext } from '.
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
 
 describe('a hosted machine', () => {
-  test('sends datagrams, and answers whoever asked', async () => {
+  test('sends datagrams and replies to their sender', async () => {
     const [a, b] = await pair(
       { start: (ctx) => ctx.send('b', { type: 'datagram', n: 1 }) },
       { onMessage: (ctx, { n }, from) => ctx.send(from, { type: 'datagram', n: n + 1 }) },
@@ -20,7 +20,7 @@ describe('a hosted machine', () => {
     expect([heard(b), heard(a)]).toEqual([['datagram 1 from a'], ['datagram 2 from b']])
   })
 
-  test('sends on a stream in order, once both ends have heard that it is up', async () => {
+  test('delivers stream messages in order, after notifying both ends that the stream is up', async () => {
     const [a, b] = await pair(
       {
         start: (ctx) => {
@@ -37,7 +37,7 @@ describe('a hosted machine', () => {
     expect(heard(b)).toEqual(['up a', ...Array.from({ length: 500 }, (_, n) => `stream ${n + 1} from a`)])
   })
 
-  test('keeps its promise behind a sync: what is sent there leaves when the file is durable', async () => {
+  test('delivers messages sent before and after a sync in order', async () => {
     const [a, b] = await pair(
       {
         start: (ctx) => {
@@ -56,7 +56,7 @@ describe('a hosted machine', () => {
     expect(heard(a)).toContain('local 2 from a')
   })
 
-  test('starts before it hears anyone, also those who speak while its services begin', async () => {
+  test('starts before receiving messages that its services deliver during startup', async () => {
     const service = {
       start: async (deliver: (message: { type: 'local'; n: number }) => boolean) =>
         void deliver({ type: 'local', n: 1 }),
@@ -67,7 +67,7 @@ describe('a hosted machine', () => {
     expect(heard(node)).toEqual(['local 1 from broker'])
   })
 
-  test('lets others have their turn between the parts of a long work', async () => {
+  test('yields to the event loop between slow handlers', async () => {
     const PARTS = 20
     let turns = 0
     let turnsAtTheEnd = 0
@@ -98,7 +98,7 @@ describe('a hosted machine', () => {
     expect(heard(node)).toEqual(['timer moved', 'timer later'])
   })
 
-  test('that throws keeps what it wrote, sends nothing, and stops', async () => {
+  test('keeps its writes, sends nothing and stops when a handler throws', async () => {
     const folder = temporaryFolder()
     const b = await hosted('b')
     const node = await hostMachine({
@@ -131,7 +131,7 @@ describe('a hosted machine', () => {
     expect(seen).toEqual(['onetwo'])
   })
 
-  test('that exits does so once all it said before is carried out', async () => {
+  test('exits after completing the effects issued before exit()', async () => {
     const [a, b] = await pair(
       {
         start: (ctx) => {
@@ -150,7 +150,7 @@ describe('a hosted machine', () => {
     expect(heard(b).filter((entry) => entry.startsWith('stream'))).not.toContain('stream 2 from a')
   })
 
-  test('has its data directory to itself', async () => {
+  test('has exclusive use of its data directory', async () => {
     const dataDirectory = join(temporaryFolder(), 'data')
     const first = await hosted('a', {}, { dataDirectory })
     await expect(hosted('a', {}, { dataDirectory })).rejects.toThrow(/is in use by process \d+: stop it first/)
@@ -158,7 +158,7 @@ describe('a hosted machine', () => {
     expect(await (await hosted('a', {}, { dataDirectory })).stop()).toMatchObject({ how: 'stopped' })
   })
 
-  test('says which address it cannot have, and why, and leaves nothing behind', async () => {
+  test('reports which address it cannot bind and why, and releases its data directory', async () => {
     const first = await hosted('a')
     const taken = first.listening.streams[0]!
     const dataDirectory = join(temporaryFolder(), 'b')

@@ -5,7 +5,7 @@ import { ROOT } from '../../support/compiler.ts'
 import { until } from './support/hosted.ts'
 import { spawn } from '../../support/child-process.ts'
 
-/** A process that logs more than a pipe holds, says so, and logs once more when it is told something. */
+/** Starts a process that logs more than a pipe can buffer, prints a line, and logs once more on input from stdin. */
 function logger(stderr: 'pipe' | number) {
   const script = `
     import { jsonLog } from ${JSON.stringify(join(ROOT, 'dist/runtime/index.js'))}
@@ -21,7 +21,7 @@ function logger(stderr: 'pipe' | number) {
   return { child, said: () => said, ended }
 }
 
-test('a log that nobody reads holds nobody up; who reads on finds how many lines are missing', async () => {
+test('an unread log does not block the process, and later reports how many lines were dropped', async () => {
   const { child, said, ended } = logger('pipe')
   await until(() => said() !== '')
   let read = ''
@@ -38,7 +38,7 @@ test('a log that nobody reads holds nobody up; who reads on finds how many lines
   expect(lines.length - 2 + missing.leftOut).toBe(20_000)
 })
 
-test('a log whose reader has gone ends nobody', async () => {
+test('a closed log pipe does not crash the process', async () => {
   const { child, said, ended } = logger('pipe')
   child.stderr!.destroy()
   await until(() => said() !== '')
@@ -46,7 +46,7 @@ test('a log whose reader has gone ends nobody', async () => {
   expect(await ended).toBe(0)
 })
 
-test.skipIf(!existsSync('/dev/full'))('a log on a full disk ends nobody', async () => {
+test.skipIf(!existsSync('/dev/full'))('logging to a full disk does not crash the process', async () => {
   const { child, said, ended } = logger(openSync('/dev/full', 'w'))
   await until(() => said() !== '')
   child.stdin!.write('go on')

@@ -25,7 +25,7 @@ const schemas = raftSchemas(dictionaryCommandSchema, dictionaryAnswerSchema)
 
 type Finished = Operation<DictionaryCommand, unknown>
 
-/** Keeps what a client asked and was told, by a clock that all share. */
+/** Records the operations of a client, timed by a clock that all clients share. */
 function recorderInto(history: Finished[], process: string): HistoryRecorder {
   const open = new Map<number, Finished>()
   const end = (id: number, outcome: Finished['outcome'], output?: unknown): void => {
@@ -64,7 +64,7 @@ function operationsOf(client: number): readonly ClientOperation[] {
 }
 
 test.each(['datagram', 'stream'] as const)(
-  'five Raft servers on sockets and disks lose nothing when their leader is killed; clients talk by %s',
+  'five Raft servers on real sockets and disks lose nothing when the leader is killed (%s clients)',
   async (transport) => {
     const folder = temporaryFolder()
     const ports = await reservePorts(SERVERS.length)

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { serveStatus } from '../../../runtime/host/status-server.ts'
 import { hosted, until } from './support/hosted.ts'
 
-test('a node tells its health and its figures to whoever asks, and nothing once it has ended', async () => {
+test('a node serves its health and metrics over HTTP until it stops', async () => {
   const node = await hosted('n1', {
     start: (ctx) => {
       ctx.note('recovered')

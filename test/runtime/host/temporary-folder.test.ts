@@ -9,8 +9,8 @@ import { temporaryFolder as testFolder } from '../../support/temp-folder.ts'
 import { until } from './support/hosted.ts'
 import { spawn, spawnSync } from '../../support/child-process.ts'
 
-/** Temporary files go to a folder of the test. */
-function elsewhere(): string {
+/** Points TMPDIR at a new directory for the duration of the test. */
+function stubTmpdir(): string {
   const folder = testFolder()
   vi.stubEnv('TMPDIR', folder)
   onTestFinished(() => void vi.unstubAllEnvs())
@@ -18,8 +18,8 @@ function elsewhere(): string {
 }
 
 describe('a temporary folder', () => {
-  test('is there until it is removed, and beside those of living processes', async () => {
-    elsewhere()
+  test('exists until it is removed, independently of other folders in use', async () => {
+    stubTmpdir()
     const one = await temporaryFolder('kind')
     const other = await temporaryFolder('kind')
     expect([one, other].map(({ path }) => existsSync(path))).toEqual([true, true])
@@ -29,8 +29,8 @@ describe('a temporary folder', () => {
     expect(existsSync(other.path)).toBe(false)
   })
 
-  test('that a killed process left goes when another of its kind is made; what is kept on purpose does not', async () => {
-    const folder = elsewhere()
+  test('is cleaned up after a killed process when another of its kind is created, unless it was kept deliberately', async () => {
+    const folder = stubTmpdir()
     const { pid } = spawnSync(process.execPath, ['--eval', ''])
     const left = (name: string): string => {
       const path = join(folder, name)
@@ -49,8 +49,8 @@ describe('a temporary folder', () => {
     expect([...ofOthers, unlocked].map((path) => existsSync(path))).toEqual([true, true, true, true])
   })
 
-  test('of another container or host stays; once nobody has touched it for a day it goes, in the background', async () => {
-    const folder = elsewhere()
+  test('from another container or host is removed in the background only after a day without changes', async () => {
+    const folder = stubTmpdir()
     const leftElsewhere = (name: string, hours: number): string => {
       const path = join(folder, name)
       mkdirSync(path)
@@ -69,7 +69,7 @@ describe('a temporary folder', () => {
   })
 })
 
-test.skipIf(process.platform !== 'linux')('a halted server that a killed chaos left is ended', async () => {
+test.skipIf(process.platform !== 'linux')('kills a suspended server left behind by a killed chaos run', async () => {
   const folder = testFolder()
   const child = spawn(process.execPath, ['--eval', 'setInterval(() => undefined, 1000)'])
   onTestFinished(() => void child.kill('SIGKILL'))
@@ -80,7 +80,7 @@ test.skipIf(process.platform !== 'linux')('a halted server that a killed chaos l
     mkdirSync(join(folder, 'seed-0x1', node), { recursive: true })
     writeFileSync(lockFileOf(join(folder, 'seed-0x1', node)), JSON.stringify({ token: '', ...words }))
   }
-  // A number that another process has been given since is none of ours.
+  // A different start time means that the pid was reused, so the process must not be killed.
   lockOf('n1', { pid: child.pid, started: `${Number(started) + 1}` })
   endLeftServers(folder)
   expect(child.signalCode).toBe(null)
@@ -90,7 +90,7 @@ test.skipIf(process.platform !== 'linux')('a halted server that a killed chaos l
   expect(await ended).toBe('SIGKILL')
 })
 
-test('a folder is made with those above it; where the system refuses, it says so at once', () => {
+test('makeFolder creates parent directories, and throws immediately if it cannot', () => {
   const folder = testFolder({ file: '' })
   makeFolder(join(folder, 'a', 'b', 'c'))
   expect(existsSync(join(folder, 'a', 'b', 'c'))).toBe(true)

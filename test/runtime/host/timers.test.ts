@@ -11,7 +11,7 @@ function timers(): { readonly made: HostTimers; readonly fired: TimerName[] } {
   return { fired, made: new HostTimers(new HostClock(), 1, (timer) => fired.push(timer)) }
 }
 
-test('timers that are due at once, as the process was held up, fire by their deadlines, put off or not', () => {
+test('overdue timers fire in deadline order after a stall, including rescheduled ones', () => {
   let presentMs = 0
   const fired: TimerName[] = []
   const clock = Object.assign(new HostClock(), { present: () => presentMs })
@@ -30,7 +30,7 @@ test('timers that are due at once, as the process was held up, fire by their dea
   expect(fired).toEqual(['first', 'brought forward', 'put off', 'last'])
 })
 
-test('a timer is never early, and one set anew in its own handler waits its whole time again', () => {
+test('a timer never fires early, and waits its full delay when reset in its own handler', () => {
   const clock = new HostClock()
   const fired: number[] = []
   const made: HostTimers = new HostTimers(clock, 1, (timer) => {
@@ -44,7 +44,7 @@ test('a timer is never early, and one set anew in its own handler waits its whol
   expect([fired[0]! >= 7.25, fired[1]! - fired[0]! >= 7.25, fired[2]! - fired[1]! >= 7.25]).toEqual([true, true, true])
 })
 
-test('what is put off for long costs one look, and stopped timers never fire', () => {
+test('a repeatedly postponed timer uses one native timeout, and stopped timers never fire', () => {
   const { made, fired } = timers()
   for (let turn = 0; turn < 100; turn++) made.set('put off', 10 + turn)
   expect(made.look()).toMatchObject([{ timer: 'put off', leftMs: 109, draws: 0 }])
@@ -55,7 +55,7 @@ test('what is put off for long costs one look, and stopped timers never fire', (
   expect([fired, vi.getTimerCount()]).toEqual([[], 0])
 })
 
-test('a timer that was due, and is cancelled or put off before the node comes to it, does not fire', () => {
+test('a due timer does not fire if it is cancelled or postponed before the node handles it', () => {
   const { made, fired } = timers()
   const record = { type: 'retry', n: 1 }
   for (const timer of ['cancelled', 'put off', 'kept', record]) made.set(timer, 5)

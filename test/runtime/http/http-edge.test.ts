@@ -24,11 +24,11 @@ const messages = protocol<Message>({
   answer: { transport: 'stream' },
 })
 
-/** As anyone may say them who connects. */
+/** The same protocol, but any client may send `put`. */
 const openMessages = protocol<Message>({ ...messages, put: { transport: 'stream', open: true } })
 
-/** Keeps bytes by key; never answers who asks for `nothing`. */
-const keeper: AnyMachine = {
+/** Stores bytes by key. Never responds to a request for the key `nothing`. */
+const byteStore: AnyMachine = {
   start: () => new Map<string, Uint8Array>(),
   onMessage: (state: Map<string, Uint8Array>, ctx: Context<Message>, from: string, message: Message) => {
     const answer = (status: number, body: unknown): void =>
@@ -69,17 +69,17 @@ const options: HttpEdgeOptions = {
   },
 }
 
-/** The address of a node with an edge before it. */
+/** Starts a node behind an HTTP edge and returns its URL. */
 async function edge(limits: HttpEdgeOptions['limits'] = {}, routes = options.routes): Promise<string> {
   const http = new HttpEdge({ ...options, limits, routes })
-  await hosted('n1', {}, { machine: () => keeper, protocol: messages, services: { http } })
+  await hosted('n1', {}, { machine: () => byteStore, protocol: messages, services: { http } })
   return `http://127.0.0.1:${http.address!.port}`
 }
 
 const errorOf = async (response: Response): Promise<unknown> => [response.status, await response.json()]
 
 describe('an HTTP edge', () => {
-  test('turns requests into messages, and messages into answers', async () => {
+  test('converts requests to messages, and messages to responses', async () => {
     const url = await edge()
     const key = encodeURIComponent('κλειδί/𝄞')
     const value = new Uint8Array(100_000).map((_, index) => index)
@@ -90,7 +90,7 @@ describe('an HTTP edge', () => {
     expect(await (await fetch(url)).text()).toBe('<h1>keys</h1>')
   })
 
-  test('takes JSON that fits its schema, and says what is wrong with any other', async () => {
+  test('accepts JSON that matches the schema, and explains why other bodies are invalid', async () => {
     const url = await edge()
     const post = (body: string): Promise<Response> => fetch(`${url}/nodes`, { method: 'POST', body })
     expect(await errorOf(await post('{"name":"n2","weight":3}'))).toEqual([200, { name: 'n2', weight: 3 }])
@@ -102,7 +102,7 @@ describe('an HTTP edge', () => {
     expect(await errorOf(await fetch(`${url}/nodes`, { method: 'DELETE' }))).toEqual([403, { error: 'not here' }])
   })
 
-  test('takes long texts where it takes no long lists, and names no more of what is wrong than anyone reads', async () => {
+  test('accepts long strings but not long arrays, and keeps validation errors short', async () => {
     const body = z.looseObject({ name: z.string(), weight: z.int().optional() })
     const ask: HttpRoute['ask'] = ({ id }) => ({ type: 'add', id, name: 'n2', weight: 1 })
     const url = await edge({}, [{ method: 'POST', path: '/', body, mostBytesBesideTexts: 100, ask }])
@@ -119,7 +119,7 @@ describe('an HTTP edge', () => {
     expect((await refusal.text()).length).toBeLessThan(1_000)
   })
 
-  test('reads all headers that fit into its bytes, however many', async () => {
+  test('reads any number of headers within the byte limit', async () => {
     const many = Array.from({ length: 1_500 }, (_, place) => `h${place}: 1\r\n`).join('')
     const { hostname, port } = new URL(await edge())
     const socket = connect(Number(port), hostname)
@@ -128,7 +128,7 @@ describe('an HTTP edge', () => {
     expect(String(answer)).toMatch(/^HTTP\/1.1 403 /)
   })
 
-  test('refuses what it has no route for, and what is malformed or too long', async () => {
+  test('rejects unknown routes, and malformed or oversized requests', async () => {
     const url = await edge({ bodyBytes: 1_000 })
     expect((await fetch(`${url}/nowhere`)).status).toBe(404)
     const other = await fetch(`${url}/nodes`, { method: 'PUT', body: 'x' })
@@ -146,18 +146,18 @@ describe('an HTTP edge', () => {
     [404, 'PUT /nowhere', 'content-length: 30000000'],
     [405, 'PUT /nodes', 'content-length: 30000000'],
     [400, 'hello', ''],
-  ])('says %i to who reads no answer before all of a large body is said: %s, %s', async (status, line, header) => {
+  ])('responds %i to a client that uploads a large body before reading: %s, %s', async (status, line, header) => {
     const size = 30_000_000
     const body = 'x'.repeat(size)
     const head = `${line} HTTP/1.1\r\nhost: 127.0.0.1\r\n${header}\r\n\r\n`
     const isChunked = header.endsWith('chunked')
     const whole = isChunked ? `${size.toString(16)}\r\n${body}\r\n0\r\n\r\n` : body
-    expect(await saidAfterAll(await edge(), head + whole)).toMatch(
+    expect(await responseAfterUpload(await edge(), head + whole)).toMatch(
       new RegExp(`^HTTP/1.1 ${status} [^]*{"error":".*"}\\n$`),
     )
   })
 
-  test('gives up a request that nobody answers, and takes only so many at a time', async () => {
+  test('times out unanswered requests and limits requests in flight', async () => {
     const url = await edge({ answerMs: 300, inFlight: 3 })
     const statuses = await Promise.all(
       Array.from({ length: 5 }, async () => (await fetch(`${url}/keys/nothing`)).status),
@@ -166,11 +166,11 @@ describe('an HTTP edge', () => {
     expect((await fetch(`${url}/keys/other`)).status).toBe(404)
   })
 
-  test('cuts off who sends slowly', async () => {
-    expect(await slowly(await edge({ requestMs: 200 }))).toMatch(/^HTTP\/1.1 408 /)
+  test('responds 408 to a slow sender', async () => {
+    expect(await sendPartialRequest(await edge({ requestMs: 200 }))).toMatch(/^HTTP\/1.1 408 /)
   })
 
-  test('refuses what a browser asks for the page of another site, and serves its own', async () => {
+  test('rejects cross-site browser requests and serves same-origin ones', async () => {
     const url = await edge()
     const asked = (headers: Record<string, string>): Promise<number | undefined> =>
       new Promise((resolve, reject) => {
@@ -185,11 +185,11 @@ describe('an HTTP edge', () => {
     expect(await asked({ origin: 'null' })).toBe(403)
     expect(await asked({ 'sec-fetch-site': 'cross-site', 'sec-fetch-mode': 'no-cors' })).toBe(403)
     expect(await asked({ origin: url, 'sec-fetch-site': 'same-origin' })).toBe(404)
-    // A link that somebody follows.
+    // Following a link from another site is allowed.
     expect(await asked({ 'sec-fetch-site': 'cross-site', 'sec-fetch-mode': 'navigate' })).toBe(404)
   })
 
-  test('takes only so many bytes of bodies at once', async () => {
+  test('limits the total size of buffered request bodies', async () => {
     const url = await edge({ allBodiesBytes: 1_000 })
     expect(await chunked(`${url}/keys/a`, 20, 100)).toBe(503)
     expect(await chunked(`${url}/keys/a`, 9, 100)).toBe(200)
@@ -197,8 +197,8 @@ describe('an HTTP edge', () => {
 })
 
 describe('one port for streams and HTTP', () => {
-  test('tells them apart by their first byte, however much follows', async () => {
-    const { node, at, url } = await keeperAt()
+  test('distinguishes the protocols by the first byte, even with large payloads', async () => {
+    const { node, at, url } = await startOnSharedPort()
     const value = new Uint8Array(600_000).map((_, index) => index * 7)
     expect((await fetch(`${url}/keys/a`, { method: 'PUT', body: value })).status).toBe(200)
     await hosted(
@@ -222,21 +222,21 @@ describe('one port for streams and HTTP', () => {
     expect((await fetch(`${url}/nowhere`)).status).toBe(404)
   })
 
-  test('cuts off who says nothing, and lets no more than so many be silent', async () => {
-    const { at } = await keeperAt({ silent: 1, silentMs: 300 })
+  test('closes silent connections and limits their number', async () => {
+    const { at } = await startOnSharedPort({ silent: 1, silentMs: 300 })
     const silent = [connect(at.port, at.host), connect(at.port, at.host)]
     for (const socket of silent) socket.on('error', () => undefined)
     await until(() => silent.every((socket) => socket.closed))
     expect(silent.every((socket) => socket.bytesRead === 0)).toBe(true)
   })
 
-  test('cuts off who sends a request slowly', async () => {
-    const { url } = await keeperAt(undefined, { requestMs: 200 })
-    expect(await slowly(url)).toMatch(/^HTTP\/1.1 408 /)
+  test('responds 408 to a slow sender', async () => {
+    const { url } = await startOnSharedPort(undefined, { requestMs: 200 })
+    expect(await sendPartialRequest(url)).toMatch(/^HTTP\/1.1 408 /)
   })
 
-  test('gives the port back when the node ends, also with requests under way', async () => {
-    const { node, at, url } = await keeperAt()
+  test('releases the port when the node stops, even with requests in flight', async () => {
+    const { node, at, url } = await startOnSharedPort()
     const waiting = fetch(`${url}/keys/nothing`)
     await until(() => node.figures.events > 1)
     await node.stop()
@@ -250,8 +250,8 @@ describe('one port for streams and HTTP', () => {
   })
 })
 
-/** Where a keeper is reached by streams and HTTP. */
-async function keeperAt(
+/** Starts a byte store that serves streams and HTTP on one port. */
+async function startOnSharedPort(
   limits?: SharedPortLimits,
   httpLimits: HttpEdgeOptions['limits'] = {},
 ): Promise<{ node: HostedMachine; at: Address; url: string }> {
@@ -261,7 +261,7 @@ async function keeperAt(
     'n1',
     {},
     {
-      machine: () => keeper,
+      machine: () => byteStore,
       protocol: openMessages,
       services: { http },
       streams: sharedPort((socket) => http.accept(socket), limits),
@@ -271,33 +271,34 @@ async function keeperAt(
   return { node, at: at!, url: `http://127.0.0.1:${at!.port}` }
 }
 
-/** Held against both ways in: a port of its own, and one that is shared with peers. */
+/** The tests below run on both a dedicated HTTP port and a port shared with peers. */
 const ways: readonly (readonly [way: string, url: () => Promise<string>])[] = [
-  ['at a port of its own', () => edge()],
-  ['at a shared port', async () => (await keeperAt()).url],
+  ['on a dedicated port', () => edge()],
+  ['on a shared port', async () => (await startOnSharedPort()).url],
 ]
 
-describe.each(ways)('bytes of all kinds %s', (_way, url) => {
-  test('who closes its half of the connection is answered all the same', async () => {
+describe.each(ways)('raw requests %s', (_way, url) => {
+  test('a client that half-closes its connection still gets a response', async () => {
     const asked = 'PUT /keys/a HTTP/1.1\r\nhost: 127.0.0.1\r\ncontent-length: 1\r\n\r\nx'
-    expect(await saidTo(await url(), asked, true)).toMatch(/^HTTP\/1.1 200 /)
-    expect(await saidTo(await url(), asked.slice(0, -1), true)).toMatch(/^HTTP\/1.1 400 /)
+    expect(await responseTo(await url(), asked, true)).toMatch(/^HTTP\/1.1 200 /)
+    expect(await responseTo(await url(), asked.slice(0, -1), true)).toMatch(/^HTTP\/1.1 400 /)
   })
 
-  test('what is no HTTP, or has too long a head, is answered with a sentence', async () => {
-    expect(await saidTo(await url(), 'hello\r\n\r\n')).toMatch(
+  test('malformed HTTP and oversized headers get a JSON error', async () => {
+    expect(await responseTo(await url(), 'hello\r\n\r\n')).toMatch(
       /^HTTP\/1.1 400 [^]*{"error":"malformed HTTP request"}\n$/,
     )
     const long = `GET / HTTP/1.1\r\nhost: 127.0.0.1\r\nx: ${'x'.repeat(20_000)}\r\n\r\n`
-    expect(await saidTo(await url(), long)).toMatch(/^HTTP\/1.1 431 [^]*{"error":"the headers are too long"}\n$/)
+    expect(await responseTo(await url(), long)).toMatch(/^HTTP\/1.1 431 [^]*{"error":"the headers are too long"}\n$/)
   })
 })
 
-/** What is said to who begins a request and does not go on. */
-const slowly = (url: string): Promise<string> => saidTo(url, 'PUT /keys/a HTTP/1.1\r\ncontent-length: 10\r\n')
+/** Sends an incomplete request and returns the response. */
+const sendPartialRequest = (url: string): Promise<string> =>
+  responseTo(url, 'PUT /keys/a HTTP/1.1\r\ncontent-length: 10\r\n')
 
-/** All that is said to who sends these bytes, until the connection is closed. */
-async function saidTo(url: string, bytes: string, isAll = false): Promise<string> {
+/** Sends raw bytes and returns everything received until the connection closes. */
+async function responseTo(url: string, bytes: string, isAll = false): Promise<string> {
   const socket = connect({ port: Number(new URL(url).port), host: '127.0.0.1', allowHalfOpen: true })
   let text = ''
   socket.on('data', (piece) => (text += piece.toString()))
@@ -309,8 +310,8 @@ async function saidTo(url: string, bytes: string, isAll = false): Promise<string
   return text
 }
 
-/** What is said to who listens only once all these bytes are on their way; rejects where the connection breaks before. */
-async function saidAfterAll(url: string, bytes: string): Promise<string> {
+/** Sends all the bytes before reading the response. Rejects if the connection breaks first. */
+async function responseAfterUpload(url: string, bytes: string): Promise<string> {
   const socket = connect({ port: Number(new URL(url).port), host: '127.0.0.1' })
   await new Promise<void>((resolve, reject) => {
     socket.once('error', reject)
@@ -321,7 +322,7 @@ async function saidAfterAll(url: string, bytes: string): Promise<string> {
   return text
 }
 
-/** Sends a body whose length is not announced; gives the status. */
+/** Sends a chunked body and returns the status code. */
 function chunked(url: string, pieces: number, bytes: number): Promise<number | undefined> {
   return new Promise((resolve, reject) => {
     const sending = request(url, { method: 'PUT' }, (response) => {

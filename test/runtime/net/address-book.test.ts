@@ -6,13 +6,13 @@ describe('an address', () => {
     ['127.0.0.1:7001', { host: '127.0.0.1', port: 7001 }],
     ['[::1]:0', { host: '::1', port: 0 }],
     ['node-3.example:65535', { host: 'node-3.example', port: 65_535 }],
-  ])('%s is read and written back', (text, address) => {
+  ])('%s round-trips through parsing and formatting', (text, address) => {
     expect(parseAddress(text)).toEqual(address)
     expect(formatAddress(address)).toBe(text)
   })
 
   test.each(['', '7001', ':7001', '::1:7001', 'host:', 'host:70000', 'host:1e3', '[host]:1', 'a b:1'])(
-    '"%s" is refused with an example of one',
+    '"%s" is rejected with examples of valid addresses',
     (text) => {
       expect(() => parseAddress(text)).toThrow(
         'is not a valid address. Use 127.0.0.1:7001, [::1]:7001 or node.example:7001',
@@ -20,13 +20,13 @@ describe('an address', () => {
     },
   )
 
-  test('of an IPv4 host that a socket of both families shows is the IPv4 one', () => {
+  test('is converted from IPv4-mapped IPv6 to IPv4', () => {
     expect([numericHost('::ffff:10.0.0.7'), numericHost('::1')]).toEqual(['10.0.0.7', '::1'])
   })
 })
 
 describe('an address book', () => {
-  test('knows peers by host and port, whatever name the host goes by', async () => {
+  test('recognizes peers by address and port, resolving host names', async () => {
     const book = new AddressBook({ n1: { host: '10.0.0.1', port: 7 }, n2: { host: 'localhost', port: 8 } }, 10)
     await book.ready()
     expect([book.isFrom('n1', '10.0.0.1', 7), book.isFrom('n1', '10.0.0.1')]).toEqual([true, true])
@@ -38,7 +38,7 @@ describe('an address book', () => {
     expect(book.isFrom('n2', '127.0.0.1', 8) || book.isFrom('n2', '::1', 8)).toBe(true)
   })
 
-  test('learns where outsiders speak from, forgets the one silent longest, and never a peer', () => {
+  test('learns the addresses of non-peers and evicts the least recently seen, but never a peer', () => {
     const book = new AddressBook({ n1: { host: '10.0.0.1', port: 7 } }, 2)
     for (const id of ['c1', 'c2', 'c1', 'c3']) book.learn(id, '127.0.0.1', 1)
     expect(['n1', 'c1', 'c2', 'c3'].map((id) => book.addressOf(id)?.host)).toEqual([
@@ -51,7 +51,7 @@ describe('an address book', () => {
     expect([book.isPeer('c1'), book.addressOf('c1')?.host]).toEqual([true, '10.0.0.9'])
   })
 
-  test('knows where a node is whose name says so, once it is introduced', () => {
+  test('derives an address from a node id once the node is introduced', () => {
     const book = new AddressBook({}, 10, (id) => (id.startsWith('at ') ? { host: '10.0.0.9', port: 9 } : undefined))
     for (const id of ['at nine', 'nowhere']) {
       expect(book.isPeer(id)).toBe(false)

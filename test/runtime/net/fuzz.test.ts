@@ -48,7 +48,7 @@ const samples: readonly RaftMessage[] = [
 ]
 const encoded = samples.map((message) => encodePlain(message as unknown as PlainData))
 
-/** Valid bytes with some bits flipped, cut short, or with more behind them. */
+/** Valid encodings with flipped bits, truncation or trailing bytes. */
 const damaged = fc
   .record({
     bytes: fc.constantFrom(...encoded),
@@ -62,8 +62,8 @@ const damaged = fc
     return changed
   })
 
-describe('what comes off a wire, whatever it is', () => {
-  test('is a valid message or a reason, and never a throw', () => {
+describe('arbitrary network input', () => {
+  test('decodes to a valid message or a rejection reason without throwing', () => {
     let valid = 0
     fc.assert(
       fc.property(fc.oneof(fc.uint8Array({ maxLength: 300 }), damaged), (bytes) => {
@@ -79,7 +79,7 @@ describe('what comes off a wire, whatever it is', () => {
     expect(valid).toBeGreaterThan(20)
   })
 
-  test('has the header of its sender, or one of a few reasons why not', () => {
+  test("yields the sender's header or one of the known rejection reasons", () => {
     const header = headerOf('n1', 1_700_000_000_123)
     const whole = new Uint8Array(header.length + 40).fill(7)
     seal(whole, header, types.hash)
@@ -92,7 +92,7 @@ describe('what comes off a wire, whatever it is', () => {
         const bytes = whole.slice()
         bytes[flip >> 3]! ^= 1 << (flip & 7)
         const read = unseal(flip % 3 === 0 ? bytes : bytes.subarray(0, keep))
-        // Which protocol it is of is under no checksum: versions that differ in it understand each other.
+        // The checksum does not cover the protocol hash, since versions with different hashes interoperate.
         const isOther = typeof read !== 'string' && read.protocolHash !== protocolHash
         expect(typeof read === 'string' || isOther).toBe(true)
         if (typeof read === 'string') reasons.add(read)
@@ -104,7 +104,7 @@ describe('what comes off a wire, whatever it is', () => {
     expect(reasons.size).toBeGreaterThan(2)
   })
 
-  test('is cut into the same frames in whatever pieces it comes', () => {
+  test('is split into the same frames regardless of chunk boundaries', () => {
     fc.assert(
       fc.property(
         fc.array(fc.uint8Array({ maxLength: 40 }), { maxLength: 8 }),
@@ -132,7 +132,7 @@ describe('what comes off a wire, whatever it is', () => {
     )
   })
 
-  test('ends a stream where a frame is announced that is longer than allowed, or too much is under way', () => {
+  test('never makes the frame reader buffer more than its limit', () => {
     fc.assert(
       fc.property(fc.array(fc.uint8Array({ minLength: 1, maxLength: 50 }), { maxLength: 50 }), (pieces) => {
         const partial = { bytes: 0, most: 2_000 }

@@ -12,7 +12,7 @@ import { heard, hosted, until, words, type Word } from '../host/support/hosted.t
 
 const hash = new MessageTypes(words).hash
 
-/** A datagram as `self` would send it, valid but for what the test makes wrong. */
+/** Encodes any message as a well-formed datagram from `self`. */
 function datagram(self: string, message: PlainData): Uint8Array {
   const body = encodePlain(message)
   const header = headerOf(self, 1)
@@ -30,9 +30,9 @@ function hello(self: string): Uint8Array {
   return frameOf(FrameKind.hello, content)
 }
 
-const says = (message: Word): Uint8Array => frameOf(FrameKind.message, encodePlain(message))
+const messageFrame = (message: Word): Uint8Array => frameOf(FrameKind.message, encodePlain(message))
 
-/** Sends datagrams from a port of its own, a few at a time so that none is lost on the way. */
+/** Sends datagrams from a new socket, in small batches so that none is dropped. */
 async function spray(address: Address, datagrams: readonly Uint8Array[]): Promise<void> {
   const socket = createSocket('udp4')
   for (const [place, bytes] of datagrams.entries()) {
@@ -59,8 +59,8 @@ function lines(): { readonly log: Log; readonly warnings: object[] } {
 
 const limits: HostOptions['limits'] = { handshakeMs: 150, frameMs: 150, connections: 20, frameBytes: 10_000 }
 
-describe('a node that is sent', () => {
-  test('datagrams of every wrong kind counts each by its reason, tells the log once, and goes on', async () => {
+describe('a node receiving bad input', () => {
+  test('counts invalid datagrams by reason, logs one warning and keeps running', async () => {
     const { log, warnings } = lines()
     const peers = { n2: { host: '127.0.0.1', port: 9 } }
     const node = await hosted('n1', {}, { log, peers, limits })
@@ -70,7 +70,7 @@ describe('a node that is sent', () => {
       ['not of this wire', new TextEncoder().encode('GET / HTTP/1.1\r\nhost: here\r\n\r\n')],
       ['another version', datagram('c1', good).fill(9, 2, 3)],
       ['checksum does not fit', datagram('c1', good).fill(0, -1)],
-      ['cut short', sealedAnew(datagram('c1', good).slice(0, -1))],
+      ['cut short', resealed(datagram('c1', good).slice(0, -1))],
       ['not the sender it claims to be', datagram('n1', good)],
       ['not the sender it claims to be', datagram('n2', good)],
       ['not a valid message', datagram('c1', { type: 'datagram', n: 'one' })],
@@ -93,7 +93,7 @@ describe('a node that is sent', () => {
     expect(warnings[0]).toMatchObject({ reason: 'not of this wire', droppedSinceLastLine: 1 })
   })
 
-  test('thousands of random datagrams drops them all, and remembers nothing of them', async () => {
+  test('drops random datagrams and still serves new clients', async () => {
     const node = await hosted('n1', {}, { limits: { outsiders: 8 } })
     let state = 1
     const random = (): number => (state = Math.imul(state, 1_103_515_245) + 12_345) >>> 16
@@ -108,7 +108,7 @@ describe('a node that is sent', () => {
     expect([...node.figures.drops.keys()]).toEqual(['not of this wire'])
   })
 
-  test('hellos by strangers, and frames out of place or too large, ends those connections and no other', async () => {
+  test('closes only the connections with a spoofed hello or an unexpected or oversized frame', async () => {
     const node = await hosted('n1', {}, { limits, peers: { n2: { host: '127.0.0.2', port: 9 } } })
     const address = node.listening.streams[0]!
     const friend = await connected(address)
@@ -116,7 +116,7 @@ describe('a node that is sent', () => {
     await until(() => heard(node).includes('up c1'))
     const attempts: readonly Uint8Array[] = [
       new TextEncoder().encode('SSH-2.0-OpenSSH_9.6\r\n'),
-      says({ type: 'stream', n: 1 }),
+      messageFrame({ type: 'stream', n: 1 }),
       hello('n1'),
       hello('n2'),
       Buffer.concat([hello('c2'), hello('c2')]),
@@ -127,7 +127,7 @@ describe('a node that is sent', () => {
       socket.write(bytes)
       await new Promise((resolve) => socket.once('close', resolve))
     }
-    friend.write(Buffer.concat([says({ type: 'stream', n: 2 }), says({ type: 'local', n: 3 })]))
+    friend.write(Buffer.concat([messageFrame({ type: 'stream', n: 2 }), messageFrame({ type: 'local', n: 3 })]))
     await until(() => heard(node).includes('stream 2 from c1'))
     await until(() => node.figures.drops.get('not a valid message') === 1)
     expect(heard(node).filter((entry) => entry.includes('c1'))).toEqual(['up c1', 'stream 2 from c1'])
@@ -139,7 +139,7 @@ describe('a node that is sent', () => {
     })
   })
 
-  test('a frame byte by byte gives it up after a while, and a handshake that never comes too', async () => {
+  test('times out a frame sent byte by byte, and a missing handshake', async () => {
     const node = await hosted('n1', {}, { limits })
     const address = node.listening.streams[0]!
     const silent = await connected(address)
@@ -154,7 +154,7 @@ describe('a node that is sent', () => {
     expect(Object.fromEntries(node.figures.drops)).toEqual({ 'no handshake in time': 1, 'too slow a sender': 1 })
   })
 
-  test('thousands of connections keeps as many as it may, and serves those', async () => {
+  test('enforces its connection limit during a flood and keeps serving existing connections', async () => {
     const node = await hosted('n1', {}, { limits: { connections: 20, handshakeMs: 60_000, silenceMs: 60_000 } })
     const address = node.listening.streams[0]!
     const friend = await connected(address)
@@ -171,13 +171,13 @@ describe('a node that is sent', () => {
     )
     expect(node.figures.connections).toBe(20)
     expect(node.figures.drops.get('too many connections')).toBe(1_981)
-    friend.write(says({ type: 'stream', n: 7 }))
+    friend.write(messageFrame({ type: 'stream', n: 7 }))
     await until(() => heard(node).includes('stream 7 from c1'))
   })
 })
 
-/** The same bytes with a checksum that fits them. */
-function sealedAnew(bytes: Uint8Array): Uint8Array {
+/** Recomputes the checksum of a modified datagram. */
+function resealed(bytes: Uint8Array): Uint8Array {
   const header = bytes.slice(0, 20)
   seal(bytes, header, hash)
   return bytes

@@ -4,7 +4,7 @@ import type { Tagged } from '../../../sim/machine/machine.ts'
 import { heard, hosted, pair, until, type Word, type WordContext } from '../host/support/hosted.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 
-const says = (to: string, everyMs: number) => {
+const periodicSender = (to: string, everyMs: number) => {
   let n = 0
   const say = (ctx: WordContext): void => {
     ctx.send(to, { type: 'stream', n: ++n })
@@ -16,22 +16,23 @@ const says = (to: string, everyMs: number) => {
 const numbers = (entries: readonly string[], from: string): readonly number[] =>
   entries.flatMap((entry) => (entry.startsWith('stream') && entry.endsWith(from) ? [Number(entry.split(' ')[1])] : []))
 
-const news = (entries: readonly string[]): readonly string[] => entries.filter((entry) => /^(up|down)/.test(entry))
+const peerEvents = (entries: readonly string[]): readonly string[] =>
+  entries.filter((entry) => /^(up|down)/.test(entry))
 
 const numberOf = (message: Tagged | undefined): number => (message as Word | undefined)?.n ?? 0
 
 const noFaults: LinkFaults = { datagram: () => [0], frame: () => 0, connects: () => true }
 
 describe('a stream', () => {
-  test('that breaks is heard by both ends, loses what was under way, and comes back by itself', async () => {
-    const [a, b] = await pair(says('b', 1), {})
+  test('notifies both ends of a reset and reconnects without reordering or duplicating messages', async () => {
+    const [a, b] = await pair(periodicSender('b', 1), {})
     await until(() => numbers(heard(b), 'a').length > 20)
     expect(a.resetStream('b')).toBe(true)
     await until(
-      () => news(heard(b)).length === 3 && numbers(heard(b), 'a').length > 60,
+      () => peerEvents(heard(b)).length === 3 && numbers(heard(b), 'a').length > 60,
       () => heard(b),
     )
-    expect([news(heard(a)), news(heard(b))]).toEqual([
+    expect([peerEvents(heard(a)), peerEvents(heard(b))]).toEqual([
       ['up b', 'down b', 'up b'],
       ['up a', 'down a', 'up a'],
     ])
@@ -39,7 +40,7 @@ describe('a stream', () => {
     expect(received).toEqual([...new Set(received)].sort((x, y) => x - y))
   })
 
-  test('is one, however often both ends begin it at the same time', async () => {
+  test('uses a single connection when both ends connect simultaneously', async () => {
     const greet = { onTimer: (ctx: WordContext) => ctx.send(ctx.self === 'a' ? 'b' : 'a', { type: 'stream', n: 1 }) }
     for (let round = 0; round < 15; round++) {
       const start = (ctx: WordContext): void => ctx.setTimer('greet', 5)
@@ -62,36 +63,36 @@ describe('a stream', () => {
     }
   })
 
-  test("lasts longer and longer where two processes of one name break each other's", async () => {
+  test("backs off when two processes with the same id keep replacing each other's connection", async () => {
     const upAtMs: number[] = []
     const b = await hosted('b', { onPeer: (ctx, _peer, status) => void (status === 'up' && upAtMs.push(ctx.now)) })
     const peers = { b: b.listening.streams[0]! }
-    await hosted('a', says('b', 100), { peers })
-    await hosted('a', says('b', 100), { peers })
-    // A busy computer only makes turns longer, and seldom three of them.
+    await hosted('a', periodicSender('b', 100), { peers })
+    await hosted('a', periodicSender('b', 100), { peers })
+    // A busy host only lengthens the intervals, and rarely three of them.
     const longTurns = () => upAtMs.filter((atMs, turn) => turn > 0 && atMs - upAtMs[turn - 1]! > 250).length
     await until(() => longTurns() >= 3, longTurns, 60_000)
     expect(longTurns()).toBeGreaterThanOrEqual(3)
   })
 
-  test('to a peer that is not there keeps what is said until the first attempt has failed, and then hears that', async () => {
+  test('drops queued messages and reports the peer down when the first connection attempt fails', async () => {
     const dataDirectory = temporaryFolder()
     const b = await hosted('b', {}, { dataDirectory })
     const address = b.listening.streams[0]!
     await b.kill()
-    const a = await hosted('a', says('b', 2), { peers: { b: address } })
+    const a = await hosted('a', periodicSender('b', 2), { peers: { b: address } })
     await until(() => heard(a).includes('down b'))
     const again = await hosted('b', {}, { dataDirectory, listen: [address] })
     await until(() => numbers(heard(again), 'a').length > 5)
-    expect(news(heard(a))).toEqual(['down b', 'up b'])
+    expect(peerEvents(heard(a))).toEqual(['down b', 'up b'])
     expect(numbers(heard(again), 'a')[0]).toBeGreaterThan(1)
     expect(a.figures.drops.get('stream is down')).toBeGreaterThan(0)
   })
 
-  test('that is cut by a fault breaks and stays down until it may connect again', async () => {
+  test('stays down after a link fault until connections are allowed again', async () => {
     let isCut = false
     const linkFaults: LinkFaults = { ...noFaults, frame: () => (isCut ? 'cut' : 0), connects: () => !isCut }
-    const [a, b] = await pair(says('b', 2), {}, { a: { linkFaults } })
+    const [a, b] = await pair(periodicSender('b', 2), {}, { a: { linkFaults } })
     await until(() => numbers(heard(b), 'a').length > 5)
     isCut = true
     await until(() => heard(a).includes('down b') && heard(b).includes('down a'))
@@ -99,21 +100,21 @@ describe('a stream', () => {
     await until(() => (a.figures.drops.get('stream is down') ?? 0) > 20)
     expect(heard(b)).toHaveLength(count)
     isCut = false
-    await until(() => news(heard(b)).length === 3)
+    await until(() => peerEvents(heard(b)).length === 3)
   })
 
-  test('keeps its order when a fault holds some of it', async () => {
+  test('preserves order when a fault delays a frame', async () => {
     const linkFaults: LinkFaults = {
       ...noFaults,
       frame: (_to, message) => (numberOf(message) === 3 ? 40 : 0),
     }
-    const [, b] = await pair(says('b', 1), {}, { a: { linkFaults } })
+    const [, b] = await pair(periodicSender('b', 1), {}, { a: { linkFaults } })
     await until(() => numbers(heard(b), 'a').length > 20)
     const received = numbers(heard(b), 'a')
     expect(received).toEqual(received.map((_, place) => place + 1))
   })
 
-  test('that carries more than its other end takes is cut off instead of growing', async () => {
+  test('disconnects when its outbox overflows', async () => {
     const [a, b] = await pair(
       {
         start: (ctx) => {
@@ -134,12 +135,12 @@ describe('a stream', () => {
     expect(heard(b).length).toBeLessThan(602)
   })
 
-  test('that nobody answers on is down after a while, without a word from the other end', async () => {
+  test('goes down after the peer has been silent for too long', async () => {
     const limits = { keepAliveMs: 20, silenceMs: 200 }
     let isMute = false
     const linkFaults: LinkFaults = { ...noFaults, frame: () => (isMute ? 60_000 : 0) }
     const [a] = await pair(
-      says('b', 60_000),
+      periodicSender('b', 60_000),
       {},
       { a: { limits }, b: { linkFaults, limits: { ...limits, silenceMs: 60_000 } } },
     )
@@ -151,7 +152,7 @@ describe('a stream', () => {
 })
 
 describe('datagrams', () => {
-  test('are lost, late and doubled by the copies that a fault says', async () => {
+  test('are dropped, delayed and duplicated by link faults', async () => {
     const linkFaults: LinkFaults = {
       ...noFaults,
       datagram: (_to, message) => [[], [0, 0], [30], [0]][numberOf(message)]!,
@@ -190,7 +191,7 @@ describe('datagrams', () => {
     expect([...heard(both)].sort()).toEqual(['datagram 0 from four', 'datagram 1 from six'])
   })
 
-  test('that are too large are refused and counted, not cut', async () => {
+  test('are dropped and counted instead of truncated when too large', async () => {
     const [a, b] = await pair(
       {
         start: (ctx) => {

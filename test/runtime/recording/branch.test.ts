@@ -45,18 +45,21 @@ function sweep({ scenario, settings }: RecordingBranch, runs = SEEDS): SweepPart
   return sweepSeeds(scenario, { settings }, 1, runs)
 }
 
-describe('five recorded servers of Raft, one of them killed and started again, go on in simulation', () => {
-  test.each([0, 0.1, 0.35, 0.5, 0.65, 0.9, 1])('from %f of the recording on, with all properties held', (share) => {
-    const from = branch({ at: { event: Math.max(1, Math.round(share * events)) } })
-    expect(from.cast.map(({ id }) => id)).toEqual(['n1', 'n2', 'n3', 'n4', 'n5'])
-    expect(from).toMatchObject({ missing: [], replaced: [], notJudged: [] })
-    expect(from.cut.withoutSend).toBe(0)
-    const { failures, operations, runs, unknown } = sweep(from)
-    expect({ failures, runs, unknown }).toEqual({ failures: [], runs: SEEDS, unknown: 0 })
-    expect(operations.ok).toBeGreaterThan(0.6 * SEEDS * from.settings.operations)
-  })
+describe('branching a recording of five Raft servers with one restart', () => {
+  test.each([0, 0.1, 0.35, 0.5, 0.65, 0.9, 1])(
+    'satisfies all properties when branched at %f of the recording',
+    (share) => {
+      const from = branch({ at: { event: Math.max(1, Math.round(share * events)) } })
+      expect(from.cast.map(({ id }) => id)).toEqual(['n1', 'n2', 'n3', 'n4', 'n5'])
+      expect(from).toMatchObject({ missing: [], replaced: [], notJudged: [] })
+      expect(from.cut.withoutSend).toBe(0)
+      const { failures, operations, runs, unknown } = sweep(from)
+      expect({ failures, runs, unknown }).toEqual({ failures: [], runs: SEEDS, unknown: 0 })
+      expect(operations.ok).toBeGreaterThan(0.6 * SEEDS * from.settings.operations)
+    },
+  )
 
-  test('among themselves: a server that the scenario adds would have other options than theirs', () => {
+  test('never adds a server, since its options would differ from the recorded ones', () => {
     const { scenario, settings } = branch({ at: 'end' })
     const changesIn = (one: Scenario) =>
       Array.from({ length: 50 }, (_, seed) => planRun(one, seed, settings, { strategy: 'cycles' }).faults)
@@ -66,13 +69,13 @@ describe('five recorded servers of Raft, one of them killed and started again, g
     expect(new Set(changesIn(scenario))).toEqual(new Set(['transfer']))
   })
 
-  test('the same way each time', () => {
+  test('is deterministic', () => {
     const [one, other] = [0, 1].map(() => sweep(branch({ at: { event: events >> 1 } }), 5))
     expect(one!.traceHash).toBe(other!.traceHash)
     expect(sweep(branch({ at: { event: (events >> 1) + 40 } }), 5).traceHash).not.toBe(one!.traceHash)
   })
 
-  test('with what the recorded client wrote: the new ones find it, and no other account of it holds', () => {
+  test('includes the recorded writes in the history, which is not linearizable without them', () => {
     const from = branch({ at: 'end' })
     const { history } = executeRun(from.scenario, planRun(from.scenario, 3, from.settings))
     const before = history.filter(({ id }) => id < 0)
@@ -88,14 +91,14 @@ describe('five recorded servers of Raft, one of them killed and started again, g
     )
   })
 
-  test('and where the scenario cannot say what clients find, only the nodes are judged', () => {
+  test('skips history properties if the scenario cannot derive the initial history', () => {
     const { goingOn: _goingOn, ...without } = raftKv
     const from = branch({ scenario: without })
     expect(from.notJudged).toEqual(['linearizable'])
     expect(sweep(from, 3).failures).toEqual([])
   })
 
-  test('whatever the place, no message has come that nobody has said by then', () => {
+  test('never cuts where a message was received but not yet sent', () => {
     const survey = surveyOf(readRecording(recording), codeOf)
     for (let count = 1; count <= events; count += 37) {
       const { places, withoutSend } = consistentCut(survey, count)
@@ -113,10 +116,11 @@ describe('five recorded servers of Raft, one of them killed and started again, g
   })
 })
 
-test('a bug that a healthy cluster does not show is found by what might have come next (R23)', async () => {
+test('branching finds a bug that the recorded healthy cluster did not show (R23)', async () => {
   const healthy = await recordedCluster(join(shared, 'R23'), { bug: 'R23' }, (cluster) => cluster.answers(60))
   const { scenario, settings } = branchOf(healthy)
-  // Each recording is another one: whoever leads must be cut off often, so that any of them shows it.
+  // Recordings differ between test runs. The cycles strategy isolates the leader often enough to expose the bug in any
+  // of them.
   const request: SweepRequest = { settings, strategy: 'cycles' }
   let failures: SweepPart['failures'] = []
   for (let seed = 1; seed <= 300 && failures.length === 0; seed++)
@@ -124,7 +128,7 @@ test('a bug that a healthy cluster does not show is found by what might have com
   expect(failures.map(({ violation }) => violation.property)).toEqual([expect.stringMatching(/^linearizable/)])
 })
 
-test('a server that had ended before stays away, is blamed for nothing, and is one of those that may be lost', async () => {
+test('a server that exited before the branch stays down, causes no violation and counts as permanently lost', async () => {
   const ended = await recordedCluster(join(shared, 'ended'), {}, async (cluster) => {
     await cluster.answers(20)
     const lost = cluster.servers.find((id) => id !== cluster.leader)!
@@ -152,36 +156,36 @@ describe('a recording that has lost its first segments', () => {
   const from = (at: BranchRecordingOptions['at']): RecordingBranch =>
     branchRecording(rotated, { codeOf, scenario: raftKv, at })
 
-  test('goes on where all nodes are in what is left, and holds', () => {
+  test('can be branched where the remaining segments cover all nodes', () => {
     const { failures, operations, unknown } = sweep(from('end'))
     expect({ failures, unknown }).toEqual({ failures: [], unknown: 0 })
     expect(operations.ok).toBeGreaterThan(0)
   })
 
-  test('names the first event from which it can', () => {
+  test('reports the earliest event at which it can be branched', () => {
     expect(() => from({ event: 1 })).toThrow(
       /^The retained recording of n\d begins at event #\d+\. Branch there or later\.$/,
     )
   })
 })
 
-describe('a branch is refused', () => {
+describe('a branch is rejected', () => {
   test.each([
     [
-      'at an event that there is not',
+      'at a nonexistent event',
       { at: { event: 1e9 } },
       /^There is no event #1000000000: the recording has \d+ events, from/,
     ],
     ['at event 0', { at: { event: 0 } }, /^There is no event #0/],
-    ['before anything is recorded', { at: { wallClock: 0 } }, /^Nothing was recorded before 1970/],
-    ['when the recording is over', { at: { afterMs: 1e9 } }, /^The recording ends before/],
+    ['before the recording starts', { at: { wallClock: 0 } }, /^Nothing was recorded before 1970/],
+    ['after the recording ends', { at: { afterMs: 1e9 } }, /^The recording ends before/],
     [
       'for the scenario of another system',
       { scenario: chord },
       /was recorded with the message type \w+, which chord does not use/,
     ],
     [
-      'where the scenario has no such node',
+      'if the scenario lacks a recorded node',
       { settings: { nodes: 3 } },
       /^n4 is in the recording, but raft-kv with 3 servers has only n1/,
     ],
@@ -189,7 +193,7 @@ describe('a branch is refused', () => {
     expect(() => branch(options)).toThrow(sentence)
   })
 
-  test('where the replay diverges before it, and not where it does behind it', () => {
+  test('if the replay diverges before the branch point, but not if it diverges later', () => {
     let calls = 0
     const impure: typeof codeOf = (recorded) => {
       const code = codeOf(recorded)

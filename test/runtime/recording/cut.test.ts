@@ -5,8 +5,8 @@ import type { Survey } from '../../../runtime/recording/branch/survey.ts'
 import { Traffic } from '../../../runtime/recording/branch/under-way.ts'
 import type { Transport } from '../../../sim/machine/protocol.ts'
 
-/** An event of a node: when by its own clock, what it heard, what it said. Contents are numbers. */
-interface Told {
+/** An event of a node: its local time, and the message it received or sent. Messages are numbers. */
+interface NodeEvent {
   readonly at: number
   readonly hears?: readonly [content: number, from: string]
   readonly says?: readonly [content: number, to: string]
@@ -14,31 +14,33 @@ interface Told {
   readonly starts?: true
 }
 
-/** What a replay of these nodes shows: by the order of their clocks. */
-function survey(nodes: Readonly<Record<string, readonly Told[]>>, transport: Transport = 'stream'): Survey {
-  const logs = new Map(Object.entries(nodes).map(([self, told]) => [self, logOf(self, told, transport)]))
+/** Builds the survey that replaying these nodes would produce, ordered by their local clocks. */
+function survey(nodes: Readonly<Record<string, readonly NodeEvent[]>>, transport: Transport = 'stream'): Survey {
+  const logs = new Map(Object.entries(nodes).map(([self, events]) => [self, logOf(self, events, transport)]))
   const order = Object.entries(nodes)
-    .flatMap(([self, told]) => told.map(({ at }) => ({ self, at })))
+    .flatMap(([self, events]) => events.map(({ at }) => ({ self, at })))
     .sort((one, other) => one.at - other.at)
     .map(({ self }) => self)
   return { logs, order, divergence: undefined }
 }
 
-function logOf(self: string, told: readonly Told[], transport: Transport): NodeLog {
+function logOf(self: string, events: readonly NodeEvent[], transport: Transport): NodeLog {
   const passages = (which: 'hears' | 'says'): Passage[] =>
-    told.flatMap((event, place) => {
+    events.flatMap((event, place) => {
       const passage = event[which]
       return passage === undefined ? [] : [{ place, key: passage[0], peer: passage[1], transport }]
     })
   return {
     self,
-    wallClocks: told.map(({ at }) => at),
-    starts: told.flatMap(({ starts }, place) => (place === 0 || starts === true ? [place] : [])),
+    wallClocks: events.map(({ at }) => at),
+    starts: events.flatMap(({ starts }, place) => (place === 0 || starts === true ? [place] : [])),
     incarnations: [],
     ends: new Set(),
     sent: passages('says'),
     heard: passages('hears'),
-    streams: told.flatMap(({ peer }, place) => (peer === undefined ? [] : [{ place, peer: peer[0], status: peer[1] }])),
+    streams: events.flatMap(({ peer }, place) =>
+      peer === undefined ? [] : [{ place, peer: peer[0], status: peer[1] }],
+    ),
   }
 }
 
@@ -47,13 +49,13 @@ function placesAt(all: Survey, firstEvents: number): Record<string, number> {
 }
 
 describe('a consistent cut', () => {
-  // The clock of b is far behind: by the order of clocks all that b does comes first.
+  // The clock of b is far behind, so all its events sort first.
   const skewed = survey({
     a: [{ at: 1_000 }, { at: 1_001, says: [1, 'b'] }, { at: 1_010, hears: [2, 'b'] }],
     b: [{ at: 1 }, { at: 5, hears: [1, 'a'], says: [2, 'a'] }, { at: 6 }],
   })
 
-  test('takes a sender as far as saying what was heard, whatever the clocks say', () => {
+  test('includes the send of every received message despite clock skew', () => {
     expect(placesAt(skewed, 1)).toEqual({ a: 0, b: 1 })
     expect(placesAt(skewed, 2)).toEqual({ a: 2, b: 2 })
     expect(consistentCut(skewed, 2)).toMatchObject({ added: 2, withoutSend: 0 })
@@ -69,8 +71,8 @@ describe('a consistent cut', () => {
     expect(placesAt(chain, 2)).toEqual({ a: 2, b: 2, c: 2 })
   })
 
-  test('counts on a stream how often the same was said, and takes a second datagram for a copy', () => {
-    const told = {
+  test('matches identical stream messages to separate sends, but treats a repeated datagram as a duplicate', () => {
+    const events = {
       a: [
         { at: 1, says: [7, 'b'] },
         { at: 9, says: [7, 'b'] },
@@ -80,11 +82,11 @@ describe('a consistent cut', () => {
         { at: 3, hears: [7, 'a'] },
       ],
     } as const
-    expect(placesAt(survey(told), 3)).toEqual({ a: 2, b: 2 })
-    expect(placesAt(survey(told, 'datagram'), 3)).toEqual({ a: 1, b: 2 })
+    expect(placesAt(survey(events), 3)).toEqual({ a: 2, b: 2 })
+    expect(placesAt(survey(events, 'datagram'), 3)).toEqual({ a: 1, b: 2 })
   })
 
-  test('says of how many messages it knows no sender, and leaves those of nodes that are not recorded alone', () => {
+  test('counts messages without a matching send, ignoring those from unrecorded nodes', () => {
     const partial = survey({
       a: [{ at: 1 }],
       b: [
@@ -96,15 +98,15 @@ describe('a consistent cut', () => {
   })
 })
 
-describe('what is under way at a cut', () => {
+describe('messages in flight at a cut', () => {
   const underWay = (all: Survey, firstEvents: number, self: string): readonly number[] => [
     ...new Traffic(all, consistentCut(all, firstEvents)).of(self).underWay,
   ]
   const streams = (all: Survey, firstEvents: number, self: string): unknown =>
     new Traffic(all, consistentCut(all, firstEvents)).of(self).streams
 
-  test('is what was said and not heard; on a stream nothing that lies before what was heard', () => {
-    const told = {
+  test('are those sent but not received, except stream messages older than a received one', () => {
+    const events = {
       a: [
         { at: 1, says: [1, 'b'] },
         { at: 2, says: [2, 'b'] },
@@ -112,11 +114,11 @@ describe('what is under way at a cut', () => {
       ],
       b: [{ at: 1 }, { at: 4, hears: [2, 'a'] }],
     } as const
-    expect(underWay(survey(told), 5, 'a')).toEqual([2])
-    expect(underWay(survey(told, 'datagram'), 5, 'a')).toEqual([0, 2])
+    expect(underWay(survey(events), 5, 'a')).toEqual([2])
+    expect(underWay(survey(events, 'datagram'), 5, 'a')).toEqual([0, 2])
   })
 
-  test('is no datagram of long ago, and nothing to a node that is down', () => {
+  test('exclude old datagrams and messages to a node that is down', () => {
     const long = survey(
       {
         a: [
@@ -142,7 +144,7 @@ describe('what is under way at a cut', () => {
     expect(new Traffic(gone, consistentCut(gone, 3)).isRunning('b')).toBe(false)
   })
 
-  test('is nothing on a stream of which one end has heard that it broke, and that end knows, and the other is told', () => {
+  test('exclude those on a stream that one end saw break, which is marked broken for the other end', () => {
     const broken = survey({
       a: [
         { at: 1, peer: ['b', 'up'] },
@@ -161,7 +163,7 @@ describe('what is under way at a cut', () => {
     expect(streams(broken, 2, 'a')).toEqual([{ peer: 'b', isBroken: false }])
   })
 
-  test('is nothing for the next process of a node that was killed', () => {
+  test('exclude stream messages to a node that has since restarted', () => {
     const again = survey({
       a: [{ at: 1, peer: ['b', 'up'] }, { at: 2, says: [1, 'b'] }, { at: 12 }],
       b: [

@@ -39,7 +39,7 @@ function refusal(work: () => unknown): string {
 }
 
 describe('a recording whose process was killed', () => {
-  test('replays to the last whole event, wherever it is cut, and says what is cut off', () => {
+  test('replays up to the last complete event wherever it is truncated, and reports the truncation', () => {
     const copy = copyOf(whole)
     const path = segmentsOf(copy, 'a').at(-1)!
     const all = replayWalk(copy)
@@ -55,7 +55,7 @@ describe('a recording whose process was killed', () => {
     expect(most).toBeLessThan(all.events)
   })
 
-  test('may end in room that the file system made and never filled', () => {
+  test('may end in zeros that the file system allocated but never wrote', () => {
     const copy = copyOf(whole)
     const path = segmentsOf(copy, 'a').at(-1)!
     writeFileSync(path, new Uint8Array(100), { flag: 'a' })
@@ -63,8 +63,8 @@ describe('a recording whose process was killed', () => {
   })
 })
 
-describe('a recording is refused', () => {
-  test('whichever bit of it is flipped', () => {
+describe('a recording is rejected', () => {
+  test('if a bit is flipped in any byte', () => {
     const copy = copyOf(whole)
     const path = segmentsOf(copy, 'a')[0]!
     const bytes = readFileSync(path)
@@ -72,12 +72,12 @@ describe('a recording is refused', () => {
       const damaged = Buffer.from(bytes)
       damaged[place]! ^= 1 << (place % 8)
       writeFileSync(path, damaged)
-      // The byte behind the magic word is the version.
+      // The byte after the magic number is the version.
       expect(refusal(() => replayWalk(copy))).toBe(place === 5 ? 'recording-version' : 'recording-damaged')
     }
   })
 
-  test('where a segment in the middle is cut short, or missing', () => {
+  test('if a middle segment is truncated or missing', () => {
     const short = copyOf(rotated)
     const middle = segmentsOf(short, 'a')[1]!
     truncateSync(middle, readFileSync(middle).length - 3)
@@ -87,27 +87,27 @@ describe('a recording is refused', () => {
     expect(() => replayWalk(missing)).toThrow('segment 1, which came before it, is missing')
   })
 
-  test('where a segment in the middle lacks whole events', () => {
+  test('if events are missing between segments', () => {
     const copy = copyOf(rotated)
     const [first, second] = segmentsOf(copy, 'a')
-    // The second segment's beginning, without its events, tells of the event that it begins with all the same.
+    // The copy is a valid segment, but its header names the wrong first event.
     writeFileSync(second!, readFileSync(first!))
     expect(refusal(() => replayWalk(copy))).toBe('recording-incomplete')
   })
 
-  test('where a segment is longer than can be read at once', () => {
+  test('if a segment is too large to read', () => {
     const copy = copyOf(whole)
     truncateSync(segmentsOf(copy, 'a')[0]!, 2 ** 31)
     expect(refusal(() => replayWalk(copy))).toBe('too-long')
   })
 
-  test('where there is none', () => {
+  test('if the directory is empty or missing', () => {
     expect(() => replayWalk(temporaryFolder())).toThrow('contains no recording')
     expect(() => replayWalk('/nowhere at all')).toThrow('there is no such folder')
   })
 })
 
-test('a list of contents that cannot be written is a sentence, and leaves the recording as it is', () => {
+test('a failure to write contents.json returns a warning and leaves the recording usable', () => {
   const copy = copyOf(whole)
   mkdirSync(join(copy, 'contents.json'))
   expect(writeContents(copy)).toMatch(

@@ -15,7 +15,7 @@ interface Change {
   readonly note?: (ctx: WalkContext, event: string, detail?: PlainData) => void
 }
 
-/** The machine as another version has it: what it says goes through these hands. */
+/** Simulates another version of the machine by intercepting its sends and notes. */
 function changed(change: Change): () => AnyMachine {
   const through = (ctx: WalkContext): WalkContext =>
     new Proxy(ctx, {
@@ -43,13 +43,13 @@ function divergenceOf(machine: () => AnyMachine): RecordingDivergence {
   return divergence!
 }
 
-describe('a recording that other code made', () => {
-  test('is replayed to its end where this code does the same, and it is said who recorded it', () => {
+describe('a recording made by different code', () => {
+  test('replays to the end if the current code behaves the same', () => {
     expect(divergenceOf(() => walker(6))).toBe(undefined)
     expect(replayWalk(recording)).toMatchObject({ otherCode: undefined, divergence: undefined })
   })
 
-  test('diverges at the message that differs: node, event, and field with both values', () => {
+  test('diverges at the first differing message, reporting the node, event, field and both values', () => {
     const later = changed({
       send: (ctx, to, message) =>
         ctx.send(to, message.type === 'step' && message.n === 3 ? { ...message, n: 30 } : message),
@@ -62,14 +62,14 @@ describe('a recording that other code made', () => {
     })
   })
 
-  test('names a field that only this code has, where nobody heard what was recorded', () => {
+  test('names a field of a note that only the current code emits', () => {
     const noted = changed({
       note: (ctx, event, detail) => ctx.note(event, typeof detail === 'object' ? { ...detail, version: 2 } : detail),
     })
     expect(divergenceOf(noted)).toMatchObject({ fields: ['only this code has "version"'] })
   })
 
-  test('diverges where this protocol rejects the message any more', () => {
+  test('diverges when the current protocol rejects a recorded message', () => {
     const refusing = protocol<Step>({
       step: { transport: 'stream', schema: { safeParse: () => ({ success: false, error: { message: 'too old' } }) } },
       durable: { transport: 'local' },

@@ -13,7 +13,7 @@ function send(type: string): Effect {
   return { kind: 'send', to: 'b', message: { type } }
 }
 
-/** A process that finds a file, whose first sync is over. */
+/** Creates the outputs of a process that has one existing file and has completed its first sync. */
 function opened(waiting = 0): { readonly outputs: RecordedOutputs; readonly left: string[] } {
   const left: string[] = []
   const files = new Map([['log', new TextEncoder().encode('0')]])
@@ -25,8 +25,8 @@ function log(files: ReadonlyMap<string, Uint8Array>): string {
   return text.decode(files.get('log'))
 }
 
-describe('what a recorded node said, at any of its events', () => {
-  test('leaves behind a sync when that is over, and is durable then', () => {
+describe('the outputs of a recorded node', () => {
+  test('wait for a preceding sync, which makes earlier writes durable', () => {
     const { outputs, left } = opened()
     outputs.emit([send('before'), append('log', '1', 1), SYNC, send('after')])
     expect([left, log(outputs.durableFiles()), log(outputs.filesAfterKill())]).toEqual([['before'], '0', '01'])
@@ -35,7 +35,7 @@ describe('what a recorded node said, at any of its events', () => {
     expect([left, log(outputs.durableFiles()), outputs.unfinished()]).toEqual([['before', 'after'], '01', []])
   })
 
-  test('shares a sync where appends to one file wait for it, as the disk does', () => {
+  test('share a sync among queued appends to one file, like the real disk', () => {
     const { outputs, left } = opened()
     outputs.emit([append('log', '1', 1), SYNC, send('one')])
     outputs.emit([append('log', '2', 2), SYNC, send('two')])
@@ -46,7 +46,7 @@ describe('what a recorded node said, at any of its events', () => {
     expect([left, log(outputs.durableFiles())]).toEqual([['one', 'two', 'three'], '0123'])
   })
 
-  test('does not share it where another file is at stake', () => {
+  test('do not share a sync across files', () => {
     const { outputs, left } = opened()
     outputs.emit([append('log', '1', 1), SYNC, send('one')])
     outputs.emit([append('other', '2', 0), SYNC, send('two')])
@@ -58,13 +58,13 @@ describe('what a recorded node said, at any of its events', () => {
     expect(left).toEqual(['one', 'two', 'three'])
   })
 
-  test('keeps, where a handler threw, what it wrote before its first sync', () => {
+  test('keep only the writes before the first sync when a handler throws', () => {
     const { outputs, left } = opened()
     outputs.abandon([append('log', '1', 1), send('never'), SYNC, append('log', '2', 2)])
     expect([left, log(outputs.filesAfterKill())]).toEqual([[], '01'])
   })
 
-  test('is as it was said, whatever becomes of the buffer', () => {
+  test('are unaffected by later changes to a written buffer', () => {
     const { outputs } = opened()
     const bytes = Uint8Array.of(49)
     outputs.emit([{ kind: 'write', path: 'log', offset: 1, bytes, append: true }])
@@ -72,7 +72,7 @@ describe('what a recorded node said, at any of its events', () => {
     expect(log(outputs.filesAfterKill())).toBe('01')
   })
 
-  test('counts as durable and said at once where nobody knows what waited when the recording began', () => {
+  test('count as durable and sent immediately if the queue at the start of the recording is unknown', () => {
     const { outputs, left } = opened(3)
     outputs.emit([append('log', '1', 1), SYNC, send('one')])
     expect([outputs.isKnown, left, log(outputs.durableFiles()), outputs.unfinished()]).toEqual([

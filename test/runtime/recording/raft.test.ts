@@ -5,7 +5,7 @@ import type { NodeId } from '../../../sim/machine/machine.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { recordedCluster, type RecordedCluster } from './support/raft-cluster.ts'
 
-test('five servers of Raft under load, killed and started again, replay without divergence', async () => {
+test('five Raft servers that are killed and restarted under load replay without divergence', async () => {
   let recorded!: RecordedCluster
   const recording = await recordedCluster(temporaryFolder(), { record: { segmentBytes: 60_000 } }, async (cluster) => {
     recorded = cluster

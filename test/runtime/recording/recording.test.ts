@@ -3,7 +3,7 @@ import type { AnyMachine } from '../../../sim/machine/machine.ts'
 import { recordedWalk, replayWalk, walker, type WalkState } from './support/recorded.ts'
 
 describe('a recording of two machines on the loopback interface', () => {
-  test('replays without divergence, and ends in the state that they had', async () => {
+  test('replays to the end without divergence and preserves shared references in the state', async () => {
     const recording = await recordedWalk(40)
     const sums = new Map<string, WalkState>()
     const { divergence, events, incarnations } = replayWalk(recording, {
@@ -18,7 +18,7 @@ describe('a recording of two machines on the loopback interface', () => {
     expect(sums.get('a')!.twice.inner).toBe(sums.get('a')!.twice.same)
   })
 
-  test('replays over all its segments, and from any of them, so that earlier ones may go', async () => {
+  test('replays across segments, even after the earliest ones are deleted', async () => {
     const all = replayWalk(await recordedWalk(80, { segmentBytes: 800 }))
     expect(all.divergence).toBeUndefined()
     expect(all.incarnations.every(({ segments }) => segments.length > 1)).toBe(true)
@@ -28,8 +28,8 @@ describe('a recording of two machines on the loopback interface', () => {
   })
 })
 
-describe('a machine that asks what a machine must not', () => {
-  test('is found at the first event that came of it', async () => {
+describe('a non-deterministic machine', () => {
+  test('is detected at the first event that differs', async () => {
     let calls = 0
     const impure = (): number => calls++ % 200
     const recording = await recordedWalk(40, {}, () => walker(40, impure))

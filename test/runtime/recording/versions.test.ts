@@ -7,17 +7,17 @@ import { readSegment } from '../../../runtime/recording/segments/read-segment.ts
 import { randomStream } from '../../../sim/random/random.ts'
 import { recordedWalk, walker } from './support/recorded.ts'
 
-test('a node of a recording of version 3 draws from the related streams that it had, and one of version 4 does not', async () => {
+test('a version 3 recording replays with the legacy random streams, and a version 4 recording does not', async () => {
   const folder = join(await recordedWalk(1), 'a')
   const path = join(folder, readdirSync(folder)[0]!)
-  const drawsAsOfOld = (): boolean => {
+  const usesLegacyStreams = (): boolean => {
     const { head, image } = readSegment(path)!
     const { random, luck } = new ReplayNode(head, image, { machine: () => walker(1), protocol: {} })
     return random.named('sum').float() === randomStream(head.seed, 'node', 'a', luck, 'sum').float()
   }
-  expect(drawsAsOfOld()).toBe(false)
+  expect(usesLegacyStreams()).toBe(false)
   const bytes = readFileSync(path)
   bytes[MAGIC.length] = 3
   writeFileSync(path, bytes)
-  expect(drawsAsOfOld()).toBe(true)
+  expect(usesLegacyStreams()).toBe(true)
 })

@@ -10,7 +10,7 @@ export interface ChromeTraceEvent {
   readonly bp?: string
 }
 
-/** Where events break the Trace Event Format, as it says what each phase needs. */
+/** Lists violations of the Trace Event Format, which specifies the required fields of each phase. */
 export function chromeTraceFindings(events: readonly ChromeTraceEvent[]): readonly string[] {
   const named = new Set(events.flatMap(({ ph, name, pid }) => (ph === 'M' && name === 'process_name' ? [pid] : [])))
   const slices = new Set<string>()

@@ -1,6 +1,6 @@
 /**
- * What OpenTelemetry's protocol buffers (trace.proto, common.proto, resource.proto) have, and how OTLP's JSON writes it:
- * identifiers as hexadecimal text, whole numbers of 64 bits as decimal text, enumerations as numbers.
+ * Validates against OpenTelemetry's protocol buffers (trace.proto, common.proto, resource.proto) in the OTLP JSON
+ * encoding: ids are hex strings, 64-bit integers are decimal strings, and enums are numbers.
  */
 type Check = (value: unknown) => boolean
 type Fields = Readonly<Record<string, Check>>

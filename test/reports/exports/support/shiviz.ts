@@ -4,7 +4,7 @@ export interface ShivizEvent {
   readonly event: string
 }
 
-/** Reads a log as ShiViz does: the first line is the expression for all others, the second the delimiter. */
+/** Parses a log as ShiViz does: line 1 is the regular expression for the events, and line 2 is the delimiter. */
 export function readShiviz(log: string): readonly ShivizEvent[] {
   const [parser = '', delimiter, ...lines] = log.split('\n')
   if (delimiter !== '') throw new Error('a delimiter')
@@ -15,7 +15,7 @@ export function readShiviz(log: string): readonly ShivizEvent[] {
   }))
 }
 
-/** What ShiViz refuses: hosts that don't count each event from 1, and clocks that know of events that are not there. */
+/** Lists errors that ShiViz rejects: a host clock that does not count up from 1, or a reference to a missing event. */
 export function shivizFindings(events: readonly ShivizEvent[]): readonly string[] {
   const counts = new Map<string, number>()
   const findings: string[] = []

@@ -15,20 +15,20 @@ export interface Ended {
 export interface Running {
   readonly pid: number
   readonly ended: Promise<Ended>
-  /** What a line on standard error matches, as soon as there is one; rejects where the command ends without. */
+  /** Resolves with the first match on stderr. Rejects if the command exits without one. */
   said(pattern: RegExp): Promise<RegExpExecArray>
   signal(name: NodeJS.Signals): void
 }
 
 const running = new Set<Running>()
 
-/** Kills all that was started and still runs. */
+/** Kills every started command that is still running. */
 export async function killAll(): Promise<void> {
   for (const { signal } of running) signal('SIGKILL')
   await Promise.all([...running].map(({ ended }) => ended))
 }
 
-/** Starts the built command; the test's end kills what is left of it. */
+/** Starts the built CLI. The process is killed when the test ends. */
 export function start(
   folder: string,
   args: readonly string[],

@@ -6,19 +6,19 @@ import { optIn } from '../../../support/services.ts'
 export const REDIS_URL = optIn('PETREL_TEST_REDIS_URL')
 export const hasRedis = REDIS_URL !== ''
 
-/** A client that goes with the test. */
+/** Creates a client that disconnects when the test ends. */
 export function redisClient(): Redis {
   const client = new Redis(REDIS_URL, { maxRetriesPerRequest: null })
   onTestFinished(() => client.disconnect())
   return client
 }
 
-/** All that a run has in Redis. */
+/** Lists the Redis keys of a run. */
 export function keysOf(client: Redis, id: string): Promise<string[]> {
   return client.keys(`petrel:*${id}*`)
 }
 
-/** A server that answers each command with the same line; gives its port. */
+/** Starts a server that replies to every command with the same line, and returns its port. */
 export function answeringServer(line: string): Promise<number> {
   return listening(
     createServer((socket) => {
@@ -28,13 +28,13 @@ export function answeringServer(line: string): Promise<number> {
   )
 }
 
-/** Stands between Redis and whoever uses its port, and can cut all connections. */
+/** A TCP proxy in front of Redis that can break connections. */
 export interface Proxy {
   readonly url: string
-  /** Cuts what is connected; nothing gets through until {@link restore}. */
+  /** Closes all connections and refuses new ones until {@link restore}. */
   cut(): void
   restore(): void
-  /** Keeps the connections and lets nothing through, as a Redis does whose machine hangs. */
+  /** Keeps connections open but forwards nothing, as if the Redis host had hung. */
   halt(): void
 }
 

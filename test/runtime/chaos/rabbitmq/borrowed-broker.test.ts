@@ -43,8 +43,8 @@ function echo(heard: string[]): AnyMachine {
   }
 }
 
-describe.runIf(hasRabbitMq)('a RabbitMQ of the user', () => {
-  test('serves the nodes of a run through links that fail, and nothing of the run is left there', async () => {
+describe.runIf(hasRabbitMq)('a user-provided RabbitMQ', () => {
+  test('serves nodes through faulty links, and the queues of the run are deleted afterwards', async () => {
     const { broker } = borrow()
     const luck = randomStream(1, 'luck')
     const links = new InjectedLinkFaults('w1', NETWORK, luck)
@@ -58,7 +58,7 @@ describe.runIf(hasRabbitMq)('a RabbitMQ of the user', () => {
       services: peer.services,
     })
     await expect.poll(() => heard, { timeout: 20_000 }).toEqual(['echo'])
-    // Not acknowledged, so it comes again on the next connection.
+    // The message was not acknowledged, so it is redelivered on the next connection.
     peer.reset(['broker'])
     await expect.poll(() => heard, { timeout: 20_000 }).toEqual(['echo', 'echo'])
     await node.stop()
@@ -69,7 +69,7 @@ describe.runIf(hasRabbitMq)('a RabbitMQ of the user', () => {
     await expect(own.queueDeclare({ queue: `${broker.node.prefix}echo`, passive: true })).rejects.toThrow('no queue')
   }, 60_000)
 
-  test('is restarted by the program that the user names, and soon not again', async () => {
+  test("is restarted by the user's command, but not twice in quick succession", async () => {
     const { broker, troubles } = borrow([process.execPath, '-e', ''])
     expect([broker.restart(), broker.restart(), broker.isAway]).toEqual([true, false, true])
     await broker.close()
@@ -77,13 +77,13 @@ describe.runIf(hasRabbitMq)('a RabbitMQ of the user', () => {
   }, 60_000)
 })
 
-test('a program that fails is trouble, and its last words are told', async () => {
+test('a failed restart command is reported with its exit code and last output', async () => {
   const { broker, troubles } = borrow([process.execPath, '-e', 'console.error("no such container"); process.exit(3)'])
   expect(broker.restart()).toBe(true)
   await broker.close()
   expect(troubles).toEqual([expect.stringMatching(/ended with exit code 3\. no such container$/)])
 })
 
-test('without a program it is never restarted', () => {
+test('the broker is never restarted without a restart command', () => {
   expect(borrow().broker.restart()).toBe(false)
 })

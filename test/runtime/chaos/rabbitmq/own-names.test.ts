@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { type Declared, withOwnNames } from '../../../../runtime/chaos/rabbitmq/own-names.ts'
 import type { Tagged } from '../../../../sim/machine/machine.ts'
 
-/** A machine's side of a broker that only writes down what it is asked, and says what the test wants. */
+/** Wraps a fake broker that records requests and lets the test inject replies. */
 async function stage() {
   const asked: unknown[] = []
   const told: unknown[] = []
@@ -27,7 +27,7 @@ async function stage() {
   }
 }
 
-test('queues and exchanges have the prefix of the run at the broker, wherever they are named', async () => {
+test('every queue and exchange name sent to the broker gets the run prefix', async () => {
   const { ask, asked, declared } = await stage()
   ask({
     type: 'topology.declare',
@@ -64,7 +64,7 @@ test('queues and exchanges have the prefix of the run at the broker, wherever th
   ])
 })
 
-test('the machine hears of them under its own names', async () => {
+test('the prefix is removed from names delivered to the machine', async () => {
   const { say, told } = await stage()
   const delivered = { exchange: '', routingKey: 'run-1.dead', death: { queue: 'run-1.in', reason: 'rejected' } }
   say({ type: 'basic.deliver', messages: [delivered] })

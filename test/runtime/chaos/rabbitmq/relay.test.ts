@@ -5,7 +5,7 @@ import { Relay } from '../../../../runtime/chaos/rabbitmq/relay.ts'
 
 const open = { holdMs: () => 0, bytesPerSecond: () => Infinity }
 
-/** A service that writes down what it hears, a relay before it, and a client of the relay. */
+/** Starts a server that records what it receives, a relay in front of it, and a client of the relay. */
 async function stage(there = open, back = open) {
   const heard: string[] = []
   const served: Socket[] = []
@@ -28,7 +28,7 @@ async function stage(there = open, back = open) {
   return { relay, client, served, heard }
 }
 
-test('what is said on either side arrives on the other, in its order, and so does the end', async () => {
+test('relays data in order in both directions, and forwards the end of the stream', async () => {
   const { client, served, heard } = await stage()
   const answers: string[] = []
   client.on('data', (piece) => answers.push(piece.toString()))
@@ -40,7 +40,7 @@ test('what is said on either side arrives on the other, in its order, and so doe
   await expect.poll(() => heard.at(-1)).toBe('end')
 })
 
-test('while a link is cut the service hears neither what is said nor that the client has left', async () => {
+test('holds back data and the end of the stream during a partition', async () => {
   let cutMs = 200
   const { client, heard } = await stage({ ...open, holdMs: () => cutMs })
   const saidMs = performance.now()
@@ -51,7 +51,7 @@ test('while a link is cut the service hears neither what is said nor that the cl
   expect(performance.now() - saidMs).toBeGreaterThanOrEqual(199)
 })
 
-test('a reset breaks the connections on both sides, and others can be made', async () => {
+test('a reset closes the connections on both sides', async () => {
   const { relay, client, served } = await stage()
   await expect.poll(() => served.length).toBe(1)
   relay.reset()

@@ -27,7 +27,7 @@ export const words = protocol<Word>({
 
 export type WordContext = Context<Word, string>
 
-/** What a test's machine does; its state is the list of what it heard. */
+/** Optional handlers of a test machine, whose state is the list of events it received. */
 export interface Handlers {
   readonly start?: (ctx: WordContext) => void
   readonly onMessage?: (ctx: WordContext, message: Word, from: NodeId) => void
@@ -35,7 +35,7 @@ export interface Handlers {
   readonly onPeer?: (ctx: WordContext, peer: NodeId, status: 'up' | 'down') => void
 }
 
-/** A machine that keeps what it heard, as words: `datagram 3 from a`, `up b`, `timer tick`. */
+/** A machine that records each event as a string: `datagram 3 from a`, `up b`, `timer tick`. */
 export function listener(handlers: Handlers = {}): AnyMachine {
   return {
     start: (ctx: WordContext): string[] => {
@@ -57,7 +57,7 @@ export function listener(handlers: Handlers = {}): AnyMachine {
   }
 }
 
-/** Hosts a machine for the length of a test; nothing of it is left afterwards, however the test ends. */
+/** Hosts a machine and cleans it up when the test ends, even on failure. */
 export async function hosted(
   self: NodeId,
   handlers: Handlers = {},
@@ -80,20 +80,21 @@ export function heard(node: HostedMachine): readonly string[] {
   return node.state() as readonly string[]
 }
 
-/** Waits until something is so; how long it takes is no matter, and a test that waits in vain says what it saw. */
+/** Polls until a condition holds. On timeout, the error includes the current value of `diagnostics`. */
 export async function until(
-  isSo: () => boolean,
-  saw: () => unknown = () => undefined,
+  condition: () => boolean,
+  diagnostics: () => unknown = () => undefined,
   withinMs = 60_000,
 ): Promise<void> {
   const startedMs = performance.now()
-  while (!isSo()) {
-    if (performance.now() - startedMs > withinMs) throw new Error(`it did not come about; saw ${JSON.stringify(saw())}`)
+  while (!condition()) {
+    if (performance.now() - startedMs > withinMs)
+      throw new Error(`it did not come about; saw ${JSON.stringify(diagnostics())}`)
     await new Promise((resolve) => setTimeout(resolve, 2))
   }
 }
 
-/** Two machines that know each other. */
+/** Hosts machines `a` and `b` as peers. */
 export async function pair(
   a: Handlers,
   b: Handlers,

@@ -18,7 +18,7 @@ interface LoadState {
   leader: number
 }
 
-/** Sets one key after the other, whoever leads: those that the scenario's clients use, and others. */
+/** A client that follows the leader and sets keys in turn, including the keys that the scenario's clients use. */
 function load(servers: readonly NodeId[]): AnyMachine {
   type LoadContext = Context<RaftMessage, string>
   const keys = ['x', 'y', 'z', 'k1', 'k2', 'k3', 'k4']
@@ -46,7 +46,7 @@ function load(servers: readonly NodeId[]): AnyMachine {
   }
 }
 
-/** Servers of Raft on the loopback interface, each recorded, and a client that is not. */
+/** Recorded Raft servers on the loopback interface, with one unrecorded client. */
 export class RecordedCluster {
   readonly recording: string
   readonly nodes = new Map<NodeId, HostedMachine>()
@@ -91,7 +91,7 @@ export class RecordedCluster {
     this.nodes.set(self, await hostMachine({ self, ...code, peers: this.peers, dataDirectory, tap }))
   }
 
-  /** Waits until the client was answered so often again. */
+  /** Waits until the client has received `more` additional responses. */
   async answers(more: number): Promise<void> {
     const goal = this.state.answered + more
     await until(
@@ -108,13 +108,13 @@ export class RecordedCluster {
     await this.nodes.get(self)!.kill()
   }
 
-  /** Starts it again on a disk that has lost everything. */
+  /** Restarts a server with an empty disk. */
   async startEmpty(self: NodeId): Promise<void> {
     rmSync(diskFolderOf(join(this.folder, self)), { recursive: true })
     await this.start(self, new Map())
   }
 
-  /** Ends all nodes in good order. */
+  /** Stops all nodes gracefully. */
   async stop(): Promise<void> {
     await Promise.all([...this.nodes.values()].map((node) => node.stop()))
   }
@@ -132,16 +132,16 @@ export class RecordedCluster {
   }
 }
 
-/** Records a cluster while something happens to it; the folder of the recording. */
+/** Records a cluster while `drive` runs, and returns the recording directory. */
 export async function recordedCluster(
   folder: string,
   options: ConstructorParameters<typeof RecordedCluster>[1],
-  happens: (cluster: RecordedCluster) => Promise<void>,
+  drive: (cluster: RecordedCluster) => Promise<void>,
 ): Promise<string> {
   const cluster = new RecordedCluster(folder, options)
   try {
     await cluster.open()
-    await happens(cluster)
+    await drive(cluster)
   } finally {
     await cluster.close()
   }

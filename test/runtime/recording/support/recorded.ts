@@ -27,7 +27,9 @@ export interface WalkState {
 
 type WalkContext = Context<Step, Tick>
 
-/** Uses all that a machine may: luck, timers of both kinds, the disk, syncs, notes, messages to itself and to others. */
+/**
+ * A machine that exercises randomness, string and object timers, the disk, syncs, notes, and local and remote messages.
+ */
 export function walker(
   last: number,
   luck: (ctx: WalkContext) => number = (ctx) => ctx.random.integer(0, 9),
@@ -64,7 +66,7 @@ export function walker(
   }
 }
 
-/** Two machines walk together, each recorded; the folder of their recording. */
+/** Records two `walker` machines exchanging messages, and returns the recording directory. */
 export async function recordedWalk(
   last: number,
   record: Partial<RecordOptions> = {},
@@ -99,7 +101,7 @@ export async function recordedWalk(
   return recording
 }
 
-/** Replays with the machine that the configuration tells of, unless another is given. */
+/** Replays with the machine described by the recorded configuration, unless `machine` is given. */
 export function replayWalk(
   recording: string,
   options: Partial<ReplayRecordingOptions> = {},
