@@ -1,5 +1,6 @@
 import type { ClusterView, NodeView } from '../../checks/property.ts'
 import type { AnyMachine } from '../../sim/machine/machine.ts'
+import type { FileUrl, NodeProgramOptions } from '../program-options.ts'
 import type { QueryContext, ServiceProvider } from '../script/service-provider.ts'
 
 /** The options that `postgres()` and `redis()` share. */
@@ -12,6 +13,21 @@ export interface DatabaseOptions {
   readonly faults?: boolean | undefined
   /** A statement that uses more real CPU time than this fails the run as an endless query. Default: 5000. */
   readonly maxStatementCpuMs?: number | undefined
+}
+
+/** How the initial state of a database is created. */
+export interface SetUpOptions {
+  /** The database to create, which `schema`, `migrate` and `query()` use. Default: the user's name in PostgreSQL, otherwise `test`. */
+  readonly database?: string | undefined
+  /** A user to create, with all privileges. Default: `postgres` in PostgreSQL, `root` in MySQL. */
+  readonly user?: string | undefined
+  /** The user's password. Without it, PostgreSQL and MySQL accept any password. */
+  readonly password?: string | undefined
+  /**
+   * Your migration program, relative to the calling file. It runs once in simulation, after `schema`, with `DATABASE_URL`
+   * (and PostgreSQL's `PG*` variables) set, and must exit with code 0.
+   */
+  readonly migrate?: string | FileUrl | (NodeProgramOptions & { readonly run: string | FileUrl }) | undefined
 }
 
 /** A real database server, for `services` in `simulation()` or `defineScenario()`. */

@@ -1,6 +1,6 @@
 import type { EventQueue } from '../events/event-queue.ts'
 import type { Choices } from '../machine/choices.ts'
-import type { Interface, KernelEvent } from '../machine/kernel.ts'
+import type { Interface, KeepAliveProbes, KernelEvent } from '../machine/kernel.ts'
 import type { Endpoint } from '../network/endpoint.ts'
 import type { MessageFate } from './forks.ts'
 
@@ -37,7 +37,7 @@ export interface Socket {
 }
 
 /** TCP keep-alive of one socket. */
-export interface KeepAlive {
+export interface KeepAlive extends KeepAliveProbes {
   readonly idleUs: number
   unanswered: number
 }

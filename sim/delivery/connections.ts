@@ -17,7 +17,7 @@ import {
 } from './connection.ts'
 import type { Director } from './director.ts'
 import { EventKind } from '../events/event-queue.ts'
-import type { ConnectionError, Interface, KernelEvent } from '../machine/kernel.ts'
+import type { ConnectionError, Interface, KeepAliveProbes, KernelEvent } from '../machine/kernel.ts'
 import type { Endpoint, Network } from '../network/network.ts'
 import { draw, mix } from '../random/mix.ts'
 import type { Ending } from './streams.ts'
@@ -31,8 +31,7 @@ const HANDSHAKE_TRIES = 7
 const RETRANSMIT_US = 200_000
 /** How long Linux retransmits before it gives up on a connection. */
 const CONNECTION_TIMEOUT_US = 924_600_000
-/** Node has the kernel send this many keep-alive probes, one a second, before it gives up. */
-const KEEP_ALIVE_PROBES = 10
+const NODE_PROBES: KeepAliveProbes = { intervalMs: 1000, count: 10 }
 const PACKET_HEAD_BYTES = 40
 /** The latency between two processes on the same host. */
 const LOOPBACK_US = 20
@@ -121,10 +120,10 @@ export class Connections {
   }
 
   /** Probes the peer whenever the connection has been idle for `idleMs`; 0 turns that off. */
-  keepAlive(node: Endpoint, id: number, idleMs: number, cause: number): void {
+  keepAlive(node: Endpoint, id: number, idleMs: number, cause: number, probes: KeepAliveProbes = NODE_PROBES): void {
     const socket = this.socketOf(node, id)
     if (socket?.flows === undefined) return
-    socket.keepAlive = idleMs > 0 ? { idleUs: idleMs * 1000, unanswered: 0 } : undefined
+    socket.keepAlive = idleMs > 0 ? { ...probes, idleUs: idleMs * 1000, unanswered: 0 } : undefined
     if (socket.keepAlive !== undefined) this.probe(socket, socket.keepAlive, cause)
   }
 
@@ -267,7 +266,9 @@ export class Connections {
       if (isClogged) this.network.onEffect('clog')
     }
     const stalledUs = nowUs - flow.stalledSinceUs
-    if (stalledUs < CONNECTION_TIMEOUT_US) this.wake(flow, nowUs + RETRANSMIT_US + stalledUs, cause)
+    const leftUs = (from.keepAlive?.userTimeoutMs || Infinity) * 1000 - stalledUs
+    if (stalledUs < CONNECTION_TIMEOUT_US && leftUs > 0)
+      this.wake(flow, nowUs + Math.min(RETRANSMIT_US + stalledUs, leftUs), cause)
     else {
       this.empty(flow)
       if (from.isOpen) this.fail(from, to.node, 'ETIMEDOUT', 0, cause)
@@ -296,7 +297,10 @@ export class Connections {
       keepAlive.unanswered = 0
       again(dueUs)
     } else if (nowUs < (out.droppedUntilUs ?? 0) || this.isCut(socket.node, peer) || this.isCut(peer, socket.node)) {
-      if (keepAlive.unanswered++ < KEEP_ALIVE_PROBES) again(nowUs + SECOND_US)
+      const { idleUs, intervalMs, count, userTimeoutMs } = keepAlive
+      const sent = keepAlive.unanswered++
+      const continues = userTimeoutMs ? sent === 0 || idleUs / 1000 + sent * intervalMs < userTimeoutMs : sent < count
+      if (continues) again(nowUs + intervalMs * 1000)
       else this.fail(socket, peer, 'ETIMEDOUT', 0, cause)
     } else if (out.droppedUntilUs !== undefined || (!out.to.isOpen && into.segments.length === 0)) {
       this.fail(socket, peer, 'ECONNRESET', 2 * this.latencyUs(socket.node, peer, mix(out.key, -1), 0), cause)

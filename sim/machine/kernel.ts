@@ -36,7 +36,7 @@ export interface Kernel {
   /** How many written bytes the other end has not read yet. */
   unreadBytes(socket: number): number
   /** Probes the other end whenever the connection has been idle for this long; 0 turns that off. */
-  keepAlive(socket: number, idleMs: number): void
+  keepAlive(socket: number, idleMs: number, probes?: KeepAliveProbes): void
   /** Half-closes the connection. The other direction stays open. */
   endWriting(socket: number): void
   /** Stops reading. Incoming data is buffered, and eventually the writer has to wait. */
@@ -50,6 +50,14 @@ export interface Kernel {
   notice(sentence: string): void
   /** Registers a function that returns the line being executed. Returns false, and ignores it, if the run is not traced. */
   traceSources(locate: () => SourceLine | undefined): boolean
+}
+
+/** When a connection with keep-alive gives up. Default: Node's settings, 10 probes at intervals of a second. */
+export interface KeepAliveProbes {
+  readonly intervalMs: number
+  readonly count: number
+  /** TCP_USER_TIMEOUT. Unless it is 0, it replaces `count`, and also limits retransmission. */
+  readonly userTimeoutMs?: number
 }
 
 /** A line of the user's code. */

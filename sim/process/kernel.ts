@@ -95,7 +95,7 @@ export class Kernels {
         connections.pauseReading(node, call.socket, call.call === 'pause-reading')
         break
       case 'keep-alive':
-        connections.keepAlive(node, call.socket, call.idleMs, cause)
+        connections.keepAlive(node, call.socket, call.idleMs, cause, call.probes)
         break
       case 'close':
         connections.close(node, call.socket, call.abruptly, cause)

@@ -4,7 +4,7 @@ import type { Network } from '../network/network.ts'
 import type { File } from '../node/file.ts'
 import { syncFails } from '../node/luck.ts'
 import type { Scheduler } from './scheduler.ts'
-import type { Interface, Kernel, ProcessFailure, SourceLine } from '../machine/kernel.ts'
+import type { Interface, KeepAliveProbes, Kernel, ProcessFailure, SourceLine } from '../machine/kernel.ts'
 import type { NodeId } from '../machine/machine.ts'
 import { MOST_UNREAD_BYTES } from '../delivery/connection.ts'
 import { OutputKind, type SimulatedNode } from '../node/node.ts'
@@ -25,7 +25,7 @@ export type KernelCall =
     }
   | { readonly call: 'write'; readonly socket: number; readonly bytes: Uint8Array; readonly waits: boolean }
   | { readonly call: 'end-writing' | 'pause-reading' | 'resume-reading'; readonly socket: number }
-  | { readonly call: 'keep-alive'; readonly socket: number; readonly idleMs: number }
+  | { readonly call: 'keep-alive'; readonly socket: number; readonly idleMs: number; readonly probes?: KeepAliveProbes }
   | { readonly call: 'close'; readonly socket: number; readonly abruptly: boolean }
   | { readonly call: 'fail'; readonly failure: ProcessFailure }
 
@@ -139,8 +139,8 @@ export class ProcessKernel implements Kernel {
     return this.host.kernels.connections.unreadBytes(this.node, socket)
   }
 
-  keepAlive(socket: number, idleMs: number): void {
-    if (!this.choices.isLegacy) this.enqueue({ call: 'keep-alive', socket, idleMs })
+  keepAlive(socket: number, idleMs: number, probes?: KeepAliveProbes): void {
+    if (!this.choices.isLegacy) this.enqueue({ call: 'keep-alive', socket, idleMs, ...(probes && { probes }) })
   }
 
   endWriting(socket: number): void {

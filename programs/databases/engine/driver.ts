@@ -1,3 +1,4 @@
+import type { KeepAliveProbes } from '../../../sim/machine/kernel.ts'
 import type { Request, Response, Supervisor, Time } from './supervisor.ts'
 
 export type Shutdown = 'graceful' | 'kill' | 'power-loss'
@@ -17,6 +18,8 @@ export interface Statement {
   readonly text: string
   /** It may make a change permanent. */
   readonly commits: boolean
+  /** From now on the server's timers matter, even if no connection needs them. */
+  readonly startsTimers?: boolean
   /** `server`: it can be held up while it executes. `before`: only before that. */
   readonly stalls: 'server' | 'before' | 'never'
 }
@@ -33,6 +36,12 @@ export interface Conversation {
   readonly needsTimers: boolean
 }
 
+/** Negotiates TLS in place of the server, because simulated TLS is not encrypted. */
+export interface Gateway {
+  request(bytes: Uint8Array): { readonly toServer?: Uint8Array; readonly toClient?: Uint8Array }
+  reply?(bytes: Buffer): Buffer
+}
+
 export type Outcome = { readonly value: unknown } | { readonly error: Error }
 
 /** The client side of a protocol, for the queries of tests and properties. */
@@ -42,13 +51,16 @@ export interface QueryCodec {
   decode(bytes: Buffer): readonly Outcome[]
 }
 
-/** Everything that differs between PostgreSQL and Redis. */
+/** Everything that differs between servers. */
 export interface Driver {
   /** Equal for drivers whose servers are interchangeable. */
   readonly key: string
   readonly port: number
   readonly socketName: string
-  readonly keepAliveMs: number
+  /** Omitted if the server reports it for each connection. */
+  readonly keepAlive?: KeepAliveProbes & { readonly idleMs: number }
+  /** A statement that does what crash recovery would, for a server that is not really restarted. */
+  readonly afterCrash?: string | undefined
   readonly maxStatementCpuMs: number
   /** Whether the server's timers matter even if no connection needs them. */
   readonly needsTimers: boolean
@@ -58,6 +70,7 @@ export interface Driver {
   /** `name` is the host name that a migration connects to. */
   createServer(supervisor: Supervisor, name: string): Server
   conversation(): Conversation
+  gateway?(): Gateway | undefined
   codec(isReadOnly: boolean): QueryCodec
   /** Asks for the server's clock and for random values. */
   probe(query: (text: string) => unknown): { readonly wallSeconds: number; readonly random: string }

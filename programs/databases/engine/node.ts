@@ -2,10 +2,12 @@ import type { Ending } from '../../../sim/delivery/streams.ts'
 import type { KernelEvent, SignalEvent } from '../../../sim/machine/kernel.ts'
 import type { AnyMachine, Context, NodeId } from '../../../sim/machine/machine.ts'
 import type { ProcessKernel } from '../../../sim/process/process-kernel.ts'
-import type { Conversation, Driver, Statement } from './driver.ts'
+import type { Conversation, Driver, Gateway, Statement } from './driver.ts'
 import type { Session } from './session.ts'
 import type { ServerEvent, Time } from './supervisor.ts'
 
+/** As in native/shared.h. */
+const MAX_HOSTS = 2 ** 15
 const SERVER_TIMER = 'server timer'
 type Timer = typeof SERVER_TIMER | { readonly type: 'slow statement'; readonly socket: number }
 export type DatabaseContext = Context<never, Timer> & { readonly kernel: ProcessKernel }
@@ -13,6 +15,7 @@ export type DatabaseContext = Context<never, Timer> & { readonly kernel: Process
 interface Client {
   readonly node: NodeId
   readonly conversation: Conversation
+  readonly gateway?: Gateway | undefined
   /** What has arrived behind a slow statement. */
   held?: (() => void)[] | undefined
   isCommitting?: boolean
@@ -29,6 +32,7 @@ export class DatabaseNode {
   private monotonicUs: number
   private armedUs = -1
   private isUp = false
+  private needsTimers = false
   private loss: string | undefined
 
   constructor(driver: Driver, session: Session) {
@@ -46,6 +50,7 @@ export class DatabaseNode {
     }
     this.ctx = ctx
     this.isUp = true
+    this.needsTimers = this.driver.needsTimers
     this.armedUs = -1
     if (this.loss !== undefined) ctx.note(this.loss)
     ctx.kernel.listen(this.driver.port)
@@ -69,11 +74,8 @@ export class DatabaseNode {
     if (event.kind === 'signal') {
       this.loss = session.restart('graceful')
       this.isUp = false
-    } else if (event.kind === 'accepted') {
-      this.clients.set(event.socket, { node: event.from, conversation: this.driver.conversation() })
-      ctx.kernel.keepAlive(event.socket, this.driver.keepAliveMs)
-      session.open(event.socket)
-    } else if (event.kind === 'data') this.receive(event.socket, event.bytes)
+    } else if (event.kind === 'accepted') this.accept(event.socket, event.from)
+    else if (event.kind === 'data') this.receive(event.socket, event.bytes)
     else if (event.kind === 'ended' || event.kind === 'failed')
       this.inOrder(event.socket, () => {
         this.forward()
@@ -95,18 +97,29 @@ export class DatabaseNode {
       this.ctx.kernel.wake(SERVER_TIMER)
   }
 
+  private accept(socket: number, node: NodeId): void {
+    const { ctx, driver } = this
+    this.clients.set(socket, { node, conversation: driver.conversation(), gateway: driver.gateway?.() })
+    if (driver.keepAlive !== undefined) ctx.kernel.keepAlive(socket, driver.keepAlive.idleMs, driver.keepAlive)
+    const hosts = ctx.kernel.hosts()
+    this.session.open(socket, (hosts.indexOf(ctx.self) + 1) * MAX_HOSTS + hosts.indexOf(node) + 1)
+  }
+
   private receive(socket: number, bytes: Uint8Array): void {
     const client = this.clients.get(socket)
     if (client === undefined) return
     const statements = client.conversation.request(bytes)
     for (const statement of statements) if (!this.admit(socket, client, statement)) return
     const text = statements.length === 0 ? undefined : statements.map((statement) => statement.text).join('; ')
-    this.inOrder(socket, () => this.session.write(socket, bytes, text))
+    const { toServer, toClient } = client.gateway?.request(bytes) ?? { toServer: bytes }
+    if (toClient !== undefined) this.ctx.kernel.write(socket, toClient)
+    if (toServer !== undefined) this.inOrder(socket, () => this.session.write(socket, toServer, text))
   }
 
   /** Returns false if the connection is lost before the statement. */
-  private admit(socket: number, client: Client, { commits, stalls }: Statement): boolean {
+  private admit(socket: number, client: Client, { commits, stalls, startsTimers = false }: Statement): boolean {
     const { ctx } = this
+    this.needsTimers ||= startsTimers
     const side = commits ? ctx.kernel.takeFault('commit-disconnect', client.node)?.side : undefined
     if (side === 'before') {
       ctx.note('request lost', { socket })
@@ -150,7 +163,7 @@ export class DatabaseNode {
 
   /** A timer that no client could notice is left until the next request, so that idle time costs nothing. */
   private nextWakeUs(): number {
-    if (this.driver.needsTimers || this.session.hasPendingQuery) return this.session.wakeUs
+    if (this.needsTimers || this.session.hasPendingQuery) return this.session.wakeUs
     for (const { conversation } of this.clients.values()) if (conversation.needsTimers) return this.session.wakeUs
     return -1
   }
@@ -159,9 +172,17 @@ export class DatabaseNode {
     const client = this.clients.get(socket)
     if (client === undefined) return
     if (kind === 'closed') this.disconnect(socket, false)
-    else if (kind === 'data') this.reply(socket, client, client.conversation.reply(bytes))
-    else {
-      const blockedBy = [...new Int32Array(Uint8Array.from(bytes).buffer)].filter((blocker) => blocker < 0)
+    else if (kind === 'data')
+      this.reply(socket, client, client.conversation.reply(client.gateway?.reply?.(bytes) ?? bytes))
+    else if (kind === 'keep-alive') {
+      const [idleSeconds = 0, intervalSeconds = 0, count = 0, userTimeoutMs = 0] = integersOf(bytes)
+      this.ctx.kernel.keepAlive(socket, idleSeconds * 1000, {
+        intervalMs: intervalSeconds * 1000,
+        count,
+        userTimeoutMs,
+      })
+    } else {
+      const blockedBy = integersOf(bytes).filter((blocker) => blocker < 0)
       this.ctx.note('lock wait', { socket, blockedBy, lock: this.driver.lockTypes[value] })
     }
   }
@@ -179,6 +200,10 @@ export class DatabaseNode {
     if (client.conversation.isHolding && kernel.takeFault('holder-kill', client.node) === undefined)
       kernel.takeFault('holder-pause', client.node)
   }
+}
+
+function integersOf(bytes: Buffer): readonly number[] {
+  return [...new Int32Array(Uint8Array.from(bytes).buffer)]
 }
 
 /** The machine for one start of a node. */

@@ -7,6 +7,7 @@ import { Supervisor, type Time } from './supervisor.ts'
 
 /** When a run starts. The server is set up in the hour before. */
 export const RUN_START: Time = { wallUs: EPOCH_MS * 1000, monotonicUs: 3_600_000_000 }
+export const SETUP_START: Time = { wallUs: RUN_START.wallUs - RUN_START.monotonicUs, monotonicUs: 0 }
 
 const MAX_SERVERS = 8
 const MAX_INTERLEAVED_RUNS = 3

@@ -16,6 +16,7 @@ export type Perform = <Result>(step: (server: Server) => Result) => Result
 // Clients' connections have negative numbers.
 const TEST = 1
 const PROPERTIES = 2
+const RECOVERY = 3
 const SIGKILL = 9
 const MAX_SHOWN_LENGTH = 300
 
@@ -45,8 +46,14 @@ export class Session {
     return (this.observers.get(TEST)?.pending.length ?? 0) > 0
   }
 
-  open(connection: number): void {
-    this.send({ kind: 'open', connection, bytes: Buffer.from(this.driver.socketName), isObserving: connection > 0 })
+  open(connection: number, hosts = 0): void {
+    this.send({
+      kind: 'open',
+      connection,
+      value: hosts,
+      bytes: Buffer.from(this.driver.socketName),
+      isObserving: connection > 0,
+    })
   }
 
   /** `statement` is named if the server does not come back. */
@@ -79,6 +86,10 @@ export class Session {
     const time = this.now()
     const response = this.perform((server) => server.restart(how, time))
     this.receive(response)
+    if (how !== 'graceful' && this.driver.afterCrash !== undefined) {
+      this.query(this.driver.afterCrash, [], RECOVERY)
+      this.close(RECOVERY)
+    }
     return response.loss
   }
 

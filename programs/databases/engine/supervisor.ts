@@ -19,7 +19,7 @@ const REQUEST_KINDS = [
   'end-sessions',
   'tick',
 ] as const
-const REPLY_KINDS = ['done', 'data', 'closed', 'blocked', 'exited', 'endless', 'failed'] as const
+const REPLY_KINDS = ['done', 'data', 'closed', 'blocked', 'exited', 'endless', 'failed', 'keep-alive'] as const
 const REPLY_BYTES = 32
 const MAX_SETUP_CPU_MS = 120_000
 const NO_BYTES = Buffer.alloc(0)
@@ -36,7 +36,7 @@ export interface Time {
 export interface Request {
   readonly kind: (typeof REQUEST_KINDS)[number]
   readonly connection?: number
-  /** The seed of `start` and `restore`, or the microseconds of `stall`. */
+  /** The seed of `start` and `restore`, the two hosts of `open`, or the microseconds of `stall`. */
   readonly value?: number | undefined
   readonly bytes?: Uint8Array | undefined
   readonly time?: Time
@@ -49,7 +49,7 @@ export interface ServerEvent {
   readonly connection: number
   /** The lock type of `blocked`, or the signal of `exited`. */
   readonly value: number
-  /** For `blocked`, the blocking connections as 32-bit integers. */
+  /** For `blocked`, the blocking connections, and for `keep-alive` its four settings, as 32-bit integers. */
   readonly bytes: Buffer
 }
 

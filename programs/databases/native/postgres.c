@@ -2,7 +2,10 @@
 #include "preload.h"
 
 #include <errno.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <signal.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/shm.h>
@@ -19,12 +22,15 @@ extern uint32_t GetTopTransactionIdIfAny(void) __attribute__((weak));
 extern bool proc_exit_inprogress __attribute__((weak));
 extern uint32_t *my_wait_event_info __attribute__((weak));
 extern uintptr_t pg_blocking_pids(void *call) __attribute__((weak));
+extern void **GetHeapamTableAmRoutine(void) __attribute__((weak));
+extern void heap_index_delete_tuples(void) __attribute__((weak));
+
+enum { WAIT_CLASS_LOCK = 3, WAIT_CLASS_CLIENT = 6 };
 
 bool is_postgres(void) { return &ExecutorStart_hook != NULL; }
 
 // A backend that waits for a lock holds no internal ones, so it can ask who blocks it.
-struct lock_wait current_lock_wait(void) {
-  enum { WAIT_CLASS_LOCK = 3 };
+static struct lock_wait current_lock_wait(void) {
   if (!&my_wait_event_info || !pg_blocking_pids || *my_wait_event_info >> 24 != WAIT_CLASS_LOCK) return (struct lock_wait){0};
   struct lock_wait wait = {.type = *my_wait_event_info & 0xffff};
   // FunctionCallInfoBaseData with one argument, and an ArrayType of int4.
@@ -71,9 +77,99 @@ void prepare_backend(void) {
   if (is_postgres()) RegisterXactCallback(on_transaction_event, NULL);
 }
 
-__attribute__((constructor)) static void install_hook(void) {
-  if (is_postgres()) ExecutorStart_hook = start_statement;
+// ── Rows ──
+
+// The members of TableAmRoutine that follow index_delete_tuples. None has more than ten arguments.
+enum { INSERT_ROW = 1, UPSERT_ROW = 2, DELETE_ROW = 5, UPDATE_ROW, LOCK_ROW, ROW_METHODS };
+#define ROW_ARGUMENTS long a, long b, long c, long d, long e, long f, long g, long h, long i, long j
+static long (*row_methods[ROW_METHODS])(ROW_ARGUMENTS);
+static unsigned row_counts[ROW_METHODS];
+
+// A request pauses before its 2nd, 4th, 8th… row, so that two batches can overlap, and a large one stays cheap.
+#define PAUSING(method)                                                                            \
+  static long pausing_##method(ROW_ARGUMENTS) {                                                    \
+    unsigned count = ++row_counts[method];                                                         \
+    if (count > 1 && !(count & (count - 1)) && self->pid < FIRST_OBSERVER_PID) stall(world->commit_us); \
+    return row_methods[method](a, b, c, d, e, f, g, h, i, j);                                      \
+  }
+PAUSING(INSERT_ROW) PAUSING(UPSERT_ROW) PAUSING(DELETE_ROW) PAUSING(UPDATE_ROW) PAUSING(LOCK_ROW)
+
+static void wrap_row_methods(void) {
+  enum { MAX_MEMBERS = 40 };
+  if (!GetHeapamTableAmRoutine || !heap_index_delete_tuples) return;
+  void **first = GetHeapamTableAmRoutine(), **methods = first;
+  while (*methods != heap_index_delete_tuples)
+    if (++methods == first + MAX_MEMBERS) return;
+  uintptr_t page = (uintptr_t)methods & -(uintptr_t)getpagesize();
+  if (mprotect((void *)page, (uintptr_t)(methods + ROW_METHODS) - page, PROT_READ | PROT_WRITE)) return;
+  memcpy(row_methods, methods, sizeof row_methods);
+  methods[INSERT_ROW] = pausing_INSERT_ROW;
+  methods[UPSERT_ROW] = pausing_UPSERT_ROW;
+  methods[DELETE_ROW] = pausing_DELETE_ROW;
+  methods[UPDATE_ROW] = pausing_UPDATE_ROW;
+  methods[LOCK_ROW] = pausing_LOCK_ROW;
 }
+
+__attribute__((constructor)) static void install_hooks(void) {
+  if (!is_postgres()) return;
+  ExecutorStart_hook = start_statement;
+  wrap_row_methods();
+}
+
+// ── TCP ──
+
+// A client's Unix socket appears to be a TCP socket, so that the server applies its own keep-alive settings to it.
+static int client_fd = -1;
+static struct keep_alive keep_alive;
+
+static void write_address(struct sockaddr *address, socklen_t *length, uint32_t host, int port) {
+  struct sockaddr_in value = {.sin_family = AF_INET, .sin_port = htons(port), .sin_addr = {htonl(host)}};
+  memcpy(address, &value, *length = sizeof value);
+}
+
+int accept(int listener, struct sockaddr *address, socklen_t *length) {
+  int fd = REAL(accept)(listener, address, length);
+  client_fd = is_postgres() && world->client_address ? fd : -1;
+  if (client_fd < 0) return fd;
+  keep_alive = (struct keep_alive){.idle_s = 7200, .interval_s = 75, .count = 9};
+  write_address(address, length, world->client_address, 32768 + world->next_pid % 28000);
+  return fd;
+}
+
+int getsockname(int fd, struct sockaddr *address, socklen_t *length) {
+  if (fd != client_fd) return REAL(getsockname)(fd, address, length);
+  write_address(address, length, world->server_address, 5432);
+  return 0;
+}
+
+static int *tcp_option(int name) {
+  static int ignored;
+  if (name == TCP_KEEPIDLE) return &keep_alive.idle_s;
+  if (name == TCP_KEEPINTVL) return &keep_alive.interval_s;
+  if (name == TCP_KEEPCNT) return &keep_alive.count;
+  return name == TCP_USER_TIMEOUT ? &keep_alive.user_timeout_ms : &ignored;
+}
+
+int setsockopt(int fd, int level, int name, const void *value, socklen_t length) {
+  if (fd != client_fd || level != IPPROTO_TCP) return REAL(setsockopt)(fd, level, name, value, length);
+  *tcp_option(name) = *(const int *)value;
+  return 0;
+}
+
+int getsockopt(int fd, int level, int name, void *value, socklen_t *length) {
+  if (fd != client_fd || level != IPPROTO_TCP) return REAL(getsockopt)(fd, level, name, value, length);
+  *(int *)value = *tcp_option(name);
+  return 0;
+}
+
+// Called at the end of each turn.
+void publish_backend_state(void) {
+  self->lock_wait = current_lock_wait();
+  self->keep_alive = keep_alive;
+  if (&my_wait_event_info && *my_wait_event_info >> 24 == WAIT_CLASS_CLIENT) memset(row_counts, 0, sizeof row_counts);
+}
+
+// ── Shared memory ──
 
 // The server's shared memory goes into a file of the supervisor, which can then save and restore it.
 void *mmap(void *address, size_t length, int protection, int flags, int fd, off_t offset) {

@@ -21,5 +21,5 @@ extern uint64_t random_state;
 void park(int64_t deadline_us);
 bool is_postgres(void);
 void prepare_backend(void);
-struct lock_wait current_lock_wait(void);
+void publish_backend_state(void);
 #pragma GCC visibility pop

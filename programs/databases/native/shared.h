@@ -14,6 +14,8 @@ enum { DIRECTORY_FD = 3, LIBRARY_FD, WORLD_FD, MEMORY_FD };
 
 // Virtual process ids lie above all real ones.
 enum { FIRST_PID = 5000000, FIRST_OBSERVER_PID = 9000000, MAX_PROCESSES = 1024, MAX_BLOCKERS = 8 };
+// Simulated hosts have the addresses from 10.0.0.1 on.
+enum { NETWORK = 10 << 24, MAX_HOSTS = 1 << 15 };
 #define NEVER INT64_MAX
 
 struct lock_wait {
@@ -21,6 +23,8 @@ struct lock_wait {
   int count;
   pid_t blockers[MAX_BLOCKERS];
 };
+
+struct keep_alive { int idle_s, interval_s, count, user_timeout_ms; };
 
 struct process {
   pid_t pid; // 0 marks a free slot
@@ -30,6 +34,7 @@ struct process {
   int64_t wake_us;
   int64_t stall_us; // how long its next statement takes
   struct lock_wait lock_wait;
+  struct keep_alive keep_alive;
   bool is_runnable;
   bool awaits_room; // in a full socket
   bool is_frozen; // part of the snapshot: at its next turn it forks a copy, which runs in its place
@@ -45,6 +50,7 @@ struct world {
   pid_t next_pid, next_observer_pid;
   bool is_observing; // a property is querying, which must not shift the ids and times that programs see
   int newest;        // the slot of the last fork
+  uint32_t client_address, server_address; // of the connection being opened; 0 for Petrel's own
   int crash_signal;
   int slots; // in use so far
   struct process processes[MAX_PROCESSES];

@@ -27,7 +27,7 @@
 
 // A request or reply is followed by `length` bytes. Keep these in step with engine/supervisor.ts.
 enum { QUIT, RUN, START, KILL, FREEZE, RESTORE, OPEN, WRITE, CLOSE, STALL, END_SESSIONS, TICK };
-enum { DONE, DATA, CLOSED, BLOCKED, EXITED, ENDLESS, FAILED };
+enum { DONE, DATA, CLOSED, BLOCKED, EXITED, ENDLESS, FAILED, KEEP_ALIVE };
 static struct { double kind, connection, value, wall_us, monotonic_us, max_cpu_ms, is_observing, length; } request;
 struct reply { double kind, connection, value, length; };
 
@@ -166,7 +166,7 @@ static void send_signal(struct process *process, int signal) {
 static void give_turn(int slot) {
   struct process *process = &world->processes[slot];
   char byte;
-  struct lock_wait before = process->lock_wait;
+  struct process before = *process;
   process->is_runnable = false;
   bool is_alive = !process->is_frozen || write(frozen_controls[slot], "", 1) == 1;
   is_alive = is_alive && await_connection(slot) && write(controls[slot], "", 1) == 1;
@@ -179,7 +179,9 @@ static void give_turn(int slot) {
     if (slot > 0) send_signal(&world->processes[process->parent], SIGCHLD);
   }
   collect(slot);
-  if (memcmp(&before, &process->lock_wait, sizeof before)) report_lock_wait(process);
+  if (memcmp(&before.lock_wait, &process->lock_wait, sizeof before.lock_wait)) report_lock_wait(process);
+  if (slot > 0 && memcmp(&before.keep_alive, &process->keep_alive, sizeof before.keep_alive))
+    reply(KEEP_ALIVE, connection_of(process->pid), 0, (char *)&process->keep_alive, sizeof before.keep_alive);
   if (output_bytes > MAX_OUTPUT_BYTES) give_up(slot);
   else if (world->processes[0].has_exited || world->crash_signal) {
     reply(EXITED, 0, world->crash_signal, NULL, 0);
@@ -333,6 +335,8 @@ static void open_connection(const char *name) {
   checked(connect(fd, (struct sockaddr *)&address, sizeof address), "connect");
   // The connection belongs to the process that the server forks for it, if it does.
   world->newest = 0;
+  world->client_address = request.value ? NETWORK + (int)request.value % MAX_HOSTS : 0;
+  world->server_address = NETWORK + (int)request.value / MAX_HOSTS;
   give_turn(0);
   connections[connection_count++] = (struct connection){request.connection, fd, world->newest};
   collect(world->newest);

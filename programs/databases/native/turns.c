@@ -80,7 +80,7 @@ void park(int64_t deadline_us) {
     sigfillset(&all);
     sigprocmask(SIG_BLOCK, &all, &before);
     has_parked = true;
-    self->lock_wait = current_lock_wait();
+    publish_backend_state();
     self->wake_us = alarm_us < deadline_us ? alarm_us : deadline_us;
     if (write(supervisor, "", 1) < 0) _exit(2);
     await_turn();

@@ -2,6 +2,7 @@ import { types } from 'node:util'
 import { textOf } from '../../../sim/protocols/decoder.ts'
 import { Fields, postgresDecoder } from '../../../sim/protocols/postgres.ts'
 import type { Outcome, QueryCodec } from '../engine/driver.ts'
+import type { Account } from '../engine/migration.ts'
 
 export interface PostgresError extends Error {
   /** The SQLSTATE. */
@@ -83,9 +84,10 @@ function message(type: string, ...parts: readonly (string | Buffer)[]): Buffer {
 }
 
 /** The test's queries are exempt from the application's timeouts, and must not cause it serialization failures. */
-export function startupMessage(isReadOnly: boolean): Buffer {
+export function startupMessage(isReadOnly: boolean, account?: Account): Buffer {
   const parameters = {
-    user: 'postgres',
+    user: account?.user ?? 'postgres',
+    database: account?.database ?? 'postgres',
     application_name: 'petrel',
     client_encoding: 'UTF8',
     DateStyle: 'ISO',
@@ -99,10 +101,23 @@ export function startupMessage(isReadOnly: boolean): Buffer {
   return message('', int32(3 << 16), Object.entries(parameters).flat().join('\0'), '\0\0')
 }
 
+/** As in psql, the data of a COPY follows its statement. Empty lines replace it, so that errors name the right line. */
+function scriptMessages(script: string): readonly Buffer[] {
+  const data: Buffer[] = []
+  const sql = script.replaceAll(
+    /^(COPY .* FROM stdin\b.*;\n)([^]*?)^\\\.$/gim,
+    (_, statement: string, rows: string) => {
+      data.push(message('d', rows), message('c'))
+      return statement + rows.replaceAll(/[^\n]+/g, '')
+    },
+  )
+  return [message('Q', sql, '\0'), ...data]
+}
+
 function queryMessages(sql: string, parameters: readonly unknown[]): readonly Buffer[] {
   if (sql.includes('\0'))
     throw new TypeError('SQL cannot contain a NUL character. If it comes from a file, save that as UTF-8.')
-  if (parameters.length === 0) return [message('Q', sql, '\0')]
+  if (parameters.length === 0) return scriptMessages(sql)
   const values = Array.from(parameters, parameterText).flatMap((text) =>
     text === undefined ? [int32(-1)] : [int32(Buffer.byteLength(text)), Buffer.from(text)],
   )
@@ -132,9 +147,9 @@ function errorOf(body: Uint8Array): PostgresError & { readonly severity: string 
 }
 
 /** A query with several statements gives the rows of the last one that returns rows. */
-export function postgresCodec(isReadOnly: boolean): QueryCodec {
+export function postgresCodec(isReadOnly: boolean, account?: Account): QueryCodec {
   const decoder = postgresDecoder()
-  const greeting = [startupMessage(isReadOnly)]
+  const greeting = [startupMessage(isReadOnly, account)]
   let isReady = false
   let columns: (readonly [name: string, parse: Parse])[] = []
   let rows: object[] = []

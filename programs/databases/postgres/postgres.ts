@@ -1,28 +1,25 @@
 import fs from 'node:fs'
 import { join } from 'node:path'
 import { fits, mustPass, record } from '../../../sim/validation/checked.ts'
-import type { ProgramSpec } from '../../host/program-spec.ts'
-import { type FileUrl, type NodeProgramOptions, specOf } from '../../program-options.ts'
 import { DATABASE_OPTIONS, databaseOf, DEFAULT_MAX_STATEMENT_CPU_MS, rejectReservedSettings } from '../database.ts'
 import type { Driver } from '../engine/driver.ts'
 import { digestOf, findInstallation, type Installation, type Product } from '../engine/installation.ts'
-import type { Database, DatabaseOptions } from '../types.ts'
+import { migrationInputs, migrationOf, SQL_OPTIONS, sqlTexts } from '../engine/migration.ts'
+import type { Database, DatabaseOptions, SetUpOptions } from '../types.ts'
 import { postgresCodec } from './codec.ts'
-import { FIXED_SETTINGS, PORT, startPostgres } from './server.ts'
-import { migrationSources, setUp } from './set-up.ts'
+import { postgresGateway } from './gateway.ts'
+import { AFTER_CRASH, FIXED_SETTINGS, PORT, startPostgres } from './server.ts'
+import { setUp } from './set-up.ts'
 import { describePostgresRequest, PostgresConversation } from './statements.ts'
 import { PostgresState } from './state.ts'
 import { postgresSteps } from './steps.ts'
 
 /** The options of {@link postgres}. */
-export interface PostgresOptions extends DatabaseOptions {
-  /** SQL that creates the initial tables and rows. Each string runs as one transaction. */
+export interface PostgresOptions extends DatabaseOptions, SetUpOptions {
+  /** SQL that creates the initial tables and rows, such as the output of `pg_dump`. Each string runs as one transaction. */
   readonly schema?: string | readonly string[] | undefined
-  /**
-   * Your migration program, relative to the calling file. It runs once in simulation, after `schema`, with `DATABASE_URL`
-   * and the `PG*` variables set, and must exit with code 0.
-   */
-  readonly migrate?: string | FileUrl | (NodeProgramOptions & { readonly run: string | FileUrl }) | undefined
+  /** The rules for sorting and case, such as `en_US.UTF-8` or `C`. Default: `C.UTF-8`, which sorts by code point. */
+  readonly locale?: string | undefined
 }
 
 const PRODUCT: Product = {
@@ -41,17 +38,14 @@ const PRODUCT: Product = {
 /** In the order of PostgreSQL's LockTagType, with the names of pg_locks. */
 const LOCK_TYPES =
   'relation extend frozenid page tuple transactionid virtualxid spectoken object userlock advisory'.split(' ')
-const LINUX_KEEP_ALIVE_SECONDS = 7200
 
 const OPTIONS = record({
   optional: {
     ...DATABASE_OPTIONS,
-    schema: fits('SQL text without NUL characters (read files as UTF-8), or a list of such texts', (value) =>
-      [value].flat().every((text) => typeof text === 'string' && !text.includes('\0')),
-    ),
-    migrate: fits(
-      'the path of a program, or { run, env, arguments }',
-      (value) => isPath(value) || isPath((value as { run?: unknown } | null)?.run),
+    ...SQL_OPTIONS,
+    locale: fits(
+      "a UTF-8 locale such as 'en_US.UTF-8', or 'C'",
+      (value) => typeof value === 'string' && /^(?:C|POSIX|[a-z]{2,3}(?:[_-][a-z\d]+)*)(?:\.utf-?8)?$/i.test(value),
     ),
   },
 })
@@ -62,7 +56,9 @@ const OPTIONS = record({
  */
 export function postgres(options: PostgresOptions = {}): Database<Record<string, unknown>[]> {
   mustPass(OPTIONS, options, 'bad-option', 'postgres()')
-  const { binaries, maxStatementCpuMs = DEFAULT_MAX_STATEMENT_CPU_MS } = options
+  const { binaries, maxStatementCpuMs = DEFAULT_MAX_STATEMENT_CPU_MS, locale = 'C.UTF-8' } = options
+  const { user = 'postgres', database = user, password } = options
+  const account = { database, user, password }
   const settings = Object.fromEntries(
     Object.entries(options.settings ?? {}).map(([name, value]) => [name.toLowerCase().replaceAll('-', '_'), value]),
   )
@@ -72,32 +68,29 @@ export function postgres(options: PostgresOptions = {}): Database<Record<string,
     (name) => name in FIXED_SETTINGS || /^io_method$|^(?:config|hba|external_pid)_file$/.test(name),
   )
   // pg_dump wraps its output in two commands for psql.
-  const schema = [options.schema ?? []]
-    .flat()
-    .map((text) => text.replaceAll(/^\uFEFF|^\\(?:un)?restrict \w+/gm, '').replaceAll('\r\n', '\n'))
+  const schema = sqlTexts(options.schema).map((text) => text.replaceAll(/^\\(?:un)?restrict \w+/gm, ''))
   const migration = migrationOf(options.migrate, new Error('called'))
-  const program = migration && [
-    migrationSources(migration.file),
-    migration.arguments,
-    migration.environment,
-    [...migration.files],
-  ]
-  const digest = digestOf([schema, settings, program])
+  // Saved tokens contain this hash, so options that are not set must not change it.
+  const named = [options.database, options.user, options.locale].filter((value) => value !== undefined)
+  const digest = digestOf([schema, settings, migrationInputs(migration), ...named])
   let found: Installation | undefined
   const installation = (): Installation => (found ??= findInstallation(PRODUCT, binaries))
   const driver: Driver = {
-    key: digestOf([PRODUCT.name, digest, binaries ?? process.env[PRODUCT.variable], migration]),
+    key: digestOf([PRODUCT.name, digest, account, binaries ?? process.env[PRODUCT.variable], migration]),
     port: PORT,
     socketName: `.s.PGSQL.${PORT}`,
-    keepAliveMs: 1000 * (secondsOf(settings['tcp_keepalives_idle']) || LINUX_KEEP_ALIVE_SECONDS),
+    afterCrash: AFTER_CRASH,
     maxStatementCpuMs,
     needsTimers: true,
     lockTypes: LOCK_TYPES,
     describe: () => `PostgreSQL ${installation().version}, schema ${digest.slice(0, 7)}`,
     createServer: (supervisor, name) =>
-      startPostgres(supervisor, installation(), settings, (server) => setUp(driver, server, name, schema, migration)),
+      startPostgres(supervisor, installation(), { settings, locale, account }, (server) =>
+        setUp(driver, server, name, account, schema, migration),
+      ),
     conversation: () => new PostgresConversation(),
-    codec: postgresCodec,
+    gateway: () => (/^(?:off|false|no|0)$/i.test(String(settings['ssl'])) ? undefined : postgresGateway()),
+    codec: (isReadOnly) => postgresCodec(isReadOnly, account),
     probe: (query) =>
       (
         query(
@@ -110,22 +103,6 @@ export function postgres(options: PostgresOptions = {}): Database<Record<string,
     steps: postgresSteps,
     state: (query) => new PostgresState(query),
   })
-}
-
-function isPath(value: unknown): value is string | FileUrl {
-  return typeof value === 'string' || typeof (value as FileUrl | undefined)?.href === 'string'
-}
-
-function migrationOf(migrate: PostgresOptions['migrate'], call: Error): ProgramSpec | undefined {
-  if (migrate === undefined) return undefined
-  const { run, ...options } = isPath(migrate) ? { run: migrate } : migrate
-  // Tools such as knex find their configuration by listing the project.
-  return specOf(run, { projectFiles: true, ...options }, call)
-}
-
-function secondsOf(setting: unknown): number {
-  const units: Readonly<Record<string, number>> = { ms: 0.001, min: 60, h: 3600, d: 86_400 }
-  return Number.parseFloat(String(setting)) * (units[String(setting).replaceAll(/[^a-z]/g, '')] ?? 1)
 }
 
 /** The newest first. */

@@ -3,14 +3,14 @@ import { join } from 'node:path'
 import { deserialize, serialize } from 'node:v8'
 import type { Server } from '../engine/driver.ts'
 import { cachedFile, type Installation } from '../engine/installation.ts'
-import { RUN_START } from '../engine/pool.ts'
-import { SERVER_DIRECTORY, type Supervisor, type Time } from '../engine/supervisor.ts'
-import { readTree, restoreTree, type Tree } from './files.ts'
+import type { Account } from '../engine/migration.ts'
+import { SETUP_START } from '../engine/pool.ts'
+import { SERVER_DIRECTORY, type Supervisor } from '../engine/supervisor.ts'
+import { readTree, restoreTree, type Tree } from '../engine/files.ts'
 
 type Settings = Readonly<Record<string, string | number | boolean>>
 
 export const PORT = 5432
-export const SETUP_START: Time = { wallUs: RUN_START.wallUs - RUN_START.monotonicUs, monotonicUs: 0 }
 const DATA = `${SERVER_DIRECTORY}/data`
 const INITDB_OPTIONS = [
   '--username=postgres',
@@ -56,12 +56,38 @@ const DEFAULT_SETTINGS: Settings = {
   update_process_title: 'off',
 }
 
+/** Recovery empties unlogged tables, and moves each sequence past the values that it had logged in advance. */
+export const AFTER_CRASH = `SET session_replication_role = replica; DO $$ DECLARE r record; BEGIN
+  FOR r IN SELECT oid::regclass AS name FROM pg_class WHERE oid >= 16384 AND relpersistence = 'u' AND relkind = 'r' LOOP
+    EXECUTE format('DELETE FROM ONLY %s', r.name);
+  END LOOP;
+  FOR r IN SELECT * FROM pg_sequence LOOP
+    CONTINUE WHEN (SELECT relpersistence = 't' FROM pg_class WHERE oid = r.seqrelid);
+    EXECUTE format('SELECT setval(%s, last_value + log_cnt * %s) FROM %s WHERE log_cnt > 0', r.seqrelid, r.seqincrement, r.seqrelid::regclass);
+  END LOOP;
+END $$`
+
 const emptyClusters = new Map<string, Tree>()
 
-function emptyCluster(supervisor: Supervisor, installation: Installation): Tree {
+/** Languages come from ICU, because few hosts have the C library's locales installed. */
+function localeOptions(locale: string): readonly string[] {
+  if (/^(?:C|POSIX)$/i.test(locale)) return []
+  const language = locale.replace(/\..*/, '').replaceAll('_', '-')
+  return ['--lc-ctype=C.UTF-8', ...(/^C$/i.test(language) ? [] : ['--locale-provider=icu', `--icu-locale=${language}`])]
+}
+
+/** Petrel's own connections are the local ones. */
+function accessRules({ user, password }: Account): Uint8Array {
+  return Buffer.from(
+    `local all all trust\nhost all "${user}" all ${password ? 'password' : 'trust'}\nhost all all all trust\n`,
+  )
+}
+
+function emptyCluster(supervisor: Supervisor, installation: Installation, locale: string): Tree {
+  const options = [...INITDB_OPTIONS, ...localeOptions(locale)]
   const { size, mtimeMs } = fs.statSync(join(installation.directory, 'postgres'))
-  const path = cachedFile('cluster', [installation, size, mtimeMs, INITDB_OPTIONS], (to) => {
-    supervisor.launch([join(installation.directory, 'initdb'), '-D', DATA, ...INITDB_OPTIONS], { kind: 'run' })
+  const path = cachedFile('cluster', [installation, size, mtimeMs, options], (to) => {
+    supervisor.launch([join(installation.directory, 'initdb'), '-D', DATA, ...options], { kind: 'run' })
     const tree = readTree(join(supervisor.directory, 'data'))
     // These statistics have the host's time.
     tree.set('pg_stat', new Map())
@@ -76,14 +102,14 @@ function emptyCluster(supervisor: Supervisor, installation: Installation): Tree 
 export function startPostgres(
   supervisor: Supervisor,
   installation: Installation,
-  settings: Settings,
+  { settings, locale, account }: { readonly settings: Settings; readonly locale: string; readonly account: Account },
   setUp: (server: Server) => void,
 ): Server {
   const data = join(supervisor.directory, 'data')
-  let files = emptyCluster(supervisor, installation)
+  let files = new Map(emptyCluster(supervisor, installation, locale)).set('pg_hba.conf', accessRules(account))
   restoreTree(data, files)
   const io = Number.parseInt(installation.version) >= 18 ? { io_method: 'sync' } : {}
-  const options = Object.entries({ ...DEFAULT_SETTINGS, ...settings, ...FIXED_SETTINGS, ...io }).map(
+  const options = Object.entries({ ...DEFAULT_SETTINGS, ...settings, ...FIXED_SETTINGS, ...io, ssl: 'off' }).map(
     ([name, value]) => `--${name}=${value}`,
   )
   supervisor.launch([join(installation.directory, 'postgres'), '-D', DATA, ...options], {

@@ -1,48 +1,76 @@
-import fs from 'node:fs'
-import { join } from 'node:path'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
-import { World } from '../../../sim/world.ts'
 import type { ProgramSpec } from '../../host/program-spec.ts'
-import { machineOf } from '../../machine.ts'
-import { Place } from '../../modules/place.ts'
-import type { Driver, Server } from '../engine/driver.ts'
-import { DatabaseNode, machineOver } from '../engine/node.ts'
-import { RUN_START } from '../engine/pool.ts'
-import { type Perform, Session } from '../engine/session.ts'
+import type { Driver, Outcome, Server } from '../engine/driver.ts'
+import { type Account, forSetUp, migrate, urlOf } from '../engine/migration.ts'
+import { DatabaseNode } from '../engine/node.ts'
+import { RUN_START, SETUP_START } from '../engine/pool.ts'
+import { Session } from '../engine/session.ts'
 import type { Time } from '../engine/supervisor.ts'
-import type { PostgresError } from './codec.ts'
-import { PORT, SETUP_START } from './server.ts'
-
-const MAX_MIGRATION_MS = 600_000
-const MIN_CPU_LIMIT_MS = 60_000
-const MAX_SOURCE_DEPTH = 5
-const MAX_SOURCE_BYTES = 2 ** 20
-const SHOWN_LINES = 30
-const STACK_FRAME = /^\s+at /
+import { postgresCodec, type PostgresError } from './codec.ts'
+import { PORT } from './server.ts'
 
 /** Applies the schema and the migration, in the virtual hour before every run. */
 export function setUp(
   runDriver: Driver,
   server: Server,
   name: string,
+  account: Account,
   schema: readonly string[],
   migration: ProgramSpec | undefined,
 ): void {
-  const driver = { ...runDriver, maxStatementCpuMs: Math.max(runDriver.maxStatementCpuMs, MIN_CPU_LIMIT_MS) }
-  const perform: Perform = (step) => step(server)
-  const sessionAt = (time: Time): Session => new Session(driver, perform, () => time)
+  const driver = forSetUp(runDriver)
+  const sessionAt = (time: Time, codec = driver.codec): Session =>
+    new Session(
+      { ...driver, codec },
+      (step) => step(server),
+      () => time,
+    )
+  const creation = accountStatements(account)
+  if (creation.length > 0) applySchema(sessionAt(SETUP_START, postgresCodec), name, creation)
   applySchema(sessionAt(SETUP_START), name, schema)
-  if (migration !== undefined) migrate(new DatabaseNode(driver, sessionAt(SETUP_START)), name, migration)
+  if (migration !== undefined)
+    migrate(new DatabaseNode(driver, sessionAt(SETUP_START)), name, migration, {
+      DATABASE_URL: urlOf('postgres', name, account),
+      PGHOST: name,
+      PGPORT: String(PORT),
+      PGUSER: account.user,
+      PGDATABASE: account.database,
+      ...(account.password ? { PGPASSWORD: account.password } : {}),
+    })
   const last = sessionAt(RUN_START)
-  last.restart('kill')
+  last.restart('graceful')
   // This connection also rebuilds the catalog cache file, which each run would otherwise have to do.
   last.query('CHECKPOINT')
   last.closeQueries()
 }
 
+function accountStatements({ database, user, password }: Account): readonly string[] {
+  return [
+    user === 'postgres' ? [] : `CREATE ROLE "${user}" LOGIN SUPERUSER`,
+    // Verifying a SCRAM secret would cost every connection several milliseconds.
+    password
+      ? `SET password_encryption = md5; ALTER ROLE "${user}" PASSWORD E'${password.replaceAll(/['\\]/g, '$&$&')}'`
+      : [],
+    database === 'postgres' ? [] : `CREATE DATABASE "${database}" OWNER "${user}" STRATEGY file_copy`,
+  ].flat()
+}
+
+/** A dump names roles that it does not create, and changes settings such as the search path. */
+function loadDump(session: Session, text: string): Outcome | undefined {
+  for (;;) {
+    // Servers before version 17 lack this setting.
+    const { outcome } = session.query(`${text.replace(/^SET transaction_timeout = 0;$/m, '')}\n;RESET ALL`)
+    const role = outcome && 'error' in outcome && /^role "([^"]+)" does not exist/.exec(outcome.error.message)?.[1]
+    if (!role || 'error' in session.query(`CREATE ROLE "${role}" LOGIN`).outcome!) return outcome
+  }
+}
+
 function applySchema(session: Session, name: string, schema: readonly string[]): void {
   for (const text of schema) {
-    const { outcome = { error: new Error('it waits for a lock, a timer or COPY data') } } = session.query(text)
+    const isDump = /^-- PostgreSQL database dump|^SELECT pg_catalog.set_config\('search_path'/m.test(text)
+    const outcome = (isDump ? loadDump(session, text) : session.query(text).outcome) ?? {
+      error: new Error('it waits for a lock, a timer or COPY data'),
+    }
     if (!('error' in outcome)) continue
     const { message, position, code } = outcome.error as PostgresError
     const line =
@@ -61,78 +89,4 @@ function applySchema(session: Session, name: string, schema: readonly string[]):
   if ('error' in session.query('DISCARD ALL').outcome!)
     throw new UsageError('bad-schema', `The schema of ${name} leaves a transaction open. End it with COMMIT.`)
   session.closeQueries()
-}
-
-function migrate(database: DatabaseNode, name: string, spec: ProgramSpec): void {
-  const environment = {
-    DATABASE_URL: `postgres://postgres@${name}/postgres`,
-    PGHOST: name,
-    PGPORT: String(PORT),
-    PGUSER: 'postgres',
-    PGDATABASE: 'postgres',
-    ...spec.environment,
-  }
-  const id = `${name}-migration`
-  const output: string[] = []
-  const world = new World({
-    seed: 1,
-    protocol: {},
-    scheduling: 'fixed',
-    network: { latencyMs: [0.1, 0.1] },
-    nodes: [
-      { id: name, role: 'database', machine: () => machineOver(() => database) },
-      { id, role: 'client', machine: () => machineOf({ ...spec, environment }) },
-    ],
-    noted: (node, line) => {
-      if (node.id === id) output.push(line)
-    },
-  })
-  for (const { clock } of world.nodes) clock.shiftWall(SETUP_START.wallUs - RUN_START.wallUs)
-  const program = world.node(id)
-  const failure = (): string | undefined => world.findings[0]?.summary ?? world.processes.stops[0]?.reason
-  try {
-    world.run(MAX_MIGRATION_MS, () => program.ended || failure() !== undefined)
-    // What it sent just before it exited still arrives.
-    world.run(world.nowMs + 1)
-  } finally {
-    world.kernels.dispose()
-  }
-  if (program.ended && failure() === undefined) return
-  const reason =
-    failure() ??
-    `it did not exit within ${MAX_MIGRATION_MS / 60_000} virtual minutes. Close its connections when it is done.`
-  const place = world.findings[0]?.thrownAt ?? spec.file
-  // A whole stack trace would push its error message out of the last lines, so only the top frame is kept.
-  const lines = output.filter((line, index) => !STACK_FRAME.test(line) || !STACK_FRAME.test(output[index - 1] ?? ''))
-  throw new UsageError(
-    'bad-migration',
-    [`The migration of ${name} (${place}) failed: ${reason}`, ...lines.slice(-SHOWN_LINES)].join('\n'),
-  )
-}
-
-/**
- * The texts that probably make up a migration: the program, and the project's SQL files and migration directories. Tokens
- * record their hash. Missing one costs only a warning, because each process runs the migration anew.
- */
-export function migrationSources(program: string): readonly string[] {
-  const { root } = new Place(program)
-  const textsAt = (path: string, depth: number): readonly string[] => {
-    try {
-      const status = fs.lstatSync(path)
-      if (status.isDirectory() && depth < MAX_SOURCE_DEPTH)
-        return fs
-          .readdirSync(path)
-          .filter((name) => !/^\.|^(?:node_modules|dist|build|coverage)$/.test(name))
-          .sort()
-          .flatMap((name) => textsAt(join(path, name), depth + 1))
-      if (!status.isFile() || !(path === program || /\.sql$|\/migrations\//i.test(path.slice(root.length)))) return []
-      return [
-        status.size > MAX_SOURCE_BYTES ? String(status.size) : fs.readFileSync(path, 'utf8').replaceAll('\r\n', '\n'),
-      ]
-    } catch {
-      // What Petrel cannot read, the migration cannot read either.
-      return []
-    }
-  }
-  return [program, root].flatMap((path) => textsAt(path, 0))
 }

@@ -62,7 +62,9 @@ export class RedisConversation implements Conversation {
       this.getsPushes ||= /^(?:[PS]?SUBSCRIBE|MONITOR|CLIENT TRACKING)/i.test(text)
       if (/^(?:MULTI|EXEC|DISCARD)$/.test(command)) this.isInMulti = command === 'MULTI'
       const commits = !this.isInMulti && (ATOMIC.test(command) || WRITE.test(command))
-      return { text, commits, stalls: HANDSHAKE.test(command) ? 'never' : 'before' }
+      const startsTimers =
+        command === 'CONFIG' && /^config set .*\b(?:timeout|save)\b/i.test(commandText(value, MAX_ARGUMENTS))
+      return { text, commits, startsTimers, stalls: HANDSHAKE.test(command) ? 'never' : 'before' }
     })
     // Inline commands are not decoded.
     if (this.decoder.isBroken) this.awaitsInfo = /^info\b/im.test(textOf(bytes))

@@ -50,11 +50,13 @@ export function redis(options: RedisOptions = {}): Database {
   const digest = digestOf([persistence, settings])
   let found: Installation | undefined
   const installation = (): Installation => (found ??= findInstallation(PRODUCT, binaries))
+  const idleSeconds = Number(settings['tcp-keepalive'] ?? DEFAULT_KEEP_ALIVE_SECONDS)
   const driver: Driver = {
     key: digestOf([PRODUCT.name, digest, binaries ?? process.env[PRODUCT.variable]]),
     port: 6379,
     socketName: SOCKET_NAME,
-    keepAliveMs: 1000 * Number(settings['tcp-keepalive'] ?? DEFAULT_KEEP_ALIVE_SECONDS),
+    // As in Redis's anetKeepAlive().
+    keepAlive: { idleMs: 1000 * idleSeconds, intervalMs: 1000 * (Math.floor(idleSeconds / 3) || 1), count: 3 },
     maxStatementCpuMs,
     needsTimers: Boolean(settings['save']) || 'timeout' in settings,
     lockTypes: [],

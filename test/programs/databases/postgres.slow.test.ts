@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { Client } from 'pg'
 import { describe, expect, test } from 'vitest'
@@ -70,6 +71,19 @@ const STORIES: Record<string, SimulationBody> = {
     await sim.service('db').start()
     expect(await waiting).toMatch(/^error/)
     expect(await (await session())(GET)).toBe(1)
+  },
+  'skips sequence values and empties unlogged tables in a crash': async (sim) => {
+    await (
+      await session()
+    )("CREATE SEQUENCE s; CREATE UNLOGGED TABLE u AS SELECT nextval('s')")
+    await sim.service('db').kill()
+    await sim.service('db').start()
+    expect(await sim.service('db').query("SELECT nextval('s'), count(*) FROM u")).toEqual([
+      { nextval: '34', count: '0' },
+    ])
+  },
+  'knows the address of a client, and the case of all letters': async () => {
+    expect(await (await session())("SELECT inet_client_addr() << '10.0.0.0/24' AND 'É' ILIKE 'é'")).toBe(true)
   },
   'tells its clients of a graceful shutdown': async (sim) => {
     const sleeping = (await session())('SELECT pg_sleep(100)')
@@ -157,6 +171,63 @@ describe.each(POSTGRES_BINS)('PostgreSQL in %s', (binaries) => {
       return Promise.all(sessions.map((query) => query('CREATE TABLE IF NOT EXISTS jobs ()')))
     })
     expect(results.flat()).toContain('error 23505')
+  })
+
+  test.each([
+    'INSERT INTO t SELECT unnest(ARRAY[KEYS]) + 9, 1 ON CONFLICT (k) DO UPDATE SET v = t.v + 1',
+    'SELECT FROM t ORDER BY array_position(ARRAY[KEYS], k) FOR UPDATE',
+  ])('lets batches deadlock only if their orders differ: %s', async (sql) => {
+    const race = (...orders: string[]) =>
+      resultsOfSeeds(db, 1, async (sim) => {
+        const [holder, ...sessions] = [await session(), await session(), await session()]
+        await holder('BEGIN; LOCK t')
+        const batches = sessions.map((query, index) => query(sql.replace('KEYS', orders[index]!)))
+        await sim.sleep(100)
+        return Promise.all([holder('COMMIT'), ...batches])
+      })
+    expect((await race('1, 2', '2, 1')).flat()).toContain('error 40P01')
+    expect((await race('1, 2', '1, 2')).flat()).not.toContain('error 40P01')
+  })
+
+  test.each([
+    ['', 10 + 9 * 20],
+    ['SET tcp_keepalives_count = 3', 10 + 3 * 20],
+    ["SET tcp_user_timeout = '25s'", 10 + 20],
+  ])('frees the locks of an unreachable client when keep-alive gives up: %s', async (setting, seconds) => {
+    await passes(db, async (sim) => {
+      await (
+        await session()
+      )(`SET tcp_keepalives_idle = 10; SET tcp_keepalives_interval = 20; ${setting}; SELECT pg_advisory_lock(1)`)
+      const startMs = Date.now()
+      void sim.partition('test', 'db', '1h')
+      await sim.service('db').query('SELECT pg_advisory_lock(1)')
+      expect((Date.now() - startMs) / 1000).toBeCloseTo(seconds, 0)
+    })
+  })
+
+  test('loads a dump into a named database, with a password, SSL and a locale', async () => {
+    const account = { database: 'my-shop', user: 'Shop', password: "it's \\é" }
+    const dump = readFileSync(new URL('support/postgres-dump.txt', import.meta.url), 'utf8')
+    const named = postgres({
+      binaries,
+      ...account,
+      locale: 'en_US.UTF-8',
+      schema: [dump, schema],
+      migrate: { run: migrate, env: { PGSSLMODE: 'require' } },
+    })
+    await passes(named, async (sim) => {
+      const client = new Client({ host: 'db', ...account })
+      await client.connect()
+      await client.query("INSERT INTO items (name) VALUES ('é')")
+      expect(await sim.service('db').query('SELECT * FROM items ORDER BY name')).toEqual([
+        { id: 2, name: "a'\n;" },
+        { id: 3, name: 'é' },
+        { id: 1, name: 'Z' },
+      ])
+      await expect(new Client({ host: 'db', ...account, password: 'x' }).connect()).rejects.toMatchObject({
+        code: '28P01',
+      })
+    })
   })
 
   test('notes who waits for whom', async () => {

@@ -1,10 +1,10 @@
 import fs from 'node:fs'
-import { giveToServer } from '../engine/directories.ts'
+import { giveToServer } from './directories.ts'
 
 /** The contents of a directory. On disk, a modification time of 0 marks a file that still has these contents. */
 export type Tree = Map<string, Tree | Uint8Array>
 
-/** The server maps these files into memory, and writing to memory does not reliably update the modification time. */
+/** PostgreSQL maps these files into memory, and writing to memory does not reliably update the modification time. */
 const MAPPED = '/pg_dynshmem'
 
 /** Reads a directory. Unchanged files are taken from `known`. */
@@ -25,7 +25,7 @@ export function readTree(directory: string, known?: Tree): Tree {
 export function restoreTree(directory: string, tree: Tree): void {
   const status = fs.statSync(directory, { throwIfNoEntry: false })
   const hasSameNames = status?.mtimeMs === 0
-  // The first connection to a database creates this file, so without it nobody has touched the database.
+  // The first connection to a PostgreSQL database creates this file, so without it nobody has touched the database.
   if (hasSameNames && /\/base\/\d+$/.test(directory) && !tree.has('pg_internal.init')) return
   if (status === undefined) {
     fs.mkdirSync(directory, 0o700)
