@@ -51,7 +51,7 @@ const bikeRides: PipelineEntry = {
   load: async (settings) => (await import('./bike-rides/system.ts')).bikeRidesSystem(settings),
 }
 
-/** All that there are. Loading this list loads none of them. */
+/** The bundled pipelines. Importing this list does not load their implementations. */
 export const pipelines: readonly PipelineEntry[] = [coffeeShop, bikeRides]
 
 export function findPipeline(name: string): PipelineEntry | undefined {

@@ -1,4 +1,4 @@
-/** What `import … from 'petrel/runtime'` gives: machines as processes, on sockets and files. */
+/** The `petrel/runtime` entry point, which runs machines as real processes with sockets and files. */
 export { hostMachine } from './host/host-machine.ts'
 export type { HostedMachine, HostFigures, HostOptions, TrafficFigures } from './host/host-machine.ts'
 export type { HostEnd } from './host/incarnation/host.ts'

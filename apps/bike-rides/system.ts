@@ -27,7 +27,7 @@ export function bikeRidesSystem(settings: QuerySettings = {}): PipelineSystem {
       const found = await readAll(tally, folder, { ...spelling, flags }, signal, inputCheck())
       return { ...found, answers: tally.answers() }
     },
-    makeData: (request) => writeData(request.folder, madeFiles(request), request.signal),
+    makeData: (request) => writeData(request.folder, generateFiles(request), request.signal),
   }
 }
 
@@ -55,10 +55,10 @@ function threshold(flag: string, text: string): number {
   )
 }
 
-/** A folder a city, and in it a file for each table. */
-function* madeFiles({ size, seed }: DataRequest): Generator<MadeFile> {
-  for (const [place, city] of CITIES.entries()) {
-    const trips = Math.floor((size + place) / CITIES.length)
+/** Generates one folder per city, with one file per table. */
+function* generateFiles({ size, seed }: DataRequest): Generator<MadeFile> {
+  for (const [index, city] of CITIES.entries()) {
+    const trips = Math.floor((size + index) / CITIES.length)
     for (const [name, table] of Object.entries(madeCity(city, trips, randomStream(seed, city))))
       yield [name, `${city}/${name}`, table]
   }

@@ -1,7 +1,7 @@
 import { UsageError } from '../../explore/usage-error.ts'
 import type { Shown } from './system/system.ts'
 
-/** A change of a cluster that was not done, and why; `unknown`: or perhaps it was. */
+/** A cluster operation did not complete. With the outcome `unknown`, it may still have taken effect. */
 export class NotDone extends Error {
   readonly outcome: 'failed' | 'unknown'
 
@@ -11,7 +11,7 @@ export class NotDone extends Error {
   }
 }
 
-/** Makes a change, or shows why it was not done. */
+/** Runs a cluster operation, turning `NotDone` and `UsageError` into a result for the user. */
 export async function attempt(change: () => Promise<Shown>): Promise<Shown> {
   try {
     return await change()

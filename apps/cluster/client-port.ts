@@ -3,7 +3,7 @@ import type { PeerService } from '../../runtime/host/services.ts'
 import { HttpEdge, type HttpEdgeOptions } from '../../runtime/http/http-edge.ts'
 import type { StreamListener, StreamTransport } from '../../runtime/net/streams/stream-transport.ts'
 
-/** A port of its own for clients: neither streams of nodes nor routes for administrators are served there. */
+/** A separate port for clients. It serves neither node-to-node streams nor internal routes. */
 export function clientPort(
   address: Address,
   edge: Omit<HttpEdgeOptions, 'listen'>,

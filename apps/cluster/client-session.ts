@@ -12,18 +12,18 @@ import { tlsFor } from './tls.ts'
 export interface SessionOptions {
   readonly layout: Layout
   readonly system: System
-  /** Whose configuration it takes. */
+  /** The client whose configuration file is used. */
   readonly client: NodeId
-  /** Where the servers are reached, in place of what that says. */
+  /** Overrides the server addresses in that file. */
   readonly servers?: Readonly<Record<NodeId, Address>> | undefined
   readonly timeoutMs?: Millis | undefined
-  /** Others who ask the same client. */
+  /** Other local peers of the client machine, such as a web server. */
   readonly services?: PeerServices
 }
 
 const PERSON = 'person'
 
-/** A client of a system in this process, for as long as someone has something to ask. */
+/** Runs a system's client machine in this process and sends it requests. */
 export class ClientSession {
   private readonly node: HostedMachine
   private readonly folder: TemporaryFolder
@@ -44,7 +44,7 @@ export class ClientSession {
     const folder = await temporaryFolder('client')
     try {
       const node = await hostMachine({
-        // Servers tell clients apart by their names, and many people may use one configuration.
+        // Servers identify clients by name, and several processes may share one configuration.
         self: `${client}-${randomBytes(6).toString('hex')}`,
         machine: () => system.client.machine({ servers: Object.keys(servers), parameters, timeoutMs }),
         protocol: system.protocol,
@@ -70,12 +70,12 @@ export class ClientSession {
     }
   }
 
-  /** Resolves when it has ended, whoever ended it. */
+  /** Resolves when the client machine has stopped, for any reason. */
   get ended(): Promise<unknown> {
     return this.node.ended
   }
 
-  /** True while someone waits for an answer. */
+  /** Whether a request is in flight. */
   get isAsked(): boolean {
     return this.waiting.size > 0
   }

@@ -4,20 +4,20 @@ import type { HttpAnswer, HttpQuestion } from '../../runtime/http/routes.ts'
 import type { ClientRequest, Shown, SystemClient, SystemWeb, WebRoute } from './system/system.ts'
 import { isLoopback } from '../../runtime/net/addresses/loopback.ts'
 
-/** The client itself gives up on a request long before, and then says what is known of it. */
-const ANSWER_MS = 120_000
-const BODY_BYTES = 256 * 1024
-/** Names of the loopback interface: another name that leads there was made for some other site's page. */
+/** Far longer than the client's own timeout, which gives a more informative error. */
+const RESPONSE_TIMEOUT_MS = 120_000
+const MAX_BODY_BYTES = 256 * 1024
+/** The host names accepted on the loopback interface. Any other name suggests DNS rebinding. */
 const LOOPBACK_NAMES: readonly string[] = ['localhost', '127.0.0.1', '[::1]']
 
-interface Asked {
+interface PendingRequest {
   readonly request: ClientRequest
   readonly route: WebRoute
 }
 
-/** The client of a system for a browser and for programs: its page, and its words as HTTP requests. */
+/** Serves a system's client over HTTP: a web page, and routes for its commands. */
 export function clientWeb(client: SystemClient<unknown>, web: SystemWeb, listen: Address): HttpEdge {
-  const waiting = new Map<number, Asked>()
+  const waiting = new Map<number, PendingRequest>()
   const ask = (route: WebRoute, question: HttpQuestion): Tagged | HttpAnswer => {
     const words = route.words(question)
     const request = typeof words === 'string' ? words : client.parse(words)
@@ -29,7 +29,7 @@ export function clientWeb(client: SystemClient<unknown>, web: SystemWeb, listen:
     listen,
     ...(isLoopback(listen) ? { names: LOOPBACK_NAMES } : {}),
     pages: { '/': web.page },
-    limits: { answerMs: ANSWER_MS, bodyBytes: BODY_BYTES },
+    limits: { answerMs: RESPONSE_TIMEOUT_MS, bodyBytes: MAX_BODY_BYTES },
     routes: web.routes.map((route) => ({ ...route, ask: (question: HttpQuestion) => ask(route, question) })),
     answer: (message) => {
       const id = client.idOf(message)

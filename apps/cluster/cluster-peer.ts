@@ -4,7 +4,7 @@ import type { PeerService } from '../../runtime/host/services.ts'
 import type { ProcessChange } from '../../runtime/supervisor/supervisor.ts'
 import type { ProcessCluster } from './process-cluster.ts'
 
-/** The processes of a cluster as a peer of a machine, which may have each of them ended and started. */
+/** A peer service that lets a machine start and stop the cluster's processes. */
 export class ClusterPeer implements PeerService {
   private readonly cluster: ProcessCluster
   private readonly servers: ReadonlySet<NodeId>
@@ -29,13 +29,13 @@ export class ClusterPeer implements PeerService {
     else void this.cluster.stopServer(name)
   }
 
-  /** To be called for each change of a process. */
+  /** Forwards a process status change to the machine. Call it for every change. */
   tell(change: ProcessChange): void {
     const message: ProcessChanged = { type: 'ProcessChanged', ...change }
     this.deliver?.(message)
   }
 
-  /** The processes are not its own, and go on. */
+  /** Leaves the processes running, because this service does not own them. */
   async stop(): Promise<void> {
     this.deliver = undefined
   }

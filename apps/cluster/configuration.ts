@@ -12,10 +12,10 @@ import { schemaWords } from '../../runtime/schema-words.ts'
 import type { AnySystem, DeployedSystem, OpenSystem } from './system/system.ts'
 import { configurationFile, type Layout } from './layout.ts'
 
-/** Names of nodes are names of files as well. */
+/** Valid node names. They are also used as file names. */
 export const NODE_NAME = /^[A-Za-z0-9][A-Za-z0-9_-]{0,62}$/
 
-/** An address as files have it: `127.0.0.1:9000`. */
+/** Parses an address such as `127.0.0.1:9000`. */
 export const address: z.ZodType<Address, string> = z.string().transform((text, context) => {
   try {
     return parseAddress(text)
@@ -28,35 +28,35 @@ export const address: z.ZodType<Address, string> = z.string().transform((text, c
 const name = z.string().regex(NODE_NAME, 'a name must have at most 63 letters, digits, - and _')
 const servers = z.record(name, address).refine((all) => Object.keys(all).length > 0, 'there is no server')
 
-/** A server's own file: where it listens, and where all servers are reached. */
+/** A server's configuration file: its listen addresses and the addresses of all servers. */
 export interface ServerConfiguration {
   readonly system: string
   readonly node: NodeId
   readonly listen: readonly Address[]
   readonly servers: Readonly<Record<NodeId, Address>>
-  /** The servers that the cluster began with, where they are others now. */
+  /** The cluster's initial servers, if the membership has changed since. */
   readonly founders?: readonly NodeId[] | undefined
-  /** `joining`: it is to become a member. `removed`: it was one, and does not start. */
+  /** `joining`: not yet a member. `removed`: no longer a member, and refuses to start. */
   readonly state?: 'joining' | 'removed' | undefined
-  /** The member whose place it is to take. */
+  /** The member that this server replaces. */
   readonly replaces?: NodeId | undefined
 }
 
-/** The file of a node that comes and goes. */
+/** The configuration file of a node in a system with dynamic membership. */
 export interface OpenNodeConfiguration {
   readonly system: string
   readonly node: NodeId
   readonly listen: readonly Address[]
-  /** Where people and other nodes reach it. */
+  /** The URL that clients and other nodes use. */
   readonly url: string
   readonly seeds: readonly string[]
-  /** How many virtual nodes it is, once it first runs. */
+  /** The number of virtual nodes. Only used on the first start. */
   readonly tokens: number
-  /** The nodes that began with a vote, where the system elects one of them. */
+  /** The initial voters, if the system elects a leader. */
   readonly voters?: readonly string[] | undefined
 }
 
-/** A client's own file. */
+/** A client's configuration file. */
 export interface ClientConfiguration {
   readonly system: string
   readonly node: NodeId
@@ -99,15 +99,15 @@ const openNodeSchema = ({ scheme }: OpenSystem): Schema<OpenNodeConfiguration> =
 const clientSchema = z.strictObject({ system: z.string(), node: name, servers })
 
 export function readServer(layout: Layout, system: DeployedSystem, id: NodeId): ServerConfiguration {
-  return ownFile(layout, system, id, serverSchema, 'server')
+  return readNodeFile(layout, system, id, serverSchema, 'server')
 }
 
 export function readOpenNode(layout: Layout, system: OpenSystem, id: NodeId): OpenNodeConfiguration {
-  return ownFile(layout, system, id, openNodeSchema(system), 'node')
+  return readNodeFile(layout, system, id, openNodeSchema(system), 'node')
 }
 
 export function readClient(layout: Layout, system: DeployedSystem, id: NodeId): ClientConfiguration {
-  return ownFile(layout, system, id, clientSchema, 'client')
+  return readNodeFile(layout, system, id, clientSchema, 'client')
 }
 
 export function readParameters<Parameters>(
@@ -128,25 +128,25 @@ export function readParameters<Parameters>(
 /** The one parameter that all systems share. */
 const tlsSchema = z.looseObject({ TLS: z.boolean().optional() })
 
-/** The parameters as they are written; empty before set-up. */
+/** Reads the parameters file without applying a system's schema. Empty before setup. */
 export function rawParameters({ parametersFile }: Pick<Layout, 'parametersFile'>): {
   readonly TLS?: boolean | undefined
 } {
   return existsSync(parametersFile) ? readChecked(parametersFile, tlsSchema, '') : {}
 }
 
-/** True where set-up has been here, from its beginning to its end. */
+/** Whether setup has completed in this directory. */
 export function isSetUp({ parametersFile }: Layout): boolean {
   return existsSync(parametersFile)
 }
 
-/** The servers whose configuration is here, in the order of their numbers, but for those that were removed. */
+/** Lists the servers configured in this directory in numeric order, excluding removed ones. */
 export function serversHere(layout: Layout, system: AnySystem): readonly NodeId[] {
   if (system.membership === 'open') return namesHere(layout).servers.map((id) => readOpenNode(layout, system, id).node)
   return configuredHere(layout, system).flatMap(({ node, state }) => (state === 'removed' ? [] : [node]))
 }
 
-/** The files of all servers here, also of those that were removed. */
+/** Reads the configuration of every server in this directory, including removed ones. */
 export function configuredHere(layout: Layout, system: DeployedSystem): readonly ServerConfiguration[] {
   return namesHere(layout).servers.map((id) => readServer(layout, system, id))
 }
@@ -167,12 +167,12 @@ function namesHere({ configuration }: Layout): Readonly<Record<'servers' | 'clie
   return { servers: names.filter(isServer), clients: names.filter((id) => !isServer(id)) }
 }
 
-/** Where a server or a node of an open system listens. */
+/** Returns a node's listen addresses. */
 export function placesOf(layout: Layout, system: AnySystem, id: NodeId): readonly Address[] {
   return (system.membership === 'open' ? readOpenNode(layout, system, id) : readServer(layout, system, id)).listen
 }
 
-function ownFile<File extends { readonly system: string; readonly node: NodeId }>(
+function readNodeFile<File extends { readonly system: string; readonly node: NodeId }>(
   layout: Layout,
   system: DeployedSystem,
   id: NodeId,
@@ -188,7 +188,7 @@ function ownFile<File extends { readonly system: string; readonly node: NodeId }
         : `${layout.directory} is not set up: run petrel setup ${system.name} --directory ${layout.directory} first.`,
     )
   }
-  refuseOtherKind(path, id, kind)
+  checkNodeKind(path, id, kind)
   const file = readChecked(path, schema, system.name)
   if (file.system !== system.name) {
     throw new UsageError('other-system', `${path} belongs to the system ${file.system}, not ${system.name}.`)
@@ -199,8 +199,8 @@ function ownFile<File extends { readonly system: string; readonly node: NodeId }
   return file
 }
 
-/** A server's file says where it listens; a client's does not. */
-function refuseOtherKind(path: string, id: NodeId, kind: string): void {
+/** Throws if a client's file is used for a server, or vice versa. Only a server's file has `listen`. */
+function checkNodeKind(path: string, id: NodeId, kind: string): void {
   const file = readJson(path)
   if (typeof file !== 'object' || file === null || 'listen' in file === (kind !== 'client')) return
   const has =

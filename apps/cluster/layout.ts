@@ -1,18 +1,18 @@
 import { join, resolve } from 'node:path'
 import type { NodeId } from '../../sim/machine/machine.ts'
 
-/** Where the files of a deployed system are. Configuration and state are apart: one is written by people, one by nodes. */
+/** The paths of a deployment. Configuration, which operators edit, is kept apart from the data that nodes write. */
 export interface Layout {
   readonly directory: string
   readonly configuration: string
   readonly parametersFile: string
-  /** Of the key of a system with accounts. */
+  /** The cluster key, used for TLS and accounts. */
   readonly keyFile: string
   /** The cluster id. A cluster of an earlier release has none until its members have agreed on one. */
   readonly idFile: string
-  /** A folder in it for each server: its disk, and a lock while it runs. */
+  /** Contains one folder per server, with its disk and its lock. */
   readonly data: string
-  /** Held by the `petrel up` that runs here. */
+  /** Locked by the `petrel up` process of this deployment. */
   readonly up: string
 }
 
@@ -39,7 +39,7 @@ export function dataDirectoryOf({ data }: Layout, id: NodeId): string {
   return join(data, id)
 }
 
-/** Where a system is unless someone says otherwise. */
+/** The default deployment directory of a system. */
 export function defaultDirectory(system: string): string {
   return join('petrel-data', system)
 }

@@ -1,6 +1,6 @@
 import type { PlainData } from '../../sim/machine/machine.ts'
 
-/** A line that a node's process wrote: an entry of its log, or words for people. */
+/** A line of a node's output: a structured log entry or plain text. */
 export type LogLine =
   | { readonly kind: 'entry'; readonly message: string; readonly fields: Readonly<Record<string, unknown>> }
   | { readonly kind: 'words'; readonly text: string }
@@ -11,13 +11,13 @@ export function readLogLine(text: string): LogLine {
       const { msg, ...fields } = JSON.parse(text) as Record<string, unknown>
       if (typeof msg === 'string') return { kind: 'entry', message: msg, fields }
     } catch {
-      // Words that begin with a brace.
+      // Plain text that happens to start with a brace.
     }
   }
   return { kind: 'words', text: text.replace(/^petrel: /, '') }
 }
 
-/** The note of a machine that an entry tells of. */
+/** Extracts the `ctx.note` event from a log entry, if it has one. */
 export function noteOf(line: LogLine): { readonly event: string; readonly detail: PlainData } | undefined {
   if (line.kind !== 'entry' || typeof line.fields['note'] !== 'string') return undefined
   return { event: line.fields['note'], detail: (line.fields['detail'] ?? {}) as PlainData }

@@ -14,32 +14,32 @@ import type { ServerWishes } from './server-wishes.ts'
 import { DEFAULT_TOKENS } from './setup/set-up.ts'
 import { rememberedSeeds } from './ring/find-ring.ts'
 
-/** What the command line says of a node that joins a ring by itself, without any set-up. */
+/** The command-line options of a standalone node, which joins a ring without `petrel setup`. */
 export interface OwnWords {
   readonly port?: number
-  /** The URL at which others reach it. */
+  /** The URL that the node advertises. */
   readonly host?: string
   readonly listen?: readonly string[]
   readonly seeds?: readonly string[]
   readonly tokens?: number
   readonly replicas?: number
-  /** A file of parameters, as set-up writes them. */
+  /** A parameters file, in the format that setup writes. */
   readonly parameters?: string
   readonly data?: string
   /** The file of the cluster's key, copied from another node. */
   readonly key?: string
 }
 
-const WORDS = ['port', 'host', 'listen', 'seeds', 'tokens', 'replicas', 'parameters', 'data', 'key'] as const
+const STANDALONE_FLAGS = ['port', 'host', 'listen', 'seeds', 'tokens', 'replicas', 'parameters', 'data', 'key'] as const
 const DEFAULT_PORT = 8080
-/** Where one is that was told nothing. */
+/** The default URL of a standalone node. */
 export function ownUrl({ scheme }: OpenSystem, port = DEFAULT_PORT): string {
   return nodeUrl({ host: '127.0.0.1', port }, scheme)
 }
 
-/** A node that has a name has a configuration, too. */
-export function refuseOwnWords(words: OwnWords): void {
-  const given = WORDS.filter((word) => words[word] !== undefined)
+/** Throws if a standalone option is given for a named node, which has a configuration file instead. */
+export function refuseOwnWords(options: OwnWords): void {
+  const given = STANDALONE_FLAGS.filter((flag) => options[flag] !== undefined)
   if (given.length === 0) return
   throw new UsageError(
     'configured-node',
@@ -47,27 +47,29 @@ export function refuseOwnWords(words: OwnWords): void {
   )
 }
 
-export function nodeByItself(system: AnySystem, words: OwnWords & ServerWishes): HostOptions {
+export function nodeByItself(system: AnySystem, options: OwnWords & ServerWishes): HostOptions {
   if (system.membership === 'fixed') {
     throw new UsageError(
       'no-node',
       `Specify which ${system.name} server to run, for example: petrel node ${system.name} n1`,
     )
   }
-  const url = urlOf(system, words)
-  const port = words.port ?? addressOfUrl(url)!.port
-  const seeds = (words.seeds ?? []).map((seed) => checked('--seeds', seed, (text) => parseNodeUrl(text, system.scheme)))
+  const url = urlOf(system, options)
+  const port = options.port ?? addressOfUrl(url)!.port
+  const seeds = (options.seeds ?? []).map((seed) =>
+    checked('--seeds', seed, (text) => parseNodeUrl(text, system.scheme)),
+  )
   const isFirst = seeds.every((seed) => seed === url)
-  const dataDirectory = words.data ?? ownDirectory(system, port)
+  const dataDirectory = options.data ?? ownDirectory(system, port)
   const node: OpenNode = {
     url,
-    listen: words.listen === undefined ? [ownAddress(url, port)] : listenAt(words.listen, port),
+    listen: options.listen === undefined ? [ownAddress(url, port)] : listenAt(options.listen, port),
     seeds,
-    tokens: words.tokens ?? DEFAULT_TOKENS,
-    parameters: parametersOf(system, words),
-    insistsOn: words.parameters === undefined ? (words.replicas === undefined ? 'nothing' : 'replicas') : 'all',
+    tokens: options.tokens ?? DEFAULT_TOKENS,
+    parameters: parametersOf(system, options),
+    insistsOn: options.parameters === undefined ? (options.replicas === undefined ? 'nothing' : 'replicas') : 'all',
     dataDirectory,
-    keyFile: keyFileOf(words),
+    keyFile: keyFileOf(options),
   }
   if (system.scheme === 'https' && !isFirst && !existsSync(node.keyFile ?? ownKeyFile(dataDirectory))) {
     throw new UsageError(
@@ -77,7 +79,7 @@ export function nodeByItself(system: AnySystem, words: OwnWords & ServerWishes):
   }
   // A first node that rejoins after a disk loss has forgotten its votes.
   const firstDisk = isFirst && rememberedSeeds(dataDirectory).length === 0 ? system.electorate?.disk(url) : undefined
-  return { ...openNodeOptions(system, node, words), ...(firstDisk === undefined ? {} : { firstDisk }) }
+  return { ...openNodeOptions(system, node, options), ...(firstDisk === undefined ? {} : { firstDisk }) }
 }
 
 function keyFileOf({ key }: OwnWords): string | undefined {
@@ -87,7 +89,7 @@ function keyFileOf({ key }: OwnWords): string | undefined {
   throw new UsageError('no-key', `--key ${key}: there is no such file. Copy access.key from another node.`)
 }
 
-/** The data of one that was told nothing else. */
+/** The default data directory of a standalone node. */
 export function ownDirectory({ name }: AnySystem, port = DEFAULT_PORT): string {
   return join(defaultDirectory(name), String(port))
 }
@@ -97,13 +99,13 @@ function urlOf(system: OpenSystem, { host, port }: OwnWords): string {
   return checked('--host', host, (text) => parseNodeUrl(text, system.scheme))
 }
 
-/** Where its URL says that it is. */
+/** Derives the default listen address from the node's URL. */
 function ownAddress(url: string, port: number): Address {
   const { host } = addressOfUrl(url)!
   return { host: host === 'localhost' ? '127.0.0.1' : host, port }
 }
 
-/** `0.0.0.0` or `0.0.0.0:8080`. */
+/** Parses listen addresses such as `0.0.0.0` or `0.0.0.0:8080`. */
 function listenAt(places: readonly string[], port: number): readonly Address[] {
   return places.map((place) => (isIP(place) === 0 ? checked('--listen', place, parseAddress) : { host: place, port }))
 }

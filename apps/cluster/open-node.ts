@@ -17,7 +17,7 @@ import { isLoopback } from '../../runtime/net/addresses/loopback.ts'
 import { rememberedSeeds } from './ring/find-ring.ts'
 
 export interface OpenNode {
-  /** Its name, and where people and other nodes reach it. */
+  /** The URL that clients and other nodes use. It is also the node's id. */
   readonly url: string
   readonly listen: readonly Address[]
   readonly seeds: readonly string[]
@@ -25,23 +25,23 @@ export interface OpenNode {
   readonly parameters: unknown
   readonly insistsOn?: OpenNodeConfiguration<unknown>['insistsOn']
   readonly dataDirectory: string
-  /** Its own, in its data, unless given. */
+  /** Default: `access.key` in the data directory. */
   readonly keyFile?: string | undefined
   readonly idFile?: string
-  /** The nodes that set-up gave a vote, where its system elects. */
+  /** The initial voters, if the system elects a leader. */
   readonly voters?: readonly string[] | undefined
 }
 
 /**
- * What hosts a node whose ring changes while it runs: it begins with the seeds alone, and is introduced to the others
- * by its machine; people, programs and peers all reach it by its URL.
+ * Builds the `hostMachine` options for a ring node. It starts out knowing only the seeds and voters, and its machine
+ * introduces the other peers.
  */
-export function openNodeOptions(system: OpenSystem, node: OpenNode, wishes: ServerWishes): HostOptions {
-  checkBug(system, wishes.bug, node.dataDirectory)
+export function openNodeOptions(system: OpenSystem, node: OpenNode, options: ServerWishes): HostOptions {
+  checkBug(system, options.bug, node.dataDirectory)
   const { url, listen, tokens, parameters, insistsOn, dataDirectory, voters } = node
   const seeds = [...node.seeds, ...rememberedSeeds(dataDirectory)]
   const { keyFile = ownKeyFile(dataDirectory) } = node
-  const { bug, folder, role, log = silentLog } = wishes
+  const { bug, folder, role, log = silentLog } = options
   const configuration: OpenNodeConfiguration<unknown> = {
     revision: 2,
     seeds,
@@ -73,13 +73,13 @@ export function openNodeOptions(system: OpenSystem, node: OpenNode, wishes: Serv
     dataDirectory,
     limits: system.limits,
     cluster: { idFile: node.idFile, members: system.membersIn, isAuxiliary: role === 'gateway' },
-    ...waysIn(system, { ...node, keyFile }, edge, services, wishes),
-    ...tapFor(system, configuration, wishes),
+    ...listenerOptions(system, { ...node, keyFile }, edge, services, options),
+    ...tapFor(system, configuration, options),
   }
 }
 
-/** Nodes and clients come in at one port, and clients also at another where that is wished. */
-function waysIn(
+/** Nodes and clients share one port. Clients can optionally have a second one. */
+function listenerOptions(
   { scheme, access }: OpenSystem,
   node: OpenNode & { readonly keyFile: string },
   edge: Omit<HttpEdgeOptions, 'listen'>,
@@ -97,13 +97,13 @@ function waysIn(
   return { services: { http, ...clients, ...services }, streams: sharedPort(accept, undefined, transport) }
 }
 
-/** Of a node that was given none. */
+/** The default key file of a node. */
 export function ownKeyFile(dataDirectory: string): string {
   return join(dataDirectory, 'access.key')
 }
 
-/** Who is reached by this machine alone goes by few names; others may have more than anyone here knows. */
+/** Restricts the accepted host names if the node only listens on loopback. Otherwise its valid names are unknown. */
 function namesOf({ url, listen }: OpenNode): Pick<HttpEdgeOptions, 'names'> {
-  const isAlone = listen.every(isLoopback)
-  return isAlone ? { names: ['localhost', '127.0.0.1', '[::1]', new URL(url).hostname] } : {}
+  const isLoopbackOnly = listen.every(isLoopback)
+  return isLoopbackOnly ? { names: ['localhost', '127.0.0.1', '[::1]', new URL(url).hostname] } : {}
 }

@@ -9,24 +9,26 @@ export interface ClusterOptions {
   readonly layout: Layout
   readonly system: Pick<AnySystem, 'name' | 'membership'>
   readonly servers: readonly NodeId[]
-  /** Starts a server again that ends by itself. */
+  /** Whether to restart a server that exits. */
   readonly restarts: boolean
-  /** More words on the command line of each server's process. */
+  /** Extra command-line arguments for a server. */
   readonly more?: (server: NodeId) => readonly string[]
   /** Extra environment variables, for secrets that must not appear on a command line. */
   readonly environment?: (server: NodeId) => Readonly<Record<string, string>>
   readonly backoffMs?: readonly [first: Millis, longest: Millis]
   readonly onChange?: (change: ProcessChange) => void
-  /** Hears what a server's log says. */
+  /** Receives each line of a server's output. */
   readonly onLog?: (server: NodeId, line: LogLine) => void
 }
 
 const COMMAND = fileURLToPath(new URL('../../cli.js', import.meta.url))
-/** Ends that trying again does not mend: a wrong configuration, a port that is taken, a journal that is refused. */
-const FINAL = new Set(['exit code 64', 'exit code 69'])
-const MANY_RESTARTS = { restarts: 20, withinMs: 60_000 }
+/** Failures that a restart cannot fix, such as an invalid configuration, a port in use or a corrupt journal. */
+const PERMANENT_FAILURES = new Set(['exit code 64', 'exit code 69'])
+const RESTART_LIMIT = { restarts: 20, withinMs: 60_000 }
 
-/** The servers of a system, a process each, as `petrel node` starts one. They end with this process, however it ends. */
+/**
+ * Runs each server as a `petrel node` child process. The children exit when this process does, even if it is killed.
+ */
 export class ProcessCluster {
   readonly supervisor: Supervisor
   private readonly options: ClusterOptions
@@ -36,7 +38,7 @@ export class ProcessCluster {
     this.options = options
     this.supervisor = new Supervisor({
       backoffMs: options.backoffMs ?? [200, 5_000],
-      most: options.restarts ? MANY_RESTARTS : { restarts: 0, withinMs: 1 },
+      most: options.restarts ? RESTART_LIMIT : { restarts: 0, withinMs: 1 },
       onChange: (change) => this.changed(change),
     })
   }
@@ -45,7 +47,7 @@ export class ProcessCluster {
     for (const server of this.options.servers) this.startServer(server)
   }
 
-  /** Ends it, and does not start it again. */
+  /** Stops a server without restarting it. */
   stopServer(server: NodeId): Promise<void> {
     return this.supervisor.stop(server)
   }
@@ -62,19 +64,21 @@ export class ProcessCluster {
     })
   }
 
-  /** Ends all; nothing of them is left when this resolves. */
+  /** Stops all servers. Resolves once they have exited. */
   close(): Promise<void> {
     return this.supervisor.close()
   }
 
-  /** True for a server that ended in a way which starting it again does not mend. */
+  /** Whether the server exited in a way that rules out a restart. */
   isFinal(server: NodeId): boolean {
     return this.final.has(server)
   }
 
-  /** A node that has left the ring must not come back by itself. */
+  /** A ring node exits with code 0 after leaving the ring, and must not be restarted either. */
   private endedForGood(reason: string | null): boolean {
-    return FINAL.has(reason ?? '') || (this.options.system.membership === 'open' && reason === 'exit code 0')
+    return (
+      PERMANENT_FAILURES.has(reason ?? '') || (this.options.system.membership === 'open' && reason === 'exit code 0')
+    )
   }
 
   private changed(change: ProcessChange): void {

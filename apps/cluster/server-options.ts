@@ -13,13 +13,18 @@ import { type ServerWishes, tapFor } from './server-wishes.ts'
 import { checkBug } from './bug-guard.ts'
 import { tlsFor } from './tls.ts'
 
-/** What puts a new server in the place of one that is lost. */
+/** The command that replaces a lost server. */
 export function replacementOf({ directory }: Layout, { name }: AnySystem, id: NodeId): string {
   return `petrel client ${name} replace ${id} --directory ${quoted(directory)}`
 }
 
-/** What hosts a server of a system as its configuration says: to be given to `hostMachine`, with more where wanted. */
-export function serverOptions(layout: Layout, system: AnySystem, self: NodeId, wishes: ServerWishes = {}): HostOptions {
+/** Builds the `hostMachine` options for a server from its configuration. */
+export function serverOptions(
+  layout: Layout,
+  system: AnySystem,
+  self: NodeId,
+  options: ServerWishes = {},
+): HostOptions {
   const dataDirectory = dataDirectoryOf(layout, self)
   const tls = tlsFor(layout)
   if (system.membership === 'open') {
@@ -33,7 +38,7 @@ export function serverOptions(layout: Layout, system: AnySystem, self: NodeId, w
         keyFile: layout.keyFile,
         idFile: layout.idFile,
       },
-      wishes,
+      options,
     )
   }
   const file = readServer(layout, system, self)
@@ -49,9 +54,9 @@ export function serverOptions(layout: Layout, system: AnySystem, self: NodeId, w
     servers: founders ?? known,
     ...(founders === undefined ? {} : { known }),
     parameters: readParameters(layout, system),
-    ...(wishes.bug === undefined ? {} : { bug: wishes.bug }),
+    ...(options.bug === undefined ? {} : { bug: options.bug }),
   }
-  checkBug(system, wishes.bug, dataDirectory)
+  checkBug(system, options.bug, dataDirectory)
   if (!existsSync(diskFolderOf(dataDirectory))) {
     throw new UsageError(
       'no-disk',
@@ -71,6 +76,6 @@ export function serverOptions(layout: Layout, system: AnySystem, self: NodeId, w
     cluster: { idFile: layout.idFile, members: system.membersIn },
     services: system.services(self, dataDirectory),
     ...tls,
-    ...tapFor(system, configuration, wishes),
+    ...tapFor(system, configuration, options),
   }
 }

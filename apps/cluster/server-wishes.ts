@@ -7,26 +7,26 @@ import type { Log } from '../../runtime/log/log.ts'
 import type { CertificateFiles } from '../../runtime/tls/node-certificates.ts'
 import type { DeployedSystem, NodeRole } from './system/system.ts'
 
-/** What may be asked of a server besides what its configuration says. */
+/** Server options that do not come from the configuration file. */
 export interface ServerWishes {
-  /** A planted bug, by its id. */
+  /** The id of a planted bug. */
   readonly bug?: string | undefined
-  /** The folder to record it in. */
+  /** The folder to write a recording to. */
   readonly record?: string | undefined
-  /** A folder whose files it watches, where its system keeps files. */
+  /** A folder to watch, for systems that store files. */
   readonly folder?: string | undefined
   readonly role?: NodeRole | undefined
-  /** What clients are shown in place of a certificate of the cluster, where the system speaks TLS. */
+  /** A TLS certificate to present to clients instead of the cluster's own. */
   readonly certificate?: CertificateFiles | undefined
-  /** One more address, for clients alone. */
+  /** An additional listen address, for clients only. */
   readonly clientListen?: Address | undefined
-  /** For what runs beside its machine. */
+  /** The log for the services that run beside the machine. */
   readonly log?: Log | undefined
-  /** Hears, in a sentence, that a recording cannot go on. */
+  /** Receives an error message if recording fails. */
   readonly onProblem?: ((sentence: string) => void) | undefined
 }
 
-/** What records a server that is made from this configuration, where that is wished. */
+/** Returns the `tap` option that records the server, if `record` is set. */
 export function tapFor(
   { name }: DeployedSystem,
   configuration: object,
@@ -37,7 +37,7 @@ export function tapFor(
   return { tap: recordTo(folderFor(record), recorded) }
 }
 
-/** Who asks for a recording wants to hear at once that there can be none, and not from the log later. */
+/** Creates the folder up front, so that a bad path fails at startup rather than later in the log. */
 function folderFor(record: string): string {
   try {
     makeFolder(record)

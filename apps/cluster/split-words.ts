@@ -1,6 +1,6 @@
 /**
- * The words of a line; what stands between double quotes is one, in which a backslash takes the next character as it is.
- * A sentence where a quote is never closed.
+ * Splits a command line into words. Double quotes group words, and a backslash inside them escapes the next character.
+ * Returns an error message for an unclosed quote.
  */
 export function splitWords(line: string): readonly string[] | string {
   const found = [...line.matchAll(/"((?:[^"\\]|\\.)*)"|(\S+)/g)]

@@ -7,7 +7,7 @@ export interface Computed extends Omit<ComputedAnswers, 'answers'> {
   readonly tally: Tally
 }
 
-/** Takes in the sales of a folder. */
+/** Reads a folder's tables into a tally. */
 export async function compute(folder: string, spelling: Spelling = {}, signal?: AbortSignal): Promise<Computed> {
   const tally = new Tally()
   return { tally, ...(await readAll(tally, folder, spelling, signal)) }

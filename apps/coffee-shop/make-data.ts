@@ -9,18 +9,18 @@ export interface DataRequest {
   readonly folder: string
   readonly transactions: number
   readonly seed: number
-  /** Ends the work: what was written is removed then. */
+  /** Cancels generation and removes the files written so far. */
   readonly signal?: AbortSignal
 }
 
-const SALES_A_USER = 20
+const SALES_PER_USER = 20
 const MIN_USERS = 10
 
 /**
- * Makes up a data set of the coffee shop from a seed, in a folder that is new or empty: a folder for each entity, and in
- * it a file for each month. The same request gives the same bytes everywhere.
+ * Generates a coffee shop data set in a new or empty folder, with one subfolder per table and one file per month. The
+ * same request always produces the same bytes.
  *
- * @returns how many rows each entity has
+ * @returns the row count of each table
  */
 export function makeData(request: DataRequest): Promise<ReadonlyMap<string, number>> {
   const files = function* (): Generator<MadeFile> {
@@ -29,9 +29,9 @@ export function makeData(request: DataRequest): Promise<ReadonlyMap<string, numb
   return writeData(request.folder, files(), request.signal)
 }
 
-/** The small catalogues come last: without them, nobody takes what a killed process leaves for a data set. */
+/** The small lookup tables come last, so that the output of a killed process cannot pass for a complete data set. */
 function* tables({ transactions: sales, seed }: DataRequest): Generator<MadeFile> {
-  const userCount = Math.max(MIN_USERS, Math.floor(sales / SALES_A_USER))
+  const userCount = Math.max(MIN_USERS, Math.floor(sales / SALES_PER_USER))
   let firstUser = 1
   for (const [index, month] of MONTHS.entries()) {
     const suffix = month.replace('-', '')

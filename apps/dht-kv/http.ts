@@ -10,19 +10,19 @@ import { parseNodeUrl } from '../../runtime/net/addresses/node-url.ts'
 import type { DhtParameters } from './parameters.ts'
 import { ringPage } from './page/document.ts'
 
-/** A character of a text may take six in JSON: \u0000. */
-const MOST_ESCAPE = 6
-/** What a request has beside key and value: most of it is the context. */
+/** JSON can expand one character to six: \u0000. */
+const MAX_JSON_EXPANSION = 6
+/** Room for the rest of a request besides its key and value, mainly the context. */
 const ENVELOPE_BYTES = 256 * 1024
-/** The HTTP edge gives up after the table has. */
+/** Makes the HTTP timeout longer than the DHT's own. */
 const SLACK_MS = 5_000
 const ADMIN_BYTES = 256 * 1024
-const MOST_ITEMS = 200
+const DEFAULT_PAGE_SIZE = 200
 
-/** Any JSON: what is wrong with it is said in the table's own words. */
-const anything = { safeParse: (value: unknown) => ({ success: true as const, data: value }) }
+/** Accepts any JSON, so that the handlers can produce their own error messages. */
+const anyJson = { safeParse: (value: unknown) => ({ success: true as const, data: value }) }
 
-/** What people and programs ask a node: one endpoint for keys, and a few for those who look after the ring. */
+/** A DHT node's HTTP API: one endpoint for reads and writes, and several for administration. */
 export function dhtHttp({ MAX_BYTES, REQUEST_TIMEOUT }: DhtParameters): Omit<HttpEdgeOptions, 'listen'> {
   const route = (
     method: HttpRoute['method'],
@@ -40,8 +40,8 @@ export function dhtHttp({ MAX_BYTES, REQUEST_TIMEOUT }: DhtParameters): Omit<Htt
     },
   })
   const keyBody = {
-    body: anything,
-    mostBodyBytes: 2 * MOST_ESCAPE * MAX_BYTES + ENVELOPE_BYTES,
+    body: anyJson,
+    mostBodyBytes: 2 * MAX_JSON_EXPANSION * MAX_BYTES + ENVELOPE_BYTES,
     mostBytesBesideTexts: ENVELOPE_BYTES,
   }
   return {
@@ -50,7 +50,7 @@ export function dhtHttp({ MAX_BYTES, REQUEST_TIMEOUT }: DhtParameters): Omit<Htt
     routes: [
       route('POST', '/', ({ body }) => keyRequest(body, MAX_BYTES), keyBody),
       route('GET', '/events', () => ({ type: 'EVENTS' })),
-      route('POST', '/events', ({ body }) => changeOf(body), { body: anything, mostBodyBytes: ADMIN_BYTES }),
+      route('POST', '/events', ({ body }) => changeOf(body), { body: anyJson, mostBodyBytes: ADMIN_BYTES }),
       route('POST', '/shutdown', () => ({ type: 'SHUTDOWN' })),
       route('GET', '/ring', () => ({ type: 'RING' })),
       route('GET', '/items', ({ query }) => itemsRequest(query)),
@@ -69,14 +69,14 @@ function keyRequest(body: unknown, maxBytes: number): DhtRequest | HttpAnswer {
   return 'request' in parsed ? parsed.request : httpAnswer(parsed)
 }
 
-/** Posted, as a key may be any text and any length. */
+/** This lookup uses POST, because a key may be too long for a URL. */
 function copiesRequest(body: unknown): DhtRequest | HttpAnswer {
   const { key } = (body ?? {}) as { readonly key?: unknown }
   return typeof key === 'string' ? { type: 'COPIES', key } : { status: 400, body: { error: '"key" must be a string' } }
 }
 
-/** An administrator's word, as `GET /events` shows events: a whole one to add a node, type and nodeId to remove one. */
-const change = z.discriminatedUnion('type', [
+/** A membership change in the format of `GET /events`. ADD needs the whole event, REMOVE only `type` and `nodeId`. */
+const changeSchema = z.discriminatedUnion('type', [
   z.looseObject({
     type: z.literal('ADD'),
     nodeId: z.string(),
@@ -88,7 +88,7 @@ const change = z.discriminatedUnion('type', [
 ])
 
 function changeOf(body: unknown): DhtRequest | HttpAnswer {
-  const parsed = change.safeParse(body)
+  const parsed = changeSchema.safeParse(body)
   if (!parsed.success) return refused(parsed.error)
   if (parsed.data.type === 'REMOVE') return { type: 'REMOVE', nodeId: parsed.data.nodeId }
   const { nodeId, name, uri, tokens } = parsed.data
@@ -118,14 +118,14 @@ function itemsRequest({ after, limit, cut }: Readonly<Record<string, string>>): 
   return {
     type: 'ITEMS',
     ...(after === undefined ? {} : { after }),
-    limit: Number(limit ?? MOST_ITEMS),
+    limit: Number(limit ?? DEFAULT_PAGE_SIZE),
     ...(cut === undefined ? {} : { cut: Number(cut) }),
   }
 }
 
 const RETRY = { headers: { 'retry-after': '1' } }
 
-/** The table's answer as one of HTTP. Of several concurrent values `value` is the same one everywhere. */
+/** Converts a DHT answer to an HTTP response. Among concurrent values, every node picks the same one as `value`. */
 export function httpAnswer(answer: Answer): HttpAnswer {
   const { status, message, values, events, items, next, members, context, isComplete } = answer
   if (status !== 200) return { status, body: { error: message }, ...(status === 503 ? RETRY : {}) }

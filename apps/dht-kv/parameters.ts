@@ -4,20 +4,20 @@ import type { Millis } from '../../sim/machine/machine.ts'
 import { durationSchema } from '../cluster/system/duration.ts'
 import { sizeSchema } from '../cluster/system/size.ts'
 
-/** The file of parameters, in milliseconds and bytes. The same for all nodes of a ring. */
+/** The parsed parameters file, in milliseconds and bytes. It must be the same on all nodes of a ring. */
 export interface DhtParameters {
-  /** On so many nodes each key is kept. */
+  /** The number of nodes that store each key. */
   readonly REPLICAS: number
   readonly WRITE_QUORUM: number
   readonly READ_QUORUM: number
-  /** Where fewer than WRITE_QUORUM of the key's own nodes answer: so many are enough, if others stand in for the rest. */
+  /** The minimum number of a key's primary replicas in a write quorum. Fallback nodes can make up the rest. */
   readonly OWN_WRITES: number
   readonly GOSSIP_INTERVAL: Millis
   readonly SUSPECT_AFTER: Millis
   readonly REQUEST_TIMEOUT: Millis
-  /** Of a key, and of a value. */
+  /** The maximum size of a key or a value. */
   readonly MAX_BYTES: number
-  /** A deletion is remembered for at least so long. */
+  /** The minimum time to keep a tombstone. */
   readonly COLLECT_AFTER: Millis
   /** Absent only in older recordings, which must replay without it. */
   readonly MAX_COLLECTED_KEYS?: number
@@ -67,14 +67,14 @@ export const dhtParametersSchema: z.ZodType<DhtParameters, unknown> = z
     message: 'must be at least three times GOSSIP_INTERVAL, or live nodes will be suspected',
   })
 
-/** So many copies of each key, and quorums that are majorities of them: as parameters are written. */
+/** Returns the parameters for a replication factor, with majority quorums. */
 export function replicasAsParameters(replicas: number): Readonly<Record<string, unknown>> {
   const majority = Math.floor(replicas / 2) + 1
   return { REPLICAS: replicas, WRITE_QUORUM: majority, READ_QUORUM: majority, OWN_WRITES: 1 }
 }
 
-/** How much longer than a key or a value all concurrent values of one key may be. */
-const SIBLINGS_TIMES = 8
+/** The size limit for all concurrent values of a key together, as a multiple of MAX_BYTES. */
+const SIBLINGS_FACTOR = 8
 
 export function optionsOf(parameters: DhtParameters): Partial<DhtOptions> {
   return {
@@ -86,7 +86,7 @@ export function optionsOf(parameters: DhtParameters): Partial<DhtOptions> {
     suspectAfterMs: parameters.SUSPECT_AFTER,
     requestTimeoutMs: parameters.REQUEST_TIMEOUT,
     maxBytes: parameters.MAX_BYTES,
-    maxItemBytes: SIBLINGS_TIMES * parameters.MAX_BYTES,
+    maxItemBytes: SIBLINGS_FACTOR * parameters.MAX_BYTES,
     collectAfterMs: parameters.COLLECT_AFTER,
     maxCollectedKeys: parameters.MAX_COLLECTED_KEYS ?? 0,
     // Only recordings of earlier releases lack that parameter, and they must replay with the rules of their time.

@@ -17,7 +17,7 @@ import { dhtHealth } from './health.ts'
 
 const MiB = 1024 * 1024
 
-/** The key-value store on a ring. Its nodes and its clients come in at one port. */
+/** The DHT key-value store. Nodes and clients share one port. */
 export const dhtKvSystem: OpenSystem<DhtParameters> = {
   name: 'dht-kv',
   about: 'a Dynamo-style key-value store with dynamic membership',
@@ -31,7 +31,7 @@ export const dhtKvSystem: OpenSystem<DhtParameters> = {
   membersIn: (state) => ringMembers(state as DhtState),
   journalPath: JOURNAL_PATH,
   http: (parameters) => ({ ...dhtHttp(parameters), services: { health: dhtHealth(parameters) } }),
-  // A key of which there are many concurrent values, each as long as it may be, travels in one message.
+  // All concurrent values of a key travel in one message, so frames can be large.
   limits: { frameBytes: 96 * MiB, outboxBytes: 384 * MiB, frameMs: 30_000 },
   replicated: replicasAsParameters,
   replicasOf: ({ REPLICAS }) => REPLICAS,
@@ -53,16 +53,16 @@ export const dhtKvSystem: OpenSystem<DhtParameters> = {
       case 'is gone':
         return 'has left the ring'
       case 'membership event':
-        return `has heard of ${wordsOf(detail)}`
+        return `has heard of ${describeEvent(detail)}`
       case 'another ring':
-        return strangerInWords(detail)
+        return describeOtherRing(detail)
       default:
         return undefined
     }
   },
   sentence: (event, detail) => {
-    if (event === 'membership event') return `New event received: ${wordsOf(detail)}`
-    if (event === 'another ring') return strangerInWords(detail)
+    if (event === 'membership event') return `New event received: ${describeEvent(detail)}`
+    if (event === 'another ring') return describeOtherRing(detail)
     if (event !== 'forwarding') return undefined
     const { request, key, to } = detail as { readonly request: string; readonly key: string; readonly to: string }
     return `Forwarding ${request.toLowerCase()} request ${JSON.stringify(key)} to ${to}`
@@ -71,12 +71,12 @@ export const dhtKvSystem: OpenSystem<DhtParameters> = {
   hasLeft: (reason) => reason === 'it has left the ring',
 }
 
-function strangerInWords(detail: unknown): string {
+function describeOtherRing(detail: unknown): string {
   const { at, keeps, here } = detail as { readonly at: string; readonly keeps: string; readonly here: string }
   return `stays apart from the ring of ${at}, which keeps ${keeps}; this one keeps ${here}`
 }
 
-function wordsOf(detail: unknown): string {
+function describeEvent(detail: unknown): string {
   const { type, name, uri } = detail as { readonly type: string; readonly name: string; readonly uri: string }
   return `${type} ${name} ${uri}`
 }

@@ -5,9 +5,9 @@ import type { ComputedAnswers, InputCheck } from './pipeline-system.ts'
 import { assertHeapRoom } from './heap.ts'
 
 /**
- * Reads all files of a folder in this process alone, and one after the other.
+ * Reads all input files sequentially in this process.
  *
- * @param signal ends the work: the promise is rejected with its reason
+ * @param signal cancels the work, rejecting the promise with its reason
  */
 export async function readAll(
   { tables }: PlainComputation,

@@ -15,26 +15,26 @@ import type { ClusterOptions } from '../../runtime/host/cluster-identity.ts'
 
 export const GATEWAY = 'gateway'
 export const BROKER = 'broker'
-/** The process that starts the others, as monitors know it. */
+/** The node id under which monitors reach the process that starts the others. */
 export const SUPERVISOR = 'supervisor'
 
-/** Where the gateway is unless someone says otherwise. */
+/** The gateway's default address. */
 export const DEFAULT_GATEWAY: Address = { host: '127.0.0.1', port: 9_000 }
 
-/** The processes of a data pipeline, and where they reach each other. */
+/** The processes of a data pipeline and their addresses. */
 export interface PipelineDeployment extends Readonly<z.infer<typeof optional>> {
-  /** The work of each large stage is divided among them, so it stays as it is once there is data. */
+  /** Large stages are partitioned across the workers, so this cannot change once there is data. */
   readonly workers: number
   readonly gateway: Address
   readonly broker: Address | RabbitMqQueues
   readonly monitors: number
-  /** Where workers, monitors and the supervisor are, if there are monitors: those have to reach every node. */
+  /** The addresses of workers, monitors and supervisors. Monitors need them to reach every node. */
   readonly places: Readonly<Record<NodeId, Address>>
 }
 
-/** A RabbitMQ in place of the own broker. Its address may hold a password, and is kept nowhere. */
+/** Selects RabbitMQ instead of the built-in broker. Its URL may contain a password, so it is never stored. */
 interface RabbitMqQueues {
-  /** With what the names of the queues begin, so that others may use the same RabbitMQ. */
+  /** The prefix of the queue names, which lets several pipelines share one RabbitMQ. */
   readonly queues: string
 }
 
@@ -42,7 +42,7 @@ export function isRabbitMq(broker: PipelineDeployment['broker'] | undefined): br
   return broker !== undefined && 'queues' in broker
 }
 
-const MOST_MONITORS = 9
+const MAX_MONITORS = 9
 
 const optional = z
   .strictObject({
@@ -61,7 +61,7 @@ const schema = optional.extend({
   workers: z.int().min(1).max(64),
   gateway: address,
   broker: z.union([z.strictObject({ queues: z.string().regex(/^[a-z]\w{0,39}$/) }), address]),
-  monitors: z.int().min(0).max(MOST_MONITORS).default(0),
+  monitors: z.int().min(0).max(MAX_MONITORS).default(0),
   places: z.record(z.string(), address).default({}),
 })
 
@@ -69,7 +69,7 @@ function fileOf({ configuration }: Layout, system: string): string {
   return join(configuration, `${system}.json`)
 }
 
-/** Undefined where nothing is set up yet. */
+/** Reads the deployment file. Undefined before setup. */
 export function readDeployment(layout: Layout, system: string): PipelineDeployment | undefined {
   const path = fileOf(layout, system)
   if (!existsSync(path)) return undefined
@@ -108,16 +108,16 @@ export function pipelineNodes(deployment: Counts): readonly NodeId[] {
   return [...(isRabbitMq(broker) ? [] : [BROKER]), GATEWAY, ...numbered('worker', workers), ...monitorsOf(deployment)]
 }
 
-/** From the lowest to the highest. */
+/** The monitors' ids, from the lowest rank to the highest. */
 export function monitorsOf({ monitors }: Pick<PipelineDeployment, 'monitors'>): readonly NodeId[] {
   return numbered('monitor', monitors)
 }
 
 function numbered(role: string, count: number): readonly NodeId[] {
-  return Array.from({ length: count }, (_, place) => `${role}-${place + 1}`)
+  return Array.from({ length: count }, (_, index) => `${role}-${index + 1}`)
 }
 
-/** Where all nodes are whose places are known. */
+/** The address of every node that has one. */
 export function peersOf({ gateway, broker, places }: PipelineDeployment): Readonly<Record<NodeId, Address>> {
   return { ...places, [GATEWAY]: gateway, ...(isRabbitMq(broker) ? {} : { [BROKER]: broker }) }
 }

@@ -36,8 +36,8 @@ import {
 } from './deployment.ts'
 
 /**
- * The process is to stay under 256 MB with any number of messages. Bodies get an eighth of that; what is beyond is on its
- * disk, and read by the segment, so segments are short.
+ * The broker should stay under 256 MB however many messages it holds. Bodies beyond `memoryBytes` stay on disk and are
+ * read back a segment at a time, so segments are small.
  */
 const BROKER_OPTIONS = { memoryBytes: 64 * 1024 * 1024, segmentBytes: 1024 * 1024 }
 
@@ -45,7 +45,7 @@ const DEFAULT_MAX_CLIENTS = 5
 /** A session can fill several stages of a node at once. */
 const HEAP_SHARES_PER_CLIENT = 4
 
-/** The RabbitMQ at an address; throws a sentence where there can be none. */
+/** Creates the RabbitMQ peer service for a URL. Throws a `UsageError` if that fails. */
 export async function brokerAt(url: string): Promise<PeerService> {
   try {
     return await rabbitMq(url)
@@ -55,9 +55,9 @@ export async function brokerAt(url: string): Promise<PeerService> {
 }
 
 /**
- * What hosts a node of a data pipeline: to be given to `hostMachine`, with more where wanted.
+ * Builds the `hostMachine` options for a pipeline node.
  *
- * @param url where the RabbitMQ is, if the pipeline is set up with one
+ * @param url the RabbitMQ URL, if the pipeline uses RabbitMQ
  */
 export async function pipelineNode(
   system: PipelineSystem,
@@ -78,7 +78,7 @@ export async function pipelineNode(
       `There is no node ${self} in ${layout.directory}. Its nodes are ${nodes.join(', ')}.`,
     )
   const { broker } = deployment
-  const place = {
+  const common = {
     self,
     ...tlsOf(layout, deployment),
     peers: peersOf(deployment),
@@ -89,7 +89,7 @@ export async function pipelineNode(
   if (monitors.includes(self)) {
     const watchedNodes = nodes.map((node) => ({ node, supervisor: supervisorOf(deployment, node) }))
     return {
-      ...place,
+      ...common,
       machine: () => monitor({ monitors, nodes: watchedNodes, ...monitorTimings(deployment) }),
       protocol: monitorProtocol,
     }
@@ -100,15 +100,15 @@ export async function pipelineNode(
       `${layout.directory} uses RabbitMQ. Set PETREL_BROKER_URL, or pass --broker-file.`,
     )
   const protocol = { ...pipelineProtocol, ...healthProtocol }
-  if (self === BROKER) return { ...place, protocol, machine: () => watched(messageBroker(BROKER_OPTIONS)) }
+  if (self === BROKER) return { ...common, protocol, machine: () => watched(messageBroker(BROKER_OPTIONS)) }
   let state: GatewayState | WorkerState | undefined
   let crashes: ReturnType<typeof crashGuard> | undefined
   return {
-    ...place,
+    ...common,
     protocol,
     machine: () => {
       // Only now is the data directory locked.
-      crashes = crashGuard(place.dataDirectory)
+      crashes = crashGuard(common.dataDirectory)
       const machine = machineOf(system, self, deployment, crashes.guard)
       return watched({ ...machine, start: (ctx) => (state = machine.start(ctx)) })
     },

@@ -3,20 +3,20 @@ import type { ReadCount } from './tables/read-entity.ts'
 import type { Spelling } from './tables/spelling.ts'
 import type { FoundTables } from './tables/find-tables.ts'
 
-/** A data pipeline as the command line lists it. The rest is loaded once it is used. */
+/** Describes a data pipeline to the command line. Its implementation is loaded on demand. */
 export interface PipelineEntry {
   readonly name: string
-  /** What `petrel compute` gives. */
+  /** The help text for `petrel compute`. */
   readonly about: string
   readonly data: {
-    /** What `petrel data` makes up. */
+    /** The help text for `petrel data`. */
     readonly about: string
-    /** The option that says how much of it. */
+    /** The option that sets the size of the data set. */
     readonly size: { readonly option: string; readonly about: string; readonly default: number }
   }
-  /** What `--top` means, where one may ask for more rows than one in an answer. */
+  /** The help text for `--top`, if the pipeline has ranked results. */
   readonly top?: string
-  /** What whoever sends files may say of them. */
+  /** Client flags that describe the input files. */
   readonly flags?: readonly PipelineFlag[]
   /** Flags that configure the queries. */
   readonly settings?: readonly { readonly flags: string; readonly about: string }[]
@@ -34,47 +34,47 @@ export interface InputCheck {
 }
 
 export interface PipelineFlag {
-  /** Without its dashes. */
+  /** The option name, without dashes. */
   readonly option: string
   readonly about: string
-  /** The column of the kind `flag` that says it. */
+  /** The column of kind `flag` that carries the option's value. */
   readonly column: string
 }
 
-/** A data pipeline: its tables are the sources of its declaration. */
+/** A loaded data pipeline. Its input tables are the pipeline's sources. */
 export interface PipelineSystem {
   readonly name: string
-  /** The declaration, with the work of each large stage divided among so many workers. */
+  /** Builds the pipeline, partitioning each large stage across this many workers. */
   readonly pipeline: (workers: number) => Pipeline
-  /** The columns of each answer that is written, by the name of its file. Other answers are not written. */
+  /** The columns of each result, by file name. Results not listed here are not written. */
   readonly answers: Readonly<Record<string, readonly string[]>>
   /**
-   * Answers that rank rows within what their first column says, the best first. The gateway tells all of them, and a client
-   * writes as many as `--top` says.
+   * Results that rank rows, best first, within groups defined by the first column. The gateway sends all rows, and the
+   * client keeps `--top` of each group.
    */
   readonly ranked?: readonly string[]
   readonly inputCheck?: () => InputCheck
-  /** The answers by the plainest computation, over the files of a folder. */
+  /** Computes the results for a folder in a single process, without the pipeline. */
   readonly compute: (folder: string, request: ComputeRequest) => Promise<ComputedAnswers>
-  /** Makes up files in a new folder, and says how many rows each table has. */
+  /** Generates input files in a new folder. Returns the row count of each table. */
   readonly makeData: (request: DataRequest) => Promise<ReadonlyMap<string, number>>
 }
 
 export interface ComputeRequest {
   readonly spelling: Spelling
-  /** The columns of flags that were given. */
+  /** The columns of the flags that are set. */
   readonly flags: ReadonlySet<string>
   readonly top?: number | undefined
-  /** Ends the work: the promise is rejected with its reason. */
+  /** Cancels the work, rejecting the promise with its reason. */
   readonly signal: AbortSignal
 }
 
-/** The rows of each answer, by its name. */
+/** The rows of each result, by name. */
 export type AnswerRows = Readonly<Record<string, Iterable<readonly string[]>>>
 
 export interface ComputedAnswers extends FoundTables {
   readonly answers: AnswerRows
-  /** By table. */
+  /** Row counts by table. */
   readonly read: ReadonlyMap<string, ReadCount>
   readonly warnings: readonly string[]
 }
@@ -83,6 +83,6 @@ export interface DataRequest {
   readonly folder: string
   readonly size: number
   readonly seed: number
-  /** Ends the work: what was written is removed then. */
+  /** Cancels generation and removes the files written so far. */
   readonly signal: AbortSignal
 }

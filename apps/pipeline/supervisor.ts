@@ -7,10 +7,7 @@ import { peersOf, type PipelineDeployment, tlsOf, clusterOf } from './deployment
 
 const PROCESSES = 'processes'
 
-/**
- * Has the monitors of a pipeline end and start its processes, through a node of this process. Undefined where there are
- * no monitors.
- */
+/** Hosts the node through which monitors stop and start the pipeline's processes. Undefined without monitors. */
 export async function hostSupervisor(
   layout: Layout,
   deployment: PipelineDeployment,

@@ -4,9 +4,9 @@ import type { AnswerRows, PipelineSystem } from './pipeline-system.ts'
 import { writeLines } from './tables/write-lines.ts'
 
 /**
- * Writes each answer as a CSV file of its name into a folder.
+ * Writes each result to a CSV file named after it.
  *
- * @returns how many rows each has
+ * @returns the row count of each result
  */
 export async function writeAnswers(
   folder: string,

@@ -5,14 +5,14 @@ import { csvLine } from '../../nodes/tables/csv.ts'
 import type { MadeTable } from '../../nodes/tables/made-table.ts'
 import { writeLines } from './tables/write-lines.ts'
 
-/** A file of a made-up data set: the table whose rows it has, and where it is, as `users/users_202401`. */
+/** A generated file: its table's name, its path without extension (`users/users_202401`), and its content. */
 export type MadeFile = readonly [entity: string, path: string, table: MadeTable]
 
 /**
- * Writes a data set into a folder that is new or empty.
+ * Writes a data set into a new or empty folder.
  *
- * @param signal ends the work: what was written is removed then
- * @returns how many rows each table has
+ * @param signal cancels the work and removes the files written so far
+ * @returns the row count of each table
  */
 export async function writeData(
   folder: string,
@@ -31,7 +31,7 @@ export async function writeData(
       written.set(entity, (written.get(entity) ?? 0) + lines - 1)
     }
   } catch (error) {
-    // The folder was empty, so all that is in these is ours.
+    // The folder was empty, so these paths contain only our own files.
     for (const path of begun) rmSync(path, { recursive: true, force: true })
     throw error
   }

@@ -12,7 +12,7 @@ import type { ClientRequest, Shown, SystemClient } from '../cluster/system/syste
 interface Usage {
   readonly words: string
   readonly about: string
-  /** How many words follow the command. */
+  /** The number of arguments. */
   readonly takes: number
   readonly request: (words: readonly string[]) => ClientRequest
 }
@@ -22,43 +22,48 @@ const USAGES: Readonly<Record<string, Usage>> = {
     words: 'get KEY',
     about: 'the value of a key',
     takes: 1,
-    request: ([key = '']) => commanded({ action: 'get', key }),
+    request: ([key = '']) => dictionaryRequest({ action: 'get', key }),
   },
   set: {
     words: 'set KEY VALUE',
     about: 'write a value',
     takes: 2,
-    request: ([key = '', value = '']) => commanded({ action: 'set', key, value }),
+    request: ([key = '', value = '']) => dictionaryRequest({ action: 'set', key, value }),
   },
   add: {
     words: 'add KEY VALUE',
     about: 'write a value if the key does not exist',
     takes: 2,
-    request: ([key = '', value = '']) => commanded({ action: 'cas', key, expected: null, value }),
+    request: ([key = '', value = '']) => dictionaryRequest({ action: 'cas', key, expected: null, value }),
   },
   cas: {
     words: 'cas KEY OLD NEW',
     about: 'write NEW if the current value is OLD',
     takes: 3,
-    request: ([key = '', expected = '', value = '']) => commanded({ action: 'cas', key, expected, value }),
+    request: ([key = '', expected = '', value = '']) => dictionaryRequest({ action: 'cas', key, expected, value }),
   },
   delete: {
     words: 'delete KEY',
     about: 'forget a key',
     takes: 1,
-    request: ([key = '']) => commanded({ action: 'delete', key }),
+    request: ([key = '']) => dictionaryRequest({ action: 'delete', key }),
   },
-  leader: { words: 'leader', about: 'who leads', takes: 0, request: () => asked(null, leader) },
+  leader: { words: 'leader', about: 'who leads', takes: 0, request: () => requestFor(null, leader) },
   transfer: {
     words: 'transfer SERVER',
     about: 'transfer leadership to another server',
     takes: 1,
-    request: ([server = '']) => transferred(server),
+    request: ([server = '']) => transferRequest(server),
   },
-  status: { words: 'status', about: 'show the status of each server', takes: 0, request: () => asked(null, status) },
+  status: {
+    words: 'status',
+    about: 'show the status of each server',
+    takes: 0,
+    request: () => requestFor(null, status),
+  },
 }
 
-/** The client of the replicated dictionary: what people type, what is asked for it, what they are shown. */
+/** The replicated dictionary's client: parses commands and formats their results. */
 export const raftKvClient: SystemClient<RaftParameters> = {
   machine: ({ servers, parameters: { SERVER_TIMEOUT, TIME_TO_RETRY }, timeoutMs }) =>
     raftAgent({
@@ -87,7 +92,7 @@ export const raftKvClient: SystemClient<RaftParameters> = {
   web: raftKvWeb,
 }
 
-/** What every server would refuse need not be sent. */
+/** Validates a command locally, to avoid sending one that every server would reject. */
 function refusalOf(usage: Usage, words: readonly string[]): string | undefined {
   const { command } = usage.request(words).message(0) as Ask
   const refusal =
@@ -97,15 +102,15 @@ function refusalOf(usage: Usage, words: readonly string[]): string | undefined {
 
 type Read = (result: AskedOutcome) => Shown
 
-function asked(command: DictionaryCommand | ClusterChange | null, read: Read): ClientRequest {
+function requestFor(command: DictionaryCommand | ClusterChange | null, read: Read): ClientRequest {
   return {
     message: (id) => ({ type: 'Ask', id, command }) satisfies Ask,
     read: (answer: Tagged) => read((answer as Answered).result),
   }
 }
 
-function commanded(command: DictionaryCommand): ClientRequest {
-  return asked(command, (result) => {
+function dictionaryRequest(command: DictionaryCommand): ClientRequest {
+  return requestFor(command, (result) => {
     if (result.outcome !== 'ok') return notDone(result)
     const found = result.answer as string | null
     switch (command.action) {
@@ -116,22 +121,22 @@ function commanded(command: DictionaryCommand): ClientRequest {
       case 'cas':
         return command.expected === found
           ? { outcome: 'yes', text: 'ok', document: { previous: found } }
-          : { outcome: 'no', text: `no: ${wordsFor(found)}`, document: { previous: found } }
+          : { outcome: 'no', text: `no: ${describeValue(found)}`, document: { previous: found } }
       default:
         return { outcome: 'yes', text: 'ok', document: { previous: found } }
     }
   })
 }
 
-function transferred(server: string): ClientRequest {
-  return asked({ action: 'transfer leadership', server }, (result) =>
+function transferRequest(server: string): ClientRequest {
+  return requestFor({ action: 'transfer leadership', server }, (result) =>
     result.outcome === 'ok'
       ? { outcome: 'yes', text: `${server} leads`, document: { leader: server } }
       : notDone(result),
   )
 }
 
-function wordsFor(found: string | null): string {
+function describeValue(found: string | null): string {
   return found === null ? 'there is nothing' : `the value is ${found}`
 }
 
@@ -149,10 +154,10 @@ function serversOf(result: AskedOutcome): readonly ServerStatus[] {
   return result.outcome === 'status' ? result.servers : []
 }
 
-/** Of those who say that they lead, the one of the latest term. */
+/** Shows the server with the highest term among those that claim to be the leader. */
 function leader(result: AskedOutcome): Shown {
   const [latest] = serversOf(result)
-    .filter(({ status: heard }) => heard?.role === 'leader')
+    .filter(({ status: reported }) => reported?.role === 'leader')
     .sort((one, other) => other.status!.term - one.status!.term)
   return latest === undefined
     ? { outcome: 'no', text: 'nobody leads', document: { leader: null } }
@@ -165,11 +170,11 @@ function leader(result: AskedOutcome): Shown {
 
 function status(result: AskedOutcome): Shown {
   const servers = serversOf(result)
-  const text = servers.map(({ server, status: heard }) =>
-    heard === null
+  const text = servers.map(({ server, status: reported }) =>
+    reported === null
       ? `${server}  does not answer`
-      : `${server}  ${heard.role.padEnd(13)}  term ${heard.term}  log ${heard.lastIndex}  committed ${heard.commitIndex}  applied ${heard.lastApplied}`,
+      : `${server}  ${reported.role.padEnd(13)}  term ${reported.term}  log ${reported.lastIndex}  committed ${reported.commitIndex}  applied ${reported.lastApplied}`,
   )
-  const isServed = 2 * servers.filter(({ status: heard }) => heard !== null).length > servers.length
+  const isServed = 2 * servers.filter(({ status: reported }) => reported !== null).length > servers.length
   return { outcome: isServed ? 'yes' : 'no', text: text.join('\n'), document: { servers } }
 }

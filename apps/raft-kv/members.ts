@@ -1,7 +1,7 @@
 import type { Answered, Ask, AskedOutcome } from '../../nodes/raft/messages/asking.ts'
 import type { Changed, Members, SystemMembers } from '../cluster/system/system.ts'
 
-/** Who the servers of the dictionary are, and how that is changed. */
+/** The requests that read and change the Raft cluster's membership. */
 export const raftKvMembers: SystemMembers = {
   look: {
     message: (id) => ({ type: 'Ask', id, command: null }) satisfies Ask,

@@ -35,14 +35,14 @@ const parameters = z
     message: 'must not exceed TIME_TO_RETRY, the timeout of the entire request',
   })
 
-/** Raft's replicated dictionary. Servers talk in datagrams, clients over streams. */
+/** The dictionary replicated by Raft. Servers exchange datagrams, and clients use streams. */
 export const raftKvSystem: System<RaftParameters> = {
   name: 'raft-kv',
   about: 'a dictionary replicated by Raft',
   membership: 'fixed',
   protocol: raftProtocol('stream', raftSchemas(dictionaryCommandSchema, dictionaryAnswerSchema), dictionary),
   defaults: { servers: 5, clients: 3 },
-  // Longer than in simulation: a busy machine may leave a process out for a tenth of a second.
+  // Longer than in simulation, because a busy host can stall a process for 100 ms.
   defaultParameters: {
     TIME_TO_RETRY: '10s',
     SERVER_TIMEOUT: '500ms',

@@ -3,9 +3,9 @@ import { dirname, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { makeFolder } from './make-folder.ts'
 
-/** What a power loss leaves of files: their data and their names are made durable apart, a name by syncing its folder. */
+/** Helpers for surviving power loss. A file's data and name are synced separately; the name needs a directory sync. */
 
-/** Makes the names in a folder durable. Windows has no such thing to ask for. */
+/** Syncs a directory's entries. Windows does not support this. */
 export async function syncFolder(folder: string): Promise<void> {
   if (process.platform === 'win32') return
   const fd = openSync(folder, 'r')
@@ -16,19 +16,19 @@ export async function syncFolder(folder: string): Promise<void> {
   }
 }
 
-/** Makes the names of all folders on the way to a file or folder durable: this process or one before it may have made them. */
+/** Syncs all ancestors of a path, since this process or an earlier one may have created them. */
 export async function syncWayTo(path: string): Promise<void> {
-  await Promise.all(foldersAbove(path).map((folder) => syncFolder(folder).catch(passOver)))
+  await Promise.all(foldersAbove(path).map((folder) => syncFolder(folder).catch(rethrowIoError)))
 }
 
-/** Writes a whole file; once this returns a power loss leaves it there. */
+/** Writes a file so that it survives a power loss once this returns. */
 export function writeDurably(path: string, content: string | Uint8Array): void {
   makeFolder(dirname(path))
   writeFileSync(path, content, { flush: true })
   syncWayToNow(path)
 }
 
-/** As {@link syncWayTo}, for who cannot go on meanwhile. */
+/** The synchronous version of {@link syncWayTo}. */
 export function syncWayToNow(path: string): void {
   if (process.platform === 'win32') return
   for (const folder of foldersAbove(path)) {
@@ -40,13 +40,13 @@ export function syncWayToNow(path: string): void {
         closeSync(fd)
       }
     } catch (error) {
-      passOver(error as NodeJS.ErrnoException)
+      rethrowIoError(error as NodeJS.ErrnoException)
     }
   }
 }
 
-/** A folder that may not be synced, as it is another user's or only to be read, has not been made by us. */
-function passOver(error: NodeJS.ErrnoException): void {
+/** Ignores errors other than EIO. A read-only directory, or another user's, was not created by this process. */
+function rethrowIoError(error: NodeJS.ErrnoException): void {
   if (error.code === 'EIO') throw error
 }
 

@@ -67,7 +67,7 @@ export interface HostOptions {
 export interface HostedMachine {
   readonly self: NodeId
   readonly seed: number
-  /** Where it listens. */
+  /** The bound addresses. */
   readonly listening: Listening
   /** Resolves when the node has stopped for any reason and released its resources. Never rejects. */
   readonly ended: Promise<HostEnd>
@@ -111,7 +111,7 @@ export interface TrafficFigures {
   readonly datagrams?: number
 }
 
-/** Kinds of notes that are counted apart. */
+/** The maximum number of distinct notes counted. Further ones count as `other`. */
 const MOST_NOTES = 256
 const AGREE_EVERY_MS = 250
 const LOOPBACK: Address = { host: '127.0.0.1', port: 0 }
@@ -262,7 +262,7 @@ class HostedNode implements HostedMachine {
     return this.ended
   }
 
-  /** Another process has the data directory. */
+  /** Fails the node because another process has taken over its data directory. */
   lose(error: Error): void {
     this.host.end({ how: 'failed', reason: error.message, error })
   }
@@ -397,7 +397,7 @@ class HostedNode implements HostedMachine {
     )
   }
 
-  /** Gives everything back. */
+  /** Releases the sockets, services and lock. */
   private async tidy(end: HostEnd): Promise<void> {
     clearInterval(this.agreeing)
     const fields = { node: this.self, reason: end.reason, stack: end.error?.stack }

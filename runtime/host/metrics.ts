@@ -4,19 +4,19 @@ import type { PeerServices } from './services.ts'
 
 const SYNC_SECONDS = [0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1]
 
-/** A figure that only rises, and how it is read off a node: one value, or one for each label. */
-interface Rising {
+/** Defines a counter and reads its values, one per label, from a node's statistics. */
+interface CounterSpec {
   readonly name: string
   readonly help: string
   readonly label?: string
   readonly read: (figures: HostFigures) => readonly (readonly [label: string, value: number])[]
 }
 
-const one = (read: (figures: HostFigures) => number): Rising['read'] => {
+const one = (read: (figures: HostFigures) => number): CounterSpec['read'] => {
   return (figures) => [['', read(figures)]]
 }
 
-const RISING: readonly Rising[] = [
+const COUNTERS: readonly CounterSpec[] = [
   { name: 'petrel_events_total', help: 'Events handled', read: one(({ events }) => events) },
   { name: 'petrel_handler_seconds_total', help: 'Time in handlers', read: one(({ handlerMs }) => handlerMs / 1000) },
   {
@@ -66,7 +66,7 @@ export async function metricsOf(node: HostedMachine, services: PeerServices = {}
   const registry = new NewRegistry()
   registry.setDefaultLabels({ node: node.self })
   collectDefaultMetrics({ register: registry })
-  for (const { name, help, label, read } of RISING) {
+  for (const { name, help, label, read } of COUNTERS) {
     const counter = new Counter({
       name,
       help,

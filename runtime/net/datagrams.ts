@@ -12,10 +12,10 @@ import type { Outgoing } from './outgoing.ts'
 import { decodeLabel, encodeLabel, LABEL_BYTES, OTHER_CLUSTER } from './cluster-label.ts'
 
 const LENGTH_BYTES = 4
-/** What is said to one node at the same time shares a datagram up to this size: one that fits an Ethernet frame. */
+/** Messages to one node in the same event loop turn share a datagram up to this size, which fits an Ethernet frame. */
 const PACK_BYTES = 1_400
 const LOOPBACK_PACK_BYTES = 32_768
-/** As much as the operating system allows of it: bursts wait here. */
+/** A large buffer absorbs bursts. The operating system may cap it. */
 const SOCKET_BUFFER_BYTES = 4 * 1024 * 1024
 
 interface Pack {
@@ -23,7 +23,7 @@ interface Pack {
   bytes: number
 }
 
-/** One node's datagrams: a header, then messages, each behind its length. */
+/** A node's UDP transport. Each datagram has a header followed by length-prefixed messages. */
 export class Datagrams {
   readonly sent = { datagrams: 0, bytes: 0, messages: 0 }
   readonly received = { datagrams: 0, bytes: 0, messages: 0 }
@@ -33,7 +33,7 @@ export class Datagrams {
   private readonly packs = new Map<NodeId, Pack>()
   private flushing: NodeJS.Immediate | undefined
   private readonly late = new Set<NodeJS.Timeout>()
-  /** When each narrow link has done with what was said. */
+  /** When each bandwidth-limited link finishes its queued traffic. */
   private readonly freeMs = new Map<NodeId, number>()
 
   constructor(context: LinkContext) {
@@ -48,7 +48,7 @@ export class Datagrams {
     this.header = Buffer.concat([headerOf(self, incarnation, cluster !== undefined), ...label])
   }
 
-  /** Listens; resolves with the addresses, whose ports are known by then. */
+  /** Binds the sockets and resolves to their actual addresses. */
   async open(listen: readonly Address[]): Promise<readonly Address[]> {
     return Promise.all(listen.map((address) => this.listen(address)))
   }
@@ -72,7 +72,7 @@ export class Datagrams {
     }
   }
 
-  /** How long so many bytes take over a link that a fault has made narrow, behind those said before. */
+  /** The delay that an injected bandwidth limit adds to these bytes, including queued traffic. */
   private passesMs(to: NodeId, bytes: number): number {
     const bytesPerSecond = this.context.faults?.bytesPerSecond?.(to) ?? Infinity
     if (bytesPerSecond === Infinity) return 0
@@ -82,7 +82,7 @@ export class Datagrams {
     return freeMs - nowMs
   }
 
-  /** Sends at once what waits for the end of the present round of the event loop. */
+  /** Sends the batched messages now instead of at the end of the event loop turn. */
   flush(): void {
     clearImmediate(this.flushing)
     this.flushing = undefined
@@ -102,7 +102,7 @@ export class Datagrams {
     const isSix = isIPv6(address.host)
     const socket = createSocket({
       ...(isSix ? { type: 'udp6', ipv6Only: true } : { type: 'udp4' }),
-      // Addresses of peers are numeric by now: there is nothing to look up, and nothing to wait for.
+      // Peer addresses are already resolved, so skip the asynchronous lookup.
       lookup: (host, options, found) => {
         if (isIP(host) === 0) lookup(host, options, found)
         else found(null, host, isIP(host))
@@ -230,7 +230,7 @@ export class Datagrams {
   }
 }
 
-/** A message behind its length, as it stands in a datagram. */
+/** Returns a message with its length prefix. */
 function partOf({ bytes, offset }: Outgoing): Uint8Array {
   const part = bytes.subarray(offset - LENGTH_BYTES)
   writeUint32(part, 0, part.length - LENGTH_BYTES)
@@ -242,6 +242,6 @@ function widen(socket: Socket): void {
     socket.setRecvBufferSize(SOCKET_BUFFER_BYTES)
     socket.setSendBufferSize(SOCKET_BUFFER_BYTES)
   } catch {
-    // Some systems refuse what is beyond their limit instead of taking less; their own size does then.
+    // Some systems reject sizes above their limit instead of capping them. Keep their default.
   }
 }

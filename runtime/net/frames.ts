@@ -5,7 +5,7 @@ export const FrameKind = { hello: 1, welcome: 2, refused: 3, message: 4, alive: 
 
 export const FRAME_HEADER_BYTES = 5
 
-/** Puts the frame's header in front of content that has room for it. */
+/** Writes the frame header into the space reserved before the content. */
 export function finishFrame(frame: Uint8Array, kind: number): Uint8Array {
   writeUint32(frame, 0, frame.length - 4)
   frame[4] = kind
@@ -18,18 +18,18 @@ export function frameOf(kind: number, content: Uint8Array): Uint8Array {
   return finishFrame(frame, kind)
 }
 
-/** What the keeping of a piece costs besides its bytes, about: who sends single bytes pays for it. */
-const PIECE_BYTES = 64
+/** The approximate memory overhead per buffered chunk, charged so that tiny chunks cannot evade the limit. */
+const CHUNK_OVERHEAD_BYTES = 64
 
-/** Bytes of frames that are not whole yet, of all connections of a node together. */
+/** The total size of incomplete frames across a node's connections, and its limit. */
 export interface PartialBytes {
   bytes: number
   readonly most: number
 }
 
 /**
- * Cuts what comes in into frames, whatever pieces it comes in. What is kept of a frame that is not whole is what has
- * come of it, and no more: a length is only believed as far as bytes follow.
+ * Splits a byte stream into frames. It buffers only the bytes received, and never allocates memory based on a claimed
+ * length.
  */
 export class FrameReader {
   private readonly partial: PartialBytes
@@ -41,39 +41,39 @@ export class FrameReader {
     this.partial = partial
   }
 
-  /** True where a frame has begun and is not whole. */
+  /** Whether an incomplete frame is buffered. */
   get isWithin(): boolean {
     return this.kept > 0
   }
 
-  /** How much has come of it. */
+  /** The number of bytes received of the incomplete frame. */
   get keptBytes(): number {
     return this.kept
   }
 
   /**
-   * Takes in a piece and gives each whole frame to `onFrame`, as long as that returns true. Returns why it cannot go on,
-   * if it cannot.
+   * Consumes a chunk and passes each complete frame to `onFrame` until that returns false. Returns an error reason if a
+   * limit is exceeded.
    *
-   * @param mostBytes how long a frame may be, asked of each
+   * @param maxBytes Returns the maximum frame length. Called for each frame.
    */
   take(
-    piece: Uint8Array,
-    mostBytes: () => number,
+    chunk: Uint8Array,
+    maxBytes: () => number,
     onFrame: (kind: number, content: Uint8Array) => boolean,
   ): string | undefined {
-    let bytes = piece
+    let bytes = chunk
     if (this.kept > 0) {
-      this.keep(piece)
+      this.keep(chunk)
       const length = this.announced()
-      if (length !== undefined && (length < 1 || length > mostBytes())) return 'a frame too large'
+      if (length !== undefined && (length < 1 || length > maxBytes())) return 'a frame too large'
       if (length === undefined || this.kept < 4 + length) return this.checkRoom()
       bytes = this.join()
     }
     let offset = 0
     while (offset + 4 <= bytes.length) {
       const length = uint32(bytes, offset)
-      if (length < 1 || length > mostBytes()) return 'a frame too large'
+      if (length < 1 || length > maxBytes()) return 'a frame too large'
       const end = offset + 4 + length
       if (end > bytes.length) break
       if (!onFrame(bytes[offset + 4]!, bytes.subarray(offset + FRAME_HEADER_BYTES, end))) return undefined
@@ -83,7 +83,7 @@ export class FrameReader {
     return this.checkRoom()
   }
 
-  /** Forgets what has come of a frame that is not whole. */
+  /** Discards the incomplete frame. */
   clear(): void {
     this.partial.bytes -= this.charged
     this.charged = 0
@@ -95,14 +95,14 @@ export class FrameReader {
     return this.partial.bytes > this.partial.most ? 'too much under way' : undefined
   }
 
-  private keep(piece: Uint8Array): void {
-    this.pieces.push(piece)
-    this.kept += piece.length
-    this.charged += piece.length + PIECE_BYTES
-    this.partial.bytes += piece.length + PIECE_BYTES
+  private keep(chunk: Uint8Array): void {
+    this.pieces.push(chunk)
+    this.kept += chunk.length
+    this.charged += chunk.length + CHUNK_OVERHEAD_BYTES
+    this.partial.bytes += chunk.length + CHUNK_OVERHEAD_BYTES
   }
 
-  /** The length of the frame that has begun, once four bytes of it are there. */
+  /** The declared length of the incomplete frame, once its first four bytes have arrived. */
   private announced(): number | undefined {
     if (this.kept < 4) return undefined
     if (this.pieces[0]!.length < 4) this.pieces = [concat(this.pieces, this.kept)]
@@ -131,9 +131,9 @@ function uint32(bytes: Uint8Array, at: number): number {
 function concat(pieces: readonly Uint8Array[], length: number): Uint8Array {
   const bytes = new Uint8Array(length)
   let offset = 0
-  for (const piece of pieces) {
-    bytes.set(piece, offset)
-    offset += piece.length
+  for (const chunk of pieces) {
+    bytes.set(chunk, offset)
+    offset += chunk.length
   }
   return bytes
 }

@@ -2,18 +2,18 @@ import { crc32 } from 'node:zlib'
 import type { NodeId } from '../../sim/machine/machine.ts'
 
 /**
- * What stands in front of everything on a wire, big-endian: `PT`, the version of this layout (1 byte), the hash of the
- * protocol (4), a checksum of all that follows it (4), when the sender's incarnation began in milliseconds since the
- * epoch (6), the length of the sender's name (1), and the name in UTF-8.
+ * The header of every datagram and stream handshake, big-endian: `PT`, the wire version (1 byte), the protocol hash
+ * (4), a checksum of all that follows it (4), the sender's start time in milliseconds since the epoch (6), the length
+ * of the sender's name (1), and the name in UTF-8.
  */
 export interface Header {
   readonly from: NodeId
-  /** Of the protocol that the sender speaks, or was spoken to in. */
+  /** The sender's protocol hash, or the receiver's hash echoed back. */
   readonly protocolHash: number
   readonly incarnation: number
   /** Whether a cluster label follows. This is the top bit of the incarnation, which earlier releases only compare. */
   readonly hasLabel: boolean
-  /** Where what it stands in front of begins, in bytes. */
+  /** The byte offset of the payload. */
   readonly end: number
 }
 
@@ -28,7 +28,7 @@ const CHECKED_FROM = 11
 const FIXED_BYTES = 18
 const HAS_LABEL = 0x8000
 
-/** The header of all that one incarnation says, but for the protocol's hash and the checksum. */
+/** Builds an incarnation's header template. `seal` fills in the protocol hash and checksum. */
 export function headerOf(self: NodeId, incarnation: number, hasLabel = false): Uint8Array {
   const name = new TextEncoder().encode(self)
   if (name.length === 0 || name.length > MOST_NAME_BYTES) {
@@ -46,7 +46,7 @@ export function headerOf(self: NodeId, incarnation: number, hasLabel = false): U
   return bytes
 }
 
-/** Puts the header, and the checksum of it and what follows, in front of bytes that have room for it. */
+/** Writes the header, protocol hash and checksum into the space reserved before the payload. */
 export function seal(bytes: Uint8Array, header: Uint8Array, protocolHash: number): void {
   bytes.set(header)
   const view = new DataView(bytes.buffer, bytes.byteOffset)
@@ -54,7 +54,7 @@ export function seal(bytes: Uint8Array, header: Uint8Array, protocolHash: number
   view.setUint32(CHECKSUM_AT, crc32(bytes.subarray(CHECKED_FROM)))
 }
 
-/** The header at the beginning of the bytes; or, in a few words of a fixed set, why there is none. Never throws. */
+/** Parses and verifies a header, or returns a fixed error reason. Never throws. */
 export function unseal(bytes: Uint8Array): Header | string {
   if (bytes.length < FIXED_BYTES || bytes[0] !== MAGIC_HIGH || bytes[1] !== MAGIC_LOW) return 'not of this wire'
   if (bytes[2] !== WIRE_VERSION) return 'another version'
@@ -70,7 +70,7 @@ export function unseal(bytes: Uint8Array): Header | string {
 }
 
 const decoder = new TextDecoder('utf-8', { fatal: true })
-/** The name met last, and its bytes: most of what comes is from few nodes, in rows. */
+/** Caches the last decoded name, since consecutive messages often have the same sender. */
 const last = { name: '', bytes: new Uint8Array(0) }
 
 function nameAt(bytes: Uint8Array, end: number): string | undefined {

@@ -7,21 +7,21 @@ import type { Dialects } from './dialects.ts'
 import type { MessageTypes } from './message-types.ts'
 import type { ClusterGate } from './cluster-label.ts'
 
-/** Who hears what comes in. */
+/** Receives a node's incoming traffic. */
 export interface LinkListener {
-  /** True where more is said than the disk takes: what can be lost is dropped, what can wait waits. */
+  /** Whether too much output is waiting for the disk. Datagrams are then dropped and streams paused. */
   readonly isBusy: () => boolean
-  /** A valid message; its bytes hold until this returns. */
+  /** Called with each valid message. `bytes` is valid only during the call. */
   readonly received: (from: NodeId, message: Tagged, bytes: Uint8Array) => void
   readonly peerChanged: (peer: NodeId, status: 'up' | 'down') => void
 }
 
-/** What the links of one incarnation share. */
+/** The state shared by a node's datagram and stream transports. */
 export interface LinkContext {
   readonly self: NodeId
   /** When the incarnation began, in milliseconds since the epoch. */
   readonly incarnation: number
-  /** Names that nobody outside may speak under: the node's own, and those of services in its process. */
+  /** Names that remote senders must not use: this node's and those of its in-process services. */
   readonly reserved: ReadonlySet<NodeId>
   readonly book: AddressBook
   readonly types: MessageTypes
@@ -31,6 +31,6 @@ export interface LinkContext {
   readonly drops: Drops
   readonly faults: LinkFaults | undefined
   readonly listener: LinkListener
-  /** Called before bytes leave. */
+  /** Called before any bytes are written to a socket. */
   readonly beforeLeaving?: (() => void) | undefined
 }

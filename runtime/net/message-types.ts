@@ -12,9 +12,9 @@ const REFUSED: Schema<never> = {
   safeParse: () => ({ success: false, error: { message: 'a type that this node does not take' } }),
 }
 
-/** A protocol as the edge of a node uses it: what may come in, how, and from whom. */
+/** Decides which message types a node accepts, over which transport and from which senders. */
 export class MessageTypes {
-  /** Of the names and transports of all types. */
+  /** A hash of all type names and their transports. */
   readonly hash: number
   private readonly types: ReadonlyMap<string, WireType>
 
@@ -30,12 +30,12 @@ export class MessageTypes {
     this.hash = crc32(words.join('\n'))
   }
 
-  /** Undefined where the protocol has no such type. */
+  /** Returns undefined for an unknown type. */
   find(name: string): WireType | undefined {
     return this.types.get(name)
   }
 
-  /** What validates a message that came by this transport; what refuses it where none may come that way. */
+  /** Returns the schema lookup for incoming messages. Disallowed types get a schema that rejects everything. */
   schemaFor(
     transport: Transport,
     isPeer: boolean,

@@ -3,31 +3,32 @@ import { ClientSession } from '../client-session.ts'
 import type { Layout } from '../layout.ts'
 import { placesHere, writeMembers } from './member-files.ts'
 
-/** Notes after which the members may be others than the files say. */
-const TELLING: ReadonlySet<string> = new Set(['became leader', 'configuration committed', 'snapshot installed'])
+/** Notes that may indicate a membership change. */
+const MEMBERSHIP_NOTES: ReadonlySet<string> = new Set([
+  'became leader',
+  'configuration committed',
+  'snapshot installed',
+])
 const TIMEOUT_MS = 2_000
 
-/**
- * Keeps the files of a folder in line with what the cluster decides, whoever asked for that and wherever: the members
- * are changed on one host, and each host has files of its own.
- */
+/** Keeps this host's configuration files in sync with the cluster's membership, which can be changed from any host. */
 export class FileKeeper {
   private readonly layout: Layout
   private readonly system: System
-  private readonly onProblem: (sentence: string) => void
+  private readonly onProblem: (message: string) => void
   private isDue = false
   private isClosed = false
   private work: Promise<void> | undefined
 
-  constructor(layout: Layout, system: System, onProblem: (sentence: string) => void) {
+  constructor(layout: Layout, system: System, onProblem: (message: string) => void) {
     this.layout = layout
     this.system = system
     this.onProblem = onProblem
   }
 
-  /** A server noted this. */
+  /** Handles a note from a server. */
   noted(event: string): void {
-    if (!TELLING.has(event) || this.isClosed) return
+    if (!MEMBERSHIP_NOTES.has(event) || this.isClosed) return
     this.isDue = true
     this.work ??= this.keep().finally(() => {
       this.work = undefined
@@ -58,7 +59,7 @@ export class FileKeeper {
     const session = await ClientSession.open({ layout, system, client: 'files', servers, timeoutMs: TIMEOUT_MS })
     try {
       const members = await session.ask(system.client.members.look)
-      // Who asks later is told by the next note.
+      // Without a leader there is no reliable answer. The next note triggers another attempt.
       if (members.leader !== null && !this.isClosed) writeMembers(layout, system, members)
     } finally {
       await session.close()

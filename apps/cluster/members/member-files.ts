@@ -6,20 +6,20 @@ import { configurationFile, type Layout } from '../layout.ts'
 import { writeJson } from '../setup/write-json.ts'
 import { foundersOf, isSameSet } from '../setup/founders.ts'
 
-type Places = Readonly<Record<NodeId, Address>>
+type AddressMap = Readonly<Record<NodeId, Address>>
 
-/** Where each server is reached that any file here or the cluster tells of; what is configured goes first. */
-export function placesHere(layout: Layout, system: System, addresses: Members['addresses'] = {}): Places {
+/** Collects server addresses from the local files and the cluster. The files take precedence. */
+export function placesHere(layout: Layout, system: System, addresses: Members['addresses'] = {}): AddressMap {
   const servers = configuredHere(layout, system)
   const own = servers.map(({ node, servers: all }) => [node, all[node]!] as const)
   const added = Object.entries(addresses).flatMap(([id, at]) => (at === null ? [] : [[id, at] as const]))
-  const told = [...servers, ...clientsHere(layout, system)].flatMap((file) => Object.entries(file.servers))
-  return Object.fromEntries([...added, ...told, ...own])
+  const configured = [...servers, ...clientsHere(layout, system)].flatMap((file) => Object.entries(file.servers))
+  return Object.fromEntries([...added, ...configured, ...own])
 }
 
 /**
- * Brings the files here in line with what the cluster decided: all know its members, and who was removed starts no
- * more. Files that say so already are left alone.
+ * Writes the cluster's membership to the local configuration files, and marks removed servers so that they do not
+ * start. Files that are up to date are left alone.
  */
 export function writeMembers(
   layout: Layout,
@@ -30,11 +30,11 @@ export function writeMembers(
   const members = Object.fromEntries(servers.flatMap((id) => (places[id] === undefined ? [] : [[id, places[id]]])))
   for (const file of configuredHere(layout, system)) writeServer(layout, memberFile(file, members), file)
   for (const file of clientsHere(layout, system)) {
-    if (!isSamePlaces(file.servers, members)) writeClient(layout, { ...file, servers: members })
+    if (!sameAddresses(file.servers, members)) writeClient(layout, { ...file, servers: members })
   }
 }
 
-function memberFile(file: ServerConfiguration, members: Places): ServerConfiguration {
+function memberFile(file: ServerConfiguration, members: AddressMap): ServerConfiguration {
   const { node } = file
   const founders = foundersOf(file)
   const isMember = Object.hasOwn(members, node)
@@ -49,7 +49,7 @@ function memberFile(file: ServerConfiguration, members: Places): ServerConfigura
   }
 }
 
-/** Writes the file of a server, unless it is as it was. */
+/** Writes a server's configuration file, unless it equals `before`. */
 export function writeServer(layout: Layout, file: ServerConfiguration, before?: ServerConfiguration): void {
   const document = documentOf(file)
   if (before !== undefined && JSON.stringify(documentOf(before)) === JSON.stringify(document)) return
@@ -57,26 +57,26 @@ export function writeServer(layout: Layout, file: ServerConfiguration, before?: 
 }
 
 function documentOf({ system, node, listen, servers, founders, state, replaces }: ServerConfiguration): object {
-  const areOthers = founders !== undefined && !isSameSet(founders, Object.keys(servers))
+  const foundersDiffer = founders !== undefined && !isSameSet(founders, Object.keys(servers))
   return {
     system,
     node,
     listen: listen.map(formatAddress),
-    servers: written(servers),
-    ...(areOthers ? { founders } : {}),
+    servers: formatAddresses(servers),
+    ...(foundersDiffer ? { founders } : {}),
     ...(state === undefined ? {} : { state }),
     ...(replaces === undefined ? {} : { replaces }),
   }
 }
 
 function writeClient(layout: Layout, { system, node, servers }: ClientConfiguration): void {
-  writeJson(configurationFile(layout, node), { system, node, servers: written(servers) })
+  writeJson(configurationFile(layout, node), { system, node, servers: formatAddresses(servers) })
 }
 
-function written(places: Places): Readonly<Record<NodeId, string>> {
+function formatAddresses(places: AddressMap): Readonly<Record<NodeId, string>> {
   return Object.fromEntries(Object.entries(places).map(([id, at]) => [id, formatAddress(at)]))
 }
 
-function isSamePlaces(one: Places, other: Places): boolean {
-  return JSON.stringify(written(one)) === JSON.stringify(written(other))
+function sameAddresses(one: AddressMap, other: AddressMap): boolean {
+  return JSON.stringify(formatAddresses(one)) === JSON.stringify(formatAddresses(other))
 }

@@ -2,14 +2,14 @@ import type { Address } from '../../../sim/machine/machine.ts'
 import type { Shown } from '../system/system.ts'
 import type { Operator } from './operator.ts'
 
-/** What people type to change the servers of a cluster, beside what its client knows. */
+/** Help lines for the membership commands. */
 export const MEMBER_HELP: readonly string[] = [
   'add SERVER       add a server to the cluster',
   'remove SERVER    remove a server from the cluster',
   'replace SERVER   replace a server, for example after losing its disk',
 ]
 
-/** What the words ask of the cluster itself: work for an operator, or a sentence. Undefined: they are about something else. */
+/** Parses a membership command. Returns the operation, a usage message, or undefined for any other command. */
 export function memberWork(
   [action = '', ...names]: readonly string[],
   address?: Address,
@@ -17,7 +17,7 @@ export function memberWork(
   const [name = ''] = names
   switch (action) {
     case 'add':
-      // With a key and a value it writes those.
+      // `add KEY VALUE` is a write, not a membership change.
       return names.length === 1 ? (operator) => operator.add(name, address) : undefined
     case 'remove':
       return names.length === 1 ? (operator) => operator.remove(name) : 'Usage: remove SERVER'

@@ -16,38 +16,39 @@ import { foundersHere, foundersOf, serversWithData, writeFounders } from '../set
 import { placesHere, writeServer } from './member-files.ts'
 import { labelNewData } from '../setup/cluster-id.ts'
 
-/** Who is to become a member. */
+/** Describes the server to add. */
 export interface Wish {
-  /** The next that nobody has had, unless given. */
+  /** Default: the next unused name. */
   readonly name?: NodeId | undefined
-  /** On the host of the others, or of the one whose place it takes, unless given. */
+  /** Default: the next port on the host of the other servers, or of the replaced server. */
   readonly address?: Address | undefined
   readonly replaces?: NodeId
 }
 
 /**
- * Configuration and disk of a server that is to join. Its disk is empty and it knows that it is none of those that the
- * cluster began with, so it has no vote until the others have brought it up to date and taken it in. A name is given
- * once: under an old name an empty disk would have forgotten what was promised under it. Done again, it changes nothing.
+ * Writes the configuration and the empty disk of a joining server. Idempotent.
+ *
+ * The server is not a founder, so it has no vote until it has caught up and been added. A name is never reused with an
+ * empty disk, which would have forgotten the votes and acknowledgements made under that name.
  */
 export async function prepareServer(
   layout: Layout,
   system: System,
   members: Members,
-  wish: Wish,
+  requested: Wish,
 ): Promise<ServerConfiguration> {
   const files = configuredHere(layout, system)
-  const known = files.find(({ node }) => node === wish.name)
+  const known = files.find(({ node }) => node === requested.name)
   const places = placesHere(layout, system, members.addresses)
   const founders = foundersHere(layout) ?? (files[0] === undefined ? members.servers : foundersOf(files[0]))
   const names = [...founders, ...Object.keys(places), ...Object.keys(members.addresses), ...serversWithData(layout)]
-  const node = wish.name ?? nextName(members.servers, names)
-  refuseOtherWords(members.servers, node)
-  const address = wish.address ?? known?.servers[node] ?? (await nextPlace(places, members, wish))
+  const node = requested.name ?? nextName(members.servers, names)
+  checkServerName(members.servers, node)
+  const address = requested.address ?? known?.servers[node] ?? (await nextAddress(places, members, requested))
   const hasVacated = (id: NodeId): boolean =>
     !members.answering.includes(id) &&
-    (id === wish.replaces || files.some((one) => one.node === id && one.state === 'removed'))
-  refuseTaken(Object.fromEntries(Object.entries(places).filter(([id]) => !hasVacated(id))), node, address)
+    (id === requested.replaces || files.some((one) => one.node === id && one.state === 'removed'))
+  checkAddressUnused(Object.fromEntries(Object.entries(places).filter(([id]) => !hasVacated(id))), node, address)
   refuseMixedFamilies({ ...places, [node]: address })
   const hasData = existsSync(diskFolderOf(dataDirectoryOf(layout, node)))
   if (!hasData && known === undefined) {
@@ -59,8 +60,8 @@ export async function prepareServer(
     }
     writeNewDisk(layout, system, node, founders)
   }
-  const listen = wish.address === undefined && known !== undefined ? known.listen : [address]
-  const replaces = wish.replaces ?? known?.replaces
+  const listen = requested.address === undefined && known !== undefined ? known.listen : [address]
+  const replaces = requested.replaces ?? known?.replaces
   const file: ServerConfiguration = {
     system: system.name,
     node,
@@ -70,7 +71,7 @@ export async function prepareServer(
     state: 'joining',
     ...(replaces === undefined ? {} : { replaces }),
   }
-  // A server that comes back is not the one whose place was taken before.
+  // A server that rejoins no longer counts as replaced.
   for (const other of files) if (other.replaces === node) writeServer(layout, { ...other, replaces: undefined })
   writeServer(layout, file, known)
   return file
@@ -78,8 +79,8 @@ export async function prepareServer(
 
 const NUMBERED = /^(.*?)\d+$/
 
-/** Where all are called n1, n2 and so on, one called otherwise is rather a key whose value is missing. */
-function refuseOtherWords(servers: readonly NodeId[], node: NodeId): void {
+/** If all servers are named like n1 and n2, another kind of name is probably `add KEY VALUE` without the value. */
+function checkServerName(servers: readonly NodeId[], node: NodeId): void {
   const words = new Set(servers.map((id) => NUMBERED.exec(id)?.[1]))
   const [word] = words
   const fits = words.size > 1 || word === undefined || NUMBERED.exec(node)?.[1] === word
@@ -90,7 +91,7 @@ function refuseOtherWords(servers: readonly NodeId[], node: NodeId): void {
   )
 }
 
-/** Behind the highest number that any server has had: `n6`. */
+/** Returns the name after the highest number ever used, such as `n6`. */
 function nextName([first = 'n1']: readonly NodeId[], names: readonly NodeId[]): NodeId {
   const word = NUMBERED.exec(first)?.[1] ?? first
   const numbers = names.flatMap((name) => {
@@ -100,8 +101,8 @@ function nextName([first = 'n1']: readonly NodeId[], names: readonly NodeId[]): 
   return `${word}${Math.max(0, ...numbers) + 1}`
 }
 
-/** The next port of a host behind those of its servers. */
-async function nextPlace(
+/** Picks the next free port after those of the host's servers. */
+async function nextAddress(
   places: Readonly<Record<NodeId, Address>>,
   members: Members,
   { replaces }: Wish,
@@ -120,7 +121,7 @@ async function nextPlace(
   return { host, port }
 }
 
-function refuseTaken(places: Readonly<Record<NodeId, Address>>, node: NodeId, address: Address): void {
+function checkAddressUnused(places: Readonly<Record<NodeId, Address>>, node: NodeId, address: Address): void {
   const other = Object.entries(places).find(([id, at]) => id !== node && formatAddress(at) === formatAddress(address))
   if (other === undefined) return
   throw new UsageError(
@@ -129,20 +130,20 @@ function refuseTaken(places: Readonly<Record<NodeId, Address>>, node: NodeId, ad
   )
 }
 
-/** Made aside, so that there is a whole disk or none. */
+/** Builds the disk in a temporary folder and renames it, so that it appears atomically. */
 function writeNewDisk(layout: Layout, system: System, node: NodeId, founders: readonly NodeId[]): void {
-  const aside = join(layout.directory, `${node}.new`)
-  rmSync(aside, { recursive: true, force: true })
-  makeFolder(aside)
-  writeDisk(aside, system.disk(node))
-  writeFounders(aside, founders)
-  labelNewData(layout, aside)
+  const staging = join(layout.directory, `${node}.new`)
+  rmSync(staging, { recursive: true, force: true })
+  makeFolder(staging)
+  writeDisk(staging, system.disk(node))
+  writeFounders(staging, founders)
+  labelNewData(layout, staging)
   makeFolder(layout.data)
-  renameSync(aside, dataDirectoryOf(layout, node))
+  renameSync(staging, dataDirectoryOf(layout, node))
   syncWayToNow(dataDirectoryOf(layout, node))
 }
 
-/** True where the address is one of this machine. */
+/** Whether the address belongs to this host. */
 export function isHere({ host }: Address): boolean {
   if (host === 'localhost') return true
   return Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === host))

@@ -15,19 +15,19 @@ export interface OperatorOptions {
   readonly layout: Layout
   readonly system: System
   readonly session: ClientSession
-  /** How long a new server may take to answer, and the cluster to have a leader. */
+  /** How long to wait for a new server to respond, or for a leader to be elected. */
   readonly patienceMs: Millis
-  /** Hears, in a sentence, what is to be done meanwhile. */
-  readonly say: (sentence: string) => void
+  /** Receives instructions for the user while an operation runs. */
+  readonly say: (message: string) => void
 }
 
-const LOOK_AGAIN_MS: Millis = 250
-/** A server that `petrel up` starts answers by then; longer, and people want to know what it waits for. */
+const POLL_INTERVAL_MS: Millis = 250
+/** `petrel up` normally starts a new server within this time. After it, the user is told how to start it. */
 const STARTS_WITHIN_MS: Millis = 3_000
 
 /**
- * Changes the servers of a cluster that is up: one at a time, as the cluster itself decides, and the files here with
- * it. Whatever interrupts a change, the same words do the rest.
+ * Changes the membership of a running cluster, one server at a time, and updates the local configuration files.
+ * Repeating an interrupted command completes it.
  */
 export class Operator {
   private readonly options: OperatorOptions
@@ -36,7 +36,7 @@ export class Operator {
     this.options = options
   }
 
-  /** A server is prepared, started by whoever runs it, brought up to date, and then has a vote. */
+  /** Prepares a server, waits for it to be started and to catch up, and makes it a voting member. */
   add(name: NodeId, address?: Address): Promise<Shown> {
     return attempt(async () => {
       const { layout, system } = this.options
@@ -56,8 +56,8 @@ export class Operator {
   }
 
   /**
-   * One that is lost goes first, so that the majority becomes smaller before it has to grow; one that works stays until
-   * the other has taken its place.
+   * An unresponsive server is removed first, so that the quorum does not grow while it is down. A working server stays
+   * until its replacement is a member.
    */
   replace(name: NodeId, address?: Address): Promise<Shown> {
     return attempt(async () => {
@@ -81,23 +81,23 @@ export class Operator {
     return configuredHere(this.options.layout, this.options.system)
   }
 
-  /** Brings the files in line with what came of it, and tells who the servers are now. */
-  private async done(sentence: string, server: NodeId): Promise<Shown> {
+  /** Updates the configuration files and reports the new membership. */
+  private async done(message: string, server: NodeId): Promise<Shown> {
     const { layout, system } = this.options
     const members = await this.look()
     writeMembers(layout, system, members)
     const { servers } = members
-    return { outcome: 'yes', text: `${sentence}: ${servers.join(', ')}`, document: { server, servers } }
+    return { outcome: 'yes', text: `${message}: ${servers.join(', ')}`, document: { server, servers } }
   }
 
-  /** As whoever leads sees it. */
+  /** Fetches the leader's view of the membership, waiting for a leader if necessary. */
   private async look(): Promise<Members> {
     const { patienceMs, session, system } = this.options
     const untilMs = performance.now() + patienceMs
     for (;;) {
       const members = await session.ask(system.client.members.look)
       if (members.leader !== null) return members
-      if (performance.now() > untilMs) throw new NotDone(leaderless(members, this.options))
+      if (performance.now() > untilMs) throw new NotDone(explainNoLeader(members, this.options))
       await pause()
     }
   }
@@ -120,7 +120,7 @@ export class Operator {
       if (changed.outcome === 'ok') return
       const tookMs = performance.now() - beganMs
       if (tookMs > STARTS_WITHIN_MS) tell()
-      // Without an answer it is still being brought up to date, however long that takes: the leader gives up by itself.
+      // An unknown outcome means that the server is still catching up. The leader has its own timeout for that.
       if (changed.outcome === 'failed' && tookMs > patienceMs) {
         throw new NotDone(`${changed.reason}, at ${formatAddress(address)}. Once it is running, repeat the command`)
       }
@@ -134,11 +134,11 @@ export class Operator {
     if (!members.servers.includes(name)) {
       const file = this.files.find(({ node }) => node === name)
       if (file === undefined) throw this.unknown(name, members)
-      // It was to join, or an earlier attempt got as far as here.
+      // The server never finished joining, or an earlier attempt already removed it.
       writeServer(this.options.layout, { ...file, state: 'removed' }, file)
       return
     }
-    refuseLoss(name, members)
+    checkQuorumWithout(name, members)
     const changed = await this.change({ action: 'remove server', server: name })
     if (changed.outcome !== 'ok' && (await this.look()).servers.includes(name)) {
       throw new NotDone(`${changed.reason}. Repeat the command`, changed.outcome)
@@ -162,8 +162,11 @@ export class Operator {
   }
 }
 
-/** Without a majority of those that stay, nothing would be written or read any more, nor anyone be added. */
-function refuseLoss(name: NodeId, { servers, answering }: Members): void {
+/**
+ * Throws unless a majority of the remaining servers responds. Without one, the cluster could neither serve requests nor
+ * add a server.
+ */
+function checkQuorumWithout(name: NodeId, { servers, answering }: Members): void {
   const others = servers.filter((id) => id !== name)
   if (others.length === 0)
     throw new NotDone(`${name} is the last server and cannot be removed. Add another server first`)
@@ -175,7 +178,7 @@ function refuseLoss(name: NodeId, { servers, answering }: Members): void {
   )
 }
 
-function leaderless({ servers, answering }: Members, { layout, system }: OperatorOptions): string {
+function explainNoLeader({ servers, answering }: Members, { layout, system }: OperatorOptions): string {
   const isMinority = 2 * answering.length <= servers.length
   const start = `petrel up ${system.name} --directory ${quoted(layout.directory)}`
   return isMinority
@@ -192,5 +195,5 @@ function howToStart({ layout, system }: OperatorOptions, node: NodeId, address: 
 }
 
 function pause(): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, LOOK_AGAIN_MS))
+  return new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS))
 }

@@ -8,31 +8,31 @@ import type { ServerWishes } from '../server-wishes.ts'
 import { foundersOf, isSameSet } from '../setup/founders.ts'
 import { isHere } from './new-server.ts'
 
-const LOOK_EVERY_MS: Millis = 500
+const POLL_INTERVAL_MS: Millis = 500
 
-/** Who can be started here; who has lost its disk, and what to do about it. */
+/** The servers that can start on this host, and advice for each one that has lost its disk. */
 export interface Startable {
   readonly servers: readonly NodeId[]
   readonly lost: ReadonlyMap<NodeId, string>
 }
 
 /**
- * What is wrong with the configuration is thrown, once and not by each process. One server whose disk is lost keeps
- * none of the others down.
+ * Validates the configuration up front, so that an error is reported once rather than by every process. A server with a
+ * lost disk does not keep the others from starting.
  */
 export function startableHere(
   layout: Layout,
   system: AnySystem,
   among: readonly NodeId[],
-  wishes: ServerWishes,
+  options: ServerWishes,
 ): Startable {
-  if (system.membership === 'fixed') refuseLeftOver(layout, system)
+  if (system.membership === 'fixed') checkSingleCluster(layout, system)
   const servers: NodeId[] = []
   const lost = new Map<NodeId, string>()
   let last: unknown
   for (const server of among) {
     try {
-      serverOptions(layout, system, server, wishes)
+      serverOptions(layout, system, server, options)
       servers.push(server)
     } catch (error) {
       if (!(error instanceof UsageError) || error.code !== 'no-disk') throw error
@@ -45,8 +45,10 @@ export function startableHere(
   return { servers, lost }
 }
 
-/** Files of two set-ups in one folder: whoever starts all of them has two clusters that take each other for one. */
-function refuseLeftOver(layout: Layout, system: System): void {
+/**
+ * Throws if the folder mixes the files of two setups, which would run as two clusters that mistake each other for one.
+ */
+function checkSingleCluster(layout: Layout, system: System): void {
   const [first, ...others] = configuredHere(layout, system).filter(({ state }) => state !== 'removed')
   const other = others.find((file) => !isSameSet(foundersOf(file), foundersOf(first!)))
   if (first === undefined || other === undefined) return
@@ -56,7 +58,7 @@ function refuseLeftOver(layout: Layout, system: System): void {
   )
 }
 
-/** Tells of each server that is added here or removed, until it is stopped. */
+/** Polls the configuration for added and removed servers. Returns a function that stops polling. */
 export function watchServers(
   layout: Layout,
   system: AnySystem,
@@ -64,7 +66,7 @@ export function watchServers(
   on: { readonly added: (server: NodeId) => void; readonly removed: (server: NodeId) => void },
 ): () => void {
   const known = new Set(started)
-  const look = (): void => {
+  const poll = (): void => {
     const now = configuredNow(layout, system)
     for (const server of now ?? []) {
       if (known.has(server) || !canStart(layout, system, server)) continue
@@ -77,8 +79,8 @@ export function watchServers(
       on.removed(server)
     }
   }
-  const looking = setInterval(look, LOOK_EVERY_MS)
-  return () => clearInterval(looking)
+  const timer = setInterval(poll, POLL_INTERVAL_MS)
+  return () => clearInterval(timer)
 }
 
 function canStart(layout: Layout, system: AnySystem, server: NodeId): boolean {
@@ -91,7 +93,7 @@ function canStart(layout: Layout, system: AnySystem, server: NodeId): boolean {
   }
 }
 
-/** Undefined while someone edits the files. */
+/** Undefined if the files are invalid, as they may be while someone edits them. */
 function configuredNow(layout: Layout, system: AnySystem): readonly NodeId[] | undefined {
   try {
     return serversHere(layout, system)

@@ -9,12 +9,12 @@ import { configurationFile, type Layout } from '../layout.ts'
 import { isFree } from '../setup/plan-addresses.ts'
 import { writeJson } from '../setup/write-json.ts'
 
-/** The nodes of a ring that are configured here. */
+/** Reads the configuration of every ring node in this directory. */
 export function nodesHere(layout: Layout, system: OpenSystem): readonly OpenNodeConfiguration[] {
   return serversHere(layout, system).map((id) => readOpenNode(layout, system, id))
 }
 
-/** Writes the file of a node that is to join, like that of the others; `petrel up` starts it as soon as it is there. */
+/** Writes the configuration file of a joining node. A running `petrel up` then starts it. */
 export async function writeNode(
   layout: Layout,
   system: OpenSystem,
@@ -27,7 +27,7 @@ export async function writeNode(
   if (!NODE_NAME.test(node) || node === 'params') {
     throw new UsageError('bad-name', `${node} is not a valid node name. Use at most 63 letters, digits, - and _.`)
   }
-  const at = address ?? (await nextPlace(nodes))
+  const at = address ?? (await nextAddress(nodes))
   const taken = nodes.find(({ listen }) => listen.some((one) => formatAddress(one) === formatAddress(at)))
   if (taken !== undefined)
     throw new UsageError('same-address', `${taken.node} already uses ${formatAddress(at)}. Choose a different address.`)
@@ -38,7 +38,7 @@ export async function writeNode(
   return { ...file, seeds }
 }
 
-/** Who has left is started no more, and nobody who starts later asks it for the ring. */
+/** Deletes a departed node's configuration and removes it from the other nodes' seeds. */
 export function removeNode(layout: Layout, nodes: readonly OpenNodeConfiguration[], gone: OpenNodeConfiguration): void {
   const others = nodes.filter(({ node }) => node !== gone.node)
   for (const file of others) {
@@ -53,17 +53,17 @@ function writeFile(layout: Layout, file: OpenNodeConfiguration): void {
   writeJson(configurationFile(layout, file.node), { ...file, listen: file.listen.map(formatAddress) })
 }
 
-/** The disk of one that has left is still there, and is nobody else's. */
+/** Skips the names of departed nodes too, because their data directories still exist. */
 function nextName({ data }: Layout, nodes: readonly OpenNodeConfiguration[]): NodeId {
   const names = [...nodes.map(({ node }) => node), ...(existsSync(data) ? readdirSync(data) : [])]
   const numbers = names.map((node) => Number(/^n(\d+)$/.exec(node)?.[1] ?? 0))
   return `n${Math.max(...numbers) + 1}`
 }
 
-async function nextPlace(nodes: readonly OpenNodeConfiguration[]): Promise<Address> {
-  const places = nodes.flatMap(({ listen }) => listen)
-  const { host } = places[0]!
-  let port = Math.max(...places.map((one) => one.port)) + 1
+async function nextAddress(nodes: readonly OpenNodeConfiguration[]): Promise<Address> {
+  const addresses = nodes.flatMap(({ listen }) => listen)
+  const { host } = addresses[0]!
+  let port = Math.max(...addresses.map((one) => one.port)) + 1
   while (!(await isFree(host, port))) port++
   return { host, port }
 }

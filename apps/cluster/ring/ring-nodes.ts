@@ -3,16 +3,16 @@ import type { ShownEvent, ShownMember } from '../../../nodes/dht/messages/reques
 import { type Fetch, clusterFetch } from '../../../runtime/tls/node-fetch.ts'
 import type { OpenSystem } from '../system/system.ts'
 
-/** A node that is halted takes connections, and says nothing. */
-const ANSWER_MS: Millis = 3_000
+/** A paused node accepts connections but never responds. */
+const REQUEST_TIMEOUT_MS: Millis = 3_000
 
-/** What a node answered over HTTP; undefined where nobody answered there. */
+/** A node's HTTP response. */
 export interface HttpReply {
   readonly status: number
   readonly body: unknown
 }
 
-/** A question where nothing is posted. */
+/** Sends a GET, or a POST if `posted` is given (`'nothing'` for an empty body). Undefined if the request fails. */
 export async function ask(
   fetchFrom: Fetch,
   url: string,
@@ -22,7 +22,7 @@ export async function ask(
   const body = posted === undefined || posted === 'nothing' ? {} : { body: JSON.stringify(posted) }
   try {
     const response = await fetchFrom(`${url}${path}`, {
-      signal: AbortSignal.timeout(ANSWER_MS),
+      signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
       ...(posted === undefined ? {} : { method: 'POST', ...body }),
     })
     return { status: response.status, body: await response.json() }
@@ -31,7 +31,7 @@ export async function ask(
   }
 }
 
-/** The members as the node there knows them; undefined where it does not answer, or has no ring. */
+/** Fetches a node's view of the membership. Undefined if it does not respond or is not a member. */
 export async function membersAt(fetchFrom: Fetch, url: string): Promise<readonly ShownMember[] | undefined> {
   const reply = await ask(fetchFrom, url, '/ring')
   if (reply?.status !== 200) return undefined
@@ -39,7 +39,7 @@ export async function membersAt(fetchFrom: Fetch, url: string): Promise<readonly
   return members.some(({ isSelf }) => isSelf) ? members : undefined
 }
 
-/** Who is there by the last event of each: the members, and those that still hand over what they hold before they go. */
+/** Fetches the ADD events of the current members, including those that are still handing over their data. */
 export async function thereAt(fetchFrom: Fetch, url: string): Promise<readonly ShownEvent[] | undefined> {
   if ((await membersAt(fetchFrom, url)) === undefined) return undefined
   const reply = await ask(fetchFrom, url, '/events')

@@ -11,21 +11,24 @@ import { ask, membersAt, reasonIn, thereAt, operatorFetch } from './ring-nodes.t
 export interface RingOperatorOptions {
   readonly layout: Layout
   readonly system: OpenSystem
-  /** How long a node may take to join, or to hand over what it holds. */
+  /** How long a node may take to join, or to hand over its data. */
   readonly patienceMs: Millis
-  /** Hears, in a sentence, what is to be done meanwhile. */
-  readonly say: (sentence: string) => void
-  /** Ends the wait before that. */
+  /** Receives instructions for the user while an operation runs. */
+  readonly say: (message: string) => void
+  /** Cancels the wait. */
   readonly signal?: AbortSignal
 }
 
 type Named = Pick<ShownMember, 'nodeId' | 'name' | 'uri'>
 
-const LOOK_AGAIN_MS: Millis = 250
-/** `petrel up` has started a new node by then, and it has joined. */
+const POLL_INTERVAL_MS: Millis = 250
+/** With `petrel up` running, a new node normally joins within this time. */
 const STARTS_WITHIN_MS: Millis = 10_000
 
-/** Changes the nodes of a ring that is up, and the files here with it. Whatever interrupts a change, the same words do the rest. */
+/**
+ * Changes the membership of a running ring and updates the local configuration files. Repeating an interrupted command
+ * completes it.
+ */
 export class RingOperator {
   private readonly options: RingOperatorOptions
   private readonly fetch: Fetch
@@ -36,7 +39,7 @@ export class RingOperator {
     this.fetch = operatorFetch(system, layout.keyFile)
   }
 
-  /** What the ring looks like, to the first node here that answers. */
+  /** Shows the ring as seen by the first configured node that responds. */
   status(): Promise<Shown> {
     return attempt(async () => {
       const members = await this.look()
@@ -61,7 +64,7 @@ export class RingOperator {
     })
   }
 
-  /** One that answers hands over what it holds and goes; one that is silent is given up for dead. */
+  /** A responsive node hands over its data and leaves. An unresponsive one is removed as dead. */
   remove(name: string): Promise<Shown> {
     return attempt(async () => {
       await this.dismiss(name)
@@ -69,7 +72,7 @@ export class RingOperator {
     })
   }
 
-  /** The new one is there before the old one goes, so that there are never fewer copies than before. */
+  /** Adds the new node before removing the old one, so that the number of replicas never drops. */
   replace(name: string, address?: Address): Promise<Shown> {
     return attempt(async () => {
       this.find(name, await this.look())
@@ -87,20 +90,23 @@ export class RingOperator {
     return this.files.find(({ url }) => url === uri)?.node
   }
 
-  private async done(sentence: string, node: string): Promise<Shown> {
+  private async done(message: string, node: string): Promise<Shown> {
     const servers = (await this.look()).map(({ uri }) => this.nameOf(uri) ?? uri)
-    return { outcome: 'yes', text: `${sentence}: ${servers.join(', ')}`, document: { server: node, servers } }
+    return { outcome: 'yes', text: `${message}: ${servers.join(', ')}`, document: { server: node, servers } }
   }
 
-  /** The members, as the first that answers knows them; of several, one that is not to go. */
-  private look(besides?: string): Promise<readonly ShownMember[]> {
-    return this.askFirst((url) => membersAt(this.fetch, url), besides)
+  /** Fetches the membership from the first node that responds, skipping the URL `except`. */
+  private look(except?: string): Promise<readonly ShownMember[]> {
+    return this.askFirst((url) => membersAt(this.fetch, url), except)
   }
 
-  private async askFirst<Told>(question: (url: string) => Promise<Told | undefined>, besides?: string): Promise<Told> {
+  private async askFirst<Result>(
+    question: (url: string) => Promise<Result | undefined>,
+    except?: string,
+  ): Promise<Result> {
     for (const { url } of this.files) {
-      const told = url === besides ? undefined : await question(url)
-      if (told !== undefined) return told
+      const result = url === except ? undefined : await question(url)
+      if (result !== undefined) return result
     }
     const { layout, system } = this.options
     throw new NotDone(
@@ -139,7 +145,7 @@ export class RingOperator {
     if (file !== undefined) removeNode(layout, this.files, file)
   }
 
-  /** By the name of its configuration, or by its name, URL or id in the ring. */
+  /** Finds a member by its configured name, or by its ring name, URL or id. */
   private find(name: string, members: readonly Named[]): Named {
     const url = this.files.find(({ node }) => node === name)?.url
     const found = members.find((one) => [one.uri, one.name, one.nodeId].includes(url ?? name))
@@ -157,10 +163,10 @@ export class RingOperator {
       () => `${reason}. Repeat the command`,
       async () => {
         const isOut = (await this.lookForAll(uri)).every((one) => one.nodeId !== nodeId)
-        // It ends by itself, once all others know that it has gone.
+        // A leaving node exits on its own once all the others know that it has left.
         if (isOut) return !isLeaving || (await ask(this.fetch, uri, '/ring')) === undefined
         if (isLeaving) return false
-        // Refused as long as the others still count on it.
+        // This is rejected until the node is suspected.
         const reply = await ask(this.fetch, other?.uri ?? uri, '/events', { type: 'REMOVE', nodeId })
         if (reply !== undefined && reply.status !== 200) reason = reasonIn(reply)
         return false
@@ -168,11 +174,11 @@ export class RingOperator {
     )
   }
 
-  private lookForAll(besides?: string): Promise<readonly Named[]> {
-    return this.askFirst((url) => thereAt(this.fetch, url), besides)
+  private lookForAll(except?: string): Promise<readonly Named[]> {
+    return this.askFirst((url) => thereAt(this.fetch, url), except)
   }
 
-  /** False where it does not answer. */
+  /** Asks a node to leave the ring. Returns false if it does not respond. */
   private async isToldToLeave(uri: string): Promise<boolean> {
     if ((await membersAt(this.fetch, uri)) === undefined) return false
     const reply = await ask(this.fetch, uri, '/shutdown', 'nothing')
@@ -185,7 +191,7 @@ export class RingOperator {
     while (!(await look())) {
       if (performance.now() > untilMs || this.options.signal?.aborted === true)
         throw new NotDone(typeof late === 'string' ? late : late())
-      await new Promise((resolve) => setTimeout(resolve, LOOK_AGAIN_MS))
+      await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS))
     }
   }
 }

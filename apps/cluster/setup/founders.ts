@@ -8,9 +8,9 @@ import { dataDirectoryOf, type Layout } from '../layout.ts'
 import { writeJson } from './write-json.ts'
 
 /**
- * A log that says nothing of the servers is one of those that the cluster began with. A server that is wrong about them
- * takes others for a majority, and what was acknowledged is lost. So who they were is written down beside each disk,
- * and configuration that says otherwise is refused. Data of earlier versions has no such file.
+ * Records the cluster's initial servers (its founders) beside each disk. They are the membership until the log has a
+ * configuration entry, so a server with the wrong list would count the wrong majority and lose acknowledged writes. A
+ * configuration that disagrees with this file is rejected. Data from earlier releases has no such file.
  */
 const FILE = 'founders.json'
 
@@ -18,7 +18,7 @@ export function writeFounders(dataDirectory: string, founders: readonly NodeId[]
   writeJson(join(dataDirectory, FILE), { founders })
 }
 
-/** Undefined where nothing is written down. */
+/** Undefined if the file does not exist. */
 function readFounders(dataDirectory: string): readonly NodeId[] | undefined {
   const file = join(dataDirectory, FILE)
   if (!existsSync(file)) return undefined
@@ -28,12 +28,12 @@ function readFounders(dataDirectory: string): readonly NodeId[] | undefined {
     }
     if (Array.isArray(founders) && founders.every((id) => typeof id === 'string')) return founders
   } catch {
-    // It is named below.
+    // Reported below.
   }
   throw new UsageError('bad-data', `${file} is damaged. Copy it from another server of the cluster.`)
 }
 
-/** As some server's data here has it. */
+/** Reads the founders from the first local data directory that records them. */
 export function foundersHere({ data }: Pick<Layout, 'data'>): readonly NodeId[] | undefined {
   for (const id of serversWithData({ data })) {
     const found = readFounders(join(data, id))
@@ -55,7 +55,7 @@ export function isSameSet(one: readonly NodeId[], other: readonly NodeId[]): boo
   return one.length === other.length && one.every((id) => other.includes(id))
 }
 
-/** Throws where the configuration is not of the cluster that the server's data is of. */
+/** Throws if the server's configuration and data name different founders. */
 export function refuseOtherFounders(layout: Layout, file: ServerConfiguration): void {
   const found = readFounders(dataDirectoryOf(layout, file.node))
   if (found === undefined || isSameSet(found, foundersOf(file))) return

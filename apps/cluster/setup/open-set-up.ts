@@ -10,7 +10,7 @@ export interface OpenSetUp {
   readonly replicas?: number
 }
 
-/** What set-up is told of an open system; throws a sentence where the system is another. */
+/** Converts `--tokens` and `--replicas` to setup options. Throws if they are given for a system without a ring. */
 export function openSetUp(
   system: AnySystem,
   { tokens, replicas }: OpenSetUp,
@@ -22,7 +22,7 @@ export function openSetUp(
   throw new UsageError('no-ring', `--tokens and --replicas do not apply to ${system.name}, which has no ring.`)
 }
 
-/** What was decided when a system was set up is not decided anew. */
+/** Throws if `--tokens` or `--replicas` differ from the existing setup. */
 export function refuseOtherSetUp(
   layout: Layout,
   system: AnySystem,

@@ -13,13 +13,13 @@ const LAST_PORT = 65_535
 
 export interface AddressOptions {
   readonly servers: number
-  /** Names or addresses that the servers are spread over in turn. */
+  /** Host names or addresses. Servers are assigned to them round-robin. */
   readonly hosts: readonly string[]
-  /** The first server's; the others of a host follow. Free ones are looked for on the loopback interface unless given. */
+  /** The first of the consecutive ports on each host. Default: the start of a free block. */
   readonly basePort?: number | undefined
 }
 
-/** Where each server is reached: `n1` at the first port of the first host, and so on. */
+/** Assigns an address to each server: `n1` gets the first port of the first host, and so on. */
 export async function planAddresses({ servers, hosts, basePort }: AddressOptions): Promise<Addresses> {
   const perHost = Math.ceil(servers / hosts.length)
   const first = basePort ?? (await freeBlock(perHost, hosts))
@@ -30,28 +30,28 @@ export async function planAddresses({ servers, hosts, basePort }: AddressOptions
     )
   }
   return Object.fromEntries(
-    Array.from({ length: servers }, (_, place) => [
-      `n${place + 1}`,
-      { host: hosts[place % hosts.length]!, port: first + Math.floor(place / hosts.length) },
+    Array.from({ length: servers }, (_, index) => [
+      `n${index + 1}`,
+      { host: hosts[index % hosts.length]!, port: first + Math.floor(index / hosts.length) },
     ]),
   )
 }
 
-/** A line a server, `n1 10.0.0.1:7001`; what follows a # is for people. */
+/** Reads a file with one server per line, such as `n1 10.0.0.1:7001`. A # starts a comment. */
 export function readAddresses(file: string): Addresses {
   const addresses: Record<NodeId, Address> = {}
-  for (const [place, text] of textOf(file).split('\n').entries()) {
-    const [id, place_, ...more] = text.replace(/#.*/, '').trim().split(/\s+/)
+  for (const [index, text] of textOf(file).split('\n').entries()) {
+    const [id, address, ...more] = text.replace(/#.*/, '').trim().split(/\s+/)
     if (id === undefined || id === '') continue
-    const refuse = (sentence: string): never => {
-      throw new UsageError('bad-addresses', `${file}, line ${place + 1}: ${sentence}.`)
+    const refuse = (message: string): never => {
+      throw new UsageError('bad-addresses', `${file}, line ${index + 1}: ${message}.`)
     }
-    if (place_ === undefined || more.length > 0 || !NODE_NAME.test(id)) {
+    if (address === undefined || more.length > 0 || !NODE_NAME.test(id)) {
       refuse('expected a name and an address, such as n1 10.0.0.1:7001')
     }
     if (Object.hasOwn(addresses, id)) refuse(`${id} is listed twice`)
     try {
-      addresses[id] = parseAddress(place_!)
+      addresses[id] = parseAddress(address!)
     } catch (error) {
       refuse((error as Error).message)
     }
@@ -73,18 +73,18 @@ function textOf(file: string): string {
   }
 }
 
-/** The first block of ports that nobody listens at now, as far as this machine can tell. */
+/** Finds the first block of consecutive free ports, as far as this host can tell. */
 async function freeBlock(count: number, hosts: readonly string[]): Promise<number> {
   const [host = '127.0.0.1'] = hosts
   for (let first = FIRST_PORT; first + count <= FIRST_PORT + 50 * PORT_STEP; first += PORT_STEP) {
-    const ports = Array.from({ length: count }, (_, place) => first + place)
+    const ports = Array.from({ length: count }, (_, index) => first + index)
     const free = await Promise.all(ports.map((port) => isFree(host, port)))
     if (free.every(Boolean)) return first
   }
   throw new UsageError('no-ports', `Could not find ${count} consecutive free ports. Choose the first with --base-port.`)
 }
 
-/** Of an address of another host nothing is known here; it counts as free. */
+/** Whether the port is free. Ports on other hosts cannot be checked and count as free. */
 export function isFree(host: string, port: number): Promise<boolean> {
   const server = createServer()
   return new Promise((resolve) => {

@@ -11,16 +11,16 @@ import { nodeUrl } from '../../../runtime/net/addresses/node-url.ts'
 import { diskFolderOf, hasDisk } from '../../../runtime/host/data/disk-image.ts'
 import { join } from 'node:path'
 
-/** What an earlier set-up left, and changes since. */
+/** The membership of an existing setup. */
 export interface SetUpBefore {
-  /** Who is a member now. */
+  /** The current members. */
   readonly members: readonly NodeId[]
   readonly founders: readonly NodeId[]
 }
 
-/** Undefined where a system is set up for the first time. */
+/** Reads the existing setup. Undefined if there is none. */
 export function setUpBefore(layout: Layout, system: System): SetUpBefore | undefined {
-  const files = readable(layout, system)
+  const files = readMemberFiles(layout, system)
   const found = foundersHere(layout)
   const withData = serversWithData(layout)
   const [file] = files
@@ -30,8 +30,8 @@ export function setUpBefore(layout: Layout, system: System): SetUpBefore | undef
   return { members: [...new Set(file === undefined ? [...founders, ...withData] : members)], founders }
 }
 
-/** Who is a member; files that someone damaged are there to be written anew. */
-function readable(layout: Layout, system: System): readonly ServerConfiguration[] {
+/** Reads the members' configuration. Returns nothing if a file is damaged, so that setup can rewrite it. */
+function readMemberFiles(layout: Layout, system: System): readonly ServerConfiguration[] {
   try {
     return configuredHere(layout, system).filter(({ state }) => state === undefined)
   } catch (error) {
@@ -41,8 +41,8 @@ function readable(layout: Layout, system: System): readonly ServerConfiguration[
 }
 
 /**
- * With other servers other majorities would decide, which need know nothing of what was acknowledged: only the cluster
- * itself can change them, one after the other.
+ * Throws if setup would change the membership. A majority of the new servers might lack acknowledged writes, so only
+ * the running cluster may change it, one server at a time.
  */
 export function refuseOtherServers(
   { directory }: Layout,

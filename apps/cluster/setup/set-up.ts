@@ -23,11 +23,11 @@ import { FOUNDER_FILE, hasRun } from '../ring/find-ring.ts'
 export interface SetUpOptions {
   readonly addresses: Addresses
   readonly clients: number
-  /** Of each node of an open system. */
+  /** Virtual nodes per node, for systems with a ring. */
   readonly tokens?: number | undefined
-  /** In place of default parameters. */
+  /** Overrides for the default parameters. */
   readonly parameters?: Readonly<Record<string, unknown>> | undefined
-  /** Writes the configuration anew where there is one. State is left as it is in any case. */
+  /** Overwrites an existing configuration. Data is never overwritten. */
   readonly force?: boolean
   /** Enables mutual TLS. A cluster that has it keeps it. */
   readonly tls?: boolean | undefined
@@ -38,21 +38,20 @@ export interface SetUpOptions {
 export interface SetUp {
   readonly servers: readonly NodeId[]
   readonly clients: readonly NodeId[]
-  /** Servers that have no disk: theirs was lost, or they are new, and only people know which. */
+  /** Servers without a disk. Only the operator knows whether they are new or have lost it. */
   readonly withoutDisk: readonly NodeId[]
 }
 
 /**
- * Writes the configuration of a system and the disks that its servers begin with. Disks are written once, all
- * together, where there is nothing yet, and never again: a server whose disk was lost must not begin as if it were new,
- * for it has forgotten what it promised.
+ * Writes a system's configuration and its servers' initial disks. Disks are only written by the first setup: a server
+ * that lost its disk has forgotten its votes and acknowledgements, and must not start as if it were new.
  */
 export function setUp(layout: Layout, plain: AnySystem, options: SetUpOptions): SetUp {
   const system = withTlsScheme(plain, plain.membership === 'open' && (options.tls === true || usesTls(layout)))
   const { addresses, clients, force = false } = options
   const servers = Object.keys(addresses)
-  const clientNames = Array.from({ length: clients }, (_, place) => `c${place + 1}`)
-  refuseRepeats(layout, addresses, clientNames)
+  const clientNames = Array.from({ length: clients }, (_, position) => `c${position + 1}`)
+  checkDuplicates(layout, addresses, clientNames)
   if (system.membership === 'fixed') refuseMixedFamilies(addresses)
   const before = system.membership === 'fixed' ? setUpBefore(layout, system) : undefined
   if (before !== undefined && system.membership === 'fixed') refuseOtherServers(layout, system, before, servers)
@@ -88,24 +87,24 @@ function refuseRenaming(layout: Layout, system: AnySystem): void {
   )
 }
 
-function refuseRepeats(layout: Layout, addresses: Addresses, clients: readonly NodeId[]): void {
+function checkDuplicates(layout: Layout, addresses: Addresses, clients: readonly NodeId[]): void {
   const taken = new Map<string, NodeId>()
   for (const [id, address] of Object.entries(addresses)) {
-    const place = formatAddress(address)
-    const other = taken.get(place)
+    const position = formatAddress(address)
+    const other = taken.get(position)
     if (other !== undefined) {
-      throw new UsageError('same-address', `${other} and ${id} can't both be at ${place}: give each its own port.`)
+      throw new UsageError('same-address', `${other} and ${id} can't both be at ${position}: give each its own port.`)
     }
     if (configurationFile(layout, id) === layout.parametersFile)
       throw new UsageError('same-name', `${id}.json is reserved for the parameters. Rename the server ${id}.`)
     if (clients.includes(id)) throw new UsageError('same-name', `${id} is a client's name. Rename the server.`)
-    taken.set(place, id)
+    taken.set(position, id)
   }
 }
 
 /**
- * A server's datagrams must come from where the others reach it, so it speaks to those of its own family alone. A name
- * stands for an IPv4 address.
+ * Throws if the servers mix IPv4 and IPv6. A server must send datagrams from its own address, so it can only reach its
+ * own address family. Host names count as IPv4.
  */
 export function refuseMixedFamilies(addresses: Addresses): void {
   const all = Object.entries(addresses)
@@ -134,45 +133,48 @@ function refuseExisting({ directory, configuration, data }: Layout, system: Depl
   }
 }
 
-/** In a folder beside, so that there are all of them or none. */
+/** Builds the disks in a temporary folder and renames it, so that they appear atomically. */
 function writeDisks(layout: Layout, system: AnySystem, { addresses, disks }: SetUpOptions): void {
   const { data, directory } = layout
   const servers = Object.keys(addresses)
   drawClusterId(layout)
-  const aside = join(directory, 'data.new')
-  rmSync(aside, { recursive: true, force: true })
-  makePrivateFolder(aside)
+  const staging = join(directory, 'data.new')
+  rmSync(staging, { recursive: true, force: true })
+  makePrivateFolder(staging)
   for (const id of servers) {
-    const folder = join(aside, id)
+    const folder = join(staging, id)
     makePrivateFolder(folder)
     labelNewData(layout, folder)
     writeDisk(folder, disks?.get(id) ?? initialDisk(system, addresses, id))
     if (system.membership === 'fixed') writeFounders(folder, servers)
     else if (id === servers[0] && disks === undefined) writeDurably(join(folder, FOUNDER_FILE), '')
   }
-  // An empty folder in the way is no one's.
+  // An existing data folder holds no server's data at this point.
   rmSync(data, { recursive: true, force: true })
-  renameSync(aside, data)
+  renameSync(staging, data)
   syncWayToNow(data)
 }
 
-/** A disk that was lost has forgotten its votes, so they are written before any node has run, and never again. */
+/** Voter disks are only written before any node has run, because a node that lost its disk has forgotten its votes. */
 function initialDisk(system: AnySystem, addresses: Addresses, id: NodeId): ReadonlyMap<string, Uint8Array> {
   if (system.membership === 'fixed') return system.disk(id)
   const url = nodeUrl(addresses[id]!, system.scheme)
   return votersOf(system, addresses)?.includes(url) === true ? system.electorate!.disk(url) : new Map()
 }
 
-/** The first ones, an odd number of them: one more would have to agree, and none more may fail. */
+/**
+ * Picks the first nodes as voters. The count is odd, because one more would enlarge the quorum without tolerating
+ * another failure.
+ */
 function votersOf({ electorate, scheme }: OpenSystem, addresses: Addresses): readonly string[] | undefined {
   if (electorate === undefined) return undefined
-  const most = Math.min(electorate.most, Object.keys(addresses).length)
+  const limit = Math.min(electorate.most, Object.keys(addresses).length)
   return Object.values(addresses)
-    .slice(0, most - (1 - (most % 2)))
+    .slice(0, limit - (1 - (limit % 2)))
     .map((address) => nodeUrl(address, scheme))
 }
 
-/** The parameters come last: with them the system is set up. */
+/** Writes the parameters file last, because its existence marks the setup as complete. */
 function writeConfiguration(
   layout: Layout,
   system: AnySystem,
@@ -183,12 +185,17 @@ function writeConfiguration(
   makeFolder(layout.configuration)
   if (tls || (system.membership === 'open' && system.access !== undefined)) createClusterKey(layout.keyFile)
   const servers = Object.fromEntries(Object.entries(addresses).map(([id, at]) => [id, formatAddress(at)]))
-  const ownOf =
+  const settingsOf =
     system.membership === 'fixed'
       ? () => ({ servers, ...(isSameSet(founders, Object.keys(servers)) ? {} : { founders }) })
       : ringNodes(system, addresses, tokens)
   for (const [node, at] of Object.entries(addresses)) {
-    writeJson(configurationFile(layout, node), { system: system.name, node, listen: [servers[node]], ...ownOf(at) })
+    writeJson(configurationFile(layout, node), {
+      system: system.name,
+      node,
+      listen: [servers[node]],
+      ...settingsOf(at),
+    })
   }
   for (const node of clients) writeJson(configurationFile(layout, node), { system: system.name, node, servers })
   if (!existsSync(layout.parametersFile)) {
@@ -196,7 +203,7 @@ function writeConfiguration(
   } else if (tls) writeJson(layout.parametersFile, { ...rawParameters(layout), TLS: true })
 }
 
-/** What each of them is told. The first is known to all, and the ring begins with it. */
+/** Returns a function that builds a ring node's settings. The first node creates the ring and is everyone's seed. */
 function ringNodes(system: OpenSystem, addresses: Addresses, tokens: number): (at: Address) => object {
   const [first] = Object.values(addresses)
   const seeds = first === undefined ? [] : [nodeUrl(first, system.scheme)]
@@ -204,7 +211,7 @@ function ringNodes(system: OpenSystem, addresses: Addresses, tokens: number): (a
   return (at) => ({ url: nodeUrl(at, system.scheme), seeds, tokens, voters })
 }
 
-/** As the published design has it. */
+/** Virtual nodes per node, as in the published design. */
 export const DEFAULT_TOKENS = 2
 
 function hasFiles(folder: string): boolean {

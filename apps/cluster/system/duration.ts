@@ -4,7 +4,7 @@ import { parseDuration } from '../../../runner/terminal/arguments.ts'
 
 const HOUR_MS = 3_600_000
 
-/** A length of time as people write it, with its unit (`150ms`, `2s`), as milliseconds. */
+/** Parses a duration such as `150ms` or `2s` into milliseconds. */
 export const durationSchema: z.ZodType<Millis> = z.string().transform((text, context) => {
   try {
     return parseDuration('it is', HOUR_MS)(text)

@@ -8,14 +8,14 @@ import type { Log } from '../../../runtime/log/log.ts'
 import type { Fetch } from '../../../runtime/tls/node-fetch.ts'
 import type { HttpMethod, HttpPage, HttpQuestion, HttpRoute } from '../../../runtime/http/routes.ts'
 
-/** What all servers of a deployed system are made from: plain data, and what a recording keeps of it. */
+/** The input for creating a server. It is plain data, because recordings store it. */
 export interface ServerConfiguration<Parameters> {
-  /** The servers that set-up named, whether or not they are up; one that was added is not among them. */
+  /** The cluster's initial servers. Servers added later are not included. */
   readonly servers: readonly NodeId[]
-  /** Those whose place is configured, where these are others. */
+  /** The servers with a configured address, if they differ from `servers`. */
   readonly known?: readonly NodeId[]
   readonly parameters: Parameters
-  /** A planted bug, by its id. */
+  /** The id of a planted bug. */
   readonly bug?: string | undefined
 }
 
@@ -23,15 +23,15 @@ export interface ServerInput<Parameters> extends ServerConfiguration<Parameters>
   readonly self: NodeId
 }
 
-/** A system as it is deployed: what its configuration says, and what its nodes say to each other. */
+/** What all deployable systems have in common, such as their protocol and parameters. */
 // oxlint-disable-next-line typescript/no-explicit-any -- who holds a system need not know its parameters
 export interface DeployedSystem<Parameters = any> {
   readonly name: string
   readonly about: string
   readonly protocol: Protocol
-  /** How many of each, unless set-up is told otherwise. */
+  /** The default number of servers and clients. */
   readonly defaults: { readonly servers: number; readonly clients: number }
-  /** The file of parameters as it is written, with the values that they have unless someone changes them. */
+  /** The default contents of the parameters file. */
   readonly defaultParameters: Readonly<Record<string, unknown>>
   readonly parameters: Schema<Parameters>
   /** The cluster's members according to a server's state. */
@@ -40,71 +40,70 @@ export interface DeployedSystem<Parameters = any> {
   readonly bugs?: readonly string[]
   /** Loads a variant of the system whose servers accept `bug`. Production servers never load that code. */
   readonly withBugs: () => Promise<AnySystem>
-  /** What `petrel up` tells people of a note: `leads in term 3`; undefined where it is of no interest to them. */
+  /** The text that `petrel up` prints for a note, such as `leads in term 3`. Undefined prints nothing. */
   readonly headline: (event: string, detail: PlainData) => string | undefined
 }
 
-/** Set-up names all servers of it, and puts on their disks what they begin with. */
+/** A system whose initial servers and disks are all created by setup. */
 // oxlint-disable-next-line typescript/no-explicit-any -- who holds a system need not know its parameters
 export interface System<Parameters = any> extends DeployedSystem<Parameters> {
   readonly membership: 'fixed'
   readonly server: (input: ServerInput<Parameters>) => AnyMachine
-  /** What set-up writes on the disk of a new server. */
+  /** The initial disk of a new server. */
   readonly disk: (self: NodeId) => ReadonlyMap<string, Uint8Array>
   readonly client: SystemClient<Parameters>
   /** The services that run beside a server. */
   readonly services: (self: NodeId, dataDirectory: string) => PeerServices
 }
 
-/** What a node of an open system is made from: plain data, and what a recording keeps of it. */
+/** The input for creating a node of an {@link OpenSystem}. It is plain data, because recordings store it. */
 export interface OpenNodeConfiguration<Parameters> {
-  /** Nodes that are known to all, by their URLs. */
+  /** The URLs of the seed nodes. */
   readonly seeds: readonly NodeId[]
-  /** How many virtual nodes it is, when it first runs on its disk. */
+  /** The number of virtual nodes. Only used on the first start. */
   readonly tokens: number
   readonly parameters: Parameters
-  /** What of these it was told; the rest it takes over from the ring that it joins. All unless given. */
+  /** Which parameters were set explicitly. The node adopts the others from the ring that it joins. Default: `all`. */
   readonly insistsOn?: 'all' | 'replicas' | 'nothing'
   readonly bug?: string | undefined
-  /** Of a system that elects: the nodes that began with a vote; itself unless given, where its disk says so. */
+  /** The initial voters, if the system elects a leader. Default: this node, if it has a voter's disk. */
   readonly voters?: readonly NodeId[] | undefined
-  /** What people call the computer that it runs on, where its system names nodes after that. */
+  /** The host name, for systems that name nodes after it. */
   readonly computer?: string | undefined
   readonly role?: NodeRole | undefined
   /** Lets a recording replay with the protocol features that its release had. Absent in the earliest recordings. */
   readonly revision?: 2
 }
 
-/** `worker`: keeps data, and takes no requests of clients. `gateway`: takes them, and keeps nothing. `hybrid`: both. */
+/** A `worker` only stores data, a `gateway` only serves clients, and a `hybrid` does both. */
 export const NODE_ROLES = ['hybrid', 'worker', 'gateway'] as const
 export type NodeRole = (typeof NODE_ROLES)[number]
 
-/** What a node is told by whoever starts it, and what is its alone. */
+/** Per-node settings for the services that run beside the machine. */
 export interface NodeSurroundings {
-  /** A folder whose files it watches. */
+  /** A folder to watch. */
   readonly folder?: string | undefined
-  /** For what lives beside its machine, and outlives it. */
+  /** Where those services can store files. */
   readonly dataDirectory: string
   readonly role: NodeRole
   readonly log: Log
-  /** Where others reach it. */
+  /** The URL that the node advertises. */
   readonly url: string
-  /** Of the key that its cluster signs with, where the system has accounts. */
+  /** The cluster's signing key, if the system has accounts. */
   readonly keyFile: string
 }
 
-/** What people and programs ask a node over HTTP, and peers in its process that help to answer. */
+/** A node's HTTP API, and the peer services that support it. */
 export interface NodeEdge extends Omit<HttpEdgeOptions, 'listen'> {
   readonly services?: PeerServices
 }
 
 export interface OpenSystemClient {
-  /** What one may ask, for a sentence. */
+  /** A summary of the commands, for error messages. */
   readonly help: string
   /**
-   * What the words ask of the nodes at these URLs, in the name of those who run them where there is a key; undefined
-   * where they ask for nothing that it knows.
-   * `report` receives the results of a command that keeps running.
+   * Parses a command into a function that runs it against the nodes at `urls`, with operator rights if it gets a key
+   * file. Undefined for an unknown command. `report` receives the results of a command that keeps running.
    */
   readonly workOf: (
     words: readonly string[],
@@ -112,77 +111,76 @@ export interface OpenSystemClient {
   ) => ((urls: readonly string[], keyFile?: string) => Promise<Shown>) | undefined
 }
 
-/** Of a system where one logs in: what those may do who hold its key. */
+/** Operator access to a system with accounts, based on the cluster key. */
 export interface SystemAccess {
-  /** What a request of theirs has to show; nothing where there is no key. */
+  /** The authorization headers for a request. Empty if there is no key. */
   readonly headers: (keyFile: string) => Promise<Readonly<Record<string, string>>>
-  /** Asks nodes with that. */
+  /** A `fetch` that adds those headers. */
   readonly fetch: (keyFile: string) => Fetch
-  /** A page at this node where one is logged in, once. */
+  /** Creates a single-use login link for the node at `url`. */
   readonly loginLink: (keyFile: string, url: string) => Promise<string>
 }
 
-/** Some nodes elect one of them. Each has a vote as long as it has its disk. */
+/** The nodes that elect a leader. A node keeps its vote only as long as it keeps its disk. */
 export interface Electorate {
   readonly most: number
-  /** What the disk of a node begins with that has a vote. */
+  /** The initial disk of a voter. */
   readonly disk: (self: NodeId) => ReadonlyMap<string, Uint8Array>
 }
 
 export interface OpenNodeInput<Parameters> extends OpenNodeConfiguration<Parameters> {
-  /** The URL at which others reach it. */
+  /** The URL that the node advertises. */
   readonly self: NodeId
 }
 
-/** Its nodes come and go while it runs, each under the URL at which people and other nodes reach it. */
+/** A system with dynamic membership. Nodes join and leave while it runs, and are identified by their URLs. */
 // oxlint-disable-next-line typescript/no-explicit-any -- who holds a system need not know its parameters
 export interface OpenSystem<Parameters = any> extends DeployedSystem<Parameters> {
   readonly membership: 'open'
-  /** `https`: its nodes speak TLS, and prove to each other who they are. */
+  /** With `https`, nodes use mutual TLS. */
   readonly scheme: NodeScheme
   readonly server: (input: OpenNodeInput<Parameters>) => AnyMachine
-  /** What people and programs ask a node, over HTTP. */
+  /** Creates a node's HTTP API. */
   readonly http: (parameters: Parameters, surroundings: NodeSurroundings) => NodeEdge
   readonly electorate?: Electorate
   /** The path of the ring journal on the disk. A node that has it has run before. */
   readonly journalPath: string
-  /** What people ask any node, beside what concerns the ring itself. */
+  /** Client commands other than the membership commands. */
   readonly client?: OpenSystemClient
   readonly access?: SystemAccess
   /** Present if nodes can watch a folder: whether the node with this data watched this one last. */
   readonly hasWatched?: (dataDirectory: string, folder: string) => boolean
   readonly hasRoles?: boolean
   readonly limits: Partial<HostLimits>
-  /** Parameters for so many copies of everything, as they are written; and how many these have. */
+  /** Returns the parameter values for a replication factor. */
   readonly replicated: (replicas: number) => Readonly<Record<string, unknown>>
   readonly replicasOf: (parameters: Parameters) => number
-  /** What a node's log says of a note, where its own name does not say it. */
+  /** The log message for a note. Undefined uses the note's name. */
   readonly sentence: (event: string, detail: PlainData) => string | undefined
-  /** True for notes of which there are so many that a log of them would cost more than it tells. */
+  /** Whether a note is too frequent to be worth logging. */
   readonly isLeftOut?: (event: string) => boolean
-  /** True where a note says that the node is part of a ring. */
+  /** Whether a note shows that the node is part of a ring. */
   readonly hasJoined: (event: string) => boolean
-  /** True where a machine that ended for this reason did what it was asked to. */
+  /** Whether an exit reason means that the node left the ring on request. */
   readonly hasLeft: (reason: string) => boolean
 }
 
 export type AnySystem = System | OpenSystem
 
-/** What one asks of a system, in words that a person types, and what of it is shown. */
+/** A client command: how to build its message and how to interpret the reply. */
 export interface ClientRequest<Answer = Shown> {
   readonly message: (id: number) => Tagged
-  /** What an answer means. */
   readonly read: (answer: Tagged) => Answer
 }
 
-/** The servers of a cluster as whoever leads it sees them. */
+/** The leader's view of the membership. */
 export interface Members {
-  /** Null: nobody leads, as far as anyone says. */
+  /** Null if no server claims to be the leader. */
   readonly leader: NodeId | null
   readonly servers: readonly NodeId[]
-  /** Those of them that answer. */
+  /** The servers that responded. */
   readonly answering: readonly NodeId[]
-  /** Where those are reached that were added; null: removed since. */
+  /** The addresses of servers added after setup. Null for those removed since. */
   readonly addresses: Readonly<Record<NodeId, Address | null>>
 }
 
@@ -192,56 +190,56 @@ export interface MemberChange {
   readonly address?: Address
 }
 
-/** `failed`: certainly not done, and why. `unknown`: perhaps done, or yet to be. */
+/** `failed`: the change did not happen. `unknown`: it may have happened, or may still happen. */
 export type Changed = { readonly outcome: 'ok' } | { readonly outcome: 'failed' | 'unknown'; readonly reason: string }
 
-/** How one asks a cluster whose servers may change. */
+/** The requests that read and change a cluster's membership. */
 export interface SystemMembers {
   readonly look: ClientRequest<Members>
   readonly change: (change: MemberChange) => ClientRequest<Changed>
 }
 
 export interface Shown {
-  /** `yes`: done. `no`: done, and the answer is no. `failed`: certainly not done. `unknown`: nobody knows. */
+  /** `yes`: succeeded. `no`: completed with a negative answer. `failed`: had no effect. `unknown`: may have had one. */
   readonly outcome: 'yes' | 'no' | 'failed' | 'unknown'
   readonly text: string
   /** Goes to standard error, so that scripts can still read `text`. */
   readonly warning?: string
-  /** The same for programs. */
+  /** The result as JSON. */
   readonly document: Readonly<Record<string, unknown>>
 }
 
-/** The client of a system: a machine that is asked by peers in its own process. */
+/** A system's client: a machine that takes requests from peers in its own process. */
 export interface SystemClient<Parameters> {
   readonly machine: (input: {
     readonly servers: readonly NodeId[]
     readonly parameters: Parameters
-    /** How long a request may take, where that is not as the parameters say. */
+    /** Overrides the request timeout in the parameters. */
     readonly timeoutMs?: Millis | undefined
   }) => AnyMachine
-  /** A line a command. */
+  /** One line per command. */
   readonly help: readonly string[]
-  /** The request in these words, or a sentence that says what is wrong with them. */
+  /** Parses a command. Returns an error message if it is invalid. */
   readonly parse: (words: readonly string[]) => ClientRequest | string
   readonly members: SystemMembers
-  /** The number that the answer brings back; undefined where a message is no answer. */
+  /** Returns the request id of a reply, or undefined for any other message. */
   readonly idOf: (message: Tagged) => number | undefined
-  /** The same for browsers and programs; left out where a system's own nodes serve that. */
+  /** The client's HTTP interface. Omitted if the system's nodes serve HTTP themselves. */
   readonly web?: SystemWeb
 }
 
-/** A page, and the client's words as HTTP requests. */
+/** A web page, and HTTP routes for the client's commands. */
 export interface SystemWeb {
   readonly page: HttpPage
   readonly routes: readonly WebRoute[]
 }
 
-/** An HTTP request that says what words say; or a sentence on what it lacks. `failed` is 503, `unknown` 504. */
+/** Maps an HTTP request to a client command or an error message. The outcome `failed` is 503, and `unknown` is 504. */
 export interface WebRoute {
   readonly method: HttpMethod
   readonly path: string
   readonly body?: Exclude<HttpRoute['body'], undefined>
   readonly words: (question: HttpQuestion) => readonly string[] | string
-  /** Where the answer is no. */
+  /** The HTTP status for the outcome `no`. */
   readonly statusOfNo: number
 }

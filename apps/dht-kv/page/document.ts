@@ -59,7 +59,7 @@ const BODY = `
 <noscript>This page asks its node with a script that is part of it, and scripts are switched off.</noscript>
 `
 
-/** A node's page: the ring drawn, what the node holds, and the history of events, as they change. */
+/** A node's live status page: the ring, the stored items and the membership history. */
 export const ringPage = embeddedPage({
   title: 'Ring',
   style: STYLE,

@@ -1,12 +1,12 @@
 /**
- * What the ring's page uses of a browser, and what the node answers it. The project compiles without the types of a
- * browser, so that nothing else can lean on one by mistake.
+ * The browser APIs that the ring page uses. The project compiles without DOM types, so that no other code can depend on
+ * a browser by accident.
  */
 export interface PageElement {
   textContent: string | null
   className: string
   hidden: boolean
-  /** Of an input. */
+  /** Only on input elements. */
   value: string
   append(...children: readonly PageElement[]): void
   replaceChildren(...children: readonly PageElement[]): void
@@ -15,7 +15,7 @@ export interface PageElement {
 }
 
 export interface RingDocument {
-  /** True where nobody sees the page. */
+  /** Whether the tab is hidden. */
   readonly hidden: boolean
   title: string
   getElementById(id: string): PageElement | null

@@ -1,23 +1,23 @@
 import type { PageElement, RingDocument, ShownMember } from './dom.ts'
 
 /*
- * These functions run in the browser: they are written into the page as they are. So they use nothing but each other,
- * and what they are given.
+ * These functions run in the browser. Their source is embedded in the page, so they can only use each other and their
+ * arguments.
  */
 
-/** The part of the ring behind the token before, up to a token; places are fractions of the whole, from 0 at the top. */
+/** The arc from the previous token to a member's token. Positions are fractions of the circle, with 0 at the top. */
 export interface RingArc {
   readonly from: number
   readonly to: number
   readonly member: number
 }
 
-/** Where a position stands on the ring: its first digits are enough for an eye. */
+/** Converts a hex ring position to a fraction. The leading digits are precise enough for drawing. */
 export function fractionOf(position: string): number {
   return Number.parseInt(position.slice(0, 12), 16) / 2 ** 48
 }
 
-/** In the order of the ring. The first may begin below 0: it goes over the top. */
+/** Returns the arcs in ring order. The first one wraps around the top, so it starts below 0. */
 export function arcsOf(members: readonly ShownMember[]): readonly RingArc[] {
   const tokens = members
     .flatMap(({ tokens: own }, member) => own.map((token) => ({ at: fractionOf(token), member })))
@@ -28,14 +28,14 @@ export function arcsOf(members: readonly ShownMember[]): readonly RingArc[] {
   })
 }
 
-/** How much of the ring is each member's. */
+/** The fraction of the ring that each member owns. */
 export function sharesOf(members: readonly ShownMember[]): readonly number[] {
   const shares = members.map(() => 0)
   for (const { from, to, member } of arcsOf(members)) shares[member]! += to - from
   return shares
 }
 
-/** Far apart for members that stand beside each other in the list. */
+/** Steps the hue by the golden angle, so that consecutive members get distinct colours. */
 export function colourOf(member: number): string {
   return `hsl(${(member * 137.5) % 360} 65% 50%)`
 }
@@ -45,7 +45,7 @@ export function pointAt(fraction: number, radius: number): readonly [x: number, 
   return [radius * Math.sin(angle), -radius * Math.cos(angle)]
 }
 
-/** Each member's arcs, its tokens at their ends; inside, how much this node holds of each part, and the key looked for. */
+/** Draws the members' arcs and tokens, a histogram of this node's items, and a pointer to the searched key. */
 export function drawRing(
   page: RingDocument,
   members: readonly ShownMember[],
@@ -63,7 +63,7 @@ export function drawRing(
   const arcs = arcsOf(members).map(({ from, to, member }) => {
     const [x1, y1] = pointAt(from, 80)
     const [x2, y2] = pointAt(to, 80)
-    // A whole circle has no two ends to draw between.
+    // An SVG arc needs two distinct end points, so a full circle is drawn with a tiny gap.
     const path =
       to - from > 0.9999
         ? 'M 0 -80 A 80 80 0 1 1 -0.01 -80'
@@ -94,7 +94,7 @@ export function drawRing(
   return [...arcs, ...tokens, ...marks, hand]
 }
 
-/** What the page is given of these. */
+/** The drawing functions that are passed to the page. */
 export interface Drawing {
   readonly sharesOf: typeof sharesOf
   readonly colourOf: typeof colourOf

@@ -1,10 +1,7 @@
 import type { Drawing } from './drawing.ts'
 import type { PageElement, RingDocument, RingWindow, ShownCopy, ShownEvent, ShownItem, ShownMember } from './dom.ts'
 
-/*
- * This class runs in the browser: it is written into the page as it is. So it uses nothing but what is written there
- * with it, and what it is given.
- */
+/* This class runs in the browser. Its source is embedded in the page, so it cannot use imported values. */
 
 interface Ring {
   readonly members: readonly ShownMember[]
@@ -16,18 +13,18 @@ interface Items {
   readonly next: string | null
 }
 
-/** The page of a node: the ring as the node knows it, what it holds, and what has happened, again and again. */
+/** Polls a node and shows its view of the ring, its items and the membership history. */
 export class RingPage {
   readonly page: RingDocument
   readonly window: RingWindow
   readonly drawing: Drawing
-  /** Where the pages of items begin that were gone through, this one last. */
+  /** The cursors of the item pages visited so far. The last one is the current page. */
   readonly after: string[] = ['']
   next: string | null = null
   heardAt = ''
-  /** Where the key stands that was looked for; '' for none. */
+  /** The ring position of the searched key, or ''. */
   sought = ''
-  /** What is shown, as it came: what stays the same is not drawn anew, so that nobody loses what they look at. */
+  /** The JSON last rendered in each element. Unchanged data is not redrawn, which preserves the user's selection. */
   readonly shown = new Map<string, string>()
 
   constructor(page: RingDocument, window: RingWindow, drawing: Drawing) {
@@ -50,7 +47,7 @@ export class RingPage {
 
   make(tag: string, text: string, ...children: readonly PageElement[]): PageElement {
     const element = this.page.createElement(tag)
-    // Never markup: keys, values and names are whatever somebody wrote.
+    // Never use innerHTML: keys, values and names are untrusted.
     element.textContent = text
     element.append(...children)
     return element
@@ -69,7 +66,7 @@ export class RingPage {
     void this.look()
   }
 
-  // ── Again and again ──────────────────────────────────────────────────────────────────────────────────────────
+  // Polling
 
   async live(): Promise<void> {
     if (!this.page.hidden) await this.look()
@@ -98,7 +95,7 @@ export class RingPage {
     return response.json()
   }
 
-  /** Where a key stands, and who has what of it; as it is now, until it is asked for again. */
+  /** Shows a key's ring position and each node's copy of it. Polling does not refresh the result. */
   async find(key: string): Promise<void> {
     this.element('found').hidden = false
     try {
@@ -130,7 +127,7 @@ export class RingPage {
     return this.row(name, this.link(uri), isReplica ? 'keeps it' : 'may stand in', this.make('div', has, ...shown))
   }
 
-  // ── What is shown ────────────────────────────────────────────────────────────────────────────────────────────
+  // Rendering
 
   show({ members, held }: Ring, items: Items, events: readonly ShownEvent[]): void {
     const self = members.find(({ isSelf }) => isSelf)
@@ -179,7 +176,7 @@ export class RingPage {
     })
   }
 
-  /** To the page of another node; what is no such address stays words. */
+  /** Links to another node's page. Anything but an http:// URL is shown as plain text. */
   link(uri: string): PageElement {
     if (!uri.startsWith('http://')) return this.make('span', uri)
     const link = this.make('a', uri)

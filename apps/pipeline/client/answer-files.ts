@@ -8,26 +8,26 @@ import { makeFolder } from '../../../runtime/disk/make-folder.ts'
 interface AnswerFile {
   readonly file: number
   rows: number
-  /** What the last row begins with, and how many in a row did. */
+  /** The first cell of the previous row. `inGroup` counts the consecutive rows that share it. */
   group: string | undefined
   inGroup: number
 }
 
-/** The answers as CSV files of a folder, which are written as parts of them come. */
+/** Writes query results to CSV files as their parts arrive. */
 export class AnswerFiles {
   private readonly folder: string
   private readonly system: Pick<PipelineSystem, 'answers' | 'ranked'>
   private readonly top: number
   private files = new Map<string, AnswerFile>()
 
-  /** @param top of a ranking, so many rows of each group are written: the gateway tells all */
+  /** @param top the number of rows to write per group of a ranked result. The gateway sends all of them. */
   constructor(folder: string, system: Pick<PipelineSystem, 'answers' | 'ranked'>, top: number) {
     this.system = system
     this.folder = folder
     this.top = top
   }
 
-  /** Begins anew: an empty file for each answer. */
+  /** Clears the folder and creates a file with a header row for each result. */
   begin(answers = this.system.answers): void {
     this.close()
     rmSync(this.folder, { recursive: true, force: true })

@@ -19,26 +19,26 @@ import { giveUp, openUnfinished, publish, type Unfinished } from './unfinished.t
 export interface SessionRequest extends Pick<HostOptions, 'tls'>, Pick<TableSourceOptions, 'configure' | 'onStatus'> {
   readonly system: PipelineSystem
   readonly gateway: Address
-  /** The folder that has the files. */
+  /** The input folder. */
   readonly data: string
   readonly files: ReadonlyMap<string, readonly string[]>
   readonly results: string
   readonly reading: Reading
-  /** So many rows of each group that an answer ranks. */
+  /** The number of rows per group in ranked results. */
   readonly top: number
-  /** Ends the session: nobody waits for its answers any more. */
+  /** Cancels the session permanently. */
   readonly cancelled: AbortSignal
-  /** Ends this process, and another one may go on. */
+  /** Stops this client, leaving the session to be resumed. */
   readonly stopped: AbortSignal
   readonly onProgress: (rows: number, table: string) => void
-  /** Hears what a person may want to know meanwhile, in a sentence. */
-  readonly say: (sentence: string) => void
+  /** Receives status messages for the user. */
+  readonly say: (message: string) => void
 }
 
 export interface SessionResult {
   readonly warnings: readonly string[]
   readonly session: string
-  /** Where the answers are. */
+  /** The folder with the results. */
   readonly folder: string
   readonly read: ReadonlyMap<string, ReadCount>
   readonly written: ReadonlyMap<string, number>
@@ -46,12 +46,12 @@ export interface SessionResult {
 
 const SOURCE = 'files'
 const MAX_ATTEMPTS = 20
-/** So long it waits for the gateway to hear that the client leaves. */
-const FAREWELL_MS: Millis = 2_000
+/** How long to wait for the gateway to confirm that the client has left. */
+const LEAVE_TIMEOUT_MS: Millis = 2_000
 
 /**
- * Sends files to the gateway of a pipeline, and writes the answers. A session with the same rows that was
- * interrupted goes on. Undefined where a signal ended the work.
+ * Uploads files to a pipeline's gateway and writes the results. Resumes an interrupted session with the same input.
+ * Returns undefined if it is cancelled or stopped.
  */
 export async function runSession(request: SessionRequest, attempt = 1): Promise<SessionResult | undefined> {
   const { system, results, data, top } = request
@@ -66,7 +66,7 @@ export async function runSession(request: SessionRequest, attempt = 1): Promise<
     answers: new AnswerFiles(unfinished.answers, system, top),
     publish: () => publish(unfinished),
   })
-  const ended = await converse(request, unfinished, source)
+  const ended = await runUploader(request, unfinished, source)
   if (ended === 'taken') return runSession(request)
   if (source.written !== undefined)
     return { session, folder, read: source.read, written: source.written, warnings: source.check?.warnings() ?? [] }
@@ -89,10 +89,10 @@ export async function runSession(request: SessionRequest, attempt = 1): Promise<
 }
 
 /**
- * Talks to the gateway until the session is over; returns how it ended, unless a signal came first. `taken`: another client
- * was quicker to go on with this session.
+ * Runs the uploader and returns its final state, or undefined if it was stopped from here (on success or by a signal).
+ * Returns `taken` if another client resumed the session first.
  */
-async function converse(
+async function runUploader(
   { system, gateway, say, cancelled, stopped, tls }: SessionRequest,
   unfinished: Unfinished,
   source: TableSource,
@@ -115,7 +115,7 @@ async function converse(
     const end = await Promise.race([node.ended, source.done, patience.over, aborted(cancelled), aborted(stopped)])
     if (end !== undefined && end.how !== 'exit') throw end.error ?? new Error(end.reason)
     if (end === undefined && source.written === undefined && stopped.aborted) return undefined
-    if (end === undefined) await farewell(node, session, source.written !== undefined)
+    if (end === undefined) await leaveSession(node, session, source.written !== undefined)
     const state = node.state() as UploaderState
     await node.stop()
     giveUp(unfinished)
@@ -123,9 +123,9 @@ async function converse(
   } catch (error) {
     if (error instanceof DataDirectoryInUse) return 'taken'
     const isLost = error instanceof UnavailableError
-    if (!isLost && node !== undefined) await farewell(node, session, false)
+    if (!isLost && node !== undefined) await leaveSession(node, session, false)
     await node?.stop()
-    // Where only the gateway was lost, the same command goes on.
+    // If the gateway is merely unreachable, keep the session so that the same command can resume it.
     if (!isLost || (!isResumed && !patience.hasConnected)) giveUp(unfinished)
     throw error
   } finally {
@@ -134,8 +134,8 @@ async function converse(
   }
 }
 
-/** Tells the gateway that nobody waits for more, so that the place is free. */
-async function farewell(node: HostedMachine, session: string, hasAnswers: boolean): Promise<void> {
+/** Tells the gateway that the client is leaving, which frees its session slot. */
+async function leaveSession(node: HostedMachine, session: string, hasAnswers: boolean): Promise<void> {
   node.deliver(SOURCE, { type: 'session.leave', session, hasAnswers } as Tagged)
-  await Promise.race([node.ended, passes(FAREWELL_MS, undefined, { ref: false })])
+  await Promise.race([node.ended, passes(LEAVE_TIMEOUT_MS, undefined, { ref: false })])
 }

@@ -16,9 +16,9 @@ import type { AnswerFiles } from './answer-files.ts'
 import type { InputCheck, PipelineSystem } from '../pipeline-system.ts'
 import { UnavailableError } from '../../../runner/terminal/unavailable-error.ts'
 
-/** So many batches at most are given and not taken: files are read while others are on their way. */
-const MOST_GIVEN = 16
-const NOTHING = new Uint8Array(0)
+/** The maximum number of unacknowledged batches. Reading continues while they are in flight. */
+const MAX_IN_FLIGHT = 16
+const END_OF_TABLE = new Uint8Array(0)
 
 export interface TableSourceOptions {
   readonly session: string
@@ -30,22 +30,22 @@ export interface TableSourceOptions {
   /** Loads the system with the gateway's query settings. */
   readonly configure?: (version: string) => Promise<PipelineSystem>
   readonly onStatus?: (status: PipelineStatus) => void
-  /** Called once the answers are whole and durable. */
+  /** Called once the results are complete and durable. */
   readonly publish: () => void
-  /** Hears how many rows the gateway has, and which table is being read. */
+  /** Receives the number of acknowledged rows and the table being read. */
   readonly onProgress: (rows: number, table: string) => void
 }
 
 /**
- * Reads files for a `pipelineUploader`, as a peer of it, and writes the answers. The same rows
- * always give the same batches. Only rows that can be read are sent.
+ * A peer service that reads input files for a `pipelineUploader` and writes the results. Only valid rows are sent, and
+ * the same rows always produce the same batches.
  */
 export class TableSource implements PeerService {
-  /** What was read, by table. */
+  /** Row counts by table. */
   readonly read = new Map<string, ReadCount>()
-  /** How many rows each answer has, once all are in their place. */
+  /** The row count of each result, once all have been published. */
   written: ReadonlyMap<string, number> | undefined
-  /** Resolves when the answers are in their place; rejects where a file can't be read or written. */
+  /** Resolves when the results are published. Rejects if a file cannot be read or written. */
   readonly done: Promise<undefined>
   check: InputCheck | undefined
   /** The pipeline's version when the upload started. */
@@ -56,7 +56,7 @@ export class TableSource implements PeerService {
   private fail!: (error: unknown) => void
   private deliver: (message: Tagged) => boolean = () => false
   private reading: Promise<boolean> = Promise.resolve(false)
-  /** Rows of the batches that were given and are not taken. */
+  /** The row count of each unacknowledged batch. */
   private readonly given = new Map<string, number>()
   private rowsTaken = 0
   private table = ''
@@ -69,7 +69,7 @@ export class TableSource implements PeerService {
       this.succeed = resolve
       this.fail = reject
     })
-    // Whoever waits for it hears of it; nobody may be there yet.
+    // Avoids an unhandled rejection if nobody is awaiting it yet.
     this.done.catch(() => undefined)
   }
 
@@ -124,7 +124,7 @@ export class TableSource implements PeerService {
       this.deliver({ type: 'session.open', session, part: part + 1, isBegun: true } as Tagged)
       return
     }
-    // A client that goes on with a session may have its answers before it knows that they are about these very files.
+    // A resumed session can receive its results before the client has verified that the input is unchanged.
     if (!(await this.reading)) return
     const written = answers.finish()
     publish()
@@ -132,7 +132,7 @@ export class TableSource implements PeerService {
     this.succeed(undefined)
   }
 
-  /** False where the machine has ended before. */
+  /** Sends every table to the uploader. Returns false if the uploader stopped first. */
   private async giveAll(): Promise<boolean> {
     const { tables, files, reading, rowsPerBatch } = this.options
     for (const entity of tables) {
@@ -144,14 +144,14 @@ export class TableSource implements PeerService {
       for await (const some of inBatches(rows, rowsPerBatch))
         for (const { bytes, size } of encodedBatches(some))
           if (!(await this.give(entity.name, batch++, bytes, size))) return false
-      if (!(await this.give(entity.name, batch, NOTHING, 0))) return false
+      if (!(await this.give(entity.name, batch, END_OF_TABLE, 0))) return false
     }
     return true
   }
 
-  /** False once the machine has ended. */
+  /** Sends a batch once the window has room. Returns false if the uploader has stopped. */
   private async give(source: string, batch: number, rows: Uint8Array, count: number): Promise<boolean> {
-    while (this.given.size >= MOST_GIVEN)
+    while (this.given.size >= MAX_IN_FLIGHT)
       await new Promise<void>((resolve) => {
         this.goOn = resolve
       })
@@ -162,23 +162,23 @@ export class TableSource implements PeerService {
   }
 }
 
-/** The same rows in batches of so many, wherever a file ends, and whoever reads it. */
+/** Regroups rows into fixed-size batches, regardless of file and chunk boundaries. */
 async function* inBatches(
   given: AsyncIterable<readonly Cells[]>,
-  most: number,
+  batchSize: number,
 ): AsyncGenerator<readonly Cells[], void> {
   let batch: Cells[] = []
   for await (const rows of given)
     for (const cells of rows) {
       batch.push(cells)
-      if (batch.length < most) continue
+      if (batch.length < batchSize) continue
       yield batch
       batch = []
     }
   if (batch.length > 0) yield batch
 }
 
-/** One batch, or several where the rows take more bytes than a gateway takes at once. */
+/** Encodes rows as one batch, or as several if they exceed the gateway's size limit. */
 function* encodedBatches(
   rows: readonly Cells[],
 ): Generator<{ readonly bytes: Uint8Array; readonly size: number }, void> {
@@ -191,7 +191,7 @@ function* encodedBatches(
   } else yield { bytes, size: rows.length }
 }
 
-/** The table whose rows are the cells themselves, where they can be read. */
+/** Wraps a table so that it validates each row but returns the raw cells. */
 function cellsOf({ name, read, ...rest }: Entity<object>, check: InputCheck | undefined): Entity<readonly string[]> {
   return {
     ...rest,

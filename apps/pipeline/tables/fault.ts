@@ -1,6 +1,6 @@
 import { TextFault } from '../../../runtime/text/fault.ts'
 
-/** What is wrong with a table, and where. */
+/** An error in a table file, with its line number. */
 export class TableFault extends TextFault {
   override readonly name = 'TableFault'
 }

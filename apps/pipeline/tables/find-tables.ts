@@ -4,7 +4,7 @@ import { UsageError } from '../../../sim/validation/usage-error.ts'
 import type { Entity } from '../../../nodes/tables/entity.ts'
 
 export interface FoundTables {
-  /** By the name of each entity, in the order of their paths. */
+  /** The sorted file paths of each table. */
   readonly files: ReadonlyMap<string, readonly string[]>
   /** Files that look like tables but are skipped, at any depth. */
   readonly others: readonly string[]
@@ -17,8 +17,8 @@ const DATA_FILE = /\.(?:csv|tsv|txt)\b|\.(?:tab|psv|dat|jsonl?|ndjson|xlsb|t?gz|
 const SPREADSHEET = /\.(?:xlsx?|xlsm|ods|numbers|parquet|zip)$/i
 
 /**
- * Finds the files of each entity: those in a folder that is named after it, such as `users/2024.csv`, and those beside
- * it with its name in theirs, such as `users_202401.csv`. Hidden files don't count.
+ * Finds each table's files: those in a folder named after it, such as `users/2024.csv`, and those with its name in
+ * theirs, such as `users_202401.csv`. Hidden files are ignored.
  */
 export function findTables(folder: string, entities: readonly string[]): FoundTables {
   const files = new Map<string, string[]>(entities.map((name) => [name, []]))
@@ -39,7 +39,7 @@ function skippedIn(folder: string, files: FoundTables['files']): readonly string
   )
 }
 
-/** The same; throws a sentence where an entity has no file. */
+/** Like `findTables`, but throws if a table has no file. */
 function findAllTables(folder: string, entities: readonly string[]): FoundTables {
   const found = findTables(folder, entities)
   const missing = entities.filter((name) => found.files.get(name)!.length === 0)
@@ -48,7 +48,7 @@ function findAllTables(folder: string, entities: readonly string[]): FoundTables
   throw new UsageError('no-table', `${folder} has no ${missing.join(' and no ')}. Add ${example}.`)
 }
 
-/** The files of a data set that has a folder for each city, or whatever it is that has tables of its own. */
+/** Finds the files of a data set that has a complete set of tables in each subfolder, such as one per city. */
 function findTablesInFolders(data: string, entities: readonly string[]): FoundTables {
   const entries = entriesOf(data).map(({ name }) => join(data, name))
   const folders = entries.filter((path) => isFolder(path) && hasTables(findTables(path, entities)))
@@ -110,14 +110,16 @@ function isSearchable(folder: string): boolean {
   }
 }
 
-/** Those that are tables; one that people would expect to be read, and that can't be, is refused. */
+/** Keeps the text tables. Throws for a spreadsheet or archive, which the user would expect to be read. */
 function tables(paths: readonly string[]): readonly string[] {
   const spreadsheet = paths.find((path) => SPREADSHEET.test(path))
   if (spreadsheet !== undefined) throw new UsageError('no-table', `${spreadsheet} is not a CSV file. Export it as CSV.`)
   return paths.filter((path) => TABLE.test(path))
 }
 
-/** The entity whose name stands in the file's as words of their own: `Menu Items (2).csv`, `transactions202401.csv`. */
+/**
+ * Finds the table whose name appears as whole words in the file name: `Menu Items (2).csv`, `transactions202401.csv`.
+ */
 function entityOf(file: string, entities: readonly string[], path: string): string | undefined {
   const named = entities.filter((entity) =>
     new RegExp(`(?<![a-z])${entity.replaceAll('_', '[^a-z0-9]?')}(?![a-z])`, 'i').test(file),

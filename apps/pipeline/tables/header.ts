@@ -1,21 +1,21 @@
 import { TableFault } from './fault.ts'
 
 const SEPARATORS = [',', ';', '\t', '|']
-/** People write titles, dates and empty rows above a table, though not many. */
+/** How far to search for the header, which may be preceded by titles, dates and blank lines. */
 const MAX_LINES_ABOVE = 50
 
 export interface Header {
   readonly separator: string
-  /** From 1. */
+  /** 1-based. */
   readonly line: number
-  /** How many characters stand before it. */
+  /** The number of characters before the header. */
   readonly offset: number
-  /** What ends its line; nothing where the file ends there. */
+  /** The header's line ending. Empty if the file ends there. */
   readonly lineEnd: string
 }
 
 /**
- * Finds the first line that has all the columns, and the separator with which it has them.
+ * Finds the first line that contains all the columns, and detects its separator.
  *
  * @param text the beginning of a file
  */
@@ -40,22 +40,22 @@ export function findHeader(text: string, columns: readonly string[]): Header {
 }
 
 function missingFrom(header: readonly string[], columns: readonly string[]): readonly string[] {
-  const names = new Set(header.map(lettersOf))
-  return columns.filter((column) => !names.has(lettersOf(column)))
+  const names = new Set(header.map(normalizeName))
+  return columns.filter((column) => !names.has(normalizeName(column)))
 }
 
-/** Where each column stands in the header. */
+/** Returns the index of each column in the header. */
 export function placesOf(columns: readonly string[], header: readonly string[], line: number): readonly number[] {
-  const names = header.map(lettersOf)
+  const names = header.map(normalizeName)
   return columns.map((column) => {
-    const place = names.indexOf(lettersOf(column))
-    if (names.lastIndexOf(lettersOf(column)) !== place)
+    const index = names.indexOf(normalizeName(column))
+    if (names.lastIndexOf(normalizeName(column)) !== index)
       throw new TableFault(line, `the header has two columns ${column}: remove or rename one`)
-    return place
+    return index
   })
 }
 
-/** `transaction_id`, `Transaction ID` and `transactionId` are one column. */
-function lettersOf(name: string): string {
+/** Normalizes a column name, so that `transaction_id`, `Transaction ID` and `transactionId` match. */
+function normalizeName(name: string): string {
   return name.toLowerCase().replaceAll(/[^\p{L}\p{N}]/gu, '')
 }

@@ -5,34 +5,34 @@ import { readTable } from './read-table.ts'
 import type { Spelling } from './spelling.ts'
 import { dateOf } from '../../../nodes/tables/cells.ts'
 
-/** Rows that were refused for one cause. */
+/** Rows that were rejected for the same reason. */
 export interface RefusedRows {
   count: number
-  /** Where the first of them is, and what it says: `users.csv, line 7 ("soon")`. */
+  /** The location and value of the first one: `users.csv, line 7 ("soon")`. */
   readonly first: string
 }
 
-/** What was read of an entity so far, and what was refused. */
+/** The accepted and rejected rows of a table so far. */
 export interface ReadCount {
   rows: number
   readonly refused: Map<Refusal, RefusedRows>
 }
 
-/** What whoever sends files says of them. */
+/** Options for reading input files. */
 export interface Reading extends Spelling {
-  /** The folder that has them all. */
+  /** The input folder. */
   readonly data?: string
-  /** Columns of the kind `flag` that say yes. */
+  /** The columns of kind `flag` that are set. */
   readonly flags?: ReadonlySet<string>
 }
 
-/** Where so many rows of a file are refused and none is read, the file is at fault, and not its rows. */
+/** A file with this many rejected rows and no valid one is reported as an error. */
 const MIN_ROWS_TO_BLAME_FILE = 10
 
 /**
- * Reads and checks the rows of all files of an entity, some at a time, and counts them.
+ * Reads, validates and counts the rows of a table's files, in batches.
  *
- * @throws UsageError where a file, or all of them together, have no row that can be read, though they have rows
+ * @throws UsageError if the table, or a file with many rows, has only invalid rows
  */
 export async function* readEntity<Row extends object>(
   entity: Entity<Row>,

@@ -11,16 +11,16 @@ import { utf8Of } from './utf8.ts'
 
 export type Columns = readonly (readonly [name: string, kind: ColumnKind])[]
 
-/** What the cells of a column say that is in no file, by its kind. */
+/** Supplies the values of columns that do not come from the file, by column kind. */
 export type GivenCells = { readonly [kind in Exclude<ColumnKind, CellKind>]?: (column: string) => string }
 
-const ROWS_AT_A_TIME = 4_000
+const BATCH_ROWS = 4_000
 /**
- * Reads a CSV file as people save it, some rows at a time: its encoding, separator, order of columns, dates and decimal
- * commas may be any, as long as they leave no doubt. Empty rows are left out. Cells have no blanks around them.
+ * Reads a CSV file in batches. Detects the encoding, separator, column order, date format and decimal mark, unless they
+ * are ambiguous. Skips empty rows and trims cells.
  *
- * @param given the cells of columns that no file has
- * @throws UsageError that names the file, the line and what is wrong there
+ * @param given the values of columns that do not come from the file
+ * @throws UsageError with the file, the line and the problem
  */
 export async function* readTable(
   path: string,
@@ -58,7 +58,7 @@ function isGiven(kind: ColumnKind): kind is keyof GivenCells {
 
 async function* rowsOf(path: string, columns: Columns, given: GivenCells): AsyncGenerator<RawBatch, void> {
   const names = columns.flatMap(([name, kind]) => (isGiven(kind) ? [] : [name]))
-  const cellsOf = picking(columns, given)
+  const cellsOf = cellSelector(columns, given)
   const text = utf8Of(fileBytes(path))
   try {
     const { value: head = Buffer.alloc(0) } = await text.next()
@@ -68,20 +68,20 @@ async function* rowsOf(path: string, columns: Columns, given: GivenCells): Async
       yield head.subarray(Buffer.byteLength(beginning.slice(0, header.offset)))
       yield* text
     })()
-    let places: readonly number[] | undefined
+    let indexes: readonly number[] | undefined
     let width = 0
     let batch: TableRow[] = []
     for await (const some of readRecords(fromHeader, header)) {
       for (const { line, cells } of some) {
-        if (places === undefined) {
-          places = placesOf(names, cells, line)
+        if (indexes === undefined) {
+          indexes = placesOf(names, cells, line)
           width = cells.length
           continue
         }
         if (cells.every((cell) => cell === '')) continue
-        if (cells.length > width) refuseSurplus(cells, width, line)
-        batch.push({ line, cells: cellsOf(places, cells) })
-        if (batch.length < ROWS_AT_A_TIME) continue
+        if (cells.length > width) checkExtraCells(cells, width, line)
+        batch.push({ line, cells: cellsOf(indexes, cells) })
+        if (batch.length < BATCH_ROWS) continue
         yield { rows: batch, separator: header.separator }
         batch = []
       }
@@ -92,21 +92,21 @@ async function* rowsOf(path: string, columns: Columns, given: GivenCells): Async
   }
 }
 
-/** Takes the cells of a row in the order of the columns. */
-function picking(
+/** Returns a function that selects a row's cells in the order of `columns`. */
+function cellSelector(
   columns: Columns,
   given: GivenCells,
-): (places: readonly number[], cells: readonly string[]) => readonly string[] {
-  if (!columns.some(([, kind]) => isGiven(kind))) return (places, cells) => places.map((place) => cells[place] ?? '')
+): (indexes: readonly number[], cells: readonly string[]) => readonly string[] {
+  if (!columns.some(([, kind]) => isGiven(kind))) return (indexes, cells) => indexes.map((index) => cells[index] ?? '')
   const known = columns.map(([name, kind]) => (isGiven(kind) ? (given[kind]?.(name) ?? '') : undefined))
-  return (places, cells) => {
+  return (indexes, cells) => {
     let next = 0
-    return known.map((cell) => cell ?? cells[places[next++]!] ?? '')
+    return known.map((cell) => cell ?? cells[indexes[next++]!] ?? '')
   }
 }
 
-/** Separators at the end of a row are harmless; one within a cell moves all cells behind it. */
-function refuseSurplus(cells: readonly string[], width: number, line: number): void {
+/** Allows trailing separators. Any other extra cell suggests an unquoted separator, which shifts the cells after it. */
+function checkExtraCells(cells: readonly string[], width: number, line: number): void {
   if (cells.slice(width).every((cell) => cell === '')) return
   const cause = `the row has ${cells.length} cells, and the header has ${width}`
   throw new TableFault(line, `${cause}: put cells that contain the separator in quotes`)

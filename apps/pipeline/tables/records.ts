@@ -4,9 +4,9 @@ import { TableFault } from './fault.ts'
 import type { Header } from './header.ts'
 import type { TableRow } from './speller.ts'
 
-/** A quote that is never closed would otherwise take the rest of the file into one cell. */
+/** Without a limit, an unclosed quote would pull the rest of the file into one cell. */
 const MAX_ROW_BYTES = 1 << 20
-/** So many bytes without a quote are worth leaving the parser for. */
+/** The shortest run without quotes for which switching to the fast path pays off. */
 const MIN_PLAIN_BYTES = 1 << 11
 const LINE_FEED = '\n'.charCodeAt(0)
 const CARRIAGE_RETURN = '\r'.charCodeAt(0)
@@ -22,7 +22,7 @@ const CAUSES: { readonly [code: string]: string } = {
   CSV_MAX_RECORD_SIZE: TOO_LONG,
 }
 
-/** All records from the header on, with all their cells: those of a chunk together. */
+/** Parses all records, including the header. Yields one array per input chunk. */
 export async function* readRecords(
   text: AsyncIterable<Buffer>,
   header: Header,
@@ -32,16 +32,13 @@ export async function* readRecords(
   yield reader.end()
 }
 
-/**
- * Splits rows without quotes at their separators, several times as fast as a parser goes from byte to byte. It parses
- * those in between that have quotes.
- */
+/** Splits rows without quotes directly, which is much faster than the CSV parser. Rows with quotes go to the parser. */
 class RecordReader {
-  /** Where the next record begins. */
+  /** The line number of the next record. */
   private line: number
   private readonly separator: string
   private readonly lineEnd: number
-  /** The beginning of a record that has not ended yet. */
+  /** The incomplete record at the end of the previous chunk. */
   private rest: Buffer = Buffer.alloc(0)
   private rows: TableRow[] = []
 
@@ -83,7 +80,7 @@ class RecordReader {
     for (let start = from; start < to;) {
       const end = text.indexOf(this.lineEnd, start)
       if (end - start > MAX_ROW_BYTES) throw new TableFault(this.line, TOO_LONG)
-      // A string for each line: a cell that is kept then keeps its line in memory, and not the whole chunk.
+      // Decode each line separately, so that a retained cell keeps only its line in memory, not the whole chunk.
       const cells = text.toString('utf8', start, end).split(this.separator)
       this.rows.push({ line: this.line++, cells: cells.map(trimmed) })
       start = end + 1
@@ -111,12 +108,15 @@ class RecordReader {
   }
 }
 
-/** Where the last line ends that has an end; 0 where none has. */
+/** The offset after the last complete line, or 0 if there is none. */
 function lastEnd(text: Buffer, lineEnd: number): number {
   return text.lastIndexOf(lineEnd) + 1
 }
 
-/** Where the last record ends of those from a place on that have quotes or stand close to such; there, if none does. */
+/**
+ * The end offset of the run of complete records that contain quotes or lie close to some. Returns `from` if there is no
+ * such record.
+ */
 function quotedEnd(text: Buffer, from: number, lineEnd: number): number {
   let end = from
   for (let closed = from; ;) {
@@ -132,7 +132,7 @@ function quotedEnd(text: Buffer, from: number, lineEnd: number): number {
   }
 }
 
-/** `trim` for each cell would take longer than to see that it has nothing to trim. */
+/** Checking both ends first is faster than calling `trim` on every cell. */
 function trimmed(cell: string): string {
   return mayBeBlank(cell.charCodeAt(0)) || mayBeBlank(cell.charCodeAt(cell.length - 1)) ? cell.trim() : cell
 }

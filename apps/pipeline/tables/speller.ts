@@ -2,9 +2,9 @@ import type { CellKind } from '../../../nodes/tables/entity.ts'
 import { TableFault } from './fault.ts'
 import { numberReadings, timeReadings, type Readings, type Spelling } from './spelling.ts'
 
-/** A row of a table, with the cells of the columns that were asked for, in that order. */
+/** A table row with the cells of the requested columns, in the requested order. */
 export interface TableRow {
-  /** Where it begins in its file, from 1. */
+  /** The 1-based line on which the row starts. */
   readonly line: number
   readonly cells: readonly string[]
 }
@@ -20,7 +20,7 @@ const DECIMAL_POINT = /^\d+\.\d*$/
 const ISO_DATE = /^\d{4}-\d\d-\d\d(?:[ T]\d\d:[\d:.Z+-]+)?$/
 /** How R, pandas and spreadsheets write a missing number or date. In a text column these may be real names. */
 const MISSING = /^(?:#?n\/?a|<na>|nan|nat|none)$/i
-const HOW_TO_SETTLE = {
+const FORMAT_FLAGS = {
   number: '--decimals comma or --decimals point',
   time: '--dates day-first or --dates month-first',
 }
@@ -36,8 +36,8 @@ export class AmbiguousCell extends TableFault {
 }
 
 /**
- * Writes the cells of one file as the project does: `12.5` for `12,5`, 2024-01-31 for 31/01/2024. A file has one
- * spelling: cells that could mean two things follow those that could not.
+ * Normalizes the numbers and dates of one file: `12,5` becomes `12.5`, and 31/01/2024 becomes 2024-01-31. A file must
+ * use one format, which is inferred from its unambiguous cells.
  */
 export class Speller {
   private readonly kinds: readonly CellKind[]
@@ -63,23 +63,23 @@ export class Speller {
     return fallback !== undefined
   }
 
-  /** @throws TableFault at a cell that could mean two things, or that is not spelled as others are */
+  /** @throws TableFault if a cell is ambiguous or does not match the file's format */
   spell(rows: readonly TableRow[]): readonly TableRow[] {
     return rows.map((row) => {
       const { line, cells } = row
-      if (cells.every((cell, place) => this.isPlain(cell, this.kinds[place]!))) return row
-      return { line, cells: cells.map((cell, place) => this.cell(cell, place, line, rows)) }
+      if (cells.every((cell, index) => this.isPlain(cell, this.kinds[index]!))) return row
+      return { line, cells: cells.map((cell, index) => this.cell(cell, index, line, rows)) }
     })
   }
 
-  /** True where it is written as the project does. */
+  /** Whether the cell is already normalized. */
   private isPlain(cell: string, kind: CellKind): boolean {
     if (cell === '' || kind === 'text') return true
     return kind === 'time' ? ISO_DATE.test(cell) : this.isPlainNumber(cell)
   }
 
-  private cell(cell: string, place: number, line: number, rows: readonly TableRow[]): string {
-    const kind = this.kinds[place]!
+  private cell(cell: string, index: number, line: number, rows: readonly TableRow[]): string {
+    const kind = this.kinds[index]!
     if (kind === 'text' || this.isPlain(cell, kind)) return cell
     if (MISSING.test(cell)) return ''
     const readings = readingsOf(kind, cell)
@@ -88,7 +88,7 @@ export class Speller {
     const spelling = (this.known[kind] ??= this.spellingIn(rows, kind))
     const reading = readings.get(spelling ?? '')
     if (spelling === undefined || (second !== undefined && this.isBold(kind, reading))) {
-      const cause = `“${cell}” could mean ${first} or ${second}, so its format is ambiguous: pass ${HOW_TO_SETTLE[kind]}`
+      const cause = `“${cell}” could mean ${first} or ${second}, so its format is ambiguous: pass ${FORMAT_FLAGS[kind]}`
       throw spelling === undefined ? new AmbiguousCell(line, cause, kind) : new TableFault(line, cause)
     }
     if (reading === undefined)
@@ -96,7 +96,7 @@ export class Speller {
     return reading
   }
 
-  /** To take `1,234` for a thousand because other cells have a decimal point: it may be a slip. */
+  /** Whether `1,234` would become 1234 only because other cells have a decimal point. The comma could be a typo. */
   private isBold(kind: keyof Spelling, reading: string | undefined): boolean {
     return kind === 'number' && this.given.number === undefined && reading?.includes('.') === false
   }
@@ -105,11 +105,11 @@ export class Speller {
     return DIGITS.test(cell) || (this.known.number === 'point' && DECIMAL_POINT.test(cell))
   }
 
-  /** That of the first cell that has a meaning under one spelling only. */
+  /** Infers the format from the first cell that is valid in only one. */
   private spellingIn(rows: readonly TableRow[], kind: keyof Spelling): string | undefined {
     for (const { cells } of rows) {
-      for (const [place, cell] of cells.entries()) {
-        if (this.kinds[place] !== kind || cell === '') continue
+      for (const [index, cell] of cells.entries()) {
+        if (this.kinds[index] !== kind || cell === '') continue
         const [only, ...others] = readingsOf(kind, cell).keys()
         if (others.length === 0 && only !== undefined) return only
       }

@@ -1,20 +1,17 @@
 import { dateOf } from '../../../nodes/tables/cells.ts'
 
-/**
- * How a file spells what others spell another way, by the kind of its cells: `12,5` has a decimal comma, 31/01/2024 has
- * the day first.
- */
+/** A file's number and date formats: `12,5` has a decimal comma, and 31/01/2024 has the day first. */
 export interface Spelling {
   readonly number?: 'comma' | 'point' | undefined
   readonly time?: 'day-first' | 'month-first' | undefined
 }
 
-/** What a cell means under each spelling, as the project writes it; without those under which it means nothing. */
+/** A cell's normalized value in each format in which it is valid. */
 export type Readings = ReadonlyMap<string, string>
 
-/** No number and no time is longer, and the patterns need not look at whole pages. */
+/** Longer cells cannot be numbers or times. The limit also bounds the cost of the regular expressions. */
 const MAX_CHARACTERS = 48
-/** Blanks and apostrophes between groups of digits leave no doubt. */
+/** Spaces and apostrophes are unambiguous thousands separators. */
 const BLANK_GROUPS = /(?<=\d)[\s'’](?=\d{3}(?!\d))/g
 /** Larger exponents stay unread: a spreadsheet writes long ids that way, and drops their last digits. */
 const SCIENTIFIC = /^[+-]?\d(?:[.,]\d+)?e(?:-\d{1,2}|\+?0{0,2}[0-8])$/i
@@ -73,27 +70,27 @@ interface DateReadings {
 
 function dateReadings(text: string): DateReadings {
   const [, year, , monthOfYear = '', dayOfMonth = ''] = YEAR_FIRST.exec(text) ?? []
-  if (year !== undefined) return certain(year, monthOfYear, dayOfMonth)
+  if (year !== undefined) return unambiguous(year, monthOfYear, dayOfMonth)
   const [, one, sign, other = '', lastYear = ''] = YEAR_LAST.exec(text) ?? []
   if (one !== undefined) {
     // 24-01-05 could also start with the year.
     if (sign === '-' && lastYear.length === 2) return {}
     const dayFirst = iso(lastYear, other, one)
-    // Nobody writes the month first and puts points between.
+    // Dates with dots are never month-first.
     return { 'day-first': dayFirst, 'month-first': sign === '.' ? undefined : iso(lastYear, one, other) }
   }
   const [, day, name = '', yearOfName = ''] = DAY_THEN_NAME.exec(text) ?? []
-  if (day !== undefined) return certain(yearOfName, numberOfMonth(name), day)
+  if (day !== undefined) return unambiguous(yearOfName, numberOfMonth(name), day)
   const [, firstName, dayOfName = '', yearAtEnd = ''] = NAME_THEN_DAY.exec(text) ?? []
-  return firstName === undefined ? {} : certain(yearAtEnd, numberOfMonth(firstName), dayOfName)
+  return firstName === undefined ? {} : unambiguous(yearAtEnd, numberOfMonth(firstName), dayOfName)
 }
 
-function certain(year: string, month: string, day: string): DateReadings {
+function unambiguous(year: string, month: string, day: string): DateReadings {
   const date = iso(year, month, day)
   return { 'day-first': date, 'month-first': date }
 }
 
-/** Undefined where the calendar has no such day. */
+/** Formats an ISO date. Undefined if the date does not exist. */
 function iso(year: string, month: string, day: string): string | undefined {
   // Two-digit years are 1930 to 2029, as in spreadsheets.
   const century = year.length > 2 ? '' : year < '30' ? '20' : '19'
@@ -104,7 +101,7 @@ function numberOfMonth(name: string): string {
   return String(MONTHS.findIndex((month) => month.startsWith(name.toLowerCase())) + 1)
 }
 
-/** From 00 to 23, also where it is given in halves of the day. */
+/** Converts an hour with optional am/pm to 00–23. */
 function hourOfDay(hour: string, half: string | undefined): string {
   const hours = half === undefined ? Number(hour) : (Number(hour) % 12) + (half.toLowerCase() === 'p' ? 12 : 0)
   return String(hours).padStart(2, '0')

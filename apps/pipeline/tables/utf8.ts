@@ -1,7 +1,7 @@
 import { Utf8Reader } from '../../../runtime/text/utf8.ts'
 import { TableFault } from './fault.ts'
 
-/** How files begin that people take for tables, and that are no text. */
+/** The magic bytes of binary table formats. */
 const SIGNATURES: readonly (readonly [bytes: string, what: string])[] = [
   ['504b0304', 'a spreadsheet or a zip archive'],
   ['d0cf11e0', 'an old spreadsheet'],
@@ -9,23 +9,22 @@ const SIGNATURES: readonly (readonly [bytes: string, what: string])[] = [
 ]
 
 /**
- * The text of a table as UTF-8, whether it was saved as UTF-8, UTF-16 or Windows-1252. The first chunk must hold the first
- * four bytes, where there are so many.
+ * Converts UTF-8, UTF-16 or Windows-1252 text to UTF-8. The first chunk must contain the first four bytes.
  *
- * @throws TextFault where it is no text
+ * @throws TextFault if the file is not text
  */
 export async function* utf8Of(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer, void> {
   const reader = new Utf8Reader('Windows-1252')
   let isFirst = true
   for await (const chunk of chunks) {
-    if (isFirst) refuseOthers(chunk)
+    if (isFirst) rejectBinaryFormats(chunk)
     isFirst = false
     yield reader.push(chunk)
   }
   yield reader.end()
 }
 
-function refuseOthers(head: Buffer): void {
+function rejectBinaryFormats(head: Buffer): void {
   const start = head.toString('hex', 0, 4)
   const known = SIGNATURES.find(([bytes]) => bytes === start)
   if (known !== undefined) throw new TableFault(1, `this is ${known[1]}: save the table as CSV`)

@@ -4,11 +4,11 @@ import { setImmediate } from 'node:timers/promises'
 const CHUNK_CHARACTERS = 1 << 18
 
 /**
- * Writes a file of these lines, each with its end, and gives other work its turn now and then. The file takes its place
- * when it is whole.
+ * Writes lines, which must include their line endings, and periodically yields to the event loop. The file appears only
+ * once it is complete.
  *
- * @param signal ends the work: the promise is rejected with its reason, and no file is left
- * @returns how many lines there are
+ * @param signal cancels the work, rejecting the promise with its reason and leaving no file
+ * @returns the number of lines
  */
 export async function writeLines(path: string, lines: Iterable<string>, signal?: AbortSignal): Promise<number> {
   const unfinished = `${path}.${process.pid}`

@@ -53,8 +53,8 @@ const BODY = (title: string): string => `
 `
 
 /**
- * A dictionary's page: the servers as they are, and forms for what its client can be asked. `title` is a name of ours
- * and stands in the markup as it is; `path` is where values are asked for.
+ * A web page with the servers' status and forms for the client's commands. `title` is inserted unescaped, so it must be
+ * trusted. `path` is the API route for values.
  */
 export function dictionaryPage(title: string, path: string): HttpPage {
   const script = `'use strict'

@@ -1,11 +1,8 @@
 import type { Page, PageElement } from '../../../reports/timeline/dom.ts'
 
-/*
- * This file runs in the browser: its class is written into the page as it is. So it uses nothing but what is written
- * there with it, and what it is given.
- */
+/* This class runs in the browser. Its source is embedded in the page, so it cannot use imported values. */
 
-/** What the page uses of its window. */
+/** The parts of `window` that the page uses. */
 export interface PageWindow {
   fetch(path: string, options: object): Promise<{ readonly status: number; json(): Promise<unknown> }>
   setTimeout(work: () => void, delayMs: number): unknown
@@ -16,7 +13,7 @@ interface ServerRow {
   readonly status: Readonly<Record<string, string | number | null>> | null
 }
 
-/** What the page was answered; the sentence is the server's own. */
+/** The body of an API response. */
 interface ApiDocument {
   readonly outcome?: 'yes' | 'no' | 'failed' | 'unknown'
   readonly error?: string
@@ -24,12 +21,12 @@ interface ApiDocument {
   readonly servers?: readonly ServerRow[]
 }
 
-/** The page of a dictionary: how its servers are, as it changes, and what the reader asks of it. */
+/** Polls the servers' status and sends the user's commands. */
 export class DictionaryPage {
   readonly page: Page
   readonly window: PageWindow
   readonly path: string
-  /** When the servers were last heard of, by the reader's clock. */
+  /** The local time of the last successful poll. */
   heardAt = ''
   asked = 0
 
@@ -68,15 +65,15 @@ export class DictionaryPage {
 
   make(tag: string, text: string, className = ''): PageElement {
     const element = this.page.createElement(tag)
-    // Never markup: keys and values are whatever somebody wrote.
+    // Never use innerHTML: keys and values are untrusted.
     element.textContent = text
     element.className = className
     return element
   }
 
-  // ── How the servers are ──────────────────────────────────────────────────────────────────────────────────────
+  // Server status
 
-  /** Again and again, a second after the last answer. */
+  /** Fetches the status and schedules the next poll. */
   async look(): Promise<void> {
     try {
       const response = await this.window.fetch('/api/status', { signal: AbortSignal.timeout(5000) })
@@ -116,7 +113,7 @@ export class DictionaryPage {
     state.className = outcome
   }
 
-  // ── What is asked ────────────────────────────────────────────────────────────────────────────────────────────
+  // Commands
 
   async ask(word: string, method: string, body: object | undefined): Promise<void> {
     const key = this.input('key')
@@ -152,7 +149,7 @@ export class DictionaryPage {
     const { outcome, error = '', value } = document
     if (outcome === 'yes') return { outcome, sentence: method === 'GET' ? String(value) : 'ok' }
     if (outcome !== undefined) return { outcome, sentence: error }
-    // Not from the dictionary, but from who was to ask it.
+    // The error comes from the HTTP layer, not from the dictionary.
     return status >= 500 ? this.withoutAnswer(method, error) : { outcome: 'failed', sentence: error }
   }
 

@@ -7,37 +7,37 @@ import type { ClusterLabel } from '../cluster-label.ts'
 const HANDSHAKE_FRAME_BYTES = 256
 /** Frames are joined into writes of about this size. */
 const WRITE_BYTES = 65_536
-/** A frame may take longer than its limit where it is long, as long as this much of it comes. */
+/** A large frame may exceed `frameMs` as long as it arrives at least at this rate. */
 const SLOWEST_BYTES_PER_MS = 4
-/** What leaves over a narrow link leaves in pieces of so long. */
-const PIECE_MS = 50
+/** On a bandwidth-limited link, data is sent in chunks that each take this long. */
+const CHUNK_MS = 50
 const LONGEST_TIMER_MS = 2 ** 31 - 1
 const ALIVE = frameOf(FrameKind.alive, new Uint8Array(0))
 
-/** Who hears of a connection. */
+/** Receives a connection's events. */
 export interface ConnectionListener {
-  /** A frame came; false where nothing more of this connection is wanted. */
+  /** Called for each frame. Return false to stop reading. */
   readonly onFrame: (connection: Connection, kind: number, content: Uint8Array) => boolean
-  /** It is over, whoever ended it and why. Called once. */
+  /** Called once when the connection closes for any reason. */
   readonly onClosed: (connection: Connection, reason: string) => void
   readonly isBusy: () => boolean
-  /** Called before bytes leave. */
+  /** Called before any bytes are written to the socket. */
   readonly beforeLeaving: (() => void) | undefined
 }
 
-/** One TCP connection: frames in and out, within the limits. */
+/** A framed TCP connection that enforces size and time limits. */
 export class Connection {
   readonly socket: Socket
-  /** Both ends know who the other is. */
+  /** Whether the handshake has completed. */
   isOpen = false
-  /** The latest of the other end's attempts to connect that it has told of. */
+  /** The peer's connection attempt counter, from its greeting. */
   remoteDials = 0
   remoteLabel: ClusterLabel | undefined
   /** Continues the handshake once the label that the greeting announced has arrived. */
   afterLabel: (() => void) | undefined
-  /** Messages given to it that the operating system has not taken. */
+  /** The number of messages not yet handed to the operating system. */
   unsent = 0
-  /** Of frames that were not given to the socket yet. */
+  /** The size of the frames not yet written to the socket. */
   private waitingBytes = 0
   private readonly listener: ConnectionListener
   private readonly limits: HostLimits
@@ -50,10 +50,10 @@ export class Connection {
   private readonly begunMs = performance.now()
   private readMs = this.begunMs
   private wroteMs = this.begunMs
-  /** Since when a frame that has begun has not become whole. */
+  /** When the current incomplete frame began to arrive. */
   private partialSinceMs: Millis | undefined
   private held: { readonly atMs: Millis; readonly bytes: Uint8Array; readonly messages: number }[] = []
-  /** When a narrow link has done with all that was sent over it. */
+  /** When a bandwidth-limited link finishes its queued traffic. */
   private freeMs = 0
   private holding: NodeJS.Timeout | undefined
 
@@ -66,21 +66,18 @@ export class Connection {
     socket.once('connect', () => {
       this.from = { host: socket.remoteAddress, port: socket.remotePort }
     })
-    socket.on('data', (piece: Uint8Array) => this.read(piece))
+    socket.on('data', (chunk: Uint8Array) => this.read(chunk))
     socket.on('error', (error: NodeJS.ErrnoException) => this.fail(error.code ?? error.message))
     socket.on('close', () => this.fail('closed by the other end'))
     socket.on('end', () => this.fail('closed by the other end'))
   }
 
-  /** Where its other end is; known for as long as anyone may ask, also once it is over. */
+  /** The remote address, which remains available after the connection closes. */
   get remote(): { readonly host: string | undefined; readonly port: number | undefined } {
     return this.from
   }
 
-  /**
-   * Puts a message behind what was given before. `holdMs` holds it, and all behind it, for so long at least;
-   * `bytesPerSecond` lets its bytes leave no faster.
-   */
+  /** Queues a message. `holdMs` delays it and all later messages, and `bytesPerSecond` limits its rate. */
   send(frame: Uint8Array, holdMs: Millis, bytesPerSecond = Infinity): void {
     if (this.isClosed) return
     this.unsent++
@@ -93,27 +90,27 @@ export class Connection {
     else this.enqueue(frame, 1)
   }
 
-  /** True where it is time to say that this end lives, as it has said nothing else. */
+  /** Whether a keep-alive is due. */
   isIdle(nowMs: Millis): boolean {
     const isQuiet = this.unsent === 0 && this.held.length === 0
     return this.isOpen && !this.isClosed && isQuiet && nowMs - this.wroteMs >= this.limits.keepAliveMs
   }
 
-  /** A sign of life, held like a message. */
+  /** Sends a keep-alive, which can be delayed like a message. */
   live(holdMs: Millis): void {
     this.waitingBytes += ALIVE.length
     if (holdMs > 0) this.hold(ALIVE, holdMs, 0)
     else this.enqueue(ALIVE, 0)
   }
 
-  /** The same for a frame that is no message, and is not counted. */
+  /** Queues a handshake frame, which does not count as a message. */
   control(frame: Uint8Array): void {
     if (this.isClosed) return
     this.waitingBytes += frame.length
     this.push(frame)
   }
 
-  /** Writes at once what waits for the end of the present round of the event loop. */
+  /** Writes the batched frames now instead of at the end of the event loop turn. */
   flush(): void {
     clearImmediate(this.flushing)
     this.flushing = undefined
@@ -135,7 +132,7 @@ export class Connection {
     }
   }
 
-  /** Looks after what time has brought: called now and then. `hasListened`: what has come by now has been read. */
+  /** Enforces timeouts. `hasListened` is false after a process stall, when received data may still be unread. */
   tick(nowMs: Millis, hasListened: boolean): void {
     const { limits } = this
     const mostMs = limits.frameMs + this.reader.keptBytes / SLOWEST_BYTES_PER_MS
@@ -147,13 +144,13 @@ export class Connection {
     }
   }
 
-  /** Ends it once what was given to it is on its way. */
+  /** Flushes pending frames and closes the connection gracefully. */
   end(): void {
     this.flush()
     this.socket.end()
   }
 
-  /** Ends it now; whoever listens hears why. */
+  /** Closes the connection immediately and reports the reason to the listener. */
   fail(reason: string): void {
     if (this.isClosed) return
     this.isClosed = true
@@ -189,22 +186,22 @@ export class Connection {
     })
   }
 
-  /** `messages`: how many are whole with these bytes. */
+  /** Delays bytes. `messages` is the number of messages that they complete. */
   private hold(bytes: Uint8Array, holdMs: Millis, messages: number): void {
     const atMs = Math.max(performance.now() + holdMs, this.held.at(-1)?.atMs ?? 0)
     this.held.push({ atMs, bytes, messages })
     this.holding ??= setTimeout(() => this.letGo(), Math.min(holdMs, LONGEST_TIMER_MS))
   }
 
-  /** Piece by piece, as over a narrow link: the other end hears that something comes. */
+  /** Sends a frame in paced chunks, so that the peer sees progress as on a slow link. */
   private trickle(frame: Uint8Array, holdMs: Millis, bytesPerSecond: number): void {
-    const pieceBytes = Math.max(1, Math.ceil((bytesPerSecond * PIECE_MS) / 1000))
+    const chunkBytes = Math.max(1, Math.ceil((bytesPerSecond * CHUNK_MS) / 1000))
     const nowMs = performance.now()
     this.freeMs = Math.max(this.freeMs, nowMs + holdMs)
-    for (let from = 0; from < frame.length; from += pieceBytes) {
-      const piece = frame.subarray(from, from + pieceBytes)
-      this.freeMs += (piece.length * 1000) / bytesPerSecond
-      this.hold(piece, this.freeMs - nowMs, from + pieceBytes >= frame.length ? 1 : 0)
+    for (let from = 0; from < frame.length; from += chunkBytes) {
+      const chunk = frame.subarray(from, from + chunkBytes)
+      this.freeMs += (chunk.length * 1000) / bytesPerSecond
+      this.hold(chunk, this.freeMs - nowMs, from + chunkBytes >= frame.length ? 1 : 0)
     }
   }
 
@@ -220,13 +217,13 @@ export class Connection {
     this.holding = setTimeout(() => this.letGo(), waitMs)
   }
 
-  private read(piece: Uint8Array): void {
+  private read(chunk: Uint8Array): void {
     if (this.isClosed) return
     const nowMs = performance.now()
     this.readMs = nowMs
     const problem = this.reader.take(
-      piece,
-      // A frame's length counts its kind as well.
+      chunk,
+      // A frame's length includes its kind byte.
       () => (this.isOpen ? this.limits.frameBytes + 1 : HANDSHAKE_FRAME_BYTES),
       (kind, content) => this.listener.onFrame(this, kind, content) && !this.isClosed,
     )

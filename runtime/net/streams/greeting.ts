@@ -6,17 +6,17 @@ import { encodeLabel } from '../cluster-label.ts'
 
 const DIALS_BYTES = 6
 
-/** What each end of a connection says first: a header, and the number of its latest attempt to connect to anyone. */
+/** The handshake that each end sends first: a header and the sender's count of connection attempts. */
 export interface Greeting {
   readonly from: NodeId
   readonly protocolHash: number
   readonly incarnation: number
   readonly hasLabel: boolean
-  /** Tells an attempt that this end has given up from one it has made since. */
+  /** Distinguishes an abandoned connection attempt from a newer one. */
   readonly dials: number
 }
 
-/** Greetings of one incarnation. */
+/** Encodes and decodes handshakes for one incarnation. */
 export class Greetings {
   private readonly context: LinkContext
 
@@ -24,7 +24,7 @@ export class Greetings {
     this.context = context
   }
 
-  /** The frame of a kind that greets a node. */
+  /** Builds a hello or welcome frame. */
   frame(kind: number, to: NodeId, dials: number, withLabel = true): Uint8Array {
     const { self, incarnation, dialects, cluster } = this.context
     const label = withLabel ? cluster?.label : undefined
@@ -38,7 +38,7 @@ export class Greetings {
     return label === undefined ? frame : Buffer.concat([frame, frameOf(FrameKind.message, encodeLabel(label))])
   }
 
-  /** What the other end says; or, in a few words of a fixed set, why it is no greeting. */
+  /** Parses a greeting, or returns a fixed error reason. */
   read(content: Uint8Array): Greeting | string {
     const header = unseal(content)
     if (typeof header === 'string') return header

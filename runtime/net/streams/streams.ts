@@ -12,22 +12,22 @@ import type { StreamListener, StreamTransport } from './stream-transport.ts'
 import { isLoopback } from '../addresses/loopback.ts'
 import { decodeLabel, encodeLabel, OTHER_CLUSTER } from '../cluster-label.ts'
 
-/** What all connections together may hold of frames that are not whole yet. */
+/** The maximum total size of incomplete frames across all connections. */
 const MOST_PARTIAL_BYTES = 256 * 1024 * 1024
 const TICK_MS = 100
-/** A tick that comes so much later than the one before tells that the process did not run. */
-const HELD_UP_MS = 1_000
-/** Who refuses so often is not about to connect itself. */
+/** A gap this long between ticks means that the process was stalled. */
+const STALL_MS = 1_000
+/** After this many refusals, stop assuming that the peer is about to connect to this node. */
 const MOST_REFUSALS = 3
-/** One that breaks sooner counts as a failed attempt: two processes of one name would break each other's for ever. */
+/** Shorter connections count as failed attempts, so two processes with one name back off instead of looping. */
 const LASTING_MS = 1_000
-/** How long what was said last may take to leave when all connections end in good order. */
+/** How long a graceful close waits for pending output. */
 const LINGER_MS = 1_000
 
 /**
- * One node's streams: a connection for each pair of nodes, whoever opened it. Where both ends connect at once the one
- * with the lesser name wins; one that breaks is heard by both, what was under way is gone, and whoever knows an address
- * connects again.
+ * A node's streams, with one connection per pair of nodes. If both ends connect at once, the smaller name wins. When a
+ * connection breaks, both machines are notified, messages in flight are lost, and each end that knows the other's
+ * address reconnects.
  */
 export class Streams implements ConnectionListener {
   readonly sent = { messages: 0, bytes: 0 }
@@ -37,7 +37,7 @@ export class Streams implements ConnectionListener {
   private readonly greetings: Greetings
   private readonly partial: PartialBytes = { bytes: 0, most: MOST_PARTIAL_BYTES }
   private readonly peers = new Map<NodeId, Peer>()
-  /** All connections, and whose they are once that is known. */
+  /** All connections, each with its peer once that is known. */
   private readonly connections = new Map<Connection, Peer | undefined>()
   private readonly listeners: StreamListener[] = []
   private dials = 0
@@ -60,7 +60,7 @@ export class Streams implements ConnectionListener {
     return this.listeners.map(({ address }) => address)
   }
 
-  /** Listens nowhere any more; connections stay. */
+  /** Stops listening. Existing connections stay open. */
   async closeListeners(): Promise<void> {
     await Promise.all(this.listeners.splice(0).map((listener) => listener.close()))
   }
@@ -90,7 +90,7 @@ export class Streams implements ConnectionListener {
     if (peer === undefined) drops.count('no address', to)
     else if (frame.length - FRAME_HEADER_BYTES > limits.frameBytes) {
       drops.count('too large for a stream', to, `${message.type} of ${frame.length} bytes`)
-      // Without it there would be a gap in the stream that nobody hears of.
+      // Break the stream, because dropping just this message would leave an undetected gap.
       this.giveUp(peer, 'a message too large')
     } else if (peer.status === 'down') drops.count('stream is down', to)
     else if (peer.status === 'up') this.write(peer, peer.connection!, frame, message)
@@ -100,7 +100,7 @@ export class Streams implements ConnectionListener {
     }
   }
 
-  /** What this end wanted to say cannot be said: its machine hears that the stream is down. */
+  /** Breaks the stream when a message cannot be sent, so that the machine gets a `down` event. */
   private giveUp(peer: Peer, reason: string): void {
     const { connection, dialling } = peer
     if (connection !== undefined) connection.fail(reason)
@@ -115,21 +115,21 @@ export class Streams implements ConnectionListener {
     return peer === undefined ? 0 : (peer.connection?.unsent ?? peer.kept.length)
   }
 
-  /** Breaks the connection to a node, if it is up. True if it was. */
+  /** Breaks the connection to a node. Returns false if there was none. */
   reset(to: NodeId): boolean {
     const connection = this.peers.get(to)?.connection
     connection?.fail('reset')
     return connection !== undefined
   }
 
-  /** Ends all connections; in good order, what was said goes out first. */
-  async close(inGoodOrder: boolean): Promise<void> {
+  /** Closes all connections. A graceful close flushes pending output first. */
+  async close(gracefully: boolean): Promise<void> {
     this.isClosed = true
     clearInterval(this.ticking)
     for (const { retry } of this.peers.values()) clearTimeout(retry)
     const closing = this.closeListeners()
-    if (inGoodOrder && this.connections.size > 0) {
-      // One that is not open yet ends once what waits for it is said.
+    if (gracefully && this.connections.size > 0) {
+      // A pending connection with buffered messages is closed after it has sent them.
       for (const [connection, peer] of this.connections) if (connection.isOpen || !peer?.kept.length) connection.end()
       await new Promise<void>((resolve) => {
         const lingering = setTimeout(resolve, LINGER_MS)
@@ -193,7 +193,7 @@ export class Streams implements ConnectionListener {
     return ['0.0.0.0', '::', '127.0.0.1'].includes(own.host) ? undefined : own.host
   }
 
-  /** Across a closed link an attempt is neither taken nor refused, until it has lasted too long. */
+  /** During an injected partition, a connection attempt hangs until the link heals or the attempt times out. */
   private waitForAnswer(peer: Peer): void {
     const nowMs = performance.now()
     peer.unansweredSinceMs ??= nowMs
@@ -206,21 +206,21 @@ export class Streams implements ConnectionListener {
     this.attemptFailed(peer)
   }
 
-  /** `hasLost`: something else than what was kept. */
+  /** Drops buffered messages and schedules a retry. `hasLost` means that an unbuffered message was lost too. */
   private attemptFailed(peer: Peer, hasLost = false): void {
     peer.dialling = undefined
     if (peer.status === 'up') return
     const lost = peer.kept.length
     for (let count = 0; count < lost; count++) this.context.drops.count('stream broke', peer.id)
     peer.kept = []
-    const isNews = peer.status === 'connecting' && (hasLost || lost > 0)
+    const shouldNotify = peer.status === 'connecting' && (hasLost || lost > 0)
     peer.status = 'down'
     peer.attempts++
     this.dialLater(peer)
-    if (isNews) this.context.listener.peerChanged(peer.id, 'down')
+    if (shouldNotify) this.context.listener.peerChanged(peer.id, 'down')
   }
 
-  /** Who is known by no address is forgotten: it connects, or nobody does. */
+  /** Schedules a reconnect with backoff. A peer without an address is forgotten and must reconnect by itself. */
   private dialLater(peer: Peer): void {
     if (this.isClosed) return
     if (!this.context.book.isPeer(peer.id)) {
@@ -242,7 +242,7 @@ export class Streams implements ConnectionListener {
     this.connections.set(new Connection(socket, this.context.limits, this.partial, this), undefined)
   }
 
-  // ── What comes in ────────────────────────────────────────────────────────────────────────────────────────────
+  // ── Receiving ────────────────────────────────────────────────────────────────────────────────────────────────
 
   onFrame(connection: Connection, kind: number, content: Uint8Array): boolean {
     if (connection.isOpen && kind === FrameKind.message) this.onMessage(connection, content)
@@ -294,7 +294,7 @@ export class Streams implements ConnectionListener {
 
   private isForeign(connection: Connection, from: NodeId): boolean {
     if (this.context.cluster?.admits(from, connection.remoteLabel) !== false) return false
-    this.context.drops.count(OTHER_CLUSTER, placeOf(connection), from)
+    this.context.drops.count(OTHER_CLUSTER, remoteAddressOf(connection), from)
     return true
   }
 
@@ -309,10 +309,10 @@ export class Streams implements ConnectionListener {
     if (decoded.ok) {
       this.received.messages++
       context.listener.received(id, decoded.message, content)
-    } else context.drops.count('not a valid message', placeOf(connection), decoded.reason)
+    } else context.drops.count('not a valid message', remoteAddressOf(connection), decoded.reason)
   }
 
-  /** Someone connects: it may have to wait for an attempt of ours, or it takes the place of a connection that was. */
+  /** Handles an incoming handshake. It replaces any existing connection, unless it is stale or our own attempt wins. */
   private onHello(connection: Connection, greeting: Greeting): void {
     const { book, cluster, faults, reserved, self } = this.context
     const { from, hasLabel } = greeting
@@ -348,7 +348,7 @@ export class Streams implements ConnectionListener {
     this.establish(peer ?? this.add(from), connection, greeting.incarnation)
   }
 
-  /** The other end connects to us at the same time, in all likelihood: what was said waits for that. */
+  /** A refusal usually means that the peer is connecting at the same time, so keep the buffered messages. */
   private onRefused(connection: Connection): void {
     const peer = this.connections.get(connection)
     if (peer?.dialling === connection && peer.status === 'connecting' && peer.attempts < MOST_REFUSALS) {
@@ -384,7 +384,7 @@ export class Streams implements ConnectionListener {
   }
 
   private refuse(connection: Connection, reason: string, detail?: string): void {
-    this.context.drops.count(reason, placeOf(connection), detail)
+    this.context.drops.count(reason, remoteAddressOf(connection), detail)
     connection.fail(reason)
   }
 
@@ -398,7 +398,7 @@ export class Streams implements ConnectionListener {
     }
     replaced?.fail('replaced')
     clearTimeout(peer.retry)
-    // Its breaking may have made this end forget who has no address.
+    // Closing the replaced connection may have removed a peer that has no address.
     this.peers.set(peer.id, peer)
     this.connections.set(connection, peer)
     const { kept } = peer
@@ -422,11 +422,11 @@ export class Streams implements ConnectionListener {
       this.dialLater(peer)
       this.context.listener.peerChanged(peer.id, 'down')
     }
-    if (LIMITS_BROKEN.has(reason)) this.context.drops.count(reason, placeOf(connection))
+    if (LIMITS_BROKEN.has(reason)) this.context.drops.count(reason, remoteAddressOf(connection))
     if (this.connections.size === 0) this.emptied?.()
   }
 
-  // ── What goes out ────────────────────────────────────────────────────────────────────────────────────────────
+  // ── Sending ──────────────────────────────────────────────────────────────────────────────────────────────────
 
   private write(peer: Peer, connection: Connection, frame: Uint8Array, message: Tagged): void {
     const hold = this.context.faults?.frame(peer.id, message) ?? 0
@@ -438,8 +438,8 @@ export class Streams implements ConnectionListener {
 
   private tick(): void {
     const nowMs = performance.now()
-    // A process that was held up itself has yet to read what came meanwhile.
-    const hasListened = nowMs - this.tickedMs < HELD_UP_MS
+    // After a stall, data may be waiting unread, so peers must not be considered silent.
+    const hasListened = nowMs - this.tickedMs < STALL_MS
     this.tickedMs = nowMs
     for (const [connection, peer] of this.connections) {
       connection.tick(nowMs, hasListened)
@@ -451,7 +451,7 @@ export class Streams implements ConnectionListener {
   }
 }
 
-/** Ends of connections by someone unknown that are worth a count. */
+/** Close reasons that are counted as drops, even if the sender is unknown. */
 const LIMITS_BROKEN: ReadonlySet<string> = new Set([
   'a frame too large',
   'too much under way',
@@ -459,7 +459,7 @@ const LIMITS_BROKEN: ReadonlySet<string> = new Set([
   'too slow a sender',
 ])
 
-function placeOf(connection: Connection): string {
+function remoteAddressOf(connection: Connection): string {
   const { host, port } = connection.remote
   return host === undefined || port === undefined ? 'nowhere' : formatAddress({ host: numericHost(host), port })
 }
