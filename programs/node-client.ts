@@ -70,7 +70,7 @@ async function workThrough(
   }
   for (const { id, input, atMs, idleMs } of operations) {
     if (history.begun(id)) continue
-    // Its own clock begins anew with each start: by that one it would wait again for all the time that has passed.
+    // Prefer the run's elapsed time: the client's clock resets on a restart, which would repeat the whole wait.
     const waitMs = atMs - (history.elapsedMs?.() ?? now())
     if (waitMs > 0) await program.sleep(waitMs)
     const shiftMs = program.ctx.kernel.choices.beforeRequest(id, idleMs)

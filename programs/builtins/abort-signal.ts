@@ -1,6 +1,6 @@
 import type { ProgramTimers } from '../host/timers.ts'
 
-/** `AbortSignal`, whose time limit runs on the clock of the node. */
+/** `AbortSignal`, with `timeout()` running on the node's simulated clock. */
 export function abortSignalOf(timers: ProgramTimers): object {
   const timeout = (afterMs: number): AbortSignal => {
     const controller = new AbortController()

@@ -2,13 +2,12 @@ type Class = abstract new (...items: never[]) => object
 type Constructor = new () => object
 type Function = (this: object, ...items: unknown[]) => unknown
 
-/** The object that a constructor is about to fill in place of a new one. */
+/** An existing object that the next constructor call initializes instead of creating a new one. */
 let adopted: object | undefined
 
 /**
- * Node's own classes are functions, and older packages call them for objects that they have made by themselves:
- * `net.Socket.call(this)`. For a class of ours to allow that it must descend from `ancestor(Parent)`, and be given to
- * programs as `callable(Class)`.
+ * Node's classes are plain functions, and older packages call them on their own objects: `net.Socket.call(this)`. To
+ * support that, a simulated class must extend `ancestor(Parent)` and be exposed as `callable(Class)`.
  */
 export function ancestor<Parent extends Class>(parent: Parent): Parent {
   function Ancestor(this: object, ...items: unknown[]): object {
@@ -21,10 +20,10 @@ export function ancestor<Parent extends Class>(parent: Parent): Parent {
   return Object.setPrototypeOf(Ancestor, parent) as Parent
 }
 
-/** A class that can be called as a function, for a new object or for one that is there. */
+/** Makes a class callable without `new`, either to create an instance or to initialize an existing `this`. */
 export function callable<Own extends Class>(own: Own): Own {
   const outside: Own = new Proxy(own, {
-    // Objects that a proxy constructs have a shape of their own each, which makes all that is done with them slow.
+    // With the proxy as `new.target`, every instance would get its own hidden class, which is slow.
     construct: (_target, items, newTarget) =>
       Reflect.construct(own as unknown as Constructor, items, newTarget === outside ? own : newTarget) as object,
     apply: (_target, self: unknown, items: unknown[]) => {

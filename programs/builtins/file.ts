@@ -1,4 +1,4 @@
-/** `File`, which was changed last when the node's clock says that it was made. */
+/** `File`, with `lastModified` defaulting to the node's simulated clock. */
 export function fileOf(wallClock: () => number): typeof File {
   return new Proxy(File, {
     construct: (target, [parts, name, options]: ConstructorParameters<typeof File>, newTarget) =>

@@ -74,7 +74,7 @@ export class Later {
     this.complete('an asynchronous call', () => Reflect.apply(done, undefined, items))
   }
 
-  /** The same under a name for reports. */
+  /** Calls back after one thread pool task. `name` identifies the call in reports. */
   complete(name: string, done: () => void): void {
     this.run(name, oneStep(), done)
   }
@@ -97,7 +97,7 @@ export class Later {
     }
   }
 
-  /** The same for a function that is synchronous when it gets no callback. */
+  /** Like `callback`, for a function that is synchronous when it gets no callback. */
   maybe(atOnce: Call, name?: string): Call {
     const withCallback = this.callback(atOnce, name)
     return (...items: unknown[]) =>

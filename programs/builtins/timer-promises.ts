@@ -8,7 +8,7 @@ interface WaitOptions {
   readonly ref?: boolean
 }
 
-/** `node:timers/promises`, and what `util.promisify` makes of the timers. */
+/** `node:timers/promises`, also used for the `util.promisify` forms of the timers. */
 export function timerPromises(timers: ProgramTimers): object {
   const wait = async (
     begin: (done: () => void) => Timeout,
@@ -44,7 +44,7 @@ export function timerPromises(timers: ProgramTimers): object {
   return { setTimeout, setImmediate, setInterval: intervalBy(timers), scheduler }
 }
 
-/** Rounds that come while the loop is busy wait for it. */
+/** Ticks that occur while the consumer is busy are queued. */
 function intervalBy(timers: ProgramTimers) {
   const isAborted = (signal: AbortSignal | undefined): boolean => signal?.aborted === true
   return async function* setInterval(
@@ -80,7 +80,7 @@ function intervalBy(timers: ProgramTimers) {
   }
 }
 
-/** Others are handed to Node's own function, which refuses them in its words before it does anything. */
+/** Callers pass invalid options to Node's own function, which rejects them before it sets a timer. */
 function areValid(options: unknown): boolean {
   if (typeof options !== 'object' || options === null) return false
   const { signal, ref } = options as { readonly signal?: unknown; readonly ref?: unknown }

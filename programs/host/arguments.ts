@@ -1,10 +1,10 @@
 import { inspect } from 'node:util'
 import { codedError } from './errors.ts'
 
-// The global one is the program's, while its client is a function of the scenario's file.
+// Saved at load time, because the global is replaced while an inline client runs.
 const { queueMicrotask: realQueueMicrotask } = globalThis
 
-/** What is no function is refused by Node itself, and so in its words, whichever version that is. */
+/** Lets Node reject a non-function, so that the error matches the running version of Node. */
 export function mustBeFunction(callback: unknown): asserts callback is (...items: never[]) => unknown {
   if (typeof callback !== 'function') realQueueMicrotask(callback as () => void)
 }

@@ -1,12 +1,12 @@
 /**
- * Node draws what separates the fields of a form from a source that it holds on to, maybe since before Petrel was loaded.
- * So it never sees a program's form: it gets the bytes, with a boundary as the seed has it.
+ * Node generates multipart boundaries with a random function that it may have captured before Petrel was loaded. So
+ * Petrel encodes a program's `FormData` itself, with a seeded boundary, and passes Node the bytes.
  */
 
-/** All that takes a form for a body, as programs have it. */
+/** Deterministic versions of the APIs that accept a `FormData` body. */
 export interface FormTakers {
   readonly classes: { readonly Request: typeof Request; readonly Response: typeof Response }
-  /** The options of a request, with bytes in place of a form. */
+  /** Replaces a `FormData` body in request options with its encoded bytes. */
   readonly optionsOf: (init: RequestInit) => RequestInit
   /** While this is on, instances name these classes as their `constructor`, and not Node's. */
   readonly standIn: (isOn: boolean) => void
@@ -15,14 +15,14 @@ export interface FormTakers {
 const { Request: NodeRequest, Response: NodeResponse } = globalThis
 
 export function formTakers(drawBelow: (limit: number) => number): FormTakers {
-  // In lower case, as the type of a blob is.
+  // Lower case, because a `Blob` converts its type to lower case.
   const boundary = (): string => `----formdata-undici-${String(drawBelow(1e11)).padStart(12, '0')}`
   const bodyOf = (body: unknown): unknown => (body instanceof FormData ? encoded(body, boundary()) : body)
   const optionsOf = (init: RequestInit): RequestInit =>
     init?.body instanceof FormData ? { ...init, body: encoded(init.body, boundary()) } : init
   const classes = {
-    Request: taking(NodeRequest, (item, place) => (place === 1 ? optionsOf(item as RequestInit) : item)),
-    Response: taking(NodeResponse, (item, place) => (place === 0 ? bodyOf(item) : item)),
+    Request: withMappedArguments(NodeRequest, (item, place) => (place === 1 ? optionsOf(item as RequestInit) : item)),
+    Response: withMappedArguments(NodeResponse, (item, place) => (place === 0 ? bodyOf(item) : item)),
   }
   const standIn = (isOn: boolean): void => {
     NodeRequest.prototype.constructor = isOn ? classes.Request : NodeRequest
@@ -31,8 +31,8 @@ export function formTakers(drawBelow: (limit: number) => number): FormTakers {
   return { classes, optionsOf, standIn }
 }
 
-/** The class, whose constructor gets other arguments than it is given. */
-function taking<Class extends new (...items: never[]) => object>(
+/** Wraps a class so that its constructor arguments pass through `change`. */
+function withMappedArguments<Class extends new (...items: never[]) => object>(
   real: Class,
   change: (item: unknown, place: number) => unknown,
 ): Class {
@@ -43,7 +43,7 @@ function taking<Class extends new (...items: never[]) => object>(
   return changed
 }
 
-/** As the HTML standard encodes `multipart/form-data`. */
+/** Encodes a form as `multipart/form-data`, following the HTML standard. */
 function encoded(form: FormData, boundary: string): Blob {
   const parts = [...form].flatMap(([name, value]) => {
     const head = `--${boundary}\r\nContent-Disposition: form-data; name="${escaped(withCrLf(name))}"`

@@ -2,28 +2,28 @@ import { dateArguments } from './realm/time-zone.ts'
 
 type Globals = Record<string, unknown>
 
-/** Those of the program that runs now, where its code lives among us. */
-let theirs: Globals | undefined
+/** The globals of the running inline program, if any. */
+let programGlobals: Globals | undefined
 
 /**
- * Puts the globals of a program in place of ours while it runs: for a client that is a function of the scenario's file,
- * and so lives among us.
+ * Returns a function that runs code with a program's globals in place of the host's. Inline clients need this because
+ * they have no realm of their own.
  */
 export function amongOurs(globals: object, random: () => number, scope = globalThis): (work: () => void) => void {
   for (const owner of new Set([globalThis, scope])) for (const name of Object.keys(globals)) share(owner, name)
   return (work) => {
-    const { random: luck } = scope.Math
+    const { random: hostRandom } = scope.Math
     const { nextTick } = scope.process
-    theirs = globals as Globals
+    programGlobals = globals as Globals
     scope.Math.random = random
     // Jest gives a test file a copy of `process`.
     scope.process.nextTick = process.nextTick
     try {
       work()
     } finally {
-      scope.Math.random = luck
+      scope.Math.random = hostRandom
       scope.process.nextTick = nextTick
-      theirs = undefined
+      programGlobals = undefined
     }
   }
 }
@@ -31,30 +31,30 @@ export function amongOurs(globals: object, random: () => number, scope = globalT
 const shared = new WeakSet<() => unknown>()
 
 /**
- * From now on a global is that of whoever runs. Were it exchanged at each turn, the engine would have to compile all
- * code anew that uses it.
+ * Turns a global into an accessor that returns the running program's value, or else the host's. Swapping the value on
+ * every turn would make V8 deoptimize all code that uses it.
  */
 function share(scope: object, name: string): void {
-  let ours: PropertyDescriptor = Object.getOwnPropertyDescriptor(scope, name) ?? { value: undefined }
-  // Someone else may have put his own in its place since.
-  if (ours.get !== undefined && shared.has(ours.get)) return
+  let original: PropertyDescriptor = Object.getOwnPropertyDescriptor(scope, name) ?? { value: undefined }
+  // Check the getter itself, because other code may have redefined the global since.
+  if (original.get !== undefined && shared.has(original.get)) return
   const get = (): unknown => {
-    if (theirs !== undefined) return theirs[name]
-    return ours.get === undefined ? (ours.value as unknown) : (ours.get.call(scope) as unknown)
+    if (programGlobals !== undefined) return programGlobals[name]
+    return original.get === undefined ? (original.value as unknown) : (original.get.call(scope) as unknown)
   }
   const set = (value: unknown): void => {
-    if (theirs !== undefined) theirs[name] = value
-    else if (ours.set === undefined) ours = { value }
-    else ours.set.call(scope, value)
+    if (programGlobals !== undefined) programGlobals[name] = value
+    else if (original.set === undefined) original = { value }
+    else original.set.call(scope, value)
   }
   shared.add(get)
-  Object.defineProperty(scope, name, { get, set, enumerable: ours.enumerable === true, configurable: true })
+  Object.defineProperty(scope, name, { get, set, enumerable: original.enumerable === true, configurable: true })
 }
 
 /** Fake timers of a test runner replace the global one. */
 const Real = Date
 
-/** `Date` by another clock. */
+/** A `Date` class that reads the given clock. */
 export function dateBy(wallClock: () => number): DateConstructor {
   const now = (): number => Math.floor(wallClock())
   const simulated: DateConstructor = new Proxy(Real, {

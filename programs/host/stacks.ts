@@ -8,8 +8,8 @@ const OWN = /^(?:sim|explore|programs|runner)\//
 export type StackOf = (error: unknown, frames: readonly NodeJS.CallSite[]) => string
 
 /**
- * Stacks as a program sees them: the frames of its own modules, under the paths that it knows. All others lie in Node or
- * in Petrel, and differ between versions and computers, which what a program prints or sends must not.
+ * Formats stacks with only the program's own frames, under simulated paths. Frames of Node and Petrel vary between
+ * versions and hosts, and would make a program's output nondeterministic.
  */
 export function stacksOf(place: Place): StackOf {
   return (error, frames) => {
@@ -31,7 +31,7 @@ export function stacksOf(place: Place): StackOf {
   }
 }
 
-/** The same stack for people, who look for the files on this computer. */
+/** Replaces the simulated paths in a stack with host paths, for reports. */
 export function withRealPaths(stack: string, place: Place): string {
   return stack.replaceAll(new RegExp(`(?<=^ +at .*)${HOME}/`, 'gm'), `${place.root}/`)
 }

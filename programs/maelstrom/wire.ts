@@ -8,7 +8,7 @@ import { GoProcess } from './go-process.ts'
 import { formatLine, type Line, parseLine } from './lines.ts'
 import { inspectProgram, otherRuntimeError } from './program-kind.ts'
 
-/** Between nodes a body may have any form: the world knows those without a type by this one. */
+/** The message type used for a body without `type`, which Maelstrom allows between nodes. */
 const WITHOUT_TYPE = 'a message'
 const INIT_TIMEOUT_MS = 10_000
 const SET_UP_TIMEOUT_MS = 5000
@@ -25,7 +25,7 @@ export function maelstromProgram(spec: ProgramSpec, node: MaelstromNode): AnyMac
   })
 }
 
-/** Joins the standard input and output of a program to the world: each line is a message. */
+/** Connects a program's standard input and output to the simulated network. Each line is a message. */
 class Wire {
   private readonly program: Program
   private readonly node: MaelstromNode
@@ -37,8 +37,8 @@ class Wire {
   private cancelTimeout: (() => void) | undefined
   private asked = 0
   private received = 0
-  /** What it has printed of a line that has no end yet. */
-  private begun = ''
+  /** Output since the last newline. */
+  private partialLine = ''
 
   constructor(program: Program, node: MaelstromNode) {
     this.program = program
@@ -49,8 +49,8 @@ class Wire {
   begin(): void {
     const { program } = this
     this.input.open()
-    program.onOutput = (text) => this.printed(text)
-    program.onDatagram = (from, message) => this.arrived(from, message)
+    program.onOutput = (text) => this.onOutput(text)
+    program.onDatagram = (from, message) => this.onMessage(from, message)
     // An exception that nobody handles also emits `exit`, and the program then reports the exception itself.
     let isCrashing = false
     program.process.on('uncaughtExceptionMonitor', (error: unknown) => {
@@ -61,7 +61,7 @@ class Wire {
     program.process.on('exit', (code: number) => {
       if (!isCrashing) this.fail(`the program ended with exit code ${code}, but a Maelstrom node must keep running`)
     })
-    this.ask()
+    this.sendSetUpRequest()
   }
 
   private get input(): StandardInput {
@@ -72,12 +72,13 @@ class Wire {
     this.program.fail(new Error(message))
   }
 
-  private ask(): void {
+  private sendSetUpRequest(): void {
     const [body] = this.setUp
     if (body === undefined || this.cancelTimeout !== undefined) return
     const timeoutMs = body.type === 'init' ? INIT_TIMEOUT_MS : SET_UP_TIMEOUT_MS
     this.cancelTimeout = this.program.wake(() => {
-      const hint = this.begun === '' ? `Send "${body.type}_ok" with "in_reply_to"` : 'End each message with a newline'
+      const hint =
+        this.partialLine === '' ? `Send "${body.type}_ok" with "in_reply_to"` : 'End each message with a newline'
       this.fail(`the program has not answered "${body.type}" within ${timeoutMs} ms. ${hint}`)
     }, timeoutMs)
     this.deliver(COORDINATOR, { ...body, msg_id: ++this.asked } as Tagged)
@@ -90,15 +91,15 @@ class Wire {
     this.input.push(formatLine({ id: this.received++ * nodes.length + nodes.indexOf(dest), src, dest, body }))
   }
 
-  private arrived(from: NodeId, message: Tagged): void {
-    if (from === COORDINATOR) this.ask()
+  private onMessage(from: NodeId, message: Tagged): void {
+    if (from === COORDINATOR) this.sendSetUpRequest()
     else if (this.setUp.length > 0 && CLIENT.test(from)) this.held.push([from, message])
     else this.deliver(from, message)
   }
 
-  private printed(text: string): void {
-    const lines = (this.begun + text).split('\n')
-    this.begun = lines.pop()!
+  private onOutput(text: string): void {
+    const lines = (this.partialLine + text).split('\n')
+    this.partialLine = lines.pop()!
     for (const line of lines) if (!this.program.hasEnded) this.send(line)
   }
 
@@ -109,7 +110,7 @@ class Wire {
     const { id, nodes, onSend } = this.node
     if (src !== id && !nodes.includes(src) && !CLIENT.test(src))
       return this.fail(`the program sent a message from "${src}", but "src" must be its own name, "${id}"`)
-    if (dest === COORDINATOR) return this.answered(body)
+    if (dest === COORDINATOR) return this.onSetUpResponse(body)
     // A client must see `in_reply_to` to report the missing type.
     const message =
       typeof body['type'] === 'string' ? body : { type: WITHOUT_TYPE, body, in_reply_to: body['in_reply_to'] }
@@ -118,7 +119,7 @@ class Wire {
     this.program.ctx.send(dest, (isForwarded ? { ...message, $src: src } : message) as unknown as Tagged)
   }
 
-  private answered(body: Line['body']): void {
+  private onSetUpResponse(body: Line['body']): void {
     if (this.cancelTimeout === undefined || body['in_reply_to'] !== this.asked) return
     const { type } = this.setUp.shift()!
     const error = setUpError(type, body)
@@ -127,7 +128,7 @@ class Wire {
     this.cancelTimeout = undefined
     // The program may still be handling the request that it has just answered, so further input waits.
     if (this.node.isCoordinated === true) this.program.ctx.send(COORDINATOR, { type: `${type}_ok` })
-    else this.program.wake(() => this.ask(), PIPE_MS)
-    for (const [from, message] of this.held.splice(0)) this.program.wake(() => this.arrived(from, message), PIPE_MS)
+    else this.program.wake(() => this.sendSetUpRequest(), PIPE_MS)
+    for (const [from, message] of this.held.splice(0)) this.program.wake(() => this.onMessage(from, message), PIPE_MS)
   }
 }

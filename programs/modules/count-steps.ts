@@ -2,17 +2,17 @@ import { createRequire } from 'node:module'
 import type { AnyNode, parse as acornParse } from 'acorn'
 import { mayBeEndless } from './endless-patterns.ts'
 
-/** What instrumented code calls with how much it has just done. */
+/** The name of the function that instrumented code calls to count its work. */
 export const STEP = 'petrelStep'
-/** What it hands its regular expressions to, where they may go on for ever. */
+/** The name of the function that wraps regular expressions which may backtrack catastrophically. */
 const GUARD = 'petrelRegExp'
-/** A round that awaits takes so many times as long as one that does not. */
+/** The cost of a loop iteration that awaits, relative to one that does not. */
 const AWAITING = 20
 
 /** Parsing is slow, and most files have `for` and `while` only in their comments. */
 const MAY_NEED_EDITS = /\b(?:for|while|import)\s*(?:[(/<-]|await\b)|\b(?:async|RegExp)\b|\)(?:[*+]|\{\d)/
 
-/** Puts a text at a place, in place of what stands there up to `until`. */
+/** Replaces the source from `at` to `until` with `text`. */
 interface Edit {
   readonly at: number
   readonly until: number
@@ -20,9 +20,9 @@ interface Edit {
 }
 
 /**
- * Has each round of a loop and each call of an async function counted, as one without an end would hold up the world for
- * ever, and so would some regular expressions; and has `import()` loaded by the program's own loader. No line moves. What
- * can't be parsed stays as it is.
+ * Instruments code so that it cannot hang the simulator: counts loop iterations and async calls, and guards risky
+ * regular expressions. Also redirects `import()` to the program's loader. Line numbers are preserved, and code that
+ * does not parse is returned unchanged.
  */
 export function countSteps(code: string): string {
   if (!MAY_NEED_EDITS.test(code)) return code
@@ -44,7 +44,7 @@ export function countSteps(code: string): string {
   return counted + code.slice(from)
 }
 
-/** Adds what this node and all below need; true where something awaits that is not in a function of its own. */
+/** Collects the edits for a subtree. Returns true if it has an `await` outside nested functions. */
 function visit(node: AnyNode, edits: Edit[]): boolean {
   if (node.type === 'Identifier') return false
   let awaits = node.type === 'AwaitExpression' || (node.type === 'ForOfStatement' && node.await)
@@ -90,12 +90,12 @@ function inLoop(body: AnyNode, step: string): readonly Edit[] {
 
 function inFunction(body: AnyNode, step: string): readonly Edit[] {
   if (body.type !== 'BlockStatement') return [insert(body.start, `(${step},`), insert(body.end, ')')]
-  // Directives must stay the first.
+  // Directives such as 'use strict' must stay first.
   const first = body.body.find((statement) => !('directive' in statement))
   return first === undefined ? [] : [insert(first.start, `${step};`)]
 }
 
-/** The space is for what may stand before it: `return/x/`. */
+/** The leading space separates the call from a keyword, as in `return/x/`. */
 function guarded({ start, end }: AnyNode): readonly Edit[] {
   return [insert(start, ` ${GUARD}(`), insert(end, ')')]
 }

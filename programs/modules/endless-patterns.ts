@@ -1,7 +1,7 @@
 interface Group {
-  /** Something in it is repeated as often as one likes. */
+  /** Whether the group contains an unbounded quantifier. */
   repeats: boolean
-  /** What the alternatives begin with. */
+  /** The first token of each alternative. */
   readonly beginnings: string[]
   isAtBeginning: boolean
 }

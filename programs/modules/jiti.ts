@@ -4,7 +4,7 @@ import type { createJiti } from 'jiti'
 type Jiti = ReturnType<typeof createJiti>
 let loaded: Jiti | undefined
 
-/** Loaded with the first program, as few runs have any. */
+/** Loads jiti on first use, because runs without Node.js programs do not need it. */
 export function jiti(): Jiti {
   if (loaded === undefined) {
     const { createJiti: create } = createRequire(import.meta.url)('jiti') as { createJiti: typeof createJiti }

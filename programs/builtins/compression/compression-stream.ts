@@ -1,7 +1,7 @@
 import { Duplex } from 'node:stream'
 import type zlib from 'node:zlib'
 
-/** `CompressionStream` and `DecompressionStream`, by the program's own `node:zlib`. */
+/** `CompressionStream` and `DecompressionStream`, built on the program's own `node:zlib`. */
 export function compressionOf(library: () => typeof zlib): Readonly<Record<string, unknown>> {
   const classOf = (makers: () => Readonly<Record<string, () => Duplex>>) =>
     class {

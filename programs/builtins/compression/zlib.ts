@@ -5,18 +5,18 @@ import { simulated } from '../refused.ts'
 
 type Work = (...items: unknown[]) => void
 
-/** What Node's streams have the library work with. `init` is told whom to call after each `write` in a thread. */
+/** The native handle of a zlib stream. `init` receives the callback that runs after each asynchronous `write`. */
 interface Handle {
   init: Work
   write: Work
   writeSync: Work
-  /** Only where something is deflated. */
+  /** Changes the level and strategy of a deflate stream. */
   params?: Work
 }
 
 type Stream = (new (...items: unknown[]) => { readonly _handle: Handle; readonly destroyed: boolean }) | undefined
 
-/** The classes of streams by what makes one; Zstandard came with later versions. */
+/** The names of the stream classes. Older versions of Node lack Zstandard. */
 const STREAMS = [
   'Deflate',
   'Inflate',
@@ -33,19 +33,19 @@ const STREAMS = [
 
 const DEFLATING: ReadonlySet<string> = new Set(['Deflate', 'Gzip', 'DeflateRaw'])
 
-/** `node:zlib`: Node's own, which works at once, and answers later by the clock of the run. */
+/** `node:zlib`. Runs Node's implementation synchronously and delivers the result later in simulated time. */
 export function zlibOf(later: Later): object {
   const module = real as unknown as Readonly<Record<string, unknown>>
   const own: Record<string, unknown> = {}
   for (const name of STREAMS) {
     const Real = module[name] as Stream
     if (Real === undefined) continue
-    const alike = DEFLATING.has(name) ? alikeInAllBuilds : (options: unknown) => options
+    const adjustOptions = DEFLATING.has(name) ? withPortableStrategy : (options: unknown) => options
     const Own = callable(
       class extends ancestor(Real) {
         constructor(options?: unknown) {
-          super(alike(options))
-          workAtOnce(this, later)
+          super(adjustOptions(options))
+          makeSynchronous(this, later)
         }
       },
     )
@@ -54,7 +54,7 @@ export function zlibOf(later: Later): object {
     own[name] = Object.defineProperty(Own, 'name', { value: name })
     own[`create${name}`] = (options?: unknown) => new Own(options)
     own[`${brief}Sync`] = (bytes: unknown, options?: unknown) => {
-      const result = atOnce(bytes, alike(options)) as { readonly engine?: object }
+      const result = atOnce(bytes, adjustOptions(options)) as { readonly engine?: object }
       if (result.engine !== undefined) Object.setPrototypeOf(result.engine, Own.prototype)
       return result
     }
@@ -69,30 +69,30 @@ export function zlibOf(later: Later): object {
 const { Z_RLE, Z_FIXED } = real.constants
 
 /**
- * Builds of Node search for repetitions in different ways, and find others. So only bytes that repeat the one before them
- * count as such: the result is longer, and the same everywhere.
+ * Different builds of Node find different matches when deflating. Forcing run-length encoding makes the output larger,
+ * but identical on all of them.
  */
-function alikeInAllBuilds(options: unknown): unknown {
+function withPortableStrategy(options: unknown): unknown {
   const { strategy = 0 } = (options ?? {}) as { readonly strategy?: unknown }
-  // Others are refused by the library.
+  // An invalid strategy is passed through so that zlib rejects it.
   const isKnown = typeof strategy === 'number' && strategy >= 0 && strategy <= Z_FIXED
   return isKnown ? { ...(options as object | undefined), strategy: Z_RLE } : options
 }
 
-function workAtOnce(stream: InstanceType<NonNullable<Stream>>, later: Later): void {
+function makeSynchronous(stream: InstanceType<NonNullable<Stream>>, later: Later): void {
   const { _handle: handle } = stream
   const { params } = handle
   if (params !== undefined) handle.params = (level) => Reflect.apply(params, handle, [level, Z_RLE])
   handle.write = (...items) => {
     handle.writeSync(...items)
-    // It has told of an error already.
+    // A destroyed stream has already reported its error.
     if (!stream.destroyed) later.complete('a write to a zlib stream', () => Reflect.apply(afterWrite(), handle, []))
   }
 }
 
 let found: Work | undefined
 
-/** Node's own function that goes on after a write: each stream hands it over as it is made. */
+/** Returns Node's internal write callback, captured from the `init` call of a throwaway stream. */
 function afterWrite(): Work {
   if (found !== undefined) return found
   const { _handle: handle } = new real.Gzip() as unknown as { readonly _handle: Handle }

@@ -47,7 +47,7 @@ export class Descriptors {
     else if (writes && kind === 'file') files.prepareChange(path)
     const open: OpenFile = { ...files.entryAt(path, kind ?? 'file'), name, flags, at: 0 }
     if (kind === 'file' && writes && has(O_TRUNC)) this.truncate(open, 0)
-    // As with a real kernel the next file gets the number of one that was closed.
+    // As on Linux, use the lowest free descriptor.
     let descriptor = FIRST_DESCRIPTOR
     while (this.table.has(descriptor)) descriptor++
     this.table.set(descriptor, open)

@@ -2,7 +2,7 @@ import { DiskError } from '../../../sim/machine/machine.ts'
 import { fileError } from '../../host/errors.ts'
 import type { Work } from '../later.ts'
 
-/** What a system call answers where it can't. Only who asked knows which paths it was given. */
+/** The error code of a failed system call. {@link asCall} adds the call's name and paths. */
 export class Failure extends Error {
   readonly code: string
 
@@ -12,7 +12,7 @@ export class Failure extends Error {
   }
 }
 
-/** Does what a system call would. Where that fails, the error is Node's, with the paths as they were given. */
+/** Runs `action` as a system call, converting a failure to a Node-style error with the caller's paths. */
 export function asCall<Result>(syscall: string, action: () => Result, path?: string, dest?: string): Result {
   try {
     return action()
@@ -22,7 +22,7 @@ export function asCall<Result>(syscall: string, action: () => Result, path?: str
   }
 }
 
-/** The same as one step of a call. */
+/** Like {@link asCall}, as one step of a thread pool job. */
 export function* systemCall<Result>(syscall: string, action: () => Result, path?: string, dest?: string): Work<Result> {
   yield { syscall }
   return asCall(syscall, action, path, dest)

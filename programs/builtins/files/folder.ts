@@ -5,7 +5,7 @@ import { codedError } from './arguments.ts'
 
 type Done = (error: unknown, entry?: unknown) => void
 
-/** What `opendir` gives: the entries that the folder had then, one by one. */
+/** The result of `opendir`. Iterates over the entries that the directory had when it was opened. */
 export class Dir {
   readonly path: string
   readonly #entries: Dirent[]

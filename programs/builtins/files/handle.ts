@@ -7,7 +7,7 @@ import { pieceOf } from './arguments.ts'
 
 export type Promised = (...items: unknown[]) => Promise<unknown>
 
-/** The functions that a handle is made of. */
+/** The `fs` functions to which a `FileHandle` delegates. */
 export interface HandleHost {
   readonly promised: Readonly<Record<string, Promised>>
   readonly streams: {
@@ -16,7 +16,7 @@ export interface HandleHost {
   }
 }
 
-/** What `fs.promises.open` gives. */
+/** The result of `fs.promises.open`. */
 export class FileHandle extends EventEmitter {
   #descriptor: number
   #closing: Promise<void> | undefined
@@ -52,7 +52,7 @@ export class FileHandle extends EventEmitter {
     await closed
   }
 
-  // A property of its own as in Node, where it can be passed on without its handle.
+  // A bound instance property, as in Node, so that it can be passed as a callback.
   readonly close = async (): Promise<void> => {
     if (this.#closing === undefined) {
       this.#closing = this.#closeWhenIdle()
@@ -126,7 +126,7 @@ export class FileHandle extends EventEmitter {
     return this.#call('futimes', accessed, modified)
   }
 
-  // ── As a stream, which closes the file with itself ───────────────────────────────────────────────────────────
+  // ── Streams ──────────────────────────────────────────────────────────────────────────────────────────────────
 
   createReadStream(options?: object): ReadStream {
     return this.#host.streams.createReadStream(undefined, { ...options, fd: this })

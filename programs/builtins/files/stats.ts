@@ -9,7 +9,7 @@ const TYPE_BITS = {
   device: constants.S_IFCHR,
 }
 const REAL = { number: statSync('/'), bigint: statSync('/', { bigint: true }) }
-/** The time of files that no program has written: the beginning of the world. */
+/** The timestamp of files that no program has written: the start of the simulation. */
 const BEGAN_MS = 1_700_000_000_000
 const FOLDER_BYTES = 4096
 
@@ -65,7 +65,7 @@ export function fileSystemStats(options?: StatsOptions): object {
   return Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, BigInt(value)]))
 }
 
-/** Node exports no way to make these: so it is as a real one, with other values. */
+/** Node has no public constructor for stats, so this copies the shape of a real instance. */
 function likeReal(fields: Readonly<Record<string, number>>, isBigint: boolean): Stats {
   const real = isBigint ? REAL.bigint : REAL.number
   const stats = Object.create(Object.getPrototypeOf(real) as object) as Record<string, unknown>

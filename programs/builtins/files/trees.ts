@@ -22,7 +22,10 @@ interface Options {
   readonly mode?: number
 }
 
-/** What Node's own code for whole trees says: `Path is a directory: rm returned EISDIR (is a directory) folder`. */
+/**
+ * Creates an error in the format of `fs.rm` and `fs.cp`: `Path is a directory: rm returned EISDIR (is a directory)
+ * folder`.
+ */
 export function treeError(
   code: string,
   why: string,

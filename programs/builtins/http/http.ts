@@ -8,9 +8,9 @@ import type { SimulatedSocket } from '../sockets/socket.ts'
 import { type HttpHost, httpServerOf } from './server.ts'
 
 type Headers = Readonly<Record<string, unknown>> | readonly unknown[]
-type Answered = (answer: real.IncomingMessage) => void
+type ResponseCallback = (answer: real.IncomingMessage) => void
 
-/** What Node's answers do with their first line, which is where they tell the time. */
+/** The internal method in which Node serializes a response's headers and adds `Date`. */
 interface WithHeader {
   _storeHeader(line: string, headers: Headers | null): void
 }
@@ -28,7 +28,7 @@ const SHARED = [
   'websocketUnmask',
 ]
 
-/** `node:http`: Node's own parser, agents and messages, over simulated connections and by the simulated clock. */
+/** `node:http`: Node's own parser, agents and messages, over simulated connections and on the simulated clock. */
 export function httpOf(host: Omit<HttpHost, 'module'>, sandbox: Sandbox): object {
   const own: HttpHost = { ...host, module: () => http }
   const { Agent, ClientRequest, Server, ServerResponse } = sandbox.classesOf(httpClasses, own)
@@ -67,7 +67,7 @@ interface HttpClasses {
 }
 
 function httpClasses(host: () => HttpHost): HttpClasses {
-  const ServerResponse = answerOf(host)
+  const ServerResponse = responseClassOf(host)
   return {
     Agent: agentOf(host),
     ClientRequest: requestOf(host),
@@ -79,11 +79,11 @@ function httpClasses(host: () => HttpHost): HttpClasses {
 function requestOf(host: () => HttpHost): HttpClasses['ClientRequest'] {
   class ClientRequest extends ancestor(real.ClientRequest) {
     constructor(target: string | URL | object, ...more: unknown[]) {
-      const done = more.find((item) => typeof item === 'function') as Answered | undefined
+      const done = more.find((item) => typeof item === 'function') as ResponseCallback | undefined
       const options = (typeof more[0] === 'object' ? more[0] : {}) as object
       const defaults = { _defaultAgent: host().module().globalAgent }
       if (typeof target === 'string' || target instanceof URL)
-        super(target, { ...defaults, ...options } as unknown as Answered)
+        super(target, { ...defaults, ...options } as unknown as ResponseCallback)
       else super({ ...defaults, ...target, ...options } as unknown as string)
       if (done !== undefined) this.once('response', done)
     }
@@ -96,7 +96,7 @@ function requestOf(host: () => HttpHost): HttpClasses['ClientRequest'] {
   return callable(ClientRequest)
 }
 
-function answerOf(host: () => HttpHost): object {
+function responseClassOf(host: () => HttpHost): object {
   class ServerResponse extends ancestor(real.ServerResponse) {
     _storeHeader(line: string, headers: Headers | null): void {
       const isDated = this.sendDate && !this.hasHeader('date') && !namesOf(headers).some((name) => /^date$/i.test(name))
@@ -116,7 +116,7 @@ function answerOf(host: () => HttpHost): object {
   return callable(ServerResponse)
 }
 
-/** Under this key a message keeps the pairs that `setHeader` was given. */
+/** The symbol under which Node stores the headers set with `setHeader`. */
 const STORED_HEADERS = Object.getOwnPropertySymbols(new real.OutgoingMessage()).find(
   ({ description }) => description === 'kOutHeaders',
 )!
@@ -126,7 +126,7 @@ function withDate(headers: Headers | null, date: string): Headers {
   return Array.isArray(headers[0]) ? [...headers, ['Date', date]] : [...headers, 'Date', date]
 }
 
-/** Of headers as `writeHead` takes them. */
+/** Returns the header names from any form that `writeHead` accepts. For an array, the values are included too. */
 function namesOf(headers: Headers | null): readonly string[] {
   return Array.isArray(headers) ? headers.flat().map(String) : Object.keys(headers ?? {})
 }

@@ -8,22 +8,22 @@ interface Parser {
   close?(): void
 }
 
-/** What Node's own code of HTTP keeps on a socket. */
+/** The fields that Node's HTTP implementation adds to a socket. */
 export type HttpSocket = Duplex & {
   parser?: Parser | null
   _httpMessage?: ServerResponse | null
 }
 
 /**
- * Lets go of Node's parser of a socket whose program is dead. The parser is an object of the engine's: what it holds,
- * and with it the whole program, would stay in memory for ever.
+ * Frees a socket's HTTP parser after its program has ended. The parser is a native object, and its references would
+ * otherwise keep the whole program in memory.
  */
 export function releaseParser(socket: HttpSocket): void {
   const { parser } = socket
   if (parser === undefined || parser === null) return
   for (const key of ['socket', 'incoming', 'outgoing', 'onIncoming', 'joinDuplicateHeaders'])
     if (key in parser) parser[key] = null
-  // Its callbacks have numbers for names.
+  // The parser's callbacks are stored under numeric keys.
   for (let key = 0; key < 7; key++) if (parser[key] !== undefined) parser[key] = null
   socket.parser = null
   parser.remove?.()

@@ -2,21 +2,21 @@ import type { IncomingMessage } from 'node:http'
 import type { SimulatedSocket } from '../sockets/socket.ts'
 import type { HttpSocket } from './parsers.ts'
 
-/** Where a parser looks for a function to tell of each message that begins. */
+/** The index of the parser's `kOnMessageBegin` callback. */
 const MESSAGE_BEGINS = 0
 
 interface Exchange {
-  /** When its first byte came; for the first one, when the connection did. */
+  /** When the request's first byte arrived. For the first request, when the connection was accepted. */
   beganMs: number
-  /** Once its head has been read. */
+  /** Set once the headers have been parsed. */
   request: IncomingMessage | undefined
 }
 
-/** The connections of an HTTP server, with what is asked on each. One that speaks another protocol by now is none. */
+/** Tracks the current request on each connection of an HTTP server. Upgraded connections are excluded. */
 export class Requests {
   private readonly exchanges = new Map<SimulatedSocket, Exchange>()
 
-  /** After Node has put its parser on the connection. */
+  /** Starts tracking a connection. Call this after Node has attached its parser. */
   follow(socket: SimulatedSocket, now: () => number): void {
     const exchange: Exchange = { beganMs: now(), request: undefined }
     this.exchanges.set(socket, exchange)
@@ -35,7 +35,7 @@ export class Requests {
     return [...this.exchanges.keys()].filter((socket) => (socket as HttpSocket).parser)
   }
 
-  /** Those that have been asked something, and have answered it. */
+  /** Returns the connections whose last request and response are both complete. */
   idle(): readonly SimulatedSocket[] {
     return this.sockets().filter((socket) => {
       const answer = (socket as HttpSocket)._httpMessage
@@ -43,7 +43,7 @@ export class Requests {
     })
   }
 
-  /** Those whose request, or its head alone, has not come within its limit; 0 is none. */
+  /** Returns the connections that have exceeded the headers timeout or the request timeout. 0 disables a timeout. */
   late(nowMs: number, headMs: number, wholeMs: number): readonly SimulatedSocket[] {
     // Node swaps the limits if the one for the head is the longer one.
     if (wholeMs > 0 && headMs > wholeMs) return this.late(nowMs, wholeMs, headMs)

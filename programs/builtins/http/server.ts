@@ -19,11 +19,11 @@ export interface HttpHost {
   readonly program: Program
   readonly timers: ProgramTimers
   readonly net: NetClasses
-  /** What the program knows as `node:http`. */
+  /** The program's `node:http`. */
   readonly module: () => typeof real
 }
 
-/** `http.Server`: that of the program's `node:net`, on whose connections Node's own code speaks HTTP. */
+/** `http.Server`. Extends the simulated `net.Server` and runs Node's HTTP implementation on its connections. */
 export function httpServerOf(host: () => HttpHost, ServerResponse: object): NetClasses['Server'] {
   class Server extends host().net.Server {
     readonly #host = host()
@@ -58,7 +58,7 @@ export function httpServerOf(host: () => HttpHost, ServerResponse: object): NetC
       return super.emit(event, ...items)
     }
 
-    /** Looks now and then for clients that take too long to say what they want. */
+    /** Periodically enforces `headersTimeout` and `requestTimeout`. */
     #check(): void {
       const { connectionsCheckingInterval } = this as unknown as Settings
       const look = (): void => {
@@ -98,5 +98,5 @@ export function httpServerOf(host: () => HttpHost, ServerResponse: object): NetC
   return callable(Server)
 }
 
-/** What a server of `node:net` has of its own; all else is about HTTP. */
+/** The instance properties of `net.Server`. Any others on an `http.Server` are specific to HTTP. */
 const PLAIN = new Set(Reflect.ownKeys(new realNet.Server()))

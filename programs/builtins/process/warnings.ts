@@ -10,7 +10,7 @@ interface Options {
 
 type Process = EventEmitter & { readonly noDeprecation?: boolean; readonly throwDeprecation?: boolean }
 
-/** `process.emitWarning`: the warning is an event, and printed. */
+/** `process.emitWarning`: prints the warning and emits it as an event. */
 export function warningsOf(self: Process, print: (text: string) => void) {
   return (warning: string | Error, ...more: unknown[]): void => {
     const [first, second] = more.map((item) => (typeof item === 'function' ? undefined : item))

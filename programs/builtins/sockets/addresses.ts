@@ -6,15 +6,15 @@ import type { Program } from '../../host/program.ts'
 
 const OWN = /^(?:localhost|(?:::ffff:)?127(?:\.\d+){3}|::1|::|0\.0\.0\.0)$/
 export const EVERYWHERE: ReadonlySet<string> = new Set(['::', '0.0.0.0'])
-/** How an address of IPv4 begins where one of IPv6 is expected. */
+/** The prefix of an IPv4-mapped IPv6 address. */
 export const MAPPED = '::ffff:'
 export const LOOPBACK = '127.0.0.1'
-/** From these Linux takes the ports of who connects. */
+/** The ephemeral port range of Linux. */
 const FIRST_PORT = 32_768
 const PORTS = 28_232
 const NETWORK = '10.0.0.'
 
-/** The names and addresses of the nodes: a node is reached by its name, or by the address that its place gives it. */
+/** Maps between nodes, host names and IP addresses. A node's address follows from its index in the list of hosts. */
 export class Addresses {
   private readonly program: Program
   private lastPort: number | undefined
@@ -23,7 +23,7 @@ export class Addresses {
     this.program = program
   }
 
-  /** Which node a host means; throws as a look-up does where there is none. */
+  /** Resolves a host name or address to a node. Throws ENOTFOUND if there is none. */
   nodeOf(name: string): NodeId {
     const node = this.find(name)
     if (node === undefined) throw socketError('ENOTFOUND', 'getaddrinfo', { hostname: name })
@@ -36,16 +36,15 @@ export class Addresses {
     if (OWN.test(host)) return self
     const hosts = kernel.hosts()
     if (host.startsWith(NETWORK)) return hosts[Number(host.slice(NETWORK.length)) - 1]
-    // Host names ignore case, and URLs lower it.
+    // Host names are case-insensitive, and URLs convert them to lower case.
     return hosts.find((id) => id === host) ?? hosts.find((id) => id.toLowerCase() === host.toLowerCase())
   }
 
-  /** True for an address that means all nodes at once. */
   isBroadcast(host: string): boolean {
     return host === '255.255.255.255' || (host === `${NETWORK}255` && this.program.ctx.kernel.hosts().length < 255)
   }
 
-  /** By which interface a host is reached. */
+  /** The network interface through which a host is reached. */
   interfaceOf(host: string): Interface {
     return OWN.test(host) ? 'loopback' : 'network'
   }
@@ -65,12 +64,14 @@ export class Addresses {
     return this.addressOf(this.program.ctx.self)
   }
 
-  /** The address under which a node is seen on a connection with this one. */
+  /** The address of `node` as this node sees it. */
   addressFor(node: NodeId): string {
     return node === this.program.ctx.self ? LOOPBACK : this.addressOf(node)
   }
 
-  /** A port of its own for each connection, which begin anywhere, so that those of the last start are not met again. */
+  /**
+   * Allocates an ephemeral port. The sequence starts at random, so a restarted program is unlikely to reuse its ports.
+   */
   nextPort(): number {
     this.lastPort ??= this.program.ctx.random.named('port').integer(0, PORTS - 1)
     this.lastPort = (this.lastPort + 1) % PORTS
@@ -81,7 +82,7 @@ export class Addresses {
     return NETWORK + (this.program.ctx.kernel.hosts().indexOf(node) + 1)
   }
 
-  /** As a look-up answers: an address stays what it is. */
+  /** Resolves a host name to an IP address. An address is returned unchanged. */
   lookUp(host: string): string {
     if (isIP(host) !== 0) return host
     return OWN.test(host) ? LOOPBACK : this.addressOf(this.nodeOf(host))

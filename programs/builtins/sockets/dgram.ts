@@ -10,15 +10,14 @@ import { Handle } from './handle.ts'
 import { type Lookup, type Network, type SocketAddress, socketAddress } from './network.ts'
 import { freePort } from './ports.ts'
 
-/** A datagram on its way: machines may send it to programs as well, and get it from them. */
+/** A UDP datagram in flight. State machines can also exchange these with programs. */
 export interface DatagramMessage extends Tagged {
   readonly type: 'udp'
-  /** Of the receiver. */
+  /** The destination port. */
   readonly port: number
-  /** Of the sender, for an answer. */
+  /** The source port. */
   readonly from: number
   readonly bytes: Uint8Array
-  /** It was sent to all programs at once. */
   readonly isBroadcast?: boolean
 }
 
@@ -33,8 +32,8 @@ const DEFAULT_BUFFER_BYTES = 212_992
 const multicast = refused('UDP multicast', 'Use broadcast, or send to each node.')
 
 /**
- * The handle below Node's own `dgram.Socket`; its methods return 0 or an errno. Each datagram is a message of the world,
- * which may lose, duplicate or reorder it.
+ * The handle below Node's own `dgram.Socket`; its methods return 0 or an errno. Each datagram is a message on the
+ * simulated network, which may lose, duplicate or reorder it.
  */
 class UdpHandle extends Handle {
   onmessage: ((bytes: number, handle: UdpHandle, message: Buffer, sender: object) => void) | undefined
@@ -86,7 +85,7 @@ class UdpHandle extends Handle {
     return 0
   }
 
-  /** A result above 0 means that one byte less than that was sent at once. */
+  /** As in Node's binding, a positive result is the number of bytes sent synchronously, plus one. */
   send(_request: object, parts: readonly ArrayBufferView[], _count: number, ...target: unknown[]): number {
     const { program, addresses } = this.network
     const { address, port } =
@@ -183,7 +182,7 @@ class UdpHandle extends Handle {
   }
 }
 
-/** `node:dgram` between the nodes of the simulated world; by broadcast as well, but not in groups. */
+/** `node:dgram` on the simulated network. Supports broadcast, but not multicast. */
 export function dgramOf(network: Network): object {
   const bound = new Map<number, UdpHandle[]>()
   network.program.onDatagram = (from, message) => {

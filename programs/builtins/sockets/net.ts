@@ -9,7 +9,7 @@ import { normalizeArguments } from './ports.ts'
 import { SimulatedServer } from './server.ts'
 import { SimulatedSocket, type SocketOptions } from './socket.ts'
 
-/** `node:net` between the nodes of the simulated world. */
+/** `node:net` on the simulated network. */
 export function netOf(network: Network, sandbox: Sandbox): object {
   const { Socket, Server } = netClassesOf(network, sandbox)
   const connect = (...items: unknown[]): SimulatedSocket => connectBy(Socket, items)

@@ -1,7 +1,7 @@
 import { lookupService } from 'node:dns'
 import type { Addresses } from './addresses.ts'
 
-/** As on Linux this is not the port that was free last: clients may still have connections to that one. */
+/** Picks an unused port. As on Linux, it avoids the one just freed, to which clients may still be connected. */
 export function freePort(addresses: Addresses, taken: { has(port: number): boolean }): number {
   let port = addresses.nextPort()
   while (taken.has(port)) port = addresses.nextPort()

@@ -1,24 +1,26 @@
 import { haveSameShape } from './same-shape.ts'
 
-interface Known {
+interface Snapshot {
   readonly object: object
   readonly prototype: object | null
   readonly isExtensible: boolean
   readonly keys: readonly PropertyKey[]
   readonly descriptors: readonly PropertyDescriptor[]
-  /** Of those properties that the language lets a program change. They lie side by side, as all are read in one go. */
+  /**
+   * The keys of the writable or configurable properties. This and the following arrays are parallel, for fast scanning.
+   */
   readonly names: readonly PropertyKey[]
   /** Values, or getters. */
   readonly values: readonly unknown[]
   readonly setters: readonly unknown[]
   readonly attributes: readonly number[]
-  /** A function of this realm that nobody can reach, if this one is of the same shape: most are. */
+  /** An unmodified function with the same hidden class, if any. It allows a fast check for most built-ins. */
   readonly pattern: object | undefined
 }
 
 /** Remembers what objects hold, so that a program's changes can be undone. */
 export class Untouched {
-  private readonly known: Known[] = []
+  private readonly known: Snapshot[] = []
 
   add(object: object, pattern?: object): void {
     const properties = propertiesOf(object)
@@ -39,11 +41,11 @@ export class Untouched {
 
   /** Undoes all changes. Returns false if one is permanent, such as a frozen object or a new order of keys. */
   restore(): boolean {
-    return this.known.every((known) => isAsBefore(known) || undoChanges(known))
+    return this.known.every((known) => isUnchanged(known) || undoChanges(known))
   }
 }
 
-/** All that these objects lead to, beside what is found already. */
+/** Returns the objects reachable from `roots` that are not yet in `found`, and adds them to it. */
 export function reachableFrom(roots: readonly unknown[], found: Set<unknown>): readonly object[] {
   const objects: object[] = []
   const next = [...roots]
@@ -62,12 +64,14 @@ function propertiesOf(object: object): readonly (readonly [PropertyKey, Property
   return Reflect.ownKeys(object).map((name) => [name, Object.getOwnPropertyDescriptor(object, name)!])
 }
 
-/** That it has nothing of its own: elements are no part of the shape. */
+/**
+ * Whether the object is as unmodified as `pattern`. Keys are checked too, as a hidden class does not cover elements.
+ */
 function isPlain(object: object, pattern: object): boolean {
   return haveSameShape(object, pattern) && Object.keys(object).length === 0
 }
 
-function isAsBefore(known: Known): boolean {
+function isUnchanged(known: Snapshot): boolean {
   const { object, prototype, isExtensible, keys, pattern } = known
   if (pattern !== undefined && isPlain(object, pattern)) return true
   if (Object.getPrototypeOf(object) !== prototype || Object.isExtensible(object) !== isExtensible) return false
@@ -86,11 +90,11 @@ function isAsBefore(known: Known): boolean {
   return true
 }
 
-function undoChanges(known: Known): boolean {
+function undoChanges(known: Snapshot): boolean {
   const { object, keys, descriptors } = known
   for (const key of Reflect.ownKeys(object)) if (!keys.includes(key)) Reflect.deleteProperty(object, key)
   for (const [index, key] of keys.entries()) Reflect.defineProperty(object, key, descriptors[index]!)
-  return isAsBefore(known)
+  return isUnchanged(known)
 }
 
 function attributesOf({ get, set, writable, enumerable, configurable }: PropertyDescriptor): number {

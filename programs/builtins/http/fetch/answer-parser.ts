@@ -6,19 +6,19 @@ const LINE_END = Buffer.from('\r\n')
 
 type State = 'head' | 'body' | 'body-until-close' | 'chunk-size' | 'chunk' | 'chunk-end' | 'trailers' | 'done'
 
-/** Reads one answer of HTTP/1.1 in whatever pieces it comes. */
+/** An incremental parser for one HTTP/1.1 response. */
 export class AnswerParser {
   /** Whether the connection can serve another request after this one. */
   keepsAlive = true
-  /** How long the server says that it keeps the connection. */
+  /** The server's keep-alive timeout, if it sent one. */
   keptMs: number | undefined
   private readonly listener: Listener
-  /** Whether a body is no part of the answer, whatever its head says. */
+  /** The response to a HEAD request has no body, regardless of its headers. */
   private readonly isForHead: boolean
   private state: State = 'head'
-  /** What could not be read yet. */
+  /** Incomplete input left over from the last read. */
   private rest: Buffer | undefined
-  /** Of the body, or of its chunk. */
+  /** Bytes remaining in the body or the current chunk. */
   private bytesLeft = 0
 
   constructor(listener: Listener, isForHead: boolean) {
@@ -30,14 +30,14 @@ export class AnswerParser {
     return this.state !== 'head'
   }
 
-  /** False where the listener has enough for now. Throws where this is no HTTP. */
+  /** Returns false if the listener applies backpressure. Throws on invalid HTTP. */
   read(bytes: Buffer): boolean {
     let rest = this.rest === undefined ? bytes : Buffer.concat([this.rest, bytes])
     this.rest = undefined
     let hasRoom = true
     while (rest.length > 0) {
-      // Nobody has asked for more.
-      if (this.state === 'done') throw noHttp()
+      // Data after the end of the response is a protocol error.
+      if (this.state === 'done') throw protocolError()
       if (this.state === 'body' || this.state === 'chunk' || this.state === 'body-until-close') {
         const part = rest.length > this.bytesLeft ? rest.subarray(0, this.bytesLeft) : rest
         rest = rest.subarray(part.length)
@@ -60,18 +60,18 @@ export class AnswerParser {
     return hasRoom
   }
 
-  /** The connection has ended; false where something is missing. */
+  /** Handles the end of the connection. Returns false if the response is incomplete. */
   close(): boolean {
     if (this.state === 'body-until-close') this.end()
     return this.state === 'done'
   }
 
-  /** What stands between the bytes of the body: how much of it was read, 0 where it is not there as a whole. */
+  /** Parses the head, a chunk delimiter or a trailer. Returns the bytes consumed, or 0 if more input is needed. */
   private readLines(bytes: Buffer): number {
     if (this.state === 'head') {
       const length = bytes.indexOf(EMPTY_LINE)
       if (length < 0) {
-        if (!'HTTP/1.'.startsWith(bytes.toString('latin1', 0, 7))) throw noHttp()
+        if (!'HTTP/1.'.startsWith(bytes.toString('latin1', 0, 7))) throw protocolError()
         return 0
       }
       this.readHead(bytes.toString('latin1', 0, length).split('\r\n'))
@@ -81,7 +81,7 @@ export class AnswerParser {
     if (length < 0) return 0
     const line = bytes.toString('latin1', 0, length)
     if (this.state === 'chunk-size') {
-      if (!/^[\da-f]+ *(?:;.*)?$/i.test(line)) throw noHttp()
+      if (!/^[\da-f]+ *(?:;.*)?$/i.test(line)) throw protocolError()
       this.bytesLeft = Number.parseInt(line, 16)
       this.state = this.bytesLeft === 0 ? 'trailers' : 'chunk'
     } else if (this.state === 'chunk-end') this.state = 'chunk-size'
@@ -91,10 +91,10 @@ export class AnswerParser {
 
   private readHead([first, ...lines]: readonly string[]): void {
     const [, minor, code, words = ''] = /^HTTP\/1\.([01]) (\d{3})(?: (.*))?$/.exec(first!) ?? []
-    if (code === undefined) throw noHttp()
+    if (code === undefined) throw protocolError()
     const status = Number(code)
     if (status === 101) throw undiciError('bad upgrade', 'UND_ERR_SOCKET', 'SocketError')
-    // Others of this kind only come before the answer.
+    // Skip other 1xx responses; the final response follows.
     if (status < 200) return
     const headers = lines.flatMap(nameAndValue)
     this.expectBody(status, minor === '1', headers)
@@ -103,22 +103,22 @@ export class AnswerParser {
     if (!hasBody) this.listener.onEnd()
   }
 
-  private expectBody(status: number, isNew: boolean, headers: Head['headers']): void {
+  private expectBody(status: number, isHttp11: boolean, headers: Head['headers']): void {
     let length: number | undefined
     let isChunked = false
-    this.keepsAlive = isNew
+    this.keepsAlive = isHttp11
     for (let index = 0; index < headers.length; index += 2) {
       const value = headers[index + 1]!
       switch (headers[index]!.toLowerCase()) {
         case 'content-length':
-          if (!/^\d+$/.test(value)) throw noHttp()
+          if (!/^\d+$/.test(value)) throw protocolError()
           length = Number(value)
           break
         case 'transfer-encoding':
           isChunked = /\bchunked$/i.test(value)
           break
         case 'connection':
-          this.keepsAlive = isNew ? !/\bclose\b/i.test(value) : /\bkeep-alive\b/i.test(value)
+          this.keepsAlive = isHttp11 ? !/\bclose\b/i.test(value) : /\bkeep-alive\b/i.test(value)
           break
         case 'keep-alive': {
           const seconds = /timeout=(\d+)/.exec(value)?.[1]
@@ -144,11 +144,11 @@ export class AnswerParser {
 
 function nameAndValue(line: string): readonly [string, string] {
   const colon = line.indexOf(':')
-  if (colon < 1) throw noHttp()
+  if (colon < 1) throw protocolError()
   return [line.slice(0, colon), line.slice(colon + 1).trim()]
 }
 
-function noHttp(): Error {
+function protocolError(): Error {
   const message = 'Response does not match the HTTP/1.1 protocol'
   return undiciError(message, 'HPE_INVALID_CONSTANT', 'HTTPParserError')
 }

@@ -4,18 +4,18 @@ import { AnswerParser } from './answer-parser.ts'
 import { type Asked, type Exchange, type Listener, undiciError } from './exchange.ts'
 
 const CONNECT_MS = 10_000
-/** Until the head, and between two parts of the body. */
-const SILENCE_MS = 300_000
-/** An unused connection is kept for so long where the server does not say how long it keeps it. */
-const KEPT_MS = 4000
-const LONGEST_KEPT_MS = 600_000
-/** It is closed before the server does so. */
+/** The timeout for the response headers, and between two chunks of the body. */
+const READ_TIMEOUT_MS = 300_000
+/** How long an idle connection stays open if the server sends no keep-alive timeout. */
+const KEEP_ALIVE_MS = 4000
+const MAX_KEEP_ALIVE_MS = 600_000
+/** The client closes an idle connection this long before the server would. */
 const MARGIN_MS = 1000
 
-/** With these a length is told even where there is no body. */
+/** Methods that send `content-length` even without a body. */
 const WITH_BODY = new Set(['PATCH', 'POST', 'PUT'])
 
-/** A connection on which `fetch` asks one thing after the other. */
+/** A keep-alive connection on which `fetch` sends one request at a time. */
 export class Connection {
   isIdle = false
   private readonly socket: SimulatedSocket
@@ -24,9 +24,9 @@ export class Connection {
   private parser: AnswerParser | undefined
   private isConnected = false
   private isSending = false
-  /** It is to be closed after this answer. */
+  /** Whether to close the connection after the current response. */
   private isLast = false
-  /** When nobody waits any longer. A timer that comes too early is set again, which is cheaper than one a request. */
+  /** When the current timeout expires. A timer that fires early is re-armed, which is cheaper than one per request. */
   private deadlineMs = 0
   private timer: Timeout | undefined
   private timerMs = 0
@@ -37,7 +37,7 @@ export class Connection {
     this.waitFor(CONNECT_MS)
     socket.on('connect', () => {
       this.isConnected = true
-      this.waitFor(SILENCE_MS)
+      this.waitFor(READ_TIMEOUT_MS)
     })
     socket.on('data', (bytes: Buffer) => this.read(bytes))
     socket.on('end', () => {
@@ -65,7 +65,7 @@ export class Connection {
     )
     this.parser = parser
     this.listener = listener
-    if (this.isConnected) this.waitFor(SILENCE_MS)
+    if (this.isConnected) this.waitFor(READ_TIMEOUT_MS)
     void this.send(asked)
     return {
       abort: () => {
@@ -110,7 +110,7 @@ export class Connection {
     this.isSending = false
   }
 
-  /** The head goes with the first part. */
+  /** Sends a streamed body. The headers go out with the first chunk. */
   private async sendParts(head: string, length: string | undefined, body: AsyncIterable<Uint8Array>): Promise<void> {
     let before = head
     for await (const part of body) {
@@ -127,12 +127,12 @@ export class Connection {
 
   private read(bytes: Buffer): void {
     const { parser } = this
-    // Nobody has asked for anything.
+    // The server sent data although no request is pending.
     if (parser === undefined) {
       this.close()
       return
     }
-    this.waitFor(SILENCE_MS)
+    this.waitFor(READ_TIMEOUT_MS)
     try {
       if (!parser.read(bytes) && this.parser === parser) this.socket.pause()
     } catch (error) {
@@ -144,7 +144,10 @@ export class Connection {
     const { listener, parser } = this
     this.listener = undefined
     this.parser = undefined
-    const keptMs = Math.min(parser!.keptMs === undefined ? KEPT_MS : parser!.keptMs - MARGIN_MS, LONGEST_KEPT_MS)
+    const keptMs = Math.min(
+      parser!.keptMs === undefined ? KEEP_ALIVE_MS : parser!.keptMs - MARGIN_MS,
+      MAX_KEEP_ALIVE_MS,
+    )
     if (parser!.keepsAlive && !this.isLast && !this.isSending && keptMs > 0) {
       this.isIdle = true
       this.socket.resume()

@@ -6,14 +6,14 @@ import type { Asked, Exchange, Listener } from './exchange.ts'
 const LOOPBACK = /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/
 
 /**
- * Whether a host is asked in the way that `fetch` keeps for its own. Before Node 26 all were: a run is the same on all
- * versions.
+ * Whether `fetch` sends this host the headers that Node 26 reserves for loopback hosts. Earlier versions sent them to
+ * every host; one rule keeps runs identical across versions.
  */
 export function isLoopback(hostname: string): boolean {
   return LOOPBACK.test(hostname)
 }
 
-/** The connections that `fetch` has made, by whom they lead to. */
+/** The connection pool of `fetch`, by host and port. */
 export class Connections {
   private readonly timers: ProgramTimers
   private readonly net: () => NetClasses

@@ -1,41 +1,41 @@
-/** A request as it goes to the network. */
+/** An outgoing HTTP request. */
 export interface Asked {
-  /** Whom it is for, as `host` says it: `n1:3000`. */
+  /** The value of the `Host` header, such as `n1:3000`. */
   readonly host: string
   readonly isHttps?: boolean
   readonly path: string
   readonly method: string
-  /** Names and values in turn. */
+  /** Alternating names and values. */
   readonly headers: readonly string[]
   readonly body: Uint8Array | AsyncIterable<Uint8Array> | undefined
 }
 
-/** The first lines of an answer. */
+/** The status line and headers of a response. */
 export interface Head {
   readonly status: number
   readonly words: string
-  /** Names and values in turn, as they came. */
+  /** Alternating names and values, as received. */
   readonly headers: readonly string[]
 }
 
-/** Who hears of an answer: its head, its parts, and its end, or an error in place of what is missing. */
+/** Receives a response: its head, its body chunks and its end. An error can interrupt at any point. */
 export interface Listener {
   onHead(head: Head): void
-  /** False where there is enough for now. */
+  /** Returns false to pause the response. */
   onData(part: Buffer): boolean
   onEnd(): void
   onError(error: unknown): void
 }
 
-/** A request under way. */
+/** A request in flight. */
 export interface Exchange {
-  /** Whoever listens is told no more. */
+  /** Cancels the request. The listener gets no further calls. */
   abort(): void
-  /** There is room for more of the answer. */
+  /** Resumes a response that `onData` paused. */
   resume(): void
 }
 
-/** An error of the library that Node's `fetch` is made of. */
+/** Creates an error like those of undici, the library behind Node's `fetch`. */
 export function undiciError(message: string, code: string, name: string = message.replaceAll(' ', '')): Error {
   return Object.assign(new Error(message), { name, code })
 }

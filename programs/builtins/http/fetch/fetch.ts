@@ -11,7 +11,7 @@ import { responseOf } from './response.ts'
 
 type Fetch = typeof globalThis.fetch
 
-/** What the program's own modules do for it. */
+/** The parts of the program's runtime that `fetch` depends on. */
 export interface FetchHost {
   readonly net: () => NetClasses
   readonly zlib: () => typeof zlib
@@ -23,8 +23,8 @@ const REDIRECTS = new Set([301, 302, 303, 307, 308])
 const EMPTY = new Set([204, 205, 304])
 
 /**
- * `fetch`: where little is asked for we do it ourselves, as Node's own takes several times as long as all else in a run.
- * The rest is Node's, over the same connections.
+ * `fetch`. Simple requests take a fast path, because Node's implementation costs several times as much as the rest of a
+ * run. All others use Node's `fetch` over the same simulated connections.
  */
 export function fetchOf({ net, zlib: library, timers, httpsPortOf }: FetchHost): Fetch {
   const connections = new Connections(timers, net, httpsPortOf)
@@ -32,7 +32,7 @@ export function fetchOf({ net, zlib: library, timers, httpsPortOf }: FetchHost):
     const plain = plainRequestOf(input, init)
     if (plain === undefined) return await nodeFetch([input, forms.optionsOf(init)], connections, library)
     const [head, answer] = await ask(connections, plain)
-    if (isUnusual(head)) return await nodeFetch([input, init], connections, library, answer)
+    if (needsNodeFetch(head)) return await nodeFetch([input, init], connections, library, answer)
     const isEmpty = plain.asked.method === 'HEAD' || EMPTY.has(head.status)
     return responseOf(plain.url, head, isEmpty ? undefined : answer)
   }
@@ -60,8 +60,8 @@ async function ask(
   })
 }
 
-/** Node's `fetch` follows it, unpacks it, or takes it for an error. */
-function isUnusual({ status, words, headers }: Head): boolean {
+/** Whether the response needs Node's `fetch`: it is a redirect, is compressed, or counts as an error. */
+function needsNodeFetch({ status, words, headers }: Head): boolean {
   const isAnswer = status >= 200 && status <= 599 && status !== 407 && status !== 421
   if (!isAnswer || !/^[\t\x20-\x7E\x80-\xFF]*$/.test(words)) return true
   for (let index = 0; index < headers.length; index += 2) {

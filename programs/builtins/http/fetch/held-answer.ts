@@ -1,34 +1,34 @@
 import type { Exchange, Head, Listener } from './exchange.ts'
 
-/** So much is kept before somebody reads it. */
+/** How much of an unread body is buffered before the connection is paused. */
 const MOST_HELD_BYTES = 65_536
 
-interface Told {
-  /** Of the head, or of the error that came in its place. */
+interface Callbacks {
+  /** Called with the head, or with an error that occurred before it. */
   onFirst(head: Head | undefined, error: unknown): void
-  /** That there is no more to come. */
+  /** Called when the response has ended or failed. */
   onLast(): void
 }
 
-/** Keeps what has come of an answer until somebody wants it. */
+/** Buffers a response until its body is read. */
 export class HeldAnswer implements Listener {
   exchange!: Exchange
-  private readonly told: Told
+  private readonly callbacks: Callbacks
   private reader: Listener | undefined
   private parts: Buffer[] = []
   private bytes = 0
   private head: Head | undefined
-  private isWhole = false
+  private isComplete = false
   private failure: { readonly error: unknown } | undefined
   private isAborted = false
 
-  constructor(told: Told) {
-    this.told = told
+  constructor(callbacks: Callbacks) {
+    this.callbacks = callbacks
   }
 
   onHead(head: Head): void {
     this.head = head
-    this.told.onFirst(head, undefined)
+    this.callbacks.onFirst(head, undefined)
   }
 
   onData(part: Buffer): boolean {
@@ -39,27 +39,27 @@ export class HeldAnswer implements Listener {
   }
 
   onEnd(): void {
-    this.isWhole = true
-    this.told.onLast()
+    this.isComplete = true
+    this.callbacks.onLast()
     this.reader?.onEnd()
   }
 
   onError(error: unknown): void {
-    if (this.isWhole || this.failure !== undefined) return
+    if (this.isComplete || this.failure !== undefined) return
     this.failure = { error }
-    this.told.onLast()
-    if (this.head === undefined) this.told.onFirst(undefined, error)
+    this.callbacks.onLast()
+    if (this.head === undefined) this.callbacks.onFirst(undefined, error)
     else this.reader?.onError(error)
   }
 
-  /** Nobody wants the rest: who reads it is told why. */
+  /** Cancels the response and passes `reason` to its reader. */
   abort(reason: unknown): void {
     this.exchange.abort()
     this.isAborted = true
     this.onError(reason)
   }
 
-  /** From now on somebody else hears of it, first of what has come already. */
+  /** Replays what is buffered to `reader`, then forwards the rest as it arrives. */
   handTo(reader: Listener): void {
     this.reader = reader
     reader.onHead(this.head!)
@@ -68,11 +68,11 @@ export class HeldAnswer implements Listener {
     let hasRoom = true
     for (const part of parts) hasRoom = reader.onData(part)
     if (this.failure !== undefined) reader.onError(this.failure.error)
-    else if (this.isWhole) reader.onEnd()
+    else if (this.isComplete) reader.onEnd()
     else if (hasRoom) this.exchange.resume()
   }
 
-  /** Its whole body. */
+  /** Reads the whole body. */
   async read(): Promise<Buffer> {
     return await new Promise((resolve, reject) => {
       const parts: Buffer[] = []
@@ -83,12 +83,12 @@ export class HeldAnswer implements Listener {
           return true
         },
         onEnd: () => resolve(parts.length === 1 ? parts[0]! : Buffer.concat(parts)),
-        onError: (error) => reject(this.asTold(error)),
+        onError: (error) => reject(this.toFetchError(error)),
       })
     })
   }
 
-  /** The same, part by part, for whoever reads it as a stream. */
+  /** Returns the body as a stream. */
   stream(): ReadableStream<Uint8Array> {
     let controller!: ReadableByteStreamController
     return new ReadableStream({
@@ -109,15 +109,15 @@ export class HeldAnswer implements Listener {
               controller.close()
               controller.byobRequest?.respond(0)
             },
-            onError: (error) => controller.error(this.asTold(error)),
+            onError: (error) => controller.error(this.toFetchError(error)),
           })
       },
       cancel: () => this.exchange.abort(),
     }) as ReadableStream<Uint8Array>
   }
 
-  /** As `fetch` tells of it. */
-  private asTold(error: unknown): Error {
+  /** Converts an error to the one that `fetch` would throw while reading a body. */
+  private toFetchError(error: unknown): Error {
     return this.isAborted ? (error as Error) : new TypeError('terminated', { cause: error })
   }
 }

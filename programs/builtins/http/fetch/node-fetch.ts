@@ -8,7 +8,7 @@ import { type Controller, type Handler, handlerOf } from './node-handler.ts'
 type Fetch = typeof globalThis.fetch
 type Zlib = () => typeof zlib
 
-/** What Node's `fetch` asks of its network. */
+/** The request that Node's `fetch` passes to its dispatcher. */
 interface Dispatched {
   readonly origin: string
   readonly path: string
@@ -19,7 +19,7 @@ interface Dispatched {
 
 const { fetch: real } = globalThis
 
-/** Node's own `fetch`, over our connections. What its first request is answered may be there already. */
+/** Runs Node's `fetch` over simulated connections. `answer` is the first response, if the fast path already has it. */
 export async function nodeFetch(
   [input, init = {}]: Parameters<Fetch>,
   connections: Connections,
@@ -40,14 +40,14 @@ export async function nodeFetch(
     return true
   }
   const dispatcher = { dispatch }
-  // Whoever gives a `Request` for its options has them in getters that work on nothing else.
+  // `init` may be a `Request`, whose getters work only on the original object.
   const options = new Proxy(init, {
     get: (target, name) => (name === 'dispatcher' ? dispatcher : (Reflect.get(target, name, target) as unknown)),
   })
   return await real(input, options)
 }
 
-/** What Node's network leaves to itself. */
+/** Rejects the headers that undici does not let callers set. */
 function refuseHeaders(headers: Dispatched['headers']): void {
   for (const [name, value] of Object.entries(headers)) {
     const known = name.toLowerCase()
@@ -72,13 +72,13 @@ function requestOf({ origin, path, method, headers: given, body }: Dispatched): 
   }
 }
 
-/** What has come of an answer, in the form in which Node's `fetch` takes it. */
+/** Forwards a response to the handler of Node's `fetch`. */
 class Forwarder implements Listener, Controller {
   rawHeaders: readonly Buffer[] = []
   private readonly handler: Handler
   private readonly library: Zlib
   private exchange!: Exchange
-  private unpacker: Transform | undefined
+  private decompressor: Transform | undefined
   private hasRoom = true
   private hasEnded = false
 
@@ -92,29 +92,29 @@ class Forwarder implements Listener, Controller {
     this.handler.onRequestStart(this)
   }
 
-  // ── What comes from the network ──────────────────────────────────────────────────────────────────────────────
+  // ── Listener: called by the connection ───────────────────────────────────────────────────────────────────────
 
   onHead({ status, words, headers }: Head): void {
-    const unpacker = unpackerFor(headers, this.library)
-    this.unpacker = unpacker
-    unpacker
+    const decompressor = decompressorFor(headers, this.library)
+    this.decompressor = decompressor
+    decompressor
       ?.on('data', (part: Buffer) => this.handler.onResponseData(this, part))
       .on('end', () => this.end())
       .on('drain', () => this.exchange.resume())
       .on('error', (error) => this.abort(error))
-    this.rawHeaders = bytesOf(headers, unpacker !== undefined)
+    this.rawHeaders = bytesOf(headers, decompressor !== undefined)
     this.handler.onResponseStart(this, status, {}, words)
   }
 
   onData(part: Buffer): boolean {
-    if (this.unpacker !== undefined) return this.unpacker.write(part)
+    if (this.decompressor !== undefined) return this.decompressor.write(part)
     this.handler.onResponseData(this, part)
     return this.hasRoom
   }
 
   onEnd(): void {
-    if (this.unpacker === undefined) this.end()
-    else this.unpacker.end()
+    if (this.decompressor === undefined) this.end()
+    else this.decompressor.end()
   }
 
   onError(error: unknown): void {
@@ -129,28 +129,28 @@ class Forwarder implements Listener, Controller {
     this.handler.onResponseEnd(this, {})
   }
 
-  // ── What Node's fetch does with it ───────────────────────────────────────────────────────────────────────────
+  // ── Controller: called by Node's fetch ───────────────────────────────────────────────────────────────────────
 
   abort(reason: unknown): void {
     this.exchange.abort()
-    this.unpacker?.destroy()
+    this.decompressor?.destroy()
     this.onError(reason)
   }
 
   pause(): void {
     this.hasRoom = false
-    this.unpacker?.pause()
+    this.decompressor?.pause()
   }
 
   resume(): void {
     this.hasRoom = true
-    if (this.unpacker === undefined) this.exchange.resume()
-    else this.unpacker.resume()
+    if (this.decompressor === undefined) this.exchange.resume()
+    else this.decompressor.resume()
   }
 }
 
-/** Node's `fetch` would have its own library undo the encoding, whose threads know no simulated time. */
-function unpackerFor(headers: readonly string[], library: Zlib): Transform | undefined {
+/** Decompresses with the simulated zlib. Node's `fetch` would use the real thread pool, outside simulated time. */
+function decompressorFor(headers: readonly string[], library: Zlib): Transform | undefined {
   const place = headers.findIndex((name, index) => index % 2 === 0 && isEncoding(name))
   switch ((place < 0 ? undefined : headers[place + 1])?.toLowerCase()) {
     case 'gzip':
@@ -165,11 +165,11 @@ function unpackerFor(headers: readonly string[], library: Zlib): Transform | und
   }
 }
 
-/** As they came; without their encoding where that is undone, or it would be undone twice. */
-function bytesOf(headers: readonly string[], isUnpacked: boolean): readonly Buffer[] {
+/** Returns the raw headers. Drops `content-encoding` for a decompressed body, so that it is not decoded twice. */
+function bytesOf(headers: readonly string[], isDecompressed: boolean): readonly Buffer[] {
   const parts: Buffer[] = []
   for (let index = 0; index < headers.length; index += 2)
-    if (!isUnpacked || !isEncoding(headers[index]!))
+    if (!isDecompressed || !isEncoding(headers[index]!))
       parts.push(Buffer.from(headers[index]!, 'latin1'), Buffer.from(headers[index + 1]!, 'latin1'))
   return parts
 }

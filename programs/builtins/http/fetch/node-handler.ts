@@ -1,13 +1,13 @@
-/** What Node's `fetch` can do with an answer under way. */
+/** Lets Node's `fetch` control a response in flight. */
 export interface Controller {
   abort(reason: unknown): void
   pause(): void
   resume(): void
-  /** Names and values in turn. */
+  /** Alternating names and values. */
   rawHeaders: readonly Buffer[]
 }
 
-/** What it wants to hear of an answer. */
+/** The callbacks through which Node's `fetch` receives a response. */
 export interface Handler {
   onRequestStart(controller: Controller): void
   onResponseStart(controller: Controller, status: number, headers: object, words: string): void
@@ -16,11 +16,11 @@ export interface Handler {
   onResponseError(controller: Controller, error: unknown): void
 }
 
-/** The same up to Node 24. */
+/** The handler interface up to Node 24. */
 interface OlderHandler {
   onConnect(abort: (reason: unknown) => void): void
   onHeaders(status: number, headers: readonly Buffer[], resume: () => void, words: string): void
-  /** False where there is enough for now. */
+  /** Returns false to pause the response. */
   onData(part: Buffer): boolean
   onComplete(trailers: readonly Buffer[]): void
   onError(error: unknown): void

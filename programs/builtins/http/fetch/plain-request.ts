@@ -1,7 +1,7 @@
 import { isLoopback } from './connections.ts'
 import type { Asked } from './exchange.ts'
 
-/** What `fetch` is asked for most of the time, as it goes to the network. */
+/** A request that is simple enough for the fast path of `fetch`. */
 export interface PlainRequest {
   readonly url: string
   readonly asked: Asked
@@ -10,13 +10,13 @@ export interface PlainRequest {
 
 const KNOWN = new Set(['method', 'headers', 'body', 'signal'])
 const METHODS = new Set(['DELETE', 'GET', 'HEAD', 'OPTIONS', 'PATCH', 'POST', 'PUT'])
-/** To `fetch` or to the connection these mean more than what they say to the server. */
+/** Headers that change the behavior of `fetch` or of the connection, and so rule out the fast path. */
 const SPECIAL =
   /^(?:accept-encoding|connection|content-length|expect|host|if-.*|keep-alive|range|sec-.*|transfer-encoding|upgrade)$/i
 const NAME = /^[\w!#$%&'*+.^`|~-]+$/
 const VALUE = /^[!-~](?:[ -~]*[!-~])?$/
 
-/** Ports of other protocols, to which the standard of `fetch` forbids to talk. */
+/** The "bad ports" that the Fetch standard blocks. */
 const FORBIDDEN_PORTS = new Set(
   [
     '1 7 9 11 13 15 17 19 20 21 22 23 25 37 42 43 53 69 77 79 87 95 101 102 103 104 109 110 111 113 115 117 119 123 135',
@@ -25,7 +25,7 @@ const FORBIDDEN_PORTS = new Set(
   ].flatMap((line) => line.split(' ')),
 )
 
-/** Undefined for whatever is not that plain, or wrong: Node's own code knows what to do with it. */
+/** Returns undefined for a request that is invalid or too complex, which is left to Node's `fetch`. */
 export function plainRequestOf(input: unknown, init: unknown): PlainRequest | undefined {
   const url = urlOf(input)
   if (url === undefined || !isPlainObject(init)) return undefined
@@ -62,14 +62,17 @@ function urlOf(input: unknown): URL | undefined {
   return url
 }
 
-/** Of whatever realm. */
+/** Accepts plain objects from any realm. */
 function isPlainObject(value: unknown): value is Readonly<Record<string, unknown>> {
   if (typeof value !== 'object' || value === null) return false
   const prototype = Object.getPrototypeOf(value) as object | null
   return prototype === null || Object.getPrototypeOf(prototype) === null
 }
 
-/** With those that `fetch` adds, in its order. */
+/**
+ * Returns the given headers plus the defaults of `fetch`, in Node's order, or undefined if the fast path cannot be
+ * used.
+ */
 function headersOf(given: unknown, isOfText: boolean, isOwnHost: boolean): readonly string[] | undefined {
   if (!isPlainObject(given)) return undefined
   const headers: string[] = []

@@ -2,7 +2,7 @@ import { adopt } from '../../../host/realm/adopt.ts'
 import type { Head } from './exchange.ts'
 import type { HeldAnswer } from './held-answer.ts'
 
-/** What a server has said can't be changed. */
+/** The headers of a fetched response are immutable. */
 const IMMUTABLE = Object.fromEntries(['append', 'delete', 'set'].map((name) => [name, { value: refuse }]))
 
 function refuse(): never {
@@ -10,8 +10,8 @@ function refuse(): never {
 }
 
 /**
- * What `fetch` answers. Node's own `Response` is made on streams, and takes longer than all that the simulated world does
- * for a request. So this one reads its body by itself, and has Node's do whatever else it is asked for.
+ * The response of the fast path. Node's `Response` is built on web streams and costs more than simulating the whole
+ * request. This class reads the body itself and delegates everything else to a lazily created `Response`.
  */
 class FetchedResponse {
   readonly #url: string
@@ -21,7 +21,7 @@ class FetchedResponse {
   #isUsed = false
   #asNode: Response | undefined
 
-  /** Without an answer where the body has been read, or is that of `asNode`. */
+  /** `answer` is undefined if there is no body, or if `asNode` holds it. */
   constructor(url: string, head: Head, answer: HeldAnswer | undefined, asNode?: Response) {
     this.#url = url
     this.#head = head
@@ -81,14 +81,14 @@ class FetchedResponse {
     return responseOf(this.#url, this.#head, undefined, this.node.clone())
   }
 
-  /** Undefined where Node's has the body, or has to say why there is none. */
+  /** Returns undefined if Node's `Response` must handle the read, because it owns the body or there is none to read. */
   async #read(): Promise<Buffer | undefined> {
     if (this.#isUsed || this.#asNode !== undefined || this.#answer === undefined) return undefined
     this.#isUsed = true
     return await this.#answer.read()
   }
 
-  /** Node's own, with all that this one has. */
+  /** An equivalent native `Response`, created on first use. */
   get node(): Response {
     if (this.#asNode === undefined) {
       const { status, statusText, headers } = this
@@ -102,7 +102,7 @@ class FetchedResponse {
 
 type Function = (...items: unknown[]) => unknown
 
-/** Whatever this version of Node's has beside that. */
+/** Delegates all other members that `Response` has in this version of Node. */
 for (const [name, { value, get }] of Object.entries(Object.getOwnPropertyDescriptors(Response.prototype))) {
   if (Object.hasOwn(FetchedResponse.prototype, name)) continue
   const own: PropertyDescriptor =
@@ -120,11 +120,11 @@ for (const [name, { value, get }] of Object.entries(Object.getOwnPropertyDescrip
         }
   Object.defineProperty(FetchedResponse.prototype, name, { ...own, configurable: true })
 }
-// It inherits that of `Response`, which is another while a program runs.
+// Inherit `constructor` from `Response.prototype`, where it is replaced while a program runs.
 Reflect.deleteProperty(FetchedResponse.prototype, 'constructor')
 Object.setPrototypeOf(FetchedResponse.prototype, Response.prototype)
 
-/** `answer`: undefined where there is no body. */
+/** `answer` is undefined if there is no body. */
 export function responseOf(url: string, head: Head, answer: HeldAnswer | undefined, asNode?: Response): Response {
   return new FetchedResponse(url, head, answer, asNode) as unknown as Response
 }
