@@ -11,8 +11,8 @@ const SEEDS = Array.from({ length: 16 }, (_, seed) => seed + 1)
 const run = (seed: number, bug?: string): RunResult =>
   executeRun(broker, planRun(broker, seed, { ...broker.defaults, ...(bug && { bug }) }, { strategy: 'mixed' }))
 
-describe('a message broker among machines that crash', () => {
-  test('keeps what it confirmed, and sees everything that can happen to a message (CS-5)', { timeout: 120_000 }, () => {
+describe('the broker scenario', () => {
+  test('keeps confirmed messages under faults and reaches every coverage property', { timeout: 120_000 }, () => {
     const results = SEEDS.map((seed) => run(seed))
     expect(
       results.filter(({ verdict }) => verdict !== 'ok').map(({ seed, violations }) => ({ seed, violations })),
@@ -22,7 +22,7 @@ describe('a message broker among machines that crash', () => {
     expect([...seen].sort()).toEqual(sightings.map(({ name }) => name).sort())
   })
 
-  test('says nothing that its schemas would refuse', () => {
+  test('sends only messages that match its schemas', () => {
     const plan = planRun(broker, 3, broker.defaults)
     expect(executeRun(broker, plan, { wire: true }).traceHash).toBe(executeRun(broker, plan).traceHash)
   })
@@ -30,13 +30,13 @@ describe('a message broker among machines that crash', () => {
 
 describe('planted bugs of the broker', () => {
   for (const { id, violates } of brokerBugs) {
-    test(`${id} breaks "${violates}" within the runs above`, () => {
+    test(`${id} violates "${violates}" within 16 runs`, () => {
       expect(SEEDS.some((seed) => run(seed, id).violations.some(({ property }) => property === violates))).toBe(true)
     })
   }
 })
 
-describe('a word from outside is refused', () => {
+describe('the publish schema rejects', () => {
   const message = { exchange: '', routingKey: 'q', messageId: 'm', body: Uint8Array.of(1) }
   const publish = (changed: object): unknown => ({
     type: 'basic.publish',
@@ -46,9 +46,9 @@ describe('a word from outside is refused', () => {
   })
 
   test.each([
-    ['where a body is no bytes', publish({ body: 'text' })],
-    ['where a name is longer than AMQP takes', publish({ routingKey: 'ä'.repeat(128) })],
-    ['where it has more than it may', publish({ more: 1 })],
+    ['a body that is not a byte array', publish({ body: 'text' })],
+    ['a routing key over the AMQP length limit', publish({ routingKey: 'ä'.repeat(128) })],
+    ['an unknown field', publish({ more: 1 })],
   ])('%s', (_what, refused) => {
     expect(brokerSchemas['basic.publish'].safeParse(publish({ routingKey: 'ä'.repeat(127) })).success).toBe(true)
     expect(brokerSchemas['basic.publish'].safeParse(refused).success).toBe(false)

@@ -8,8 +8,8 @@ import { chord } from '../../scenarios/chord.ts'
 
 const SEEDS = Array.from({ length: 24 }, (_, seed) => seed + 1)
 
-/** A run without any fault; the share of its reads and writes that ended ok. */
-function calmRun(seed: number, settings: Settings): number {
+/** Runs without faults and returns the fraction of reads and writes that succeeded. */
+function faultFreeSuccessRate(seed: number, settings: Settings): number {
   const plan = planRun(chord, seed, settings)
   const network = { ...plan.network, loss: 0, duplication: 0 }
   const { verdict, violations, history } = executeRun(chord, { ...plan, network, syncMs: [0.2, 2], faults: [] })
@@ -19,7 +19,7 @@ function calmRun(seed: number, settings: Settings): number {
 }
 
 describe('chord', () => {
-  test('keeps its ring and its pairs while nodes join, leave and crash at once (RK-30)', { timeout: 120_000 }, () => {
+  test('preserves its ring and data while nodes concurrently join, leave and crash', { timeout: 120_000 }, () => {
     const results = SEEDS.map((seed) => executeRun(chord, planRun(chord, seed, chord.defaults)))
     expect(
       results.filter(({ verdict }) => verdict !== 'ok').map(({ seed, violations }) => ({ seed, violations })),
@@ -36,19 +36,19 @@ describe('chord', () => {
     )
   })
 
-  test('serves nearly every read and write where nothing but joins and leaves goes on', { timeout: 120_000 }, () => {
-    for (const seed of SEEDS.slice(0, 6)) expect(calmRun(seed, chord.defaults)).toBeGreaterThan(0.95)
+  test('serves over 95% of reads and writes when nodes join and leave without faults', { timeout: 120_000 }, () => {
+    for (const seed of SEEDS.slice(0, 6)) expect(faultFreeSuccessRate(seed, chord.defaults)).toBeGreaterThan(0.95)
   })
 
-  test('works for one node, three, and twenty', { timeout: 120_000 }, () => {
+  test('works with 1, 3 and 20 nodes', { timeout: 120_000 }, () => {
     for (const nodes of [1, 3, 20]) {
       const settings = { ...chord.defaults, nodes, operations: 60, durationMs: 6_000 }
-      expect(calmRun(5, settings)).toBeGreaterThan(0.8)
+      expect(faultFreeSuccessRate(5, settings)).toBeGreaterThan(0.8)
     }
   })
 })
 
-describe('a node that is careless with a pair is named at once, though no pair is lost in the end', () => {
+describe('an invariant catches a node that wrongly drops its copy of a value, even if the value survives', () => {
   test.each([
     ['CH09', 1, 'n1 had said that it holds c2.1, and has come back without it'],
     ['CH10', 1, 'n1 has dropped c2.1, which has 2 of 3 copies elsewhere'],

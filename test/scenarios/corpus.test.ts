@@ -5,10 +5,10 @@ import { keptRun } from '../../commands/failures/corpus.ts'
 import { readCorpus } from '../../runner/project/corpus-file.ts'
 import { ROOT } from '../support/compiler.ts'
 
-/** Runs that once showed something wrong with our own machines: `petrel corpus add TOKEN --why …` adds one. */
+/** Regression runs that once exposed a bug in the built-in systems. Add one with `petrel corpus add TOKEN --why …`. */
 const path = join(ROOT, 'petrel.corpus.jsonl')
 
-describe('the corpus of our own machines', () => {
+describe('the regression corpus of the built-in systems', () => {
   for (const line of readCorpus(path)) {
     test(`line ${line.line}, ${line.entry.scenario}: ${line.entry.why}`, async () => {
       const { outcome, result } = keptRun(await loadCatalogue(undefined), path, line)

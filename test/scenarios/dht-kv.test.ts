@@ -7,26 +7,30 @@ import { calmRun } from './support/calm-run.ts'
 const SEEDS = Array.from({ length: 15 }, (_, seed) => seed + 1)
 
 describe('dht-kv', () => {
-  test('holds while nodes come, go and fail, and most operations end ok (DH-24)', { timeout: 120_000 }, () => {
-    const results = SEEDS.map((seed) => executeRun(dhtKv, planRun(dhtKv, seed, dhtKv.defaults)))
-    expect(
-      results
-        .filter(({ verdict }) => verdict !== 'ok')
-        .map(({ seed, violations, reason }) => ({ seed, violations, reason })),
-    ).toEqual([])
-    const ok = results.map(({ operations }) => operations.ok).sort((one, other) => one - other)
-    expect(ok[ok.length >> 1]).toBeGreaterThanOrEqual(180)
-    const seen = new Set(results.flatMap(({ sometimes }) => Object.keys(sometimes)))
-    for (const name of [
-      'a member left',
-      'another view refused',
-      'quorums in several rings',
-      'siblings shown to a client',
-    ])
-      expect(seen).toContain(name)
-  })
+  test(
+    'satisfies its properties while nodes join, leave and fail, and most operations succeed',
+    { timeout: 120_000 },
+    () => {
+      const results = SEEDS.map((seed) => executeRun(dhtKv, planRun(dhtKv, seed, dhtKv.defaults)))
+      expect(
+        results
+          .filter(({ verdict }) => verdict !== 'ok')
+          .map(({ seed, violations, reason }) => ({ seed, violations, reason })),
+      ).toEqual([])
+      const ok = results.map(({ operations }) => operations.ok).sort((one, other) => one - other)
+      expect(ok[ok.length >> 1]).toBeGreaterThanOrEqual(180)
+      const seen = new Set(results.flatMap(({ sometimes }) => Object.keys(sometimes)))
+      for (const name of [
+        'a member left',
+        'another view refused',
+        'quorums in several rings',
+        'siblings shown to a client',
+      ])
+        expect(seen).toContain(name)
+    },
+  )
 
-  test('asks for nothing towards the end of a run, also by a client that was down for most of the storm', () => {
+  test('starts no operations near the end of a run, even from a client that was down for most of the fault phase', () => {
     const plan = planRun(dhtKv, 1, dhtKv.defaults)
     const { history } = executeRun(dhtKv, {
       ...plan,
@@ -37,14 +41,14 @@ describe('dht-kv', () => {
     expect(lastMs).toBeLessThanOrEqual(12_100)
   })
 
-  test('has a ghost reported that comes only after the calm has begun well', () => {
+  test('reports a ghost member that appears after the property first held in the recovery phase', () => {
     const plan = planRun(dhtKv, 4, { ...dhtKv.defaults, bug: 'as-published-leave' }, { strategy: 'default' })
     const untilItHolds = dhtKv.properties(plan.settings).map((property) => ({ ...property, atEnd: false }))
     expect(executeRun({ ...dhtKv, properties: () => untilItHolds }, plan).verdict).toBe('ok')
     expect(executeRun(dhtKv, plan).violations.map(({ property }) => property)).toEqual(['the ring has no ghosts'])
   })
 
-  test('ends nearly every operation ok without faults, while nodes join and leave', () => {
+  test('completes over 85% of operations when nodes join and leave without faults', () => {
     for (const seed of [1, 2, 3, 4]) expect(calmRun(dhtKv, seed)).toBeGreaterThan(0.85)
   })
 })

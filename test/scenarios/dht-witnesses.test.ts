@@ -4,8 +4,8 @@ import { executeRun } from '../../explore/run/run.ts'
 import { dhtKv } from '../../scenarios/dht-kv.ts'
 
 /**
- * For each planted bug, and each hole of the first design, a run that shows it, and what it breaks; the same run of the
- * right machine breaks nothing. Step by step the bugs are told in test/nodes/dht/transcripts.
+ * For each planted bug and each flaw of the original design: a seed that exposes it, and the violated property. The
+ * correct implementation passes with the same seed. test/nodes/dht/transcripts walks through the bugs step by step.
  */
 const WITNESSES = [
   ['D01', 14, 'a write is acknowledged only with a quorum in each ring in force'],
@@ -23,9 +23,9 @@ const WITNESSES = [
   ['as-published-one-copy', 23, 'no acknowledged write is lost'],
 ] as const
 
-describe('planted bugs of the table', () => {
+describe('planted bugs of the DHT', () => {
   for (const [bug, seed, property] of WITNESSES) {
-    test(`${bug} breaks "${property}"`, () => {
+    test(`${bug} violates "${property}"`, () => {
       const run = (settings: object) =>
         executeRun(dhtKv, planRun(dhtKv, seed, { ...dhtKv.defaults, ...settings }, { strategy: 'mixed' }))
       expect(run({ bug }).violations.map((violation) => violation.property)).toContain(property)
@@ -37,13 +37,13 @@ describe('planted bugs of the table', () => {
     ['D01', 14, 'an answer holds every acknowledged write'],
     ['D06', 4, 'all replicas are equal'],
     ['as-published-migration', 40, 'an answer holds every acknowledged write'],
-  ])('%s, which an invariant names first, does harm where the run goes on', (bug, seed, property) => {
+  ])('%s also causes lost or divergent data if the run continues past the first violation', (bug, seed, property) => {
     const plan = planRun(dhtKv, seed, { ...dhtKv.defaults, bug }, { strategy: 'mixed' })
     const { violations } = executeRun(dhtKv, plan, { keepGoing: true })
     expect(violations.map((violation) => violation.property)).toContain(property)
   })
 
-  test('are listed with what they violate', () => {
+  test('are all listed by the scenario', () => {
     expect(dhtKv.bugs!.map(({ id }) => id).join(' ')).toBe(
       'D01 D04 D05 D06 D08 as-published-clock as-published-forwarding as-published-ghost as-published-leave as-published-migration as-published-missing as-published-neighbours as-published-one-copy',
     )

@@ -99,7 +99,7 @@ describe('monitors', () => {
     )
   })
 
-  test('an impatient follower is reported', () => {
+  test('a follower that starts an election too early is reported', () => {
     const impatient = inProcess((state, ctx) => state.standing === 'following' && ctx.setTimer('election', 45))
     expect(report(monitor, 'a leader is suspected only when it is silent', impatient)).toMatch(/started an election/)
   })

@@ -14,7 +14,7 @@ const run = (seed: number, bug?: string): RunResult => executeRun(monitor, planO
 const broken = ({ violations }: RunResult): readonly string[] => violations.map(({ property }) => property)
 
 describe('monitors of a pipeline', () => {
-  test('revive what crashes and hangs, and each other (CS-15, CS-16, CS-17)', () => {
+  test('restart crashed and hung processes, including each other', () => {
     const results = SEEDS.map((seed) => run(seed))
     expect(
       results.filter(({ verdict }) => verdict !== 'ok').map(({ seed, violations }) => ({ seed, violations })),
@@ -24,13 +24,13 @@ describe('monitors of a pipeline', () => {
     expect([...seen].sort()).toEqual(sightings.map(({ name }) => name).sort())
   })
 
-  test('say nothing that their schemas would refuse', () => {
+  test('send only messages that match their schemas', () => {
     expect(executeRun(monitor, planOf(3), { wire: true }).traceHash).toBe(run(3).traceHash)
   })
 })
 
 describe('planted bugs of monitors', () => {
-  /** The seed of a run that shows each bug; the right monitors pass the same run. */
+  /** A seed that exposes each bug. The correct implementation passes with the same seed. */
   const WITNESSES: Readonly<Record<string, number>> = {
     W01: 32,
     W02: 4,
@@ -42,12 +42,12 @@ describe('planted bugs of monitors', () => {
     'as-published-start': 3,
   }
 
-  test.each(Object.entries(WITNESSES))('%s shows in run %d', (bug, seed) => {
+  test.each(Object.entries(WITNESSES))('%s is detected with seed %d', (bug, seed) => {
     expect(broken(run(seed, bug))).toContain(monitorBugs.find(({ id }) => id === bug)!.violates)
     expect(run(seed).verdict).toBe('ok')
   })
 
-  test('as-published-answer shows where the last higher monitor answers and is lost before it leads', () => {
+  test('as-published-answer is detected when the last higher-ranked monitor responds and dies before taking over', () => {
     const faults: readonly Fault[] = [
       { id: 1, kind: 'kill', node: 'm3', atMs: 1_000, forGood: true },
       { id: 2, kind: 'kill', node: 'm2', atMs: 1_230, forGood: true },
@@ -58,7 +58,7 @@ describe('planted bugs of monitors', () => {
     expect(executeRun(monitor, { ...planOf(1), operations: [], faults }).verdict).toBe('ok')
   })
 
-  test('each has a witness', () => {
+  test('all have a test above', () => {
     expect(monitorBugs.map(({ id }) => id)).toEqual([...Object.keys(WITNESSES), 'as-published-answer'].sort())
   })
 })

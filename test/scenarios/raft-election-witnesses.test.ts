@@ -5,12 +5,12 @@ import type { Fault } from '../../sim/faults/faults.ts'
 import { HandCluster, ofType } from './support/hand-cluster.ts'
 import { SERVERS, set, Stage } from './support/stage.ts'
 
-/** For each planted bug of elections a script that shows it; on the right machine the same script shows nothing. */
+/** Scripted runs that expose each planted election bug. The correct implementation passes the same scripts. */
 const LATE = 5_000
 
-/** n1 wins with its own vote and those of n3 and n4, and loses its power while its disk is slow. */
+/** n1 wins with its own vote and those of n3 and n4, then loses power during a slow sync. */
 function ownVoteForgotten(bug?: string): Stage {
-  // With this seed, of what was not synced nothing is left.
+  // With this seed, the power loss discards all unsynced data.
   const stage = new Stage({ bug, seed: 3, timeoutsMs: [100, 100, LATE, LATE, LATE] })
   stage.rule(({ message }) => (message.type === 'AppendEntries' ? 'drop' : 'pass'))
   stage.rule(({ from, to, message }) => {
@@ -25,7 +25,7 @@ function ownVoteForgotten(bug?: string): Stage {
   return stage
 }
 
-/** n2's vote for n1 arrives twice; n3 has those of n4 and n5. */
+/** n2's vote for n1 arrives twice, while n4 and n5 vote for n3. */
 function voteTwice(bug?: string, servers = ['n1', 'n2', 'n3', 'n4', 'n5']): HandCluster {
   const cluster = new HandCluster({ bug, servers })
   cluster.timeout('n1')
@@ -38,8 +38,8 @@ function voteTwice(bug?: string, servers = ['n1', 'n2', 'n3', 'n4', 'n5']): Hand
   return cluster
 }
 
-/** The leader is heard by all and hears nobody, for good. */
-function heardAndDeaf(bug?: string): { stage: Stage; goesOn: boolean } {
+/** The leader can still send, but permanently stops receiving. */
+function leaderCannotReceive(bug?: string): { stage: Stage; goesOn: boolean } {
   const stage = new Stage({
     bug,
     timeoutsMs: [],
@@ -63,28 +63,28 @@ function heardAndDeaf(bug?: string): { stage: Stage; goesOn: boolean } {
   return { stage, goesOn: stage.leads(leader) }
 }
 
-describe('each planted bug of elections shows in its script, and the right machine shows nothing', () => {
-  test('R02: a candidate that won forgets its own vote, and helps another to win in the same term', () => {
+describe('each planted election bug fails a script that correct Raft passes', () => {
+  test('R02: an elected candidate forgets its own vote and helps elect another in the same term', () => {
     expect(ownVoteForgotten('R02').broken).toContain('election safety')
     expect(ownVoteForgotten().broken).toEqual([])
   })
 
-  test('R04: a vote that comes twice elects a second leader, with five servers', () => {
+  test('R04: a duplicated vote elects a second leader among five servers', () => {
     expect(voteTwice('R04').broken).toContain('election safety')
     expect(voteTwice().broken).toEqual([])
     expect(voteTwice().leaders).toEqual(['n3'])
   })
 
-  test('R24: a leader that hears nobody leads for good, and nobody is served', () => {
+  test('R24: a leader that cannot receive never steps down, so no client is served', () => {
     const missing = ({ stage }: { stage: Stage }) =>
       clientsServed(400, dictionary).check(stage.view, stage.world.history.operations, undefined)
-    const stuck = heardAndDeaf('R24')
+    const stuck = leaderCannotReceive('R24')
     expect(stuck.goesOn).toBe(true)
     expect(stuck.stage.answers).toEqual(['info', 'info', 'info'])
     expect(missing(stuck)).toContain('none has ended ok')
-    const well = heardAndDeaf()
-    expect(well.goesOn).toBe(false)
-    expect(well.stage.answers).toEqual([null, 'a', 'b'])
-    expect(missing(well)).toBeUndefined()
+    const correct = leaderCannotReceive()
+    expect(correct.goesOn).toBe(false)
+    expect(correct.stage.answers).toEqual([null, 'a', 'b'])
+    expect(missing(correct)).toBeUndefined()
   })
 })

@@ -4,11 +4,11 @@ import { planRun } from '../../explore/plan/plan-run.ts'
 import { raftKv } from '../../scenarios/raft-kv.ts'
 import { calmRun } from './support/calm-run.ts'
 
-// The median of a few dozen runs is off by twenty operations either way.
+// With only a few dozen runs, the median would vary by about 20 operations.
 const SEEDS = Array.from({ length: 300 }, (_, seed) => seed + 1)
 
 describe('raft-kv', () => {
-  test('holds, whatever goes wrong, and most operations end ok (RK-1, RK-2)', () => {
+  test('satisfies its properties under faults, and most operations succeed', () => {
     const results = SEEDS.map((seed) => executeRun(raftKv, planRun(raftKv, seed, raftKv.defaults)))
     expect(
       results
@@ -28,17 +28,17 @@ describe('raft-kv', () => {
     }
   })
 
-  test('ends nearly every operation ok without faults, whatever its network and clients are like', () => {
+  test('completes over 95% of operations without faults, across network and client configurations', () => {
     for (const seed of SEEDS.slice(0, 12)) expect(calmRun(raftKv, seed)).toBeGreaterThan(0.95)
   })
 
-  test('works for one server, three, and seven', () => {
+  test('works with 1, 3 and 7 servers', () => {
     for (const nodes of [1, 3, 7]) {
       expect(calmRun(raftKv, 5, { ...raftKv.defaults, nodes, operations: 60, durationMs: 4_000 })).toBeGreaterThan(0.9)
     }
   })
 
-  test('every planted bug is listed with what it violates and how rare it is', () => {
+  test('lists all its planted bugs', () => {
     expect(raftKv.bugs!.map(({ id }) => id).join(' ')).toBe(
       'R01 R02 R04 R05 R06 R07 R09 R10 R12 R14 R15 R17 R18 R19 R20 R21 R23 R24 R26 R28 R30 R31 R32 S01 S02 S05 S07 S08',
     )

@@ -4,8 +4,8 @@ import type { RaftState } from '../../nodes/raft/state/state.ts'
 import { SERVERS, set, Stage, type StagedOperation } from './support/stage.ts'
 
 /**
- * Links that fail for good, while a majority of servers all hear each other: H. Howard and I. Abraham, "Raft does not
- * guarantee liveness in the face of network faults", 2020. The election timeouts of the paper, drawn from a range.
+ * Permanent link failures that leave a majority connected, from H. Howard and I. Abraham, "Raft does not guarantee
+ * liveness in the face of network faults", 2020. Election timeouts are drawn from the range in the Raft paper.
  */
 const BOTH = { electionTimeoutMs: [150, 300] } as const
 const ONLY_PRE_VOTE = { ...BOTH, checkQuorum: false }
@@ -29,7 +29,7 @@ function cut(stage: Stage, left: readonly string[], right: readonly string[]): v
   stage.world.inject({ kind: 'partition', groups: [left, right], forMs: Infinity })
 }
 
-/** One follower hears nobody, and is heard by all. */
+/** One follower can send but cannot receive. */
 function deafFollower(options: Partial<RaftOptions>): Stage {
   const { stage, others } = begin(options)
   const deaf = others[0]!
@@ -43,7 +43,7 @@ function deafFollower(options: Partial<RaftOptions>): Stage {
   return stage
 }
 
-/** The leader keeps one follower; that one is connected with all, and no others with each other. */
+/** One follower stays connected to every server. All other links fail, including the leader's. */
 function onlyOneIsConnected(options: Partial<RaftOptions>): Stage {
   const { stage, leader, others } = begin(options)
   const [hub, ...rest] = others
@@ -67,16 +67,16 @@ function served(stage: Stage): number {
   return stage.answers.filter((answer) => answer !== 'info' && answer !== 'fail').length
 }
 
-describe('links that fail for good (RK-22)', () => {
-  test('a server that hears no leader deposes every one, unless it must ask first', () => {
+describe('permanent link failures', () => {
+  test('without pre-vote, a server that cannot receive keeps deposing the leader', () => {
     expect(terms(deafFollower(NEITHER))).toBeGreaterThan(20)
     const stage = deafFollower(BOTH)
     expect(terms(stage)).toBeLessThanOrEqual(2)
-    // All but the client that asks nobody else.
+    // Only the request sent to the isolated follower fails.
     expect(served(stage)).toBe(SERVERS.length - 1)
   })
 
-  test('a leader without a majority keeps the only server that could lead from it, unless it steps down', () => {
+  test('without check-quorum, a leader that lost its majority blocks the only server that could be elected', () => {
     expect(served(onlyOneIsConnected(ONLY_PRE_VOTE))).toBe(0)
     expect(served(onlyOneIsConnected(BOTH))).toBeGreaterThan(0)
   })

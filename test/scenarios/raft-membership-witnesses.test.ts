@@ -2,8 +2,8 @@ import { expect, test } from 'vitest'
 import { between, HandCluster } from './support/hand-cluster.ts'
 
 /**
- * Four servers: n1 adds n5, of which only n5 hears, and n2, elected by the other three, removes n1. Then n2 and n3 are
- * two of three, and n1, n4 and n5 three of five.
+ * Starts with four servers. n1 adds n5, but only n5 receives the entry. n2 is elected by the other three and removes
+ * n1. Now n2 and n3 are a majority of three, while n1, n4 and n5 are a majority of five.
  */
 function twoChanges(bug?: string): HandCluster {
   const cluster = new HandCluster({ bug, servers: ['n1', 'n2', 'n3', 'n4'], spare: ['n5'] })
@@ -21,7 +21,7 @@ function twoChanges(bug?: string): HandCluster {
   return cluster
 }
 
-test('R31: a leader that changes the cluster before its no-op is committed leaves two majorities that share nobody', () => {
+test('R31: a membership change before the leader commits its no-op creates two disjoint majorities', () => {
   const cluster = twoChanges('R31')
   expect(cluster.broken).toContain('leader completeness')
   const right = twoChanges()

@@ -4,9 +4,11 @@ import { lastIndex } from '../../nodes/raft/state/log.ts'
 import { between, HandCluster, ofType, type OnTheWay } from './support/hand-cluster.ts'
 import { get, set, Stage } from './support/stage.ts'
 
-/** For each planted bug of replication a script that shows it; on the right machine the same script shows nothing. */
+/** Scripted runs that expose each planted replication bug. The correct implementation passes the same scripts. */
 
-/** Figure 8 of the paper: n1 commits an entry of term 1 in term 3 by counting, and n5 overwrites it in term 4. */
+/**
+ * Figure 8 of the Raft paper: in term 3, n1 commits a term 1 entry by counting replicas. n5 overwrites it in term 4.
+ */
 function figure8(bug?: string): HandCluster {
   const cluster = new HandCluster({ bug, maxEntriesPerMessage: 1 })
   cluster.elect('n1', 'n2', 'n3')
@@ -17,7 +19,7 @@ function figure8(bug?: string): HandCluster {
   cluster.take()
   cluster.elect('n1', 'n2', 'n3')
   cluster.take()
-  // To n2 and n3 comes the entry of term 1, once they have refused what lies behind it, and not the no-op of term 3.
+  // After rejecting the later entries, n2 and n3 receive the term 1 entry but not the term 3 no-op.
   cluster.heartbeat('n1')
   cluster.deliver(({ from, to }) => {
     const among = [from, to].every((id) => ['n1', 'n2', 'n3'].includes(id))
@@ -29,7 +31,7 @@ function figure8(bug?: string): HandCluster {
   return cluster
 }
 
-/** n2 begins its term with an entry of n1's that is on a majority and not known to be committed. */
+/** n2 starts its term with an entry from n1 that is on a majority but not known to be committed. */
 function uncommittedTail(bug?: string): HandCluster {
   const cluster = new HandCluster({ bug })
   cluster.elect('n1', 'n2', 'n3')
@@ -44,7 +46,7 @@ function uncommittedTail(bug?: string): HandCluster {
   return cluster
 }
 
-/** n2 holds three entries of n1's that nobody else has, and answers a heartbeat of n3's that covers only the first entry. */
+/** n2 is the only follower with three entries from n1, and replies to a heartbeat from n3 that covers only index 1. */
 function staleTail(bug?: string): HandCluster {
   const cluster = new HandCluster({ bug })
   cluster.elect('n1', 'n2', 'n3')
@@ -64,7 +66,7 @@ function staleTail(bug?: string): HandCluster {
   return cluster
 }
 
-/** n2 holds an entry of term 2 and one of term 3, both its own, where n1 writes others in term 4. */
+/** n2 has its own entries from terms 2 and 3 at indexes where n1 writes different ones in term 4. */
 function alternatingTerms(bug?: string): HandCluster {
   const cluster = new HandCluster({ bug })
   cluster.elect('n1', 'n2', 'n3')
@@ -75,7 +77,7 @@ function alternatingTerms(bug?: string): HandCluster {
   }
   cluster.elect('n1', 'n3', 'n4')
   cluster.take(({ to }) => to !== 'n3')
-  // n2 agrees with the first entry; of what follows only the last message comes to it.
+  // n2 matches the first entry, and receives only the last of the following messages.
   cluster.heartbeat('n1')
   cluster.deliver(({ from, to, message }) => (from === 'n1' ? to === 'n2' && isHeartbeat(message) : from === 'n2'))
   cluster.ask('n1', 'a')
@@ -94,7 +96,7 @@ function isHeartbeat(message: OnTheWay['message']): boolean {
   return message.type === 'AppendEntries' && (message['entries'] as unknown[]).length === 0
 }
 
-/** n2's acknowledgement of what n1 sent in term 1 comes when n1 leads again, in term 3, and n2 has lost all that. */
+/** n2's acknowledgement from term 1 arrives when n1 leads again in term 3, after n2 has discarded those entries. */
 function lateReply(bug?: string): HandCluster {
   const cluster = new HandCluster({ bug })
   cluster.elect('n1', 'n2', 'n3')
@@ -115,7 +117,7 @@ function lateReply(bug?: string): HandCluster {
   return cluster
 }
 
-/** n1, cut off, took two writes that n2's entries overwrite while the clients still wait. */
+/** n1 accepts two writes while partitioned. n2's entries overwrite them while the clients are still waiting. */
 function overwritten(bug?: string): Stage {
   const stage = new Stage({
     bug,
@@ -136,7 +138,7 @@ function overwritten(bug?: string): Stage {
     ],
     forMs: 700,
   })
-  // n1's clients ask no second time: an answer to the first is what they wait for.
+  // Drop retries from n1's clients, so that they can only get a response to the first request.
   stage.rule(({ from, message, atMs }) =>
     message.type === 'ClientRequest' && from.startsWith('c1') && atMs > 400 ? 'drop' : 'pass',
   )
@@ -144,8 +146,8 @@ function overwritten(bug?: string): Stage {
   return stage
 }
 
-describe('each planted bug of replication shows in its script, and the right machine shows nothing', () => {
-  test('R06: an entry of an earlier term, committed by counting, is overwritten (figure 8)', () => {
+describe('each planted replication bug fails a script that correct Raft passes', () => {
+  test('R06: an entry from an earlier term that was committed by counting replicas is overwritten (figure 8)', () => {
     const cluster = figure8('R06')
     expect(cluster.broken).toContain('leader completeness')
     expect(cluster.broken).toContain('state machine safety')
@@ -161,32 +163,32 @@ describe('each planted bug of replication shows in its script, and the right mac
     expect(leaderCommits.check(uncommittedTail().view, [], undefined)).toBeUndefined()
   })
 
-  test('R09: a follower acknowledges a stale tail, and the leader takes that for its own entry', () => {
+  test('R09: a follower acknowledges stale entries, which the leader counts as copies of its own', () => {
     expect(staleTail('R09').broken).toContain('leader completeness')
     expect(staleTail().broken).toEqual([])
     expect(staleTail().leaders).toContain('n1')
   })
 
-  test('R10: a guess below two terms of others counts as a copy of an entry that is not there', () => {
+  test('R10: a guessed match index counts as a replica of an entry that the follower lacks', () => {
     expect(alternatingTerms('R10').broken).toContain('leader completeness')
     expect(alternatingTerms().broken).toEqual([])
     expect(alternatingTerms().leaders).toContain('n2')
   })
 
-  test('R12: a reply to an earlier leadership commits what only two of five servers hold', () => {
+  test('R12: a reply from an earlier term commits an entry that only two of five servers have', () => {
     expect(lateReply('R12').broken).toContain('leader completeness')
     expect(lateReply().broken).toEqual([])
     expect(lateReply().leaders).toContain('n5')
   })
 
-  test("R20: a client whose entry was overwritten is told that it was executed, with another's answer", () => {
+  test('R20: a client whose entry was overwritten receives the result of another command', () => {
     expect(overwritten('R20').answers).toEqual(['info', null, null, 'c'])
     expect(overwritten('R20').contradiction).toBeDefined()
     expect(overwritten().answers).toEqual(['info', 'info', null, 'c'])
     expect(overwritten().contradiction).toBeUndefined()
   })
 
-  test('R32: a server that was cut off keeps its own entries where the leader has others', () => {
+  test('R32: a server keeps entries that conflict with the leader after a partition', () => {
     expect(overwritten('R32').broken).toContain('state machine safety')
     expect(overwritten().broken).toEqual([])
   })

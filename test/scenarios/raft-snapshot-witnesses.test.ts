@@ -2,7 +2,9 @@ import { describe, expect, test } from 'vitest'
 import { followersCatchUp } from '../../nodes/raft/properties/liveness.ts'
 import { get, PAPER, set, Stage } from './support/stage.ts'
 
-/** Scripts that show the planted bugs of snapshots and sessions, and that the right machine shows nothing. */
+/**
+ * Scripted runs that expose each planted snapshot and session bug. The correct implementation passes the same scripts.
+ */
 const LATE = 5_000
 const N1_THEN_N2 = [100, 200, LATE, LATE, LATE]
 const N1_ALWAYS = [100, LATE, LATE, LATE, LATE]
@@ -21,7 +23,7 @@ function answerLostAndLeaderRestarted(bug?: string): Stage {
       { client: 'c2', at: 350, server: 'n1', input: set('b') },
     ],
   })
-  // c1 never hears that its command was executed, and asks again when n1 is back and has been elected anew.
+  // The response to c1 is lost, so it retries after n1 has restarted and been re-elected.
   stage.rule(({ to, message, atMs }) =>
     message.type === 'ClientReply' && to.startsWith('c1') && atMs < 400 ? 'drop' : 'pass',
   )
@@ -42,7 +44,7 @@ function clockJumpsBetweenOpeningAndUse(bug?: string): Stage {
       { client: 'c2', at: 1_200, server: 'n2', input: get },
     ],
   })
-  // n2 has applied that the session was opened, and not yet the command in it.
+  // n2 has applied the entry that opens the session, but not yet the session's command.
   stage.runUntil(() => stage.server('n2')?.sessions.size === 1)
   stage.world.inject({ kind: 'clock-jump', node: 'n2', byMs: 3_600_000 })
   stage.world.run(500)
@@ -64,7 +66,7 @@ function divergentLogSpansTheSnapshot(bug?: string): Stage {
     ],
   })
   stage.world.run(300)
-  // n1 goes on appending what nobody else hears of; n2 commits other entries, and takes a snapshot of them.
+  // n1 keeps appending unreplicated entries, while n2 commits different ones and takes a snapshot.
   stage.world.inject({
     kind: 'partition',
     groups: [
@@ -117,7 +119,7 @@ function keyDeletedBehindAFollowersBack(bug?: string): Stage {
   return stage
 }
 
-describe('each planted bug of snapshots and sessions shows in its script, and the right machine shows nothing', () => {
+describe('each planted snapshot and session bug fails a script that correct Raft passes', () => {
   test('R17: a leader that restored a snapshot without sessions executes a repeated command again', () => {
     const stage = answerLostAndLeaderRestarted('R17')
     expect(stage.answers).toEqual(['b', 'a'])
@@ -127,7 +129,7 @@ describe('each planted bug of snapshots and sessions shows in its script, and th
     expect(answerLostAndLeaderRestarted().broken).toEqual([])
   })
 
-  test('R18: a server whose clock has jumped drops a session alone, and does not execute what the others do', () => {
+  test('R18: a server whose clock jumps expires a session on its own and skips a command that the others execute', () => {
     const stage = clockJumpsBetweenOpeningAndUse('R18')
     expect(stage.answers).toEqual([null, null])
     expect(stage.contradiction).toBe('stale read')
@@ -135,7 +137,7 @@ describe('each planted bug of snapshots and sessions shows in its script, and th
     expect(clockJumpsBetweenOpeningAndUse().broken).toEqual([])
   })
 
-  test('R26: a follower that keeps a divergent log refuses for ever what follows the snapshot', () => {
+  test('R26: a follower that keeps a divergent log rejects all entries after the snapshot forever', () => {
     const stage = divergentLogSpansTheSnapshot('R26')
     expect(followersCatchUp.check(stage.view, [], new Map())).toContain('n1 has come to entry')
     const right = divergentLogSpansTheSnapshot()
@@ -143,7 +145,7 @@ describe('each planted bug of snapshots and sessions shows in its script, and th
     expect(right.broken).toEqual([])
   })
 
-  test('R28: a follower goes back to the term of the last entry of the snapshot', () => {
+  test("R28: a follower reverts to the term of the snapshot's last entry", () => {
     expect(snapshotOfAnEarlierTerm('R28').broken).toContain('term monotonicity')
     expect(snapshotOfAnEarlierTerm().broken).toEqual([])
   })

@@ -1,18 +1,18 @@
 import { describe, expect, test } from 'vitest'
 import { get, PAPER, set, Stage } from './support/stage.ts'
 
-/** Scripts that show the planted bugs of storage, and that the right machine shows nothing. */
+/** Scripted runs that expose each planted storage bug. The correct implementation passes the same scripts. */
 const LATE = 5_000
 const N1_ALWAYS = [100, LATE, LATE, LATE, LATE]
-/** What a power loss keeps and tears is luck: a script is played with that of each seed. */
+/** Which writes a power loss keeps or tears is random, so each script runs with many seeds. */
 const SEEDS = Array.from({ length: 40 }, (_, seed) => seed + 1)
 
-/** Which invariants break with the luck of any seed. */
+/** Returns the invariants violated with at least one seed. */
 function brokenInSome(script: (seed: number, bug?: string) => Stage, bug?: string): readonly string[] {
   return [...new Set(SEEDS.flatMap((seed) => script(seed, bug).broken))]
 }
 
-/** The power of n1 fails so many milliseconds after it has begun to write down a snapshot. */
+/** n1 loses power `afterMs` after it starts writing a snapshot. */
 function powerFailsAfterASnapshot(afterMs: number): (seed: number, bug?: string) => Stage {
   return (seed, bug) => {
     const stage = new Stage({
@@ -62,7 +62,7 @@ function leadersDiskIsFull(bug?: string): Stage {
 
 function voterLosesItsDisk(bug?: string): Stage {
   const stage = new Stage({ bug, timeoutsMs: [100, 100, LATE, LATE, LATE] })
-  // n1 is elected by n3 and n4, and nobody hears of it; n2 has the vote of n5.
+  // n3 and n4 elect n1, but its heartbeats are dropped. n5 votes for n2.
   stage.rule(({ message }) => (message.type === 'AppendEntries' ? 'drop' : 'pass'))
   stage.rule(({ from, to, message, atMs }) => {
     if (message.type !== 'RequestVote') return 'pass'
@@ -76,23 +76,23 @@ function voterLosesItsDisk(bug?: string): Stage {
   return stage
 }
 
-describe('each planted bug of storage shows in its script, and the right machine shows nothing', () => {
-  test('S01: the power fails when the new snapshot has its name and not its data', () => {
+describe('each planted storage bug fails a script that correct Raft passes', () => {
+  test('S01: power fails after the new snapshot is renamed but before its data is durable', () => {
     expect(brokenInSome(powerFailsAfterASnapshot(0), 'S01')).toEqual(['recoverability'])
     expect(brokenInSome(powerFailsAfterASnapshot(0))).toEqual([])
   })
 
-  test('S02: the power fails when the journal was cut and the new snapshot has not its name', () => {
+  test('S02: power fails after the journal is truncated but before the snapshot rename is durable', () => {
     expect(brokenInSome(powerFailsAfterASnapshot(1.1), 'S02')).toEqual(['recoverability'])
     expect(brokenInSome(powerFailsAfterASnapshot(1.1))).toEqual([])
   })
 
-  test('S05: a record that the power loss tore is taken for whole', () => {
+  test('S05: a record torn by a power loss is accepted as complete', () => {
     expect(brokenInSome(powerFailsWhileAFollowerWrites, 'S05')).toContain('recoverability')
     expect(brokenInSome(powerFailsWhileAFollowerWrites)).toEqual([])
   })
 
-  test('S07: a leader gives the index of an entry that followers have to another', () => {
+  test('S07: a leader reuses the index of an entry that followers already have', () => {
     const stage = leadersDiskIsFull('S07')
     expect(stage.broken).toContain('log matching')
     expect(stage.answers.slice(1)).toEqual([null, 'a', 'b'])
@@ -101,7 +101,7 @@ describe('each planted bug of storage shows in its script, and the right machine
     expect(leadersDiskIsFull().contradiction).toBeUndefined()
   })
 
-  test('S08: a voter whose disk was taken away votes a second time in the term', () => {
+  test('S08: a voter whose disk was wiped votes twice in one term', () => {
     expect(voterLosesItsDisk('S08').broken).toContain('election safety')
     expect(voterLosesItsDisk().broken).toEqual([])
   })

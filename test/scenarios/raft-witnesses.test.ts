@@ -2,18 +2,18 @@ import { describe, expect, test } from 'vitest'
 import { get, set, Stage } from './support/stage.ts'
 
 /**
- * For each planted bug a script that shows it, and the same script on the right machine, which shows nothing: so that
- * no search looks for what the workload cannot contain.
+ * Scripted runs that expose each planted bug, while the correct implementation passes. They prove that the workload can
+ * trigger each bug that a search looks for.
  */
 const LATE = 5_000
 
-/** n1 leads first; n2 after it. */
+/** Election timeouts that make n1 the first leader and n2 the second. */
 const N1_THEN_N2 = [100, 200, LATE, LATE, LATE]
 
 function voteForgotten(bug?: string): Stage {
-  // With this seed, of what was not synced nothing is left.
+  // With this seed, the power loss discards all unsynced data.
   const stage = new Stage({ bug, seed: 3, timeoutsMs: [100, 100, LATE, LATE, LATE] })
-  // n1 is elected by n3 and n4, and nobody hears of it; n2 has the vote of n5.
+  // n3 and n4 elect n1, but its heartbeats are dropped. n5 votes for n2.
   stage.rule(({ message }) => (message.type === 'AppendEntries' ? 'drop' : 'pass'))
   stage.rule(({ from, to, message, atMs }) => {
     if (message.type !== 'RequestVote') return 'pass'
@@ -22,7 +22,7 @@ function voteForgotten(bug?: string): Stage {
   })
   stage.world.run(125)
   expect(stage.leads('n1')).toBe(true)
-  // n3 comes back before n2 asks again.
+  // n3 restarts before n2 repeats its vote request.
   stage.world.inject({ kind: 'power-loss', node: 'n3', restartAfterMs: 5 })
   stage.world.run(190)
   return stage
@@ -49,7 +49,7 @@ function longStaleLog(bug?: string): Stage {
   stage.world.run(800)
   expect(stage.leads('n2')).toBe(true)
   stage.world.inject({ kind: 'kill', node: 'n2' })
-  // Now n1 hears of the later term, and asks for votes with the longest log.
+  // n1 now learns of the newer term and requests votes with the longest log.
   stage.world.run(2_500)
   return stage
 }
@@ -100,7 +100,7 @@ function commandTwiceInTheLog(bug?: string): Stage {
       { client: 'c2', at: 900, server: 'n1', input: get },
     ],
   })
-  // Nothing is acknowledged until c1 has asked a second time, at 450.
+  // Drop acknowledgements until c1 has retried at 450 ms.
   stage.rule(({ message, atMs }) =>
     message.type === 'AppendEntriesReply' && atMs > 290 && atMs < 458 ? 'drop' : 'pass',
   )
@@ -117,7 +117,7 @@ function readBeforeTheNoOp(bug?: string): Stage {
       { client: 'c2', at: 522, server: 'n2', input: get },
     ],
   })
-  // n4 and n5 miss the entry; n3 hears nothing of n2; n5's first refusal gets lost, so that it refuses once more.
+  // n4 and n5 miss the entry, and n3 is cut off from n2. n5's first rejection is lost, so it rejects again.
   stage.rule(({ from, to, message, atMs }) => {
     if (from === 'n1' && atMs > 290 && (to === 'n4' || to === 'n5')) return 'drop'
     if ((from === 'n2' && to === 'n3') || (from === 'n3' && to === 'n2')) return 'drop'
@@ -127,7 +127,7 @@ function readBeforeTheNoOp(bug?: string): Stage {
   })
   stage.world.run(322)
   expect(stage.answers[0]).toBeNull()
-  // Before the next heartbeat could tell anyone that the entry is committed.
+  // Kill the leader before its next heartbeat announces the commit.
   stage.world.inject({ kind: 'kill', node: 'n1' })
   stage.world.run(1_500)
   return stage
@@ -156,13 +156,13 @@ function deposedLeaderReads(bug?: string): Stage {
   return stage
 }
 
-describe('each planted bug shows in its script, and the right machine shows nothing', () => {
-  test('R01: a voter forgets its vote with the power, and two lead in one term', () => {
+describe('each planted bug fails a script that correct Raft passes', () => {
+  test('R01: a voter forgets its vote in a power loss, so one term has two leaders', () => {
     expect(voteForgotten('R01').broken).toContain('election safety')
     expect(voteForgotten().broken).toEqual([])
   })
 
-  test('R05: a long stale log wins the election over what was committed', () => {
+  test('R05: a candidate with a long stale log is elected without the committed entries', () => {
     expect(longStaleLog('R05').broken).toContain('leader completeness')
     expect(longStaleLog().broken).toEqual([])
   })
@@ -172,7 +172,7 @@ describe('each planted bug shows in its script, and the right machine shows noth
     expect(twoHalves().broken).toEqual([])
   })
 
-  test('R15: an acknowledged write is lost with the power, and a client reads that it never was', () => {
+  test('R15: a power loss discards an acknowledged write, causing a stale read', () => {
     const stage = powerFailsAfterTheAnswer('R15')
     expect(stage.answers).toEqual([null, null])
     expect(stage.contradiction).toBe('stale read')
@@ -181,7 +181,7 @@ describe('each planted bug shows in its script, and the right machine shows noth
     expect(powerFailsAfterTheAnswer().contradiction).toBeUndefined()
   })
 
-  test('R19: a command that is in the log twice undoes what came between', () => {
+  test('R19: a command that is logged twice overwrites an intervening write', () => {
     expect(commandTwiceInTheLog('R19').answers).toEqual([null, 'a', 'a'])
     expect(commandTwiceInTheLog('R19').contradiction).toBeDefined()
     expect(commandTwiceInTheLog().answers).toEqual([null, 'a', 'b'])
@@ -194,7 +194,7 @@ describe('each planted bug shows in its script, and the right machine shows noth
     expect(readBeforeTheNoOp().answers).toEqual([null, 'a'])
   })
 
-  test('R23: a leader cut off reads what another has overwritten', () => {
+  test('R23: a partitioned leader returns a value that the new leader has overwritten', () => {
     expect(deposedLeaderReads('R23').answers).toEqual([null, 'old', 'old'])
     expect(deposedLeaderReads('R23').contradiction).toBe('stale read')
     expect(deposedLeaderReads().answers).toEqual([null, 'old', 'fail'])

@@ -8,7 +8,7 @@ import { distriSearch } from '../../scenarios/distrisearch.ts'
 const SEEDS = Array.from({ length: 20 }, (_, place) => place + 1)
 
 test.each([dhtKv, distriSearch])(
-  '$name loses none of one or two nodes for good, but one of its usual number',
+  '$name allows permanent node loss at its default size, but not with one or two nodes',
   (scenario) => {
     const mostLost = (nodes: number): number =>
       Math.max(...SEEDS.map((seed) => subjectOf(scenario, seed, { ...scenario.defaults, nodes }).menu.lostForGood!))
@@ -16,7 +16,7 @@ test.each([dhtKv, distriSearch])(
   },
 )
 
-test('a ring of Chord with one member takes in others', () => {
+test('nodes can join a Chord ring that has a single member', () => {
   const results = SEEDS.map((seed) => executeRun(chord, planRun(chord, seed, { ...chord.defaults, nodes: 1 })))
   expect(results.some(({ sometimes }) => 'node joined' in sometimes)).toBe(true)
   expect(results.flatMap(({ violations }) => violations)).toEqual([])

@@ -3,36 +3,36 @@ import { chromium } from 'playwright-core'
 import { onTestFinished } from 'vitest'
 import { browser, FLAGS } from '../cli/support/browser.ts'
 
-/** How long what is to be clicked may take to be there. */
-const PATIENCE_MS = 20_000
+/** How long to wait for an element to appear. */
+const TIMEOUT_MS = 20_000
 
-/** A page in a real browser, used as a person does: by keys and clicks. */
+/** A page in a real browser, driven by keyboard and mouse input. */
 export interface BrowserPage {
-  /** The value of an expression in the page; promises are waited for. */
+  /** Evaluates an expression in the page, awaiting it if it is a promise. */
   readonly evaluate: (expression: string) => Promise<unknown>
   readonly click: (selector: string) => Promise<void>
-  /** In place of what the field holds. */
+  /** Replaces the contents of a field. */
   readonly type: (selector: string, text: string) => Promise<void>
   readonly press: (key: string) => Promise<void>
-  /** Chooses files, as the dialog of a field for files does. */
+  /** Selects files in a file input. */
   readonly choose: (selector: string, ...paths: readonly string[]) => Promise<void>
-  /** Drops files and folders into the middle of what is seen. */
+  /** Drops files and folders on the centre of the viewport. */
   readonly drop: (...paths: readonly string[]) => Promise<void>
-  /** What the browser saves after this was done. */
+  /** Runs `work` and returns the download that it triggers. */
   readonly saved: (work: () => Promise<unknown>) => Promise<{ readonly name: string; readonly bytes: Buffer }>
   readonly resize: (width: number, height: number) => Promise<void>
-  /** Errors, refused resources and what the console was told, so far. */
+  /** Page errors, blocked resources and console messages so far. */
   readonly problems: readonly string[]
-  /** What was asked of the network, so far. */
+  /** The URLs requested so far. */
   readonly requested: readonly string[]
 }
 
-/** Opens an address in a headless browser of its own, which is gone when the test is. */
+/** Opens a URL in a new headless browser, which closes when the test ends. */
 export async function openPage(url: string): Promise<BrowserPage> {
   const session = await chromium.launch({ executablePath: browser!, args: FLAGS })
   onTestFinished(() => session.close())
   const page = await session.newPage()
-  page.setDefaultTimeout(PATIENCE_MS)
+  page.setDefaultTimeout(TIMEOUT_MS)
   const [problems, requested]: [string[], string[]] = [[], []]
   page.on('pageerror', ({ message }) => problems.push(message))
   page.on('console', (message) => problems.push(message.text()))

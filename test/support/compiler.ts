@@ -3,19 +3,19 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { spawnSync } from './child-process.ts'
 
-/** The project's folder, without a slash at its end. */
+/** The project root, without a trailing slash. */
 export const ROOT = fileURLToPath(new URL('../..', import.meta.url)).replace(/[\\/]$/, '')
 
 const COMPILER = join(dirname(createRequire(import.meta.url).resolve('typescript/package.json')), 'bin', 'tsc')
 
 export interface CompilerError {
-  /** Relative to the project's folder, with slashes. */
+  /** Relative to the project root, with forward slashes. */
   readonly file: string
   readonly line: number
   readonly message: string
 }
 
-/** Runs the compiler in the project's folder and gives its errors, in the order it prints them. */
+/** Runs tsc in the project root and returns its errors in output order. */
 export function compile(...options: readonly string[]): readonly CompilerError[] {
   const { stdout, status } = spawnSync(process.execPath, [COMPILER, ...options, '--pretty', 'false'], {
     cwd: ROOT,

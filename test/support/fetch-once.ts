@@ -1,6 +1,6 @@
 /**
- * A request on a connection of its own. A test that waits for a command handles no events meanwhile, so it would miss
- * that the server has closed an idle connection, and use it again.
+ * Fetches without keep-alive. A test that runs a command synchronously blocks the event loop, so it could miss the
+ * server closing an idle connection and then try to reuse it.
  */
 export function fetchOnce(url: string, options: RequestInit = {}): Promise<Response> {
   const headers = new Headers(options.headers)

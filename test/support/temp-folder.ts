@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterAll, onTestFinished } from 'vitest'
 
-/** A folder with the given files (contents by relative path), removed when the test that asked for it is over. */
+/** Creates a folder with the given files (contents by relative path), and removes it when the current test ends. */
 export function temporaryFolder(files: Readonly<Record<string, string>> = {}): string {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'petrel-test-')))
   onTestFinished(() => remove(folder))
@@ -11,7 +11,7 @@ export function temporaryFolder(files: Readonly<Record<string, string>> = {}): s
   return folder
 }
 
-/** The same for all tests of a block, removed when the last of them is over. */
+/** Like `temporaryFolder`, but the folder is removed after all tests of the enclosing suite. */
 export function sharedFolder(files: Readonly<Record<string, string>> = {}): string {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'petrel-test-')))
   afterAll(() => remove(folder))
@@ -19,7 +19,7 @@ export function sharedFolder(files: Readonly<Record<string, string>> = {}): stri
   return folder
 }
 
-/** A process that was told to end may write there until it has. */
+/** Retries, because a process that is shutting down may still be writing to the folder. */
 function remove(folder: string): void {
   rmSync(folder, { recursive: true, force: true, maxRetries: 10 })
 }

@@ -2,16 +2,16 @@ import type { AlwaysProperty, ClusterView, NodeView } from '../../checks/propert
 import type { NodeId, PlainData, Tagged } from '../../sim/machine/machine.ts'
 import type { TraceEvent } from '../../sim/events/trace.ts'
 
-/** How a system is put into words. */
+/** Formats the messages and node states of a system for a transcript. */
 export interface Words {
   message(message: Tagged): string
-  /** What is told of a node's state whenever it changes. */
+  /** The state fields to print whenever they change. */
   facts(state: unknown): Readonly<Record<string, string>>
 }
 
 /**
- * Tells what happens in a world, a paragraph an event: what happened, and indented below what the node noted, how its
- * state changed, which property broke and what was sent.
+ * Writes the transcript of a world. Each event gets a heading, followed by indented lines for the node's notes, state
+ * changes, violated properties and sent messages.
  */
 export class Teller {
   private readonly words: Words
@@ -19,10 +19,10 @@ export class Teller {
   private told: string[] = []
   private readonly known = new Map<NodeId, Readonly<Record<string, string>>>()
   private readonly broken = new Set<string>()
-  /** Whose paragraph it is, and its heading as long as nothing is told under it. */
+  /** The node of the current paragraph, and its heading if that has not been printed yet. */
   private node: NodeId | undefined
   private heading: string | undefined
-  /** To whom the same is being sent, and its place in what is told. */
+  /** The latest loss and send lines, kept so that identical messages to other recipients can be merged into them. */
   private losing:
     | { readonly from: NodeId; readonly to: NodeId[]; readonly what: string; readonly place: number }
     | undefined
@@ -33,7 +33,7 @@ export class Teller {
     this.watchers = properties.map((property) => ({ property, memory: property.memory() }))
   }
 
-  /** What was told since the last time. */
+  /** Returns the lines written since the last call. */
   take(): readonly string[] {
     const { told } = this
     this.told = []
@@ -52,7 +52,7 @@ export class Teller {
         this.meanwhile(node, `what ${node} wrote is durable`)
         break
       case 'timer':
-        // One of many is a record, whose type says what it is for.
+        // An object timer is named by its `type`.
         this.happens(node, `${node}'s ${typeof body === 'object' ? (body as Tagged).type : label} timer fires`)
         break
       case 'start':
@@ -64,7 +64,7 @@ export class Teller {
         this.happens(node, `${node} ${kind === 'exit' ? 'exits' : 'stops'}: ${reason}`)
         break
       case 'drop':
-        // What a rule lost was told when it was sent.
+        // A message dropped by a rule was already printed when it was sent.
         if (reason !== 'rule') this.loses(peer!, node!, body as Tagged, `, as ${reason}`)
         break
       default:
@@ -72,7 +72,7 @@ export class Teller {
     for (const note of notes) this.say(noteInWords(note.event, note.detail))
   }
 
-  /** A node may have changed: its facts, and the properties it must not break. */
+  /** Prints a node's state changes and any newly violated properties. */
   changed(node: NodeView, view: ClusterView): void {
     this.facts(node)
     for (const { property, memory } of this.watchers) {
@@ -83,7 +83,7 @@ export class Teller {
     }
   }
 
-  /** How the state of a node differs from what was told last. */
+  /** Prints the state fields that changed since they were last printed. */
   facts({ id, state }: NodeView): void {
     if (state === undefined) return
     const facts = this.words.facts(state)
@@ -96,7 +96,7 @@ export class Teller {
     if (changes.length > 0) this.say(changes.join(', '))
   }
 
-  /** Sends that say the same to several are told in one line. */
+  /** Prints a send. Identical messages to several recipients share one line. */
   sends(to: NodeId, message: Tagged, lost: boolean): void {
     const what = `${this.words.message(message)}${lost ? ', which is lost' : ''}`
     if (this.sending?.what !== what) {
@@ -107,7 +107,7 @@ export class Teller {
     this.told[this.sending.place] = `  tells ${this.sending.to.join(', ')}: ${what}`
   }
 
-  /** Losses of the same to several are told in one line. */
+  /** Prints a lost message. Identical messages to several recipients share one line. */
   loses(from: NodeId, to: NodeId, message: Tagged, why = ''): void {
     const what = `${this.words.message(message)}${why}`
     if (this.losing?.from !== from || this.losing.what !== what) {
@@ -123,7 +123,7 @@ export class Teller {
     this.told.push(heading)
   }
 
-  /** Worth a heading only where something comes of it and another node was told of last. */
+  /** Starts a paragraph if the node differs from the current one. Its heading is printed only if a line follows. */
   private meanwhile(node: NodeId | undefined, heading: string): void {
     if (this.node !== node) this.begin(node, heading)
   }
@@ -135,7 +135,7 @@ export class Teller {
     this.losing = undefined
   }
 
-  /** A line below the heading. */
+  /** Prints an indented line under the current heading. */
   say(line: string): void {
     if (this.heading !== undefined) this.told.push(this.heading)
     this.heading = undefined

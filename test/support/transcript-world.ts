@@ -7,43 +7,43 @@ import { World, type WorldOptions } from '../../sim/world.ts'
 import { noteInWords, Teller, type Words } from './transcript-teller.ts'
 import type { Command } from './transcript.ts'
 
-/** A message takes this long; a sync takes no time, unless the disk was made slow. */
+/** The message latency. Syncs are instant unless the disk was slowed down. */
 const HOP_MS = 1
 const FOREVER_MS = 1e9
 const MOST_ROUNDS = 200
 
 /**
- * A world whose reader decides what happens next. Messages between servers wait until they are delivered, dropped or
- * doubled; time stands still but for a millisecond a delivery; a client's request arrives, and its reply is told, at
- * once. Everything that happens is told in words, and so is every property that breaks.
+ * A world driven by transcript commands. Messages between servers are held until a command delivers, drops or
+ * duplicates them. Each delivery takes 1 ms, and client requests and replies are instant. Every event and every
+ * violated property is printed.
  *
- *     fire n1 election              the timer fires now, whenever it would have
- *     deliver n1>n2,n3 AppendEntries   what waits now, of these links and types; all where none is named
- *     drop, duplicate               as deliver, but lost, or said once more
- *     stabilize                     deliver, and what comes of it, until nothing waits
- *     pass 1000                     milliseconds in which timers fire and nothing is delivered
- *     run 1000                      milliseconds in which all arrives; only notes are told, with their time
+ *     fire n1 election                 fire the timer now, regardless of its deadline
+ *     deliver n1>n2,n3 AppendEntries   deliver held messages of these links and types (default: all)
+ *     drop, duplicate                  like deliver, but drop or duplicate the messages
+ *     stabilize                        deliver repeatedly until no messages remain
+ *     pass 1000                        advance by 1000 ms, firing timers but delivering nothing
+ *     run 1000                         advance by 1000 ms, delivering everything and printing only notes
  *     kill n1, lose-power n1, restart n1
- *     wipe n1                       restart with an empty disk
- *     slow-disk n1                  nothing that it writes becomes durable, until it is started again
- *     cut n1,n2 n3                  nothing passes between the groups
- *     cut n1>n2                     nothing passes that way
- *     heal                          ends all cuts
+ *     wipe n1                          restart with an empty disk
+ *     slow-disk n1                     keep writes from becoming durable until the next restart
+ *     cut n1,n2 n3                     partition the groups
+ *     cut n1>n2                        block one direction
+ *     heal                             remove all cuts
  */
 export class TranscriptWorld {
   readonly world: World
   private readonly teller: Teller
   private readonly heard: (client: NodeId, message: Tagged) => void
   private held: Packet[] = []
-  /** Each says of a packet whether it is lost. */
+  /** A packet is dropped if any of these predicates matches it. */
   private cuts: ((packet: Packet) => boolean)[] = []
-  /** Everything arrives by itself. */
+  /** True while messages are delivered automatically. */
   private flowing = false
   private readonly notes: string[] = []
   private seenEvents = 0
   private restarts = 0
 
-  /** `heard` is called with what clients are told. */
+  /** `onReply` is called with each message sent to a client. */
   constructor(
     options: Pick<WorldOptions, 'seed' | 'protocol' | 'nodes'>,
     words: Words,
@@ -59,13 +59,13 @@ export class TranscriptWorld {
       trace: true,
       observe: (node) => this.observe(node),
     })
-    // No rare path is forced here.
+    // Disables buggify, so no rare code path is forced.
     this.world.calm = true
     this.world.rule((packet) => this.judge(packet))
     this.advance(0)
   }
 
-  /** Carries out a command that concerns any system; undefined where it is none. */
+  /** Executes a system-independent command and returns its output. Returns undefined for any other command. */
   execute({ name, words, options }: Command): readonly string[] | undefined {
     const [first = '', second = ''] = words
     const perform: (() => void) | undefined = {
@@ -91,17 +91,17 @@ export class TranscriptWorld {
     return this.tell()
   }
 
-  /** What was told since the last time. */
+  /** Returns the output since the last call. */
   tell(): readonly string[] {
     return [...this.teller.take(), ...this.notes.splice(0)]
   }
 
-  /** The servers, up or not. */
+  /** All servers, including those that are down. */
   get servers(): readonly SimulatedNode[] {
     return this.world.nodes.filter(({ role }) => role === 'server')
   }
 
-  /** A client asks: the request arrives at once. */
+  /** Delivers a client request immediately. */
   ask(client: NodeId, server: NodeId, message: Tagged): void {
     if (this.world.find(client) === undefined) {
       const machine: AnyMachine = { start: () => ({}), onMessage: () => {} }
@@ -112,9 +112,7 @@ export class TranscriptWorld {
     this.advance(0)
   }
 
-  // ── What may happen ──────────────────────────────────────────────────────────────────────────────────────────
-
-  /** A timer fires now, whenever it would have. */
+  /** Fires an armed timer now, regardless of its deadline. */
   private fire(id: NodeId, timer: string): void {
     const node = this.server(id)
     const armed = [...node.timers.values()].filter(({ deadlineUs }) => deadlineUs >= 0).map(({ key }) => key)
@@ -128,7 +126,7 @@ export class TranscriptWorld {
     })
   }
 
-  /** One after the other, each with all that its receiver does at once. */
+  /** Delivers the selected messages one at a time, letting each receiver finish before the next. */
   private deliver(words: readonly string[]): void {
     for (const chosen of this.take(this.chosen(words))) {
       this.world.release((packet) => packet === chosen)
@@ -142,12 +140,12 @@ export class TranscriptWorld {
     }
   }
 
-  /** The copies wait behind what waits already. */
+  /** The copies are queued after the messages already held. */
   private duplicate(words: readonly string[]): void {
     for (const { from, to, message } of this.chosen(words)) this.say(from, to, message)
   }
 
-  /** Delivers what waits, and what comes of it, until nothing more does. */
+  /** Delivers the selected messages, including those sent in response, until none remain. */
   private stabilize(words: readonly string[]): void {
     for (let round = 0; round === 0 || this.held.some(choice(words)); round++) {
       if (round === MOST_ROUNDS) throw new Error(`messages bring forth messages, still after ${MOST_ROUNDS} rounds`)
@@ -155,7 +153,7 @@ export class TranscriptWorld {
     }
   }
 
-  /** Time goes by, and all that is sent arrives, what waited first. Only notes are told, with their time. */
+  /** Advances time and delivers all messages, starting with the held ones. Prints only notes, with timestamps. */
   private flow(forMs: number): void {
     this.flowing = true
     this.held = []
@@ -180,15 +178,15 @@ export class TranscriptWorld {
     this.world.processes.startIn(node, 0, { cause: ++this.restarts, disk, upgrade: false })
   }
 
-  /** From now on nothing that is written becomes durable, until the next restart. */
+  /** Keeps the node's writes from becoming durable until its next restart. */
   private slowDisk(id: NodeId): void {
     const { world } = this
     world.inject({ kind: 'slow-sync', node: this.server(id).id, byMs: FOREVER_MS, forMs: FOREVER_MS })
   }
 
   /**
-   * `cut n1,n2 n3`: nothing passes between different groups. `cut n1>n2`: nothing passes that way. What is on its way
-   * there is lost.
+   * `cut n1,n2 n3` partitions the groups, and `cut n1>n2` blocks one direction. Messages in flight on those links are
+   * dropped.
    */
   private cut(words: readonly string[]): void {
     if (words.length === 0) throw new Error('say between whom')
@@ -208,15 +206,13 @@ export class TranscriptWorld {
     return this.cuts.some((cuts) => cuts(packet))
   }
 
-  // ── How it happens ───────────────────────────────────────────────────────────────────────────────────────────
-
   private server(id: NodeId): SimulatedNode {
     const node = this.servers.find((server) => server.id === id)
     if (node === undefined) throw new Error(`"${id}" is no server; ${this.servers.map((one) => one.id).join(', ')} are`)
     return node
   }
 
-  /** What is to be delivered must be there: or the story is another one than its reader believes. */
+  /** Throws if no held message matches, since the transcript would then mislead its reader. */
   private chosen(words: readonly string[]): readonly Packet[] {
     const chosen = this.held.filter(choice(words))
     if (chosen.length === 0) throw new Error('no such message waits')
@@ -260,7 +256,7 @@ export class TranscriptWorld {
     this.teller.changed(node, { nowMs: world.nowMs, nodes: world.nodes, node: (id) => world.find(id) })
   }
 
-  /** Tells of the events since the last time. */
+  /** Prints the trace events since the last call. */
   private tellNews(): void {
     const { events } = this.world.trace!
     for (; this.seenEvents < events.length; this.seenEvents++) {
@@ -274,7 +270,7 @@ export class TranscriptWorld {
     }
   }
 
-  /** Carries out all that is due until then. */
+  /** Processes all events that are due within `forMs`. */
   private advance(forMs: number): void {
     const { world } = this
     const untilMs = world.nowMs + forMs
@@ -292,7 +288,7 @@ function millis(word: string): number {
   return Number(word)
 }
 
-/** Which packets words mean: `n1>n2,n3` by their link, `RequestVote` by their type; all where there are none. */
+/** Builds a packet filter: `n1>n2,n3` selects by link and `RequestVote` by type. No words means all packets. */
 function choice(words: readonly string[]): (packet: Packet) => boolean {
   const links = words.filter((word) => word.includes('>')).map((word) => word.split('>').map((side) => side.split(',')))
   const types = words.filter((word) => !word.includes('>'))

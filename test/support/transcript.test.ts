@@ -4,7 +4,7 @@ import { RaftTranscript } from '../nodes/support/raft-transcript.ts'
 import { temporaryFolder } from './temp-folder.ts'
 import { expectTranscript, retell, titleOf, type Interpreter } from './transcript.ts'
 
-/** Says what it was told to do. */
+/** An interpreter that echoes each command. */
 const echo: Interpreter = ({ name, words, options }) =>
   name === 'wait' ? [] : [[name, ...words, ...[...options].map((option) => option.join(':'))].join(' ')]
 
@@ -13,18 +13,18 @@ const fails: Interpreter = () => {
 }
 
 describe('a transcript', () => {
-  test('keeps its story, and what its commands come to stands below each rule', () => {
+  test('keeps its comments and commands, and replaces the output below each ---- line', () => {
     const text = '# A story\n\ngo east speed=3\ngo west\n----\nsomething else\nby far\n\n# The end\nwait\n----\n'
     expect(retell(text, echo)).toBe(
       '# A story\n\ngo east speed=3\ngo west\n----\ngo east speed:3\ngo west\n\n# The end\nwait\n----\n(nothing)\n',
     )
   })
 
-  test('carries out quietly what is not to be told', () => {
+  test('omits the output of a command prefixed with "quietly"', () => {
     expect(retell('quietly go east\ngo west\n----\n', echo)).toBe('quietly go east\ngo west\n----\ngo west\n')
   })
 
-  test('says at which line it cannot go on, and why', () => {
+  test('reports errors with their line number', () => {
     expect(() => retell('# A story\ngo n9\n----\n', fails)).toThrow('line 2, "go n9": no such server')
     expect(() => retell('go east\n# and then\n----\n', echo)).toThrow('line 2: the commands above lack their ----')
     expect(() => retell('quietly go east', echo)).toThrow('the last commands lack their ----')
@@ -38,12 +38,12 @@ describe('a transcript', () => {
       return path
     }
 
-    test('is called by its first paragraph', () => {
+    test('uses its first paragraph as its title', () => {
       expect(titleOf(file('# Two lines\n# of title.\n\n# A story\n'))).toBe('Two lines of title.')
       expect(() => titleOf(file('go east\n'))).toThrow('does not begin with a comment that says what it is about')
     })
 
-    test('that tells it otherwise fails, and is written anew where that is asked for', () => {
+    test('fails if its output differs, and is rewritten with PETREL_REWRITE=1', () => {
       vi.stubEnv('PETREL_REWRITE', '')
       const path = file('go east\n----\ngo west\n')
       expect(() => expectTranscript(path, echo)).toThrow('PETREL_REWRITE=1')
@@ -54,7 +54,7 @@ describe('a transcript', () => {
   })
 })
 
-describe("a transcript of Raft's says in a sentence what it cannot do:", () => {
+describe('a Raft transcript reports errors', () => {
   test.each([
     ['fire n1 election', 'first say which servers there are'],
     ['servers 2\njump', 'there is no command "jump"'],
@@ -70,7 +70,7 @@ describe("a transcript of Raft's says in a sentence what it cannot do:", () => {
     expect(() => retell(`${commands}\n----\n`, (command) => raft.interpret(command))).toThrow(sentence)
   })
 
-  test('a property that breaks is told where it breaks', () => {
+  test('a violated property is printed in the transcript', () => {
     const raft = new RaftTranscript()
     const story =
       'quietly servers 5 bug=R14\nquietly fire n1 election\nfire n5 election\nquietly deliver n1>n2 n5>n4\nstabilize\n----\n'

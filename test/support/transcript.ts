@@ -2,51 +2,50 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { expect } from 'vitest'
 
 /**
- * A transcript is a test that reads like a lecture. Comments, which begin with `#`, tell the story; one or more
- * commands are followed by `----` and by what they came to, up to the next empty line. All in between is prose to the
- * machine and the point of it to the reader.
+ * A transcript is a test that reads like a walkthrough. Lines that start with `#` are comments for the reader. One or
+ * more commands are followed by `----` and their expected output, which ends at the next empty line.
  */
 
-/** A line of a transcript that says what to do: `fire n1 election`, `servers 5 seed=7`. */
+/** A parsed command line, such as `fire n1 election` or `servers 5 seed=7`. */
 export interface Command {
   readonly name: string
   readonly words: readonly string[]
-  /** What was given as `name=value`. */
+  /** The `name=value` arguments. */
   readonly options: ReadonlyMap<string, string>
 }
 
-/** Carries out a command and tells, line by line, what came of it. */
+/** Executes a command and returns its output lines. */
 export type Interpreter = (command: Command) => readonly string[]
 
-const RULE = '----'
-/** Before a command: it is carried out, and what it comes to is not told. */
+const SEPARATOR = '----'
+/** A command with this prefix runs without printing its output. */
 const QUIETLY = /^quietly /
 
-/** The transcript as it would read now: the same comments and commands, with what the commands come to. */
+/** Runs a transcript and returns its text with the expected output replaced by the actual output. */
 export function retell(text: string, interpret: Interpreter): string {
-  const told: string[] = []
-  /** What the commands above came to, until their rule comes. */
+  const lines: string[] = []
+  /** The output of the commands since the last separator. */
   let outcome: string[] | undefined
   let skipping = false
   for (const [place, line] of text.split('\n').entries()) {
     if (skipping && line !== '') continue
-    skipping = line === RULE
-    told.push(line)
-    if (line === RULE) {
-      told.push(...(outcome === undefined || outcome.length === 0 ? ['(nothing)'] : outcome))
+    skipping = line === SEPARATOR
+    lines.push(line)
+    if (line === SEPARATOR) {
+      lines.push(...(outcome === undefined || outcome.length === 0 ? ['(nothing)'] : outcome))
       outcome = undefined
     } else if (line !== '' && !line.startsWith('#')) {
       outcome = [...(outcome ?? []), ...attempt(interpret, line, place + 1)]
-    } else if (outcome !== undefined) throw new Error(`line ${place + 1}: the commands above lack their ${RULE}`)
+    } else if (outcome !== undefined) throw new Error(`line ${place + 1}: the commands above lack their ${SEPARATOR}`)
   }
-  if (outcome !== undefined) throw new Error(`the last commands lack their ${RULE}`)
-  return told.join('\n')
+  if (outcome !== undefined) throw new Error(`the last commands lack their ${SEPARATOR}`)
+  return lines.join('\n')
 }
 
 function attempt(interpret: Interpreter, line: string, number: number): readonly string[] {
   try {
-    const told = interpret(parseCommand(line.replace(QUIETLY, '')))
-    return QUIETLY.test(line) ? [] : told
+    const lines = interpret(parseCommand(line.replace(QUIETLY, '')))
+    return QUIETLY.test(line) ? [] : lines
   } catch (error) {
     throw new Error(`line ${number}, "${line}": ${(error as Error).message}`, { cause: error })
   }
@@ -64,7 +63,7 @@ function parseCommand(line: string): Command {
   return { name, words, options }
 }
 
-/** What a transcript is about: its first paragraph. */
+/** Returns the first paragraph of a transcript. */
 export function titleOf(path: string): string {
   const title: string[] = []
   for (const line of readFileSync(path, 'utf8').split('\n')) {
@@ -75,7 +74,7 @@ export function titleOf(path: string): string {
   return title.join(' ')
 }
 
-/** Fails where the transcript reads otherwise now. With PETREL_REWRITE=1 in the environment it is written anew. */
+/** Fails if the actual output differs from the file. With PETREL_REWRITE=1, updates the file instead. */
 export function expectTranscript(path: string, interpret: Interpreter): void {
   const text = readFileSync(path, 'utf8')
   const now = retell(text, interpret)

@@ -4,10 +4,10 @@ import type { Source, SyntaxNode } from './source.ts'
 const MARKS = /\b(?:TODO|FIXME|XXX|HACK)\b/
 const DIRECTIVES = /@ts-(?:ignore|nocheck)\b/
 
-/** Places where printing is part of the work. */
+/** Paths that may print to the console. */
 const MAY_PRINT = new Set(['test', 'examples', 'bench', 'build.mjs'])
 
-/** What was meant to be taken away again. */
+/** Finds to-do markers, type check suppressions, debugging statements and focused tests. */
 export function leftovers(source: Source): readonly string[] {
   const found = source.comments.flatMap(({ value, start }) => {
     const mark = MARKS.exec(value) ?? DIRECTIVES.exec(value)
@@ -34,7 +34,7 @@ function isTest(path: string): boolean {
   return ['test', 'examples'].includes(folderOf(path))
 }
 
-/** `test` of `test.concurrent.only`. */
+/** Returns `test` for `test.concurrent.only`. */
 function rootName(node: SyntaxNode): string {
   return node.type === 'MemberExpression' ? rootName(node['object'] as SyntaxNode) : String(node['name'])
 }

@@ -5,7 +5,7 @@ export const FUNCTION_LIMIT = 100
 
 const FUNCTIONS = new Set(['FunctionDeclaration', 'FunctionExpression', 'ArrowFunctionExpression'])
 
-/** Functions of the library over the limit. */
+/** Finds library functions with more than `limit` lines. */
 export function longFunctions(source: Source, limit = FUNCTION_LIMIT): readonly string[] {
   if (!(LIBRARY as readonly string[]).includes(folderOf(source.path))) return []
   const found: string[] = []

@@ -3,14 +3,14 @@ import { posix } from 'node:path'
 const LINK = /(?<!!)\[[^\]\n]+\]\(([^)\s]+)(?:\s+"[^"]*")?\)/g
 const IMAGE = /!\[[^\]\n]*\]\(([^)\s]+)\)/g
 
-/** The text without code blocks and code in a line, which may hold anything. */
+/** Removes code blocks, and brackets in inline code, so that code is not mistaken for links. */
 function prose(markdown: string): string {
   return markdown
     .replaceAll(/^```[\s\S]*?^```/gm, '')
     .replaceAll(/`[^`\n]*`/g, (code) => code.replaceAll(/[[\]()]/g, ''))
 }
 
-/** The anchors that a page's headings get, as the usual viewers make them. */
+/** Returns the heading anchors of a page, as common Markdown viewers generate them. */
 export function anchors(markdown: string): ReadonlySet<string> {
   const headings = markdown.replaceAll(/^```[\s\S]*?^```/gm, '').matchAll(/^#{1,6}\s+(.+?)\s*#*$/gm)
   return new Set(
@@ -23,7 +23,7 @@ export function anchors(markdown: string): ReadonlySet<string> {
   )
 }
 
-/** Files and folders of the project that a page names in code, such as `sim/world.ts`, and that are not there. */
+/** Finds project paths in inline code, such as `sim/world.ts`, that do not exist. */
 export function missingPlaces(
   path: string,
   markdown: string,
@@ -38,8 +38,8 @@ export function missingPlaces(
 }
 
 /**
- * Links within the project that lead nowhere. `read` gives a file's text, '' for a folder, undefined where there is
- * nothing. Links to other sites are not followed.
+ * Finds broken links within the project, ignoring external ones. `read` returns a file's text, '' for a folder, or
+ * undefined for a missing path.
  */
 export function brokenLinks(
   path: string,

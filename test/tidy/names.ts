@@ -2,8 +2,8 @@ import { finding, walk } from './source.ts'
 import type { Source, SyntaxNode } from './source.ts'
 
 /**
- * What deterministic code must not use, beyond what the compiler refuses there already (timers, console, process and
- * the rest of the host: see the canary). The rules look at the syntax tree, so comments and strings don't matter.
+ * APIs that deterministic code must not use. The compiler already rejects host APIs such as timers, console and process
+ * (see test/canary). These rules inspect the syntax tree, so they ignore comments and strings.
  */
 
 const GLOBALS = new Set([
@@ -45,7 +45,7 @@ const INEXACT_MATH = new Set([
   'hypot',
 ])
 
-/** Methods whose answer depends on the Unicode tables or the locale of the platform. */
+/** Methods whose result depends on the platform's Unicode tables or locale. */
 const PLATFORM_METHODS = new Set([
   'localeCompare',
   'normalize',
@@ -133,7 +133,7 @@ function moduleVariable(node: SyntaxNode, parent: SyntaxNode | undefined): strin
   return atTop ? `a module-level ${String(node['kind'])}` : undefined
 }
 
-/** Such keys are visited in numeric order, not in the order they were put in. */
+/** Integer keys are enumerated in numeric order instead of insertion order. */
 function integerKey(node: SyntaxNode, parent: SyntaxNode | undefined, field: string): string | undefined {
   if (field !== 'key' || parent?.type !== 'Property' || parent['computed'] === true) return undefined
   const { value } = node

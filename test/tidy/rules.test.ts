@@ -6,7 +6,7 @@ import { brokenLinks, missingPlaces } from './links.ts'
 import { forbiddenNames } from './names.ts'
 import { parse } from './source.ts'
 
-/** Every rule of the tidy test, proven able to fail by a planted sample, and to leave good code alone. */
+/** Checks that each rule of tidy.test.ts flags a bad sample and accepts a good one. */
 
 describe('forbidden imports', () => {
   test.each([
@@ -27,7 +27,7 @@ describe('forbidden imports', () => {
     ['reports/documents/json.ts', "import { writeFileSync } from 'node:fs'"],
     ['runtime/vitest.ts', "import { World } from '../sim/world.ts'"],
     ['examples/counter/counter.ts', "import type { Machine } from '../../sim/machine/machine.ts'"],
-  ])('in %s: %s', (path, text) => {
+  ])('flags %s: %s', (path, text) => {
     expect(forbiddenImports(parse(path, text))).toHaveLength(1)
   })
 
@@ -36,11 +36,11 @@ describe('forbidden imports', () => {
     ['nodes/raft/state/log.ts', "import { invariant } from '../../../sim/machine/machine.ts'; import { z } from 'zod'"],
     ['runtime/pool.ts', "import { Worker } from 'node:worker_threads'; import '../explore/sweep/sweep.ts'"],
     ['sim/world.ts', "// import '../checks/index.ts'\nconst text = \"import '../checks/index.ts'\""],
-  ])('not in %s: %s', (path, text) => {
+  ])('allows %s: %s', (path, text) => {
     expect(forbiddenImports(parse(path, text))).toEqual([])
   })
 
-  test('cycles are found through types and re-exports, and once', () => {
+  test('reports a cycle once, following type imports and re-exports', () => {
     const a = parse('sim/a.ts', "import type { B } from './b.ts'")
     const b = parse('sim/b.ts', "export * from './c.ts'")
     const c = parse('sim/c.ts', "import './a.ts'; import './d.ts'")
@@ -49,7 +49,7 @@ describe('forbidden imports', () => {
     expect(importCycles([b, c, d])).toEqual([])
   })
 
-  test('rooms that import each other are found, though none of their files do', () => {
+  test('finds a cycle between folders even if their files form none', () => {
     const disk = parse('sim/node/disk.ts', "import { Fault } from '../faults/faults.ts'")
     const driver = parse('sim/faults/driver.ts', "import { Disk } from '../node/disk.ts'")
     const world = parse('sim/world.ts', "import './node/disk.ts'; import './faults/driver.ts'")
@@ -91,7 +91,7 @@ describe('forbidden names', () => {
     'globalThis.a',
     'const when = { Date }',
     'eval("1")',
-  ])('%s', (text) => {
+  ])('flags %s', (text) => {
     expect(forbiddenNames(parse('sim/sample.ts', text)).length).toBeGreaterThan(0)
   })
 
@@ -107,13 +107,13 @@ describe('forbidden names', () => {
     'for (const key of []) key',
     '/\\\\p/',
     'interface A { readonly Promise: number }',
-  ])('not in %s', (text) => {
+  ])('allows %s', (text) => {
     expect(forbiddenNames(parse('sim/sample.ts', text))).toEqual([])
   })
 })
 
 describe('lengths', () => {
-  test('a long function is found, a long class is not', () => {
+  test('flags a long function but not a long class', () => {
     const body = '\n'.repeat(10)
     expect(longFunctions(parse('sim/a.ts', `class A { go() {${body}} }`), 10)).toHaveLength(1)
     expect(longFunctions(parse('sim/a.ts', `const a = () => {${body}}`), 11)).toEqual([])
@@ -130,18 +130,18 @@ describe('leftovers', () => {
     '// @ts-nocheck',
     "console.log('here')",
     'debugger',
-  ])('%s', (text) => {
+  ])('flags %s', (text) => {
     expect(leftovers(parse('sim/sample.ts', text))).toHaveLength(1)
   })
 
   test.each(["const text = 'TODO'", '// a toast to mastodons', "log.only('a')", '// @ts-expect-error because'])(
-    'not in %s',
+    'allows %s',
     (text) => {
       expect(leftovers(parse('sim/sample.ts', text))).toEqual([])
     },
   )
 
-  test.each(["test.only('a', () => 1)", "describe.concurrent.only('a', () => 1)"])('%s, in a test', (text) => {
+  test.each(["test.only('a', () => 1)", "describe.concurrent.only('a', () => 1)"])('flags %s in a test', (text) => {
     expect(leftovers(parse('test/sample.test.ts', text))).toHaveLength(1)
     expect(leftovers(parse('runtime/vitest.ts', text))).toEqual([])
   })
@@ -176,7 +176,7 @@ describe('links', () => {
   })
 })
 
-test('a file that a page names and that is not there is found; other code that has a slash is not', () => {
+test('flags a missing project path in a page, but not other inline code with a slash', () => {
   const markdown =
     'See `sim/world.ts`, `sim/ghost.ts`, `test/nodes`, `data/n1/` and `2/4`.\n\n```text\n`sim/no.ts`\n```\n'
   const missing = missingPlaces('docs/a.md', markdown, ['sim', 'test'], (path) => path !== 'sim/ghost.ts')

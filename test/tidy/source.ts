@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { parseSync } from 'oxc-parser'
 import { ROOT } from '../support/compiler.ts'
 
-/** A node of the syntax tree, as far as the rules look at it. */
+/** The parts of a syntax tree node that the rules use. */
 export interface SyntaxNode {
   readonly type: string
   readonly start: number
@@ -13,14 +13,14 @@ export interface SyntaxNode {
 
 /** A file of the project, parsed. */
 export interface Source {
-  /** Relative to the project's folder, with slashes. */
+  /** Relative to the project root, with forward slashes. */
   readonly path: string
   readonly text: string
   readonly program: SyntaxNode
   readonly comments: readonly { readonly value: string; readonly start: number }[]
 }
 
-/** The folders of the library, in the order of the design. */
+/** The library folders, from the lowest layer to the highest. */
 export const LIBRARY = [
   'sim',
   'checks',
@@ -65,7 +65,7 @@ export function projectSources(): readonly Source[] {
   return projectFiles(SOURCE_PLACES, /\.[cm]?[jt]s$/).map((path) => parse(path, readFileSync(join(ROOT, path), 'utf8')))
 }
 
-/** Paths of files at the given places (files, or folders with all that is in them), sorted. */
+/** Returns the sorted paths that match `pattern` among the given files and, recursively, folders. */
 export function projectFiles(places: readonly string[], pattern: RegExp): readonly string[] {
   const paths = places
     .filter((place) => existsSync(join(ROOT, place)))
@@ -102,7 +102,7 @@ export function lineOf(source: Source, offset: number): number {
   return source.text.slice(0, offset).split('\n').length
 }
 
-/** `sim/world.ts:12 what is wrong`, as every rule reports it. */
+/** Formats a finding as `sim/world.ts:12 message`. */
 export function finding(source: Source, offset: number, what: string): string {
   return `${source.path}:${lineOf(source, offset)} ${what}`
 }

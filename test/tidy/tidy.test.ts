@@ -20,16 +20,16 @@ function read(path: string): string | undefined {
 }
 
 describe('the project is tidy', () => {
-  test('the whole project is looked at', () => {
+  test('the checks cover the main source folders', () => {
     const folders = new Set(sources.map(({ path }) => folderOf(path)))
     expect([...folders]).toEqual(expect.arrayContaining([...DETERMINISTIC, 'runtime', 'reports', 'test', 'index.ts']))
   })
 
-  test('each folder imports only what it may', () => {
+  test('each folder has only allowed imports', () => {
     expect(sources.flatMap(forbiddenImports)).toEqual([])
   })
 
-  test('no imports go in a circle', () => {
+  test('there are no import cycles', () => {
     expect(importCycles(sources)).toEqual([])
   })
 
@@ -37,28 +37,28 @@ describe('the project is tidy', () => {
     expect(lazyImportCycles(library.filter(({ path }) => /^(?:commands|bench)\//.test(path)))).toEqual([])
   })
 
-  test('no rooms import each other', () => {
+  test('there are no import cycles between sibling folders', () => {
     expect(roomCycles(library)).toEqual([])
   })
 
-  test('deterministic code uses nothing that differs between machines, versions or calls', () => {
+  test('deterministic code uses no API whose result varies between hosts, versions or calls', () => {
     expect(deterministic.flatMap(forbiddenNames)).toEqual([])
   })
 
-  test('no function is longer than it may be', () => {
+  test('no library function exceeds the line limit', () => {
     expect(sources.flatMap((source) => longFunctions(source))).toEqual([])
   })
 
-  test('nothing was left behind', () => {
+  test('there are no leftover markers, debugging statements or focused tests', () => {
     expect(sources.flatMap(leftovers)).toEqual([])
   })
 
-  test('the links of README and docs lead somewhere', () => {
+  test('the README and docs have no broken links', () => {
     const pages = projectFiles(['README.md', 'docs', 'examples'], /\.md$/)
     expect(pages.flatMap((page) => brokenLinks(page, read(page) ?? '', read))).toEqual([])
   })
 
-  test('the files that README and docs name are there', () => {
+  test('the files named in the README and docs exist', () => {
     const pages = projectFiles(['README.md', 'docs'], /\.md$/)
     const exists = (path: string): boolean => read(path) !== undefined
     const folders = [...LIBRARY, 'test', 'docs', 'examples']

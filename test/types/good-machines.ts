@@ -4,7 +4,7 @@ import type { AnyMachine, Machine } from '../../sim/machine/machine.ts'
 import { counter, unreachable } from './vocabulary.ts'
 import type { Client, Message, Silent, Ticking } from './vocabulary.ts'
 
-/** What must compile. */
+/** Machines that must compile. */
 
 export const silent: Silent = {
   start: () => counter(),
@@ -49,7 +49,7 @@ export const client: Client = {
   onTimer: () => undefined,
 }
 
-/** A state of plain data with every shape that is allowed. */
+/** A state that combines the allowed kinds of plain data. */
 interface Plentiful {
   readonly list: readonly { readonly id: number }[]
   readonly table: ReadonlyMap<string, readonly [number, bigint]>
@@ -81,7 +81,7 @@ export const voter: Machine<Ballot, Message> = {
     ctx.note('voted', ballot)
     ctx.note('voted', { ballot })
     writeAtomically(ctx.disk, 'ballot', ballot)
-    // @ts-expect-error: a function is none
+    // @ts-expect-error: a function is not plain data
     ctx.note('voted', () => ballot)
     return ballot
   },

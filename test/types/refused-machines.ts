@@ -3,7 +3,7 @@ import type { Machine } from '../../sim/machine/machine.ts'
 import { counter, unreachable } from './vocabulary.ts'
 import type { Client, Counter, Message, Silent, Ticking, Timer } from './vocabulary.ts'
 
-/** What must not compile: an expectation that is not needed is an error by itself. */
+/** Machines that must not compile. The compiler reports any expected error that does not occur. */
 
 const onMessage = (): void => undefined
 const onTimer = (): void => undefined
@@ -97,7 +97,7 @@ export const wrongTimer: Ticking = {
 
 export const readOnly: Ticking = {
   start: (ctx) => {
-    // @ts-expect-error the clock belongs to the world
+    // @ts-expect-error the clock is read-only
     ctx.now = 5
     return counter()
   },
@@ -114,7 +114,7 @@ export const serverWithHistory: Silent = {
   onMessage,
 }
 
-// @ts-expect-error a client has timers without onTimer too
+// @ts-expect-error a client with timers also needs onTimer
 export const clientWithoutOnTimer: Client = { start: () => counter(), onMessage }
 
 // @ts-expect-error a message without a type

@@ -7,7 +7,7 @@ import { SupervisorPeer } from '../../../runtime/supervisor/supervisor-peer.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { until } from '../host/support/hosted.ts'
 
-/** Plays the engine: a container runs while its file is there. One that hangs heeds SIGKILL only. */
+/** A fake Docker CLI. A container runs while its marker file exists, and a hung one responds only to SIGKILL. */
 const DOCKER = `#!/bin/sh
 cd "$(dirname "$0")"
 echo "$*" >> asked
@@ -19,7 +19,7 @@ case "$1" in
 esac
 `
 
-/** Puts the program where a shell finds it, before any engine that may be there. */
+/** Puts the fake first on PATH, ahead of any real Docker. */
 function fakeDocker(): string {
   const folder = temporaryFolder()
   writeFileSync(join(folder, 'docker'), DOCKER)
@@ -31,7 +31,7 @@ function fakeDocker(): string {
 }
 
 test.skipIf(process.platform === 'win32')(
-  'CS-17: a container that hangs is killed, and started again once the engine says that it has ended',
+  'a hung container is killed, and restarted once Docker reports that it has exited',
   async () => {
     const folder = fakeDocker()
     const nodes = await labelledContainers()

@@ -11,7 +11,7 @@ import { ROOT } from '../../support/compiler.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { hosted, until } from '../host/support/hosted.ts'
 
-/** A process that does nothing but answer its monitor, and say its number. */
+/** Source of a process that prints its pid and only responds to health checks. */
 const worker = (peers: object, dataDirectory: string): string => `
   import { healthPart, healthProtocol } from ${JSON.stringify(join(ROOT, 'dist/index.js'))}
   import { endWithSupervisor, hostMachine } from ${JSON.stringify(join(ROOT, 'dist/runtime/index.js'))}
@@ -22,7 +22,7 @@ const worker = (peers: object, dataDirectory: string): string => `
   })
   console.log(process.pid)`
 
-test('a real process that hangs is ended and started again by its monitor (CS-16, CS-17)', async () => {
+test('a monitor kills and restarts a real process that hangs', async () => {
   const [monitorPort, supervisorPort, workerPort] = await reservePorts(3)
   const peers = {
     m1: { host: '127.0.0.1', port: monitorPort! },

@@ -39,7 +39,7 @@ const isAlive = (pid: number): boolean => {
 }
 
 describe('a supervisor', () => {
-  test('starts again what ends by itself, and stops what it is asked to stop', async () => {
+  test('restarts a process that crashes, and stops one on request', async () => {
     const { supervisor: made, changes } = supervisor()
     made.start(node('a', STAYS))
     made.signal('a', 'SIGKILL')
@@ -56,7 +56,7 @@ describe('a supervisor', () => {
     ])
   })
 
-  test('gives up what ends too often, or cannot be started at all', async () => {
+  test('gives up on a process that exits too often or cannot be started', async () => {
     const { supervisor: made, changes } = supervisor({ most: { restarts: 2, withinMs: 60_000 } })
     made.start(node('a', 'process.exit(3)'))
     made.start({ name: 'b', command: join(ROOT, 'no such command'), args: [] })
@@ -75,7 +75,7 @@ describe('a supervisor', () => {
     expect(ended().find(({ name }) => name === 'b')!.reason).toMatch(/^it could not be started: .*ENOENT/)
   })
 
-  test('kills what does not end when asked, also what is halted', async () => {
+  test('sends SIGKILL to a suspended process that ignores SIGTERM', async () => {
     const { supervisor: made, changes } = supervisor({ graceMs: 50 })
     const lines: string[] = []
     made.start(node('deaf', `process.on('SIGTERM', () => undefined); ${STAYS}`, (line) => lines.push(line)))
@@ -85,7 +85,7 @@ describe('a supervisor', () => {
     expect(changes.at(-1)).toMatchObject({ status: 'stopped', reason: 'signal SIGKILL' })
   })
 
-  test('takes its processes with it, even when it is killed', async () => {
+  test('leaves no child process running, even when it is killed', async () => {
     const script = `
       import { Supervisor } from ${JSON.stringify(join(ROOT, 'dist/runtime/supervisor/supervisor.js'))}
       const leash = ${JSON.stringify(join(ROOT, 'dist/runtime/supervisor/parent-watchdog.js'))}
@@ -106,7 +106,7 @@ describe('a supervisor', () => {
   })
 })
 
-test('a machine starts and stops processes by messages to a peer, and only those that are configured', async () => {
+test('a machine can start and stop configured processes, and no others, through a supervisor peer', async () => {
   const heard: SupervisorMessage[] = []
   const machine: AnyMachine = {
     start: (ctx: Context<SupervisorMessage>) => {
@@ -140,7 +140,7 @@ test('a machine starts and stops processes by messages to a peer, and only those
   ])
 })
 
-test('a machine hears that a process does not run which was never started', async () => {
+test('stopping a process that was never started reports its status', async () => {
   const heard: SupervisorMessage[] = []
   const peer = new SupervisorPeer([node('idle', STAYS)])
   onTestFinished(() => peer.stop())

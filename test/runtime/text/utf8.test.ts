@@ -9,7 +9,7 @@ function decoded(bytes: Buffer, cuts: readonly number[]): string {
   return Buffer.concat([...text, reader.end()]).toString()
 }
 
-test('it does not matter where chunks are cut', () => {
+test('decoding does not depend on chunk boundaries', () => {
   const text = 'name,price\nCafé,1\nä€𝒳日,2\n'
   const cuts = fc.array(fc.nat(100), { maxLength: 6 })
   fc.assert(
@@ -23,7 +23,7 @@ test('it does not matter where chunks are cut', () => {
   )
 })
 
-test('bytes that belong to no encoding are named by their line, wherever chunks are cut', () => {
+test('invalid UTF-8 is reported with its line number, regardless of chunk boundaries', () => {
   const damaged = Buffer.concat([Buffer.from('name\nCafé\nx'), Buffer.of(0xff), Buffer.from('\nmore\n')])
   for (let cut = 0; cut < damaged.length; cut++)
     expect(() => decoded(damaged, [cut])).toThrow(

@@ -20,9 +20,9 @@ import { saidToStream } from './support/said-to-stream.ts'
 
 interface NodeOptions {
   readonly keyFile?: string
-  /** Whom it says a word to as soon as it runs. */
+  /** The peer to send a message to on start. */
   readonly greets?: string
-  /** What it calls itself, and what its certificate does, where that is not its URL. */
+  /** `name` overrides the node id, and `certified` the name in its certificate. Both default to its URL. */
   readonly name?: string
   readonly certified?: string
   readonly forClients?: CertificateFiles
@@ -64,7 +64,7 @@ async function nodeWith(options: NodeOptions = {}): Promise<Node> {
 const NO_STREAM = expect.stringContaining('malformed HTTP request')
 
 describe('nodes with TLS', () => {
-  test('hear each other by their proven names, and listen to no datagrams', async () => {
+  test('identify each other by certificate and open no UDP socket', async () => {
     const one = await nodeWith()
     const two = await nodeWith({ keyFile: one.keyFile, greets: one.url })
     await until(() => heard(one.node).includes(`stream 1 from ${two.url}`))
@@ -72,14 +72,14 @@ describe('nodes with TLS', () => {
     expect(statSync(one.keyFile).mode & 0o777).toBe(0o600)
   })
 
-  test('hear nobody of another cluster', async () => {
+  test('reject a node from another cluster', async () => {
     const one = await nodeWith()
     const stranger = await nodeWith({ greets: one.url })
     await until(() => heard(stranger.node).includes(`down ${one.url}`))
     expect(heard(one.node)).toEqual([])
   })
 
-  test('hear nobody who gives another name than that of the certificate', async () => {
+  test('reject a node whose id does not match its certificate', async () => {
     const one = await nodeWith()
     const two = await nodeWith({ keyFile: one.keyFile })
     const other = await nodeWith({
@@ -93,7 +93,7 @@ describe('nodes with TLS', () => {
     expect([...one.node.figures.drops.keys()]).toEqual(['not the sender it claims to be'])
   })
 
-  test('hear nobody who is not where the name says', async () => {
+  test('reject a node whose address does not match its certificate', async () => {
     const one = await nodeWith()
     const other = await nodeWith({ keyFile: one.keyFile, greets: one.url, name: 'https://127.0.0.9:8080' })
     await until(() => heard(other.node).includes(`down ${one.url}`))
@@ -101,7 +101,7 @@ describe('nodes with TLS', () => {
     expect(one.warnings[0]).toBe('rejected a node whose address does not match its certificate')
   })
 
-  test('take for a client who shows no certificate, one that has ended, or one of another authority', async () => {
+  test('treat a connection with a missing, expired or foreign certificate as a client', async () => {
     const { port, url, keyFile } = await nodeWith()
     const authority = await authorityOf(keyIn(keyFile))
     const stranger = await authorityOf(randomBytes(32))
@@ -111,7 +111,7 @@ describe('nodes with TLS', () => {
     expect(await saidToStream(port, await certify(stranger, url, ['localhost']))).toEqual(NO_STREAM)
   })
 
-  test('take for a client who goes on with an earlier session', async () => {
+  test('treat a resumed TLS session as a client', async () => {
     const { port } = await nodeWith()
     const first = connect({ port, host: '127.0.0.1', rejectUnauthorized: false })
     const session = await new Promise<Buffer>((resolve) => first.once('session', resolve))
@@ -119,7 +119,7 @@ describe('nodes with TLS', () => {
     expect(await saidToStream(port, { session })).toEqual(NO_STREAM)
   })
 
-  test('tell who speaks plain HTTP to use https', async () => {
+  test('tell plain HTTP clients to use HTTPS', async () => {
     const { port } = await nodeWith()
     const response = await fetch(`http://127.0.0.1:${port}/`)
     expect([response.status, await response.json()]).toEqual([
@@ -128,7 +128,7 @@ describe('nodes with TLS', () => {
     ])
   })
 
-  test('show clients another certificate where they have one, and that of the cluster to its members', async () => {
+  test('present a separate certificate to clients if configured, and the cluster certificate to members', async () => {
     const folder = temporaryFolder()
     const forClients = { cert: join(folder, 'cert.pem'), key: join(folder, 'key.pem') }
     const public_ = await authorityOf(randomBytes(32))

@@ -8,13 +8,13 @@ import { listenTls } from '../../../runtime/tls/tls-listener.ts'
 
 const NEVER_MS = 3_600_000
 
-/** It says back what it hears. */
+/** Starts a TLS echo server. */
 async function listening(handshakeTimeout: number) {
   const identity = await certify(await authorityOf(randomBytes(32)), 'localhost', ['localhost'])
   const server = createServer({ ...identity, handshakeTimeout })
   const listener = await listenTls({ host: '127.0.0.1', port: 0 }, server, (socket) => socket.pipe(socket))
   onTestFinished(() => void listener.close())
-  /** A client that says the first byte of a handshake, and no more. */
+  /** Connects a client that sends only the first byte of a handshake. */
   const stall = async () => {
     const socket = connect(listener.address).on('error', () => undefined)
     onTestFinished(() => void socket.destroy())
@@ -26,7 +26,7 @@ async function listening(handshakeTimeout: number) {
   return { listener, stall }
 }
 
-test('a listener that closes ends the handshakes that are under way, and leaves those that are over', async () => {
+test('closing the listener aborts pending handshakes but keeps established connections', async () => {
   const { listener, stall } = await listening(NEVER_MS)
   const served = connectTls({ ...listener.address, rejectUnauthorized: false })
   served.write('before')
@@ -40,14 +40,14 @@ test('a listener that closes ends the handshakes that are under way, and leaves 
   await closing
 })
 
-test('a client that does not go on with its handshake is sent away', async () => {
+test('disconnects a client whose handshake stalls', async () => {
   const { stall } = await listening(20)
   const { socket, closed } = await stall()
   await closed
   expect(socket.destroyed).toBe(true)
 })
 
-test('beyond 256 handshakes at once nobody is heard, until these have ended', async () => {
+test('rejects new connections while 256 handshakes are pending', async () => {
   const { listener, stall } = await listening(NEVER_MS)
   const isHeard = () =>
     new Promise<boolean>((resolve) => {

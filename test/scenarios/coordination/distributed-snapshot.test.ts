@@ -12,7 +12,7 @@ const planOf = (seed: number, bug?: string): ReturnType<typeof planRun> =>
 const run = (seed: number, bug?: string): RunResult => executeRun(distributedSnapshot, planOf(seed, bug))
 
 describe('distributed snapshots', () => {
-  test('have each item once, whether a node held it or it was on its way', () => {
+  test('contain each item exactly once, whether it was at a node or in flight', () => {
     const results = SEEDS.map((seed) => run(seed))
     expect(
       results.filter(({ verdict }) => verdict !== 'ok').map(({ seed, violations }) => ({ seed, violations })),
@@ -20,11 +20,11 @@ describe('distributed snapshots', () => {
     expect(results.every(({ operations }) => operations.ok > 0)).toBe(true)
   })
 
-  test('say nothing that their schemas would refuse', () => {
+  test('send only messages that match their schemas', () => {
     expect(executeRun(distributedSnapshot, planOf(3), { wire: true }).traceHash).toBe(run(3).traceHash)
   })
 
-  test.each(snapshotBugs)('$id shows in the first run', ({ id, violates }) => {
+  test.each(snapshotBugs)('$id is detected with seed 1', ({ id, violates }) => {
     expect(run(1, id).violations.map(({ property }) => property)).toEqual([violates])
   })
 })

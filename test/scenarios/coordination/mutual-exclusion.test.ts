@@ -13,8 +13,8 @@ const planOf = (seed: number, bug?: string): ReturnType<typeof planRun> =>
 const run = (seed: number, bug?: string): RunResult => executeRun(mutualExclusion, planOf(seed, bug))
 const broken = ({ violations }: RunResult): readonly string[] => violations.map(({ property }) => property)
 
-describe('mutual exclusion by Ricart and Agrawala', () => {
-  test('lets one node at a time into the lock, and every node in time', () => {
+describe('Ricart-Agrawala mutual exclusion', () => {
+  test('grants the lock to one node at a time, and eventually to every requester', () => {
     const results = SEEDS.map((seed) => run(seed))
     expect(
       results.filter(({ verdict }) => verdict !== 'ok').map(({ seed, violations }) => ({ seed, violations })),
@@ -23,13 +23,13 @@ describe('mutual exclusion by Ricart and Agrawala', () => {
     expect([...seen].sort()).toEqual(['a node waits until another leaves', 'two nodes ask with the same number'])
   })
 
-  test('serves nobody while a node is down, as every node must agree', () => {
+  test('is unavailable while any node is down, since all must agree', () => {
     const faults: readonly Fault[] = [{ id: 1, kind: 'kill', node: 'n4', atMs: 0, forGood: true }]
     const plan = { ...planOf(1), faults }
     expect(executeRun(mutualExclusion, plan).operations.ok).toBe(0)
   })
 
-  test('comes back from an outage on slow disks, as it drops what has waited too long', () => {
+  test('recovers from an outage on slow disks by dropping expired requests', () => {
     const faults: readonly Fault[] = [{ id: 1, kind: 'pause', node: 'register', atMs: 0, forMs: 5_999 }]
     const plan = { ...planOf(1), syncMs: [20, 80] as const, faults }
     const soonAfter = executeRun(mutualExclusion, plan).history.filter(
@@ -38,13 +38,13 @@ describe('mutual exclusion by Ricart and Agrawala', () => {
     expect(soonAfter.map(({ outcome }) => outcome)).toContain('ok')
   })
 
-  test('says nothing that its schemas would refuse', () => {
+  test('sends only messages that match its schemas', () => {
     expect(executeRun(mutualExclusion, planOf(3), { wire: true }).traceHash).toBe(run(3).traceHash)
   })
 })
 
 describe('planted bugs of mutual exclusion', () => {
-  /** The seed of a run that shows each bug; the right nodes pass the same run. */
+  /** A seed that exposes each bug. The correct implementation passes with the same seed. */
   const WITNESSES = {
     Q02: 1,
     Q03: 20,
@@ -55,7 +55,7 @@ describe('planted bugs of mutual exclusion', () => {
     'retry-storm': 2,
   }
 
-  test.each(Object.entries(WITNESSES))('%s shows in run %d', (bug, seed) => {
+  test.each(Object.entries(WITNESSES))('%s is detected with seed %d', (bug, seed) => {
     expect(broken(run(seed, bug))).toContain(exclusionBugs.find(({ id }) => id === bug)!.violates)
     expect(run(seed).verdict).toBe('ok')
   })

@@ -17,18 +17,18 @@ const run = (seed: number, bug?: string, wire = false): RunResult =>
   )
 
 describe('replicated data', () => {
-  test('comes to be the same everywhere, with every change in it', () => {
+  test('converges on all replicas without losing a change', () => {
     const results = SEEDS.map((seed) => run(seed))
     expect(results.flatMap(({ violations }) => violations)).toEqual([])
     expect(results.some(({ sometimes }) => 'two replicas were renamed at the same count' in sometimes)).toBe(true)
   })
 
-  test('says nothing that its schemas would refuse', () => {
+  test('sends only messages that match its schemas', () => {
     expect(run(3, undefined, true).traceHash).toBe(run(3).traceHash)
   })
 
-  /** The seed of a run that shows each bug; the right replicas pass the same run. */
-  test.each(Object.entries({ Q08: 21, Q09: 15 }))('the planted bug %s shows in run %d', (bug, seed) => {
+  /** A seed that exposes each bug. The correct implementation passes with the same seed. */
+  test.each(Object.entries({ Q08: 21, Q09: 15 }))('the planted bug %s is detected with seed %d', (bug, seed) => {
     expect(run(seed, bug).violations.map(({ property }) => property)).toContain(
       replicaBugs.find(({ id }) => id === bug)!.violates,
     )

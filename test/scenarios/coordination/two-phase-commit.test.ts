@@ -14,7 +14,7 @@ const run = (seed: number, bug?: string): RunResult => executeRun(twoPhaseCommit
 const broken = ({ violations }: RunResult): readonly string[] => violations.map(({ property }) => property)
 
 describe('two-phase commit', () => {
-  test('does each transfer everywhere or nowhere', () => {
+  test('commits each transfer on all participants or on none', () => {
     const results = SEEDS.map((seed) => run(seed))
     expect(
       results.filter(({ verdict }) => verdict !== 'ok').map(({ seed, violations }) => ({ seed, violations })),
@@ -24,27 +24,27 @@ describe('two-phase commit', () => {
     ).toBe(true)
   })
 
-  test('blocks: who has voted stays in doubt for as long as the coordinator is down', () => {
+  test('blocks participants that have voted while the coordinator is down', () => {
     const plan = planOf(1)
     const [first] = plan.operations
     const atMs = first!.atMs
-    // Votes are on their way 48 ms after the client asks, and the coordinator never hears them.
+    // The votes are in flight 48 ms after the request, so the coordinator never receives them.
     const faults: readonly Fault[] = [{ id: 1, kind: 'kill', node: 'coordinator', atMs: atMs + 48, forGood: true }]
     const network = { latencyMs: [8, 8], loss: 0, duplication: 0 } as const
     const result = executeRun(twoPhaseCommit, { ...plan, operations: [first!], faults, network })
     expect(broken(result)).toEqual(['nobody stays in doubt'])
   })
 
-  test('says nothing that its schemas would refuse', () => {
+  test('sends only messages that match its schemas', () => {
     expect(executeRun(twoPhaseCommit, planOf(3), { wire: true }).traceHash).toBe(run(3).traceHash)
   })
 })
 
 describe('planted bugs of two-phase commit', () => {
-  /** The seed of a run that shows each bug; the right nodes pass the same run. */
+  /** A seed that exposes each bug. The correct implementation passes with the same seed. */
   const WITNESSES = { Q04: 163, Q05: 2, 'vote-in-memory': 5 }
 
-  test.each(Object.entries(WITNESSES))('%s shows in run %d', (bug, seed) => {
+  test.each(Object.entries(WITNESSES))('%s is detected with seed %d', (bug, seed) => {
     expect(broken(run(seed, bug))).toContain(commitBugs.find(({ id }) => id === bug)!.violates)
     expect(run(seed).verdict).toBe('ok')
   })

@@ -8,14 +8,14 @@ const planOf = (seed: number, settings: object = {}) =>
 const run = (seed: number, settings: object = {}) => executeRun(distriSearchCheckpoints, planOf(seed, settings))
 
 describe('checkpoints of DistriSearch', () => {
-  test('hold the files of one moment while nodes come, go and fail', { timeout: 120_000 }, () => {
+  test('contain a consistent set of files while nodes join, leave and fail', { timeout: 120_000 }, () => {
     const results = [1, 2, 3, 4].map((seed) => run(seed))
     expect(results.flatMap(({ violations }) => violations)).toEqual([])
     const taken = results.flatMap(({ history }) => history.filter(({ input }) => isCheckpoint(input)))
     expect(taken.filter(({ outcome }) => outcome === 'ok').length).toBeGreaterThan(10)
   })
 
-  test('are taken at the times of the workload by an administrator that was killed', () => {
+  test('stay on schedule when the admin client is killed and restarted', () => {
     const operations = [1_000, 4_000, 5_000].map((atMs, id) => ({
       id,
       client: 0,
@@ -28,7 +28,7 @@ describe('checkpoints of DistriSearch', () => {
     expect(taken.map(({ invokedAtMs }) => Math.round(invokedAtMs))).toEqual([1_000, 4_000, 5_000])
   })
 
-  test('lack acknowledged files where a majority of the nodes is enough', () => {
+  test('miss acknowledged files under the planted bug that waits for only a majority', () => {
     const { id: bug, violates } = distriSearchCheckpoints.bugs![0]!
     const violations = Array.from({ length: 20 }, (_, place) => run(place + 1, { bug }).violations).flat()
     expect(new Set(violations.map(({ property }) => property))).toEqual(new Set([violates]))

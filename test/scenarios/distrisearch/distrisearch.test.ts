@@ -8,7 +8,7 @@ const run = (seed: number, settings: object = {}) =>
   executeRun(distriSearch, planRun(distriSearch, seed, { ...distriSearch.defaults, ...settings }))
 
 describe('distrisearch', () => {
-  test('finds and keeps every acknowledged file while nodes come, go and fail', { timeout: 120_000 }, () => {
+  test('finds and keeps every acknowledged file while nodes join, leave and fail', { timeout: 120_000 }, () => {
     const results = [1, 2, 3, 4, 5, 6].map((seed) => run(seed))
     expect(
       results.flatMap(({ seed, violations, reason }) => (violations.length > 0 ? [{ seed, violations, reason }] : [])),
@@ -17,7 +17,7 @@ describe('distrisearch', () => {
     expect(ok[ok.length >> 1]! / distriSearch.defaults.operations).toBeGreaterThanOrEqual(0.6)
   })
 
-  test('ends nearly every operation ok without faults, where writers number their versions and so may ask again', () => {
+  test('completes over 95% of operations without faults when writers number their versions and can retry', () => {
     expect(calmRun(distriSearch, 3)).toBeGreaterThan(0.95)
   })
 })

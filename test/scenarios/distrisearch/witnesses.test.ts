@@ -3,7 +3,7 @@ import { planRun } from '../../../explore/plan/plan-run.ts'
 import { executeRun } from '../../../explore/run/run.ts'
 import { distriSearch } from '../../../scenarios/distrisearch.ts'
 
-/** For each planted bug a run that shows it, and what it breaks; the same run of the right machine breaks nothing. */
+/** For each planted bug: a seed that exposes it, and the violated property. Without the bug, the same seed passes. */
 const WITNESSES = [
   ['as-published-clock', 4, 'a search finds the files as they are'],
   ['as-published-content', 1, 'a download gives the file as it is, and whole'],
@@ -15,7 +15,7 @@ const WITNESSES = [
 
 describe('planted bugs of DistriSearch', () => {
   for (const [bug, seed, property] of WITNESSES) {
-    test(`${bug} breaks "${property}"`, { timeout: 120_000 }, () => {
+    test(`${bug} violates "${property}"`, { timeout: 120_000 }, () => {
       const run = (settings: object) =>
         executeRun(
           distriSearch,
@@ -26,7 +26,7 @@ describe('planted bugs of DistriSearch', () => {
     })
   }
 
-  test('are all shown', () => {
+  test('all have a test above', () => {
     expect(distriSearch.bugs!.map(({ id }) => id)).toEqual(WITNESSES.map(([bug]) => bug))
   })
 })

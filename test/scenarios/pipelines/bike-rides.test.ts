@@ -8,34 +8,30 @@ import { bikeRides } from '../../../scenarios/pipelines/bike-rides.ts'
 const run = (seed: number, bug?: string): RunResult =>
   executeRun(bikeRides, planRun(bikeRides, seed, { ...bikeRides.defaults, ...(bug && { bug }) }, { strategy: 'mixed' }))
 
-/** In the last two, the gateway loses its disk in the middle of a session. */
+/** With the last two seeds, the gateway loses its disk mid-session. */
 const SEEDS = [...Array.from({ length: 20 }, (_, place) => place + 1), 51, 121]
 
-test(
-  'BR-15, BR-20: answers are exact whatever crashes, also where the gateway loses its disk',
-  { timeout: 120_000 },
-  () => {
-    const results = SEEDS.map((seed) => run(seed))
-    expect(
-      results.filter(({ verdict }) => verdict !== 'ok').map(({ seed, violations }) => ({ seed, violations })),
-    ).toEqual([])
-    const seen = new Set(results.flatMap(({ sometimes }) => Object.keys(sometimes)))
-    expect(seen).toContain('a stage forgot what a gateway had left that lost its disk')
-  },
-)
+test('results are exact despite crashes, even when the gateway loses its disk', { timeout: 120_000 }, () => {
+  const results = SEEDS.map((seed) => run(seed))
+  expect(
+    results.filter(({ verdict }) => verdict !== 'ok').map(({ seed, violations }) => ({ seed, violations })),
+  ).toEqual([])
+  const seen = new Set(results.flatMap(({ sometimes }) => Object.keys(sometimes)))
+  expect(seen).toContain('a stage forgot what a gateway had left that lost its disk')
+})
 
-/** The seed of a run that shows each bug. */
+/** A seed that exposes each bug. */
 test.each([
   ['P08', 1],
   ['P12', 1],
   ['as-published-clock', 51],
   ['as-published-ids', 1],
-])('%s shows in run %i', (bug, seed) => {
+])('%s is detected with seed %i', (bug, seed) => {
   const { violates } = [...pipelineBugs, ...gatewayBugs].find(({ id }) => id === bug)!
   expect(run(seed, bug).violations.map(({ property }) => property)).toContain(violates)
 })
 
-test('a single worker answers all, whatever the seed chooses for two', () => {
+test('works with a single worker for every seed-dependent configuration tested', () => {
   const settings = { ...bikeRides.defaults, nodes: 1 }
   const violations = [1, 2, 3, 4, 5, 6].flatMap(
     (seed) => executeRun(bikeRides, planRun(bikeRides, seed, settings, { nemesis: [] })).violations,

@@ -13,8 +13,8 @@ const run = (seed: number, bug?: string): RunResult =>
     planRun(coffeeShop, seed, { ...coffeeShop.defaults, ...(bug && { bug }) }, { strategy: 'mixed' }),
   )
 
-describe('the pipeline of the coffee shop, where everything crashes', () => {
-  test('gives exact answers, once, and sees all that can happen to a batch (CS-10)', { timeout: 120_000 }, () => {
+describe('the coffee shop pipeline under crashes', () => {
+  test('delivers exact results exactly once and reaches every coverage property', { timeout: 120_000 }, () => {
     const results = SEEDS.map((seed) => run(seed))
     expect(
       results.filter(({ verdict }) => verdict !== 'ok').map(({ seed, violations }) => ({ seed, violations })),
@@ -24,20 +24,20 @@ describe('the pipeline of the coffee shop, where everything crashes', () => {
     expect([...seen].sort()).toEqual(sightings.map(({ name }) => name).sort())
   })
 
-  test('says nothing that its schemas would refuse', () => {
+  test('sends only messages that match its schemas', () => {
     const plan = planRun(coffeeShop, 3, coffeeShop.defaults)
     expect(executeRun(coffeeShop, plan, { wire: true }).traceHash).toBe(executeRun(coffeeShop, plan).traceHash)
   })
 })
 
 describe('planted bugs of pipelines', () => {
-  // They take a client that leaves in the middle, or comes back just then, or a worker that makes way for its copy in the
-  // middle of a session: tests with stories of their own stage that.
+  // These bugs need a client to leave or return, or a worker to be replaced by its duplicate, in the middle of a
+  // session. Scripted tests cover them.
   const staged = new Set(['as-published-ends', 'as-published-unbegun', 'W05'])
   const ofSweeps = pipelineBugs.filter(({ id }) => !staged.has(id))
 
   for (const { id, violates } of ofSweeps) {
-    test(`${id} breaks "${violates}" within thirty runs`, () => {
+    test(`${id} violates "${violates}" within 30 runs`, () => {
       const isBroken = (seed: number): boolean => run(seed, id).violations.some(({ property }) => property === violates)
       expect(SEEDS.some(isBroken)).toBe(true)
     })

@@ -3,7 +3,7 @@ import { planRun } from '../../../explore/plan/plan-run.ts'
 import { executeRun } from '../../../explore/run/run.ts'
 import type { Scenario, Settings } from '../../../explore/scenario/scenario.ts'
 
-/** A run without any fault, on fast disks; the share of its operations that ended ok. */
+/** Runs without faults on fast disks, and returns the fraction of operations that succeeded. */
 export function calmRun(scenario: Scenario, seed: number, settings: Settings = scenario.defaults): number {
   const plan = planRun(scenario, seed, settings)
   const network = { ...plan.network, loss: 0, duplication: 0, anyOrder: false }

@@ -15,26 +15,26 @@ export interface OnTheWay {
   readonly message: Message
 }
 
-type Which = (letter: OnTheWay) => boolean
+type MessageFilter = (envelope: OnTheWay) => boolean
 
-interface Given extends Partial<RaftOptions> {
+interface ClusterOptions extends Partial<RaftOptions> {
   readonly bug?: string | undefined
   readonly servers?: readonly string[]
-  /** Servers that are there and not yet in the cluster. */
+  /** Servers that are running but are not yet cluster members. */
   readonly spare?: readonly string[]
 }
 
-/** The paper's Raft, unless a test asks for what the dissertation adds to it. */
+/** Basic Raft as in the paper. Tests opt in to the extensions from the dissertation. */
 const PAPER = { preVote: false, checkQuorum: false, maxRepeatedEntries: 0 }
 
 /**
- * A cluster in which nothing happens by itself: a test says whose timer fires and which message arrives, and what is
- * not let through stays on its way. What a server writes is durable at once. The invariants are asked after each step.
+ * A manually driven cluster. The test decides which timers fire and which messages arrive; the rest stay in flight.
+ * Writes are durable immediately. The invariants are checked after each step.
  */
 export class HandCluster {
   readonly wire: OnTheWay[] = []
   readonly broken: string[] = []
-  /** What clients were told, in order. */
+  /** The messages sent to clients, in order. */
   readonly told: Message[] = []
   private readonly servers = new Map<string, HandDriven<RaftState>>()
   private readonly incarnations = new Map<string, number>()
@@ -42,7 +42,7 @@ export class HandCluster {
   private readonly watchers: readonly { readonly property: AlwaysProperty; readonly memory: unknown }[]
   private serial = 0
 
-  constructor({ bug, servers = ['n1', 'n2', 'n3', 'n4', 'n5'], spare = [], ...options }: Given = {}) {
+  constructor({ bug, servers = ['n1', 'n2', 'n3', 'n4', 'n5'], spare = [], ...options }: ClusterOptions = {}) {
     this.watchers = raftInvariants.map((property) => ({ property, memory: property.memory() }))
     this.machine = () => raftServerWithBug({ servers, stateMachine: dictionary, bug, ...PAPER, ...options })
     for (const id of [...servers, ...spare]) {
@@ -63,12 +63,12 @@ export class HandCluster {
     return this.servers.get(id)!.ctx.timers.get('election')
   }
 
-  /** Time goes by, on all clocks. */
+  /** Advances all clocks. */
   wait(ms: number): void {
     for (const { ctx } of this.servers.values()) ctx.now += ms
   }
 
-  /** The election timer of a server fires. */
+  /** Fires a server's election timer. */
   timeout(id: string): void {
     this.carryOut(id, (server) => server.fire('election'))
   }
@@ -77,13 +77,13 @@ export class HandCluster {
     this.carryOut(id, (server) => server.fire('heartbeat'))
   }
 
-  /** A client asks a server, each time under a session of its own. */
+  /** Sends a client write to a server, using a new session each time. */
   ask(id: string, value: string): void {
     const command = { action: 'set', key: 'x', value }
     this.give({ from: 'c1', to: id, message: request(`s${++this.serial}`, command) })
   }
 
-  /** Asks a server to change the cluster. */
+  /** Sends a membership change request to a server. */
   change(id: string, action: ClusterChange['action'], server: string): void {
     const change = { action, server }
     this.give({
@@ -93,28 +93,28 @@ export class HandCluster {
     })
   }
 
-  /** Hands a message over, as often as one likes. */
+  /** Delivers one message. Call it again to duplicate the message. */
   give({ from, to, message }: OnTheWay): void {
     this.carryOut(to, (server) => server.receive(from, message))
   }
 
-  /** Lets through what is on its way, and what comes of it, as far as the test says so. */
-  deliver(which: Which = () => true): void {
-    for (let place = this.wire.findIndex(which); place >= 0; place = this.wire.findIndex(which)) {
+  /** Delivers matching messages, including those sent in response, until none remain. */
+  deliver(matches: MessageFilter = () => true): void {
+    for (let place = this.wire.findIndex(matches); place >= 0; place = this.wire.findIndex(matches)) {
       this.give(this.wire.splice(place, 1)[0]!)
     }
   }
 
-  /** Takes messages off the wire and gives them back, for later or never. */
-  take(which: Which = () => true): OnTheWay[] {
-    const taken = this.wire.filter(which)
-    this.wire.splice(0, this.wire.length, ...this.wire.filter((letter) => !which(letter)))
+  /** Removes and returns matching in-flight messages, to delay or drop them. */
+  take(matches: MessageFilter = () => true): OnTheWay[] {
+    const taken = this.wire.filter(matches)
+    this.wire.splice(0, this.wire.length, ...this.wire.filter((envelope) => !matches(envelope)))
     return taken
   }
 
   /**
-   * Lets a server win an election, in a term later than all, with the votes of these, who hear nothing else. One that
-   * still takes itself for a leader has crashed before.
+   * Elects a server in a new term with the votes of `voters`, who receive no other messages. If the server still
+   * considers itself leader, it is restarted first.
    */
   elect(id: string, ...voters: string[]): void {
     if (this.state(id).role === 'leader') this.restart(id)
@@ -123,7 +123,7 @@ export class HandCluster {
       this.take(({ message }) => message.type === 'RequestVote')
       this.timeout(id)
     }
-    const isVote: Which = ({ from, to, message }) =>
+    const isVote: MessageFilter = ({ from, to, message }) =>
       message.type.startsWith('RequestVote') && (voters.includes(from) || voters.includes(to))
     this.deliver(isVote)
     this.take(({ message }) => message.type.startsWith('RequestVote'))
@@ -144,7 +144,7 @@ export class HandCluster {
     return [...this.servers].filter(([, { state }]) => state.role === 'leader').map(([id]) => id)
   }
 
-  /** What a server says arrives when the test says so; only what it says to itself arrives at once. */
+  /** Runs a handler and queues the messages it sends. Only messages to itself are delivered immediately. */
   private carryOut(
     id: string,
     act: (server: HandDriven<RaftState>) => readonly { to: string; message: Message }[],
@@ -173,12 +173,12 @@ export class HandCluster {
 }
 
 export const between =
-  (...ids: string[]): Which =>
+  (...ids: string[]): MessageFilter =>
   ({ from, to }) =>
     ids.includes(from) && ids.includes(to)
 
 export const ofType =
-  (type: RaftMessage['type']): Which =>
+  (type: RaftMessage['type']): MessageFilter =>
   ({ message }) =>
     message.type === type
 

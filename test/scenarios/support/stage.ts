@@ -22,7 +22,7 @@ const schemas = raftSchemas(dictionaryCommandSchema, dictionaryAnswerSchema)
 export interface StagedOperation {
   readonly client: 'c1' | 'c2'
   readonly at: number
-  /** The only server it is asked of. */
+  /** The only server that the client contacts for this operation. */
   readonly server: string
   readonly input: DictionaryCommand
 }
@@ -30,19 +30,19 @@ export interface StagedOperation {
 export interface Staging {
   readonly bug?: string | undefined
   readonly seed?: number
-  /** The election timeout of each server, in milliseconds, always the same, so that it is known who leads when. */
+  /** A fixed election timeout per server, which makes the order of leaders predictable. */
   readonly timeoutsMs: readonly number[]
   readonly operations?: readonly StagedOperation[]
-  /** Of all servers. The paper's Raft, unless given: what the dissertation adds to it would only get in the way. */
+  /** Options for all servers. Defaults to basic Raft, since the dissertation's extensions would disturb the scripts. */
   readonly options?: Partial<RaftOptions>
 }
 
 export const PAPER: Partial<RaftOptions> = { preVote: false, checkQuorum: false, maxRepeatedEntries: 0 }
 
-/** Five servers and two clients on links of 5 ms that lose nothing; what goes wrong is staged by the test. */
+/** Five servers and two clients on lossless 5 ms links. The test injects all faults. */
 export class Stage {
   readonly world: World
-  /** The invariants that broke, in order. */
+  /** The violated invariants, in order. */
   readonly broken: string[] = []
   private readonly watchers: readonly { readonly property: AlwaysProperty; readonly memory: unknown }[]
 
@@ -110,22 +110,22 @@ export class Stage {
     return this.world.state<RaftState>(id)
   }
 
-  /** The world goes on, event by event, until it has come to this. */
-  runUntil(hasCome: () => boolean): void {
-    for (let events = 0; !hasCome(); events++) {
+  /** Steps the world until the condition holds. */
+  runUntil(condition: () => boolean): void {
+    for (let events = 0; !condition(); events++) {
       if (events === 100_000) throw new Error('the script waits for what never comes')
       this.world.step()
     }
   }
 
-  /** What each operation came to: its answer, or how it ended otherwise. */
+  /** The output of each successful operation, or the outcome of an unsuccessful one. */
   get answers(): readonly unknown[] {
     return [...this.world.history.operations]
       .sort((one, other) => one.id - other.id)
       .map(({ outcome, output }) => (outcome === 'ok' ? output : outcome))
   }
 
-  /** The shape of what clients saw go wrong; undefined where they saw nothing. */
+  /** The shape of the first linearizability violation, if there is one. */
   get contradiction(): string | undefined {
     const verdict = linearizable(dictionaryModel).check(this.world.history.operations, this.view)
     return verdict.verdict === 'violated' ? verdict.violations[0]!.shape : undefined

@@ -1,7 +1,7 @@
 import { connect, type ConnectionOptions } from 'node:tls'
 import { until } from '../../host/support/hosted.ts'
 
-/** Begins a stream as a peer would; gives all that is said to that, until the connection is closed. */
+/** Opens a stream as a peer would, and returns everything received until the connection closes. */
 export async function saidToStream(port: number, options: ConnectionOptions = {}): Promise<string> {
   const socket = connect({ port, host: '127.0.0.1', rejectUnauthorized: false, ...options })
   socket.on('error', () => undefined)
