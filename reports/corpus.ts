@@ -62,16 +62,16 @@ function runLines(path: string, run: KeptRun, style: Style): readonly string[] {
     COLUMNS,
     10,
   )
-  const told = wrap(safe(`          ${toldOf(run)}`, style), COLUMNS, 10)
+  const description = wrap(safe(`          ${describeRun(run)}`, style), COLUMNS, 10)
   return [
     paint === undefined ? first : paint(word) + first.slice(word.length),
     ...more,
-    ...(outcome === 'as expected' ? [] : [...told, replayLine(path, line)]),
+    ...(outcome === 'as expected' ? [] : [...description, replayLine(path, line)]),
   ]
 }
 
 /** Describes the outcome and what to do about it. */
-function toldOf({ entry, result, outcome }: KeptRun): string {
+function describeRun({ entry, result, outcome }: KeptRun): string {
   const [violation] = result.violations
   switch (outcome) {
     case 'as expected':

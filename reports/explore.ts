@@ -21,7 +21,7 @@ export interface Exploration {
   readonly seed: number
   /** The event of the original run. */
   readonly event: TraceEvent
-  /** How the original fails; undefined where it passes. */
+  /** How the original fails; undefined if it passes. */
   readonly original: Violation | undefined
   readonly reroll?:
     | (Omit<Reroll, 'groups'> & { readonly groups: readonly (FutureGroup & ExploredFuture)[] })

@@ -54,7 +54,7 @@ type Of<Kind extends Fault['kind']> = Extract<Fault, { readonly kind: Kind }>
 type Crash = Of<'kill' | 'power-loss' | 'crash-in-output' | 'crash-in-recovery'>
 
 /** The delay before a node that is down restarts in the recovery phase. */
-const RESTART_IN_CALM_MS = 20
+const RECOVERY_RESTART_MS = 20
 
 /** Executes the fault plan: starts and ends each fault on schedule, and begins the recovery phase. */
 export class FaultDriver {
@@ -178,7 +178,7 @@ export class FaultDriver {
       node.armedCrash = undefined
       node.recoveryCrashes = 0
       if (node.up || node.ended || node.lost) continue
-      this.host.processes.startIn(node, RESTART_IN_CALM_MS, { cause: -1 - node.index, disk: 'kept', upgrade: false })
+      this.host.processes.startIn(node, RECOVERY_RESTART_MS, { cause: -1 - node.index, disk: 'kept', upgrade: false })
     }
   }
 

@@ -11,7 +11,7 @@ export function cycleFinding(cycle: readonly Edge[], graph: OrderGraph, reads: R
   const proof = proofOf(cycle, graph)
   const operations = [...proof].flatMap(stepsIn).map(({ operation }) => operation)
   return finding(operations, (name) => {
-    const sentences = proof.map((edge) => sentence(edge, reads, ({ operation }) => name(operation)))
+    const sentences = proof.map((edge) => describeEdge(edge, reads, ({ operation }) => name(operation)))
     const last = sentences.pop()!
     return {
       shape: shapeOf(cycle, reads),
@@ -63,7 +63,7 @@ function shapeOf(cycle: readonly Edge[], { views }: ReadsFrom): string {
   return overwritten.length === 1 && overwrote.length === 0 ? 'stale read' : 'contradictory order of writes'
 }
 
-function sentence(edge: Edge, { views, initial }: ReadsFrom, name: (step: Step) => string): string {
+function describeEdge(edge: Edge, { views, initial }: ReadsFrom, name: (step: Step) => string): string {
   const relation = `${name(edge.before)} < ${name(edge.after)}, because`
   const found = (reader: Step): string => inWords(views[reader.number]!.found)
   const valueOf = (source: Source): string =>

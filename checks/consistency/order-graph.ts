@@ -167,32 +167,33 @@ export class OrderGraph {
     for (const edge of this.edges.slice(since)) {
       if (!isOnCycle(edge.before) || !isOnCycle(edge.after)) continue
       if (shortest !== undefined && tried++ >= CANDIDATES) break
-      const atMost = shortest === undefined ? Infinity : shortest.length - 2
-      const back = edge.after === edge.before ? [] : this.findPath(edge.after, edge.before, outward, isOnCycle, atMost)
+      const maxLength = shortest === undefined ? Infinity : shortest.length - 2
+      const back =
+        edge.after === edge.before ? [] : this.findPath(edge.after, edge.before, outward, isOnCycle, maxLength)
       if (back !== undefined) shortest = [...back, edge]
     }
     return shortest!
   }
 
-  /** Breadth-first search through the allowed steps, up to a depth of `atMost` edges. */
+  /** Breadth-first search through the allowed steps, up to a depth of `maxLength` edges. */
   private findPath(
     from: Step,
     to: Step,
     outward: ReadonlyMap<Step, readonly Edge[]>,
     mayVisit: (step: Step) => boolean,
-    atMost: number,
+    maxLength: number,
   ): readonly Edge[] | undefined {
-    const cameBy = new Map<Step, Edge | undefined>([[from, undefined]])
+    const incomingEdge = new Map<Step, Edge | undefined>([[from, undefined]])
     const reached = new Map<number, number>()
     const queue: Step[] = [from]
     let [length, endOfLength] = [0, 1]
     for (const [place, step] of queue.entries()) {
-      if (step === to) return pathTo(to, cameBy)
+      if (step === to) return pathTo(to, incomingEdge)
       if (place === endOfLength) [length, endOfLength] = [length + 1, queue.length]
-      if (length >= atMost) continue
+      if (length >= maxLength) continue
       const visit = (edge: Edge): void => {
-        if (cameBy.has(edge.after)) return
-        cameBy.set(edge.after, edge)
+        if (incomingEdge.has(edge.after)) return
+        incomingEdge.set(edge.after, edge)
         queue.push(edge.after)
       }
       for (const edge of outward.get(step) ?? []) visit(edge)
@@ -224,8 +225,8 @@ export class OrderGraph {
 /** The number of edges to try when looking for a shorter cycle. */
 const CANDIDATES = 64
 
-function pathTo(to: Step, cameBy: ReadonlyMap<Step, Edge | undefined>): readonly Edge[] {
+function pathTo(to: Step, incomingEdge: ReadonlyMap<Step, Edge | undefined>): readonly Edge[] {
   const way: Edge[] = []
-  for (let edge = cameBy.get(to); edge !== undefined; edge = cameBy.get(edge.before)) way.unshift(edge)
+  for (let edge = incomingEdge.get(to); edge !== undefined; edge = incomingEdge.get(edge.before)) way.unshift(edge)
   return way
 }

@@ -79,7 +79,7 @@ function cycleFinding(cycle: readonly Relation[], reads: ReadsFrom): Finding {
   return finding(
     steps.map(({ operation }) => operation),
     (name) => {
-      const sentences = cycle.map((relation) => sentence(relation, reads, ({ operation }) => name(operation)))
+      const sentences = cycle.map((relation) => describeRelation(relation, reads, ({ operation }) => name(operation)))
       const last = sentences.pop()!
       return {
         shape: kinds.length === 1 ? SHAPES[kinds[0]!] : kinds.join(' against '),
@@ -90,7 +90,7 @@ function cycleFinding(cycle: readonly Relation[], reads: ReadsFrom): Finding {
   )
 }
 
-function sentence(relation: Relation, reads: ReadsFrom, name: (step: Step) => string): string {
+function describeRelation(relation: Relation, reads: ReadsFrom, name: (step: Step) => string): string {
   const { older, newer, kind } = relation
   const version = (source: Source): string =>
     source === INITIAL

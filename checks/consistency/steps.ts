@@ -8,10 +8,10 @@ import type { Call, Model } from '../model.ts'
  */
 export interface Step extends Call {
   readonly operation: Operation
-  /** Its number among all steps. */
+  /** The step's index among all steps. */
   readonly number: number
   readonly chain: number
-  /** Its place in the chain, counted from 0. */
+  /** The step's index in its chain. */
   readonly place: number
   /** For an operation with an unknown outcome, the preceding step of its process, which is in another chain. */
   readonly after: Step | undefined

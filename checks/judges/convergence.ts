@@ -93,13 +93,13 @@ function diverged(
   if (first === undefined || other === undefined) return undefined
   return finding([first, other], (name) => {
     const [left, right] = first.invokedAtMs <= other.invokedAtMs ? [first, other] : [other, first]
-    const told = differences(left.output, right.output, [name(left), name(right)])
+    const description = differences(left.output, right.output, [name(left), name(right)])
     return {
       shape: 'replicas differ',
       summary: `${apart.length} of ${counted(count, 'replica')} hold something else than ${inWords(replicaOf(first))} in the calm`,
       because: [left, right]
         .map((read) => `${name(read)} is the last read of ${inWords(replicaOf(read))}, at ${returnTime(read)}`)
-        .concat(`However ${told.join(', ')}: a contradiction`),
+        .concat(`However ${description.join(', ')}: a contradiction`),
     }
   })
 }

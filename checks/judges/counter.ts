@@ -61,7 +61,7 @@ function boundsOfReads(entries: readonly Entry<CounterBoundsInput, unknown>[]): 
     if (entry.returned !== Infinity) ends[entry.returned] = entry
   }
   const bounded: BoundedRead[] = []
-  const leastAtInvocation = new Map<Entry, readonly [least: number, most: number]>()
+  const minAtInvocation = new Map<Entry, readonly [least: number, most: number]>()
   const certain = { added: 0, takenAway: 0 }
   const possible = { added: 0, takenAway: 0 }
   for (const [rank, entry] of ends.entries()) {
@@ -73,9 +73,9 @@ function boundsOfReads(entries: readonly Entry<CounterBoundsInput, unknown>[]): 
       if (amount > 0) sum.added += amount
       else sum.takenAway -= amount
     } else if (isInvocation) {
-      leastAtInvocation.set(entry, [certain.added, certain.takenAway])
+      minAtInvocation.set(entry, [certain.added, certain.takenAway])
     } else {
-      const [added, takenAway] = leastAtInvocation.get(entry)!
+      const [added, takenAway] = minAtInvocation.get(entry)!
       const least = added - possible.takenAway
       const most = possible.added - takenAway
       bounded.push({ read: entry, found: entry.output, least, most })

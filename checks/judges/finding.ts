@@ -55,10 +55,10 @@ export function counted(count: number, noun: string, plural = `${noun}s`): strin
   return `${count} ${count === 1 ? noun : plural}`
 }
 
-const LISTED_AT_MOST = 5
+const MAX_LISTED = 5
 
 /** Formats the first few values: `4, 7, 9`. */
 export function listed(values: readonly unknown[]): string {
-  const words = values.slice(0, LISTED_AT_MOST).map(inWords).join(', ')
-  return values.length <= LISTED_AT_MOST ? words : `${words} and ${values.length - LISTED_AT_MOST} more`
+  const words = values.slice(0, MAX_LISTED).map(inWords).join(', ')
+  return values.length <= MAX_LISTED ? words : `${words} and ${values.length - MAX_LISTED} more`
 }

@@ -68,12 +68,12 @@ function decreasesIn(reads: readonly Entry[]): Decrease[] {
   const byReturn = [...reads].sort((left, right) => left.returned - right.returned)
   const found: Decrease[] = []
   let next = 0
-  let most: Entry | undefined
+  let highest: Entry | undefined
   for (const read of reads) {
     for (; byReturn[next] !== undefined && byReturn[next]!.returned < read.invoked; next++) {
-      if (most === undefined || numberRead(byReturn[next]!) > numberRead(most)) most = byReturn[next]
+      if (highest === undefined || numberRead(byReturn[next]!) > numberRead(highest)) highest = byReturn[next]
     }
-    if (most !== undefined && numberRead(most) > numberRead(read)) found.push([most, read])
+    if (highest !== undefined && numberRead(highest) > numberRead(read)) found.push([highest, read])
   }
   return found
 }

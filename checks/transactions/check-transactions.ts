@@ -99,7 +99,7 @@ export function checkTransactions(history: TransactionHistory, options: Transact
   }
   if (dependencies === 0 && history.length > 1) return { verdict: 'unknown', reason: NO_EVIDENCE, ...beside }
   if (own?.verdict !== 'unknown') return { verdict: 'ok', ...beside }
-  return { verdict: 'ok', undecided: undecidedInWords(consistency, own.isCut, budgetSteps), ...beside }
+  return { verdict: 'ok', undecided: describeUndecided(consistency, own.isCut, budgetSteps), ...beside }
 }
 
 /** Finds and classifies the cycles in the dependency graph. */
@@ -121,7 +121,7 @@ export function isolated(options: TransactionOptions): HistoryProperty {
 
 const NO_EVIDENCE = 'no dependencies between transactions were found, so there is nothing to check'
 
-function undecidedInWords(consistency: IsolationLevel, isCut: boolean, budgetSteps: number): string {
+function describeUndecided(consistency: IsolationLevel, isCut: boolean, budgetSteps: number): string {
   return (
     'the known version order contains no anomaly, but ' +
     `a complete order that satisfies ${consistency} was ` +

@@ -67,7 +67,7 @@ function firstOf(a: RunResult, b: RunResult): RunDifference['first'] {
 
 /** Whether two events are equal apart from their contents and effects. */
 function haveSameMetadata(a: TraceEvent, b: TraceEvent): boolean {
-  const alike = (event: TraceEvent): unknown => [
+  const comparable = (event: TraceEvent): unknown => [
     event.atUs,
     event.kind,
     event.node,
@@ -75,7 +75,7 @@ function haveSameMetadata(a: TraceEvent, b: TraceEvent): boolean {
     event.label,
     event.reason,
   ]
-  return samePlain(alike(a), alike(b))
+  return samePlain(comparable(a), comparable(b))
 }
 
 function planPairs(a: RunPlan, b: RunPlan): RunDifference['plan'] {
@@ -126,10 +126,10 @@ function faultsOf(a: readonly Fault[], b: readonly Fault[]): RunDifference['faul
 function operationsOf(a: readonly Operation[], b: readonly Operation[]): RunDifference['operations'] {
   const [left, right] = [a, b].map((history) => new Map(history.map((operation) => [operation.id, operation])))
   const ids = [...new Set([...left!.keys(), ...right!.keys()])].sort((one, other) => one - other)
-  const told = ({ input, outcome, output }: Operation): unknown => [input, outcome, output]
+  const summarize = ({ input, outcome, output }: Operation): unknown => [input, outcome, output]
   const differing = ids.flatMap((id) => {
     const [one, other] = [left!.get(id), right!.get(id)]
-    return one !== undefined && other !== undefined && samePlain(told(one), told(other))
+    return one !== undefined && other !== undefined && samePlain(summarize(one), summarize(other))
       ? []
       : [{ id, a: one, b: other }]
   })

@@ -61,12 +61,12 @@ export class Prints {
 
   /** The smallest fingerprint of a state under any renaming. With `readsDisks`, all disks are included. */
   state(state: SmallState, readsDisks: boolean): Fingerprint {
-    let least = this.stateUnder(state, readsDisks, 0)
+    let smallest = this.stateUnder(state, readsDisks, 0)
     for (let renaming = 1; renaming < this.renamings.length; renaming++) {
       const other = this.stateUnder(state, readsDisks, renaming)
-      if (before(other, least)) least = other
+      if (before(other, smallest)) smallest = other
     }
-    return least
+    return smallest
   }
 
   private stateUnder(state: SmallState, readsDisks: boolean, renaming: number): Fingerprint {

@@ -29,7 +29,7 @@ export class Watch {
   private readonly stateless: readonly AlwaysProperty[]
   private readonly histories: readonly HistoryProperty[]
   private readonly sometimes: readonly SometimesProperty[]
-  private readonly judged = new FingerprintTable()
+  private readonly checked = new FingerprintTable()
   private readonly judgements: Judgement[] = []
   private readonly hasher = new Hasher({ unordered: false })
 
@@ -42,8 +42,8 @@ export class Watch {
     this.sometimes = properties
       .filter((property) => property.kind === 'sometimes')
       .filter((property) => property.memory() === undefined)
-    const judged = new Set<Property>([...this.always, ...this.histories, ...this.sometimes])
-    this.leftOut = properties.filter((property) => !judged.has(property)).map(({ name }) => name)
+    const checked = new Set<Property>([...this.always, ...this.histories, ...this.sometimes])
+    this.leftOut = properties.filter((property) => !checked.has(property)).map(({ name }) => name)
   }
 
   /** The memory of each `always` property, at the start. */
@@ -62,8 +62,8 @@ export class Watch {
 
   /** Whether there are properties but none was ever evaluated, for example because no operation completed. */
   get judgedNothing(): boolean {
-    const looksAtNodes = this.always.length > 0 || this.sometimes.length > 0
-    return !looksAtNodes && this.judgements.length === 0 && this.histories.length + this.leftOut.length > 0
+    const readsNodes = this.always.length > 0 || this.sometimes.length > 0
+    return !readsNodes && this.judgements.length === 0 && this.histories.length + this.leftOut.length > 0
   }
 
   /** Evaluates the properties after a step of one node. Mutates `memories`. */
@@ -96,9 +96,9 @@ export class Watch {
   judge(history: SmallHistory, view: ClusterView): Judgement {
     if (this.histories.length === 0) return PASSED
     const print: Fingerprint = this.hasher.of(canonicalHistory(history))
-    const known = this.judged.find(print)
+    const known = this.checked.find(print)
     if (known >= 0) return this.judgements[known]!
-    this.judged.add(print)
+    this.checked.add(print)
     const judgement = this.checkHistory(history, view)
     this.judgements.push(judgement)
     return judgement

@@ -274,12 +274,12 @@ export class SmallWorld {
     const next = this.replaced(state, executor, history)
     if (broken !== undefined) return { ...this.wrong(next, broken), notes: turn.notes }
     const { memory, violation } = this.remembered(state, next, executor.cell.index, copying)
-    const judged = turn.returned ? this.watch.judge(history, this.view(next)) : {}
+    const checked = turn.returned ? this.watch.judge(history, this.view(next)) : {}
     return {
       state: { ...next, memory },
       visible: history !== state.history || !same(memory.common, state.memory.common),
-      violation: violation ?? judged.violation,
-      unknown: judged.unknown,
+      violation: violation ?? checked.violation,
+      unknown: checked.unknown,
       notes: turn.notes,
     }
   }

@@ -15,7 +15,7 @@ export interface MedianOfBugs {
 export interface OverallFigures {
   readonly bugs: number
   readonly strategy: MedianOfBugs
-  /** Undefined where there is no baseline. */
+  /** Undefined if there is no baseline. */
   readonly baseline: MedianOfBugs | undefined
   /** The speedup: the baseline's median divided by the strategy's. */
   readonly timesFewer: number | undefined
@@ -23,7 +23,7 @@ export interface OverallFigures {
   readonly timesFewerBugByBug: number | undefined
 }
 
-/** Undefined where no bug is measured yet. */
+/** Undefined if no bug is measured yet. */
 export function overallFigures(levels: readonly LevelFigures[]): OverallFigures | undefined {
   const measured = levels.filter(
     ({ strategy, baseline }) => strategy.medianRuns !== null && baseline?.medianRuns !== null,

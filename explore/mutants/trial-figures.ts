@@ -14,7 +14,7 @@ export interface TrialFigures {
 /** Statistics for one planted bug and one oracle. */
 export interface LevelFigures {
   readonly strategy: TrialFigures
-  /** Undefined where there is no baseline. */
+  /** Undefined if there is no baseline. */
   readonly baseline: TrialFigures | undefined
   /** The baseline's median divided by the strategy's. Undefined if either is unknown. */
   readonly timesFewer: number | undefined

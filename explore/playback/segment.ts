@@ -7,7 +7,7 @@ import { lastUpTo, type DeltaLog } from './delta-log.ts'
  * be mutated, because consecutive frames usually share their unchanged fields.
  */
 export class Segment {
-  /** It begins right after this event. */
+  /** The segment begins right after this event. */
   readonly from: number
   readonly events: readonly TraceEvent[]
   /** From before the segment, the latest event for each node and kind of note. */

@@ -26,14 +26,14 @@ export class StateCapture {
     this.follower = new Follower(sent)
     this.from = world.hash.events
     this.past = past
-    this.lookAtAll(this.from)
+    this.captureAll(this.from)
   }
 
   happened(latest: readonly TraceEvent[]): void {
     for (const event of latest) this.events.push(event)
     const now = latest.at(-1)!.number
     if (latest.some(({ kind }) => OF_ALL.has(kind))) {
-      this.lookAtAll(now)
+      this.captureAll(now)
       return
     }
     for (const { kind, node } of latest)
@@ -49,7 +49,7 @@ export class StateCapture {
     return new Segment(this.from, { events, past, logs, leftOver })
   }
 
-  private lookAtAll(event: number): void {
+  private captureAll(event: number): void {
     const { nodes, network } = this.world
     this.cutOff = nodes.map((from) =>
       nodes.filter((to) => to !== from && network.isBlocked(from, to)).map(({ id }) => id),

@@ -44,9 +44,9 @@ export function verdictFrom(property: string, answer: unknown): Verdict {
 
 /** The error for a property that returned a value of the wrong type. */
 export function noAnswer(property: string, answer: unknown, wanted: string): UsageError {
-  const who = `the property "${property}"`
-  if (isPromise(answer)) return neverAsync(answer, who, 'properties')
-  return new UsageError('bad-property', `${who} returned ${String(answer)}; it must return ${wanted}`)
+  const subject = `the property "${property}"`
+  if (isPromise(answer)) return neverAsync(answer, subject, 'properties')
+  return new UsageError('bad-property', `${subject} returned ${String(answer)}; it must return ${wanted}`)
 }
 
 /** Appends the source location, if any, to a message. */

@@ -49,7 +49,7 @@ const rates = fits(
 )
 
 /** The mapped type makes the compiler report a field that has no validator. */
-const menuFields: { readonly [Field in keyof FaultMenu]-?: Check } = {
+const faultModelFields: { readonly [Field in keyof FaultMenu]-?: Check } = {
   kinds: listOf(aKindOfFault),
   without: listOf(aKindOfFault),
   bounds: record({
@@ -73,7 +73,7 @@ const menuFields: { readonly [Field in keyof FaultMenu]-?: Check } = {
   leads: aText,
   memberChanges: listOf(oneOf(['add', 'remove', 'replace', 'transfer'])),
 }
-export const faultMenu = record({ optional: menuFields })
+export const faultMenu = record({ optional: faultModelFields })
 
 const aVariant = record({ required: { id: aText }, open: true })
 const PROPERTIES: ReadonlySet<unknown> = new Set(['always', 'eventually', 'sometimes', 'history'])
@@ -184,7 +184,7 @@ function checkRoles(scenario: Scenario, owner: string): void {
   // If the defaults give no nodes, the caller is expected to supply the settings.
   if (known.size === 0) return
   const aRole = oneOf([...known])
-  const menu = record({
+  const faultModel = record({
     optional: {
       quorumRole: aRole,
       sparedRoles: listOf(aRole),
@@ -194,7 +194,7 @@ function checkRoles(scenario: Scenario, owner: string): void {
     },
   })
   const named = { quorumRole, sparedRoles, oldDiskRoles, emptyDiskRoles, roles }
-  mustPass(menu, named, 'bad-scenario', `the faults of ${owner}`)
+  mustPass(faultModel, named, 'bad-scenario', `the faults of ${owner}`)
 }
 
 function allOf(check: Check): Check {

@@ -30,7 +30,7 @@ export function printSeeds(
   return { part: tally.part(firstSeed), prints }
 }
 
-/** The first event at which two runs of one seed differ, counted from 1; undefined where they are the same. */
+/** The first event at which two runs of one seed differ, counted from 1; undefined if they are the same. */
 export function firstDifference(one: RunPrint, other: RunPrint): number | undefined {
   const length = Math.max(one.contents.length, other.contents.length)
   for (let index = 0; index < length; index++) if (one.contents[index] !== other.contents[index]) return index + 1

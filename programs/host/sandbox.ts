@@ -2,7 +2,7 @@ import { type Clockwork, Realm } from './realm/realm.ts'
 import { Untouched } from './realm/untouched.ts'
 
 /** The size of the pool of idle sandboxes. Nearly all runs have fewer nodes than this. */
-const MOST_IDLE = 100
+const MAX_IDLE = 100
 const idle: Sandbox[] = []
 
 interface CachedClasses {
@@ -61,6 +61,6 @@ export class Sandbox {
     if (!this.classes.restore() || this.realm?.end() === false) return
     for (const entry of this.cache.values()) entry.user = undefined
     idle.push(this)
-    if (idle.length > MOST_IDLE) idle.shift()
+    if (idle.length > MAX_IDLE) idle.shift()
   }
 }

@@ -9,7 +9,7 @@ export interface CheckedFile {
   readonly name: string
   readonly subject: Subject
   readonly format: HistoryFormat
-  /** False where the file has no times. */
+  /** False if the file has no times. */
   readonly timed: boolean
   readonly history: History
   readonly verdict: Verdict

@@ -13,10 +13,10 @@ import { count, duration, plural } from '../text/words.ts'
 
 const WORDS = { ok: 'PASS', violated: 'FAIL', unknown: 'UNKNOWN' } as const
 /** The number of violations per file that are reported in full. */
-const MOST_TOLD = 3
+const MAX_VIOLATIONS_SHOWN = 3
 /** The maximum number of operations that fit in a terminal timeline. */
-const MOST_BARS = 24
-const MOST_ATTEMPTS = 3
+const MAX_BARS = 24
+const MAX_ATTEMPTS = 3
 
 /** The text report for each file, with a summary if there are several. Ends with a line break. */
 export function checkReport(checked: readonly CheckedFile[], style: Style): string {
@@ -44,8 +44,10 @@ function evidenceLines(file: CheckedFile, style: Style): readonly string[] {
   const standing = standingLines(file, style)
   if (verdict.verdict === 'ok') return [...beginningLines(file, style), ...undecidedLines(verdict, style), ...standing]
   if (verdict.verdict === 'unknown') return [...unknownLines(verdict, style), ...standing]
-  const told = verdict.violations.slice(0, MOST_TOLD).flatMap((violation) => violationLines(file, violation, style))
-  const more = verdict.violations.length - MOST_TOLD
+  const told = verdict.violations
+    .slice(0, MAX_VIOLATIONS_SHOWN)
+    .flatMap((violation) => violationLines(file, violation, style))
+  const more = verdict.violations.length - MAX_VIOLATIONS_SHOWN
   return [
     ...told,
     ...(more > 0 ? ['', `  and ${plural(more, 'more violation')}: --json has all of them`] : []),
@@ -102,7 +104,7 @@ function violationLines(file: CheckedFile, violation: Violation, style: Style): 
     const operation = byId.get(id)
     return operation === undefined ? [] : [{ label: `T${index + 1}`, operation, isStuck: id === blocked }]
   })
-  const shown = core.length <= MOST_BARS ? core : mostTelling(core, because)
+  const shown = core.length <= MAX_BARS ? core : mostRelevant(core, because)
   const digits = digitsFor(shown.map(({ operation }) => operation))
   const rows = shown.map(({ label, operation }) => operationParts(label, operation, file, digits))
   const more = core.length - shown.length
@@ -121,10 +123,10 @@ function violationLines(file: CheckedFile, violation: Violation, style: Style): 
 }
 
 /** Reduces a large counterexample to the operations in its explanation and the one that cannot be ordered. */
-function mostTelling(core: readonly Bar[], because: readonly string[]): readonly Bar[] {
+function mostRelevant(core: readonly Bar[], because: readonly string[]): readonly Bar[] {
   const named = new Set(because.flatMap((sentence) => sentence.match(/\bT\d+\b/g) ?? []))
-  const telling = core.filter(({ label, isStuck }) => isStuck || named.has(label))
-  return (telling.length === 0 ? core : telling).slice(-MOST_BARS)
+  const relevant = core.filter(({ label, isStuck }) => isStuck || named.has(label))
+  return (relevant.length === 0 ? core : relevant).slice(-MAX_BARS)
 }
 
 /** The columns for an operation: its label, process, input and result; its times; and its line numbers. */
@@ -147,7 +149,7 @@ function digitsFor(operations: readonly Operation[]): number {
   return operations.some(({ invokedAtMs, returnedAtMs }) => returnedAtMs - invokedAtMs < 1) ? 6 : 3
 }
 
-const LEAST_WORDS = 40
+const MIN_WORDS = 40
 
 /** Aligns the columns, truncating the description if the others need the room. */
 function aligned(rows: readonly (readonly string[])[], style: Style): readonly string[] {
@@ -155,7 +157,7 @@ function aligned(rows: readonly (readonly string[])[], style: Style): readonly s
   const width = (column: number) => Math.max(0, ...clean.map((row) => row[column]?.length ?? 0))
   const others = [1, 2].filter((column) => width(column) > 0)
   const room = COLUMNS - 4 - others.reduce((sum, column) => sum + width(column) + 2, 0)
-  const words = Math.min(width(0), Math.max(room, LEAST_WORDS))
+  const words = Math.min(width(0), Math.max(room, MIN_WORDS))
   return clean.map((row) => {
     const first = clip(row[0]!, words, glyphsOf(style).ellipsis).padEnd(words)
     return `    ${[first, ...others.map((column) => row[column]!.padEnd(width(column)))].join('  ')}`.trimEnd()
@@ -168,7 +170,7 @@ function attemptLines({ attempts = [], operations }: Violation, style: Style): r
     const index = operations.indexOf(id)
     return index === -1 ? `#${id}` : `T${index + 1}`
   }
-  const lines = attempts.slice(0, MOST_ATTEMPTS).flatMap(({ order, state }) => {
+  const lines = attempts.slice(0, MAX_ATTEMPTS).flatMap(({ order, state }) => {
     const names = order.filter((id) => operations.includes(id)).map(name)
     const words = order.length === 0 ? 'nothing' : names.length === 0 ? 'others' : orderInWords(names)
     return wrap(safe(`    ${words}, then the state is ${dataWords(state)}`, style), COLUMNS, 6)

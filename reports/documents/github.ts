@@ -12,7 +12,7 @@ import { propertyLabel, violationMarker } from '../text/violation-words.ts'
 import { readableViolation } from '../failure/readable-story.ts'
 
 /** GitHub shows ten annotations per level and step, and drops the rest. */
-const MOST_ANNOTATIONS = 10
+const MAX_ANNOTATIONS = 10
 
 interface Annotation {
   readonly level: 'error' | 'warning'
@@ -39,10 +39,10 @@ export function githubAnnotations(
   )
   return (['error', 'warning'] as const).flatMap((level) => {
     const own = all.filter(({ annotation }) => annotation.level === level)
-    if (own.length <= MOST_ANNOTATIONS) return own.map(({ annotation, source }) => command(annotation, source))
-    const left = own.length - (MOST_ANNOTATIONS - 1)
+    if (own.length <= MAX_ANNOTATIONS) return own.map(({ annotation, source }) => command(annotation, source))
+    const left = own.length - (MAX_ANNOTATIONS - 1)
     return [
-      ...own.slice(0, MOST_ANNOTATIONS - 1).map(({ annotation, source }) => command(annotation, source)),
+      ...own.slice(0, MAX_ANNOTATIONS - 1).map(({ annotation, source }) => command(annotation, source)),
       command({ level, title: 'petrel', text: `and ${left} more, see the summary of the job` }, undefined),
     ]
   })
@@ -96,7 +96,7 @@ function property(text: string): string {
 }
 
 /** GitHub limits a step summary to 1 MiB. */
-const MOST_BYTES = 1024 * 1024
+const MAX_BYTES = 1024 * 1024
 const TEXT: Style = { colour: 0, unicode: true }
 
 /**
@@ -115,7 +115,7 @@ export function githubSummary(all: readonly SweepSummary[], usedBytes = 0): stri
     ),
   ]
   const left = (shown: number) => `\n${plural(sections.length - shown, 'more section')} left out.\n`
-  const room = MOST_BYTES - usedBytes - utf8Length(left(0))
+  const room = MAX_BYTES - usedBytes - utf8Length(left(0))
   if (room < 0) return ''
   const parts: string[] = []
   let size = 0

@@ -11,13 +11,13 @@ import { keyRows, rankedRows } from '../activity/selection.ts'
 import { type Step, stepText } from '../activity/step.ts'
 
 /** Mermaid refuses a longer diagram. */
-const MOST_CHARACTERS = 50_000
+const MAX_CHARACTERS = 50_000
 const LONGEST_LABEL = 200
 
 /** A placeholder, because an empty document is not valid Mermaid. */
 export const NOTHING_FAILED = sentenceDiagram('nothing failed')
 
-/** A diagram that holds a sentence and nothing else. */
+/** A diagram that contains only a text message. */
 export function sentenceDiagram(sentence: string): string {
   return `sequenceDiagram\n  participant petrel\n  Note over petrel: ${label(sentence)}\n`
 }
@@ -42,7 +42,7 @@ export function mermaidDiagram(trace: Trace, slice: Slice, violation: Violation)
     const line = rowLine(row, names, rowWords(row, telling), row.violated ? violationMarker(violation) : '')
     if (line === undefined) continue
     size += line.length + 1
-    if (size > MOST_CHARACTERS) break
+    if (size > MAX_CHARACTERS) break
     lines.push(line)
   }
   return `${lines.join('\n')}\n`

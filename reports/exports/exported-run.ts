@@ -54,14 +54,14 @@ export interface FittingEvents {
   readonly remark?: string | undefined
 }
 
-const MOST_ROWS_OF_SLICE = 200
+const MAX_ROWS_OF_SLICE = 200
 
 /** Selects all events if they fit. Otherwise, those that led to the failure, or the first ones of a passing run. */
 export function eventsFor(tool: string, { trace, story }: ExportedRun, most: number): FittingEvents {
   const { events } = trace
   if (events.length <= most) return { events }
   const beyond = `The run has ${count(events.length)} events, but ${tool} can handle only about ${count(most)}`
-  const slice = story && sliceOf(trace, story.violation, MOST_ROWS_OF_SLICE).rows.flatMap((row) => row.events)
+  const slice = story && sliceOf(trace, story.violation, MAX_ROWS_OF_SLICE).rows.flatMap((row) => row.events)
   return slice === undefined
     ? { events: events.slice(0, most), remark: `${beyond}. Only the first events are included.` }
     : {

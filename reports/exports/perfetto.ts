@@ -25,10 +25,10 @@ const THREAD = 1
  * event, an arrow for each message, and operations and faults as bars of their own.
  */
 export function perfettoTrace(run: ExportedRun): Exported {
-  return { text: pieces(run) }
+  return { text: chunks(run) }
 }
 
-function* pieces(run: ExportedRun): Generator<string> {
+function* chunks(run: ExportedRun): Generator<string> {
   yield '{"displayTimeUnit":"ms","traceEvents":[\n'
   let separator = ''
   for (const event of chromeEvents(run)) {

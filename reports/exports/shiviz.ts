@@ -8,7 +8,7 @@ import type { Exported, ExportedRun } from './exported-run.ts'
 /** How ShiViz reads each line. */
 const PARSER = '(?<host>\\S+) (?<clock>\\{.*?\\}) t=(?<t>\\d+) (?<event>.*)'
 /** ShiViz draws all events at once, and becomes unusably slow beyond this. */
-const MOST_EVENTS = 5000
+const MAX_EVENTS = 5000
 /** The host name for events that belong to no single node. */
 const WORLD = 'faults'
 
@@ -21,7 +21,7 @@ type Clock = ReadonlyMap<string, number>
  * its sender, since the receiver never saw it.
  */
 export function shivizLog(run: ExportedRun): Exported {
-  const { events, remark } = eventsFor('ShiViz', run, MOST_EVENTS)
+  const { events, remark } = eventsFor('ShiViz', run, MAX_EVENTS)
   return { text: lines(run, new Set(events)), remark }
 }
 

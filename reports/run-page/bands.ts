@@ -13,7 +13,7 @@ export interface Band {
   readonly nodes: readonly number[]
 }
 
-const MOST_BANDS = 2000
+const MAX_BANDS = 2000
 
 export function bandsOf({ events }: Trace, numberOf: (node: NodeId) => number): readonly Band[] {
   const open = new Map<number, TraceEvent>()
@@ -39,7 +39,7 @@ export function bandsOf({ events }: Trace, numberOf: (node: NodeId) => number): 
   }
   for (const [node, from] of down) bands.push({ words: `${node} is down`, from, to: events.length, nodes: [] })
   for (const event of open.values()) if (lasts(event.body as Fault | undefined)) end(event, events.length)
-  return bands.sort((a, b) => a.from - b.from).slice(0, MOST_BANDS)
+  return bands.sort((a, b) => a.from - b.from).slice(0, MAX_BANDS)
 }
 
 function lasts(fault: Fault | undefined): boolean {

@@ -44,14 +44,14 @@ export type Coming =
   | { readonly kind: 'timer'; readonly atMs: number; readonly node: string; readonly timer: string }
 
 /** The smallest usable terminal. */
-const LEAST: Size = { columns: 60, rows: 16 }
+const MIN_SIZE: Size = { columns: 60, rows: 16 }
 
 /** Returns one line per terminal row, none wider than the terminal. */
 export function drawScreen(view: ScreenView, size: Size, style: Style): readonly string[] {
   const { columns, rows } = size
-  if (columns < LEAST.columns || rows < LEAST.rows) {
+  if (columns < MIN_SIZE.columns || rows < MIN_SIZE.rows) {
     const words = [
-      `This needs ${LEAST.columns} x ${LEAST.rows} characters;`,
+      `This needs ${MIN_SIZE.columns} x ${MIN_SIZE.rows} characters;`,
       `the window has ${columns} x ${rows}.`,
       'q quits',
     ]

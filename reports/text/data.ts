@@ -29,13 +29,12 @@ export function detailWords(detail: unknown): string {
   return list(Object.entries(detail), ([key, item]) => `${key}=${dataWords(item, 2)}`, ' ')
 }
 
-const MOST_ITEMS = 8
+const MAX_ITEMS = 8
 
 function list<Item>(items: Iterable<Item>, words: (item: Item) => string, separator: string, budget?: Budget): string {
   const shown: string[] = []
   for (const item of items) {
-    if (budget === undefined ? shown.length === MOST_ITEMS : budget.items-- <= 0)
-      return [...shown, '..'].join(separator)
+    if (budget === undefined ? shown.length === MAX_ITEMS : budget.items-- <= 0) return [...shown, '..'].join(separator)
     shown.push(words(item))
   }
   return shown.join(separator)

@@ -3,8 +3,8 @@ import { duration, percent, plural, significant } from './words.ts'
 
 /** Describes a fault without its start time: `power loss of n3, back after 210 ms`. */
 export function faultWords(fault: Fault, arrow = '->'): string {
-  const sentence = SENTENCES[fault.kind] as (fault: Fault, arrow: string) => string
-  const words = sentence(fault, arrow) + lasting(fault) + waking(fault)
+  const describe = DESCRIPTIONS[fault.kind] as (fault: Fault, arrow: string) => string
+  const words = describe(fault, arrow) + lasting(fault) + waking(fault)
   if (fault.when === undefined) return words
   const { note, occurrence } = fault.when
   const which = occurrence === undefined ? `the last note "${note}"` : `note ${occurrence} of "${note}"`
@@ -18,7 +18,7 @@ export function kindWords(kind: string): string {
 
 type Of<Kind extends FaultKind> = Extract<Fault, { readonly kind: Kind }>
 
-const SENTENCES: { readonly [Kind in FaultKind]: (fault: Of<Kind>, arrow: string) => string } = {
+const DESCRIPTIONS: { readonly [Kind in FaultKind]: (fault: Of<Kind>, arrow: string) => string } = {
   loss: (fault, arrow) => `${percent(fault.probability)} of messages lost${links(fault, arrow)}`,
   duplication: (fault, arrow) => `${percent(fault.probability)} of messages duplicated${links(fault, arrow)}`,
   delay: (fault, arrow) =>

@@ -4,7 +4,7 @@ import { timerWords } from './data.ts'
 import { faultWords } from './fault-words.ts'
 import { duration, seedText } from './words.ts'
 
-/** What was done to a run, in a sentence without its event: `the next message is lost`. */
+/** Describes a fork without its event number: `the next message is lost`. */
 export function interventionWords(intervention: Intervention): string {
   switch (intervention.kind) {
     case 'new-luck':

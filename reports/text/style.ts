@@ -5,7 +5,7 @@ import type { ChalkInstance, ColorSupportLevel } from 'chalk'
 export interface Style {
   /** 0: none, 1: 16 colours, 2: 256 colours, 3: true colour. */
   readonly colour: ColorSupportLevel
-  /** False where the terminal has no UTF-8: every character is then ASCII. */
+  /** False if the terminal has no UTF-8: every character is then ASCII. */
   readonly unicode: boolean
 }
 

@@ -9,7 +9,7 @@ export interface TimelineColumns {
   /** Indexes into `processes` and `keys`, with -1 for no key. */
   readonly process: readonly number[]
   readonly key: readonly number[]
-  /** Milliseconds; null where it never returned. */
+  /** Milliseconds; null if it never returned. */
   readonly from: readonly number[]
   readonly to: readonly (number | null)[]
   /** Event numbers, usually line numbers, that break ties in time. 0 if there are none. */
@@ -98,9 +98,9 @@ function violationOf(violation: Violation, rows: (ids: readonly number[]) => num
 
 function wordsOf(operation: Operation, { subject }: CheckedFile): string {
   const { input, output, outcome, observed, reason } = operation
-  const told = outcome === 'ok' || observed === true
+  const hasOutput = outcome === 'ok' || observed === true
   const why = reason === undefined ? '' : ` (${reason})`
-  return `${subject.describe(input, told ? (output ?? null) : undefined)}${why}`
+  return `${subject.describe(input, hasOutput ? (output ?? null) : undefined)}${why}`
 }
 
 function keyOf(input: unknown, keys: Numbering): number {

@@ -82,8 +82,8 @@ export class Viewport {
     const wanted = this.from + (along / this.width) * range
     this.from = Math.min(Math.max(wanted, first - range * 0.9), last - range * 0.1)
     this.to = this.from + range
-    const most = Math.max(0, lanes.length * this.laneHeight - this.height)
-    this.scroll = Math.max(0, Math.min(this.scroll + across, most))
+    const maxScroll = Math.max(0, lanes.length * this.laneHeight - this.height)
+    this.scroll = Math.max(0, Math.min(this.scroll + across, maxScroll))
   }
 
   /** How far from the left a pointer is: 0 at the left edge of the bars, 1 at the right. */

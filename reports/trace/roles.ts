@@ -22,7 +22,7 @@ export function roleOf(note: TraceNote): Role | undefined {
   return { name, term: term as number | undefined }
 }
 
-/** The role that an event gives its node; undefined where it gives none. */
+/** The role that an event gives its node; undefined if it gives none. */
 export function roleChange(event: TraceEvent): Role | undefined {
   for (let index = event.notes.length - 1; index >= 0; index--) {
     const role = roleOf(event.notes[index] as TraceNote)

@@ -31,7 +31,7 @@ export interface Slice {
 export const MOST_ROWS = 40
 
 /** The maximum number of events to show in each category. */
-const MOST = { operations: 6, faults: 12, roles: 10, chain: 12, roleChain: 2, losses: 8, notes: 6 } as const
+const LIMITS = { operations: 6, faults: 12, roles: 10, chain: 12, roleChain: 2, losses: 8, notes: 6 } as const
 
 /**
  * Selects a limited number of rows before the violation: the conflicting operations, faults and their effects, role
@@ -50,7 +50,7 @@ export function sliceOf(trace: Trace, violation: Violation, mostRows = MOST_ROWS
   const past = causalPast(graph, targets)
   const losses = lossesOf(before, past)
   const lastOf = (...kinds: readonly TraceKind[]) =>
-    before.filter((event) => kinds.includes(event.kind) && event.atUs > 0).slice(-MOST.faults)
+    before.filter((event) => kinds.includes(event.kind) && event.atUs > 0).slice(-LIMITS.faults)
   const sorts = [
     targets,
     before.filter((event) => isOperation(event, violation)),
@@ -58,7 +58,7 @@ export function sliceOf(trace: Trace, violation: Violation, mostRows = MOST_ROWS
     lastOf('fault'),
     targets.flatMap((event) => chainToInvocation(graph, before, event)),
     ...notesAndWhatLedToThem(before, past, graph),
-    [...losses.keys()].sort(byDistance(past, true)).slice(0, MOST.losses),
+    [...losses.keys()].sort(byDistance(past, true)).slice(0, LIMITS.losses),
     lastOf('crash', 'start', 'exit'),
     lastOf('heal', 'calm'),
   ]
@@ -87,7 +87,7 @@ function sliceOfRun(trace: Trace, violation: Violation, graph: CausalGraph, maxR
     operations
       .flatMap((event) => chainToInvocation(graph, trace.events, event))
       .filter((event) => !periodic.has(event)),
-    [...losses.keys()].slice(0, MOST.losses),
+    [...losses.keys()].slice(0, LIMITS.losses),
     ofKind('deliver', 'timer').sort((a, b) => score(b) - score(a)),
   ]
   const chosen = choose(
@@ -95,14 +95,14 @@ function sliceOfRun(trace: Trace, violation: Violation, graph: CausalGraph, maxR
       operations,
       fewOperations(trace),
       key.slice(0, maxRows / 2),
-      ofKind('fault').slice(0, MOST.faults),
-      ofKind('crash', 'start', 'exit', 'heal').slice(0, MOST.faults),
+      ofKind('fault').slice(0, LIMITS.faults),
+      ofKind('crash', 'start', 'exit', 'heal').slice(0, LIMITS.faults),
       ...(key.length > 0 ? [] : rest),
     ],
     maxRows,
   )
   // If nothing but heartbeats happened, the last ones show what the nodes keep trying.
-  const shown = chosen.length > 0 ? chosen : trace.events.slice(-Math.min(maxRows, MOST.notes))
+  const shown = chosen.length > 0 ? chosen : trace.events.slice(-Math.min(maxRows, LIMITS.notes))
   const rows = rowsOf(shown, graph, losses, (operations.at(-1) ?? shown.at(-1))?.number).map((row) => ({
     ...row,
     showsFields: true,
@@ -154,7 +154,7 @@ function isOfWholeRun(trace: Trace, { operations, atEvent }: Violation): boolean
 /** The events of all operations, or none if there are too many. */
 function fewOperations(trace: Trace): readonly TraceEvent[] {
   const events = trace.events.filter(({ operation }) => operation !== undefined)
-  return new Set(events.map(({ operation }) => operation)).size <= MOST.operations ? events : []
+  return new Set(events.map(({ operation }) => operation)).size <= LIMITS.operations ? events : []
 }
 
 /** After the last operation only faults and crashes can matter, since they may lose an acknowledged write. */
@@ -180,7 +180,7 @@ function chainToInvocation(
 ): readonly TraceEvent[] {
   const invoked = before.find((other) => other.kind === 'invoke' && other.operation === event.operation)
   const first = event.operation === undefined || invoked === undefined ? 0 : (graph.causeOf(invoked) ?? invoked).number
-  return causeChain(graph, event, MOST.chain).filter((cause) => cause.number >= first && cause.kind !== 'start')
+  return causeChain(graph, event, LIMITS.chain).filter((cause) => cause.number >= first && cause.kind !== 'start')
 }
 
 function notesAndWhatLedToThem(
@@ -189,11 +189,11 @@ function notesAndWhatLedToThem(
   graph: CausalGraph,
 ): readonly (readonly TraceEvent[])[] {
   const noted = before.filter((event) => event.notes.length > 0 && past.has(event.number)).sort(byDistance(past))
-  const roles = noted.filter((event) => roleChange(event) !== undefined).slice(0, MOST.roles)
-  const others = noted.filter((event) => roleChange(event) === undefined).slice(0, MOST.notes)
+  const roles = noted.filter((event) => roleChange(event) !== undefined).slice(0, LIMITS.roles)
+  const others = noted.filter((event) => roleChange(event) === undefined).slice(0, LIMITS.notes)
   return [
     roles,
-    roles.flatMap((event) => causeChain(graph, event, MOST.roleChain)).filter((event) => event.kind !== 'start'),
+    roles.flatMap((event) => causeChain(graph, event, LIMITS.roleChain)).filter((event) => event.kind !== 'start'),
     others,
   ]
 }

@@ -46,13 +46,13 @@ function layoutOf(slice: Slice, longestNote: number): Layout {
   const times = slice.rows.map((row) => moment(at(row)).length)
   const timeWidth = Math.max(9, ...times.map((width) => width + 1))
   const room = COLUMNS - INDENT - timeWidth - LAST_COLUMN - 1 - NOTES_WIDTH.least
-  const most = 1 + Math.floor(room / NARROWEST_COLUMN)
+  const maxColumns = 1 + Math.floor(room / NARROWEST_COLUMN)
   const events = new Map<NodeId, number>()
   for (const event of slice.rows.flatMap((row) => row.events)) {
     for (const node of [event.node, event.peer]) if (node !== undefined) events.set(node, (events.get(node) ?? 0) + 1)
   }
   const byEvents = [...slice.nodes].sort((a, b) => (events.get(b) ?? 0) - (events.get(a) ?? 0))
-  const busiest = new Set(byEvents.slice(0, most))
+  const busiest = new Set(byEvents.slice(0, maxColumns))
   const nodes = slice.nodes.filter((node) => busiest.has(node))
   const gaps = Math.max(1, nodes.length - 1)
   const wished = Math.min(NOTES_WIDTH.most, Math.max(NOTES_WIDTH.least, longestNote))

@@ -20,7 +20,7 @@ export interface FleetRunOptions {
 const WINDOW = 64
 const LONGEST_BEAT_MS = 10_000
 /** The length of the event stream, which buffers results while the connection is down. */
-const MOST_EVENTS = 20 * WINDOW
+const MAX_EVENTS = 20 * WINDOW
 
 interface Waiting {
   readonly work: string
@@ -59,7 +59,7 @@ export class FleetRun {
     this.queue = new bullmq.Queue(name, {
       connection,
       prefix: KEY_PREFIX,
-      streams: { events: { maxLen: MOST_EVENTS } },
+      streams: { events: { maxLen: MAX_EVENTS } },
     })
     this.events = new bullmq.QueueEvents(name, { connection, prefix: KEY_PREFIX, lastEventId: '0' })
     this.listen()
@@ -165,10 +165,10 @@ export class FleetRun {
       await this.removeStranded(before.map(([id]) => id))
       await this.enqueue(before)
     }
-    await this.sayWhereNobodyWorks()
+    await this.warnIfNoWorkers()
   }
 
-  private async sayWhereNobodyWorks(): Promise<void> {
+  private async warnIfNoWorkers(): Promise<void> {
     if (this.warned || this.answers > 0 || performance.now() < this.begunMs + LONGEST_BEAT_MS) return
     this.warned = true
     if ((await this.queue.getActiveCount()) > 0) return

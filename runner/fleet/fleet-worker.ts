@@ -25,7 +25,7 @@ export interface FleetWorkerOptions {
 }
 
 /** The interval at which the worker polls for new and finished runs. */
-const LOOK_EVERY_MS = 500
+const POLL_INTERVAL_MS = 500
 
 /** Works on every announced run that has the same code hash. Workers can join and leave at any time. */
 export class FleetWorker {
@@ -47,7 +47,7 @@ export class FleetWorker {
     const { name, runner, signal } = this.options
     warn(`worker ${name} is waiting for runs at ${this.link.address.shown}, ${runner.parallel} at a time.`)
     try {
-      await Promise.race([this.look(signal), this.link.lost])
+      await Promise.race([this.poll(signal), this.link.lost])
       for (const id of this.runs.keys()) this.leave(id)
       await Promise.race([Promise.all(this.leaving), this.link.lost])
     } finally {
@@ -56,14 +56,14 @@ export class FleetWorker {
     }
   }
 
-  private async look(signal: AbortSignal): Promise<void> {
+  private async poll(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       const notices = await currentRuns(this.link)
       for (const notice of notices) if (!this.runs.has(notice.id)) this.runs.set(notice.id, this.join(notice))
       for (const id of this.runs.keys()) if (!notices.some((notice) => notice.id === id)) this.leave(id)
       // BullMQ's check for stalled jobs also creates keys, which need an expiry.
       for (const worker of this.runs.values()) if (worker !== undefined) await letExpire(this.link, worker)
-      await delay(LOOK_EVERY_MS, undefined, { signal }).catch(() => undefined)
+      await delay(POLL_INTERVAL_MS, undefined, { signal }).catch(() => undefined)
     }
   }
 

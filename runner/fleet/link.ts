@@ -67,7 +67,7 @@ function silence(timeoutMs: number): Promise<never> {
 }
 
 /** The number of ping intervals allowed without a reply. Counting them tolerates stalls of this process. */
-const MOST_UNANSWERED = 8
+const MAX_UNANSWERED = 8
 
 /** Pings Redis periodically, because a suspended server keeps its connections open without responding. */
 function lossOf(redis: Redis, address: RedisAddress, patienceMs: number): Promise<never> {
@@ -86,11 +86,11 @@ function lossOf(redis: Redis, address: RedisAddress, patienceMs: number): Promis
     }
     const timer = setInterval(() => {
       if (!asked) void ask()
-      if (++unanswered <= MOST_UNANSWERED) return
+      if (++unanswered <= MAX_UNANSWERED) return
       clearInterval(timer)
       const what = redis.status === 'ready' ? 'has not responded for' : 'disconnected and did not reconnect within'
       reject(new UnavailableError(`Redis at ${address.shown} ${what} ${patienceMs / 1000} s.`))
-    }, patienceMs / MOST_UNANSWERED)
+    }, patienceMs / MAX_UNANSWERED)
     timer.unref()
     redis.on('end', () => clearInterval(timer))
   })

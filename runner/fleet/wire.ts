@@ -21,13 +21,13 @@ export class WireError extends Error {
   override readonly name = 'WireError'
 }
 
-const MOST_CHARACTERS = 16 * 1024 * 1024
-const MOST_RUNS = 100_000
+const MAX_CHARACTERS = 16 * 1024 * 1024
+const MAX_RUNS = 100_000
 /** Encodes Infinity, such as the duration of a permanent fault. No real name is expected to equal it. */
 const INFINITY = '∞'
 
 const count = z.int().min(0)
-const seeds = z.object({ firstSeed: count, count: count.max(MOST_RUNS) })
+const seeds = z.object({ firstSeed: count, count: count.max(MAX_RUNS) })
 const loose = z.looseObject({})
 
 const INPUTS: { readonly [Kind in TaskKind]: z.ZodType } = {
@@ -125,8 +125,8 @@ function write(value: unknown): string {
 }
 
 function read<Value>(text: unknown, schema: z.ZodType<Value>, what: string): Value {
-  if (typeof text !== 'string' || text.length > MOST_CHARACTERS)
-    throw new WireError(`The queue contains ${what} that is not a string of at most ${MOST_CHARACTERS} characters.`)
+  if (typeof text !== 'string' || text.length > MAX_CHARACTERS)
+    throw new WireError(`The queue contains ${what} that is not a string of at most ${MAX_CHARACTERS} characters.`)
   const value = decode(text, what)
   const { error } = schema.safeParse(value)
   if (error !== undefined) throw damaged(what, error)

@@ -26,7 +26,7 @@ export interface CorpusLine {
   readonly entry: CorpusEntry
 }
 
-/** The file that was named, or the one beside the nearest configuration, or in the working folder. */
+/** Returns the given path, or else the corpus file next to the nearest configuration or in the working directory. */
 export function corpusPath(named: string | undefined, configPath?: string): string {
   if (named !== undefined) return resolve(named)
   const config = configPath ?? findConfig(process.cwd())

@@ -15,8 +15,8 @@ export interface FoundLesson {
 
 /** Finds a bundled lesson by number, or loads a file's default export. */
 export async function findLesson(given: string): Promise<FoundLesson> {
-  const ours = lessons.get(Number(given))
-  if (ours !== undefined) return { lesson: ours, catalogue: catalogueOf(ours) }
+  const builtIn = lessons.get(Number(given))
+  if (builtIn !== undefined) return { lesson: builtIn, catalogue: catalogueOf(builtIn) }
   if (/^\d+$/.test(given)) {
     throw new UsageError('no-such-lesson', `There is no lesson ${given}. Run petrel learn to list the lessons.`)
   }

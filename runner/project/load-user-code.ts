@@ -77,9 +77,9 @@ function asConfig(path: string, exported: unknown): PetrelConfig {
       `${path} must have a configuration or a scenario as its default export, for example: ${example}`,
     )
   }
-  const stranger = config.scenarios.findIndex((scenario) => !isScenario(scenario))
-  if (stranger >= 0) {
-    throw new UsageError('bad-config', `${path}: item ${stranger + 1} of \`scenarios\` is not a scenario.`)
+  const invalidIndex = config.scenarios.findIndex((scenario) => !isScenario(scenario))
+  if (invalidIndex >= 0) {
+    throw new UsageError('bad-config', `${path}: item ${invalidIndex + 1} of \`scenarios\` is not a scenario.`)
   }
   if (config !== exported) checkScenario(config.scenarios[0]!)
   else {

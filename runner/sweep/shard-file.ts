@@ -63,7 +63,7 @@ const documentSchema = z.object({
 /** Reads shard files and sorts them by index. Throws unless they form exactly one complete sweep. */
 export function readShards(paths: readonly string[]): readonly ShardFile[] {
   const shards = paths.map(readShard)
-  checkAlike(shards)
+  checkCompatible(shards)
   checkComplete(shards)
   return [...shards].sort((a, b) => a.shard.index - b.shard.index)
 }
@@ -102,7 +102,7 @@ function notAShard(path: string, why: string): UsageError {
 }
 
 /** Checks that all shards have the same seeds, scenarios, settings and code. */
-function checkAlike([first, ...others]: readonly ShardFile[]): void {
+function checkCompatible([first, ...others]: readonly ShardFile[]): void {
   for (const other of others) {
     const [one, two] = [first!.shard, other.shard]
     const differ = (what: string, a: unknown, b: unknown): void => {

@@ -7,7 +7,7 @@ const MEBIBYTE = 2 ** 20
  * 7% slower. More is no faster, and reserves more memory per worker.
  */
 const YOUNG_MIB = 48
-const LEAST_OLD_MIB = 512
+const MIN_OLD_MIB = 512
 /**
  * With a lower limit, V8 assumes a small host: it collects the old generation sooner, and does not put its built-in
  * functions near the compiled code. A sweep is slower then, though it comes nowhere near the limit.
@@ -23,7 +23,7 @@ export function workerHeap(workers: number, memoryBytes: number = usableBytes())
   const shareMib = Math.floor(memoryBytes / MEBIBYTE / (workers + 1))
   return {
     maxYoungGenerationSizeMb: YOUNG_MIB,
-    maxOldGenerationSizeMb: Math.min(ROOMY_OLD_MIB, Math.max(LEAST_OLD_MIB, shareMib)),
+    maxOldGenerationSizeMb: Math.min(ROOMY_OLD_MIB, Math.max(MIN_OLD_MIB, shareMib)),
   }
 }
 

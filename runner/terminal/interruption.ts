@@ -6,10 +6,10 @@ const MOMENT_MS = 500
 /** The first signal aborts the work, so that partial results can be printed. A second one exits the process. */
 export function listenForInterruption(signals: readonly NodeJS.Signals[] = SIGNALS): AbortController {
   const controller = new AbortController()
-  const isNewWish = wishes()
+  const isNewInterrupt = wishes()
   for (const signal of signals)
     process.on(signal, () => {
-      if (!isNewWish()) return
+      if (!isNewInterrupt()) return
       if (controller.signal.aborted) process.exit(ExitCode.interrupted)
       controller.abort()
     })

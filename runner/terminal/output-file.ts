@@ -16,19 +16,19 @@ export function checkOutputFile(path: string | undefined, option = '--output-fil
 export function writeReport(option: string, path: string, text: string | Iterable<string>): void {
   try {
     if (typeof text === 'string') writeFileSync(path, text.endsWith('\n') ? text : `${text}\n`)
-    else writePieces(path, text)
+    else writeChunks(path, text)
   } catch (error) {
     throw new UsageError('output-file', `${option} ${path} can't be written: ${(error as Error).message}.`)
   }
 }
 
-function writePieces(path: string, pieces: Iterable<string>): void {
-  writeAll(openSync(path, 'w'), pieces)
+function writeChunks(path: string, chunks: Iterable<string>): void {
+  writeAll(openSync(path, 'w'), chunks)
 }
 
-function writeAll(file: number, pieces: Iterable<string>): void {
+function writeAll(file: number, chunks: Iterable<string>): void {
   try {
-    for (const chunk of inChunks(pieces)) writeFileSync(file, chunk)
+    for (const chunk of inChunks(chunks)) writeFileSync(file, chunk)
   } finally {
     closeSync(file)
   }
@@ -38,14 +38,14 @@ function writeAll(file: number, pieces: Iterable<string>): void {
  * Creates a file without overwriting another, even under concurrent use. Returns its name, such as `run.md` or
  * `run-2.md`.
  */
-export function writeNewFile(folder: string, name: string, ending: string, pieces: Iterable<string>): string {
+export function writeNewFile(folder: string, name: string, ending: string, chunks: Iterable<string>): string {
   for (let number = 1; ; number++) {
     const own = `${name}${number === 1 ? '' : `-${number}`}.${ending}`
     const path = join(folder, own)
     try {
       const file = openSync(path, 'wx')
       try {
-        writeAll(file, pieces)
+        writeAll(file, chunks)
       } catch (error) {
         rmSync(path)
         throw error

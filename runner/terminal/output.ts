@@ -6,16 +6,16 @@ export function print(text: string): void {
 }
 
 /** Prints text that may consist of millions of small strings. */
-export function printPieces(pieces: Iterable<string>): void {
-  for (const chunk of inChunks(pieces)) process.stdout.write(chunk)
+export function printPieces(chunks: Iterable<string>): void {
+  for (const chunk of inChunks(chunks)) process.stdout.write(chunk)
 }
 
 const CHUNK_CHARACTERS = 1 << 16
 
 /** Joins small strings into larger chunks, to reduce the number of writes. */
-export function* inChunks(pieces: Iterable<string>): Generator<string> {
+export function* inChunks(chunks: Iterable<string>): Generator<string> {
   let chunk = ''
-  for (const piece of pieces) {
+  for (const piece of chunks) {
     chunk += piece
     if (chunk.length < CHUNK_CHARACTERS) continue
     yield chunk
@@ -38,10 +38,10 @@ export function warn(sentence: string): void {
  */
 export function outliveReaders(): void {
   process.stderr.on('error', () => undefined)
-  let isSaid = false
+  let isReported = false
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-    if (error.code === 'EPIPE' || isSaid) return
-    isSaid = true
+    if (error.code === 'EPIPE' || isReported) return
+    isReported = true
     warn(`the output can't be written: ${error.message}.`)
     process.once('exit', (code) => {
       if (code === ExitCode.pass) process.exitCode = ExitCode.internal

@@ -38,14 +38,14 @@ export function addVerdictMatchers(expect: ExpectStatic): void {
 
 function judge(matcher: string, received: unknown, passes: (judged: Judged) => boolean): MatcherResult {
   if (!isJudged(received)) throw new TypeError(`${matcher} expects the result of check(), executeRun() or simulate().`)
-  return { pass: passes(received), message: () => inWords(received) }
+  return { pass: passes(received), message: () => describeResult(received) }
 }
 
 function isJudged(value: unknown): value is Judged {
   return typeof value === 'object' && value !== null && 'verdict' in value && typeof value.verdict === 'string'
 }
 
-function inWords(judged: Judged): string {
+function describeResult(judged: Judged): string {
   const violations = judged.violations ?? judged.failures?.map(({ violation }) => violation) ?? []
   const reason = judged.reason === undefined ? '' : `: ${judged.reason}`
   const lines = violations.flatMap(({ property, summary, because }) => [

@@ -150,10 +150,10 @@ export class Delivery implements StreamHost {
     const isUntouched = network.decide(node, target, type, message, this.host.nowUs)
     if (isUntouched && !this.packsAll && !network.isClosed(node.index, target.index))
       this.queue.push(network.arrivalUs, EventKind.deliver, target.index, 0, node.index, number, cause, message, type)
-    else this.meetFate(node, target, type, message, number, cause)
+    else this.applyFate(node, target, type, message, number, cause)
   }
 
-  private meetFate(
+  private applyFate(
     node: SimulatedNode,
     target: SimulatedNode,
     type: TypeInfo,

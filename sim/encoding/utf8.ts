@@ -65,7 +65,7 @@ export function writeUtf8(text: string, bytes: Uint8Array, offset: number): numb
 /** Long strings are built in chunks of this many code units, to avoid allocating many small strings. */
 const CHUNK_LENGTH = 1_024
 
-/** The text between two offsets, or undefined where the bytes are not what {@link writeUtf8} writes. */
+/** The text between two offsets, or undefined if the bytes are not what {@link writeUtf8} writes. */
 export function readUtf8(bytes: Uint8Array, start: number, end: number): string | undefined {
   if (end - start >= NATIVE_LENGTH) {
     try {

@@ -334,7 +334,7 @@ export class SimulatedDisk implements Disk {
     this.forgetWrites()
   }
 
-  /** Flips one bit of what was durable before the last synced write. False where there is no such bit. */
+  /** Flips one bit of what was durable before the last synced write. False if there is no such bit. */
   rot(choose: (count: number) => number): boolean {
     const candidates = [...this.files.values()].filter((file) => Math.min(file.settledLength, file.length) > 0)
     if (candidates.length === 0) return false

@@ -6,7 +6,7 @@ export type Write =
       readonly kind: 'append' | 'write'
       readonly path: string
       readonly file: File
-      /** True where this write made the file, and its name is not durable yet. */
+      /** True if this write made the file, and its name is not durable yet. */
       created: boolean
       readonly offset: number
       bytes: Uint8Array

@@ -6,13 +6,13 @@ export function nearest(
 ): string | undefined {
   const typed = asciiLowerCase(word)
   let best: string | undefined
-  let least = maxEdits + 1
+  let minDistance = maxEdits + 1
   for (const candidate of candidates) {
     const known = asciiLowerCase(candidate)
     const begun = known.startsWith(typed) && typed !== '' && known !== typed
     const distance = begun ? 1 : editDistance(typed, known)
-    if (distance < least) {
-      least = distance
+    if (distance < minDistance) {
+      minDistance = distance
       best = candidate
     }
   }

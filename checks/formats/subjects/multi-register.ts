@@ -18,17 +18,17 @@ export function multiRegisterHistory({ operations, lines }: Recording): History<
   return operations.map((operation, index) => {
     const { outcome } = operation
     const output = recordedResult(operation, lines[index]!, mayBeInValue)
-    const asked = accesses[index]!
-    const isTold = outcome === 'ok' && output !== undefined && output !== null
-    const found = isTold ? accessesOf(operation, output, lines[index]!) : null
-    if (found !== null && found.length !== asked.length) {
+    const requested = accesses[index]!
+    const hasOutput = outcome === 'ok' && output !== undefined && output !== null
+    const found = hasOutput ? accessesOf(operation, output, lines[index]!) : null
+    if (found !== null && found.length !== requested.length) {
       throw new FormatError(
         lines[index]!,
-        `the transaction has ${asked.length} accesses, but its result has ${found.length}`,
+        `the transaction has ${requested.length} accesses, but its result has ${found.length}`,
       )
     }
-    const key = asked.length === 0 ? undefined : groups.of(asked[0]![1])
-    return { ...operation, input: { action: 'txn' as const, accesses: asked, key }, output: found }
+    const key = requested.length === 0 ? undefined : groups.of(requested[0]![1])
+    return { ...operation, input: { action: 'txn' as const, accesses: requested, key }, output: found }
   })
 }
 

@@ -10,7 +10,7 @@ export type SetFullInput =
 /** The history of one value in the set. */
 export interface Element {
   readonly value: unknown
-  /** Its add. Undefined if none may have succeeded. */
+  /** The operation that added the element. Undefined if no add may have succeeded. */
   readonly add: Entry | undefined
   /** The add or read whose return first proved that the value is in the set. */
   known: Entry | undefined

@@ -12,7 +12,7 @@ export interface Entry<Input = unknown, Output = unknown> extends Call<Input, Ou
   readonly returned: number
 }
 
-/** True where `left` had returned when `right` was invoked. */
+/** True if `left` had returned when `right` was invoked. */
 export function precedes(left: Entry, right: Entry): boolean {
   return left.returned < right.invoked
 }

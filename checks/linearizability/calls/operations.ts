@@ -40,7 +40,7 @@ export class Operations<Input = unknown, Output = unknown> {
     return (this.numbers[index] = this.calls.numberOf(this.entries[index]!))
   }
 
-  /** True where `left` had returned when `right` was invoked. */
+  /** True if `left` had returned when `right` was invoked. */
   precedes(left: number, right: number): boolean {
     return this.returned[left]! < this.invoked[right]!
   }

@@ -191,16 +191,16 @@ class Propagation {
   /** A shortest path between two operations. One must exist. */
   private path(from: number, to: number): number[] {
     if (from === INITIAL || from === to) return []
-    const cameBy = new Map<number, number>([[from, -1]])
-    for (const operation of cameBy.keys()) {
+    const reachedVia = new Map<number, number>([[from, -1]])
+    for (const operation of reachedVia.keys()) {
       if (operation === to) break
       for (const number of this.edges[operation]!) {
         const { after } = this.steps[number] as Edge
-        if (!cameBy.has(after)) cameBy.set(after, number)
+        if (!reachedVia.has(after)) reachedVia.set(after, number)
       }
     }
     const path: number[] = []
-    for (let at = to; at !== from; at = (this.steps[path.at(-1)!] as Edge).before) path.push(cameBy.get(at)!)
+    for (let at = to; at !== from; at = (this.steps[path.at(-1)!] as Edge).before) path.push(reachedVia.get(at)!)
     return path.reverse()
   }
 }

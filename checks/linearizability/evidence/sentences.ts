@@ -19,7 +19,7 @@ export function contradictionInWords(
   for (const number of cycle) need(number)
   const sentences = [...needed]
     .sort((left, right) => left - right)
-    .map((number) => sentence(steps[number]!, precedence, entries))
+    .map((number) => describeStep(steps[number]!, precedence, entries))
   const last = sentences.pop()!
   return [...sentences, `However ${last}: a contradiction`]
 }
@@ -59,7 +59,7 @@ export function realTimeInWords(earlierName: string, earlier: Operation, laterNa
   return `${earlierName} returned at ${returnTime(earlier, digits)} and ${laterName} was invoked at ${invocationTime(later, digits)}`
 }
 
-function sentence(step: Step, { views }: Precedence, entries: readonly Entry[]): string {
+function describeStep(step: Step, { views }: Precedence, entries: readonly Entry[]): string {
   const found = (reader: number) => inWords(views[reader]!.found)
   if (step.kind === 'excluded') {
     const why =

@@ -78,7 +78,7 @@ export class Moves<Input = unknown, Output = unknown> {
     return openFrom[first + 1]! - openFrom[first]! + kindsAt[first]!
   }
 
-  /** Writes the configuration that a move leads to; false where the move is impossible, or not worth making. */
+  /** Writes the configuration that a move leads to; false if the move is impossible, or not worth making. */
   make(rows: Int32Array, from: number, move: number, to: number): boolean {
     const { openFrom } = this.problem
     const first = rows[from + FIRST]!

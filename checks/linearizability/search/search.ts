@@ -9,7 +9,7 @@ import { Problem } from './problem.ts'
 
 export interface SearchResult<Input = unknown, Output = unknown> {
   readonly verdict: 'ok' | 'violated' | 'unknown'
-  /** The order that was found; only where the verdict is ok. */
+  /** The order that was found. Set only if the verdict is ok. */
   readonly order?: () => readonly Entry<Input, Output>[]
   /** For a violation, the first return that no order gets past, if the search determined it. */
   readonly blocked?: Entry<Input, Output> | undefined

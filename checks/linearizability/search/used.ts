@@ -38,7 +38,7 @@ export class Used {
     return this.collections[collection]!
   }
 
-  /** True where `left` has no more of any kind than `right`. */
+  /** True if `left` has no more of any kind than `right`. */
   isWithin(left: number, right: number): boolean {
     if (left === right || left === 0) return true
     const few = this.collections[left]!

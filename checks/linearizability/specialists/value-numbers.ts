@@ -11,7 +11,7 @@ export class ValueNumbers {
     return isObject(value) ? this.numberIn(this.objects, canonical(value)) : this.numberIn(this.primitives, value)
   }
 
-  /** Undefined where the value has not appeared. */
+  /** Undefined if the value has not appeared. */
   known(value: unknown): number | undefined {
     return isObject(value) ? this.objects.get(canonical(value)) : this.primitives.get(value)
   }

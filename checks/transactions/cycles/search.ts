@@ -85,7 +85,7 @@ export class KnotSearch {
 
   run(): CycleSearch {
     for (const pattern of PATTERNS) {
-      if (this.isLookedFor(pattern) && this.found.some((names) => !names.has(pattern.name))) this.look(pattern)
+      if (this.isLookedFor(pattern) && this.found.some((names) => !names.has(pattern.name))) this.searchFor(pattern)
     }
     return { cycles: this.cycles, steps: this.steps, isCut: this.isCut }
   }
@@ -98,7 +98,7 @@ export class KnotSearch {
     return (this.counts.get(name) ?? 0) < CYCLES_PER_ANOMALY
   }
 
-  private look(pattern: Pattern): void {
+  private searchFor(pattern: Pattern): void {
     const searched = pattern.cycle === 'G-nonadjacent' ? this.withoutAdjacentAntiDependencies() : this.plain
     const components = componentsOf(searched.graph, pattern.mask)
     this.componentSteps += searched.graph.targets.length
@@ -116,7 +116,7 @@ export class KnotSearch {
   /** The shortest of a few matching cycles in a component, ignoring types that it is already known to have. */
   private shortest(knot: number, pattern: Pattern, searched: Searched, components: Components): Cycle | undefined {
     const { graph, transactionOf } = this.knots
-    const stepsAtMost = this.steps + STEPS_TO_SHORTEN
+    const stepLimit = this.steps + STEPS_TO_SHORTEN
     let best: Cycle | undefined
     let tries = 0
     for (const candidate of this.candidates(knot, pattern, searched, components)) {
@@ -131,7 +131,7 @@ export class KnotSearch {
         .filter((found) => !this.found[knot]!.has(nameOf(found)))
         .sort((left, right) => ANOMALIES.indexOf(nameOf(left)) - ANOMALIES.indexOf(nameOf(right)))[0]
       if (cycle !== undefined && (best === undefined || cycle.length < best.length)) best = cycle
-      if (best?.length === 2 || ++tries === TRIES || this.steps > stepsAtMost) return best
+      if (best?.length === 2 || ++tries === TRIES || this.steps > stepLimit) return best
     }
     return best
   }

@@ -21,7 +21,7 @@ const OF_SNAPSHOTS = withWeaker('strong-snapshot-isolation')
 /** The step budget per transaction for finding a real-time order. */
 const STEPS_IN_TIME = 20
 /** The step budget for all levels other than the requested one. */
-const STEPS_BESIDE = 250_000
+const EXTRA_STEPS = 250_000
 /** The budget for minimizing a violation, as a multiple of the steps needed to find it. */
 const CORE_FACTOR = 50
 
@@ -62,12 +62,12 @@ export class DefinitionChecker {
 
   /** The levels that the anomalies rule out, or that a search with a small budget refutes. */
   ruledOut(found: readonly (AnomalyName | Mark)[]): ReadonlySet<IsolationLevel> {
-    const stepsAtMost = this.steps + STEPS_BESIDE
+    const stepLimit = this.steps + EXTRA_STEPS
     const violated: IsolationLevel[] = []
     const holding = new Set<IsolationLevel>()
     for (const level of [...ISOLATION_LEVELS].reverse()) {
       if (holding.has(level) || ruledOutBy(found, violated).has(level)) continue
-      const { verdict } = this.judge(level, stepsAtMost - this.steps)
+      const { verdict } = this.judge(level, stepLimit - this.steps)
       if (verdict === 'violated') violated.push(level)
       if (verdict === 'ok') for (const weaker of withWeaker(level)) holding.add(weaker)
     }
@@ -85,16 +85,16 @@ export class DefinitionChecker {
     return isFound
   }
 
-  private checkParts(definition: Definition, stepsAtMost: number): LevelResult {
+  private checkParts(definition: Definition, stepLimit: number): LevelResult {
     let isComplete = true
     for (const part of this.parts) {
       const all = new Set(part)
       const windows = windowsOf(part)
       isComplete &&= windows.length === 1
       for (const window of windows) {
-        if (this.steps > stepsAtMost) return { verdict: 'unknown', isCut: true }
+        if (this.steps > stepLimit) return { verdict: 'unknown', isCut: true }
         const observed = this.observer.among(window, all)
-        const { verdict, steps } = searchOrders(observed, definition, stepsAtMost - this.steps)
+        const { verdict, steps } = searchOrders(observed, definition, stepLimit - this.steps)
         this.steps += steps
         if (verdict === 'violated') return { verdict, core: () => this.coreOf(observed, all, definition, steps) }
         if (verdict === 'unknown') return { verdict, isCut: true }
@@ -121,7 +121,7 @@ export class DefinitionChecker {
   }
 }
 
-/** True where a level forbids all cycles of some kinds of dependencies, and nothing else. */
+/** True if a level forbids all cycles of some kinds of dependencies, and nothing else. */
 function isOfCycles({ places, misses, sees }: Definition): boolean {
   return places === 'one' && (misses === 'everybody' || sees === 'nobody')
 }

@@ -9,7 +9,7 @@ export const NO_SOURCE = -2
 /** A read of another transaction's write or of the initial value. Transactions are indexes into `members`. */
 export interface ObservedRead {
   readonly reader: number
-  /** Its place in the transaction. */
+  /** The index within the transaction. */
   readonly place: number
   readonly key: number
   /** The writing transaction, or INITIAL. */

@@ -90,8 +90,8 @@ function transactionOf(operation: TransactionHistory[number], workload: Workload
     throw new HistoryError(operation, 'a transaction is a list of micro-operations [action, key, value]')
   }
   for (const micro of transaction) {
-    const sentence = whatIsWrong(micro, workload)
-    if (sentence !== undefined) throw new HistoryError(operation, sentence)
+    const problem = whatIsWrong(micro, workload)
+    if (problem !== undefined) throw new HistoryError(operation, problem)
   }
   return transaction
 }

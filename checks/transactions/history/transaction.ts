@@ -32,7 +32,7 @@ export function plainWord(value: unknown): string {
   return typeof value === 'string' && /^:?\w[\w-]*$/.test(value) ? value : inWords(value)
 }
 
-/** A key in a sentence: `x`, `key 12`. */
+/** Formats a key for a message: `x`, `key 12`. */
 export function keyInWords(key: unknown): string {
   return typeof key === 'string' ? plainWord(key) : `key ${plainWord(key)}`
 }

@@ -20,11 +20,11 @@ export class Writes {
 
   constructor(table: TransactionTable) {
     this.table = table
-    const most = table.keyOf.length
-    const keyOf = new Int32Array(most)
-    const writerOf = new Int32Array(most)
-    const placeOf = new Int32Array(most)
-    this.nextOf = new Int32Array(most).fill(-1)
+    const capacity = table.keyOf.length
+    const keyOf = new Int32Array(capacity)
+    const writerOf = new Int32Array(capacity)
+    const placeOf = new Int32Array(capacity)
+    this.nextOf = new Int32Array(capacity).fill(-1)
     this.firstOf = new Int32Array(table.keys.length + 1)
     const lastOf = new Int32Array(table.keys.length).fill(-1)
     let count = 0
@@ -99,7 +99,7 @@ export class Writes {
     return index
   }
 
-  /** True where the write's transaction was aborted. */
+  /** True if the write's transaction was aborted. */
   failed(write: number): boolean {
     return this.table.operations[this.writerOf[write]!]!.outcome === 'fail'
   }

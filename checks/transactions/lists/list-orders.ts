@@ -12,7 +12,9 @@ export interface ListOrder {
   readonly reader: number
   /** The write of each element, or -1 if it is aborted, unwritten or a duplicate. */
   readonly writes: readonly number[]
-  /** The place of the first element whose transaction was aborted, and of the first that nobody wrote; or Infinity. */
+  /**
+   * The index of the first element from an aborted transaction, and of the first that was never written; or Infinity.
+   */
   readonly firstAborted: number
   readonly firstUnwritten: number
 }

@@ -99,7 +99,7 @@ export class RegisterReads {
       return { use: { transaction: reader, key, read: version, written: -1 }, value, version }
     }
     if (samePlain(before.value, value)) return before
-    this.tellInternal(reader, key, value, before)
+    this.reportInternal(reader, key, value, before)
     return { ...before, value, version: before.use.written < 0 ? this.read(reader, key, value) : before.version }
   }
 
@@ -139,7 +139,7 @@ export class RegisterReads {
     return write
   }
 
-  private tellInternal(reader: number, key: number, value: unknown, { use, value: known }: Progress): void {
+  private reportInternal(reader: number, key: number, value: unknown, { use, value: known }: Progress): void {
     if (use.written >= 0) this.findings.mark('internal', 'own-write')
     this.findings.add('internal', [reader], () => [
       `T1 read ${this.words(key, value)}`,

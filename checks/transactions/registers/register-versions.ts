@@ -176,7 +176,7 @@ function reasonsAmong(versions: readonly number[], graph: Graph, componentOf: Ar
   return reasons
 }
 
-function reasonsInWords(reasons: number): string {
+function describeReasons(reasons: number): string {
   const words: string[] = []
   if ((reasons & (FOLLOWS_READ | FOLLOWS_INITIAL)) !== 0) words.push('by what was read')
   if ((reasons & FOLLOWS_IN_PROCESS) !== 0) words.push('by what a process read or wrote later')
@@ -199,6 +199,6 @@ function reportCycle(
       const writer = writers.indexOf(writes.writerOf[version]!) + 1
       return `T${writer} wrote ${inWords(writes.valueOf(version))} to ${keyInWords(keys[key])}`
     }),
-    `However ${reasonsInWords(reasons)}, each of these versions came after itself`,
+    `However ${describeReasons(reasons)}, each of these versions came after itself`,
   ])
 }

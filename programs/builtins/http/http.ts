@@ -49,9 +49,9 @@ export function httpOf(host: Omit<HttpHost, 'module'>, sandbox: Sandbox): object
       createServer: (...items: unknown[]) => new Server(...items),
       request,
       get: (target: string | URL | object, ...more: unknown[]): real.ClientRequest => {
-        const asked = request(target, ...more)
-        asked.end()
-        return asked
+        const outgoing = request(target, ...more)
+        outgoing.end()
+        return outgoing
       },
     },
     SHARED,

@@ -61,13 +61,13 @@ export function httpServerOf(host: () => HttpHost, ServerResponse: object): NetC
     /** Periodically enforces `headersTimeout` and `requestTimeout`. */
     #check(): void {
       const { connectionsCheckingInterval } = this as unknown as Settings
-      const look = (): void => {
+      const checkTimeouts = (): void => {
         const { headersTimeout, requestTimeout } = this as unknown as Settings
         for (const socket of this.#requests.late(this.#host.program.ctx.now, headersTimeout, requestTimeout))
           socket.emit('error', Object.assign(new Error('Request timeout'), { code: 'ERR_HTTP_REQUEST_TIMEOUT' }))
       }
       if (this.#checking !== undefined) this.#host.timers.clear(this.#checking)
-      this.#checking = this.#host.timers.setInterval(look, connectionsCheckingInterval).unref()
+      this.#checking = this.#host.timers.setInterval(checkTimeouts, connectionsCheckingInterval).unref()
     }
 
     override close(done?: Done): this {

@@ -46,8 +46,8 @@ export class NodeTable {
     const differs = (name: string): boolean => new Set(alive.map((own) => own.get(name)?.value)).size > 1
     const changed = (name: string): boolean => fields.some((own) => this.isNew(own.get(name)))
     const isAlone = nodes.length === 1
-    const telling = names.filter((name) => isAlone || differs(name) || changed(name))
-    const others = names.filter((name) => !telling.includes(name))
+    const relevant = names.filter((name) => isAlone || differs(name) || changed(name))
+    const others = names.filter((name) => !relevant.includes(name))
     const box = page.make('details', '', 'part')
     box.open = isFirst !== this.open.has(part)
     const title = page.make('summary', nodes.length === 1 ? part : `${part}s`)
@@ -55,7 +55,7 @@ export class NodeTable {
       if (this.open.has(part)) this.open.delete(part)
       else this.open.add(part)
     })
-    box.append(title, this.table(nodes, fields, telling))
+    box.append(title, this.table(nodes, fields, relevant))
     if (others.length === 0) return box
     const rest = page.make('details', '', 'rest')
     const key = `${part} rest`

@@ -33,7 +33,7 @@ export class RunPage implements RunView {
   /** The selected event and its row. */
   cursor: number
   row = 0
-  /** True where only what led to the failure is listed. */
+  /** True if only what led to the failure is listed. */
   isStory: boolean
   showsCone = false
   search: Search

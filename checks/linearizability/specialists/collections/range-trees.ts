@@ -1,36 +1,36 @@
 /** A segment tree with point updates that finds the first value below a bound in a range. */
 export class Minima {
   private readonly leaves: number
-  private readonly least: Float64Array
+  private readonly minima: Float64Array
 
   /** All values start as Infinity. */
   constructor(count: number) {
     this.leaves = powerOfTwoFrom(count)
-    this.least = new Float64Array(2 * this.leaves).fill(Infinity)
+    this.minima = new Float64Array(2 * this.leaves).fill(Infinity)
   }
 
   set(index: number, value: number): void {
     let node = this.leaves + index
-    this.least[node] = value
+    this.minima[node] = value
     for (node >>= 1; node >= 1; node >>= 1) {
-      this.least[node] = Math.min(this.least[2 * node]!, this.least[2 * node + 1]!)
+      this.minima[node] = Math.min(this.minima[2 * node]!, this.minima[2 * node + 1]!)
     }
   }
 
   at(index: number): number {
-    return this.least[this.leaves + index]!
+    return this.minima[this.leaves + index]!
   }
 
   /** The first index in [from, to) whose value is below `bound`, or -1. */
   firstBelow(bound: number, from: number, to: number): number {
     let node = this.leaves + from
     // Climb to the right until a subtree has a match, then descend to its leftmost match.
-    while (this.least[node]! >= bound) {
+    while (this.minima[node]! >= bound) {
       while ((node & 1) === 1) node >>= 1
       if (node === 0) return -1
       node += 1
     }
-    while (node < this.leaves) node = 2 * node + (this.least[2 * node]! < bound ? 0 : 1)
+    while (node < this.leaves) node = 2 * node + (this.minima[2 * node]! < bound ? 0 : 1)
     return node - this.leaves < to ? node - this.leaves : -1
   }
 }
@@ -40,12 +40,12 @@ export class Coverage {
   private readonly leaves: number
   /** The count that applies to a whole subtree, and the minimum that its children add to it. */
   private readonly whole: Int32Array
-  private readonly least: Int32Array
+  private readonly minima: Int32Array
 
   constructor(count: number) {
     this.leaves = powerOfTwoFrom(count)
     this.whole = new Int32Array(2 * this.leaves)
-    this.least = new Int32Array(2 * this.leaves)
+    this.minima = new Int32Array(2 * this.leaves)
   }
 
   /** Adds `times` to the positions in [from, to). */
@@ -67,7 +67,7 @@ export class Coverage {
     const middle = (begin + end) >> 1
     this.coverWithin(2 * node, begin, middle, from, to, times)
     this.coverWithin(2 * node + 1, middle, end, from, to, times)
-    this.least[node] = Math.min(this.total(2 * node), this.total(2 * node + 1))
+    this.minima[node] = Math.min(this.total(2 * node), this.total(2 * node + 1))
   }
 
   private firstBareWithin(node: number, begin: number, end: number, from: number, to: number): number {
@@ -79,7 +79,7 @@ export class Coverage {
   }
 
   private total(node: number): number {
-    return this.whole[node]! + this.least[node]!
+    return this.whole[node]! + this.minima[node]!
   }
 }
 

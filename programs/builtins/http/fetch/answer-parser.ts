@@ -1,6 +1,6 @@
 import { type Head, type Listener, undiciError } from './exchange.ts'
 
-const MOST_HEAD_BYTES = 16_384
+const MAX_HEAD_BYTES = 16_384
 const EMPTY_LINE = Buffer.from('\r\n\r\n')
 const LINE_END = Buffer.from('\r\n')
 
@@ -51,7 +51,7 @@ export class AnswerParser {
       }
       const length = this.readLines(rest)
       if (length === 0) {
-        if (rest.length > MOST_HEAD_BYTES) throw undiciError('Headers Overflow Error', 'UND_ERR_HEADERS_OVERFLOW')
+        if (rest.length > MAX_HEAD_BYTES) throw undiciError('Headers Overflow Error', 'UND_ERR_HEADERS_OVERFLOW')
         this.rest = rest
         break
       }

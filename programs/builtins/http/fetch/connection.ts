@@ -176,10 +176,10 @@ export class Connection {
     if (this.timer !== undefined && this.timerMs <= this.deadlineMs) return
     this.timers.clear(this.timer)
     this.timerMs = this.deadlineMs
-    this.timer = this.timers.setTimeout(() => this.look(), ms).unref()
+    this.timer = this.timers.setTimeout(() => this.checkDeadline(), ms).unref()
   }
 
-  private look(): void {
+  private checkDeadline(): void {
     this.timer = undefined
     const leftMs = this.deadlineMs - this.timers.program.ctx.now
     if (leftMs >= 1) this.waitFor(leftMs)

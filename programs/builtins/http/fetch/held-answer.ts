@@ -1,7 +1,7 @@
 import type { Exchange, Head, Listener } from './exchange.ts'
 
 /** How much of an unread body is buffered before the connection is paused. */
-const MOST_HELD_BYTES = 65_536
+const MAX_HELD_BYTES = 65_536
 
 interface Callbacks {
   /** Called with the head, or with an error that occurred before it. */
@@ -35,7 +35,7 @@ export class HeldAnswer implements Listener {
     if (this.reader !== undefined) return this.reader.onData(part)
     this.parts.push(part)
     this.bytes += part.length
-    return this.bytes < MOST_HELD_BYTES
+    return this.bytes < MAX_HELD_BYTES
   }
 
   onEnd(): void {
