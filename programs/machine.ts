@@ -14,6 +14,10 @@ import type { Clockwork, Realm } from './host/realm/realm.ts'
 import { Sandbox } from './host/sandbox.ts'
 import type { ProgramTimer } from './host/timers.ts'
 import { Loader } from './modules/loader.ts'
+import type { SimulatedDisk } from '../sim/node/disk.ts'
+import { notSimulated } from './host/errors.ts'
+import { saveCodeCache } from './modules/code-cache.ts'
+import { originalCallSite } from './host/realm/call-sites.ts'
 
 /** With this code Node ends a program whose main module awaits what never comes. */
 const UNSETTLED = 13
@@ -51,6 +55,10 @@ export function machineOf(spec: ProgramSpec, main: Main = (load) => load()): Any
         place,
         evaluate: (script) => ownRealm().evaluate(script),
         builtin: (name) => builtins.get(name),
+        substitutes: spec.modules,
+        written: (path) => writtenFile(program, path),
+        notSimulated,
+        notice: (predicate) => program.notice(predicate),
         addon: (name, path) => builtins.addon(name, path),
         step: (weight) => program.step(weight),
         adopt,
@@ -100,8 +108,16 @@ export function machineOf(spec: ProgramSpec, main: Main = (load) => load()): Any
       // Missing if the program's options were rejected.
       builtins?.dispose()
       sandbox.leave()
+      saveCodeCache()
     },
   }
+}
+
+function writtenFile({ ctx, spec }: Program, path: string): Uint8Array | null | undefined {
+  const disk = ctx.disk as SimulatedDisk
+  const file = disk.fileAt(path)
+  if (file !== undefined) return disk.view(path, file)
+  return disk.seeded?.has(path) ? null : spec.files.get(path)
 }
 
 function receiveSignal(program: Program, { signal }: SignalEvent): void {
@@ -119,7 +135,7 @@ function clockworkOf(program: Program): Clockwork {
   return {
     wallClock: () => program.ctx.wallClock,
     random: () => random.float(),
-    stackOf: program.stackOf,
+    stackOf: (error, frames) => program.stackOf(error, frames.map(originalCallSite)),
     step: (weight) => program.step(weight),
     search: (expression, text, find) => program.search(expression, text, find),
     queueMicrotask: (callback) => {

@@ -10,8 +10,8 @@ import { UsageError } from '../explore/usage-error.ts'
 import type { ProgramSpec } from './host/program-spec.ts'
 import { ProjectFiles } from './host/project-files.ts'
 import { decodeText } from './modules/decode-text.ts'
-import { HOME, Place } from './modules/place.ts'
-import { isInPackage } from './modules/resolve-file.ts'
+import { HOME, isInside, Place } from './modules/place.ts'
+import { isInPackage, resolveFile } from './modules/resolve-file.ts'
 
 /** A `URL`, declared structurally for projects without DOM or Node.js types. */
 export interface FileUrl {
@@ -29,6 +29,18 @@ export interface NodeProgramOptions {
   readonly envFile?: string | readonly string[]
   /** Modules to run before the program, like `node --import`: packages, or project paths such as `'./src/tracing.ts'`. */
   readonly preload?: readonly string[]
+  /**
+   * The working directory, relative to the directory of the program's package.json. One outside that directory, such as
+   * the root of a monorepo, becomes `/app`.
+   */
+  readonly cwd?: string
+  /**
+   * Substitutes for packages, built-in modules or project files: `{ snappy: './test/snappy.ts' }`. With `false`, the
+   * module can be imported, and calling it fails the run. Paths are relative to the directory of the package.json.
+   */
+  readonly modules?: Readonly<Record<string, string | false>>
+  /** Node.js scripts that stand in for executables: `{ git: './test/git.ts' }`. All others are absent (`ENOENT`). */
+  readonly commands?: Readonly<Record<string, string>>
   /** Command-line arguments. */
   readonly arguments?: readonly string[]
   /**
@@ -51,6 +63,7 @@ const OPTIONS = record({
     preload: listOf(aText),
     projectFiles: listOf(aText),
     host: aText,
+    cwd: aText,
     disk: record({ optional: { strictDirectorySync: aFlag, atomicSectors: aFlag } }),
   },
 })
@@ -59,17 +72,19 @@ const OPTIONS = record({
 export function specOf(file: string | FileUrl | undefined, options: NodeProgramOptions, call: Error): ProgramSpec {
   const given = pathOf(file, call)
   if (!existsSync(given)) throw new UsageError('no-such-file', `There is no program ${given}.`)
-  // The commands in node_modules/.bin are symbolic links.
-  const path = isInPackage(given) ? realpathSync(given) : given
-  const { host, disk = {}, preload = [], projectFiles = true } = options
+  const path = isInPackage(given) ? scriptOfCommand(given) : given
+  const { host, cwd = '.', disk = {}, preload = [], projectFiles = true } = options
   const envFile = [options.envFile ?? []].flat()
   const included = typeof projectFiles === 'boolean' ? [] : projectFiles
-  mustPass(OPTIONS, { host, disk, preload, envFile, projectFiles: included }, 'bad-option', 'the options of a program')
-  const place = new Place(path)
-  const envPaths = envFile.map((name) => hostPath(place, 'envFile', name))
-  const requested = [...envPaths, ...included.map((name) => hostPath(place, 'projectFiles', name))]
+  mustPass(OPTIONS, { host, cwd, disk, preload, envFile, projectFiles: included }, 'bad-option', 'the options of a program')
+  const base = new Place(given)
+  const folder = hostPath(base, 'cwd', cwd)
+  const place = isInside(base.root, folder) ? base : new Place(path, folder)
+  const envPaths = envFile.map((name) => hostPath(base, 'envFile', name))
+  const requested = [...envPaths, ...included.map((name) => hostPath(base, 'projectFiles', name))]
   const project = ProjectFiles.of(
     path,
+    place,
     projectFiles !== false,
     requested.map((real) => place.seen(real)),
   )
@@ -80,9 +95,20 @@ export function specOf(file: string | FileUrl | undefined, options: NodeProgramO
     files.get(name) ?? (project.kindOf(name) === 'file' ? project.read(name) : undefined)
   return {
     file: path,
+    place,
+    cwd: place.seen(folder),
+    modules: new Map(
+      entriesOf('modules', options.modules).map(([name, target]) => [
+        name.startsWith('.') || isAbsolute(name) ? scriptPath(base, 'modules', name) : name.replace(/^node:/, ''),
+        target !== false && scriptPath(base, `modules.${name}`, target),
+      ]),
+    ),
+    commands: new Map(
+      entriesOf('commands', options.commands).map(([name, target]) => [name, scriptPath(base, `commands.${name}`, target)]),
+    ),
     arguments: options.arguments ?? [],
     environment: Object.assign({}, ...envPaths.map(readEnvFile), options.env) as Record<string, string>,
-    preload,
+    preload: preload.map((name) => (name.startsWith('.') ? place.seen(resolve(base.root, name)) : name)),
     project,
     listsProject: options.projectFiles !== undefined && projectFiles !== false,
     files,
@@ -90,19 +116,41 @@ export function specOf(file: string | FileUrl | undefined, options: NodeProgramO
   }
 }
 
-function hostPath(place: Place, option: 'envFile' | 'projectFiles', name: string): string {
+/** A command in node_modules/.bin is a symbolic link, or with pnpm and on Windows a shell script. */
+function scriptOfCommand(given: string): string {
+  const path = realpathSync(given)
+  if (!/[\\/]\.bin[\\/][^\\/]+$/.test(path)) return path
+  const target = /"\$basedir\w*\/([^"]+)" +"\$@"/.exec(readFileSync(path, 'utf8'))?.[1]
+  return target === undefined ? path : realpathSync(resolve(path, '..', target))
+}
+
+function entriesOf(option: string, value: unknown = {}): [string, unknown][] {
+  if (typeof value === 'object' && value !== null && !(Symbol.iterator in value)) return Object.entries(value)
+  throw new UsageError('bad-option', `${option} must be an object such as { name: './test/substitute.ts' }.`)
+}
+
+function scriptPath(place: Place, option: string, name: unknown): string {
+  if (typeof name !== 'string') throw new UsageError('bad-option', `${option} must be the path of a file.`)
+  const path = resolveFile(resolve(place.root, name))
+  if (path === undefined) throw missing(option, `file ${resolve(place.root, name)}`)
+  return path
+}
+
+function hostPath(place: Place, option: 'cwd' | 'envFile' | 'projectFiles', name: string): string {
   const path = resolve(place.root, name)
-  if (!existsSync(path) || (option === 'envFile' && !statSync(path).isFile()))
-    throw new UsageError(
-      'no-such-file',
-      `${option}: there is no file ${path}. Paths are relative to the directory of the program's package.json.`,
-    )
-  if (option === 'projectFiles' && !`${place.seen(path)}/`.startsWith(`${HOME}/`))
+  if (!existsSync(path) || (option !== 'projectFiles' && statSync(path).isFile() === (option === 'cwd')))
+    throw missing(option, `${option === 'cwd' ? 'directory' : 'file'} ${path}`)
+  if (option === 'projectFiles' && !isInside(place.workspace, path))
     throw new UsageError(
       'bad-option',
-      `projectFiles: ${path} is outside the project ${place.root}. Pass its contents in files.`,
+      `projectFiles: ${path} is outside the project ${place.workspace}. Pass its contents in files.`,
     )
   return path
+}
+
+function missing(option: string, what: string): UsageError {
+  const advice = "Paths are relative to the directory of the program's package.json."
+  return new UsageError('no-such-file', `${option}: there is no ${what}. ${advice}`)
 }
 
 /** Uses dotenv's parser, because `util.parseEnv` differs between versions of Node. */

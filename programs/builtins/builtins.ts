@@ -5,7 +5,6 @@ import webStreams from 'node:stream/web'
 import timersModule from 'node:timers'
 import type tls from 'node:tls'
 import type zlib from 'node:zlib'
-import { refusal } from '../host/errors.ts'
 import type { Program } from '../host/program.ts'
 import { adopt, adoptResults } from '../host/realm/adopt.ts'
 import { forms } from '../host/running.ts'
@@ -45,6 +44,8 @@ import { threadStreamOf } from './thread-stream.ts'
 import { zlibOf } from './compression/zlib.ts'
 import type { AddonHost } from './addons/adapter.ts'
 import { ADAPTERS } from './addons/adapters.ts'
+import { posixPathOf, posixUrlOf } from '../modules/file-urls.ts'
+import { moduleOf } from './module.ts'
 
 const nodeRequire = createRequire(import.meta.url)
 
@@ -68,7 +69,6 @@ const COPIED = new Set([
   'readline/promises',
   'stream/consumers',
   'string_decoder',
-  'url',
 ])
 /** Modules that are another module, or one of its exports. */
 const ALIASES: Readonly<Record<string, readonly [module: string, member?: string]>> = {
@@ -167,11 +167,8 @@ export class Builtins {
       dns: () => dnsOf(addresses, later),
       os: () => osOf(program, addresses),
       perf_hooks: () => perfHooksOf(performance),
-      module: () =>
-        Object.assign(loader().Module, {
-          register: () => refuseHooks('register'),
-          registerHooks: () => refuseHooks('registerHooks'),
-        }),
+      module: () => moduleOf(program, loader()),
+      url: () => copyOf(nodeRequire('node:url') as object, { fileURLToPath: posixPathOf, pathToFileURL: posixUrlOf }),
     }
     this.globals = {
       ...clocks,
@@ -239,14 +236,6 @@ export class Builtins {
         : Object.fromEntries(names.map((key) => [key, () => {}]))
     return simulated(name, real, {}, [], REFUSED[name])
   }
-}
-
-/** Ignoring a hook would test different code from what runs in production. */
-function refuseHooks(name: string): never {
-  throw refusal(
-    `module.${name}`,
-    'Loader hooks are not supported. Skip this call in tests, for example by disabling OpenTelemetry setup with an environment variable.',
-  )
 }
 
 /** Each line is a note in the trace, at the event in which it was written. */

@@ -1,4 +1,5 @@
 import type { StackOf } from './stacks.ts'
+import type { Place } from '../modules/place.ts'
 
 /** The default locale and the time zone of a program. */
 export interface Region {
@@ -14,6 +15,7 @@ export interface Running {
   readonly stackOf: StackOf
   readonly hasEnded: boolean
   readonly cwd: string
+  readonly place: Place
   readonly region: Region
   /** Its values of the process-wide settings of Node's modules. */
   readonly settings: unknown[]

@@ -1,5 +1,6 @@
 import { getSystemErrorMap } from 'node:util'
 import { running } from './current.ts'
+import { packageOf } from '../modules/resolve-file.ts'
 
 /** What an error of the system says beside its code. */
 interface Details {
@@ -37,11 +38,23 @@ export function socketError(code: string, syscall: string, details: Details = {}
 
 /** Reports something that cannot be simulated. The running program fails even if it catches the returned error. */
 export function refusal(what: string, instead: string): Error {
-  const error = Object.assign(new Error(`petrel: ${what} can't run in the simulated world. ${instead}`), {
-    code: 'ERR_PETREL_NOT_SIMULATED',
-  })
+  const error = notSimulated(what, instead)
   running?.unsupported(error)
   return error
+}
+
+/** The error of a {@link refusal}, without failing the program. */
+export function notSimulated(what: string, instead: string): Error {
+  // A test body or an inline client has the host's modules, which cannot be substituted.
+  const wayOut =
+    running?.prototypeOf === undefined || instead.includes('modules: {')
+      ? ''
+      : ` Or substitute the module that needs it: modules: { '${callingPackage() ?? 'name'}': './substitute.js' }.`
+  return codedError('ERR_PETREL_NOT_SIMULATED', `petrel: ${what} can't run in the simulated world. ${instead}${wayOut}`)
+}
+
+function callingPackage(): string | undefined {
+  return packageOf(new Error('caller').stack?.split('\n')[1] ?? '')
 }
 
 /** An error with one of Node's `ERR_` codes. */

@@ -1,10 +1,18 @@
 import type { AnyMachine } from '../../sim/machine/machine.ts'
 import type { ProjectFiles } from './project-files.ts'
+import type { Place } from '../modules/place.ts'
 
 /** What a program is started with. */
 export interface ProgramSpec {
   /** Its main module: an absolute path. */
   readonly file: string
+  readonly place: Place
+  /** The initial working directory, as the program sees it. */
+  readonly cwd: string
+  /** The host paths of substitutes, by specifier or host path. False stands for a module that must not be used. */
+  readonly modules: ReadonlyMap<string, string | false>
+  /** The host paths of the scripts that stand in for executables. */
+  readonly commands: ReadonlyMap<string, string>
   readonly arguments: readonly string[]
   readonly environment: Readonly<Record<string, string>>
   /** What its main module exports, where that is a function of the scenario's own file. */

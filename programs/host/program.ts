@@ -6,7 +6,7 @@ import type { Kernel, KernelEvent } from '../../sim/machine/kernel.ts'
 import type { ClientContext, NodeId, Tagged, TimerName } from '../../sim/machine/machine.ts'
 import { drainMicrotasks } from './microtasks.ts'
 import { recorded } from './calls.ts'
-import { HOME, Place } from '../modules/place.ts'
+import type { Place } from '../modules/place.ts'
 import type { ProgramSpec } from './program-spec.ts'
 import type { Region, Running } from './current.ts'
 import { missingFileHint } from './missing-file.ts'
@@ -61,7 +61,7 @@ export class Program implements Running {
   onUncaught: ((error: unknown) => void) | undefined
   /** How much there is that may still call back: timers, sockets, files. A program ends when nothing is left. */
   references = 0
-  cwd = HOME
+  cwd: string
   umask = 0o22
   readonly region: Region = { locale: 'en-US', timeZone: 'UTC' }
   readonly settings = defaultSettings()
@@ -91,7 +91,8 @@ export class Program implements Running {
   constructor(spec: ProgramSpec, context: ProgramContext) {
     this.spec = spec
     this.isLegacy = context.kernel.choices.isLegacy
-    this.place = new Place(spec.file)
+    this.place = spec.place
+    this.cwd = spec.cwd
     this.stackOf = stacksOf(this.place)
     this.context = recorded(context, this.place)
     if (context.kernel.traceSources(() => this.sources?.current()))
@@ -208,6 +209,11 @@ export class Program implements Running {
   ): void {
     resumeSource(scope)
     scope.runInAsyncScope(this.call, this, callback, self, items)
+  }
+
+  /** Tells the user how the simulation differed from production. The sentence continues after the node's name. */
+  notice(predicate: string): void {
+    this.context.kernel.notice(`${this.context.self} ${predicate}`)
   }
 
   warn(items: readonly unknown[]): void {
@@ -331,7 +337,7 @@ export class Program implements Running {
       this.context.kernel.fail({ reason: `exit code 1: ${String((ending.error as Error).message)}` })
     } else {
       const error = asError(ending.error, this.place)
-      const hint = this.isLegacy ? undefined : missingFileHint(ending.error, this.spec.project)
+      const hint = this.isLegacy ? undefined : missingFileHint(ending.error, this.spec)
       if (hint !== undefined) error.message += hint
       this.context.kernel.fail({ error })
     }

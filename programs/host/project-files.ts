@@ -3,7 +3,7 @@ import { createRequire } from 'node:module'
 import { basename, dirname, join, posix, relative, sep } from 'node:path'
 import type { Ignore } from 'ignore'
 import { decodeText } from '../modules/decode-text.ts'
-import { HOME, Place } from '../modules/place.ts'
+import { HOME, isInside, type Place } from '../modules/place.ts'
 
 type Kind = 'file' | 'folder'
 
@@ -11,7 +11,7 @@ type Kind = 'file' | 'folder'
 const HIDDEN =
   /^(?:\.env|\.env\.(?:.*\.)?local|\.git|\.cache|\.vite(?:-temp)?|\.petrel|petrel-reports|petrel\.corpus\.jsonl)$/
 /** Git ignores these, but a deployed service has them. */
-const INSTALLED = /\/(?:node_modules|dist|build|generated)(?:\/|$)/
+const INSTALLED = /\/(?:node_modules|dist|build|generated|\.(?:next|nuxt|output|svelte-kit|medusa|keystone))(?:\/|$)/
 
 const instances = new Map<string, ProjectFiles>()
 const ignoreRules = new Map<string, Ignore | undefined>()
@@ -25,23 +25,21 @@ export class ProjectFiles {
   private readonly main: string
   private readonly showsProject: boolean
   private readonly requested: readonly string[]
-  private readonly repository: string
   private readonly kinds = new Map<string, Kind | undefined>()
   private readonly listings = new Map<string, ReadonlySet<string>>()
   private readonly contents = new Map<string, Uint8Array>()
 
-  private constructor(file: string, showsProject: boolean, requested: readonly string[]) {
-    this.place = new Place(file)
+  private constructor(file: string, place: Place, showsProject: boolean, requested: readonly string[]) {
+    this.place = place
     this.main = this.place.seen(file)
     this.showsProject = showsProject
     this.requested = requested
-    this.repository = repositoryOf(this.place.root) ?? this.place.root
   }
 
   /** `file` is the main module. Packages and the `requested` paths are always visible. */
-  static of(file: string, showsProject: boolean, requested: readonly string[] = []): ProjectFiles {
-    const key = JSON.stringify([file, showsProject, requested])
-    if (!instances.has(key)) instances.set(key, new ProjectFiles(file, showsProject, requested))
+  static of(file: string, place: Place, showsProject: boolean, requested: readonly string[] = []): ProjectFiles {
+    const key = JSON.stringify([file, place.root, showsProject, requested])
+    if (!instances.has(key)) instances.set(key, new ProjectFiles(file, place, showsProject, requested))
     return instances.get(key)!
   }
 
@@ -58,7 +56,8 @@ export class ProjectFiles {
 
   /** Whether the project has this path although the program cannot see it. */
   isHidden(path: string): boolean {
-    return path.startsWith(`${HOME}/`) && this.kindOf(path) === undefined && existsSync(this.place.real(path))
+    const real = this.place.real(path)
+    return isInside(this.place.workspace, real) && this.kindOf(path) === undefined && existsSync(real)
   }
 
   namesIn(folder: string): readonly string[] {
@@ -73,12 +72,7 @@ export class ProjectFiles {
   /** Looks in the parent's listing, so that names are case-sensitive on every host. */
   private isOnHost(path: string): boolean {
     if (path.startsWith(`${HOME}/`)) return this.listingOf(posix.dirname(path)).has(posix.basename(path))
-    return path === HOME || path.includes('/node_modules/') || this.isInSiblingPackage(this.place.real(path))
-  }
-
-  private isInSiblingPackage(real: string): boolean {
-    if (!real.startsWith(this.repository + sep)) return false
-    return existsSync(join(real, 'package.json')) || this.isInSiblingPackage(dirname(real))
+    return path === HOME || path.includes('/node_modules/') || isInside(this.place.workspace, this.place.real(path))
   }
 
   private listingOf(folder: string): ReadonlySet<string> {
@@ -110,18 +104,13 @@ export class ProjectFiles {
       const isExempt = test(real.startsWith(mainFolder + sep) ? mainFolder : this.place.root, '/')?.ignored
       const result = isExempt ? undefined : test(real, kind === 'folder' ? '/' : '')
       if (result?.ignored || result?.unignored) return result.ignored
-      if (folder === this.repository || folder === dirname(folder)) return false
+      if (folder === this.place.workspace || folder === dirname(folder)) return false
     }
   }
 }
 
 function contains(folder: string, path: string): boolean {
   return path === folder || path.startsWith(`${folder}/`)
-}
-
-function repositoryOf(folder: string): string | undefined {
-  if (existsSync(join(folder, '.git'))) return folder
-  return folder === dirname(folder) ? undefined : repositoryOf(dirname(folder))
 }
 
 function rulesIn(folder: string): Ignore | undefined {

@@ -8,7 +8,7 @@ let compilerHash: string | undefined
 
 export interface CacheRequest<Value> {
   /** The project. Nothing is stored unless it or a parent has a `node_modules` directory. */
-  readonly root: string
+  readonly root: string | undefined
   /** Identifies the entry. A new version replaces the old one, so editing a file does not grow the cache. */
   readonly name: string
   readonly version: string
@@ -17,7 +17,7 @@ export interface CacheRequest<Value> {
 
 /** Keeps the JSON result of `make` in `node_modules/.cache/petrel`, for later processes. */
 export function cached<Value>(request: CacheRequest<Value>, make: () => Value): Value {
-  const folder = folderOf(request.root)
+  const folder = request.root === undefined ? undefined : folderOf(request.root)
   if (folder === undefined) return make()
   const path = join(folder, hash(request.name))
   // The checksum covers the text too, so it rejects an entry that another process is still writing.
@@ -40,7 +40,7 @@ export function cached<Value>(request: CacheRequest<Value>, make: () => Value): 
   return value
 }
 
-function folderOf(root: string): string | undefined {
+export function folderOf(root: string): string | undefined {
   if (!folders.has(root)) {
     const packages = join(root, 'node_modules')
     const above = (): string | undefined => (root === dirname(root) ? undefined : folderOf(dirname(root)))
@@ -57,7 +57,7 @@ function hashOfCompiler(): string {
   return hash(...[manifest, ...code].map((name) => readFileSync(join(here, name), 'utf8')))
 }
 
-function hash(...parts: readonly string[]): string {
+export function hash(...parts: readonly string[]): string {
   const digest = createHash('sha1')
   for (const part of parts) digest.update(part).update('\0')
   return digest.digest('hex')

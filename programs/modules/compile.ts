@@ -15,10 +15,14 @@ import { tryResolveModule } from './resolve.ts'
 import { linkedSourceMap, originalPosition, registerSourceMap } from './source-maps.ts'
 import { tsconfigOf } from './tsconfig.ts'
 import { hashOfFiles, transpile, type Transpiled, type TranspileRequest } from './typescript.ts'
+import { cachedScript } from './code-cache.ts'
+import { Recent } from './recent.ts'
 
 /** A module's code, ready to run in any realm. */
 export interface Compiled {
   readonly script: Script
+  /** The text of the script. */
+  readonly text: string
   readonly isEsm: boolean
   /** It has a top-level `await`, or imports a module that does. */
   readonly isAsync: boolean
@@ -37,20 +41,30 @@ const PARAMETERS = `exports, require, module, __filename, __dirname, jitiImport,
 const USING = /(?:^|[;{(])\s*(?:await )?using [\w$]+\s*(?:=|of\b)/m
 
 const compiled = new Map<string, Compiled>()
+const generated = new Recent<Compiled>()
 const translations = new Map<string, Translation>()
 const asyncModules = new Map<string, boolean>()
 
-/** Compiled once in this process, for all programs and runs. */
-export function compile(file: string, place: Place): Compiled {
+/** Compiled once in this process, for all programs and runs. `source` takes the place of the host's file. */
+export function compile(file: string, place: Place, source?: string): Compiled {
+  if (source !== undefined) return generated.get(`${file}\0${source}`, () => build(file, place, source))
   let code = compiled.get(file)
   if (code === undefined) compiled.set(file, (code = build(file, place)))
   return code
 }
 
-function build(file: string, place: Place): Compiled {
-  let translation = translationOf(file, place)
-  const isAsync = isAsyncModule(file, place)
-  if (isAsync && !translation.isEsm) translation = translateFile(file, place, true)
+/** The text that V8 has for one of the host's files, if a program has loaded it. */
+export function compiledText(file: string): string | undefined {
+  return compiled.get(file)?.text
+}
+
+function build(file: string, place: Place, source?: string): Compiled {
+  let translation = source === undefined ? translationOf(file, place) : translateFile(file, place, false, source)
+  const isAsync =
+    source === undefined
+      ? isAsyncModule(file, place)
+      : translation.hasTopLevelAwait === true || importsOf(file, translation).some(([, path]) => isAsyncModule(path, place))
+  if (isAsync && !translation.isEsm) translation = translateFile(file, place, true, source)
   const { isEsm, prelude, mappings } = translation
   let { code } = translation
   if (isAsync)
@@ -66,7 +80,9 @@ function build(file: string, place: Place): Compiled {
   const comment = map === undefined ? '' : registerSourceMap(file, { ...map, mappings: `;${map.mappings}` })
   const options = { filename: file, lineOffset: map === undefined ? -1 : 0 }
   try {
-    return { script: new Script(`(function (${PARAMETERS}) {${body}})${comment}`, options), isEsm, isAsync }
+    const text = `(function (${PARAMETERS}) {${body}})${comment}`
+    const script = source === undefined ? cachedScript(place.root, text, options) : new Script(text, options)
+    return { script, text, isEsm, isAsync }
   } catch (error) {
     throw fromEngine(error as Error, file, place)
   }
@@ -78,13 +94,13 @@ function translationOf(file: string, place: Place): Translation {
   return translation
 }
 
-function translateFile(file: string, place: Place, mustBeEsm: boolean): Translation {
-  const source = withMimeTables(file, decodeText(readFileSync(file)).replace(/^#!.*/, ''))
+function translateFile(file: string, place: Place, mustBeEsm: boolean, given?: string): Translation {
+  const source = withMimeTables(file, (given ?? decodeText(readFileSync(file))).replace(/^#!.*/, ''))
   const isEsm = mustBeEsm || isEsModule(file, source)
   const options = tsconfigOf(file)?.options ?? {}
   return cached<Translation>(
     {
-      root: place.root,
+      root: given === undefined ? place.root : undefined,
       name: `${isEsm} ${file}`,
       version: JSON.stringify(options) + source,
       isCurrent: ({ inputs, inputsHash }) => inputs === undefined || hashOfFiles(inputs) === inputsHash,

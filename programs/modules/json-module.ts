@@ -1,18 +1,21 @@
 import { readFileSync } from 'node:fs'
 import { Script } from 'node:vm'
+import { Recent } from './recent.ts'
 
 const scripts = new Map<string, Script>()
+const written = new Recent<Script>()
 
 /** Compiles a JSON file to a function that returns a new copy of its value, in the realm that evaluates the script. */
-export function compileJson(path: string, seenPath: string): Script {
-  let script = scripts.get(path)
-  if (script === undefined) {
-    const text = readFileSync(path, 'utf8').replace(/^\uFEFF/, '')
-    // V8 copies a literal several times faster than it parses JSON.
-    const expression = fitsLiteral(parse(text, seenPath), 0) ? text : `JSON.parse(${JSON.stringify(text)})`
-    scripts.set(path, (script = new Script(`(() => (${expression}))`, { filename: 'petrel:json' })))
-  }
-  return script
+export function compileJson(path: string, seenPath: string, source?: string): Script {
+  if (source !== undefined) return written.get(source, () => build(source, seenPath))
+  if (!scripts.has(path)) scripts.set(path, build(readFileSync(path, 'utf8').replace(/^\uFEFF/, ''), seenPath))
+  return scripts.get(path)!
+}
+
+function build(text: string, seenPath: string): Script {
+  // V8 copies a literal several times faster than it parses JSON.
+  const expression = fitsLiteral(parse(text, seenPath), 0) ? text : `JSON.parse(${JSON.stringify(text)})`
+  return new Script(`(() => (${expression}))`, { filename: 'petrel:json' })
 }
 
 function parse(text: string, seenPath: string): unknown {

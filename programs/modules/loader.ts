@@ -1,6 +1,6 @@
+import { readFileSync } from 'node:fs'
 import { isBuiltin } from 'node:module'
 import { join, posix } from 'node:path'
-import { fileURLToPath, pathToFileURL } from 'node:url'
 import type { Script } from 'node:vm'
 import { type Compiled, compile } from './compile.ts'
 import { CompileError } from './compile-error.ts'
@@ -8,13 +8,15 @@ import { EsmLinker, type Importer, Namespace } from './esm-linker.ts'
 import { compileJson } from './json-module.ts'
 import { type Module, type ModuleClass, moduleClassOf, type ResolveOptions } from './module-class.ts'
 import { isDeclaredEsm } from './module-format.ts'
-import { HOME, type Place } from './place.ts'
+import { HOME } from './place.ts'
 import { isInPackage } from './resolve-file.ts'
-import { resolveModule, tryResolveModule } from './resolve.ts'
+import { callers } from './fallbacks.ts'
+import { posixUrlOf } from './file-urls.ts'
+import { ModuleFinder, type ModuleSources, OMITTED } from './module-finder.ts'
+import { type Refusals, UnsupportedAddons } from './unsupported-addons.ts'
 
 /** What the loader needs of the program whose modules it loads. */
-export interface LoaderHost {
-  readonly place: Place
+export interface LoaderHost extends ModuleSources, Refusals {
   /** Runs code in the program's own realm, and gives its value. */
   evaluate(script: Script): unknown
   /** One of Node's own modules, without `node:`. */
@@ -25,8 +27,6 @@ export interface LoaderHost {
   step(weight: number): void
   /** Moves new data into the program's realm. */
   adopt<Value>(value: Value): Value
-  /** Reports a module that Petrel cannot run. */
-  unsupported(error: Error): void
   /** Reports an error that a package threw while it was loading, and that no package caught. */
   escaped(error: unknown): void
 }
@@ -48,13 +48,21 @@ type ModuleFunction = (
 const COMPILER_HOOKS =
   /^(?:(?:ts-node|@swc-node|tsconfig-paths|source-map-support)\/register(?:\/transpile-only|\.js)?|tsx(?:\/cjs|\/esm)?|esbuild-register)$/
 
+/** The text of the files that a wrapper of `_compile` has been shown. */
+const hostSources = new Map<string, string>()
+
 /** The modules of one incarnation: loaded anew for each, from code that was compiled once. */
 export class Loader {
   /** Whether the top-level code of a package is executing. */
   isLoadingPackage = false
   /** The program's `node:module`. */
   readonly Module: ModuleClass
+  readonly finder: ModuleFinder
+  /** Set once a monitoring tool has asked to see imports. They then pass through its hook for `require`. */
+  showsImports = false
   private readonly host: LoaderHost
+  private readonly addons: UnsupportedAddons
+  private readonly ownCompile: Module['_compile']
   /** Modules whose top-level `await` has not finished, and the import that each is waiting for. */
   private readonly pending = new Map<string, Promise<void>>()
   private readonly waitingFor = new Map<string, string>()
@@ -66,11 +74,21 @@ export class Loader {
 
   constructor(host: LoaderHost) {
     this.host = host
+    this.finder = new ModuleFinder(host)
+    this.addons = new UnsupportedAddons(host, () => this.isLoadingPackage)
+    const runSource = this.runSource.bind(this)
+    this.ownCompile = function _compile(this: Module, source, filename) {
+      runSource(this, source, filename)
+    }
     this.Module = moduleClassOf({
       _load: (specifier, parent) => this.require(specifier, parent),
       _resolveFilename: (specifier, parent, _isMain, options) => this.resolve(specifier, parent, options),
       createRequire: (from) => this.requireFrom(String(from)),
-    })
+      syncBuiltinESMExports: () => {
+        for (const [name, namespace] of this.namespaces)
+          if (isBuiltin(name)) namespace.fill(this.builtin(name), this.builtin(name))
+      },
+    }, this.ownCompile)
   }
 
   /** Runs a program's main module after the modules in `preload`. The promise is that of its top-level `await`. */
@@ -82,6 +100,11 @@ export class Loader {
     const { exports } = this.load(file, null)
     await this.pending.get(file)
     return exports
+  }
+
+  /** Runs a main module without promises, for a process that its parent waits for synchronously. */
+  runMainSync(file: string): void {
+    this.load(file, null)
   }
 
   /** A loader with its own module instances, as a worker thread has, in which some built-in modules are replaced. */
@@ -111,18 +134,28 @@ export class Loader {
   }
 
   private resolve(specifier: string, parent: Module, options?: ResolveOptions): string {
-    if (isBuiltin(specifier)) return specifier
-    const target = this.realOf(specifier)
-    const starts = options?.paths?.map((folder) => join(this.realOf(posix.resolve(HOME, folder)), 'index.js'))
-    const from = starts?.find((start) => tryResolveModule(start, target, false)) ?? starts?.[0]
-    return this.host.place.seen(resolveModule(from ?? this.realOf(parent.filename), target, false))
+    const file = this.fileOf(parent)
+    if (this.finder.isBuiltin(file, specifier)) return specifier
+    const starts = options?.paths?.map((folder) => join(this.realOf(posix.resolve(folder)), 'index.js'))
+    const from = starts?.find((start) => this.finder.tryFind(start, specifier, false)) ?? starts?.[0]
+    return this.host.place.seen(this.finder.find(from ?? file, specifier, false))
+  }
+
+  private fileOf(module: Module | null | undefined): string {
+    return this.realOf(module?.filename || `${HOME}/index.js`)
   }
 
   private require(specifier: string, parent: Module): unknown {
-    // pino's thread-stream needs a worker thread, so Petrel has its own version.
-    if (isBuiltin(specifier) || specifier === 'thread-stream') return this.builtin(specifier)
-    if (this.skipsCompilerHook(specifier)) return {}
+    const file = this.fileOf(parent)
+    if (this.finder.substituteFor(file, specifier) === undefined) {
+      // pino's thread-stream blocks on shared memory, so Petrel has its own version.
+      if (isBuiltin(specifier) || specifier === 'thread-stream') return this.builtin(specifier)
+      if (this.skipsCompilerHook(specifier)) return {}
+      const addon = specifier[0] === '@' ? this.host.addon(specifier, file) : undefined
+      if (addon !== undefined) return addon
+    }
     const seen = this.Module._resolveFilename(specifier, parent, false)
+    if (isBuiltin(seen)) return this.builtin(seen)
     const path = this.realOf(seen)
     const { exports } = this.load(path, parent)
     if (this.pending.has(path)) throw asyncModule(seen)
@@ -147,21 +180,37 @@ export class Loader {
   }
 
   private async import(file: string, specifier: string): Promise<unknown> {
+    const importedBy = /^[@\w]/.test(specifier) && !specifier.includes(':') ? callers(5) : []
     // As in Node, the importing module runs to its end first.
     await undefined
     const path = this.pathToImport(file, specifier)
-    if (path !== undefined) {
-      this.load(path, undefined)
-      await this.pending.get(path)
+    this.addons.importedBy = importedBy
+    try {
+      this.loadImport(file, specifier, path, undefined)
+    } finally {
+      this.addons.importedBy = []
     }
+    if (path !== undefined) await this.pending.get(path)
     return this.findNamespace(file, specifier)?.object
+  }
+
+  private loadImport(file: string, specifier: string, path: string | undefined, parent: Module | undefined): void {
+    if (this.showsImports && /^(?!file:|data:)[@\w]/.test(specifier)) {
+      const isSame = path === undefined || (!this.isEsm(path) && this.finder.tryFind(file, specifier, false) === path)
+      if (isSame) {
+        const exports = this.requireFrom(this.host.place.seen(file))(specifier)
+        if (path !== undefined) this.namespaceOf(path, this.namespaces)
+        this.publish(path ?? specifier, { exports })
+      }
+    }
+    if (path !== undefined) this.load(path, parent)
   }
 
   /** Undefined if there is no file to run. */
   private pathToImport(file: string, specifier: string): string | undefined {
-    if (isBuiltin(specifier) || this.skipsCompilerHook(specifier)) return undefined
+    if (this.finder.isBuiltin(file, specifier) || this.skipsCompilerHook(specifier)) return undefined
     try {
-      return resolveModule(file, this.realOf(specifier), true)
+      return this.finder.find(file, specifier, true)
     } catch (error) {
       // Code that imports an optional package checks for the code of Node's ES module loader.
       const failure = error as NodeJS.ErrnoException
@@ -175,7 +224,12 @@ export class Loader {
       find: (specifier) => this.findNamespace(file, specifier),
       load: (specifier) => {
         const path = this.pathToImport(file, specifier)
-        if (path !== undefined) this.load(path, module)
+        this.loadImport(file, specifier, path, module)
+        // The importer was compiled for the host's files, among which this import did not have to be awaited.
+        if (path !== undefined && this.pending.has(path)) {
+          const what = `the top-level await of ${this.host.place.seen(path)}, a substitute or generated module,`
+          this.refuse(this.host.notSimulated(what, 'Load it with import().'))
+        }
       },
       loadAsync: async (specifier) => {
         const path = this.pathToImport(file, specifier)!
@@ -188,25 +242,25 @@ export class Loader {
         this.waitingFor.delete(file)
       },
       createMeta: () => ({
-        url: pathToFileURL(module.filename).href,
+        url: posixUrlOf(module.filename).href,
         filename: module.filename,
         dirname: module.path,
         main: module === this.main,
         env: (this.builtin('process') as NodeJS.Process).env,
         resolve: (specifier: string): string => {
-          if (/^\.{0,2}\//.test(specifier) && tryResolveModule(file, this.realOf(specifier), true) === undefined)
-            return new URL(specifier, pathToFileURL(module.filename)).href
+          if (/^\.{0,2}\//.test(specifier) && this.finder.tryFind(file, specifier, true) === undefined)
+            return new URL(specifier, posixUrlOf(module.filename)).href
           const path = this.pathToImport(file, specifier)
           return path === undefined
             ? specifier.replace(/^(?:node:)?/, 'node:')
-            : pathToFileURL(this.host.place.seen(path)).href
+            : posixUrlOf(this.host.place.seen(path)).href
         },
       }),
     }
   }
 
   private findNamespace(file: string, specifier: string): Namespace | undefined {
-    const path = isBuiltin(specifier) ? specifier : tryResolveModule(file, this.realOf(specifier), true)
+    const path = this.finder.isBuiltin(file, specifier) ? specifier : this.finder.tryFind(file, specifier, true)
     if (path === undefined) return undefined
     const needsInterop = !isBuiltin(path) && !isDeclaredEsm(file) && this.isEsm(file) && !this.isEsm(path)
     return this.namespaceOf(path, needsInterop ? this.interopNamespaces : this.namespaces)
@@ -225,7 +279,7 @@ export class Loader {
   }
 
   /** Gives `module.exports` to the ES modules that import it. */
-  private publish(path: string, module: Module): void {
+  private publish(path: string, module: Pick<Module, 'exports'>): void {
     const [native, interop] = [this.namespaces.get(path), this.interopNamespaces.get(path)]
     if (native === undefined && interop === undefined) return
     const exports = module.exports as Record<string, unknown> | undefined
@@ -240,7 +294,7 @@ export class Loader {
 
   private isEsm(path: string): boolean {
     try {
-      return !/\.(?:json|node)$/.test(path) && compile(path, this.host.place).isEsm
+      return !/\.(?:json|node)$/.test(path) && !path.startsWith(OMITTED) && this.handlerOf(path) === undefined && compile(path, this.host.place, this.finder.sourceOf(path)).isEsm
     } catch {
       // Loading the module reports the error.
       return false
@@ -265,16 +319,18 @@ export class Loader {
     cache[seen] = module
     const { isLoadingPackage } = this
     this.isLoadingPackage = parent !== null && isInPackage(path)
+    const thrownAddons = this.addons.thrown.length
     try {
-      if (path.endsWith('.json')) module.exports = (this.host.evaluate(compileJson(path, seen)) as () => unknown)()
-      else if (path.endsWith('.node')) module.exports = this.host.addon(seen, path) ?? this.refuse(nativeAddon(seen))
-      else this.run(path, module, this.compile(path))
-      const isEsm = this.isEsm(path) && module.exports === this.namespaces.get(path)!.object
+      this.evaluate(path, module)
+      const isEsm = this.isEsm(path) && module.exports === this.namespaces.get(path)?.object
       // Imports keep the first instance of a module that is deleted from `require.cache` and loaded again.
       if (!isEsm && !this.evaluated.has(path)) this.publish(path, module)
       this.evaluated.add(path)
+      // It has found a fallback for these.
+      this.addons.thrown.splice(thrownAddons)
     } catch (error) {
       delete cache[seen]
+      if (this.isLoadingPackage && this.addons.deferSince(thrownAddons)) return this.load(path, parent)
       if (!isLoadingPackage) this.host.escaped(error)
       throw error
     } finally {
@@ -283,9 +339,41 @@ export class Loader {
     return module
   }
 
-  private compile(path: string): Compiled {
+  private evaluate(path: string, module: Module): void {
+    const { host, addons, finder } = this
+    const { filename } = module
+    const handler = this.handlerOf(path)
+    if (path.startsWith(OMITTED)) module.exports = addons.omit(path.slice(OMITTED.length))
+    else if (handler !== undefined) handler(module, filename)
+    else if (path.endsWith('.json'))
+      module.exports = (host.evaluate(compileJson(path, filename, finder.sourceOf(path))) as () => unknown)()
+    else if (path.endsWith('.node'))
+      module.exports = host.addon(filename, path) ?? addons.load(filename, module.parent?.filename ?? '')
+    else if (module._compile === this.ownCompile || !/\.c?js$/.test(path) || this.isEsm(path))
+      this.run(path, module, this.compile(path))
+    else {
+      const written = finder.sourceOf(path)
+      if (written === undefined && !hostSources.has(path)) hostSources.set(path, readFileSync(path, 'utf8'))
+      module._compile(written ?? hostSources.get(path)!, filename)
+    }
+  }
+
+  /** The program's entry in `require.extensions` for a language that this loader does not know. */
+  private handlerOf(path: string): ModuleClass['_extensions'][string] | undefined {
+    return /\.(?:[cm]?[jt]sx?|json|node)$/.test(path) ? undefined : this.Module._extensions[posix.extname(path)]
+  }
+
+  private runSource(module: Module, source: string, filename: string): void {
+    const path = this.realOf(posix.resolve(filename || '[eval]'))
+    module.filename ||= filename
+    if (source === hostSources.get(path)) this.run(path, module, this.compile(path))
+    // The source is CommonJS, whatever its name says.
+    else this.run(path, module, this.compile(isDeclaredEsm(path) ? `${path}.cjs` : path, source))
+  }
+
+  private compile(path: string, source: string | undefined = this.finder.sourceOf(path)): Compiled {
     try {
-      return compile(path, this.host.place)
+      return compile(path, this.host.place, source)
     } catch (error) {
       if (error instanceof CompileError) this.refuse(error)
       throw error
@@ -324,8 +412,7 @@ export class Loader {
   }
 
   private realOf(specifier: string): string {
-    const path = specifier.startsWith('file:') ? fileURLToPath(specifier) : specifier
-    return this.host.place.real(path)
+    return this.finder.realOf(specifier)
   }
 }
 
@@ -343,11 +430,4 @@ function watchProperties(object: object, changed: () => void): void {
 function asyncModule(path: string): Error {
   const error = new Error(`require() cannot be used on an ES module with top-level await: ${path}. Use import().`)
   return Object.assign(error, { code: 'ERR_REQUIRE_ASYNC_MODULE' })
-}
-
-function nativeAddon(path: string): Error {
-  return new Error(
-    `petrel: ${path} is a native addon, which can't run in the simulated world. ` +
-      'Use a package written in JavaScript, or leave this module out by a variable in `env`.',
-  )
 }

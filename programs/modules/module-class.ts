@@ -11,6 +11,7 @@ export interface Module {
   readonly children: Module[]
   paths: string[]
   require(specifier: string): unknown
+  _compile(source: string, filename: string): void
 }
 
 export interface ResolveOptions {
@@ -22,22 +23,25 @@ export interface ModuleHooks {
   _load(specifier: string, parent: Module): unknown
   _resolveFilename(specifier: string, parent: Module, isMain?: boolean, options?: ResolveOptions): string
   createRequire(from: string | URL): unknown
+  syncBuiltinESMExports(): void
 }
 
 export interface ModuleClass extends ModuleHooks {
   new (id: string, parent?: Module | null): Module
   /** By the paths that the program sees. */
   readonly _cache: Record<string, Module>
-  readonly _extensions: object
+  readonly _extensions: Record<string, (module: Module, filename: string) => void>
+  readonly prototype: Module
 }
 
 const searchPaths = new WeakMap<Module, string[]>()
 
 /** One program's `node:module`. */
-export function moduleClassOf(hooks: ModuleHooks): ModuleClass {
+export function moduleClassOf(hooks: ModuleHooks, compile: Module['_compile']): ModuleClass {
   const self: ModuleClass = Object.assign(
     class Module {
       // Class fields are slow in a class that is created again for every program.
+      declare _compile: typeof compile
       declare id: string
       declare filename: string
       declare path: string
@@ -73,7 +77,7 @@ export function moduleClassOf(hooks: ModuleHooks): ModuleClass {
     hooks,
     {
       _cache: Object.create(null) as Record<string, Module>,
-      // Packages read the keys to learn which files they can load. The loader never calls the handlers.
+      // Packages read the keys to learn which files they can load. The loader calls only handlers of other languages.
       _extensions: Object.fromEntries(['.js', '.json', '.node'].map((name) => [name, () => {}])),
       _nodeModulePaths: packageFolders,
       builtinModules: real.builtinModules,
@@ -81,8 +85,29 @@ export function moduleClassOf(hooks: ModuleHooks): ModuleClass {
       globalPaths: [],
       enableCompileCache: () => ({ status: 3 }),
       findSourceMap: () => undefined,
+      flushCompileCache: () => {},
+      getCompileCacheDir: () => undefined,
+      getSourceMapsSupport: () => ({ enabled: false, nodeModules: false, generatedCode: false }),
+      setSourceMapsSupport: () => {},
+      SourceMap: real.SourceMap,
+      constants: Reflect.get(real, 'constants') as unknown,
+      stripTypeScriptTypes: Reflect.get(real, 'stripTypeScriptTypes') as unknown,
+      wrap: real.wrap,
+      wrapper: [...(Reflect.get(real, 'wrapper') as string[])],
+      _initPaths: () => {},
+      _pathCache: {},
+      _resolveLookupPaths: (specifier: string, parent: Module) =>
+        specifier.startsWith('.') ? [parent.path] : parent.paths,
+      _findPath: (specifier: string, paths: readonly string[] | null): string | false => {
+        try {
+          return hooks._resolveFilename(specifier, new self(''), false, { paths: paths ?? [] })
+        } catch {
+          return false
+        }
+      },
     },
   )
+  self.prototype._compile = compile
   return Object.assign(self, { Module: self })
 }
 

@@ -1,46 +1,106 @@
 import { existsSync } from 'node:fs'
-import { dirname, join, relative, sep } from 'node:path'
+import { dirname, isAbsolute, join, relative, sep } from 'node:path'
 
-/** Where a program finds its project, whatever folder that lies in here: so a run is the same on every computer. */
+/** Where a program finds its project, so that a run is the same on every host. */
 export const HOME = '/app'
-/** Prefixed to host paths that lie outside the project but begin with {@link HOME}, as in a monorepo in a container. */
+/** Prefixed to host paths that have no other unambiguous POSIX form. */
 const OUTSIDE = '/host'
+/** The workspace never shows through these directories of the simulated host. */
+const SYSTEM = /^\/(?:(?:dev|etc|home|mnt|opt|proc|root|run|srv|sys|tmp|usr|var)(?:\/|$)|$)/
 
-/** Translated paths by project. The loader asks for every module at every restart. */
-const translations = new Map<string, { readonly seen: Map<string, string>; readonly real: Map<string, string> }>()
+interface Layout {
+  /** The directories above the project, up to the root of its workspace, nearest first. */
+  readonly parents: readonly string[]
+  readonly seen: Map<string, string>
+  readonly real: Map<string, string>
+}
 
-/** The project of a program, under the paths that the program sees and under those of this computer. */
+/** By project. The loader asks for every module at every restart. */
+const layouts = new Map<string, Layout>()
+
+/**
+ * Translates between the host's paths and those that a program sees. The project is `/app`. Any number of `..` leads
+ * from there to `/`, so all directories of the workspace above the project are overlaid on `/`.
+ */
 export class Place {
   readonly root: string
+  private readonly layout: Layout
 
   /** `file`: a module of the program. */
-  constructor(file: string) {
-    this.root = projectOf(dirname(file))
-    if (!translations.has(this.root)) translations.set(this.root, { seen: new Map(), real: new Map() })
+  constructor(file: string, root: string = projectOf(dirname(file))) {
+    this.root = root
+    if (!layouts.has(root)) layouts.set(root, { parents: parentsOf(root), seen: new Map(), real: new Map() })
+    this.layout = layouts.get(root)!
   }
 
-  /** The path that the program sees; what lies outside its project keeps its own. */
+  /** The root of the repository or monorepo. */
+  get workspace(): string {
+    return this.layout.parents.at(-1) ?? this.root
+  }
+
+  /** The path that the program sees. */
   seen(path: string): string {
-    const known = translations.get(this.root)!
-    let seen = known.seen.get(path)
-    if (seen === undefined) {
-      const inside = relative(this.root, path)
-      if (!inside.startsWith('..') && inside !== path) seen = join(HOME, inside).split(sep).join('/')
-      else seen = path.startsWith(`${HOME}/`) ? OUTSIDE + path : path
-      known.seen.set(path, seen)
-      known.real.set(seen, path)
-    }
+    let seen = this.layout.seen.get(path)
+    if (seen === undefined) this.layout.seen.set(path, (seen = this.toSeen(path)))
     return seen
   }
 
-  /** The path of this computer. */
+  /** The path on the host. */
   real(path: string): string {
     if (path[0] !== '/') return path
-    const known = translations.get(this.root)!.real.get(path)
-    if (known !== undefined) return known
-    if (path.startsWith(`${OUTSIDE}${HOME}/`)) return path.slice(OUTSIDE.length)
-    return path === HOME || path.startsWith(`${HOME}/`) ? join(this.root, path.slice(HOME.length)) : path
+    let real = this.layout.real.get(path)
+    if (real !== undefined) return real
+    real = this.toReal(path)
+    // Programs invent names without limit.
+    if (this.layout.seen.has(real)) this.layout.real.set(path, real)
+    return real
   }
+
+  /** The host's files that a path outside `/app` may mean, nearest first. */
+  overlaid(path: string): readonly string[] {
+    if (SYSTEM.test(path) || `${path}/`.startsWith(`${HOME}/`)) return []
+    return this.layout.parents.map((parent) => join(parent, path)).filter((real) => existsSync(real))
+  }
+
+  private toSeen(path: string): string {
+    if (!isAbsolute(path)) return path
+    if (isInside(this.root, path)) return slashed(join(HOME, relative(this.root, path)))
+    const overlaid = isInside(this.workspace, path) ? [`/${slashed(relative(this.workspace, path))}`] : []
+    const faithful = [...overlaid, path].find((seen) => seen[0] === '/' && this.toReal(seen) === path)
+    return faithful ?? OUTSIDE + slashed(path).replace(/^\/?/, '/')
+  }
+
+  private toReal(path: string): string {
+    if (`${path}/`.startsWith(`${HOME}/`)) return join(this.root, path.slice(HOME.length))
+    if (path.startsWith(`${OUTSIDE}/`)) return join(path.slice(OUTSIDE.length).replace(/^\/(?=\w:)/, ''))
+    if (this.layout.parents.length === 0 || path.startsWith(`${this.workspace}/`)) return path
+    // A specifier may lack its extension, so the longest prefix that exists decides.
+    for (let end = path.length; end > 0; end = path.lastIndexOf('/', end - 1)) {
+      const [found] = this.overlaid(path.slice(0, end))
+      if (found !== undefined) return join(found, path.slice(end))
+    }
+    return path
+  }
+}
+
+/** Whether a path of the host is a directory or lies below it. */
+export function isInside(folder: string, path: string): boolean {
+  return path === folder || path.startsWith(folder.endsWith(sep) ? folder : folder + sep)
+}
+
+function slashed(path: string): string {
+  return path.replaceAll(sep, '/')
+}
+
+/** A workspace ends at the root of its repository, or else at the outermost package. */
+function parentsOf(root: string): readonly string[] {
+  const parents: string[] = []
+  let count = 0
+  for (let here = root; here !== dirname(here); parents.push((here = dirname(here)))) {
+    if (['.git', 'pnpm-workspace.yaml'].some((name) => existsSync(join(here, name)))) return parents
+    if (existsSync(join(here, 'package.json'))) count = parents.length
+  }
+  return parents.slice(0, count)
 }
 
 const projects = new Map<string, string>()

@@ -1,5 +1,5 @@
 import { existsSync, statSync } from 'node:fs'
-import { resolve, sep } from 'node:path'
+import { sep } from 'node:path'
 
 const EXTENSIONS = ['.ts', '.mts', '.cts', '.tsx', '.js', '.mjs', '.cjs', '.jsx', '.json']
 /** Some packages ship their TypeScript source next to the JavaScript that Node would load. */
@@ -15,13 +15,22 @@ export function isInPackage(path: string): boolean {
 
 /** As a loader of TypeScript does: the file itself, `a.ts` for `a.js`, an extension left out, a folder's index. */
 export function resolveFile(path: string): string | undefined {
+  return candidatesFor(path).find((candidate) => existsSync(candidate) && statSync(candidate).isFile())
+}
+
+/** The files that {@link resolveFile} tries, in order. */
+export function candidatesFor(path: string, separator: string = sep): readonly string[] {
   const extensions = isInPackage(path) ? PACKAGE_EXTENSIONS : EXTENSIONS
-  const candidates = [
+  return [
     path,
     path.replace(/\.([cm]?)js$/, '.$1ts'),
     path.replace(/\.jsx?$/, '.tsx'),
     ...extensions.map((extension) => path + extension),
-    ...extensions.map((extension) => resolve(path, `index${extension}`)),
+    ...extensions.map((extension) => `${path}${separator}index${extension}`),
   ]
-  return candidates.find((candidate) => existsSync(candidate) && statSync(candidate).isFile())
+}
+
+/** The name of the installed package that a path belongs to. */
+export function packageOf(path: string): string | undefined {
+  return /.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path.replaceAll(sep, '/'))?.[1]
 }

@@ -4,6 +4,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 import { isInPackage, resolveFile, TYPESCRIPT_OR_JSX } from './resolve-file.ts'
 import { jiti } from './jiti.ts'
 import { resolveAlias } from './tsconfig.ts'
+import { resolveSubpathImport } from './subpath-imports.ts'
 
 /** Results by importing file and specifier. Every restart asks again, also for optional packages that are missing. */
 const imported = new Map<string, Map<string, string | Error>>()
@@ -48,6 +49,8 @@ function search(from: string, specifier: string, isImport: boolean): string {
   }
   const byImport = (): string | undefined => resolveImport(from, plain)
   const installed = (): string => (isImport ? byImport() : undefined) ?? byNode()
+  if (plain.startsWith('#') && !isInPackage(from))
+    return resolveAlias(from, plain) ?? orElse(installed, () => resolveSubpathImport(from, plain, isImport))
   // In JavaScript, a directory under `baseUrl` must not hide a package that Node would load.
   if (!TYPESCRIPT_OR_JSX.test(from)) return orElse(installed, () => resolveAlias(from, plain))
   // TypeScript that is compiled to CommonJS may import a package that has only an `import` entry.

@@ -39,6 +39,9 @@ const PROGRAM_OPTIONS: Record<keyof NodeProgramOptions, Check> = {
   preload: checkedBySpec,
   files: checkedBySpec,
   projectFiles: checkedBySpec,
+  cwd: checkedBySpec,
+  modules: checkedBySpec,
+  commands: checkedBySpec,
   host: checkedBySpec,
   disk: checkedBySpec,
 }
@@ -60,7 +63,7 @@ export function planServices(services: NonNullable<SimulationSetup['services']>,
       ...(ready !== undefined && { ready }),
       dependsOn: [...providers, ...dependsOn],
       file: spec.file,
-      lacksEnvFile: options.envFile === undefined && existsSync(resolve(new Place(spec.file).root, '.env')),
+      lacksEnvFile: options.envFile === undefined && existsSync(resolve(spec.place.root, '.env')),
       machine: () => machineOf(spec),
     }
   })

@@ -1,7 +1,7 @@
 import fs from 'node:fs'
-import { fileURLToPath } from 'node:url'
 import { inspect, types } from 'node:util'
 import { abortError } from '../../host/errors.ts'
+import { posixPathOf } from '../../modules/file-urls.ts'
 
 export type PathLike = string | URL | Uint8Array
 export type Data = string | ArrayBufferView
@@ -84,7 +84,7 @@ export function checkedOptions<Options extends object>(
 /** A path as messages name it. */
 export function named(path: PathLike): string {
   const isUrl = Boolean((path as URL | null)?.href) && Boolean((path as URL).protocol)
-  const name = types.isUint8Array(path) ? Buffer.from(path).toString() : isUrl ? fileURLToPath(path) : (path as string)
+  const name = types.isUint8Array(path) ? Buffer.from(path).toString() : isUrl ? posixPathOf(path) : (path as string)
   if (typeof name !== 'string' || name.includes('\0')) accessSync(name)
   return name
 }

@@ -20,7 +20,7 @@ export interface Entry {
   readonly given?: Uint8Array | undefined
 }
 
-const FOLDERS = new Set(['/', HOME, '/tmp'])
+const FOLDERS = new Set(['/', HOME, '/root', '/tmp'])
 const DEVICES = new Set(['/dev/null', '/dev/stdout', '/dev/stderr'])
 const MAX_LINKS_FOLLOWED = 40
 const MAX_NAME_BYTES = 255
@@ -40,11 +40,13 @@ export class FileSystem {
   readonly program: Program
   readonly isLegacy: boolean
   private readonly project: ProjectFiles
+  private readonly rootOnHost: string
   private readonly deprecations = new Set<string>()
 
   constructor(program: Program) {
     this.program = program
-    this.project = program.isLegacy ? ProjectFiles.of(program.spec.file, false) : program.spec.project
+    this.rootOnHost = program.place.root.replaceAll('\\', '/')
+    this.project = program.isLegacy ? ProjectFiles.of(program.spec.file, program.place, false) : program.spec.project
     this.isLegacy = program.ctx.kernel.choices.isLegacy
   }
 
@@ -68,7 +70,7 @@ export class FileSystem {
       if (Buffer.byteLength(part) > MAX_NAME_BYTES) throw new Failure('ENAMETOOLONG')
       if (this.isOnDisk(path)) throw new Failure('ENOTDIR')
       if (part === '' || part === '.') continue
-      const next = part === '..' ? path.slice(0, Math.max(0, path.lastIndexOf('/'))) : `${path}/${part}`
+      const next = part === '..' ? path.slice(0, Math.max(0, path.lastIndexOf('/'))) : this.canonical(`${path}/${part}`)
       const target = this.disk.fileAt(next)?.attributes?.target
       if (target === undefined || (parts.length === 0 && !follows)) path = next
       else {
@@ -78,6 +80,13 @@ export class FileSystem {
       }
     }
     return path || '/'
+  }
+
+  /** A path that leaves the project and comes back through the workspace must reach the same files. */
+  private canonical(path: string): string {
+    const { place } = this.program
+    const isAlias = this.rootOnHost.endsWith(path) && place.overlaid(path)[0] === place.root
+    return isAlias ? HOME : path
   }
 
   find(name: string, follows = true): Entry {
@@ -137,6 +146,10 @@ export class FileSystem {
   }
 
   private given(path: string): Uint8Array {
+    if (this.program.place.overlaid(path).length > 1 && !path.includes('/node_modules/'))
+      this.program.notice(
+        `read ${path.slice(1)} above its project, where several directories have one, and got the nearest. Set "cwd" to the root of the workspace to keep them apart.`,
+      )
     return this.program.spec.files.get(path) ?? this.project.read(path)
   }
 

@@ -15,6 +15,8 @@ import { killOf, SIGNALS } from './signals.ts'
 import { warningsOf } from './warnings.ts'
 import { StandardInput } from './standard-streams.ts'
 
+const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
+
 class Process extends EventEmitter {}
 
 /** Where a program writes. */
@@ -36,7 +38,7 @@ export function processOf(
   const { spec } = program
   const self = new Process()
   const files = (): typeof fs => builtin('fs') as typeof fs
-  const env = environmentOf({ HOSTNAME: program.ctx.self, ...spec.environment }, program.region)
+  const env = environmentOf({ HOSTNAME: program.ctx.self, HOME: '/root', PATH, ...spec.environment }, program.region)
   const now = (): number => program.ctx.now
   const pid = 100 + program.ctx.random.named('pid').integer(0, 32_000)
   const hrtime = (since?: readonly [number, number]): [number, number] => {

@@ -6,6 +6,7 @@ import { simulateBackgroundWork } from './background-work.ts'
 import { localize } from './locale.ts'
 import { dateArguments } from './time-zone.ts'
 import { reachableFrom, Untouched } from './untouched.ts'
+import { translateCallSites } from './call-sites.ts'
 
 /** What the language itself would tell of this computer, as the program is to see it. */
 export interface Clockwork {
@@ -242,7 +243,8 @@ export class Realm {
   private globals: Globals
   private readonly apart = new Map<PropertyKey, () => unknown>()
   private readonly reflect: PropertyDescriptorMap
-  private readonly values = new Map<Script, unknown>()
+  private readonly values = new WeakMap<Script, unknown>()
+  private readonly resetFormatter: () => void
 
   constructor(clockwork: Clockwork, globals: Globals) {
     this.clockwork = { ...clockwork }
@@ -257,9 +259,11 @@ export class Realm {
     simulateBackgroundWork(this.scope as typeof globalThis)
     const setUp = SETUP.runInContext(this.context) as SetUp
     const { hidden, pattern } = setUp(this.clockwork, host, mayBeEndless, dateArguments)
+    this.resetFormatter = translateCallSites((this.scope as typeof globalThis).Error)
     const own = Reflect.ownKeys(this.scope).filter((name) => !this.given.has(name))
     this.names = new Map(own.map((name) => [name, Reflect.get(this.scope, name) as unknown]))
-    const lent = [...this.given.values()].flatMap(({ get, set }) => [get, set])
+    const formatter = Object.getOwnPropertyDescriptor(this.names.get('Error'), 'prepareStackTrace')!
+    const lent = [...this.given.values(), formatter].flatMap(({ get, set }) => [get, set])
     const found = new Set<unknown>([this.scope, ...shared.map((name) => host[name]), ...lent])
     const common = own.filter((name) => !APART.includes(name as string)).map((name) => this.names.get(name))
     for (const object of reachableFrom([...common, ...hidden], found)) this.language.add(object, pattern)
@@ -326,6 +330,7 @@ export class Realm {
   end(): boolean {
     Object.assign(this.clockwork, NOBODY)
     this.globals = {}
+    this.resetFormatter()
     let known = 0
     for (const name of Reflect.ownKeys(this.scope)) {
       const lent = this.given.get(name)

@@ -1,0 +1,111 @@
+import { createHash } from 'node:crypto'
+import { unescape } from 'node:querystring'
+import { isBuiltin } from 'node:module'
+import { posix } from 'node:path'
+import { decodeText } from './decode-text.ts'
+import { posixPathOf } from './file-urls.ts'
+import { HOME, type Place } from './place.ts'
+import { candidatesFor, isInPackage } from './resolve-file.ts'
+import { resolveModule, tryResolveModule } from './resolve.ts'
+
+/** Where a program's modules differ from the host's files. */
+export interface ModuleSources {
+  readonly place: Place
+  /** The `modules` option. */
+  readonly substitutes: ReadonlyMap<string, string | false>
+  /** A file that the program or its test has written. Null if it was deleted, undefined if the host's file applies. */
+  written(seenPath: string): Uint8Array | null | undefined
+}
+
+/** Begins the path of a module that the `modules` option leaves out. */
+export const OMITTED = 'omitted:'
+const PATH = /^(?:\.{0,2}\/|\.{1,2}$|file:)/
+
+/** Finds the modules of one program: substitutes first, then the simulated disk, then the host's files. */
+export class ModuleFinder {
+  private readonly sources: ModuleSources
+  private readonly inline = new Map<string, string>()
+
+  constructor(sources: ModuleSources) {
+    this.sources = sources
+  }
+
+  isBuiltin(from: string, specifier: string): boolean {
+    return isBuiltin(specifier) && this.substituteFor(from, specifier) === undefined
+  }
+
+  /** Takes and returns host paths. Throws as Node does if there is no such module. */
+  find(from: string, specifier: string, isImport: boolean): string {
+    if (specifier.startsWith('data:')) return this.dataModule(specifier)
+    const path = this.substituteFor(from, specifier) ?? this.search(from, specifier, isImport)
+    return this.substituteFor(from, path) ?? path
+  }
+
+  tryFind(from: string, specifier: string, isImport: boolean): string | undefined {
+    try {
+      return this.find(from, specifier, isImport)
+    } catch {
+      return undefined
+    }
+  }
+
+  /** Undefined if the host's file applies. */
+  sourceOf(path: string): string | undefined {
+    const bytes = this.sources.written(this.sources.place.seen(path))
+    return bytes ? decodeText(Buffer.from(bytes)) : this.inline.get(path)
+  }
+
+  /** Adds a module that has no file. */
+  define(path: string, source: string): void {
+    this.inline.set(path, source)
+  }
+
+  realOf(specifier: string): string {
+    return this.sources.place.real(specifier.startsWith('file:') ? posixPathOf(specifier) : specifier)
+  }
+
+  substituteFor(from: string, specifier: string): string | undefined {
+    const { substitutes, place } = this.sources
+    if (substitutes.size === 0) return undefined
+    const name = specifier.replace(/^node:/, '')
+    const target = substitutes.get(name)
+    // A substitute may wrap the original.
+    if (typeof target === 'string') return target === from ? undefined : target
+    const omitted = target === false ? name : /^(?:@[^/]+\/)?[^/]*/.exec(name)![0]
+    return substitutes.get(omitted) === false ? OMITTED + place.seen(omitted) : undefined
+  }
+
+  private search(from: string, specifier: string, isImport: boolean): string {
+    const { place, written } = this.sources
+    const target = this.realOf(specifier)
+    const onHost = tryResolveModule(from, target, isImport)
+    if (onHost !== undefined && (isInPackage(onHost) || !PATH.test(specifier))) return onHost
+    const seenOnHost = onHost && place.seen(onHost)
+    for (const candidate of this.candidatesOnDisk(place.seen(from), specifier)) {
+      const bytes = written(candidate)
+      if (bytes) return place.real(candidate)
+      if (candidate !== seenOnHost) continue
+      if (bytes === undefined) break
+      throw Object.assign(new Error(`Cannot find module '${specifier}'`), { code: 'MODULE_NOT_FOUND' })
+    }
+    return onHost ?? resolveModule(from, target, isImport)
+  }
+
+  private *candidatesOnDisk(from: string, specifier: string): Generator<string> {
+    const folder = PATH.test(specifier) ? posix.dirname(from) : `${HOME}/node_modules`
+    const path = posix.resolve(folder, specifier.startsWith('file:') ? posixPathOf(specifier) : specifier)
+    const manifest = this.sources.written(`${path}/package.json`)
+    const { main } = (manifest ? JSON.parse(decodeText(Buffer.from(manifest))) : {}) as { main?: string }
+    if (main !== undefined) yield* candidatesFor(posix.resolve(path, main), '/')
+    yield* candidatesFor(path, '/')
+  }
+
+  private dataModule(url: string): string {
+    const comma = url.indexOf(',')
+    const [type, text] = [url.slice(0, comma), unescape(url.slice(comma + 1))]
+    const name = `[data-${createHash('sha1').update(url).digest('hex')}].${type.includes('json') ? 'json' : 'mjs'}`
+    const path = this.realOf(`${HOME}/${name}`)
+    this.define(path, type.endsWith(';base64') ? Buffer.from(text, 'base64').toString() : text)
+    return path
+  }
+}

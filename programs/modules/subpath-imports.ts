@@ -1,0 +1,43 @@
+import { existsSync, readFileSync } from 'node:fs'
+import { dirname, join, relative, resolve } from 'node:path'
+import { decodeText } from './decode-text.ts'
+import { isInside, Place } from './place.ts'
+import { resolveFile } from './resolve-file.ts'
+import { tsconfigOf } from './tsconfig.ts'
+
+/** Resolves `#name` as TypeScript does: a target in package.json may name the output of a source file. */
+export function resolveSubpathImport(from: string, specifier: string, isImport: boolean): string | undefined {
+  const { root } = new Place(from)
+  const manifest = join(root, 'package.json')
+  if (!existsSync(manifest)) return undefined
+  const { imports = {} } = JSON.parse(decodeText(readFileSync(manifest))) as { imports?: Record<string, unknown> }
+  const patterns = Object.keys(imports).sort((a, b) => b.indexOf('*') - a.indexOf('*') || b.length - a.length)
+  const key = specifier in imports ? specifier : patterns.find((one) => matchOf(one, specifier) !== undefined)
+  if (key === undefined) return undefined
+  const config = tsconfigOf(from)
+  const { outDir, rootDir, customConditions = [] } = config?.options ?? {}
+  const conditions = ['node', 'default', isImport ? 'import' : 'require', ...(customConditions as string[])]
+  const base = dirname(config?.path ?? manifest)
+  const output = resolve(base, String(outDir ?? 'dist'))
+  return targetsOf(imports[key], conditions)
+    .map((target) => resolve(root, target.split('*').join(matchOf(key, specifier))))
+    .flatMap((path) => {
+      const sources = isInside(output, path) ? [rootDir ?? ['src', '.']].flat() : []
+      return [path, ...sources.map((folder) => resolve(base, String(folder), relative(output, path)))]
+    })
+    .map((path) => resolveFile(path))
+    .find((file) => file !== undefined)
+}
+
+function matchOf(pattern: string, specifier: string): string | undefined {
+  const [before = '', after] = pattern.split('*')
+  if (after === undefined || !specifier.startsWith(before) || !specifier.endsWith(after)) return undefined
+  return specifier.slice(before.length, specifier.length - after.length)
+}
+
+function targetsOf(target: unknown, conditions: readonly string[]): readonly string[] {
+  if (typeof target === 'string') return [target]
+  return Object.entries(target ?? {}).flatMap(([name, inner]) =>
+    Array.isArray(target) || conditions.includes(name) ? targetsOf(inner, conditions) : [],
+  )
+}

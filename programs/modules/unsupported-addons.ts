@@ -1,0 +1,70 @@
+import { type Caller, callers, mayFallBack } from './fallbacks.ts'
+import { placeholder } from './placeholder.ts'
+import { packageOf } from './resolve-file.ts'
+
+/** How the loader reports what it cannot run. */
+export interface Refusals {
+  /** Creates an error. The program fails only if the error is passed to `unsupported`. */
+  notSimulated(what: string, instead: string): Error
+  unsupported(error: Error): void
+  /** Adds a sentence, without its subject, to the summary of the test. */
+  notice(predicate: string): void
+}
+
+/**
+ * Native addons without an adapter. Loading one throws while some caller may fall back to JavaScript. Otherwise it
+ * loads as a placeholder, so that the program fails only if it uses the addon.
+ */
+export class UnsupportedAddons {
+  /** The addons whose loading has thrown, in order. */
+  readonly thrown: string[] = []
+  /** The `import()` that is being loaded, which is no longer on the stack. */
+  importedBy: readonly Caller[] = []
+  private readonly deferred = new Set<string>()
+  private readonly host: Refusals
+  private readonly isLoadingPackage: () => boolean
+
+  constructor(host: Refusals, isLoadingPackage: () => boolean) {
+    this.host = host
+    this.isLoadingPackage = isLoadingPackage
+  }
+
+  load(path: string, parentPath: string): unknown {
+    const { host } = this
+    // A package that is named after a platform has only the binary.
+    const name = packageOf(/linux|x64/.test(packageOf(path) ?? '') ? parentPath : path) ?? path.replace(/^\/app/, '.')
+    const advice = `Substitute it with the option modules: { '${name}': './substitute.js' }.`
+    const refusal = (): Error => host.notSimulated(`${path} is a native addon, which`, advice)
+    host.notice(`ran without the native addon of ${name}. If it is needed, substitute it with the "modules" option.`)
+    if (!this.deferred.has(path) && this.isGuarded) {
+      this.thrown.push(path)
+      throw refusal()
+    }
+    return placeholder(name, () => {
+      // Packages initialize their addon while they load.
+      if (!this.isLoadingPackage()) this.fail(refusal())
+    })
+  }
+
+  /** A module that the `modules` option leaves out. */
+  omit(name: string): unknown {
+    const advice = `The test leaves it out. Give it a substitute: modules: { '${name}': './substitute.js' }.`
+    return placeholder(name, (member) => this.fail(this.host.notSimulated(member, advice)))
+  }
+
+  /** A module failed that began to load when `count` addons had thrown. Returns whether to retry with a placeholder. */
+  deferSince(count: number): boolean {
+    if (this.thrown.length === count || this.isGuarded) return false
+    this.deferred.add(this.thrown.splice(count).at(-1)!)
+    return true
+  }
+
+  private get isGuarded(): boolean {
+    return mayFallBack([...callers(), ...this.importedBy])
+  }
+
+  private fail(error: Error): never {
+    this.host.unsupported(error)
+    throw error
+  }
+}
