@@ -2,7 +2,7 @@ import type { AnyMachine, NodeId, Tagged } from '../sim/machine/machine.ts'
 import type { KernelEvent, SignalEvent } from '../sim/machine/kernel.ts'
 import { UsageError } from '../explore/usage-error.ts'
 import { Builtins } from './builtins/builtins.ts'
-import { SIGNALS } from './builtins/process/signals.ts'
+import { receiveSignal } from './builtins/process/signals.ts'
 import { mustBeFunction } from './host/arguments.ts'
 import { isolateInlineClient } from './host/inline-client.ts'
 import { mustBeOutsidePromises } from './host/microtasks.ts'
@@ -18,6 +18,7 @@ import type { SimulatedDisk } from '../sim/node/disk.ts'
 import { notSimulated } from './host/errors.ts'
 import { saveCodeCache } from './modules/code-cache.ts'
 import { originalCallSite } from './host/realm/call-sites.ts'
+import { Family, type Member } from './host/family.ts'
 
 /** With this code Node ends a program whose main module awaits what never comes. */
 const UNSETTLED = 13
@@ -32,9 +33,7 @@ export type Main = (load: () => Promise<unknown>, program: Program) => unknown
 
 /** An ordinary program as a machine of the simulated world: a new realm, and all modules anew, for each incarnation. */
 export function machineOf(spec: ProgramSpec, main: Main = (load) => load()): AnyMachine {
-  let program: Program
-  let builtins: Builtins
-  let sandbox: Sandbox
+  let family: Family | undefined
   return {
     mount: spec.mount ?? { profile: {} },
     start: (ctx: ProgramContext): ProgramState => {
@@ -44,73 +43,104 @@ export function machineOf(spec: ProgramSpec, main: Main = (load) => load()): Any
           `${spec.file} is a Node.js program, which this mode does not support. Run it with petrel run or simulationTest().`,
         )
       mustBeOutsidePromises()
-      program = new Program(spec, ctx)
-      const { place } = program
-      sandbox = Sandbox.for(spec.file)
-      builtins = new Builtins(program, place, () => loader, sandbox)
-      const clockwork = clockworkOf(program)
-      let realm: Realm | undefined
-      const ownRealm = (): Realm => (realm ??= sandbox.realmOf(clockwork, builtins.globals))
-      const loader: Loader = new Loader({
-        place,
-        evaluate: (script) => ownRealm().evaluate(script),
-        builtin: (name) => builtins.get(name),
-        substitutes: spec.modules,
-        written: (path) => writtenFile(program, path),
-        notSimulated,
-        notice: (predicate) => program.notice(predicate),
-        addon: (name, path) => builtins.addon(name, path),
-        step: (weight) => program.step(weight),
-        adopt,
-        unsupported: (error) => program.unsupported(error),
-        escaped: (error) => program.escaped(error),
-      })
-      program.isLoadingPackage = () => loader.isLoadingPackage
-      if (spec.exports === undefined) program.prototypeOf = (name) => ownRealm().prototypeOf(name)
-      else {
-        const withGlobals = amongOurs(oursOf(builtins, clockwork), clockwork.random, spec.testScope)
-        program.within = (work) =>
-          isolateInlineClient(
-            (name) => builtins.get(name),
-            () => withGlobals(work),
-            spec.testScope !== undefined,
-          )
-      }
-      const load = async (): Promise<unknown> => {
-        if (spec.exports !== undefined) return spec.exports
-        program.idleExitCode = UNSETTLED
-        try {
-          return await loader.runMain(spec.file, spec.preload)
-        } finally {
-          program.idleExitCode = undefined
-        }
-      }
-      program.enter(async () => {
-        try {
-          await main(load, program)
-        } catch (error) {
-          // As in Node, an `unhandledRejection` listener does not handle an error of the main module.
-          program.uncaught(error, 'uncaughtException')
-        }
-      })
-      return { program: place.seen(spec.file) }
+      family = new Family((own, index) =>
+        index === 0
+          ? memberOf(own, ctx, family!, main)
+          : memberOf(own, childContext(ctx, index), family!, (load) => load()),
+      )
+      const { program, run } = family.add(spec)
+      program.enter(run)
+      return { program: spec.place.seen(spec.file) }
     },
-    onMessage: (_state: ProgramState, _ctx: ProgramContext, from: NodeId, message: Tagged) =>
-      program.enter(() => builtins.timers.poll(() => program.onDatagram?.(from, message))),
-    onTimer: (_state: ProgramState, _ctx: ProgramContext, timer: ProgramTimer) =>
-      program.enter(() => builtins.timers.fire(timer)),
-    onKernel: (_state: ProgramState, _ctx: ProgramContext, event: KernelEvent | SignalEvent) =>
+    onMessage: (_state: ProgramState, _ctx: ProgramContext, from: NodeId, message: Tagged) => {
+      for (const { program, timers } of family!.members.slice())
+        program.enter(() => timers.poll(() => program.onDatagram?.(from, message)))
+    },
+    onTimer: (_state: ProgramState, _ctx: ProgramContext, timer: ProgramTimer) => {
+      const { program, timers } = family!.members.find((member) => member.timers.isArmed(timer)) ?? family!.members[0]!
+      program.enter(() => timers.fire(timer))
+    },
+    onKernel: (_state: ProgramState, _ctx: ProgramContext, event: KernelEvent | SignalEvent) => {
+      const { program, timers } = event.kind === 'signal' ? family!.members[0]! : family!.receiverOf(event)
       program.enter(() =>
-        builtins.timers.poll(() => (event.kind === 'signal' ? receiveSignal(program, event) : program.heard(event))),
-      ),
+        timers.poll(() => (event.kind === 'signal' ? receiveSignal(program, event.signal) : program.heard(event))),
+      )
+    },
     dispose: () => {
-      program.dispose()
-      // Missing if the program's options were rejected.
-      builtins?.dispose()
-      sandbox.leave()
+      family?.dispose()
       saveCodeCache()
     },
   }
+}
+
+/** A child shares its node's clock, disk and network, and has random numbers of its own. */
+function childContext(ctx: ProgramContext, index: number): ProgramContext {
+  const random = ctx.random.named(`child ${index}`)
+  return new Proxy(ctx, { get: (target, key) => (key === 'random' ? random : (Reflect.get(target, key) as unknown)) })
+}
+
+function memberOf(spec: ProgramSpec, ctx: ProgramContext, family: Family, main: Main): Member {
+  const program = new Program(spec, ctx, family)
+  const { place } = program
+  const sandbox = Sandbox.for(spec.file)
+  const builtins: Builtins = new Builtins(
+    program,
+    place,
+    () => loader,
+    sandbox,
+    () => ownRealm(),
+  )
+  const clockwork = clockworkOf(program, (specifier) => loader.importFrom(`${program.cwd}/`, String(specifier)))
+  let realm: Realm | undefined
+  const ownRealm = (): Realm => (realm ??= sandbox.realmOf(clockwork, builtins.globals))
+  const loader: Loader = new Loader({
+    place,
+    evaluate: (script) => ownRealm().evaluate(script),
+    builtin: (name) => builtins.get(name),
+    substitutes: spec.modules,
+    written: (path) => writtenFile(program, path),
+    notSimulated,
+    notice: (predicate) => program.notice(predicate),
+    addon: (name, path) => builtins.addon(name, path),
+    step: (weight) => program.step(weight),
+    adopt,
+    unsupported: (error) => program.unsupported(error),
+    escaped: (error) => program.escaped(error),
+  })
+  program.isLoadingPackage = () => loader.isLoadingPackage
+  if (spec.exports === undefined) program.prototypeOf = (name) => ownRealm().prototypeOf(name)
+  else {
+    const withGlobals = amongOurs(oursOf(builtins, clockwork), clockwork.random, spec.testScope)
+    program.within = (work) =>
+      isolateInlineClient(
+        (name) => builtins.get(name),
+        () => withGlobals(work),
+        spec.testScope !== undefined,
+      )
+  }
+  const load = async (): Promise<unknown> => {
+    if (spec.exports !== undefined) return spec.exports
+    program.idleExitCode = UNSETTLED
+    try {
+      return await loader.runMain(spec.file, spec.preload)
+    } finally {
+      program.idleExitCode = undefined
+    }
+  }
+  const run = async (): Promise<void> => {
+    try {
+      await main(load, program)
+    } catch (error) {
+      // As in Node, an `unhandledRejection` listener does not handle an error of the main module.
+      program.uncaught(error, 'uncaughtException')
+    }
+  }
+  const dispose = (): void => {
+    program.dispose()
+    builtins.dispose()
+    sandbox.leave()
+  }
+  return { program, timers: builtins.timers, loader, builtin: (name) => builtins.get(name), run, dispose }
 }
 
 function writtenFile({ ctx, spec }: Program, path: string): Uint8Array | null | undefined {
@@ -120,19 +150,16 @@ function writtenFile({ ctx, spec }: Program, path: string): Uint8Array | null | 
   return disk.seeded?.has(path) ? null : spec.files.get(path)
 }
 
-function receiveSignal(program: Program, { signal }: SignalEvent): void {
-  if (!program.process.emit(signal, signal, SIGNALS[signal])) program.die(128 + SIGNALS[signal])
-}
-
 /** Of the globals, those that are put in place of ours; `process` stays, as Node's own library works with it. */
 function oursOf({ globals }: Builtins, { wallClock, queueMicrotask }: Clockwork): object {
   const { process: _process, ...others } = Object.getOwnPropertyDescriptors(globals)
   return Object.defineProperties({ Date: dateBy(wallClock), queueMicrotask }, others)
 }
 
-function clockworkOf(program: Program): Clockwork {
+function clockworkOf(program: Program, importModule: Clockwork['importModule']): Clockwork {
   const random = program.ctx.random.named('Math.random')
   return {
+    importModule,
     wallClock: () => program.ctx.wallClock,
     random: () => random.float(),
     stackOf: (error, frames) => program.stackOf(error, frames.map(originalCallSite)),

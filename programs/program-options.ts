@@ -76,7 +76,12 @@ export function specOf(file: string | FileUrl | undefined, options: NodeProgramO
   const { host, cwd = '.', disk = {}, preload = [], projectFiles = true } = options
   const envFile = [options.envFile ?? []].flat()
   const included = typeof projectFiles === 'boolean' ? [] : projectFiles
-  mustPass(OPTIONS, { host, cwd, disk, preload, envFile, projectFiles: included }, 'bad-option', 'the options of a program')
+  mustPass(
+    OPTIONS,
+    { host, cwd, disk, preload, envFile, projectFiles: included },
+    'bad-option',
+    'the options of a program',
+  )
   const base = new Place(given)
   const folder = hostPath(base, 'cwd', cwd)
   const place = isInside(base.root, folder) ? base : new Place(path, folder)
@@ -104,7 +109,10 @@ export function specOf(file: string | FileUrl | undefined, options: NodeProgramO
       ]),
     ),
     commands: new Map(
-      entriesOf('commands', options.commands).map(([name, target]) => [name, scriptPath(base, `commands.${name}`, target)]),
+      entriesOf('commands', options.commands).map(([name, target]) => [
+        name,
+        scriptPath(base, `commands.${name}`, target),
+      ]),
     ),
     arguments: options.arguments ?? [],
     environment: Object.assign({}, ...envPaths.map(readEnvFile), options.env) as Record<string, string>,

@@ -12,7 +12,13 @@ import type { Sandbox } from '../host/sandbox.ts'
 import { ProgramTimers } from '../host/timers.ts'
 import type { Loader } from '../modules/loader.ts'
 import type { Place } from '../modules/place.ts'
-import { clusterOf, v8Of, workerThreadsOf } from './alone.ts'
+import type { Realm } from '../host/realm/realm.ts'
+import { childProcessOf } from './children/child-process.ts'
+import { Cluster } from './children/cluster.ts'
+import { workerThreadsOf } from './children/worker-threads.ts'
+import { domainOf } from './domain.ts'
+import { inspectorOf, v8Of } from './engine.ts'
+import { vmOf } from './vm.ts'
 import { asyncHooksOf } from './async-hooks.ts'
 import { diagnosticsChannelOf } from './diagnostics-channel.ts'
 import { assertOf, copyOf, pathOf, ttyOf, utilOf } from './utilities.ts'
@@ -24,7 +30,7 @@ import { fsOf } from './files/fs.ts'
 import { Later } from './later.ts'
 import { messageChannelOf } from './message-channel.ts'
 import { osOf } from './os.ts'
-import { perfHooksOf, performanceOf } from './performance.ts'
+import { perfHooksOf, PerformanceObserver, performanceOf } from './performance.ts'
 import { processOf } from './process/process.ts'
 import { REFUSED, simulated, UNTOUCHED } from './refused.ts'
 import { Addresses } from './sockets/addresses.ts'
@@ -46,6 +52,7 @@ import type { AddonHost } from './addons/adapter.ts'
 import { ADAPTERS } from './addons/adapters.ts'
 import { posixPathOf, posixUrlOf } from '../modules/file-urls.ts'
 import { moduleOf } from './module.ts'
+import { http2Of } from './http2/http2.ts'
 
 const nodeRequire = createRequire(import.meta.url)
 
@@ -99,6 +106,9 @@ const RETURNING_DATA: Readonly<Record<string, readonly string[]>> = {
   v8: ['deserialize'],
 }
 
+const WEB_CLIENTS = ['WebSocket', 'EventSource'].filter((name) => name in globalThis)
+const UNDICI = WEB_CLIENTS.length > 0 ? nodeRequire.resolve('undici') : ''
+
 const { structuredClone: clone } = globalThis
 
 /** Node's own modules as one program sees them; each is made when it is first asked for. */
@@ -112,13 +122,13 @@ export class Builtins {
   private readonly network: Network
   private readonly host: AddonHost
 
-  constructor(program: Program, place: Place, loader: () => Loader, sandbox: Sandbox) {
+  constructor(program: Program, place: Place, loader: () => Loader, sandbox: Sandbox, realm: () => Realm) {
     const timers = new ProgramTimers(program)
     const later = new Later(program, timers)
     const note = (text: string): void => noteLines(program, text)
     const outputs = {
-      stdout: standardOutput(1, (text) => (program.onOutput ?? note)(text)),
-      stderr: standardOutput(2, note),
+      stdout: standardOutput(program, 1, (text) => (program.onOutput ?? note)(text)),
+      stderr: standardOutput(program, 2, note),
     }
     const now = (): number => program.ctx.now
     const addresses = new Addresses(program)
@@ -138,7 +148,7 @@ export class Builtins {
     const { setTimeout, setInterval, setImmediate, clearTimeout, clearImmediate } = timers
     const clocks = { setTimeout, setInterval, setImmediate, clearTimeout, clearInterval: clearTimeout, clearImmediate }
     const promises = timerPromises(timers)
-    const channels = messageChannelOf(program, timers)
+    const channels = messageChannelOf(program)
     const compression = compressionOf(() => this.get('zlib') as typeof zlib)
     this.makers = {
       process: () => process,
@@ -157,12 +167,18 @@ export class Builtins {
       dgram: () => dgramOf(network),
       http: () => httpOf({ program, timers, net: netClassesOf(network, sandbox) }, sandbox),
       https: () => httpsOf({ http: this.get('http') as typeof http, tls: this.get('tls') as typeof tls }, sandbox),
+      http2: () => http2Of(timers, (name) => this.get(name)),
       tls: () => tlsOf(netClassesOf(network, sandbox), sandbox),
       'thread-stream': () => threadStreamOf({ loader: loader(), builtin: (name) => this.get(name) }),
       zlib: () => zlibOf(later),
       'stream/web': () => ({ ...webStreams, ...compression }),
-      worker_threads: () => workerThreadsOf(channels),
-      cluster: clusterOf,
+      worker_threads: () => workerThreadsOf(network, channels),
+      cluster: () => new Cluster(network),
+      child_process: () => childProcessOf(network),
+      domain: () => domainOf(program, this.get('async_hooks') as never),
+      inspector: () => inspectorOf(program, false),
+      'inspector/promises': () => inspectorOf(program, true),
+      vm: () => vmOf(program, realm),
       v8: v8Of,
       dns: () => dnsOf(addresses, later),
       os: () => osOf(program, addresses),
@@ -174,8 +190,9 @@ export class Builtins {
       ...clocks,
       process,
       performance,
+      PerformanceObserver,
       console: this.console,
-      navigator: { hardwareConcurrency: 1, userAgent: 'Node.js' },
+      navigator: { hardwareConcurrency: 1, userAgent: 'Node.js', platform: 'linux', language: program.region.locale },
       fetch: fetchOf({
         httpsPortOf: (host) => addresses.httpsPortOf(host),
         timers,
@@ -189,12 +206,16 @@ export class Builtins {
       ...channels,
       ...compression,
     }
-    // Few programs need it, and making it takes a while.
-    Object.defineProperty(this.globals, 'crypto', {
-      get: () => (this.get('crypto') as typeof crypto).webcrypto,
-      enumerable: true,
-      configurable: true,
-    })
+    this.addLazyGlobal('crypto', () => (this.get('crypto') as typeof crypto).webcrypto)
+    // Node's own classes are those of undici too, but bound to real sockets.
+    for (const name of WEB_CLIENTS)
+      this.addLazyGlobal(name, () => Reflect.get(loader().requireHostFile(UNDICI) as object, name))
+  }
+
+  /** For what few programs need, and takes a while to make. */
+  private addLazyGlobal(name: string, get: () => unknown): void {
+    const set = (value: unknown): unknown => Object.defineProperty(this.globals, name, { value, writable: true })
+    Object.defineProperty(this.globals, name, { get, set, enumerable: true, configurable: true })
   }
 
   /** A module by its name without `node:`. */

@@ -1,72 +1,143 @@
 import { EventEmitter } from 'node:events'
 import type { Program } from '../host/program.ts'
 import { adopt } from '../host/realm/adopt.ts'
-import type { ProgramTimers } from '../host/timers.ts'
 
 type Listener = (...items: unknown[]) => void
 type EventListener = ((event: object) => void) | { handleEvent(event: object): void }
+export type Transfer = Iterable<object> | { readonly transfer?: Iterable<object> } | null | undefined
 
-/** One end of a channel within a program. As in Node it hears nothing before someone listens, and is awaited from then. */
-class SimulatedPort extends EventEmitter {
-  other: SimulatedPort | undefined
-  readonly #program: Program
-  readonly #timers: ProgramTimers
+/** A copied value. Calling it in the receiver's turn hands the value and its ports over. */
+type Parcel = (receiver: Program) => unknown
+
+const { structuredClone: clone } = globalThis
+const openPorts = new WeakMap<Program, Set<SimulatedPort>>()
+
+/** One end of a channel. As in Node, it delivers nothing until it has a listener, and then keeps its program alive. */
+export class SimulatedPort extends EventEmitter {
+  #other: SimulatedPort | undefined
+  #owner!: Program
   readonly #wrapped = new Map<EventListener, Listener>()
-  #unheard: unknown[] = []
+  readonly #queue: Parcel[] = []
   #isStarted = false
   #isReferenced = false
+  #isClosing = false
+  #isClosed = false
   #handler: EventListener | null = null
 
-  constructor(program: Program, timers: ProgramTimers) {
+  constructor(owner: Program) {
     super()
-    this.#program = program
-    this.#timers = timers
+    this.#moveTo(owner)
+    // A port in a message must be cloned as an empty object.
+    for (const key of Object.keys(this)) Object.defineProperty(this, key, { enumerable: false })
+  }
+
+  static pair(one: Program, other: Program): readonly [SimulatedPort, SimulatedPort] {
+    const [first, second] = [new SimulatedPort(one), new SimulatedPort(other)]
+    first.#other = second
+    second.#other = first
+    return [first, second]
+  }
+
+  static pack(value: unknown, given?: Transfer): Parcel {
+    const list = [...((given && (Symbol.iterator in given ? given : given.transfer)) ?? [])]
+    const ports = list.filter((item) => item instanceof SimulatedPort)
+    const transfer = list.filter((item) => !(item instanceof SimulatedPort)) as never[]
+    const [box, marks] = clone([[value], ports as object[]] as const, { transfer })
+    for (const port of ports) port.#detach()
+    return (receiver) => {
+      for (const port of ports) port.#moveTo(receiver)
+      if (ports.length > 0) replaceIn(box, new Map(marks.map((mark, index) => [mark, ports[index]])))
+      return adopt(box[0])
+    }
+  }
+
+  /** `receiveMessageOnPort`. */
+  static take(port: SimulatedPort): { message: unknown } | undefined {
+    const parcel = port.#queue.shift()
+    return parcel && { message: parcel(port.#owner) }
+  }
+
+  static send(from: SimulatedPort, to: SimulatedPort, parcel: Parcel): void {
+    to.#queue.push(parcel)
+    if (to.#isStarted) to.#schedule(from.#owner)
+  }
+
+  #detach(): void {
+    this.removeAllListeners()
+    this.unref()
+    this.#isStarted = false
+    openPorts.get(this.#owner)!.delete(this)
+  }
+
+  #moveTo(owner: Program): void {
+    this.#owner = owner
+    const ports = openPorts.get(owner) ?? new Set()
+    if (!openPorts.has(owner)) owner.cleanups.push(() => ports.forEach((port) => port.close()))
+    openPorts.set(owner, ports.add(this))
+    this.on('removeListener', (event) => {
+      if (event !== 'message' || this.listenerCount(event) > 0) return
+      this.unref()
+      this.#isStarted = false
+    })
     this.on('newListener', (event) => {
-      if (event !== 'message') return
+      if (event !== 'message' || this.listenerCount(event) > 0) return
       this.ref()
       this.start()
     })
+    if (this.#isClosing) this.#schedule(owner)
   }
 
-  postMessage(value: unknown, transfer?: readonly object[] | { readonly transfer?: readonly object[] }): void {
-    const list = Array.isArray(transfer) ? transfer : ((transfer as { transfer?: readonly object[] })?.transfer ?? [])
-    const copy: unknown = structuredClone(value, { transfer: list as never[] })
-    const { other } = this
-    if (other !== undefined) other.#receive(adopt(copy))
+  postMessage(value: unknown, transfer?: Transfer): void {
+    const parcel = SimulatedPort.pack(value, transfer)
+    if (this.#other !== undefined) SimulatedPort.send(this, this.#other, parcel)
   }
 
-  #receive(value: unknown): void {
-    if (!this.#isStarted) this.#unheard.push(value)
-    else this.#timers.setImmediate(() => this.other !== undefined && this.emit('message', value))
+  #schedule(sender: Program): void {
+    const owner = this.#owner
+    const deliver = (): void => {
+      if (!openPorts.get(owner)!.has(this)) return
+      if (this.#isStarted && this.#queue.length > 0) this.emit('message', SimulatedPort.take(this)!.message)
+      if (!this.#isClosing || this.#queue.length > 0) return
+      this.#isClosed = true
+      this.unref()
+      openPorts.get(owner)!.delete(this)
+      this.emit('close')
+    }
+    if (sender !== owner) owner.family.post(sender, owner, 'a message between threads or processes', deliver)
+    else if (!owner.hasEnded)
+      owner.family.members.find(({ program }) => program === owner)!.timers.setImmediate(deliver)
   }
 
   start(): void {
     if (this.#isStarted) return
     this.#isStarted = true
-    for (const value of this.#unheard.splice(0)) this.#receive(value)
+    this.#queue.forEach(() => this.#schedule(this.#owner))
   }
 
-  close(): void {
-    const { other } = this
-    if (other === undefined) return
-    for (const port of [this, other]) {
-      port.other = undefined
-      port.unref()
-      this.#timers.setImmediate(() => port.emit('close'))
+  close(done?: () => void): void {
+    if (typeof done === 'function') this.once('close', done)
+    this.#queue.length = 0
+    for (const port of this.#other === undefined ? [this] : [this, this.#other]) {
+      port.#other = undefined
+      port.#isClosing = true
+      port.#schedule(this.#owner)
     }
   }
 
   ref(): void {
-    if (!this.#isReferenced && this.other !== undefined) this.#program.references++
-    this.#isReferenced = this.other !== undefined
+    if (this.#isReferenced || this.#isClosed) return
+    this.#owner.references++
+    this.#isReferenced = true
   }
 
   unref(): void {
-    if (this.#isReferenced) this.#program.references--
+    if (this.#isReferenced) this.#owner.references--
     this.#isReferenced = false
   }
 
-  // ── As browsers have it ──────────────────────────────────────────────────────────────────────────────────────
+  hasRef(): boolean {
+    return this.#isReferenced
+  }
 
   get onmessage(): EventListener | null {
     return this.#handler
@@ -97,16 +168,56 @@ class SimulatedPort extends EventEmitter {
   }
 }
 
-/** `MessageChannel` and `MessagePort`: what is posted at one end comes to the other in a later turn. */
-export function messageChannelOf(program: Program, timers: ProgramTimers): Readonly<Record<string, unknown>> {
-  class MessageChannel {
-    readonly port1 = new SimulatedPort(program, timers)
-    readonly port2 = new SimulatedPort(program, timers)
+function replaceIn(root: object, replacements: ReadonlyMap<unknown, unknown>): void {
+  const objects = new Set([root])
+  for (const object of objects)
+    for (const [key, value] of object instanceof Map ? object : Object.entries(object)) {
+      if (!replacements.has(value)) {
+        if (typeof value === 'object' && value !== null && !ArrayBuffer.isView(value)) objects.add(value as object)
+      } else if (object instanceof Map) object.set(key, replacements.get(value))
+      else Reflect.set(object, key as string, replacements.get(value))
+    }
+}
 
-    constructor() {
-      this.port1.other = this.port2
-      this.port2.other = this.port1
+/** The open channels of each process, which its threads share. */
+const broadcasts = new WeakMap<Program, Set<SimulatedBroadcast>>()
+
+class SimulatedBroadcast extends SimulatedPort {
+  readonly name: string
+  readonly #all: Set<SimulatedBroadcast>
+
+  constructor(program: Program, name: unknown) {
+    super(program)
+    let main = program
+    while (main.isThread) main = main.parent!
+    this.name = String(name)
+    this.#all = broadcasts.get(main) ?? new Set()
+    broadcasts.set(main, this.#all.add(this))
+    this.ref()
+  }
+
+  override postMessage(value: unknown): void {
+    if (!this.#all.has(this)) throw new DOMException('BroadcastChannel is closed.', 'InvalidStateError')
+    for (const other of this.#all)
+      if (other !== this && other.name === this.name) SimulatedPort.send(this, other, SimulatedPort.pack(value))
+  }
+
+  override close(): void {
+    this.#all.delete(this)
+    super.close()
+  }
+}
+
+/** The global classes for messages within a process. */
+export function messageChannelOf(program: Program): Readonly<Record<string, unknown>> {
+  function MessageChannel(this: object): void {
+    const [port1, port2] = SimulatedPort.pair(program, program)
+    Object.assign(this, { port1, port2 })
+  }
+  class BroadcastChannel extends SimulatedBroadcast {
+    constructor(name: unknown) {
+      super(program, name)
     }
   }
-  return { MessageChannel, MessagePort: SimulatedPort }
+  return { MessageChannel, MessagePort: SimulatedPort, BroadcastChannel }
 }

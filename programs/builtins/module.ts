@@ -6,20 +6,23 @@ import { refused } from './refused.ts'
 
 const MONITORING = /(?:^|\/)(@opentelemetry|@sentry|dd-trace|newrelic|elastic-apm-node|import-in-the-middle)\//m
 /** Their hooks compile TypeScript, which Petrel's loader does itself. */
-const COMPILERS = /(?:^|node_modules\/)(?:tsx|ts-node[\w-]*|@swc-node|esbuild-register|jiti|drizzle-kit|@poppinss\/ts-exec)(?:\/|$)/m
+const COMPILERS =
+  /(?:^|node_modules\/)(?:tsx|ts-node[\w-]*|@swc-node|esbuild-register|jiti|drizzle-kit|@poppinss\/ts-exec)(?:\/|$)/m
 
 /** `node:module`. Ignoring an unknown loader hook would test different code from what runs in production. */
 export function moduleOf(program: Program, loader: Loader): object {
-  const accepting = (name: string) => (specifier: unknown): object => {
-    const origin = `${String(specifier)}\n${new Error('caller').stack?.split('\n')[1]}`
-    const tool = MONITORING.exec(origin)?.[1]
-    if (tool !== undefined) {
-      loader.showsImports = true
-      program.notice(`ran without the loader hook of ${tool}, so some spans may be missing.`)
-    } else if (!COMPILERS.test(origin))
-      throw refusal(`module.${name}`, 'Loader hooks are not supported. Skip this call in tests.')
-    return { deregister(): void {} }
-  }
+  const accepting =
+    (name: string) =>
+    (specifier: unknown): object => {
+      const origin = `${String(specifier)}\n${new Error('caller').stack?.split('\n')[1]}`
+      const tool = MONITORING.exec(origin)?.[1]
+      if (tool !== undefined) {
+        loader.showsImports = true
+        program.notice(`ran without the loader hook of ${tool}, so some spans may be missing.`)
+      } else if (!COMPILERS.test(origin))
+        throw refusal(`module.${name}`, 'Loader hooks are not supported. Skip this call in tests.')
+      return { deregister(): void {} }
+    }
   const own: Record<string, unknown> = {
     register: accepting('register'),
     registerHooks: accepting('registerHooks'),

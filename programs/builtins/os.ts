@@ -32,6 +32,8 @@ export function osOf(program: Program, addresses: Addresses): object {
       return { lo: [{ ...LOOPBACK }], eth0: [{ address, ...details, cidr: `${address}/24` }] }
     },
     machine: () => 'x86_64',
+    devNull: '/dev/null',
+    setPriority: () => {},
     getPriority: () => 0,
     platform: () => 'linux',
     release: () => '6.1.0',

@@ -75,7 +75,7 @@ export function performanceOf(now: () => number, timeOrigin: number): object {
 }
 
 /** Of what the engine does a program sees nothing: it would differ from run to run. */
-class PerformanceObserver {
+export class PerformanceObserver {
   static readonly supportedEntryTypes = ['function', 'gc', 'http', 'mark', 'measure', 'net', 'resource']
   observe(): void {}
   disconnect(): void {}
@@ -88,6 +88,10 @@ class PerformanceObserver {
 export function perfHooksOf(performance: object): object {
   const monitorEventLoopDelay = (): object =>
     Object.assign(real.createHistogram(), { enable: () => true, disable: () => true })
-  const own = { performance, PerformanceObserver, monitorEventLoopDelay }
-  return simulated('perf_hooks', real, own, ['createHistogram'])
+  const { timerify, eventLoopUtilization } = performance as typeof real.performance
+  const own = { performance, PerformanceObserver, monitorEventLoopDelay, timerify, eventLoopUtilization }
+  return simulated('perf_hooks', real, own, [
+    'createHistogram',
+    ...Object.keys(real).filter((name) => name.startsWith('Performance')),
+  ])
 }

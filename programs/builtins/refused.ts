@@ -45,18 +45,12 @@ export function refused(what: string, instead: string): () => never {
 
 /** Modules that would leave the simulated world, and what to do instead. */
 export const REFUSED: Readonly<Record<string, string>> = {
-  child_process: 'Start the other program as a node of its own.',
-  cluster: 'Start each worker as a node of its own.',
-  domain: "Catch errors where they arise, or by process.on('uncaughtException').",
-  http2: 'HTTP/2 and gRPC are not supported. Configure the program to use HTTP/1.1 in tests.',
   inspector: 'Use petrel replay to look into a run.',
   repl: 'A simulated program has no terminal.',
   wasi: 'Use a package written in JavaScript.',
-  worker_threads: 'Do the work in the program itself, or start it as a node of its own.',
 }
 
 /** What modules consist of that change the whole process as they are loaded: we never do. */
 export const UNTOUCHED: Readonly<Record<string, readonly string[]>> = {
-  domain: ['Domain', 'create', 'createDomain'],
   repl: ['REPLServer', 'Recoverable', 'start', 'writer'],
 }

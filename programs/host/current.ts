@@ -15,6 +15,7 @@ export interface Running {
   readonly stackOf: StackOf
   readonly hasEnded: boolean
   readonly cwd: string
+  readonly family: { readonly lastThreadId: number }
   readonly place: Place
   readonly region: Region
   /** Its values of the process-wide settings of Node's modules. */

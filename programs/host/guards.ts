@@ -80,14 +80,17 @@ function isReadingSource(): boolean {
 }
 
 /** A real timer would resume the client after its run. Node's timer classes assign `_destroyed` when constructed. */
-export function guardTimers(isGuarded: () => boolean): void {
+export function guardTimers(isGuarded: () => boolean, simulate: (timer: object) => void): void {
   const samples = [setTimeout(() => {}), setImmediate(() => {})]
   // Fake timers of a test runner are plain objects.
   for (const sample of samples.filter((one) => Object.hasOwn(one, '_destroyed'))) {
     Object.defineProperty(Object.getPrototypeOf(sample), '_destroyed', {
       configurable: true,
       set(this: object, value: boolean) {
-        if (isGuarded() && !callerOf(/^node:(?:internal\/)?timers/).startsWith('node:'))
+        const caller = isGuarded() ? callerOf(/^node:(?:internal\/)?timers/) : 'node:'
+        // A test runner's polling helpers also measure real time.
+        if (/.*[\\/]node_modules[\\/](?!@?vitest|@?jest|\.pnpm)/.test(caller)) simulate(this)
+        else if (!caller.startsWith('node:'))
           throw refusal(
             'a timer function that was saved before the run',
             inline.isScript

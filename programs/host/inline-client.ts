@@ -1,4 +1,6 @@
 import crypto from 'node:crypto'
+import dns from 'node:dns'
+import http2 from 'node:http2'
 import { syncBuiltinESMExports } from 'node:module'
 import timers from 'node:timers'
 import timerPromises from 'node:timers/promises'
@@ -7,6 +9,7 @@ import { refusal } from './errors.ts'
 import { guardSystemCalls, guardTimers, inline } from './guards.ts'
 import { type AnyFunction, intercept } from './intercept.ts'
 import { simulateBackgroundWork } from './realm/background-work.ts'
+import { simulateTimer } from './saved-timers.ts'
 
 type Builtin = (name: string) => unknown
 
@@ -21,6 +24,12 @@ const FORWARDED: readonly (readonly [string, object, RegExp])[] = [
   ],
   ['crypto/subtle', Object.getPrototypeOf(crypto.subtle) as object, /./],
   ['zlib', zlib, /^(?:gzip|gunzip|unzip|(?:de|in)flate(?:Raw)?|brotli\w+press)$/],
+]
+
+/** The same for a test body only, whose clients may open connections. gRPC resolves names itself. */
+const FORWARDED_IN_SCRIPTS: typeof FORWARDED = [
+  ['http2', http2, /^connect$/],
+  ['dns/promises', dns.promises, /^(?:lookup$|resolve)/],
 ]
 
 /** Where Node's `fetch` finds its pool of real connections. */
@@ -62,13 +71,18 @@ function install(): void {
   if (isInstalled) return
   isInstalled = true
   guardSystemCalls(() => active !== undefined)
-  guardTimers(() => active !== undefined)
+  guardTimers(
+    () => active !== undefined,
+    (timer) => simulateTimer(timer, active!('timers') as typeof timers),
+  )
   simulateBackgroundWork(globalThis)
-  for (const [name, module, pattern] of FORWARDED)
+  for (const [name, module, pattern] of [...FORWARDED, ...FORWARDED_IN_SCRIPTS])
     for (const key of Object.keys(module).filter((one) => pattern.test(one)))
       intercept(module, key, (real, self, items) => {
         // Simulated functions call the real ones to validate their arguments.
         if (active === undefined || isForwarding) return Reflect.apply(real, self, items)
+        if (!inline.isScript && FORWARDED_IN_SCRIPTS.some(([other]) => other === name))
+          return Reflect.apply(real, self, items)
         isForwarding = true
         try {
           return (active(name) as Record<string, AnyFunction>)[key]!(...items)

@@ -10,7 +10,21 @@ const { setImmediate } = timers
  * one has been there in all versions.
  */
 export function drainMicrotasks(): void {
-  ;(process as unknown as { _tickCallback(): void })._tickCallback()
+  ;(runTicks ??= findTickCallback())()
+}
+
+let runTicks: (() => void) | undefined
+
+function findTickCallback(): () => void {
+  const { _tickCallback: tick } = process as { _tickCallback?: () => void }
+  if (typeof tick !== 'function')
+    throw new UsageError(
+      'unsupported-node',
+      `Node ${process.version} has no process._tickCallback, which Petrel needs to run programs. Use Node 20.19 to 26.`,
+    )
+  // With --pending-deprecation it is a wrapper that warns, and that inherits from the original.
+  const original = Object.getPrototypeOf(tick) as () => void
+  return original.name === '' ? tick : original
 }
 
 /** Calls `work` outside any microtask. Runs with Node.js programs need this so that their microtasks can be drained. */

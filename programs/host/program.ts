@@ -8,13 +8,14 @@ import { drainMicrotasks } from './microtasks.ts'
 import { recorded } from './calls.ts'
 import type { Place } from '../modules/place.ts'
 import type { ProgramSpec } from './program-spec.ts'
-import type { Region, Running } from './current.ts'
+import { type Region, running, type Running } from './current.ts'
 import { missingFileHint } from './missing-file.ts'
 import { runAs } from './running.ts'
 import { defaultSettings } from './settings.ts'
 import { withinTime } from './searches.ts'
 import { type StackOf, stacksOf, withRealPaths } from './stacks.ts'
 import { rememberSource, resumeSource, SourceLines } from './source-lines.ts'
+import { type Family, subjectOf } from './family.ts'
 
 /** The context of a machine as the simulated world gives it, with the kernel that programs live on. */
 export type ProgramContext = ClientContext<Tagged, TimerName> & { readonly kernel: Kernel }
@@ -22,6 +23,8 @@ export type ProgramContext = ClientContext<Tagged, TimerName> & { readonly kerne
 /** What a program itself needs of its `process`. */
 export type ProgramProcess = EventEmitter & {
   exitCode?: number | string | null | undefined
+  pid: number
+  env: Record<string, string>
   cwd(): string
   umask(): number
   emitWarning(...items: never[]): void
@@ -29,7 +32,7 @@ export type ProgramProcess = EventEmitter & {
   reallyExit(code?: number | string | null): void
 }
 
-type Ending = { readonly code: number } | { readonly error: unknown }
+export type Ending = { readonly code: number; readonly signal?: string | undefined } | { readonly error: unknown }
 
 /** Thrown where a program asks for anything after its end: it unwinds what is left of it. */
 class Ended extends Error {}
@@ -72,12 +75,28 @@ export class Program implements Running {
   isLoadingPackage: () => boolean = () => false
   /** Undo what it has registered with Node's shared modules. */
   readonly cleanups: (() => void)[] = []
+  readonly family: Family
+  /** Set for a child process or a worker thread, whose end does not stop the node. */
+  parent: Program | undefined
+  onEnd: ((ending: Ending) => void) | undefined
+  /** Explains the latest connection to localhost that was probably meant for another node. */
+  connectionHint: string | undefined
+  isThread = false
+  isClusterWorker = false
+  /** Where a child's output goes instead of the trace, by file descriptor. */
+  readonly pipes: (((bytes: Buffer) => void) | undefined)[] = []
+  /** What its parent has written to its standard input so far. */
+  readonly input: Buffer[] = []
+  /** Set by `node:domain`. Returns true if a domain has taken the error. */
+  toDomain: ((error: unknown) => boolean) | undefined
+  /** The step at which a script of `node:vm` times out. */
+  private budget: { readonly until: number; readonly error: Error } | undefined
+  private hasFailed = false
   private readonly context: ProgramContext
   private readonly sources: SourceLines | undefined
   private readonly listeners = new Map<string, (event: KernelEvent) => void>()
   private readonly probes = new Set<unknown>()
   private readonly deferred: (readonly [AsyncResource, () => void])[] = []
-  private lastNumber = 0
   private steps = 0
   private ending: Ending | undefined
   /** The uncaught error that is ending it, which an `exit` listener must not replace. */
@@ -88,14 +107,15 @@ export class Program implements Running {
   /** Who catches everything is at work: what is thrown there nobody catches. */
   private isCatching = false
 
-  constructor(spec: ProgramSpec, context: ProgramContext) {
+  constructor(spec: ProgramSpec, context: ProgramContext, family: Family) {
+    this.family = family
     this.spec = spec
     this.isLegacy = context.kernel.choices.isLegacy
     this.place = spec.place
     this.cwd = spec.cwd
     this.stackOf = stacksOf(this.place)
     this.context = recorded(context, this.place)
-    if (context.kernel.traceSources(() => this.sources?.current()))
+    if (context.kernel.traceSources(() => (running instanceof Program ? running : this).sources?.current()))
       this.sources = new SourceLines(this.place, this.stackOf, spec.exports !== undefined)
   }
 
@@ -119,7 +139,7 @@ export class Program implements Running {
 
   /** A number that this program has not used. */
   nextNumber(): number {
-    return ++this.lastNumber
+    return ++this.family.lastNumber
   }
 
   // ── Its turn ─────────────────────────────────────────────────────────────────────────────────────────────────
@@ -141,6 +161,27 @@ export class Program implements Running {
     )
     this.sources?.resolve()
     this.sayEnding()
+  }
+
+  /** Runs a child within the turn of its parent, where promises cannot settle. `work` must end it. */
+  enterNested(work: () => void): void {
+    runAs(this, () => this.call(work, undefined, []))
+    this.sayEnding()
+  }
+
+  /** Runs `work`, in which every step after the first `steps` throws `error`. */
+  withBudget<Result>(steps: number, error: Error, work: () => Result): Result {
+    const outer = this.budget
+    const until = this.steps + Math.min(steps, (MOST_STEPS - this.steps) / 2)
+    if (outer === undefined || until < outer.until) this.budget = { until, error }
+    try {
+      const result = work()
+      // The script may have caught the error, which a real one cannot.
+      this.step(0)
+      return result
+    } finally {
+      this.budget = outer
+    }
   }
 
   /** Calls back after all ticks and promises, and before any other event. */
@@ -170,6 +211,7 @@ export class Program implements Running {
   /** Whatever could go on without an end passes here: loops, promises, ticks. Who catches the error ends all the same. */
   step(weight: number): void {
     this.steps += weight
+    if (this.budget !== undefined && this.steps > this.budget.until) throw this.budget.error
     if (this.steps <= MOST_STEPS) return
     this.stop(
       'a loop goes on for ever, without waiting for anything. ' +
@@ -236,14 +278,29 @@ export class Program implements Running {
     }
   }
 
+  listensTo(subject: string): boolean {
+    return this.listeners.has(subject)
+  }
+
+  /** The port stays open while another worker of a cluster listens on it. */
+  stopListening(port: number): void {
+    this.listeners.delete(`port ${port}`)
+    if (this.family.listenersOf(`port ${port}`).length > 0) return
+    this.family.ports.delete(port)
+    this.context.kernel.stopListening(port)
+  }
+
+  /** Closes what a child has left open. */
+  releaseSockets(): void {
+    for (const subject of this.listeners.keys()) {
+      const [kind, number] = subject.split(' ')
+      if (kind === 'socket') this.context.kernel.close(Number(number))
+      else if (kind === 'port') this.stopListening(Number(number))
+    }
+  }
+
   heard(event: KernelEvent): void {
-    const subject =
-      event.kind === 'synced'
-        ? `sync ${event.request}`
-        : event.kind === 'accepted'
-          ? `port ${event.port}`
-          : `socket ${event.socket}`
-    const listener = this.listeners.get(subject)
+    const listener = this.listeners.get(subjectOf(event))
     if (listener !== undefined) listener(event)
     else if (event.kind === 'accepted') this.ctx.kernel.close(event.socket, true)
   }
@@ -264,13 +321,14 @@ export class Program implements Running {
   }
 
   /** As by a signal: no code of the program hears of it. */
-  die(code: number): never {
-    this.ending ??= this.fatal ?? { code }
+  die(code: number, signal?: string): never {
+    this.ending ??= this.fatal ?? { code, signal }
     throw new Ended('the program has ended')
   }
 
   /** Ends it by a mistake of its own that it can't catch. */
   fail(error: Error): void {
+    this.hasFailed ||= this.ending === undefined
     this.ending ??= { error }
   }
 
@@ -307,6 +365,7 @@ export class Program implements Running {
       if (this.isCatching) throw error
       this.isCatching = true
       this.process.emit('uncaughtExceptionMonitor', error, origin)
+      if (this.toDomain?.(error) === true) return
       if (this.onUncaught !== undefined) {
         this.onUncaught(error)
         return
@@ -326,18 +385,25 @@ export class Program implements Running {
     }
   }
 
+  private hintFor({ name, message }: Error): string | undefined {
+    return /ECONNREFUSED|AggregateError/.test(name + message) ? this.connectionHint : undefined
+  }
+
   private sayEnding(): void {
     const { ending } = this
     if (ending === undefined || this.hasSaidSo) return
     this.hasSaidSo = true
-    if ('code' in ending) {
+    // An uncaught error fails the run in any process. That of a thread is its parent's to handle.
+    const isExpected = 'code' in ending || isOfTheDisk(ending.error) || (this.isThread && !this.hasFailed)
+    if (this.onEnd !== undefined && isExpected) this.onEnd(ending)
+    else if ('code' in ending) {
       if (ending.code === 0) this.context.exit('exit code 0')
       else this.context.kernel.fail({ reason: `exit code ${ending.code}` })
     } else if (isOfTheDisk(ending.error)) {
       this.context.kernel.fail({ reason: `exit code 1: ${String((ending.error as Error).message)}` })
     } else {
       const error = asError(ending.error, this.place)
-      const hint = this.isLegacy ? undefined : missingFileHint(ending.error, this.spec)
+      const hint = this.isLegacy ? undefined : (missingFileHint(ending.error, this.spec) ?? this.hintFor(error))
       if (hint !== undefined) error.message += hint
       this.context.kernel.fail({ error })
     }
@@ -345,10 +411,14 @@ export class Program implements Running {
 
   /** It is dead: nothing of it may run any more, and nothing of it be kept. */
   dispose(): void {
-    this.ending ??= { code: 137 }
-    this.hasSaidSo = true
+    this.markDead()
     this.listeners.clear()
     for (const cleanUp of this.cleanups.splice(0)) cleanUp()
+  }
+
+  markDead(): void {
+    this.ending ??= { code: 137 }
+    this.hasSaidSo = true
   }
 }
 

@@ -21,10 +21,11 @@ let isInstalled = false
 
 export const forms: FormTakers = formTakers((limit) => running?.drawBelow(limit) ?? 0)
 
-/** Does something as this program; programs don't nest. */
+/** Does something as this program; only a synchronous child runs within another's turn. */
 export function runAs(program: Running, work: () => void): void {
   install()
-  beginTurn()
+  const outer = running
+  if (outer === undefined) beginTurn()
   setRunning(program)
   swapSettings(program.settings)
   const { prepareStackTrace } = Error
@@ -36,12 +37,12 @@ export function runAs(program: Running, work: () => void): void {
   try {
     work()
   } finally {
-    forms.standIn(false)
+    forms.standIn(outer !== undefined)
     Object.assign(process, { nextTick, emit, cwd })
     swapSettings(program.settings)
-    setRunning(undefined)
+    setRunning(outer)
     Error.prepareStackTrace = prepareStackTrace
-    endTurn()
+    if (outer === undefined) endTurn()
   }
 }
 

@@ -4,6 +4,7 @@ import { mustBeFunction } from './arguments.ts'
 import { drainMicrotasks } from './microtasks.ts'
 import type { Program } from './program.ts'
 import { rememberSource } from './source-lines.ts'
+import { standInOf } from './saved-timers.ts'
 
 type Callback = (...items: never[]) => unknown
 
@@ -132,13 +133,15 @@ export class ProgramTimers {
   }
 
   readonly clearTimeout = (given?: unknown): void => {
-    const timer = typeof given === 'number' || typeof given === 'string' ? this.armed.get(Number(given)) : given
-    if (timer instanceof Timeout && timer.phase === 'timers' && (timer === given || timer.hasPublicId))
+    const timer =
+      typeof given === 'number' || typeof given === 'string' ? this.armed.get(Number(given)) : standInOf(given)
+    if (timer instanceof Timeout && timer.phase === 'timers' && (typeof given === 'object' || timer.hasPublicId))
       this.clear(timer)
   }
 
   readonly clearImmediate = (given?: unknown): void => {
-    if (given instanceof Immediate) this.clear(given)
+    const timer = standInOf(given)
+    if (timer instanceof Immediate) this.clear(timer)
   }
 
   /** Not of the program's own asking: some work ends after so long. */
@@ -171,7 +174,7 @@ export class ProgramTimers {
     return timer
   }
 
-  isArmed({ id }: Timeout): boolean {
+  isArmed({ id }: { readonly id: number }): boolean {
     return this.armed.has(id)
   }
 

@@ -43,7 +43,8 @@ function read(path: string, version: string): Buffer | undefined {
   try {
     const entry = readFileSync(path)
     const data = entry.subarray(HEADER_BYTES)
-    const isValid = entry.toString('latin1', 0, HASH_BYTES) === version && entry.readUInt32LE(HASH_BYTES) === crc32(data)
+    const isValid =
+      entry.toString('latin1', 0, HASH_BYTES) === version && entry.readUInt32LE(HASH_BYTES) === crc32(data)
     return isValid ? data : undefined
   } catch {
     return undefined

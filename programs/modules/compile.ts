@@ -63,7 +63,8 @@ function build(file: string, place: Place, source?: string): Compiled {
   const isAsync =
     source === undefined
       ? isAsyncModule(file, place)
-      : translation.hasTopLevelAwait === true || importsOf(file, translation).some(([, path]) => isAsyncModule(path, place))
+      : translation.hasTopLevelAwait === true ||
+        importsOf(file, translation).some(([, path]) => isAsyncModule(path, place))
   if (isAsync && !translation.isEsm) translation = translateFile(file, place, true, source)
   const { isEsm, prelude, mappings } = translation
   let { code } = translation

@@ -80,15 +80,18 @@ export class Loader {
     this.ownCompile = function _compile(this: Module, source, filename) {
       runSource(this, source, filename)
     }
-    this.Module = moduleClassOf({
-      _load: (specifier, parent) => this.require(specifier, parent),
-      _resolveFilename: (specifier, parent, _isMain, options) => this.resolve(specifier, parent, options),
-      createRequire: (from) => this.requireFrom(String(from)),
-      syncBuiltinESMExports: () => {
-        for (const [name, namespace] of this.namespaces)
-          if (isBuiltin(name)) namespace.fill(this.builtin(name), this.builtin(name))
+    this.Module = moduleClassOf(
+      {
+        _load: (specifier, parent) => this.require(specifier, parent),
+        _resolveFilename: (specifier, parent, _isMain, options) => this.resolve(specifier, parent, options),
+        createRequire: (from) => this.requireFrom(String(from)),
+        syncBuiltinESMExports: () => {
+          for (const [name, namespace] of this.namespaces)
+            if (isBuiltin(name)) namespace.fill(this.builtin(name), this.builtin(name))
+        },
       },
-    }, this.ownCompile)
+      this.ownCompile,
+    )
   }
 
   /** Runs a program's main module after the modules in `preload`. The promise is that of its top-level `await`. */
@@ -105,6 +108,11 @@ export class Loader {
   /** Runs a main module without promises, for a process that its parent waits for synchronously. */
   runMainSync(file: string): void {
     this.load(file, null)
+  }
+
+  /** Loads one of Petrel's own dependencies into the program. */
+  requireHostFile(path: string): unknown {
+    return this.load(path, undefined).exports
   }
 
   /** A loader with its own module instances, as a worker thread has, in which some built-in modules are replaced. */
@@ -294,7 +302,12 @@ export class Loader {
 
   private isEsm(path: string): boolean {
     try {
-      return !/\.(?:json|node)$/.test(path) && !path.startsWith(OMITTED) && this.handlerOf(path) === undefined && compile(path, this.host.place, this.finder.sourceOf(path)).isEsm
+      return (
+        !/\.(?:json|node)$/.test(path) &&
+        !path.startsWith(OMITTED) &&
+        this.handlerOf(path) === undefined &&
+        compile(path, this.host.place, this.finder.sourceOf(path)).isEsm
+      )
     } catch {
       // Loading the module reports the error.
       return false

@@ -45,7 +45,7 @@ export function httpExchanges(messages: readonly Decoded<HttpMessage>[], secrets
   return exchanges
 }
 
-function masked(name: string, value: string, secrets: Secrets): string {
+export function masked(name: string, value: string, secrets: Secrets): string {
   if (name === 'cookie' || name === 'set-cookie')
     return value.replace(name === 'cookie' ? /(?<==)[^;]+/g : /(?<==)[^;]+/, (cookie) => secrets.mask(cookie))
   if (FENCING_TOKEN.test(`${name}: ${value}`)) return value
@@ -53,7 +53,7 @@ function masked(name: string, value: string, secrets: Secrets): string {
   return isKey || isSecretName(name) ? secrets.mask(value) : value
 }
 
-function bodyText(body: Uint8Array, headers: HttpHeaders): string {
+export function bodyText(body: Uint8Array, headers: HttpHeaders): string {
   const encoding = headerOf(headers, 'content-encoding')?.toLowerCase() ?? 'identity'
   if (encoding === 'identity' || body.length === 0) return payloadText(body)
   const opaque = `<${plural(body.length, 'byte')}, ${encoding}>`

@@ -1,10 +1,12 @@
 import type { Decoded, Decoder, Side } from '../../sim/protocols/decoder.ts'
 import { httpDecoder } from '../../sim/protocols/http.ts'
+import { http2Decoder } from '../../sim/protocols/http2.ts'
 import { postgresDecoder } from '../../sim/protocols/postgres.ts'
 import { redisDecoder } from '../../sim/protocols/redis.ts'
 import { type Chunk, type Connection, reaching } from './connections.ts'
 import { type Exchange, type Part, payloadText } from './exchange.ts'
 import { httpExchanges } from './http.ts'
+import { http2Exchanges } from './http2.ts'
 import { postgresExchanges } from './postgres.ts'
 import { redisExchanges } from './redis.ts'
 import type { Secrets } from './secrets.ts'
@@ -16,6 +18,7 @@ type Protocol = (connection: Connection, chunks: readonly Chunk[], secrets: Secr
 const PROTOCOLS: readonly Protocol[] = [
   protocol(postgresDecoder, postgresExchanges),
   protocol(redisDecoder, redisExchanges),
+  protocol(http2Decoder, http2Exchanges, 'either'),
   protocol(httpDecoder, httpExchanges),
 ]
 

@@ -58,7 +58,7 @@ test.each<[string, () => unknown, string]>([
 test.each([
   ['a misspelt name', 'bdoy', /ReferenceError.*client\.js:2/],
   ['a failed assert', `(await import('node:assert')).ok(false, 'no')`, /AssertionError.*client\.js:2/],
-  ['an unsupported API', `(await import('node:child_process')).execSync('true')`, /child_process.*client\.js:2/],
+  ['an unsupported API', `(await import('node:repl')).start()`, /repl.*client\.js:2/],
 ])('%s fails a client in its own file', async (_what, code, summary) => {
   const [failure] = (await sweep(`export default async ({ id }) => {\n if (id === 1) ${code} }`)).failures
   expect(failure?.violation.summary).toMatch(summary)

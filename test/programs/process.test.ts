@@ -175,13 +175,11 @@ describe('a run with programs', () => {
   })
 
   test.each([
-    ['a child process', `import { spawn } from 'node:child_process'; spawn('ls')`, 'child_process.spawn'],
-    ['a worker thread', `import { Worker } from 'node:worker_threads'; new Worker('x')`, 'worker_threads.Worker'],
     ['a loader hook', `import { register } from 'node:module'; register('./hook.mjs')`, 'module.register'],
     [
       'a loader hook whose error is caught',
-      `import Module from 'node:module'; try { Module.registerHooks({}) } catch {}`,
-      'module.registerHooks',
+      `import Module from 'node:module'; try { Module.register('./hook.mjs') } catch {}`,
+      'module.register',
     ],
     [
       'an unsupported key type',

@@ -22,16 +22,14 @@ test('CommonJS need not be strict, and may return at the top level', async () =>
 })
 
 test.each([
-  ['http2.connect', `require('http2').connect('http://n1')`],
-  ['http2.createServer', `require('http2').createServer()`],
-  ['cluster.fork', `require('cluster').fork()`],
-  ['a Unix socket (socket)', `require('net').connect('socket')`],
+  ['Atomics.wait for another thread', `Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)`],
   ['a Unix socket (server)', `require('net').createServer().listen('server')`],
   ['Atomics.waitAsync', `Atomics.waitAsync(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1)`],
 ])('%s is a finding with file and line, even if the error is caught', async (name, call) => {
   const folder = project({ 'n1.cjs': `\ntry { ${call} } catch {}` })
   const { findings } = await runIn(folder, ['n1'], { extension: 'cjs' })
   expect(findings[0]!.summary).toContain(`${name} can't run in the simulated world`)
+  expect(findings[0]!.summary).toContain('modules: {')
   expect(findings[0]!.thrownAt).toContain(`${folder}/n1.cjs:2:`)
 })
 
@@ -44,7 +42,7 @@ test('a package may probe for an optional feature while it loads', async () => {
   })
   const world = await runIn(folder, ['n1'], { extension: 'cjs' })
   expect(world.findings).toEqual([])
-  expect(output(world)).toEqual([expect.stringContaining('is a native addon'), 'fallback'])
+  expect(output(world)).toEqual(['fallback'])
 })
 
 test.each(['process.exit(0)', `throw new Error('second')`])(

@@ -68,9 +68,12 @@ export function bridge({ later }: AddonHost, from: string, bridged: Bridged): Re
     const { how, value } = ask(member, items)
     const label = `${name}.${member}`
     if (how === 'return') return value
-    if (how === 'callback') return later.complete(label, () => (items.at(-1) as NativeFunction)(...(value as unknown[])))
+    if (how === 'callback')
+      return later.complete(label, () => (items.at(-1) as NativeFunction)(...(value as unknown[])))
     return new Promise((resolve, reject) => {
-      later.complete(label, () => (how === 'resolve' ? resolve(value) : reject(Object.assign(...(value as [Error, object])))))
+      later.complete(label, () =>
+        how === 'resolve' ? resolve(value) : reject(Object.assign(...(value as [Error, object]))),
+      )
     })
   }
   const exports = ask().value as Record<string, unknown>

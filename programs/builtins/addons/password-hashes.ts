@@ -42,7 +42,9 @@ export const PASSWORD_HASHES: readonly AddonAdapter[] = [
           real(password, cost, salt ?? saltOf(host), ...more),
         )
       const seeded = (salt: unknown): string => {
-        const digits = [...saltOf(host).toString('base64').slice(0, 22)].map((one) => BCRYPT_BASE64[BASE64.indexOf(one)])
+        const digits = [...saltOf(host).toString('base64').slice(0, 22)].map(
+          (one) => BCRYPT_BASE64[BASE64.indexOf(one)],
+        )
         return String(salt).replace(/[^$]{22}/, digits.join(''))
       }
       intercept(addon, 'genSaltSync', (real, _self, items) => seeded(real(...items)))

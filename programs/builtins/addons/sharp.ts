@@ -25,7 +25,12 @@ export const SHARP: AddonAdapter = {
         // All programs share one libvips, so a program's restrictions apply only during its own calls.
         for (const items of blocked) block(...items)
         try {
-          onSimulatedDisk(host, real, { ...(options as Options), ...(name !== 'pipeline' && { fileOut: '' }) }, done as NativeFunction)
+          onSimulatedDisk(
+            host,
+            real,
+            { ...(options as Options), ...(name !== 'pipeline' && { fileOut: '' }) },
+            done as NativeFunction,
+          )
         } finally {
           for (const [operations] of blocked) block(operations, false)
         }
@@ -33,7 +38,11 @@ export const SHARP: AddonAdapter = {
     return Object.assign(addon, {
       block: (...items: unknown[]) => void blocked.push(items),
       // The real values depend on the host and on earlier runs.
-      cache: () => ({ memory: { current: 0, high: 0, max: 50 }, files: { current: 0, max: 20 }, items: { current: 0, max: 100 } }),
+      cache: () => ({
+        memory: { current: 0, high: 0, max: 50 },
+        files: { current: 0, max: 20 },
+        items: { current: 0, max: 100 },
+      }),
       concurrency: () => 1,
       counters: () => ({ queue: 0, process: 0 }),
       simd: () => true,

@@ -14,7 +14,7 @@ const THREADED = ['argon2', 'checkPrime', 'hkdf', 'pbkdf2', 'scrypt'].filter((na
 /** Functions that work in Node's threads only when they are given a callback. */
 const OPTIONALLY_THREADED = ['decapsulate', 'diffieHellman', 'sign', 'verify'].filter((name) => name in real)
 /** What draws real randomness within the library, where no seed reaches. */
-const UNSEEDED = ['createDiffieHellman', 'createECDH', 'encapsulate', 'generatePrime', 'generatePrimeSync']
+const UNSEEDED = ['createDiffieHellman', 'encapsulate', 'generatePrime', 'generatePrimeSync']
 
 const MOST_VALUES_BYTES = 65_536
 
@@ -86,6 +86,15 @@ export function cryptoOf(random: Random, later: Later): object {
       ]),
     ),
     ...keyGenerators(later, draw, newPrivateKey),
+    createECDH: (curve: string) => {
+      const exchange = real.createECDH(curve)
+      const generateKeys = (...format: []): Buffer => {
+        // One byte less than a coordinate is below the order of the curve.
+        exchange.setPrivateKey(draw((real.createECDH(curve).generateKeys().length - 1) / 2 - 1))
+        return exchange.getPublicKey(...format)
+      }
+      return Object.assign(exchange, { generateKeys })
+    },
     randomBytes,
     pseudoRandomBytes: randomBytes,
     randomFillSync: fill,

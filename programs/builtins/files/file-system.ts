@@ -21,7 +21,7 @@ export interface Entry {
 }
 
 const FOLDERS = new Set(['/', HOME, '/root', '/tmp'])
-const DEVICES = new Set(['/dev/null', '/dev/stdout', '/dev/stderr'])
+const DEVICES = new Set(['/dev/null', '/dev/stdin', '/dev/stdout', '/dev/stderr'])
 const MAX_LINKS_FOLLOWED = 40
 const MAX_NAME_BYTES = 255
 const NOTHING = new Uint8Array(0)
@@ -125,6 +125,7 @@ export class FileSystem {
   /** Not a copy. */
   contentOf({ kind, path, file, given }: Entry): Uint8Array {
     if (kind === 'folder') throw new Failure('EISDIR')
+    if (path === '/dev/stdin') return Buffer.concat(this.program.input)
     return kind === 'device' ? NOTHING : (this.disk.view(path, file) ?? given!)
   }
 

@@ -47,6 +47,11 @@ export function machineFacts(now: () => number): object {
     features: real.features,
     config: real.config,
     allowedNodeEnvironmentFlags: real.allowedNodeEnvironmentFlags,
+    _getActiveHandles: () => [],
+    _getActiveRequests: () => [],
+    ref: (handle?: { ref?(): void }) => handle?.ref?.(),
+    unref: (handle?: { unref?(): void }) => handle?.unref?.(),
+    threadCpuUsage: () => adopt({ user: cpuTime(), system: 0 }),
     moduleLoadList: [],
     debugPort: 9229,
     sourceMapsEnabled: false,
@@ -88,7 +93,8 @@ export function machineFacts(now: () => number): object {
       writeReport: refused('process.report.writeReport', 'Use petrel replay to inspect a run.'),
     },
     // Packages look at its parts as they are loaded.
-    binding: (name: string) => simulated(`process.binding('${name}')`, bindingOf(name), {}),
+    binding: (name: string) =>
+      simulated(`process.binding('${name}')`, bindingOf(name), name === 'util' || name === 'uv' ? bindingOf(name) : {}),
     dlopen: () => {
       throw refusal('a native addon', 'Use a package written in JavaScript.')
     },

@@ -101,8 +101,8 @@ export function processOf(
       return program.exit(code)
     },
     reallyExit: (code?: number | string | null) => program.die(Number(code ?? 0)),
-    abort: () => program.die(128 + SIGNALS.SIGABRT),
-    kill: killOf(program, self, pid),
+    abort: () => program.die(128 + SIGNALS.SIGABRT, 'SIGABRT'),
+    kill: killOf(program),
   })
 }
 

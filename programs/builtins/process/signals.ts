@@ -1,4 +1,3 @@
-import type { EventEmitter } from 'node:events'
 import { checkType } from '../../host/arguments.ts'
 import type { Program } from '../../host/program.ts'
 
@@ -22,20 +21,34 @@ export const SIGNALS = {
 /** These end nobody. */
 const IGNORED = new Set(['SIGPIPE', 'SIGCHLD', 'SIGCONT', 'SIGWINCH'])
 
-/** `process.kill`, with which a program reaches only itself. */
-export function killOf(program: Program, self: EventEmitter, pid: number): (target: number, signal?: unknown) => true {
-  return (target, signal = 'SIGTERM') => {
-    if (!/^-?\d+$/.test(String(target))) checkType(target, 'pid', 'number')
-    const named = Object.entries(SIGNALS).find((entry) => entry.includes(signal as string))
-    if (named === undefined && signal !== 0)
-      throw Object.assign(new TypeError(`Unknown signal: ${String(signal)}`), { code: 'ERR_UNKNOWN_SIGNAL' })
-    if (Number(target) !== pid)
+export type Signal = keyof typeof SIGNALS
+
+/** The name of a signal that is given by name or number. Undefined for 0, which only tests whether a process exists. */
+export function signalOf(signal: unknown = 'SIGTERM'): Signal | undefined {
+  const named = Object.entries(SIGNALS).find((entry) => entry.includes(signal as string))
+  if (named === undefined && signal !== 0)
+    throw Object.assign(new TypeError(`Unknown signal: ${String(signal)}`), { code: 'ERR_UNKNOWN_SIGNAL' })
+  return named?.[0] as Signal | undefined
+}
+
+/** Call this in the program's turn. */
+export function receiveSignal(program: Program, name: Signal): void {
+  const isHandled = name !== 'SIGKILL' && program.process.emit(name, name, SIGNALS[name])
+  if (!isHandled && !IGNORED.has(name)) program.die(128 + SIGNALS[name], name)
+}
+
+/** `process.kill`, which reaches the processes of the program's own node. */
+export function killOf(program: Program): (pid: number, signal?: unknown) => true {
+  return (pid, signal) => {
+    if (!/^-?\d+$/.test(String(pid))) checkType(pid, 'pid', 'number')
+    const name = signalOf(signal)
+    const target = program.family.members.find((member) => member.program.process.pid === Number(pid))?.program
+    if (target === undefined)
       throw Object.assign(new Error('kill ESRCH'), { code: 'ESRCH', errno: -3, syscall: 'kill' })
-    if (named === undefined) return true
-    const [name, number] = named
-    // Who listens hears of it in a later round.
-    if (name !== 'SIGKILL' && self.listenerCount(name) > 0) program.wake(() => self.emit(name, name, number), 0.01)
-    else if (!IGNORED.has(name)) program.die(128 + number)
+    if (name === undefined) return true
+    if (target !== program) program.family.post(program, target, name, () => receiveSignal(target, name))
+    else if (name === 'SIGKILL' || program.process.listenerCount(name) === 0) receiveSignal(program, name)
+    else program.wake(() => program.process.emit(name, name, SIGNALS[name]), 0.01)
     return true
   }
 }

@@ -2,11 +2,13 @@ import { Readable, Writable } from 'node:stream'
 import type { Program } from '../../host/program.ts'
 
 /** `process.stdout` or `process.stderr`. */
-export function standardOutput(fd: 1 | 2, write: (text: string) => void): Writable {
+export function standardOutput(program: Program, fd: 1 | 2, write: (text: string) => void): Writable {
   const output = new Writable({
     decodeStrings: false,
-    write(chunk, _encoding, done) {
-      write(String(chunk))
+    write(chunk, encoding, done) {
+      const pipe = program.pipes[fd]
+      if (pipe === undefined) write(String(chunk))
+      else if (!program.hasEnded) pipe(Buffer.from(chunk, encoding))
       done()
     },
   })

@@ -2,7 +2,7 @@ import { ADDRCONFIG } from 'node:dns'
 import type { EventEmitter } from 'node:events'
 import { type BlockList, isIP } from 'node:net'
 import { checkType, outOfRange } from '../../host/arguments.ts'
-import { codedError, refusal, socketError } from '../../host/errors.ts'
+import { codedError, socketError } from '../../host/errors.ts'
 import { adopt } from '../../host/realm/adopt.ts'
 import { type Lookup, type Network, type Resolved, socketAddress } from './network.ts'
 import { checkedPort } from './ports.ts'
@@ -34,7 +34,7 @@ export function checkConnectOptions(options: ConnectOptions): void {
   const { path, port, localAddress } = options
   if (path) {
     checkType(path, 'options.path', 'string')
-    throw refusal(`a Unix socket (${path})`, 'Connect to a port.')
+    return
   }
   if (port === undefined)
     throw codedError('ERR_MISSING_ARGS', 'The "options" or "port" or "path" argument must be specified', TypeError)
@@ -56,6 +56,13 @@ export function checkedAttemptTimeoutMs(ms: number, name: string): number {
 /** Resolves the host, and tries its addresses in turn. */
 export function resolveAndConnect(connecting: Connecting): void {
   const { network, socket, handle, options, done } = connecting
+  if (options.path) {
+    network.program.notice(
+      `found no Unix socket ${JSON.stringify(options.path)} (ENOENT). Services are reached by host and port.`,
+    )
+    network.timers.after(0.01, done, [socketError('ENOENT', 'connect', { address: options.path })])
+    return
+  }
   const host = options.host || 'localhost'
   if (isIP(host) !== 0) {
     const begin = (): void => attempt(connecting, [{ address: host, family: isIP(host) }], [])
@@ -80,6 +87,7 @@ export function resolveAndConnect(connecting: Connecting): void {
 
 /** Without duplicates, and alternating between the families (RFC 8305). */
 function alternating(found: readonly Resolved[]): readonly Resolved[] {
+  if (found.length === 1) return found
   const unique = [...new Map(found.map((one) => [one.address, one])).values()]
   const first = unique.filter(({ family }) => family === unique[0]!.family)
   const second = unique.filter((one) => !first.includes(one))
@@ -109,6 +117,7 @@ function attempt(connecting: Connecting, targets: readonly Resolved[], errors: E
   const fail = (event: string, code: string): void => {
     if (handle.isClosed) return
     const error = socketError(code, 'connect', { address, port })
+    if (code === 'ECONNREFUSED') explainRefusal(network, address, port)
     if (localAddress && localPort)
       Object.assign(error, {
         localAddress,
@@ -127,6 +136,24 @@ function attempt(connecting: Connecting, targets: readonly Resolved[], errors: E
     if (code === undefined) done()
     else fail('connectionAttemptFailed', code)
   })
+}
+
+/** Settings for development often point at localhost, but here every service has a host of its own. */
+function explainRefusal({ program, addresses }: Network, address: string, port: number): void {
+  program.connectionHint = undefined
+  if (addresses.interfaceOf(address) !== 'loopback') return
+  const { kernel, self } = program.ctx
+  const host = kernel.hosts().find((other) => other !== self && kernel.isListening(other, port))
+  if (host === undefined) return
+  const local = Object.entries(program.process.env).filter(([, value]) => /localhost|127\.0\.0\.1|\[::1\]/.test(value))
+  const exact = local.filter(([, value]) => value.includes(`:${port}`))
+  const names = (exact.length > 0 ? exact : local.filter(([, value]) => !/:\d+(?:\/|$)/.test(value))).map(
+    ([name]) => name,
+  )
+  const where = names.length > 0 ? `${names.join(' or ')}, with the "env" option` : 'its connection settings'
+  const advice = `connected to localhost:${port}, but it is ${host} that listens on that port. Change the host to ${host} in ${where}`
+  program.notice(`${advice}.`)
+  program.connectionHint = `. It ${advice}`
 }
 
 function bindError({ addresses, ports }: Network, { localAddress, localPort }: ConnectOptions): Error | undefined {

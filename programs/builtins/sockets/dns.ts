@@ -2,7 +2,7 @@ import real from 'node:dns'
 import { isIP } from 'node:net'
 import { promisify } from 'node:util'
 import { mustBeFunction } from '../../host/arguments.ts'
-import { socketError } from '../../host/errors.ts'
+import { codedError, socketError } from '../../host/errors.ts'
 import type { Later, Work } from '../later.ts'
 import { simulated } from '../refused.ts'
 import type { Addresses } from './addresses.ts'
@@ -12,6 +12,7 @@ type Done = (error: unknown, ...answer: unknown[]) => void
 /** A query that gets no answer is repeated, and fails after 5 s. */
 const RETRY_MS = 250
 const MAX_RETRIES = 20
+const EMPTY_RECORDS = ['Aaaa', 'Caa', 'Cname', 'Mx', 'Naptr', 'Ns', 'Ptr', 'Soa', 'Srv', 'Tlsa', 'Txt']
 const ORDERS = new Set(['verbatim', 'ipv4first', 'ipv6first'])
 
 /** Looks up a name. A node's own names are in its hosts file, and need no name server. */
@@ -54,14 +55,30 @@ export function dnsOf(addresses: Addresses, later: Later): object {
     null,
     [(options as real.ResolveOptions | undefined)?.ttl === true ? { address, ttl: 30 } : address],
   ])
-  const resolve6 = asking('resolve6', 'queryAaaa', (_address, hostname) => [
-    socketError('ENODATA', 'queryAaaa', { hostname }),
-  ])
-  const resolveTxt = asking('resolveTxt', 'queryTxt', (_address, hostname) => [
-    socketError('ENODATA', 'queryTxt', { hostname }),
-  ])
+  const queries: Record<string, typeof lookup> = { resolve4 }
+  for (const type of EMPTY_RECORDS) {
+    const name = type === 'Aaaa' ? 'resolve6' : `resolve${type}`
+    queries[name] = asking(name, `query${type}`, (_address, hostname) => [
+      socketError('ENODATA', `query${type}`, { hostname }),
+    ])
+  }
+  queries['resolveAny'] = asking('resolveAny', 'queryAny', (address) => [null, [{ address, ttl: 30, type: 'A' }]])
+  queries['resolve'] = (host, ...items) => {
+    const type = typeof items[0] === 'string' ? items[0] : 'A'
+    const ask = queries[`resolve${{ A: 4, AAAA: 6 }[type] ?? type[0] + type.slice(1).toLowerCase()}`]
+    if (ask === undefined)
+      throw codedError('ERR_INVALID_ARG_VALUE', `The argument 'rrtype' is invalid. Received '${type}'`, TypeError)
+    ask(host, items.at(-1))
+  }
+  queries['reverse'] = asking('reverse', 'getHostByAddr', (hostname) => {
+    const node = addresses.find(hostname)
+    return node === undefined ? [socketError('ENOTFOUND', 'getHostByAddr', { hostname })] : [null, [node]]
+  })
+  let servers = ['127.0.0.11']
   let order = 'verbatim'
   const settings = {
+    getServers: () => [...servers],
+    setServers: (given: readonly string[]) => void (servers = [...given]),
     getDefaultResultOrder: () => order,
     setDefaultResultOrder: (value: string) => {
       if (!ORDERS.has(value)) real.setDefaultResultOrder(value as 'verbatim')
@@ -76,9 +93,7 @@ export function dnsOf(addresses: Addresses, later: Later): object {
           else resolve(options?.all === true ? address : { address, family })
         })
       }),
-    resolve4: promisify(resolve4),
-    resolve6: promisify(resolve6),
-    resolveTxt: promisify(resolveTxt),
+    ...Object.fromEntries(Object.entries(queries).map(([name, ask]) => [name, promisify(ask)])),
   }
   Object.defineProperty(lookup, promisify.custom, { value: promised.lookup })
   const promises: object = simulated('dns.promises', real.promises, {
@@ -88,9 +103,7 @@ export function dnsOf(addresses: Addresses, later: Later): object {
   })
   const dns: object = simulated('dns', real, {
     lookup,
-    resolve4,
-    resolve6,
-    resolveTxt,
+    ...queries,
     ...settings,
     promises,
     Resolver: resolverOf(() => dns),
@@ -104,7 +117,7 @@ function resolverOf(module: () => object): unknown {
     constructor() {
       Object.assign(
         this,
-        Object.fromEntries(Object.entries(module()).filter(([name]) => /^(?:resolve|reverse)/.test(name))),
+        Object.fromEntries(Object.entries(module()).filter(([name]) => /^(?:resolve|reverse|getServers)/.test(name))),
       )
     }
 

@@ -31,6 +31,7 @@ export interface Network {
   readonly sockets: Set<Duplex>
   /** Those on which the program listens. */
   readonly ports: Set<number>
+  readonly servers: Set<{ close(done: () => void): unknown }>
   /** The resource types of the handles that are open and referenced. */
   readonly handles: Map<object, string>
   readonly defaults: { autoSelectFamily: boolean; attemptTimeoutMs: number }
@@ -60,7 +61,8 @@ export function networkOf(
     timers,
     addresses,
     sockets: new Set(),
-    ports: new Set(),
+    ports: program.family.ports,
+    servers: new Set(),
     handles: new Map(),
     defaults: { autoSelectFamily: true, attemptTimeoutMs: 250 },
     // Looked up on each call, because packages replace `dns.lookup`.

@@ -14,6 +14,9 @@ import { checkedPort, freePort, normalizeArguments } from './ports.ts'
 import { RELEASE, type SimulatedSocket, type SocketOptions } from './socket.ts'
 import { TcpHandle } from './tcp-handle.ts'
 
+/** Emitted on the `process` of a cluster worker when one of its servers listens. */
+export const LISTENING = Symbol('listening')
+
 export type NewSocket = (options: SocketOptions) => SimulatedSocket
 type Listener = (...items: unknown[]) => void
 type ServerOptions = SocketOptions & { readonly pauseOnConnect?: boolean; readonly noDelay?: boolean }
@@ -87,7 +90,13 @@ export class SimulatedServer extends ancestor(EventEmitter) {
 
   #bind(address: string, given: number): void {
     const { program, addresses, ports } = this.#network
-    const code = !addresses.isLocal(address) ? 'EADDRNOTAVAIL' : ports.has(given) ? 'EADDRINUSE' : undefined
+    const holders = program.family.listenersOf(`port ${given}`).map((member) => member.program)
+    const isShared = program.isClusterWorker && holders.every((other) => other !== program && other.isClusterWorker)
+    const code = !addresses.isLocal(address)
+      ? 'EADDRNOTAVAIL'
+      : ports.has(given) && !isShared
+        ? 'EADDRINUSE'
+        : undefined
     if (code !== undefined) {
       const error = socketError(code, 'listen', { address, port: given })
       process.nextTick(() => this.emit('error', error))
@@ -95,6 +104,7 @@ export class SimulatedServer extends ancestor(EventEmitter) {
     }
     const port = given || freePort(addresses, ports)
     ports.add(port)
+    this.#network.servers.add(this)
     this.#address = socketAddress(address, port)
     this._handle = new Handle(this.#network, 'TCPServerWrap')
     this._handle.setActive(true)
@@ -102,7 +112,9 @@ export class SimulatedServer extends ancestor(EventEmitter) {
     program.listen(`port ${port}`, (event) => this.#accept(event))
     program.ctx.kernel.listen(port, EVERYWHERE.has(address) ? undefined : addresses.interfaceOf(address))
     process.nextTick(() => {
-      if (this._handle) this.emit('listening')
+      if (!this._handle) return
+      if (program.isClusterWorker) program.process.emit(LISTENING, this.#address)
+      this.emit('listening')
     })
   }
 
@@ -137,7 +149,7 @@ export class SimulatedServer extends ancestor(EventEmitter) {
   }
 
   close(done?: (error?: Error) => void): this {
-    const { program, ports } = this.#network
+    const { program } = this.#network
     this.#generation++
     if (typeof done === 'function')
       this.once(
@@ -148,9 +160,8 @@ export class SimulatedServer extends ancestor(EventEmitter) {
       const { port } = this.#address
       this._handle.close()
       this._handle = null
-      ports.delete(port)
-      program.listen(`port ${port}`, undefined)
-      program.ctx.kernel.stopListening(port)
+      this.#network.servers.delete(this)
+      program.stopListening(port)
     }
     this.#closeIfDone()
     return this

@@ -68,13 +68,15 @@ export class SimulatedSocket extends ancestor(Duplex) {
     const options = checkedOptions(given)
     const { signal, ...others } = options
     // As in Node it emits `close` itself, with whether an error caused it.
-    super({
-      ...others,
-      allowHalfOpen: Boolean(options.allowHalfOpen),
-      emitClose: false,
-      autoDestroy: true,
-      decodeStrings: false,
-    })
+    // Spreading is several times slower here.
+    super(
+      Object.assign(others, {
+        allowHalfOpen: Boolean(options.allowHalfOpen),
+        emitClose: false,
+        autoDestroy: true,
+        decodeStrings: false,
+      }),
+    )
     this.#network = network
     this.#onread = typeof options.onread?.callback === 'function' ? options.onread : undefined
     this.on('end', () => {

@@ -8,6 +8,8 @@ interface Engine {
 }
 
 const COMPILE_MS = 1
+/** Another thread may well do nothing during a shorter wait. */
+const LONG_WAIT_MS = 200
 
 /** The engine settles these promises from its own threads, which would resume a program after its run has ended. */
 export function simulateBackgroundWork(scope: typeof globalThis): void {
@@ -15,6 +17,15 @@ export function simulateBackgroundWork(scope: typeof globalThis): void {
     if (running !== undefined) throw refusal('Atomics.waitAsync', 'Use a timer or a promise.')
     return Reflect.apply(real, self, items)
   })
+  // Petrel's own helper threads are awaited with the host's function.
+  if (scope !== globalThis)
+    intercept(scope.Atomics, 'wait', (real, self, [array, index, value, timeoutMs = Infinity]) => {
+      const result = Reflect.apply(real, self, [array, index, value, 0])
+      // Without threads, this is a way to sleep.
+      if (result === 'timed-out' && Number(timeoutMs) >= (running?.family.lastThreadId ? LONG_WAIT_MS : Infinity))
+        throw refusal('Atomics.wait for another thread', 'Wait for a message instead.')
+      return result
+    })
   const engine = Reflect.get(scope, 'WebAssembly') as Engine | undefined
   if (engine === undefined) return
   const { Module, Instance } = engine

@@ -13,7 +13,8 @@ export function translateCallSites(errorClass: ErrorConstructor): () => void {
   const wrap = (format: Formatter): Formatter => {
     if (!wrappers.has(format)) {
       const wrapper = new Proxy(format, {
-        apply: (target, self, [error, frames]: Parameters<Formatter>) => target.call(self, error, frames.map(translated)),
+        apply: (target, self, [error, frames]: Parameters<Formatter>) =>
+          target.call(self, error, frames.map(translated)),
       })
       wrappers.set(format, wrapper).set(wrapper, wrapper)
     }

@@ -1,5 +1,5 @@
 import { constants, createContext, runInContext, Script } from 'node:vm'
-import type { Context } from 'node:vm'
+import type { Context, CreateContextOptions } from 'node:vm'
 import { mayBeEndless } from '../../modules/endless-patterns.ts'
 import type { StackOf } from '../stacks.ts'
 import { simulateBackgroundWork } from './background-work.ts'
@@ -15,6 +15,8 @@ export interface Clockwork {
   /** From 0 up to 1. */
   random(): number
   queueMicrotask(callback: () => void): void
+  /** `import()` in code that is not a module. */
+  importModule(specifier: unknown): unknown
   readonly stackOf: StackOf
   /** The program has done so much more without waiting. */
   step(weight: number): void
@@ -28,16 +30,26 @@ const PLATFORM = [
   'Blob',
   'Buffer',
   'ByteLengthQueuingStrategy',
+  'CloseEvent',
   'CountQueuingStrategy',
   'Crypto',
   'CryptoKey',
   'CustomEvent',
   'DOMException',
+  'ErrorEvent',
   'Event',
   'EventTarget',
   'FormData',
   'Headers',
   'MessageEvent',
+  'Navigator',
+  'Performance',
+  'PerformanceEntry',
+  'PerformanceMark',
+  'PerformanceMeasure',
+  'PerformanceObserverEntryList',
+  'PerformanceResourceTiming',
+  'QuotaExceededError',
   'ReadableByteStreamController',
   'ReadableStream',
   'ReadableStreamBYOBReader',
@@ -52,6 +64,7 @@ const PLATFORM = [
   'TransformStream',
   'TransformStreamDefaultController',
   'URL',
+  'URLPattern',
   'URLSearchParams',
   'WritableStream',
   'WritableStreamDefaultController',
@@ -125,6 +138,7 @@ const SETUP = new Script(
   }
   // Code that is put together at run time may have been instrumented, too.
   Object.defineProperty(globalThis, 'petrelStep', { value: (weight) => clockwork.step(weight) })
+  Object.defineProperty(globalThis, 'jitiImport', { value: (specifier) => clockwork.importModule(specifier) })
   const { exec, [Symbol.split]: split, [Symbol.matchAll]: matchAll } = RegExp.prototype
   const find = (work) => ({
     value(text, ...more) {
@@ -204,6 +218,7 @@ const NOBODY: Clockwork = {
   wallClock: () => 0,
   random: () => 0,
   queueMicrotask: () => {},
+  importModule: () => {},
   stackOf: String,
   step: () => {},
   search: () => null,
@@ -230,7 +245,8 @@ interface Language {
  * same where that can't be told from a new one.
  */
 export class Realm {
-  private readonly context: Context
+  readonly context: Context
+  isReusable = true
   private readonly scope: object
   private readonly clockwork: Clockwork
   private readonly language = new Untouched()
@@ -320,6 +336,29 @@ export class Realm {
     return (this.names.get(name) as { readonly prototype: object }).prototype
   }
 
+  /** `vm.createContext`, with this realm's clock, locale and random numbers. */
+  createContext(object: object, options?: CreateContextOptions): Context {
+    const context = createContext(object, options)
+    // Node mirrors globals on the object, whose own properties would hide the language's during the setup.
+    const isMirrored = context === object
+    const own = isMirrored ? Object.getOwnPropertyDescriptors(object) : {}
+    const prototype = Object.getPrototypeOf(context) as object | null
+    const reset = (to: object | null): void => {
+      if (!isMirrored) return
+      for (const key of Reflect.ownKeys(object)) Reflect.deleteProperty(object, key)
+      Reflect.setPrototypeOf(object, to)
+    }
+    reset(null)
+    const scope = runInContext('this', context) as typeof globalThis
+    localize(scope)
+    simulateBackgroundWork(scope)
+    ;(SETUP.runInContext(context) as SetUp)(this.clockwork, globalThis, mayBeEndless, dateArguments)
+    for (const name of ['global', 'queueMicrotask']) Reflect.deleteProperty(scope, name)
+    reset(prototype)
+    for (const key of Reflect.ownKeys(own)) Reflect.defineProperty(object, key, Reflect.get(own, key))
+    return context
+  }
+
   evaluate(script: Script): unknown {
     let value = this.values.get(script)
     if (value === undefined) this.values.set(script, (value = script.runInContext(this.context)))
@@ -331,6 +370,7 @@ export class Realm {
     Object.assign(this.clockwork, NOBODY)
     this.globals = {}
     this.resetFormatter()
+    if (!this.isReusable) return false
     let known = 0
     for (const name of Reflect.ownKeys(this.scope)) {
       const lent = this.given.get(name)

@@ -1,0 +1,207 @@
+import { builtinModules } from 'node:module'
+import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { describe, expect, test } from 'vitest'
+import { nodeProgram } from '../../programs/node-program.ts'
+import type { NodeProgramOptions } from '../../programs/program-options.ts'
+import { spawn } from '../support/child-process.ts'
+import { outcomes } from './support/outcomes.ts'
+import { output, project, runIn } from './support/programs.ts'
+
+/** Runs the first file. Returns what it printed, followed by the findings. */
+async function start(files: Record<string, string>, options: NodeProgramOptions = {}) {
+  const folder = project(files)
+  const machine = () => nodeProgram(join(folder, Object.keys(files)[0]!), options)
+  const world = await runIn(folder, [], { nodes: [{ id: 'n1', role: 'server', machine }], untilMs: 100 })
+  const lines = [...new Set([...output(world), ...world.findings.map(({ summary }) => summary)])]
+  return { lines, notices: [...world.node('n1').notices].join('\n'), folder }
+}
+
+const printFile = (path: string): string =>
+  `console.log(require('fs').readFileSync(require('path').join(__dirname, '${path}'), 'utf8'));`
+const packageOf = (name: string, source: string): Record<string, string> => ({
+  [`node_modules/${name}/package.json`]: '{}',
+  [`node_modules/${name}/index.js`]: source,
+})
+
+describe('in a workspace', () => {
+  const workspace = { '.git/HEAD': '', 'apps/api/package.json': '{}', 'config/word': 'root' }
+
+  test('files above the project and hoisted packages have paths that do not depend on the host', async () => {
+    const { lines } = await start({
+      'apps/api/main.cjs': `${printFile('../../config/word')} require('hoisted')
+        require('fs').writeFileSync('own', __dirname); ${printFile('../../apps/api/own')}
+        console.log(require('fs').existsSync('../../.env'), process.env.HOME)`,
+      ...workspace,
+      '.env': '',
+      ...packageOf('hoisted', `console.log(__filename); ${printFile('package.json')}`),
+    })
+    expect(lines).toEqual(['root', '/node_modules/hoisted/index.js', '{}', '/app', 'false /root'])
+  })
+
+  test('an ambiguous path is pointed out, and cwd resolves it', async () => {
+    const files = {
+      'apps/api/main.cjs': `${printFile('../../config/word')} console.log(__dirname, process.cwd())`,
+      ...workspace,
+      'apps/config/word': 'near',
+    }
+    expect((await start(files)).notices).toContain('Set "cwd"')
+    expect(await start(files, { cwd: '../..' })).toMatchObject({ lines: ['root', '/app/apps/api /app'], notices: '' })
+  })
+
+  test('build output with a package.json of its own sees the rest of the build', async () => {
+    const files = { '.output/server/main.cjs': printFile('../public/word'), '.output/server/package.json': '{}' }
+    expect((await start({ ...files, '.output/public/word': 'ok', '.gitignore': '.output' })).lines).toEqual(['ok'])
+  })
+
+  test("pnpm's shell script for a command runs in the package that installed it", async () => {
+    const { lines } = await start({
+      'apps/api/node_modules/.bin/tool': '#!/bin/sh\nexec node  "$basedir/../../../../node_modules/tool/index.js" "$@"',
+      ...workspace,
+      'apps/api/word': 'api',
+      ...packageOf('tool', `console.log(require('fs').readFileSync('word', 'utf8'))`),
+    })
+    expect(lines).toEqual(['api'])
+  })
+})
+
+test.each(['./src/*.js', './dist/*.js'])('#imports that name %s find the TypeScript source', async (target) => {
+  const { lines } = await start({
+    'main.mjs': `import '#lib/word'`,
+    'package.json': JSON.stringify({ type: 'module', imports: { '#lib/*': { node: target } } }),
+    'src/word.ts': `console.log('ok')`,
+  })
+  expect(lines).toEqual(['ok'])
+})
+
+test('the files option adds and overrides modules', async () => {
+  const files = { 'main.cjs': `console.log(require('./config'), require('./new.cjs'))`, 'config.json': '"production"' }
+  expect((await start(files, { files: { 'config.json': '"test"', 'new.cjs': 'module.exports = 1' } })).lines).toEqual([
+    'test 1',
+  ])
+})
+
+test('modules substitutes packages, built-in modules and files, and can leave a package out', async () => {
+  const { lines } = await start(
+    {
+      'main.mjs': `import a from 'real'; import b from 'node:wasi'; import c from './c.mjs'; import { use } from 'absent/part'
+        console.log(a, b, c); try { use() } catch {}`,
+      'c.mjs': '',
+      'fake.cjs': `module.exports = 'wrapped-' + require('real')`,
+      ...packageOf('real', 'module.exports = 1'),
+    },
+    { modules: { real: './fake.cjs', wasi: './fake.cjs', './c.mjs': './fake.cjs', absent: false } },
+  )
+  expect(lines).toEqual(['wrapped-1 wrapped-1 wrapped-1', expect.stringContaining("absent.use can't run")])
+})
+
+test.each([
+  [{ modules: ['a'] }, 'modules must be an object'],
+  [{ modules: { a: './none.js' } }, 'modules.a: there is no file'],
+  [{ commands: { git: true } }, 'commands.git must be the path'],
+  [{ cwd: 'package.json' }, 'cwd: there is no directory'],
+])('%j is refused', (options, message) => {
+  expect(() => nodeProgram(join(project({ 'a.js': '' }), 'a.js'), options as never)).toThrow(message)
+})
+
+describe.each([
+  `module.exports = require('./fast.node')`,
+  `try { module.exports = require('./fast.node') } catch { throw new Error('Delete your lock file') }`,
+])('an addon without an adapter, loaded by %s,', (source) => {
+  const native = { ...packageOf('native', source), 'node_modules/native/fast.node': '' }
+
+  test('fails when it is called, and the error names the way out', async () => {
+    const { lines } = await start({
+      'main.mjs': `import { hash } from 'native'; console.log('loaded'); try { hash() } catch {}`,
+      ...native,
+    })
+    expect(lines).toEqual(['loaded', expect.stringContaining("modules: { 'native':")])
+  })
+
+  test.each([`try { require('native') } catch { fallBack() }`, `import('native').catch(fallBack)`])(
+    'lets %s fall back',
+    async (probe) => {
+      const user = packageOf(
+        'user',
+        `const fallBack = () => console.log('fallback'); exports.start = () => { ${probe} }`,
+      )
+      const { lines, notices } = await start({ 'main.cjs': `require('user').start()`, ...native, ...user })
+      expect(lines).toEqual(['fallback'])
+      expect(notices).toContain('n1 ran without the native addon of native.')
+    },
+  )
+})
+
+test('an executable of the host is absent unless a script stands in for it', async () => {
+  const files = {
+    'main.cjs': `const { spawnSync, exec } = require('child_process'); console.log(spawnSync('git', ['a']).status)
+      exec('A=1 git "b c"', (error, out) => console.log(error?.code ?? out))`,
+    'git.mjs': 'console.log(process.env.A, process.argv[2])',
+    'late.mjs': 'Promise.resolve().then(() => console.log(1))',
+  }
+  expect(await start(files)).toMatchObject({
+    lines: ['null', '127'],
+    notices: expect.stringContaining('no executable "git"'),
+  })
+  expect(await start(files, { commands: { git: './git.mjs' } })).toMatchObject({ lines: ['0', '1 b c'], notices: '' })
+  expect((await start(files, { commands: { git: './late.mjs' } })).lines.join()).toContain('asynchronous work in "git"')
+})
+
+test('an uncaught error of a cluster worker fails the run', async () => {
+  const source = `const cluster = require('cluster'); if (cluster.isPrimary) cluster.fork(); else throw new Error('bug')`
+  expect((await start({ 'main.cjs': source })).lines).toEqual(['Error: bug'])
+})
+
+test('the seed decides a race between threads, whose random numbers differ', async () => {
+  const source = `import { Worker, parentPort } from 'node:worker_threads'
+    const seen = new Set()
+    if (parentPort) parentPort.postMessage(Math.random())
+    else for (const name of 'ab') new Worker(import.meta.filename).on('message', (n) => console.log(name, seen.add(n).size))`
+  expect(await outcomes(source, { seeds: 10 })).toEqual(['a 1 | b 2', 'b 1 | a 2'])
+})
+
+test('vm repeats, and leaves nothing for the next run', async () => {
+  const folder = project({
+    'n1.cjs': `const vm = require('vm'); vm.runInThisContext('let once'); console.log(vm.runInNewContext('Math.random() + Date()'))`,
+  })
+  const first = output(await runIn(folder, ['n1'], { extension: 'cjs' }))
+  expect(output(await runIn(folder, ['n1'], { extension: 'cjs' }))).toEqual([first[0]])
+})
+
+test('a connection to localhost that was meant for another node names the variable and the host', async () => {
+  const folder = project({
+    'n1.cjs': `setTimeout(() => require('net').connect(5432), 50)`,
+    'db.cjs': `require('net').createServer().listen(5432)`,
+  })
+  const env = { DATABASE_URL: 'postgres://localhost:5432/shop', SITE: 'http://localhost:3000' }
+  const { findings } = await runIn(folder, ['n1', 'db'], { extension: 'cjs', options: { env }, untilMs: 100 })
+  expect(findings[0]!.summary).toContain('Change the host to db in DATABASE_URL, with')
+})
+
+test("a monitoring tool's hook for require also sees imports", async () => {
+  const { lines, notices } = await start({
+    'main.mjs': `import 'dd-trace'; import { name } from 'web'; console.log(name)`,
+    ...packageOf('web', `exports.name = 'web'`),
+    ...packageOf(
+      'dd-trace',
+      `const Module = require('module'), real = Module.prototype.require; Module.register('./hook.mjs')
+      Module.prototype.require = function (id) { return Object.assign(real.call(this, id), { name: 'traced' }) }`,
+    ),
+  })
+  expect(lines).toEqual(['traced'])
+  expect(notices).toContain('some spans may be missing')
+})
+
+test("programs have Node's globals and the exports of its modules", async () => {
+  const modules = builtinModules.filter((name) => !/^_|^node:|^(?:repl|wasi|trace_events)$/.test(name))
+  const source = `const names = Object.getOwnPropertyNames(globalThis)
+    for (const id of ${JSON.stringify(modules)})
+      for (const key in require(id)) if (key[0] !== '_' && require(id)[key] != null) names.push(id + '.' + key)
+    console.log(JSON.stringify(names))`
+  const { lines, folder } = await start({ 'main.cjs': source })
+  const real = JSON.parse(await text(spawn(process.execPath, [join(folder, 'main.cjs')]).stdout!)) as string[]
+  const own = new Set(JSON.parse(lines.at(-1)!) as string[])
+  // These would use the host's clock or disk.
+  const omitted = /^(?:Temporal|Storage|localStorage|sessionStorage)$/
+  expect(real.filter((name) => !own.has(name) && !omitted.test(name))).toEqual([])
+})
