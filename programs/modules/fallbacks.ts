@@ -29,10 +29,10 @@ export function callers(maxFrames: number = MAX_FRAMES): readonly Caller[] {
 
 /** Whether nearby code would catch an error from these callers, and so may have a fallback in JavaScript. */
 export function mayFallBack(stack: readonly Caller[]): boolean {
-  const near = [...new Set(stack.map(({ file }) => packageOf(file)))].slice(0, MAX_PACKAGES)
+  const near = new Set([...new Set(stack.map(({ file }) => packageOf(file)))].slice(0, MAX_PACKAGES))
   return stack.some(
     ({ file, position }) =>
-      near.includes(packageOf(file)) && rangesOf(file).some(([start, end]) => start <= position && position < end),
+      near.has(packageOf(file)) && rangesOf(file).some(([start, end]) => start <= position && position < end),
   )
 }
 

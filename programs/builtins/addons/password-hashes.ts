@@ -42,7 +42,8 @@ export const PASSWORD_HASHES: readonly AddonAdapter[] = [
           real(password, cost, salt ?? saltOf(host), ...more),
         )
       const seeded = (salt: unknown): string => {
-        const digits = [...saltOf(host).toString('base64').slice(0, 22)].map(
+        const digits = Array.from(
+          saltOf(host).toString('base64').slice(0, 22),
           (one) => BCRYPT_BASE64[BASE64.indexOf(one)],
         )
         return String(salt).replace(/[^$]{22}/, digits.join(''))

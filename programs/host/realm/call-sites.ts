@@ -23,7 +23,9 @@ export function translateCallSites(errorClass: ErrorConstructor): () => void {
   Object.defineProperty(errorClass, 'prepareStackTrace', {
     configurable: true,
     get: () => current,
-    set: (value: unknown) => (current = typeof value === 'function' ? wrap(value as Formatter) : value),
+    set: (value: unknown) => {
+      current = typeof value === 'function' ? wrap(value as Formatter) : value
+    },
   })
   return () => (current = initial)
 }
