@@ -43,7 +43,7 @@ export class TranscriptWorld {
   private seenEvents = 0
   private restarts = 0
 
-  /** `onReply` is called with each message sent to a client. */
+  /** `heard` is called with each message sent to a client. */
   constructor(
     options: Pick<WorldOptions, 'seed' | 'protocol' | 'nodes'>,
     words: Words,
