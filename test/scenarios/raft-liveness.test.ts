@@ -43,7 +43,7 @@ function deafFollower(options: Partial<RaftOptions>): Stage {
   return stage
 }
 
-/** One follower stays connected to every server. All other links fail, including the leader's. */
+/** One follower stays connected to every server. All other links fail. */
 function onlyOneIsConnected(options: Partial<RaftOptions>): Stage {
   const { stage, leader, others } = begin(options)
   const [hub, ...rest] = others

@@ -39,7 +39,7 @@ function refusal(work: () => unknown): string {
 }
 
 describe('a recording whose process was killed', () => {
-  test('replays up to the last complete event wherever it is truncated, and reports the truncation', () => {
+  test('replays up to the last complete event wherever it is truncated', () => {
     const copy = copyOf(whole)
     const path = segmentsOf(copy, 'a').at(-1)!
     const all = replayWalk(copy)

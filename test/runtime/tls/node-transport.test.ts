@@ -22,7 +22,7 @@ interface NodeOptions {
   readonly keyFile?: string
   /** The peer to send a message to on start. */
   readonly greets?: string
-  /** `name` overrides the node id, and `certified` the name in its certificate. Both default to its URL. */
+  /** `name` overrides the node id, and `certified` the name in its certificate. The id defaults to its URL. */
   readonly name?: string
   readonly certified?: string
   readonly forClients?: CertificateFiles
