@@ -16,8 +16,8 @@ import { until } from '../runtime/host/support/hosted.ts'
 import type { Acknowledged } from './support/make-clusters.ts'
 import { copyOf, keptJson, present, releases } from './support/releases.ts'
 
-describe.each(releases)('a cluster that %s set up and wrote', (release) => {
-  test('of raft-kv starts on its disks and has every acknowledged value', { timeout: 120_000 }, async () => {
+describe.each(releases)('cluster data from %s', (release) => {
+  test('raft-kv starts from its disks and has every acknowledged value', { timeout: 120_000 }, async () => {
     const acknowledged = Object.entries(keptJson<Acknowledged>(release, 'raft-kv.json'))
     const folder = copyOf(release, 'raft-kv')
     await listenElsewhere(layoutOf(folder))
@@ -34,23 +34,27 @@ describe.each(releases)('a cluster that %s set up and wrote', (release) => {
     expect(await cluster.closed).toBe(0)
   })
 
-  test('of dht-kv starts on its disks, and each node has every acknowledged value', { timeout: 120_000 }, async () => {
-    const acknowledged = Object.entries(keptJson<Acknowledged>(release, 'dht-kv.json'))
-    const nodes = await ringAt(layoutOf(copyOf(release, 'dht-kv')))
-    const answer = async (port: number, key: string): Promise<unknown> => {
-      const body = JSON.stringify({ type: 'GET', key })
-      const response = await fetch(`http://127.0.0.1:${port}`, { method: 'POST', body })
-      if (response.status === 404) return null
-      const { values } = (await response.json()) as { readonly values: readonly string[] }
-      return [...values].sort()
-    }
-    for (const { port } of nodes) {
-      const found = await Promise.all(acknowledged.map(async ([key]) => [key, await answer(port, key)]))
-      expect(found).toEqual(acknowledged)
-    }
-  })
+  test(
+    'dht-kv starts from its disks, and each node returns every acknowledged value',
+    { timeout: 120_000 },
+    async () => {
+      const acknowledged = Object.entries(keptJson<Acknowledged>(release, 'dht-kv.json'))
+      const nodes = await ringAt(layoutOf(copyOf(release, 'dht-kv')))
+      const answer = async (port: number, key: string): Promise<unknown> => {
+        const body = JSON.stringify({ type: 'GET', key })
+        const response = await fetch(`http://127.0.0.1:${port}`, { method: 'POST', body })
+        if (response.status === 404) return null
+        const { values } = (await response.json()) as { readonly values: readonly string[] }
+        return [...values].sort()
+      }
+      for (const { port } of nodes) {
+        const found = await Promise.all(acknowledged.map(async ([key]) => [key, await answer(port, key)]))
+        expect(found).toEqual(acknowledged)
+      }
+    },
+  )
 
-  test('is configured by files that mean what they meant', () => {
+  test('the configuration files are interpreted as before', () => {
     const raft = layoutOf(copyOf(release, 'raft-kv'))
     const servers = { n1: { host: '127.0.0.1', port: 25_101 }, n3: { host: '127.0.0.1', port: 25_103 } }
     expect(serversHere(raft, raftKvSystem)).toEqual(['n1', 'n2', 'n3'])
@@ -68,7 +72,7 @@ describe.each(releases)('a cluster that %s set up and wrote', (release) => {
   })
 })
 
-/** Ports that are free now, in place of those that were when the files were written. */
+/** Replaces the ports in the stored configuration with free ones. */
 async function listenElsewhere({ configuration }: Layout): Promise<void> {
   const files = readdirSync(configuration).map((name) => join(configuration, name))
   const texts = files.map((file) => readFileSync(file, 'utf8'))
@@ -89,8 +93,8 @@ interface RingNode {
 }
 
 /**
- * The nodes of a ring under the names that their disks have, reached at ports that are free now; once all are in one
- * ring again and hold what belongs to them.
+ * Starts the nodes under their stored identities but on free ports, and waits until they form one ring and have their
+ * data.
  */
 async function ringAt(layout: Layout): Promise<readonly RingNode[]> {
   const names = serversHere(layout, dhtKvSystem)

@@ -9,7 +9,7 @@ const known = new Map<string, Ended>()
 test.each(releases)('commands keep the JSON fields and exit codes of %s', { timeout: 600_000 }, async (release) => {
   const then = keptJson<Documents>(release, 'documents.json')
   const { exits, fields } = await documentsOf(present, copyOf(release), known)
-  // What a recording or a measurement comes to is up to the code that is looked at.
+  // The outcome of replaying a recording or measuring mutants depends on the code version.
   const isOfCode = ([words]: readonly [string, unknown]): boolean => /^(?:replay recording|mutants)/.test(words)
   const fixed = Object.entries(then.exits).filter((entry) => !isOfCode(entry))
   expect.soft(exits).toMatchObject(Object.fromEntries(fixed))
@@ -19,7 +19,7 @@ test.each(releases)('commands keep the JSON fields and exit codes of %s', { time
   expect(missing).toEqual([])
 })
 
-test('a field that is gone, or of another kind, is found; a list that is empty tells nothing of its items', () => {
+test('the comparison detects a removed field or changed type, and skips the items of an empty array', () => {
   const older = { name: 'string', 'failures[]': 'object', 'failures[].token': 'string', failures: 'list', at: 'number' }
   expect(missingIn({ ...older, at: 'null number' }, older)).toEqual([])
   expect(missingIn({ name: 'string', failures: 'list', at: 'string' }, older)).toEqual(['at is string, not number'])

@@ -7,8 +7,8 @@ import { readCorpus } from '../../runner/project/corpus-file.ts'
 import { shippedScenarios } from '../../runner/project/shipped-scenarios.ts'
 import { copyOf, keptJson, present, releases } from './support/releases.ts'
 
-describe.each(releases)('of the files that %s wrote', (release) => {
-  test('each token says the whole plan that it said', async () => {
+describe.each(releases)('files written by %s', (release) => {
+  test('each token decodes to its original plan', async () => {
     const folder = copyOf(release, 'tokens')
     const plans = keptJson<Readonly<Record<string, { readonly plan: object }>>>(release, 'tokens.json')
     const read = Object.keys(plans).map(async (file) => {
@@ -26,7 +26,7 @@ describe.each(releases)('of the files that %s wrote', (release) => {
     expect(Object.fromEntries(await Promise.all(read))).toEqual(Object.fromEntries(withStreams))
   })
 
-  test('each token is replayed, and it is said what became of its violation', { timeout: 120_000 }, async () => {
+  test('each token replays, with an exit code that matches the reported outcome', { timeout: 120_000 }, async () => {
     const folder = copyOf(release, 'tokens')
     for (const file of readdirSync(folder)) {
       const { stdout, status } = await present.call(folder, ['replay', file, '--json'])
@@ -43,7 +43,7 @@ describe.each(releases)('of the files that %s wrote', (release) => {
     ])
   })
 
-  test('shards are merged into the sums that they are', async () => {
+  test('shards merge into the correct totals', async () => {
     const folder = copyOf(release, 'shards')
     interface Shard {
       readonly events: number
@@ -60,7 +60,7 @@ describe.each(releases)('of the files that %s wrote', (release) => {
     expect(stderr).toMatch(/the shards ran raft-kv with code 0000000, but the current code is [0-9a-f]{7}/)
   })
 
-  test('a whole measurement of planted bugs is shown with the figures that were measured', async () => {
+  test('a completed mutants measurement is reported with its stored results', async () => {
     const folder = copyOf(release)
     asOfOtherCode(join(folder, 'mutants.jsonl'))
     const asked = ['mutants', '--bugs', 'R14,R19', '--searches', '3', '--budget', '100', '--no-baseline']
@@ -76,7 +76,7 @@ describe.each(releases)('of the files that %s wrote', (release) => {
     expect(readFileSync(join(folder, 'mutants.jsonl'), 'utf8')).toBe(before)
   })
 
-  test('a recording of real nodes is replayed as far as this code does the same, and can be left', async () => {
+  test('a recording of real nodes replays until the current code diverges, and can be branched', async () => {
     const folder = copyOf(release, 'recording')
     const { stdout, status } = await present.call(folder, ['replay', '.', '--json'])
     const { events, divergence, incarnations } = JSON.parse(stdout) as {
@@ -103,7 +103,7 @@ describe.each(releases)('of the files that %s wrote', (release) => {
   })
 })
 
-/** Until the first change of what a run does, this code is the same as that of the release. */
+/** Replaces the stored code hash, which could otherwise equal the current one just after a release. */
 function asOfOtherCode(file: string): void {
   writeFileSync(file, readFileSync(file, 'utf8').replaceAll(/("code": ?)"[0-9a-f]{7}"/g, '$1"0000000"'))
 }

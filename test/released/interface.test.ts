@@ -4,12 +4,12 @@ import { keptJson, present, releases } from './support/releases.ts'
 
 const now = await interfaceOf(present)
 
-/** What is in the older list and not in the newer one. */
+/** Returns the names in `older` that are missing from `newer`. */
 function goneFrom(newer: readonly string[] | undefined, older: readonly string[]): readonly string[] {
   return older.filter((name) => !(newer ?? []).includes(name))
 }
 
-/** Of lists by name: what is gone from each, by its whole name. */
+/** Compares two records of lists, and returns each missing item as `key: item`. */
 function allGone(
   newer: Readonly<Record<string, readonly string[]>>,
   older: Readonly<Record<string, readonly string[]>>,
@@ -19,19 +19,19 @@ function allGone(
   )
 }
 
-describe.each(releases)('a program written against %s finds', (release) => {
+describe.each(releases)('the public interface of %s', (release) => {
   const before = keptJson<Interface>(release, 'interface.json')
 
-  test('every value of every entry point, of the same kind, and what is in its tables', () => {
+  test('keeps every exported value, with its type and members', () => {
     for (const [entry, values] of Object.entries(before.exports)) expect(now.exports[entry]).toMatchObject(values)
     expect(allGone(now.members, before.members)).toEqual([])
   })
 
-  test('every type of every entry point', () => {
+  test('keeps every exported type', () => {
     expect(allGone(now.types, before.types)).toEqual([])
   })
 
-  test('every command, option and word that an option takes', () => {
+  test('keeps every command, option and option choice', () => {
     const gone = Object.entries(before.commands).flatMap(([words, { options, choices }]) => {
       const command = now.commands[words]
       if (command === undefined) return [words]

@@ -3,21 +3,21 @@ import { join } from 'node:path'
 import type { Build, Ended } from './petrel.ts'
 import { shapeOf } from './shape.ts'
 
-/** What commands say to programs. */
+/** The machine-readable results of CLI commands. */
 export interface Documents {
-  /** By the words of a command: its exit code. */
+  /** Exit codes by command line. */
   readonly exits: Readonly<Record<string, number | null>>
-  /** By what a document calls its command: the fields of all its documents, with their kinds. */
+  /** JSON field paths and their types, keyed by the `command` field of the output. */
   readonly fields: Readonly<Record<string, Readonly<Record<string, string>>>>
 }
 
-/** Each command that prints a document, over what a release keeps; and what is refused, by its exit code. */
+/** Commands that print JSON, run against a release's fixtures, plus invalid commands whose exit codes are checked. */
 export const COMMANDS: readonly string[] = [
   'list --json',
   'run raft-kv --runs 4 --jobs 1 --json',
   'run raft-kv --bug R14 --runs 4 --jobs 1 --json',
   'run raft-kv --bug R23 --seed 0x3f --runs 1 --jobs 1 --json',
-  // Only a failure that a fault decides has all fields.
+  // Some fields appear only when a failure depends on a fault.
   'run raft-kv --bug R23 --seed 0x3f --strategy mixed --runs 1 --jobs 1 --json',
   'run raft-kv --runs 9 --jobs 1 --shard 1/3 --json',
   'run raft-kv --exhaustive --nodes 2 --depth 3 --json',

@@ -3,22 +3,22 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Build } from './petrel.ts'
 
-/** What a program may use of a build: taken from the build itself, so that nothing is forgotten. */
+/** The public interface of a build, extracted from the build itself so that nothing is missed. */
 export interface Interface {
-  /** By entry point, such as `petrel/checks`: each name that it exports, and what kind of value it is. */
+  /** The exported names and their value types, by entry point such as `petrel/checks`. */
   readonly exports: Readonly<Record<string, Readonly<Record<string, string>>>>
-  /** By entry point and export: the names that are in it, of a table such as `models` or a list such as `JUDGES`. */
+  /** The member names of exported records (`models`) and arrays (`JUDGES`), by entry point and export. */
   readonly members: Readonly<Record<string, readonly string[]>>
-  /** By entry point: the names of its types. */
+  /** The exported type names, by entry point. */
   readonly types: Readonly<Record<string, readonly string[]>>
-  /** By its words, such as `corpus add`: what the help of a command names. */
+  /** The options listed in each command's help, keyed by command such as `corpus add`. */
   readonly commands: Readonly<Record<string, CommandInterface>>
 }
 
 export interface CommandInterface {
   /** `--runs <count>` */
   readonly options: readonly string[]
-  /** By option: the words that it takes. */
+  /** The allowed values of each option. */
   readonly choices: Readonly<Record<string, readonly string[]>>
 }
 
@@ -53,7 +53,7 @@ interface Values {
   readonly members: Readonly<Record<string, readonly string[]>>
 }
 
-/** Run by the build's own process, as one build may not be mixed with another. */
+/** Runs in a separate process, because two builds must not be loaded together. */
 const LOOK = `const all = Object.entries(await import(process.argv[1])).sort(([a], [b]) => (a < b ? -1 : 1))
 const nameOf = (item) => (typeof item === 'string' ? item : (item.name ?? item.id))
 const membersOf = (value) => (Array.isArray(value) ? value.map(nameOf) : Object.keys(value))
@@ -74,7 +74,7 @@ const NAMED = /^export (?:type )?\{([^}]*)\}/gm
 const WHOLE = /^export (?:type )?\* from '(.+)\.[jt]s'/gm
 const DECLARED = /^export (?:declare )?(?:abstract )?(?:interface|type|class|function|const) (\w+)/gm
 
-/** What a file of declarations exports by name, constants and functions included where it names them in braces. */
+/** Returns the names that a declaration file exports, including any values listed in `export { ... }`. */
 function typesIn(path: string): ReadonlySet<string> {
   const text = readFileSync(path, 'utf8')
   const named = [...text.matchAll(NAMED)].flatMap(([, names]) =>

@@ -2,17 +2,17 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Build, Going } from './petrel.ts'
 
-/** What clients were told, for whoever opens the data again: null where there is nothing, several where writes met. */
+/** The acknowledged value of each key: null if it is absent, or several values after concurrent writes. */
 export type Acknowledged = Readonly<Record<string, readonly string[] | string | null>>
 
-/** Ports are in what nodes of the ring keep, so they are the same for ever; tests listen elsewhere. */
+/** DHT nodes store their ports on disk, so these must never change. Tests map them to free ports. */
 const RAFT_PORT = 25_101
 const RING_PORT = 25_301
 const RECORDED_PORT = 25_201
 
 /**
- * Three servers with a snapshot, its trailing entries and some behind them, keys that were deleted, and sessions of
- * several clients. One went down early, so that it needs the snapshot of the others when it comes back.
+ * Creates three servers with a snapshot, trailing and newer entries, deleted keys and several client sessions. One
+ * server stops early, so it needs a snapshot from the others when it restarts.
  */
 export async function makeRaftKv(build: Build, folder: string): Promise<Acknowledged> {
   build.run(folder, [
@@ -52,7 +52,7 @@ function requests(from: number, to: number): readonly string[] {
   })
 }
 
-/** In one session. What is told is kept as it was acknowledged. */
+/** Sends the commands in one client session and records the acknowledged values. */
 function ask(build: Build, folder: string, told: Map<string, string | null>, lines: readonly string[]): void {
   const { stdout, stderr } = build.run(folder, ['client', 'raft-kv', '--directory', 'raft-kv'], `${lines.join('\n')}\n`)
   const answers = stdout.trimEnd().split('\n')
@@ -72,10 +72,7 @@ async function killServer(cluster: Going, server: string): Promise<void> {
   await cluster.says(new RegExp(`^${server} +was killed`, 'm'))
 }
 
-/**
- * Four nodes of a ring that keeps three copies, with deletions that are remembered, concurrent values, and writes that
- * another node took for one that was down.
- */
+/** Creates a four-node ring with three replicas per key, including tombstones, siblings and hinted writes. */
 export async function makeDhtKv(build: Build, folder: string): Promise<Acknowledged> {
   build.run(folder, [
     'setup',
@@ -126,7 +123,7 @@ async function ringAnswer(request: object): Promise<Readonly<Record<string, unkn
   return answer
 }
 
-/** Three servers, of which one is killed and comes back, and a few requests. */
+/** Records three servers handling a few requests while one is killed and restarted. */
 export async function makeRecording(build: Build, folder: string): Promise<void> {
   const directory = ['--directory', 'recorded-kv']
   const up = ['up', 'raft-kv', '--nodes', '3', '--base-port', `${RECORDED_PORT}`, ...directory, '--record', 'recording']

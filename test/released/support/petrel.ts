@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { spawn, spawnSync } from '../../support/child-process.ts'
 
-/** A build of Petrel, by the folder that its package.json is in: a released one, or this. */
+/** A released or current build of Petrel, located by the folder of its package.json. */
 export interface Build {
   readonly root: string
   /** Runs a command to its end. */
@@ -10,7 +10,7 @@ export interface Build {
   readonly call: (folder: string, args: readonly string[]) => Promise<Ended>
   /** Runs Node in the folder of the build. */
   readonly node: (args: readonly string[]) => Ended
-  /** Starts one that goes on until it is interrupted. */
+  /** Starts a long-running command. */
   readonly start: (folder: string, args: readonly string[]) => Going
 }
 
@@ -21,7 +21,7 @@ export interface Ended {
 }
 
 export interface Going {
-  /** Waits until it has written something like that, and gives all that it has written. */
+  /** Waits until the output matches, and returns all output so far. */
   readonly says: (pattern: RegExp) => Promise<string>
   readonly interrupt: (signal?: NodeJS.Signals) => Promise<void>
 }

@@ -8,22 +8,22 @@ import { type Build, buildAt } from './petrel.ts'
 
 const RELEASED = join(ROOT, 'test', 'released')
 
-/** What is built here. */
+/** The current build. */
 export const present: Build = { ...buildAt(ROOT), call: petrelInProcess }
 
-/** The names of all releases of which something is kept. */
+/** The releases that have fixtures. */
 export const releases = readdirSync(RELEASED, { withFileTypes: true })
   .filter((entry) => entry.isDirectory() && entry.name !== 'support')
   .map(({ name }) => name)
 
-/** A document that is kept of a release. */
+/** Reads a JSON fixture of a release. */
 export function keptJson<Document>(release: string, file: string): Document {
   return JSON.parse(readFileSync(join(RELEASED, release, file), 'utf8'), (_key, value: unknown) =>
     value === '∞' ? Infinity : value,
   ) as Document
 }
 
-/** All that is kept of a release, or a part of it, for a test that may write there. */
+/** Copies all or part of a release's fixtures to a writable temporary folder. */
 export function copyOf(release: string, part = ''): string {
   const folder = join(temporaryFolder(), 'copy')
   cpSync(join(RELEASED, release, part), folder, { recursive: true })

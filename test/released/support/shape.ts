@@ -1,11 +1,11 @@
-/** Fields with names that are data: what is in them is of one kind. */
+/** Objects with dynamic keys, whose values all have one shape. */
 const MAPS = new Set(['faults', 'sometimes', 'properties', 'servers'])
-/** Fields that hold what machines and clients say. */
+/** Fields that hold arbitrary data from machines and clients. */
 const DATA = new Set(['state', 'states', 'input', 'output', 'settings', 'operations'])
 
 /**
- * Each field that documents have, by its path, with the kinds of value that it was seen with:
- * `{"failures[].token": "string"}`. Elements of a list are taken together.
+ * Maps each field path in the documents to the types seen there: `{"failures[].token": "string"}`. The elements of an
+ * array share one path.
  */
 export function shapeOf(...documents: readonly unknown[]): Readonly<Record<string, string>> {
   const kinds = new Map<string, Set<string>>()
@@ -27,8 +27,8 @@ function visit(value: unknown, path: string, kinds: Map<string, Set<string>>): v
 }
 
 /**
- * What a program that reads the older document would miss in the newer one: fields, and values of a kind that it knows.
- * Null says that there is nothing, so it goes with any kind.
+ * Lists the removed fields and changed types that would break a consumer of the older shape. Null is compatible with
+ * every type.
  */
 export function missingIn(
   newer: Readonly<Record<string, string>>,
@@ -42,7 +42,7 @@ export function missingIn(
   })
 }
 
-/** True where a list is empty now, or a record null: nothing can be said of its fields. */
+/** True if the path is inside an empty array or a null, where its absence proves nothing. */
 function isBelowNothing(path: string, newer: Readonly<Record<string, string>>): boolean {
   const outer = path.endsWith('[]') ? path.slice(0, -2) : path.slice(0, Math.max(0, path.lastIndexOf('.')))
   if (outer === '') return false
