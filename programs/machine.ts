@@ -20,7 +20,7 @@ import { saveCodeCache } from './modules/code-cache.ts'
 import { originalCallSite } from './host/realm/call-sites.ts'
 import { Family, type Member } from './host/family.ts'
 
-/** With this code Node ends a program whose main module awaits what never comes. */
+/** Node's exit code for an unsettled top-level `await`. */
 const UNSETTLED = 13
 
 /** What reports and properties see of a program. */
@@ -28,10 +28,10 @@ export interface ProgramState {
   readonly program: string
 }
 
-/** How a program begins: `load` runs its main module, and gives what that exports. */
+/** The entry point of a process. `load` runs the main module and returns its exports. */
 export type Main = (load: () => Promise<unknown>, program: Program) => unknown
 
-/** An ordinary program as a machine of the simulated world: a new realm, and all modules anew, for each incarnation. */
+/** Wraps a Node.js program as a simulated machine. Each start gets a clean realm and reloads all modules. */
 export function machineOf(spec: ProgramSpec, main: Main = (load) => load()): AnyMachine {
   let family: Family | undefined
   return {
@@ -110,7 +110,7 @@ function memberOf(spec: ProgramSpec, ctx: ProgramContext, family: Family, main: 
   program.isLoadingPackage = () => loader.isLoadingPackage
   if (spec.exports === undefined) program.prototypeOf = (name) => ownRealm().prototypeOf(name)
   else {
-    const withGlobals = amongOurs(oursOf(builtins, clockwork), clockwork.random, spec.testScope)
+    const withGlobals = amongOurs(inlineGlobalsOf(builtins, clockwork), clockwork.random, spec.testScope)
     program.within = (work) =>
       isolateInlineClient(
         (name) => builtins.get(name),
@@ -150,8 +150,8 @@ function writtenFile({ ctx, spec }: Program, path: string): Uint8Array | null | 
   return disk.seeded?.has(path) ? null : spec.files.get(path)
 }
 
-/** Of the globals, those that are put in place of ours; `process` stays, as Node's own library works with it. */
-function oursOf({ globals }: Builtins, { wallClock, queueMicrotask }: Clockwork): object {
+/** The globals to install for an inline program. `process` is not replaced, because Node's library uses it. */
+function inlineGlobalsOf({ globals }: Builtins, { wallClock, queueMicrotask }: Clockwork): object {
   const { process: _process, ...others } = Object.getOwnPropertyDescriptors(globals)
   return Object.defineProperties({ Date: dateBy(wallClock), queueMicrotask }, others)
 }

@@ -68,7 +68,7 @@ const OPTIONS = record({
   },
 })
 
-/** `call`: an error made where the user called; without a file the program is of that very place. */
+/** Validates a program's options. The stack of `call` identifies the calling file, which is the default for `file`. */
 export function specOf(file: string | FileUrl | undefined, options: NodeProgramOptions, call: Error): ProgramSpec {
   const given = pathOf(file, call)
   if (!existsSync(given)) throw new UsageError('no-such-file', `There is no program ${given}.`)

@@ -15,7 +15,7 @@ export interface Progress {
   readonly failures: readonly { readonly fingerprint: string; readonly count: number }[]
 }
 
-/** One line without a line break, never wider than `columns`, as one that wraps could not be overwritten. */
+/** Formats progress as one line of at most `columns`. A wrapped line could not be overwritten. */
 export function progressLine(progress: Progress, style: Style, columns = 100): string {
   const { runs, plannedRuns, elapsedMs, faults, failures } = progress
   const perSecond = elapsedMs > 0 ? runs / (elapsedMs / 1000) : 0
@@ -33,7 +33,7 @@ export function progressLine(progress: Progress, style: Style, columns = 100): s
   return calm + colours(style).red(clip(safe(`  FAIL ${found}`, style), columns - calm.length, ellipsis))
 }
 
-/** From the time limit, or else from the pace so far; undefined before there is one. */
+/** Estimates the remaining time from the time limit and the rate so far. Undefined if neither is available. */
 function timeLeftMs({ runs, plannedRuns, elapsedMs, timeLimitMs }: Progress): number | undefined {
   const byTime = timeLimitMs === undefined ? undefined : Math.max(0, timeLimitMs - elapsedMs)
   const byRuns =

@@ -17,7 +17,7 @@ export interface Step extends Call {
   readonly after: Step | undefined
   /** Whether it certainly took effect. */
   readonly isCertain: boolean
-  /** The number of the object it touches. */
+  /** The id of the object that the step accesses. */
   readonly object: number
 }
 

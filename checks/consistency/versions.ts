@@ -8,12 +8,12 @@ export type Guarantee = 'read your writes' | 'monotonic reads' | 'monotonic writ
 
 /** A constraint that one version is no newer than another, with its reason. Versions are identified by their writer. */
 export type Relation = { readonly older: Source; readonly newer: Source } &
-  /** A process read or wrote the older by its operation `first`, and the newer by `second`. */
+  /** One process accessed the older version in operation `first`, and the newer one in `second`. */
   (
     | { readonly kind: Guarantee; readonly first: Step; readonly second: Step }
     /** The initial version precedes all others. */
     | { readonly kind: 'initial' }
-    /** `newer` is an update that found `older`. */
+    /** `newer` was written by an update that read `older`. */
     | { readonly kind: 'update' }
   )
 
@@ -144,7 +144,7 @@ function pathTo(to: number, cameFrom: ReadonlyMap<number, number>): readonly num
   return path
 }
 
-/** What one process has read and written of one object. */
+/** One process's reads and writes of one object. */
 class Session {
   private readonly graph: VersionGraph
   private readonly guarantees: ReadonlySet<Guarantee>

@@ -6,7 +6,7 @@ import type { FaultMenu, Topology } from '../scenario/scenario.ts'
 export interface PlanSubject {
   readonly nodes: readonly { readonly id: NodeId; readonly role: string; readonly upgraded?: unknown }[]
   readonly menu: FaultMenu
-  /** Those of the nodes that are Node.js programs. */
+  /** The nodes that run Node.js programs. */
   readonly programs?: readonly NodeId[]
   readonly databases?: readonly { readonly id: NodeId; readonly isSpared: boolean }[]
   /** Returns the nodes that a membership change adds. */

@@ -42,7 +42,7 @@ function withExplicitLinks(entry: Unnumbered, { nodes }: PlanSubject): Unnumbere
   return { from: all, to: all, ...entry } as Unnumbered
 }
 
-/** Kinds that hit all links unless they name some. */
+/** Fault kinds that affect all links unless specific ones are given. */
 const LINKS: { readonly [Kind in Extract<Fault, Links>['kind']]?: true } = {
   loss: true,
   duplication: true,

@@ -11,7 +11,7 @@ export interface Mutant {
   /** Undefined for a control. */
   readonly bug?: PlantedBug | undefined
   readonly settings: Settings
-  /** How many searches it gets, and how many runs each may take. */
+  /** The number of searches for this mutant, and the maximum number of runs in each. */
   readonly searches: number
   readonly budgetRuns: number
 }

@@ -72,7 +72,7 @@ export class Follower {
   private value(copy: PlainData, now: unknown): boolean {
     if (typeof now !== 'object' || now === null || this.place.length >= MAX_DEPTH) return Object.is(copy, leaf(now))
     if (typeof copy !== 'object' || copy === null) return false
-    // What is shared must not be edited.
+    // Objects that were sent in a message are shared, and must not be mutated.
     if (this.sent.has(copy) || ArrayBuffer.isView(now)) return samePlain(copy, now)
     if (Array.isArray(now)) return Array.isArray(copy) && this.items(copy as PlainData[], now)
     if (now instanceof Map) return copy instanceof Map && this.keys(copy, now)

@@ -60,7 +60,7 @@ export class StateCapture {
   /** Records the state of a node after an event. */
   take(node: SimulatedNode, event: number): void {
     const { up, paused, incarnation, syncing, state, index } = node
-    // Before its first start there is nothing to see.
+    // A node has no state before its first start.
     if (incarnation === 0) return
     const timers = new Map<string, number>()
     if (up) for (const { key, deadlineUs } of node.timers.values()) if (deadlineUs >= 0) timers.set(key, deadlineUs)

@@ -153,7 +153,7 @@ function powerLossWithLeaderLast(stage: Stage): readonly Unnumbered[] {
   const others = draft.servers.flatMap((node): Unnumbered[] => {
     const when = { note: leads, spares: [node] }
     return [
-      // No sync that begins now ends before the power fails.
+      // Slow the disk so that no new sync completes before the power loss.
       { kind: 'slow-sync', node, byMs: toMicros(lastsMs), atMs: span.fromMs, forMs: darkAfterMs, when },
       { kind: 'power-loss', node, atMs, restartAfterMs: RESTART_AFTER_MS[0], when },
     ]

@@ -45,7 +45,7 @@ class SeedSearch implements Search {
   }
 }
 
-/** Updates its corpus from the coverage of each epoch of runs. */
+/** A coverage-guided search. It updates its corpus of plans after each epoch of runs. */
 class GuidedSearch implements Search {
   runs = 0
   private readonly scenario: Scenario

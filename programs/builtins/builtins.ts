@@ -56,7 +56,7 @@ import { http2Of } from './http2/http2.ts'
 
 const nodeRequire = createRequire(import.meta.url)
 
-/** Modules without time, luck, files or sockets of their own: a program has Node's. */
+/** Modules that use no clock, randomness, files or sockets. Programs get Node's own instance. */
 const SHARED = new Set([
   'constants',
   'events',
@@ -67,7 +67,7 @@ const SHARED = new Set([
   '_http_incoming',
   '_http_outgoing',
 ])
-/** The same, but a program has its own copy of their exports. */
+/** Like `SHARED`, but each program gets its own copy of the exports. */
 const COPIED = new Set([
   'path/win32',
   'punycode',
@@ -111,11 +111,11 @@ const UNDICI = WEB_CLIENTS.length > 0 ? nodeRequire.resolve('undici') : ''
 
 const { structuredClone: clone } = globalThis
 
-/** Node's own modules as one program sees them; each is made when it is first asked for. */
+/** Node's built-in modules as one program sees them. Each is created on first use. */
 export class Builtins {
   readonly timers: ProgramTimers
   readonly console: Console
-  /** What is global in Node, beside the language. */
+  /** The globals that Node adds to those of ECMAScript. */
   readonly globals: Readonly<Record<string, unknown>>
   private readonly made = new Map<string, unknown>()
   private readonly makers: Readonly<Record<string, () => unknown>>
@@ -239,7 +239,7 @@ export class Builtins {
     return adapter?.create(this.host, hostPath)
   }
 
-  /** Its program is dead. */
+  /** Releases timers and sockets after the program has ended. */
   dispose(): void {
     this.timers.dispose()
     for (const socket of this.network.sockets) releaseParser(socket)
@@ -259,7 +259,7 @@ export class Builtins {
   }
 }
 
-/** Each line is a note in the trace, at the event in which it was written. */
+/** Adds each line of output to the trace, as a note on the current event. */
 function noteLines(program: Program, text: string): void {
   for (const line of text.split('\n')) if (line !== '') program.ctx.note(line)
 }

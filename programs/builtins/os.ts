@@ -13,7 +13,7 @@ const LOOPBACK = {
   cidr: '127.0.0.1/8',
 }
 
-/** `node:os` of a small server, the same on every computer. */
+/** `node:os` with fixed values for a small server, independent of the host. */
 export function osOf(program: Program, addresses: Addresses): object {
   const { self } = program.ctx
   return simulated('os', real, {

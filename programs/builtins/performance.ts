@@ -74,7 +74,7 @@ export function performanceOf(now: () => number, timeOrigin: number): object {
   }
 }
 
-/** Of what the engine does a program sees nothing: it would differ from run to run. */
+/** Reports no entries, because those of the real engine would differ between runs. */
 export class PerformanceObserver {
   static readonly supportedEntryTypes = ['function', 'gc', 'http', 'mark', 'measure', 'net', 'resource']
   observe(): void {}
@@ -84,7 +84,7 @@ export class PerformanceObserver {
   }
 }
 
-/** `node:perf_hooks`, whose delays of the event loop are none. */
+/** `node:perf_hooks`. The event loop delay histogram is always empty. */
 export function perfHooksOf(performance: object): object {
   const monitorEventLoopDelay = (): object =>
     Object.assign(real.createHistogram(), { enable: () => true, disable: () => true })

@@ -1,8 +1,9 @@
 import { refusal } from '../host/errors.ts'
 
 /**
- * A module as a program sees it: what is simulated, constants and classes of Node's own, and in place of every other
- * function one that refuses in a sentence. So nothing of this computer is reached by accident.
+ * Builds a program's version of a built-in module from the simulated members in `own`, Node's constants and the
+ * functions named in `shared`. Every other function throws an explanatory error, so that the host is never reached by
+ * accident.
  */
 export function simulated(
   name: string,
@@ -23,13 +24,13 @@ export function simulated(
   return Object.setPrototypeOf(module, Object.prototype) as object
 }
 
-/** What is the same for all programs, by module. */
+/** Caches the members that are the same for all programs, by module name. */
 const known = new Map<string, object>()
 
 function withoutEffect(name: string, real: object, shared: readonly string[], instead: string): object {
   const module: Record<string, unknown> = {}
   for (const [key, descriptor] of Object.entries(Object.getOwnPropertyDescriptors(real))) {
-    // A getter may warn, or reach for something real.
+    // Skip getters, which may print a warning or access the host.
     const value = 'value' in descriptor ? (descriptor.value as unknown) : undefined
     const isShared = typeof value !== 'function' || shared.includes(key)
     module[key] = isShared ? value : refused(`${name}.${key}`, instead)
@@ -43,14 +44,14 @@ export function refused(what: string, instead: string): () => never {
   }
 }
 
-/** Modules that would leave the simulated world, and what to do instead. */
+/** Modules that would escape the simulation, with advice for the error message. */
 export const REFUSED: Readonly<Record<string, string>> = {
   inspector: 'Use petrel replay to look into a run.',
   repl: 'A simulated program has no terminal.',
   wasi: 'Use a package written in JavaScript.',
 }
 
-/** What modules consist of that change the whole process as they are loaded: we never do. */
+/** The exports of modules that Petrel never loads, because loading them changes the whole process. */
 export const UNTOUCHED: Readonly<Record<string, readonly string[]>> = {
   repl: ['REPLServer', 'Recoverable', 'start', 'writer'],
 }

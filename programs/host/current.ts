@@ -7,11 +7,11 @@ export interface Region {
   timeZone: string
 }
 
-/** What Node's own library needs of the program on whose behalf it works. */
+/** The running program, as seen by the patches to Node's shared library. */
 export interface Running {
-  /** Calls back, unless the program is dead by then; what is thrown is the program's. */
+  /** Runs a callback unless the program has ended. An exception counts as uncaught in the program. */
   call(callback: (...items: never[]) => unknown, self: unknown, items: readonly unknown[]): void
-  /** What the stack of an error says. */
+  /** Formats the program's stack traces. */
   readonly stackOf: StackOf
   readonly hasEnded: boolean
   readonly cwd: string
@@ -23,19 +23,19 @@ export interface Running {
   /** A prototype of its realm, by the name of the class; undefined if it runs in Petrel's realm. */
   prototypeOf: ((name: string) => object) | undefined
   sleep(ms: number): Promise<void>
-  /** It needs something that Petrel cannot provide. */
+  /** Reports that the program used a feature that Petrel cannot simulate. */
   unsupported(error: Error): void
   /** Takes the arguments of `process.emitWarning`. */
   warn(items: readonly unknown[]): void
-  /** By its own clock, which began with it. */
+  /** Milliseconds since the program started, on its own clock. */
   readonly nowMs: number
-  /** It has done so much more without waiting; throws where that has no end. */
+  /** Counts work done without yielding. Throws if the program appears to be in an infinite loop. */
   step(weight: number): void
-  /** An integer from 0 on that is less than this, as the seed has it. */
+  /** Returns a seeded random integer in [0, limit). */
   drawBelow(limit: number): number
-  /** A promise was rejected, and nobody has taken care of it. */
+  /** Reports an unhandled rejection. */
   rejected(reason: unknown, promise: unknown): void
-  /** Somebody has taken care of it after all. */
+  /** Reports that an unhandled rejection has since been handled. */
   rejectionHandled(promise: unknown): void
 }
 

@@ -2,7 +2,7 @@ import { getSystemErrorMap } from 'node:util'
 import { running } from './current.ts'
 import { packageOf } from '../modules/resolve-file.ts'
 
-/** What an error of the system says beside its code. */
+/** The fields of a system error in addition to its code. */
 interface Details {
   readonly path?: string
   readonly dest?: string
@@ -13,7 +13,7 @@ interface Details {
 
 const numbers = new Map([...getSystemErrorMap()].map(([errno, [code, words]]) => [code, { errno, words }]))
 
-/** An error as Node's own: `ENOENT: no such file or directory, open '/data/log'`. */
+/** Creates a file system error in Node's format: `ENOENT: no such file or directory, open '/data/log'`. */
 export function fileError(code: string, syscall: string, path?: string, dest?: string): Error {
   const { errno = -1, words = 'unknown error' } = numbers.get(code) ?? {}
   const where = `${path === undefined ? '' : ` '${path}'`}${dest === undefined ? '' : ` -> '${dest}'`}`
@@ -21,7 +21,10 @@ export function fileError(code: string, syscall: string, path?: string, dest?: s
   return Object.assign(new Error(`${code}: ${words}, ${syscall}${where}`), { errno, code, syscall, ...details })
 }
 
-/** The same for sockets: `connect ECONNREFUSED 10.0.0.1:3000`. `listen` says the same in words as well. */
+/**
+ * Creates a socket error in Node's format: `connect ECONNREFUSED 10.0.0.1:3000`. For `listen`, it includes a
+ * description.
+ */
 export function socketError(code: string, syscall: string, details: Details = {}): Error {
   const { errno = -3008, words } = numbers.get(code) ?? {}
   const { address, port, hostname } = details
@@ -66,7 +69,7 @@ export function errnoOf(code: string): number {
   return numbers.get(code)!.errno
 }
 
-/** What Node rejects with where a signal ends a wait. */
+/** The error with which Node rejects an operation that an `AbortSignal` cancels. */
 export function abortError({ reason }: AbortSignal): Error {
   const error = new Error('The operation was aborted', { cause: reason })
   return Object.assign(error, { name: 'AbortError', code: 'ABORT_ERR' })

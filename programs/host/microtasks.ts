@@ -6,8 +6,8 @@ import { UsageError } from '../../explore/usage-error.ts'
 const { setImmediate } = timers
 
 /**
- * Runs ticks and microtasks until none is left, as Node does between two callbacks. Node has no public name for it; this
- * one has been there in all versions.
+ * Runs all pending ticks and microtasks, as Node does between callbacks. There is no public API for this, but
+ * `_tickCallback` exists in every supported version.
  */
 export function drainMicrotasks(): void {
   ;(runTicks ??= findTickCallback())()
@@ -40,7 +40,9 @@ export async function outsidePromises<Result>(work: () => Result): Promise<Resul
   })
 }
 
-/** Refuses a run that was begun within a promise, where nothing that a program awaits would ever come. */
+/**
+ * Throws if called inside a microtask, where the queue cannot be drained and a program's promises would never settle.
+ */
 export function mustBeOutsidePromises(): void {
   let ran = false
   void Promise.resolve().then(() => (ran = true))

@@ -15,7 +15,7 @@ export interface ProgramSpec {
   readonly commands: ReadonlyMap<string, string>
   readonly arguments: readonly string[]
   readonly environment: Readonly<Record<string, string>>
-  /** What its main module exports, where that is a function of the scenario's own file. */
+  /** For an inline function, the exports that stand in for a main module. */
   readonly exports?: unknown
   /** Set for the body of a script test: the global scope of its file. */
   readonly testScope?: typeof globalThis

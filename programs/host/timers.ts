@@ -8,7 +8,7 @@ import { standInOf } from './saved-timers.ts'
 
 type Callback = (...items: never[]) => unknown
 
-/** What the world keeps of a timer of a program. */
+/** Identifies a program's timer in the simulator's event queue. */
 export interface ProgramTimer extends Tagged {
   readonly type: 'timer'
   readonly id: number
@@ -19,12 +19,15 @@ type Phase = 'timers' | 'poll' | 'check' | 'close'
 
 const RESOURCE_TYPES = { timers: 'Timeout', poll: 'IoRequest', check: 'Immediate', close: 'CloseRequest' } as const
 export const MAX_TIMEOUT_MS = 2_147_483_647
-/** An immediate comes after this long: a program that goes on by immediates alone must get on in time. */
+/** The delay of an immediate. Without it, time would stand still for a program that loops on `setImmediate`. */
 const IMMEDIATE_MS = 0.01
 /** A timeout up to this length may expire before the loop reaches the immediates that were set with it. */
 const RACING_MS = 1
 
-/** What `setTimeout` and its kin return. Packages read the members with an underscore, which Node's timers have too. */
+/**
+ * What `setTimeout` and `setInterval` return. Packages read the members with an underscore, which Node's timers have
+ * too.
+ */
 export class Timeout {
   readonly id: number
   readonly phase: Phase
@@ -37,7 +40,7 @@ export class Timeout {
   _destroyed = false
   /** Whether the program has been given its id, by which it can then be cleared. */
   hasPublicId = false
-  // Hidden from whoever prints it, as it leads to all that there is.
+  // Private, so that printing a timer does not print the whole simulation.
   readonly #timers: ProgramTimers
   readonly #scope: AsyncResource
   #isReferenced = true
@@ -144,7 +147,7 @@ export class ProgramTimers {
     if (timer instanceof Immediate) this.clear(timer)
   }
 
-  /** Not of the program's own asking: some work ends after so long. */
+  /** Schedules an internal callback, such as an I/O completion, for the poll phase after `ms`. */
   after(ms: number, callback: Callback, items: readonly unknown[] = []): Timeout {
     return this.arm(new Timeout(this, 'poll', callback, ms, items))
   }
@@ -186,7 +189,7 @@ export class ProgramTimers {
       .map(({ phase }) => RESOURCE_TYPES[phase])
   }
 
-  /** Its time has come. */
+  /** Handles an expired timer. */
   fire({ id }: ProgramTimer): void {
     const timer = this.armed.get(id)
     if (timer === undefined) return
@@ -250,7 +253,7 @@ export class ProgramTimers {
     this.firing = timer
     program.callIn(timer.scope, callback, phase === 'poll' ? undefined : timer, timer.items)
     this.firing = undefined
-    // Its next round comes after all that this one has set for the same time.
+    // Re-arm an interval after its callback, so that timers which the callback set for the same time fire first.
     if (timer._repeat && timer._idleTimeout >= 0 && !program.hasEnded) {
       timer._idleTimeout = timer._repeat
       this.arm(timer)

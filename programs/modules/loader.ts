@@ -17,13 +17,13 @@ import { type Refusals, UnsupportedAddons } from './unsupported-addons.ts'
 
 /** What the loader needs of the program whose modules it loads. */
 export interface LoaderHost extends ModuleSources, Refusals {
-  /** Runs code in the program's own realm, and gives its value. */
+  /** Runs code in the program's own realm, and returns its value. */
   evaluate(script: Script): unknown
   /** One of Node's own modules, without `node:`. */
   builtin(name: string): unknown
   /** The exports of a native addon, or undefined if it has no adapter. */
   addon(name: string, hostPath: string): unknown
-  /** The program has done so much more without waiting. */
+  /** Counts work done without yielding, to detect infinite loops. */
   step(weight: number): void
   /** Moves new data into the program's realm. */
   adopt<Value>(value: Value): Value
@@ -51,7 +51,7 @@ const COMPILER_HOOKS =
 /** The text of the files that a wrapper of `_compile` has been shown. */
 const hostSources = new Map<string, string>()
 
-/** The modules of one incarnation: loaded anew for each, from code that was compiled once. */
+/** Loads the modules of one process. They are evaluated again on every start, but compiled only once. */
 export class Loader {
   /** Whether the top-level code of a package is executing. */
   isLoadingPackage = false
@@ -98,7 +98,7 @@ export class Loader {
   async runMain(file: string, preload: readonly string[] = []): Promise<unknown> {
     if (/\.[cm]?tsx?$/.test(file)) this.announceTypeScript()
     for (const specifier of preload) await this.importFrom(`${HOME}/`, specifier)
-    // Node runs ES modules within a promise: their ticks come after what they have promised.
+    // Node evaluates an ES module inside a microtask, so its promise callbacks run before its ticks.
     if (this.compile(file).isEsm) await undefined
     const { exports } = this.load(file, null)
     await this.pending.get(file)

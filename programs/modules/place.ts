@@ -26,7 +26,7 @@ export class Place {
   readonly root: string
   private readonly layout: Layout
 
-  /** `file`: a module of the program. */
+  /** `file` is any module of the program. */
   constructor(file: string, root: string = projectOf(dirname(file))) {
     this.root = root
     if (!layouts.has(root)) layouts.set(root, { parents: parentsOf(root), seen: new Map(), real: new Map() })
@@ -111,7 +111,7 @@ function projectOf(folder: string): string {
   return project
 }
 
-/** The nearest folder with a package.json; the file's own where there is none. */
+/** Returns the nearest directory with a package.json, or `folder` if there is none. */
 function findProject(folder: string): string {
   // The command of a package, such as a migration tool, works on the project that installed it.
   const packages = folder.indexOf(`${sep}node_modules${sep}`)

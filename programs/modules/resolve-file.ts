@@ -13,7 +13,9 @@ export function isInPackage(path: string): boolean {
   return path.includes(`${sep}node_modules${sep}`)
 }
 
-/** As a loader of TypeScript does: the file itself, `a.ts` for `a.js`, an extension left out, a folder's index. */
+/**
+ * Resolves a path as TypeScript loaders do: the file itself, `a.ts` for `a.js`, an added extension, then an index file.
+ */
 export function resolveFile(path: string): string | undefined {
   return candidatesFor(path).find((candidate) => existsSync(candidate) && statSync(candidate).isFile())
 }

@@ -10,7 +10,7 @@ import { resolveSubpathImport } from './subpath-imports.ts'
 const imported = new Map<string, Map<string, string | Error>>()
 const required = new Map<string, Map<string, string | Error>>()
 
-/** The file that a module means by a specifier; throws as Node does where there is none. */
+/** Resolves a specifier to a file. Throws Node's error if the module is missing. */
 export function resolveModule(from: string, specifier: string, isImport: boolean): string {
   const results = isImport ? imported : required
   let ofFile = results.get(from)

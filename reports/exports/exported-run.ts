@@ -48,7 +48,7 @@ export interface Exported {
   readonly remark?: string | undefined
 }
 
-/** The events that a tool can take, in their order. */
+/** The events that fit within an export format's limit, in order. */
 export interface FittingEvents {
   readonly events: readonly TraceEvent[]
   readonly remark?: string | undefined

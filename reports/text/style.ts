@@ -9,7 +9,7 @@ export interface Style {
   readonly unicode: boolean
 }
 
-/** No report line is wider, except where a token alone is. */
+/** The maximum width of a report line. Only a replay token may exceed it. */
 export const COLUMNS = 100
 
 export const PLAIN: Style = { colour: 0, unicode: false }
@@ -82,7 +82,7 @@ export function colours(style: Style): ChalkInstance {
   return new Chalk({ level: style.colour })
 }
 
-/** The word a section begins with, made bold. */
+/** Makes the title at the start of a section bold. */
 export function heading(line: string, style: Style): string {
   return line.replace(/^ {2}\S+/, (word) => colours(style).bold(word))
 }

@@ -49,7 +49,7 @@ export function sizeInWords(bytes: number): string {
   return `${bytes} B`
 }
 
-/** A point of virtual time from milliseconds, in seconds: 2310 → `2.310`; `never` where it is not finite. */
+/** A point of virtual time from milliseconds, in seconds: 2310 → `2.310`; `never` if it is not finite. */
 export function moment(ms: number): string {
   return Number.isFinite(ms) ? (ms / 1000).toFixed(3) : 'never'
 }

@@ -4,7 +4,7 @@ import type { CheckedFile } from '../check/check-document.ts'
 import { dataWords } from '../text/data.ts'
 import { duration, plural } from '../text/words.ts'
 
-/** Operations in columns: one row of each list is one operation, in the order of their invocation. */
+/** Operations in columnar form: each array has one entry per operation, in invocation order. */
 export interface TimelineColumns {
   /** Indexes into `processes` and `keys`, with -1 for no key. */
   readonly process: readonly number[]
@@ -108,7 +108,7 @@ function keyOf(input: unknown, keys: Numbering): number {
   return typeof key === 'string' ? keys.of(key) : -1
 }
 
-/** Names, numbered in the order in which they first come. */
+/** Assigns ids to names in order of first appearance. */
 export class Numbering {
   readonly names: string[] = []
   private readonly numbers = new Map<string, number>()

@@ -101,7 +101,7 @@ export function pointsOf(orders: readonly (readonly number[])[], { from, to }: L
   return points
 }
 
-/** The row whose bar is nearest to a place on a lane, no farther than `reach`; -1 where there is none. */
+/** The row whose bar is nearest to a place on a lane, no farther than `reach`; -1 if there is none. */
 export function rowAt(lanes: Lanes, lane: number, place: number, reach: number): number {
   const rows = lanes.lanes[lane]?.rows ?? []
   let index = firstAfter(lanes, rows, place + reach) - 1
@@ -120,7 +120,7 @@ export function rowAt(lanes: Lanes, lane: number, place: number, reach: number):
   return best
 }
 
-/** The first of the rows that begins after a place. */
+/** Returns the first row that starts after the given position. */
 export function firstAfter({ from }: Lanes, rows: readonly number[], place: number): number {
   let low = 0
   let high = rows.length

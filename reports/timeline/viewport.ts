@@ -92,7 +92,7 @@ export class Viewport {
     return Math.max(0, (clientX - left - this.nameWidth) / this.width)
   }
 
-  /** The row below a pointer, or next to it; -1 where there is none. */
+  /** Returns the row at or near the pointer, or -1. */
   rowUnder({ clientX, clientY }: PageEvent): number {
     const { left, top } = this.surface.getBoundingClientRect()
     const [x, y] = [clientX - left - this.nameWidth, clientY - top - this.scaleHeight]

@@ -9,7 +9,7 @@ export interface Layout {
   readonly gridWidth: number
 }
 
-/** One row of characters, a lifeline at each node's place. */
+/** One line of the diagram, with a lifeline in each node's column. */
 export class Grid {
   readonly #cells: string[]
   readonly #layout: Layout

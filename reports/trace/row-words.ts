@@ -11,7 +11,7 @@ import { roleChange } from './roles.ts'
 /** The context for describing events: the inputs of operations, and which of them conflict. */
 export interface Telling {
   readonly inputs: ReadonlyMap<number, unknown>
-  /** Ids of operations called T1, T2 … */
+  /** The ids of the conflicting operations, which are labelled T1, T2 and so on. */
   readonly conflict: readonly number[]
 }
 

@@ -35,7 +35,7 @@ const lineSchema = z.strictObject({
 
 interface Kept {
   readonly kept: Map<string, TrialProgress>
-  /** The code that it was measured with. */
+  /** The hash of the code that was measured. */
   readonly code: string
 }
 

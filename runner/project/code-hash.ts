@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
-/** The folders whose code decides what a run does. */
+/** The directories whose code affects the outcome of a run. */
 const DECIDING_FOLDERS = ['checks', 'explore', 'nodes', 'programs', 'scenarios', 'sim']
 
 let shippedCode: Buffer | undefined

@@ -33,7 +33,7 @@ export function corpusPath(named: string | undefined, configPath?: string): stri
   return join(config === undefined ? process.cwd() : dirname(resolve(config)), FILE_NAME)
 }
 
-/** Every line of the file; none where there is no file. Throws a UsageError with the number of the first bad line. */
+/** Every line of the file; none if there is no file. Throws a UsageError with the number of the first bad line. */
 export function readCorpus(path: string): readonly CorpusLine[] {
   if (!existsSync(path)) return []
   if (!statSync(path).isFile()) throw new UsageError('bad-corpus', `${path} is not a file.`)

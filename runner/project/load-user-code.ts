@@ -17,7 +17,7 @@ export interface UserCode {
   /** The absolute path of the file that was loaded. */
   readonly path: string
   readonly config: PetrelConfig
-  /** That file and all of the user's own files that it imports, sorted: what the code hash covers. */
+  /** The configuration file and the user files that it imports, sorted. The code hash covers these. */
   readonly files: readonly string[]
 }
 

@@ -47,7 +47,7 @@ export interface Task<Kind extends TaskKind = TaskKind> {
 
 /** Runs tasks concurrently, in worker threads or on other hosts. */
 export interface Runner {
-  /** How many tasks at a time keep it busy. */
+  /** The number of concurrent tasks needed to keep the runner busy. */
   readonly parallel: number
   /** A fixed number of seeds per task. By default, the size adapts to the measured speed. */
   readonly taskRuns?: number

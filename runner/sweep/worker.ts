@@ -1,4 +1,4 @@
-/** The thread of a worker: loads the scenarios once, then answers tasks one by one. */
+/** The entry point of a worker thread. Loads the scenarios once, then runs tasks one at a time. */
 import { setFlagsFromString } from 'node:v8'
 import { parentPort, workerData } from 'node:worker_threads'
 import { UsageError } from '../../explore/usage-error.ts'

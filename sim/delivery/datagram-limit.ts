@@ -10,7 +10,7 @@ const maxPayloadBytes = (sender: string): number => linkLimits.datagramBytes - 2
  * forwarded unchanged.
  */
 export class DatagramLimit {
-  /** The last message that fitted, and how long its sender's name was. */
+  /** Caches the last message that passed the size check, and the length of its sender's name. */
   private fitting: Tagged | undefined
   private nameLength = 0
 

@@ -193,7 +193,7 @@ class Reader {
       if (last !== undefined && field <= last) this.damaged('fields out of order')
       last = field
       const value = this.value(depth + 1)
-      // Plain assignment of this one name would change the prototype.
+      // Assigning to `__proto__` would change the prototype.
       if (field === '__proto__')
         Object.defineProperty(object, field, { value, enumerable: true, configurable: true, writable: true })
       else object[field] = value

@@ -74,7 +74,7 @@ function foldEntries(hash: number, entries: ReadonlyMap<unknown, unknown>): numb
   return h
 }
 
-/** Fields are summed, so that their order does not count. */
+/** Field hashes are summed, so that their order does not matter. */
 function foldFields(hash: number, value: Record<string, unknown>): number {
   let sum = 0
   for (const field of Object.keys(value)) sum = (sum + finish(fold(mixText(13, field), value[field]))) | 0

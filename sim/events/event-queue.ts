@@ -43,7 +43,7 @@ interface Armed {
 /** Added to the sequence number in `hurry`, so that such events precede all others with the same time. */
 const HURRIED = -(1 << 30)
 
-/** Pending events in the order of (time, sequence): those that come soon in a timing wheel, all others in a heap. */
+/** Pending events, ordered by time and then sequence number. Near events are in a timing wheel, the rest in a heap. */
 export class EventQueue {
   length = 0
   private soon = new TimingWheel()
@@ -58,7 +58,7 @@ export class EventQueue {
     return [...this.soon.events, ...this.later.events]
   }
 
-  /** The time of the next event, in microseconds; Infinity where there is none. */
+  /** The time of the next event, in microseconds; Infinity if there is none. */
   get nextAtUs(): number {
     return Math.min(this.soon.first?.atUs ?? Infinity, this.later.first?.atUs ?? Infinity)
   }

@@ -19,7 +19,7 @@ export class TimingWheel {
   private count = 0
   private bucketBits = 0
   private buckets: (QueuedEvent | undefined)[] = []
-  /** A bit for each bucket that holds something. */
+  /** One bit for each non-empty bucket. */
   private occupied = new Int32Array(0)
 
   constructor() {

@@ -3,7 +3,7 @@ import type { Millis, NodeId } from '../machine/machine.ts'
 
 const NONE: readonly Fault[] = []
 
-/** The trigger that the simulator notes whenever this Node.js program changes its disk. */
+/** The name of the fault trigger that fires whenever the Node.js program on `node` writes to its disk. */
 export function diskWriteBy(node: NodeId): string {
   return `${node} wrote to its disk`
 }

@@ -2,7 +2,7 @@ import type { Endpoint } from './network.ts'
 
 /** One message on a stream. */
 export interface Segment {
-  /** The message, or its parcel. */
+  /** The message, possibly wrapped in a `Parcel`. */
   readonly body: unknown
   readonly luck: number
   readonly bytes: number

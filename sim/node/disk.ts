@@ -19,7 +19,7 @@ export interface DiskHost {
   misdirected(): void
 }
 
-/** What becomes of a write when the power fails before it was durable. */
+/** What happens to an unsynced write in a power loss. */
 export type WriteFate =
   | 'kept'
   | 'lost'

@@ -5,7 +5,7 @@ import type { FileAttributes } from '../machine/kernel.ts'
 const FIRST_GROWTH_BYTES = 256
 const NOTHING = new Uint8Array(0)
 
-/** A file as reads see it: the page cache, not the platter. */
+/** A file's contents in the page cache, which is what reads return. */
 export class File {
   bytes: Uint8Array = NOTHING
   length = 0

@@ -133,7 +133,7 @@ export class SimulatedNode implements Endpoint {
   blockedBy: SimulatedNode | undefined
   /** The deploy whose SIGTERM it was sent. */
   deploy: (RestartPolicy & { readonly id: number }) | undefined
-  /** It went down with the power of its host, and starts with the next process there. */
+  /** True after a power loss on the host. The node then restarts with the next process there. */
   awaitsPower = false
   dnsFails = false
   /** The lines that its program has printed, across restarts. */

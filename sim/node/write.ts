@@ -1,6 +1,6 @@
 import type { File } from './file.ts'
 
-/** One write, with what it takes to undo it and to do it again. */
+/** A disk write, with the data needed to undo and redo it. */
 export type Write =
   | {
       readonly kind: 'append' | 'write'

@@ -20,7 +20,7 @@ export class DiskController implements DiskHost {
     this.owner = node
   }
 
-  /** Of the processes that share the disk, the one that is using it. */
+  /** The node that is currently using the disk, which several may share. */
   private get node(): SimulatedNode {
     const { handling } = this.host.handlers
     return handling?.disk === this.owner.disk ? handling : this.owner

@@ -8,7 +8,7 @@ import { UsageError } from './usage-error.ts'
 export type Check = (value: unknown) => Mistake | undefined
 
 export interface Mistake {
-  /** The field it is in, as in `faults.kinds[0]`; empty where the value itself is wrong. */
+  /** The path of the invalid field, such as `faults.kinds[0]`. Empty if the value itself is invalid. */
   readonly at: string
   /** Describes the actual and the expected value. */
   readonly words: string

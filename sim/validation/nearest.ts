@@ -24,7 +24,7 @@ function asciiLowerCase(word: string): string {
   return word.replace(/[A-Z]/g, (letter) => String.fromCharCode(letter.charCodeAt(0) + 32))
 }
 
-/** Insertions, deletions, replacements and swaps of neighbours that lead from one word to the other (Damerau, 1964). */
+/** The edit distance, counting insertions, deletions, substitutions and adjacent transpositions (Damerau, 1964). */
 function editDistance(from: string, to: string): number {
   let beforeLast: number[] = []
   let last = Array.from({ length: to.length + 1 }, (_, column) => column)

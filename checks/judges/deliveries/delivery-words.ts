@@ -9,7 +9,7 @@ export interface DeliveryNames {
   readonly output: (output: number) => string
 }
 
-/** The first example of one kind of violation. Its text is built once the names are known. */
+/** The first occurrence of one kind of violation. `tell` builds its message once the operations have been labelled. */
 export interface DeliveryViolation {
   readonly inputs: readonly number[]
   readonly outputs: readonly number[]

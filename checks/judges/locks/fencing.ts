@@ -54,7 +54,7 @@ function alike(holds: readonly Hold[]): Pair[] {
 
 export type Writes = readonly [accepted: Entry, stale: Entry]
 
-/** Writes that were accepted with a token below that of another, which had been accepted when they were invoked. */
+/** Finds accepted writes whose fencing token is lower than one that was accepted before they were invoked. */
 export function staleWrites(entries: readonly Entry<MutexInput, unknown>[]): Writes[] {
   const accepted = entries.filter(({ input, output }) => input.action === 'write' && output !== undefined)
   const byReturn = [...accepted].sort((left, right) => left.returned - right.returned)

@@ -53,7 +53,7 @@ function isOfValue<Input, Output>(
   return one !== undefined && 'value' in one && 'value' in view && samePlain(one.value, view.value)
 }
 
-/** What an operation on one value of a set does to a register that says whether the value is in it. */
+/** Models an operation on one set element as an access to a boolean membership register. */
 export function registerView(view: CollectionView): RegisterView {
   switch (view.does) {
     case 'insert':

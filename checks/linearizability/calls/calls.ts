@@ -32,6 +32,6 @@ export interface Calls<State = unknown, Input = unknown, Output = unknown> {
   /** The id of a value. Equal values have the same id. */
   readonly valueNumber: (value: unknown) => number
   readonly stateAt: (state: number) => State
-  /** The number of the state after the call, or {@link REFUSED}. */
+  /** Returns the id of the state after the call, or {@link REFUSED}. */
   readonly step: (state: number, call: number) => number
 }

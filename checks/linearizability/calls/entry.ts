@@ -6,9 +6,9 @@ import type { Call } from '../../model.ts'
 /** An operation prepared for checking, with the ranks of its invocation and return among all such events. */
 export interface Entry<Input = unknown, Output = unknown> extends Call<Input, Output> {
   readonly operation: Operation<Input, Output>
-  /** Counted from 0. */
+  /** The rank of the invocation, counted from 0. */
   readonly invoked: number
-  /** Infinity where it may take effect at any later time, or never. */
+  /** The rank of the return. Infinity if the operation may take effect at any later time, or never. */
   readonly returned: number
 }
 

@@ -12,7 +12,7 @@ export class Operations<Input = unknown, Output = unknown> {
   readonly entries: readonly Entry<Input, Output>[]
   readonly calls: Calls<any, Input, Output>
   readonly invoked: Int32Array
-  /** {@link NEVER} where it may take effect at any later time, or never. */
+  /** The rank of each return. {@link NEVER} if the operation may take effect at any later time, or never. */
   readonly returned: Int32Array
   private readonly numbers: Int32Array
 

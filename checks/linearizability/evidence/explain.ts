@@ -14,7 +14,7 @@ export interface Explanation extends Pick<Violation, 'shape' | 'summary' | 'beca
   readonly entries: readonly Entry[]
 }
 
-/** Up to this many operations a person can see for themselves that no order holds. */
+/** A counterexample with at most this many operations is small enough to verify by eye. */
 const SMALL_CORE = 8
 /** Larger cores get no precedence proof, which would be slow to find and too long to read. */
 const LARGEST_RELATION = 40

@@ -62,7 +62,7 @@ class Propagation {
   private readonly edges: number[][]
   /** The transitive closure: 1 at row `before`, column `after` if a path connects them. */
   private readonly leads: Uint8Array
-  /** For each operation the writers whose value it may have found, and the steps that excluded others. */
+  /** For each operation, the writers that it may have read from, and the proof steps that excluded the others. */
   private readonly sources: number[][]
   private readonly exclusions: number[][]
   /** Operations that certainly took effect: they returned, or a value that only they wrote was read. */

@@ -16,7 +16,7 @@ export class Demand {
   /** For each value, its readers and its completed writers, numbered in order of return. */
   private readonly finders: number[][] = []
   private readonly writers: number[][] = []
-  /** By value, for each place in `writers`: the earliest invocation from there on. */
+  /** For each value and each index into `writers`, the earliest invocation at or after that index. */
   private readonly earliest: number[][] = []
   /** For each value, the sorted invocation ranks of its writes with an unknown outcome. */
   private readonly crashed: number[][] = []

@@ -73,7 +73,7 @@ export class JustInTime {
     return this.last >= 0
   }
 
-  /** Keeps the row that was made, if it is new. */
+  /** Adds the configuration that was just computed, unless it is a duplicate. */
   private keep(parent: number, move: number): void {
     const { moves, scratch } = this
     const { stride } = moves

@@ -27,7 +27,7 @@ export class Rest {
   private readonly foundNot: Int32Array
   private readonly wrote: Int32Array
   private readonly initial: number
-  /** Collections: the value that each operation is about; NOTHING for none. */
+  /** For collections, the element that each operation concerns, or NOTHING. */
   private readonly elements: Int32Array | undefined
   /** Collections: the number of remaining operations that observe all values. They prevent removing any value. */
   private wholes = 0

@@ -37,7 +37,7 @@ const BITS = 5
 export class Moves<Input = unknown, Output = unknown> {
   readonly problem: Problem<Input, Output>
   readonly used = new Used()
-  /** How many words a row has. */
+  /** The number of array elements per configuration. */
   readonly stride: number
   /** The largest number of returns that any partial order got past. */
   furthest = 0

@@ -4,7 +4,7 @@ import { NEVER } from '../calls/operations.ts'
 import type { Operations } from '../calls/operations.ts'
 import { numbersBy } from './sorting.ts'
 
-/** Crashed operations with equal calls: only how many of them took effect can matter. */
+/** A group of identical calls with unknown outcomes. Only the number that took effect matters. */
 export interface CrashedKind {
   /** Operation indexes, earliest first. */
   readonly members: number[]
@@ -38,7 +38,7 @@ export class Problem<Input = unknown, Output = unknown> {
   /** Operations open at the return of operation f, itself among them: `open[openFrom[f]]` to `open[openFrom[f + 1] - 1]`. */
   open: Int32Array
   readonly openFrom: Int32Array
-  /** Operations that may or may not have taken effect, by their earliest invocations. */
+  /** Operations with unknown outcomes, grouped by call and sorted by earliest invocation. */
   readonly crashed: CrashedKind[] = []
   /** The number of crashed kinds that have been invoked by each return. */
   readonly kindsAt: Int32Array
@@ -84,7 +84,7 @@ export class Problem<Input = unknown, Output = unknown> {
     return this.operations.entries[this.byReturn[operation]!]!
   }
 
-  /** The call of an operation, also of one that is not laid out yet. */
+  /** Returns an operation's call id, even if it has not been laid out yet. */
   callOf(operation: number): number {
     return this.operations.callAt(this.byReturn[operation]!)
   }

@@ -30,7 +30,7 @@ export class SmallSearch {
   private readonly numbers = new Int32Array(MAX_OPERATIONS)
   /** For each operation, a mask of those that must be linearized before it. */
   private readonly earlier = new Int32Array(MAX_OPERATIONS)
-  /** For each operation those with the same call that go before it. */
+  /** For each operation, the operations with an identical call that must be ordered before it. */
   private readonly twins = new Int32Array(MAX_OPERATIONS)
   private required = 0
   private readOnly = 0

@@ -11,7 +11,7 @@ export class Used {
   private readonly numbers = new Map<string, number>([['', 0]])
   private readonly more = new Map<number, number>()
 
-  /** The collection with one more of this kind. */
+  /** Returns the id of the multiset with one more call of this kind. */
   with(collection: number, kind: number): number {
     const way = collection * MAX_KINDS + kind
     const known = this.more.get(way)
@@ -24,7 +24,7 @@ export class Used {
     return number
   }
 
-  /** How many of this kind are in it. */
+  /** Returns the number of calls of this kind in the multiset. */
   count(collection: number, kind: number): number {
     if (collection === 0) return 0
     let count = 0
@@ -33,7 +33,7 @@ export class Used {
     return count
   }
 
-  /** The kinds in it, each as often as it was used. */
+  /** Lists the kinds in the multiset, with repetitions. */
   kindsIn(collection: number): readonly number[] {
     return this.collections[collection]!
   }

@@ -243,7 +243,7 @@ class Rules {
     }
   }
 
-  /** The place at which the reader first read from the writer, or Infinity. */
+  /** The index of the reader's first read from this writer, or Infinity. */
   private firstReadFrom(writer: number, reader: number): number {
     return this.readFrom.get(writer * this.observed.members.length + reader) ?? Infinity
   }

@@ -1,12 +1,12 @@
 import { PASS } from './graph.ts'
 import type { Graph } from './graph.ts'
 
-/** Strongly connected components: two vertices share one exactly where a cycle goes through both. */
+/** Strongly connected components: two vertices share one exactly if a cycle goes through both. */
 export interface Components {
   readonly count: number
   /** The component of each vertex. Edges between components always lead to a lower number. */
   readonly of: Int32Array
-  /** How many vertices each has. */
+  /** The number of vertices in each component. */
   readonly sizes: Int32Array
 }
 

@@ -4,7 +4,7 @@ import type { Graph } from './graph.ts'
 /** A path as a list of edge indexes, including `PASS` edges. */
 export type Path = readonly number[]
 
-/** Which vertices a path may go through, by their component. */
+/** Restricts a path search to the vertices of certain components. */
 export interface Bounds {
   readonly of: Int32Array
   readonly lowest: number

@@ -5,7 +5,7 @@ import type { Writes } from './writes.ts'
 /** The dependencies and version order that a workload's analysis has inferred. */
 export interface Inference {
   readonly builder: GraphBuilder
-  /** Why one transaction comes before the other, the rest of a sentence that begins `T1 < T2, because`. */
+  /** Explains a dependency. The text completes the sentence `T1 < T2, because`. */
   readonly reason: (edge: Dependency, name: (transaction: number) => string) => string
   readonly writes: Writes
   /** For each micro-operation, the write that it read from, or INITIAL or NO_SOURCE. */

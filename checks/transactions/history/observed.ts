@@ -19,7 +19,7 @@ export interface ObservedRead {
 /** A version of a key that a transaction committed. */
 export interface ObservedWrite {
   readonly writer: number
-  /** The place of its last write of the key. */
+  /** The index of the transaction's last write to the key. */
   readonly place: number
   /** Lower ranks are older. Equal ranks mean that the order is unknown. */
   readonly rank: number

@@ -11,9 +11,9 @@ export interface TransactionTable {
   readonly transactions: readonly Transaction[]
   /** The process number of each. */
   readonly processOf: Int32Array
-  /** True for those that ended `ok`. */
+  /** 1 for each transaction whose outcome is `ok`. */
   readonly isOk: Uint8Array
-  /** True for those whose reads are known. */
+  /** 1 for each transaction whose read results are known. */
   readonly answered: Uint8Array
   /** 1 for those that certainly committed: they ended `ok`, or one of their writes was read. */
   readonly committed: Uint8Array

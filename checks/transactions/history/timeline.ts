@@ -1,6 +1,6 @@
 import type { History } from '../../history.ts'
 
-/** Moves that sorting by insertion may take for each element before a list counts as not nearly sorted. */
+/** Insertion sort gives up after this many moves per element, because the list is not nearly sorted. */
 const MOVES_PER_ELEMENT = 64
 
 /**

@@ -10,7 +10,7 @@ export class Writes {
   readonly writerOf: Int32Array
   /** The number of the same transaction's next write of the same key, or -1. */
   readonly nextOf: Int32Array
-  /** The place in the transaction. */
+  /** The index of each write within its transaction. */
   readonly placeOf: Int32Array
   /** The writes grouped by key. Those of `key` start at `firstOf[key]`. */
   private readonly byKey: Int32Array

@@ -72,7 +72,7 @@ function nextVersion({ writes }: ListOrder, place: number): number {
   return -1
 }
 
-/** The last version before a place, or -1. */
+/** Returns the last version before the given index, or -1. */
 function versionBefore({ writes }: ListOrder, place: number): number {
   for (let at = place - 1; at >= 0; at--) if (writes[at]! >= 0) return writes[at]!
   return -1

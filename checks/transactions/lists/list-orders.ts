@@ -117,7 +117,7 @@ export interface ListRead {
   readonly found: readonly unknown[]
 }
 
-/** Calls `visit` for each read whose answer is known, with its `lengthFromOthers`, by transaction. */
+/** Calls `visit` for each read whose result is known, with its `lengthFromOthers`, by transaction. */
 function forEachRead(table: TransactionTable, visit: (read: ListRead, length: number) => void): void {
   const { transactions, answered, firstMicro, keyOf } = table
   transactions.forEach((transaction, reader) => {
@@ -178,7 +178,7 @@ function reportContradiction(
   ])
 }
 
-/** Finds lists that no appends could have made: with an element twice, or built on aborted ones, or out of order. */
+/** Finds impossible lists: those with duplicate elements, elements of aborted transactions, or incompatible orders. */
 export function checkOrders(
   { keys }: TransactionTable,
   writes: Writes,

@@ -13,7 +13,7 @@ export type VisitVersion = (
   reader: number,
   key: number,
   version: {
-    /** How many elements of the key's order it had; -1 where it contradicts the order. */
+    /** The length of the prefix of the key's order that was read, or -1 if the read contradicts that order. */
     readonly length: number
     /** The write of its last element, or -1. */
     readonly last: number
@@ -180,7 +180,7 @@ export class ListReads {
     ])
   }
 
-  /** A list must end with all that its reader had appended by then. */
+  /** Checks that a list ends with the reading transaction's own earlier appends. */
   private endsWithOwn(reader: number, place: number, key: number, found: readonly unknown[]): boolean {
     const { transactions, firstMicro, keyOf } = this.table
     const isOwn = ([action]: MicroOperation, at: number): boolean =>

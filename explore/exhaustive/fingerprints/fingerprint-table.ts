@@ -14,12 +14,12 @@ export class FingerprintTable {
   /** The fingerprint's number plus one, or 0 for an empty slot. */
   private numbers = new Uint32Array(FIRST_SLOTS)
 
-  /** The number of a fingerprint; −1 where it is not there. */
+  /** Returns the index of a fingerprint, or −1 if it is absent. */
   find({ a, b }: Fingerprint): number {
     return this.numbers[this.slotOf(a, b)]! - 1
   }
 
-  /** Adds a fingerprint that is not there yet, and returns its number. */
+  /** Adds a new fingerprint and returns its index. */
   add({ a, b }: Fingerprint): number {
     if (this.size >= this.numbers.length * FULL_AT) this.grow()
     const slot = this.slotOf(a, b)

@@ -52,7 +52,7 @@ export function completeSync({ versions, carriedOut, syncing }: DiskState): Disk
   return { versions: versions.slice(syncing), carriedOut: carriedOut - syncing, syncing: 0 }
 }
 
-/** The process died: writes that waited behind a sync are gone, the page cache stays. */
+/** Returns the disk after a process kill. Writes queued behind a sync are lost; the page cache survives. */
 export function killed({ versions, carriedOut }: DiskState): DiskState {
   return { versions: versions.slice(0, carriedOut + 1), carriedOut, syncing: 0 }
 }

@@ -4,7 +4,7 @@ import { type Draft, toMicros, type Unnumbered } from '../../faults/draft.ts'
 /** Background faults that combine with whatever the system is doing, rather than with a second fault. */
 export interface Backdrop {
   readonly needs: readonly FaultKind[]
-  /** The share of runs that have it. */
+  /** The fraction of runs that include this background fault. */
   readonly share: number
   readonly faults: (draft: Draft) => readonly Unnumbered[]
 }
@@ -22,7 +22,7 @@ export const BACKDROPS: readonly Backdrop[] = [
   { needs: ['disk-error'], share: 0.3, faults: failingDisks },
 ]
 
-/** No two servers agree on the time. */
+/** Skews the servers' clocks relative to each other. */
 function clocksApart({ servers, random, subject }: Draft): readonly Unnumbered[] {
   const maxMs = random.pick([500, 60_000, 60_000])
   return servers.map((node) => {

@@ -92,7 +92,7 @@ function clusterPowerLossDuringSync(episode: Episode): readonly Unnumbered[] {
   ])
 }
 
-/** What a failed write or sync has left in the page cache looks as good as the rest, until the power fails. */
+/** After a failed write or sync, the page cache hides the missing data until a power loss exposes it. */
 function powerLossAfterError(episode: Episode): readonly Unnumbered[] {
   const { random, node, atMs, forMs } = episode
   const probability = random.pick([0.2, 0.6])
@@ -174,7 +174,7 @@ function delayedThenPaused({ node, atMs, forMs }: Episode): readonly Unnumbered[
   ]
 }
 
-/** The node and those `along` on one side; the other servers, and those `beyond`, on the other. */
+/** Partitions the node and those in `along` from the other servers and those in `beyond`. */
 function cut(
   { draft, node, atMs, forMs }: Episode,
   along: readonly NodeId[],

@@ -11,7 +11,7 @@ import { permanentLoss } from './loss.ts'
 import { type Pair, PAIRS } from './pair.ts'
 
 const AIM: Aim = { gathered: 0, favourites: false, intensities: [1] }
-/** How many pairs a run has. With many a system gets little done, so most runs have few. */
+/** The number of fault pairs per run. Most runs have few, because many keep the system from making progress. */
 const EPISODES = [5, 5, 5, 14] as const
 /** Roughly long enough for a failover and some work after it. */
 const LASTS_MS = [350, 500, 700] as const

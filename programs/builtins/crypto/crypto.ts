@@ -9,20 +9,20 @@ import { type NewPrivateKey, subtleOf } from './subtle.ts'
 
 type Bytes = ArrayBufferView | ArrayBuffer
 
-/** Functions that work in Node's threads, and have a twin that does not. */
+/** Functions that run in the thread pool and have a `Sync` counterpart. */
 const THREADED = ['argon2', 'checkPrime', 'hkdf', 'pbkdf2', 'scrypt'].filter((name) => name in real)
-/** Functions that work in Node's threads only when they are given a callback. */
+/** Functions that run in the thread pool only when they are given a callback. */
 const OPTIONALLY_THREADED = ['decapsulate', 'diffieHellman', 'sign', 'verify'].filter((name) => name in real)
-/** What draws real randomness within the library, where no seed reaches. */
+/** Functions that use OpenSSL's random generator, which cannot be seeded. */
 const UNSEEDED = ['createDiffieHellman', 'encapsulate', 'generatePrime', 'generatePrimeSync']
 
-const MOST_VALUES_BYTES = 65_536
+const MAX_VALUES_BYTES = 65_536
 
 function isInteger(buffer: unknown): boolean {
   return ArrayBuffer.isView(buffer) && /^(?:Big)?(?:Int|Uint)\d+/.test(buffer.constructor.name)
 }
 
-/** `node:crypto`, with the randomness of the run. Hashes, ciphers and keys that are given are Node's own. */
+/** `node:crypto` with seeded randomness. Hashes, ciphers and imported keys use Node's implementation. */
 export function cryptoOf(random: Random, later: Later): object {
   const fill = <Buffer extends Bytes>(buffer: Buffer, offset = 0, size = buffer.byteLength - offset): Buffer => {
     const [memory, start] = ArrayBuffer.isView(buffer) ? [buffer.buffer, buffer.byteOffset] : [buffer, 0]
@@ -30,7 +30,7 @@ export function cryptoOf(random: Random, later: Later): object {
     for (let index = 0; index < bytes.length; index++) bytes[index] = random.integer(0, 255)
     return buffer
   }
-  // What is not valid is refused by Node's own functions, in their words.
+  // Invalid arguments go to Node's own functions, which throw the usual errors.
   const randomBytes = later.maybe(
     (size: number) =>
       Number.isInteger(size) && size >= 0 && size <= constants.MAX_LENGTH
@@ -60,7 +60,7 @@ export function cryptoOf(random: Random, later: Later): object {
   }
   const webcrypto = {
     getRandomValues: (buffer: ArrayBufferView) =>
-      isInteger(buffer) && buffer.byteLength <= MOST_VALUES_BYTES
+      isInteger(buffer) && buffer.byteLength <= MAX_VALUES_BYTES
         ? fill(buffer)
         : real.webcrypto.getRandomValues(buffer as Uint8Array),
     randomUUID,

@@ -17,7 +17,7 @@ export interface FileOptions {
   readonly signal?: AbortSignal
 }
 
-/** Where in a buffer, and where in the file. */
+/** The buffer range and file position of a read or write. */
 export interface Piece {
   readonly buffer: ArrayBufferView
   readonly offset: number
@@ -81,7 +81,7 @@ export function checkedOptions<Options extends object>(
   return options
 }
 
-/** A path as messages name it. */
+/** Validates a path argument and converts it to the string that error messages show. */
 export function named(path: PathLike): string {
   const isUrl = Boolean((path as URL | null)?.href) && Boolean((path as URL).protocol)
   const name = types.isUint8Array(path) ? Buffer.from(path).toString() : isUrl ? posixPathOf(path) : (path as string)
@@ -89,7 +89,7 @@ export function named(path: PathLike): string {
   return name
 }
 
-/** `wx+` and its like, as bits. */
+/** Converts open flags such as `wx+` to a bit mask. */
 export function flagBits(given: string | number | null | undefined, usual: string): number {
   const flags = given ?? usual
   if (typeof flags === 'number') return flags
@@ -115,7 +115,7 @@ export function throwIfAborted({ signal }: FileOptions): void {
   if (signal?.aborted === true) throw abortError(signal)
 }
 
-/** `(buffer, offset, length, position)`, or an object of all or the last three. */
+/** Parses `(buffer, offset, length, position)`, `(buffer, options)` or a single options object. */
 export function pieceOf(items: readonly unknown[], call: 'readSync' | 'writeSync'): Piece {
   const [first, second, third, fourth] = items
   const isAllInOne =

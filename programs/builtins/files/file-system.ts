@@ -10,7 +10,7 @@ import { Failure } from './failure.ts'
 
 export type Kind = 'file' | 'folder' | 'link' | 'device'
 
-/** What a path leads to. */
+/** The result of looking up a path. */
 export interface Entry {
   readonly kind: Kind
   readonly path: string
@@ -32,9 +32,9 @@ export function inodeOf(path: string): number {
 }
 
 /**
- * The files of one incarnation, as system calls find them by absolute paths: those on the disk of its node, which faults
- * may harm; below them its initial files (the `files` option and the project), each copied to the disk before its first
- * change. A folder is an empty file whose name ends with a slash.
+ * The file system of one process, addressed by absolute paths. It has two layers: the node's disk, which is subject to
+ * faults, and below it the initial files (the `files` option and the project). An initial file is copied to the disk
+ * before its first change. A directory is stored as an empty file whose name ends with a slash.
  */
 export class FileSystem {
   readonly program: Program
@@ -54,7 +54,7 @@ export class FileSystem {
     return this.program.ctx.disk as SimulatedDisk
   }
 
-  // ── Looking ──────────────────────────────────────────────────────────────────────────────────────────────────
+  // ── Lookups ──────────────────────────────────────────────────────────────────────────────────────────────────
 
   absolute(name: string): string {
     return posix.resolve(this.program.cwd, name)
@@ -99,7 +99,7 @@ export class FileSystem {
     return { kind, path, file, given: kind === 'file' && file === undefined ? this.given(path) : undefined }
   }
 
-  /** Undefined where there is nothing. */
+  /** Returns undefined if the path does not exist. */
   kindOf(path: string): Kind | undefined {
     const file = this.disk.fileAt(path)
     if (file !== undefined) return file.attributes?.target === undefined ? 'file' : 'link'
@@ -122,7 +122,7 @@ export class FileSystem {
     return this.initialKind(path) === 'folder'
   }
 
-  /** Not a copy. */
+  /** Returns the contents without copying them. */
   contentOf({ kind, path, file, given }: Entry): Uint8Array {
     if (kind === 'folder') throw new Failure('EISDIR')
     if (path === '/dev/stdin') return Buffer.concat(this.program.input)
@@ -188,7 +188,7 @@ export class FileSystem {
     return this.disk.fileAt(path) !== undefined
   }
 
-  // ── Changing ─────────────────────────────────────────────────────────────────────────────────────────────────
+  // ── Changes ──────────────────────────────────────────────────────────────────────────────────────────────────
 
   /** Creates an empty file, or with the suffix `/` a folder. */
   make(path: string, mode: number, suffix = ''): FileAttributes {
@@ -287,12 +287,12 @@ export class FileSystem {
       Object.assign(this.disk.attributesOf(file), values, { changedMs: this.program.ctx.wallClock })
   }
 
-  /** Its contents have changed. */
+  /** Updates the modification time and notifies watchers. */
   touch(file: File | undefined): void {
     this.change(file, { modifiedMs: this.program.ctx.wallClock })
   }
 
-  /** A name has appeared or disappeared. */
+  /** Updates the parent directory and notifies watchers after an entry is added or removed. */
   private renamed(path: string, file: File | undefined): void {
     const { disk, program } = this
     this.stamp(disk.fileAt(`${posix.dirname(path)}/`), { modifiedMs: program.ctx.wallClock })

@@ -28,10 +28,10 @@ const RESOURCES = [
   'voluntaryContextSwitches',
   'involuntaryContextSwitches',
 ]
-/** A program is `root`, who may become anybody. */
+/** Programs run as root, so these calls always succeed. */
 const IDENTITIES = ['setuid', 'seteuid', 'setgid', 'setegid', 'setgroups', 'initgroups']
 
-/** What `process` tells of Node, of the computer and of its user: the same on every computer. */
+/** The members of `process` that describe Node, the hardware and the user. Hardware and user are fixed values. */
 export function machineFacts(now: () => number): object {
   const cpuTime = (): number => Math.round(now() * 100)
   return {
@@ -92,7 +92,7 @@ export function machineFacts(now: () => number): object {
         }),
       writeReport: refused('process.report.writeReport', 'Use petrel replay to inspect a run.'),
     },
-    // Packages look at its parts as they are loaded.
+    // Some packages inspect bindings while they load.
     binding: (name: string) =>
       simulated(`process.binding('${name}')`, bindingOf(name), name === 'util' || name === 'uv' ? bindingOf(name) : {}),
     dlopen: () => {

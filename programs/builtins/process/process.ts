@@ -19,15 +19,15 @@ const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
 
 class Process extends EventEmitter {}
 
-/** Where a program writes. */
+/** A program's standard output and standard error. */
 export interface Outputs {
   readonly stdout: Writable
   readonly stderr: Writable
 }
 
 /**
- * The object that a program knows as `process`. `main`: the path of its main module, as it sees it; `builtin`: gives one
- * of Node's modules.
+ * Creates a program's `process` object. `main` is the simulated path of its main module, and `builtin` returns one of
+ * its built-in modules.
  */
 export function processOf(
   program: Program,
@@ -85,7 +85,7 @@ export function processOf(
     nextTick: (callback: (...items: unknown[]) => void, ...items: unknown[]) => real.nextTick(callback, ...items),
     emitWarning: warningsOf(self, (text) => stderr.write(`(node:${pid}) ${text}\n`)),
     setUncaughtExceptionCaptureCallback: (capture: ((error: unknown) => void) | null) => {
-      // It refuses the rest in its own words.
+      // Let Node throw its usual error for an invalid argument.
       if (capture !== null && typeof capture !== 'function') real.setUncaughtExceptionCaptureCallback(capture)
       if (capture !== null && program.onUncaught !== undefined)
         throw codedError(
@@ -96,7 +96,7 @@ export function processOf(
     },
     hasUncaughtExceptionCaptureCallback: () => program.onUncaught !== undefined,
     exit: (code?: number | string | null) => {
-      // Node's own check refuses what is no code, and changes nothing.
+      // Node's setter throws for an invalid code without changing the real exit code.
       if (code !== undefined && code !== null && !/^-?\d+$/.test(String(code))) real.exitCode = code
       return program.exit(code)
     },

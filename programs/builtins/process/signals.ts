@@ -1,7 +1,7 @@
 import { checkType } from '../../host/arguments.ts'
 import type { Program } from '../../host/program.ts'
 
-/** As Linux numbers them. */
+/** Signal numbers on Linux. */
 export const SIGNALS = {
   SIGHUP: 1,
   SIGINT: 2,
@@ -18,7 +18,7 @@ export const SIGNALS = {
   SIGWINCH: 28,
 } as const
 
-/** These end nobody. */
+/** Signals that do not terminate a Node.js process by default. */
 const IGNORED = new Set(['SIGPIPE', 'SIGCHLD', 'SIGCONT', 'SIGWINCH'])
 
 export type Signal = keyof typeof SIGNALS

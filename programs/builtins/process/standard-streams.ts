@@ -15,7 +15,7 @@ export function standardOutput(program: Program, fd: 1 | 2, write: (text: string
   return Object.assign(output, { fd, isTTY: false })
 }
 
-/** `process.stdin`: a pipe into which somebody may write, by `push`. While someone does, who reads it goes on. */
+/** `process.stdin`: a pipe that is fed with `push`. Reading from it keeps the program alive while the pipe is open. */
 export class StandardInput extends Readable {
   readonly fd = 0
   readonly isTTY = false
@@ -31,7 +31,7 @@ export class StandardInput extends Readable {
     this.on('end', () => this.#hold(false))
   }
 
-  /** There is somebody at the other end. */
+  /** Marks the pipe as having a writer. */
   open(): void {
     this.#isOpen = true
   }

@@ -34,7 +34,7 @@ function* query(addresses: Addresses, { program }: Later, hostname: string, sysc
 
 /** `node:dns`, which knows the nodes by their names. None has an IPv6 address. */
 export function dnsOf(addresses: Addresses, later: Later): object {
-  const asking =
+  const queryFunction =
     (name: string, syscall: string, answer: (address: string, host: string, options: unknown) => Parameters<Done>) =>
     (host: string, ...items: unknown[]): void => {
       const done = items.pop() as Done
@@ -45,24 +45,27 @@ export function dnsOf(addresses: Addresses, later: Later): object {
         error === null ? done(...answer(address as string, host, items[0])) : done(error),
       )
     }
-  const lookup = asking('lookup', 'getaddrinfo', (address, _host, options) => {
+  const lookup = queryFunction('lookup', 'getaddrinfo', (address, _host, options) => {
     const family = isIP(address)
     return (options as real.LookupOptions | undefined)?.all === true
       ? [null, [{ address, family }]]
       : [null, address, family]
   })
-  const resolve4 = asking('resolve4', 'queryA', (address, _host, options) => [
+  const resolve4 = queryFunction('resolve4', 'queryA', (address, _host, options) => [
     null,
     [(options as real.ResolveOptions | undefined)?.ttl === true ? { address, ttl: 30 } : address],
   ])
   const queries: Record<string, typeof lookup> = { resolve4 }
   for (const type of EMPTY_RECORDS) {
     const name = type === 'Aaaa' ? 'resolve6' : `resolve${type}`
-    queries[name] = asking(name, `query${type}`, (_address, hostname) => [
+    queries[name] = queryFunction(name, `query${type}`, (_address, hostname) => [
       socketError('ENODATA', `query${type}`, { hostname }),
     ])
   }
-  queries['resolveAny'] = asking('resolveAny', 'queryAny', (address) => [null, [{ address, ttl: 30, type: 'A' }]])
+  queries['resolveAny'] = queryFunction('resolveAny', 'queryAny', (address) => [
+    null,
+    [{ address, ttl: 30, type: 'A' }],
+  ])
   queries['resolve'] = (host, ...items) => {
     const type = typeof items[0] === 'string' ? items[0] : 'A'
     const ask = queries[`resolve${{ A: 4, AAAA: 6 }[type] ?? type[0] + type.slice(1).toLowerCase()}`]
@@ -70,7 +73,7 @@ export function dnsOf(addresses: Addresses, later: Later): object {
       throw codedError('ERR_INVALID_ARG_VALUE', `The argument 'rrtype' is invalid. Received '${type}'`, TypeError)
     ask(host, items.at(-1))
   }
-  queries['reverse'] = asking('reverse', 'getHostByAddr', (hostname) => {
+  queries['reverse'] = queryFunction('reverse', 'getHostByAddr', (hostname) => {
     const node = addresses.find(hostname)
     return node === undefined ? [socketError('ENOTFOUND', 'getHostByAddr', { hostname })] : [null, [node]]
   })

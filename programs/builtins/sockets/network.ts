@@ -27,9 +27,9 @@ export interface Network {
   readonly program: Program
   readonly timers: ProgramTimers
   readonly addresses: Addresses
-  /** Those that are not closed yet. */
+  /** The open sockets. */
   readonly sockets: Set<Duplex>
-  /** Those on which the program listens. */
+  /** The ports on which the program listens. */
   readonly ports: Set<number>
   readonly servers: Set<{ close(done: () => void): unknown }>
   /** The resource types of the handles that are open and referenced. */

@@ -37,8 +37,8 @@ export const RELEASE = Symbol('release')
 export const TAKE_OVER = Symbol('take over')
 
 /**
- * `net.Socket` on a connection of the simulated kernel. Beside what Node's has it shows nothing: packages give their
- * sockets names of their own.
+ * `net.Socket` on a connection of the simulated kernel. Members that Node's socket lacks are private, so that they
+ * cannot collide with properties that packages add.
  */
 export class SimulatedSocket extends ancestor(Duplex) {
   connecting = false
@@ -56,9 +56,9 @@ export class SimulatedSocket extends ancestor(Duplex) {
   /** Keeps the byte counts after the socket has closed. */
   #lastHandle: TcpHandle | undefined
   #readBuffer: Uint8Array | undefined
-  /** Of the write that waits for the connection. */
+  /** The size of the write that is waiting for the connection to open. */
   #waitingBytes = 0
-  /** How much of a blocked write was left at the last look. */
+  /** How much of a blocked write was left at the last timeout check. */
   #queuedBytes = 0
   #keepAlive: readonly [isOn: boolean, delaySeconds: number] = [false, 0]
   #idleTimer: Timeout | undefined
@@ -269,7 +269,7 @@ export class SimulatedSocket extends ancestor(Duplex) {
     return super.resume()
   }
 
-  /** The other end has ended, and so has this one: packages look for the code that tells so. */
+  /** Replaces `write` after the peer has ended the connection. Packages check for the EPIPE code. */
   #writeTooLate(...items: unknown[]): boolean {
     if (!this.writableEnded) return Reflect.apply(Duplex.prototype.write, this, items) as boolean
     const error = codedError('EPIPE', 'This socket has been ended by the other party')

@@ -27,7 +27,7 @@ export function paintDiagram(pen: Pen, scene: DiagramScene): void {
   pen.clearRect(0, 0, width, height)
   paintBands(pen, scene)
   for (const [node, x] of places) paintLifeline(pen, scene, node, x)
-  // Messages that arrive below the picture may begin in it.
+  // A message that arrives below the viewport may have been sent inside it.
   const below = Math.min(rows.length - 1, last + 60)
   for (let index = first; index <= below; index++) {
     for (const event of rows.at(index).events) paintMessage(pen, scene, event, index)

@@ -20,7 +20,7 @@ export function eventCard(page: RunView): readonly PageElement[] {
   return [...parts, line]
 }
 
-/** How likely the failure was by then. */
+/** Shows the estimated failure probability at the selected event. */
 function oddsOf(page: RunView): readonly PageElement[] {
   const { futures, instants } = page.model.data.odds
   const last = instants.filter(([event]) => event <= page.cursor).length - 1

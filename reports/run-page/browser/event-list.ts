@@ -71,7 +71,7 @@ export class EventList {
     this.box.scrollTop = (Math.max(0, wanted) / hidden) * (this.tallHeight - height)
   }
 
-  /** A column for each node that is shown, as wide as there is room. */
+  /** Divides the available width among the visible nodes. */
   layOut(): void {
     const { page } = this
     const nodes = page.columns

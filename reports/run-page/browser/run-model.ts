@@ -102,7 +102,7 @@ export class RunModel {
     }
   }
 
-  /** The last event that is not after a time. */
+  /** Returns the last event at or before the given time. */
   eventAt(ms: number): number {
     return 1 + lastUpTo(this.length, (index) => this.columns['at']![index]!, ms * 1000)
   }

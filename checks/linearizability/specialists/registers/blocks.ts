@@ -33,7 +33,7 @@ interface Successors {
 
 export interface Blocks {
   readonly list: readonly Block[]
-  /** Operations that contradict each other within a block; empty where every block is sound. */
+  /** Operations that contradict each other within a block; empty if every block is sound. */
   readonly conflict: readonly number[]
   /** A block's operations in its order: each value's writer, and then its readers in the order of their invocation. */
   readonly operationsOf: (block: Block) => readonly number[]

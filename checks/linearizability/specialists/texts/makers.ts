@@ -130,7 +130,7 @@ export class Writers {
     return possible
   }
 
-  /** The latest invocation of a put that had returned by then; -1 where there is none. */
+  /** The latest invocation of a put that had returned by then; -1 if there is none. */
   private lastReplaced(by: number): number {
     let from = 0
     let to = this.putsReturned.length
