@@ -4,13 +4,19 @@ export interface Violation {
   readonly property: string
   /** The category used for fingerprints, such as `stale read`. It must not contain numbers or node names. */
   readonly shape: string
+  /** Identifies the code that threw. If set, it replaces `shape` in the fingerprint. */
+  readonly place?: string | undefined
+  /** The fingerprint that older tokens recorded, if a secret has been masked in `shape`. */
+  readonly formerFingerprint?: string | undefined
+  /** True if something did not happen in time. The report then says what each service is waiting for. */
+  readonly isStall?: boolean | undefined
   /** True if the property is a rule of this implementation rather than a safety property. */
   readonly implementationRule?: boolean | undefined
   /** True for a statistic of the run, such as messages per operation. Shrinking would distort it, and is skipped. */
   readonly wholeRun?: boolean | undefined
   /** A one-sentence description. */
   readonly summary: string
-  /** The explanation, one sentence per step. T1, T2 and so on refer to `operations`. */
+  /** The explanation, one sentence per step. T1, T2 and so on refer to `operations`. An entry that ends with a line break is shown verbatim. */
   readonly because: readonly string[]
   /** The ids of the conflicting operations, T1 first. Empty for properties of node state. */
   readonly operations: readonly number[]

@@ -7,6 +7,7 @@ import type { NetworkOptions } from './network/network.ts'
 import type { SimulatedNode, NodeSpec } from './node/node.ts'
 import type { PastOperation } from './events/past.ts'
 import type { Protocol } from './machine/protocol.ts'
+import type { Crash } from './machine/kernel.ts'
 
 export interface WorldOptions {
   /** An integer from 0 to 2^53 − 1. */
@@ -72,4 +73,5 @@ export interface Finding {
   readonly atEvent: number
   /** The location in user code that threw, if the stack trace has one. */
   readonly thrownAt?: string | undefined
+  readonly crash?: Crash | undefined
 }

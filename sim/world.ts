@@ -32,6 +32,8 @@ import { noSuchNode } from './faults/unknown-nodes.ts'
 import { Timers } from './process/timers.ts'
 import { Kind, type Trace } from './events/trace.ts'
 import { completed, type Finding, type GivenWorldOptions, networkOf, type WorldOptions } from './world-options.ts'
+import type { Crash } from './machine/kernel.ts'
+import { SecretVariables } from './process/secret-variables.ts'
 
 export type { Packet, RuleVerdict } from './delivery/rules.ts'
 export type { Finding, WorldOptions } from './world-options.ts'
@@ -73,6 +75,7 @@ export class World implements ContextHost {
   private readonly recorder: TraceRecorder | undefined
   /** Defined only in traced runs. */
   readonly io: IoCapture | undefined
+  readonly secrets = new SecretVariables()
   readonly timers: Timers
   readonly outputs: Outputs
   readonly handlers: Handlers
@@ -256,7 +259,8 @@ export class World implements ContextHost {
 
   /** The trace so far. Undefined unless the `trace` option is set. */
   get trace(): Trace | undefined {
-    return this.recorder?.trace(this.nodes.map(({ id }) => id))
+    const trace = this.recorder?.trace(this.nodes.map(({ id }) => id))
+    return trace && this.io!.withProcesses(trace, this.nodes)
   }
 
   /** Drops all trace events except the latest, for callers that consume them incrementally. */
@@ -330,8 +334,8 @@ export class World implements ContextHost {
     this.effects.set(effect, (this.effects.get(effect) ?? 0) + 1)
   }
 
-  finding(property: string, summary: string, node: SimulatedNode, thrownAt?: string): void {
-    this.findings.push({ property, summary, node: node.id, atMs: this.nowMs, atEvent: this.hash.events, thrownAt })
+  finding(property: string, summary: string, node: SimulatedNode, thrownAt?: string, crash?: Crash): void {
+    this.findings.push({ property, summary, node: node.id, atMs: this.nowMs, atEvent: this.hash.events, thrownAt, ...(crash && { crash }) })
   }
 
   // ── Handlers ─────────────────────────────────────────────────────────────────────────────────────────────────

@@ -1,6 +1,6 @@
 import { existsSync, statSync } from 'node:fs'
 import { metItsFaults } from '../../explore/run/corpus.ts'
-import { fingerprintOf } from '../../explore/run/fingerprint.ts'
+import { hasFingerprint } from '../../explore/run/fingerprint.ts'
 import { executeRun } from '../../explore/run/run.ts'
 import type { RunResult } from '../../explore/result.ts'
 import { changedDatabases, divergedWithin } from '../../explore/run/token.ts'
@@ -100,7 +100,7 @@ function exitCodeOf(outcome: ReplayOutcome, { verdict }: RunResult): number {
 function judge(run: TokenRun, result: RunResult): Replay {
   const { content, scenario, otherCode } = run
   const same = result.traceHash === content.traceHash
-  const still = result.violations.find((violation) => fingerprintOf(scenario.name, violation) === content.fingerprint)
+  const still = result.violations.find((violation) => hasFingerprint(scenario.name, violation, content.fingerprint))
   const gone = content.fingerprint !== undefined && result.verdict === 'ok' && (same || metItsFaults(content, result))
   const left = divergence(run, result, same)
   const reproduced = still !== undefined || (same && content.fingerprint === undefined)

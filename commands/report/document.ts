@@ -1,5 +1,5 @@
 import type { RunResult } from '../../explore/result.ts'
-import { fingerprintOf } from '../../explore/run/fingerprint.ts'
+import { hasFingerprint } from '../../explore/run/fingerprint.ts'
 import { type Exported, type ExportedRun, readableRun } from '../../reports/exports/exported-run.ts'
 import { EXPORTS } from '../../reports/exports/exports.ts'
 import { shownToken, storyOfToken, type TokenRun } from '../../runner/project/token-run.ts'
@@ -9,7 +9,7 @@ import type { ReportFormat } from './report-options.ts'
 /** The run of a token as reports tell it; `result` has its trace, and `shown` is the token as it stands in a shell. */
 export function toldRun(run: TokenRun, result: RunResult, shown = shownToken(run)): ExportedRun {
   const { scenario, content } = run
-  const still = result.violations.find((violation) => fingerprintOf(scenario.name, violation) === content.fingerprint)
+  const still = result.violations.find((violation) => hasFingerprint(scenario.name, violation, content.fingerprint))
   const violation = still ?? result.violations[0]
   return {
     scenario: scenario.name,

@@ -8,7 +8,7 @@ import type { Violation } from '../../checks/verdict.ts'
 import { luckOfFuture } from './futures.ts'
 import type { Cause, RunPlan, RunResult } from '../result.ts'
 import { topologyOf } from '../plan/plan-run.ts'
-import { fingerprintOf } from '../run/fingerprint.ts'
+import { hasFingerprint } from '../run/fingerprint.ts'
 import { executeRun } from '../run/run.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 
@@ -100,7 +100,7 @@ function showsIn(scenario: Scenario, plan: RunPlan, adversity: Adversity, finger
     const milder = milderPlan(scenario, plan, adversity, attempt < AS_IT_WAS ? undefined : random)
     const luck = attempt === 0 ? plan.luck : luckOfFuture(plan, attempt)
     const [first] = executeRun(scenario, { ...milder, luck }).violations
-    if (first !== undefined && fingerprintOf(scenario.name, first) === fingerprint) return true
+    if (first !== undefined && hasFingerprint(scenario.name, first, fingerprint)) return true
   }
   return false
 }

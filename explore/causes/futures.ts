@@ -1,7 +1,7 @@
 import type { Fork } from '../../sim/delivery/forks.ts'
 import { draw, seedKey } from '../../sim/random/mix.ts'
 import type { RunPlan, RunResult } from '../result.ts'
-import { fingerprintOf } from '../run/fingerprint.ts'
+import { fingerprintOf, hasFingerprint } from '../run/fingerprint.ts'
 import { executeRun, rewindable, type RunMode } from '../run/run.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 
@@ -74,11 +74,12 @@ export function runFork(
 function futureOf(scenario: Scenario, plan: RunPlan, result: RunResult, fingerprint: string | undefined): Future {
   const [first] = result.violations
   const own = first === undefined ? undefined : fingerprintOf(scenario.name, first)
-  return { plan, result, outcome: outcomeOf(result, own, fingerprint), fingerprint: own }
+  const isSame = first !== undefined && hasFingerprint(scenario.name, first, fingerprint)
+  return { plan, result, outcome: isSame ? 'same failure' : otherOutcome(result), fingerprint: own }
 }
 
-function outcomeOf(result: RunResult, own: string | undefined, looked: string | undefined): FutureOutcome {
-  if (own !== undefined) return own === looked ? 'same failure' : 'other failure'
+function otherOutcome(result: RunResult): FutureOutcome {
+  if (result.violations.length > 0) return 'other failure'
   return result.verdict === 'unknown' ? 'unknown' : 'passes'
 }
 

@@ -1,5 +1,5 @@
 import type { RunResult } from '../result.ts'
-import { fingerprintOf } from './fingerprint.ts'
+import { hasFingerprint } from './fingerprint.ts'
 import type { TokenContent } from './token.ts'
 
 /** A run worth keeping: one line of the file that people commit. */
@@ -47,7 +47,7 @@ export function corpusOutcome(
   const same = result.traceHash === content.traceHash
   if (!otherCode && (!same || hasVanished(content, result))) return 'not deterministic'
   if (result.verdict === 'unknown') return 'unknown'
-  const asBefore = result.violations.some((one) => fingerprintOf(entry.scenario, one) === entry.fingerprint)
+  const asBefore = result.violations.some((one) => hasFingerprint(entry.scenario, one, entry.fingerprint))
   if (result.verdict === 'violated') return entry.expect === 'fails' && asBefore ? 'as expected' : 'fails'
   if (result.events > (entry.mostEvents ?? Infinity)) return 'too long'
   if (entry.expect === 'passes') return 'as expected'
@@ -59,7 +59,7 @@ export function hasVanished(
   { scenario, fingerprint }: Pick<TokenContent, 'scenario' | 'fingerprint'>,
   { violations }: RunResult,
 ): boolean {
-  return fingerprint !== undefined && !violations.some((one) => fingerprintOf(scenario, one) === fingerprint)
+  return fingerprint !== undefined && !violations.some((one) => hasFingerprint(scenario, one, fingerprint))
 }
 
 /** Each message that a fault names was sent again, and each operation came to an end. */

@@ -10,5 +10,11 @@ export function withoutNames(sentence: string): string {
 /** What tells one failure from another, whatever seed shows it: 8 hex digits. */
 export function fingerprintOf(scenario: string, violation: Violation): string {
   const property = violation.property.replace(/\(.*\)/, '')
-  return hex(mixText(mixText(mixText(0, scenario), property), violation.shape))
+  return hex(mixText(mixText(mixText(0, scenario), property), violation.place ?? violation.shape))
+}
+
+/** Whether this is the recorded failure. Older tokens and corpus entries identify it by its text instead of its place. */
+export function hasFingerprint(scenario: string, violation: Violation, fingerprint: string | undefined): boolean {
+  if (fingerprintOf(scenario, violation) === fingerprint) return true
+  return (violation.formerFingerprint ?? fingerprintOf(scenario, { ...violation, place: undefined })) === fingerprint
 }

@@ -11,7 +11,7 @@ export class ProgramExits {
   private readonly lines = new Map<string, readonly string[]>()
 
   printed({ id, incarnation, machine }: SimulatedNode, line: string): void {
-    if (machine?.onKernel === undefined) return
+    if (machine?.onKernel === undefined || /^\s+at |^\s*[}\]],?$/.test(line)) return
     const key = `${id} ${incarnation}`
     this.lines.set(key, [...(this.lines.get(key) ?? []), line].slice(-KEPT_LINES))
   }
@@ -31,7 +31,8 @@ export class ProgramExits {
         !hasFinished &&
         times.length >= CRASH_LOOP_EXITS &&
         (!node.up || world.nowMs - times.at(-1)! <= 2 * (times.at(-1)! - times.at(-2)!))
-      return [{ node: id, reason: last.reason, output: this.lines.get(`${id} ${last.incarnation}`) ?? [], isCrashLoop }]
+      const output = (this.lines.get(`${id} ${last.incarnation}`) ?? []).map((line) => world.secrets.mask(line))
+      return [{ node: id, reason: world.secrets.mask(last.reason), output, isCrashLoop }]
     })
   }
 }

@@ -20,6 +20,7 @@ import { Watch } from './watch.ts'
 import { WorldView } from './world-view.ts'
 import { ProgramExits } from './program-exits.ts'
 import { atEndOfTrace, recoveryDeadlineMs, seconds } from './recovery.ts'
+import { maskedViolation } from './masked.ts'
 
 export type { RunObserver, RunMode } from './mode.ts'
 
@@ -214,12 +215,13 @@ class Run {
 
   /** What the world itself has seen go wrong, such as a node that threw. */
   private takeFindings(): void {
-    for (const { property, summary, node, atMs, atEvent, thrownAt } of this.world.findings) {
+    for (const { property, summary, node, atMs, atEvent, thrownAt, crash } of this.world.findings) {
       this.violations.push({
         property,
         shape: withoutNames(summary),
         summary: withPlace(`${node}: ${summary}`, thrownAt),
         because: [],
+ ...crash,
         operations: [],
         atMs,
         atEvent,
@@ -389,14 +391,15 @@ class Run {
 
   private resultWith(violations: readonly Violation[]): RunResult {
     const { world, plan } = this
+    const masked = (violation: Violation): Violation => maskedViolation(this.scenario.name, violation, world.secrets)
     const operations = { ok: 0, fail: 0, info: 0 }
     for (const { id, outcome } of this.history) if (id >= 0) operations[outcome]++
     return {
       seed: plan.seed,
       verdict: violations.length > 0 ? 'violated' : this.unknown !== undefined ? 'unknown' : 'ok',
-      violations,
-      clientVisible: this.clientVisible,
-      reason: this.unknown,
+      violations: violations.map(masked),
+      clientVisible: this.clientVisible && masked(this.clientVisible),
+      reason: this.unknown && world.secrets.mask(this.unknown),
       traceHash: world.hash.hex,
       contents: world.hash.contents,
       checkpoints: world.hash.checkpoints,

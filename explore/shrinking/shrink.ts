@@ -6,7 +6,7 @@ import { independentStream } from '../../sim/random/random.ts'
 import type { Violation } from '../../checks/verdict.ts'
 import { listChoices } from './choices.ts'
 import { plainPlan } from './plain-plan.ts'
-import { fingerprintOf } from '../run/fingerprint.ts'
+import { hasFingerprint } from '../run/fingerprint.ts'
 import { executeRun } from '../run/run.ts'
 import { operationCount, type RunPlan, type RunResult, type Shrunk } from '../result.ts'
 import type { Scenario } from '../scenario/scenario.ts'
@@ -86,7 +86,7 @@ export function shrinkAmong(
     const { violations, events } = executeRun(scenario, plan)
     const first = violations[0]
     if (first?.wholeRun === true) return []
-    return first !== undefined && fingerprintOf(scenario.name, first) === fingerprint ? [{ plan, events }] : []
+    return first !== undefined && hasFingerprint(scenario.name, first, fingerprint) ? [{ plan, events }] : []
   })
   let smallest: Shrunk | undefined
   for (const { plan } of failing.sort((a, b) => a.events - b.events).slice(0, MOST_SEEDS)) {

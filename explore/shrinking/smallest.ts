@@ -1,6 +1,6 @@
 import type { FaultKind } from '../../sim/faults/faults.ts'
 import { samePlain } from '../../checks/plain.ts'
-import { fingerprintOf } from '../run/fingerprint.ts'
+import { hasFingerprint } from '../run/fingerprint.ts'
 import { executeRun } from '../run/run.ts'
 import type { RunPlan, RunResult } from '../result.ts'
 import type { Scenario } from '../scenario/scenario.ts'
@@ -93,7 +93,7 @@ export class Smallest {
   /** Whether the run shows the failure first of all. */
   shows(result: RunResult): boolean {
     const first = result.violations[0]
-    return first !== undefined && fingerprintOf(this.scenario.name, first) === this.fingerprint
+    return first !== undefined && hasFingerprint(this.scenario.name, first, this.fingerprint)
   }
 
   private showing(plan: RunPlan): RunResult | undefined {
@@ -115,8 +115,8 @@ export class Smallest {
     const violation = first?.violations[0]
     if (first === undefined || violation === undefined) return 'miss'
     if (!this.shows(first)) {
-      const { shape } = this.result.violations[0]!
-      return fingerprintOf(this.scenario.name, { ...violation, shape }) === this.fingerprint ? 'near miss' : 'miss'
+      const { shape, place } = this.result.violations[0]!
+      return hasFingerprint(this.scenario.name, { ...violation, shape, place }, this.fingerprint) ? 'near miss' : 'miss'
     }
     const plan = plainPlan(aimed, first)
     const result = this.showing(plan)

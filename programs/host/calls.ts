@@ -1,5 +1,6 @@
 import type { Place } from '../modules/place.ts'
 import { withRealPaths } from './stacks.ts'
+import { isPackageFrame, parseStack, positionOf } from '../../sim/process/stack.ts'
 
 /** What a program has asked of the world. */
 interface Call {
@@ -89,6 +90,7 @@ function lineOf(place: Place): string | undefined {
   Error.stackTraceLimit = 100
   const { stack = '' } = new Error('here')
   Error.stackTraceLimit = stackTraceLimit
-  const lines = withRealPaths(stack, place).match(/(?<=^ +at (?:.*\()?)[^\s()]+:\d+:\d+/gm) ?? []
-  return lines.find((line) => !line.includes('/node_modules/')) ?? lines[0]
+  const frames = parseStack(withRealPaths(stack, place))
+  const frame = frames.find((one) => !isPackageFrame(one)) ?? frames[0]
+  return frame && positionOf(frame)
 }

@@ -67,6 +67,17 @@ export function inlineBuiltin(name: string): unknown {
   return active!(name)
 }
 
+/** Lets Petrel itself read a file during the turn of an inline client. */
+export function asPetrel<Result>(work: () => Result): Result {
+  const client = active
+  active = undefined
+  try {
+    return work()
+  } finally {
+    active = client
+  }
+}
+
 function install(): void {
   if (isInstalled) return
   isInstalled = true

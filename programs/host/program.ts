@@ -16,6 +16,8 @@ import { withinTime } from './searches.ts'
 import { type StackOf, stacksOf, withRealPaths } from './stacks.ts'
 import { rememberSource, resumeSource, SourceLines } from './source-lines.ts'
 import { type Family, subjectOf } from './family.ts'
+import { parseStack } from '../../sim/process/stack.ts'
+import { crashOf, examine, stackLines, type Uncaught, verbatim } from './thrown.ts'
 
 /** The context of a machine as the simulated world gives it, with the kernel that programs live on. */
 export type ProgramContext = ClientContext<Tagged, TimerName> & { readonly kernel: Kernel }
@@ -32,7 +34,7 @@ export type ProgramProcess = EventEmitter & {
   reallyExit(code?: number | string | null): void
 }
 
-export type Ending = { readonly code: number; readonly signal?: string | undefined } | { readonly error: unknown }
+export type Ending = { readonly code: number; readonly signal?: string | undefined } | { readonly error: unknown; readonly uncaught?: Uncaught }
 
 /** Thrown where a program asks for anything after its end: it unwinds what is left of it. */
 class Ended extends Error {}
@@ -115,8 +117,13 @@ export class Program implements Running {
     this.cwd = spec.cwd
     this.stackOf = stacksOf(this.place)
     this.context = recorded(context, this.place)
-    if (context.kernel.traceSources(() => (running instanceof Program ? running : this).sources?.current()))
-      this.sources = new SourceLines(this.place, this.stackOf, spec.exports !== undefined)
+    const isInline = spec.exports !== undefined
+    const clock = context.kernel.describe(spec.environment, {
+      locate: () => (running instanceof Program ? running : this).sources?.current(),
+      pendingAwaits: () => this.sources?.pendingAwaits() ?? [],
+      environment: () => ({ ...(isInline ? process.env : this.process?.env), ...spec.environment }),
+    })
+    this.sources = clock && new SourceLines(this.place, this.stackOf, isInline, clock)
   }
 
   /** All that a program can ask of the world; nothing any more once it has ended. */
@@ -351,7 +358,7 @@ export class Program implements Running {
 
   rejected(reason: unknown, promise: unknown): void {
     if (reason instanceof Ended || this.ending !== undefined) return
-    if (this.process.listenerCount('unhandledRejection') === 0) this.uncaught(reason, 'unhandledRejection')
+    if (this.process.listenerCount('unhandledRejection') === 0) this.uncaught(reason, 'unhandledRejection', promise as object)
     else this.call(() => this.process.emit('unhandledRejection', reason, promise), undefined, [])
   }
 
@@ -359,8 +366,12 @@ export class Program implements Running {
     this.call(() => this.process.emit('rejectionHandled', promise), undefined, [])
   }
 
-  uncaught(error: unknown, origin: string): void {
+  uncaught(error: unknown, origin: string, promise?: object): void {
     if (error instanceof Ended || this.ending !== undefined) return
+    const endingOf = (thrown: unknown, rejected?: object): Ending => ({
+      error: thrown,
+      uncaught: { thrown: examine(thrown, this.place), isRejection: rejected !== undefined, origin: this.sources?.origin(rejected) },
+    })
     try {
       if (this.isCatching) throw error
       this.isCatching = true
@@ -371,15 +382,16 @@ export class Program implements Running {
         return
       }
       if (this.process.emit('uncaughtException', error, origin)) return
-      if (!this.isLegacy) this.fatal = { error }
+      const ending = endingOf(error, promise)
+      if (!this.isLegacy) this.fatal = ending
       this.process.exitCode = 1
       if (!this.isExiting) {
         this.isExiting = true
         this.process.emit('exit', 1)
       }
-      this.ending ??= { error }
+      this.ending ??= ending
     } catch (second) {
-      if (!(second instanceof Ended)) this.ending ??= this.fatal ?? { error: second }
+      if (!(second instanceof Ended)) this.ending ??= this.fatal ?? endingOf(second)
     } finally {
       this.isCatching = false
     }
@@ -405,7 +417,10 @@ export class Program implements Running {
       const error = asError(ending.error, this.place)
       const hint = this.isLegacy ? undefined : (missingFileHint(ending.error, this.spec) ?? this.hintFor(error))
       if (hint !== undefined) error.message += hint
-      this.context.kernel.fail({ error })
+      const crash = ending.uncaught
+        ? crashOf(ending.uncaught, this.place, this.spec.file)
+        : { place: undefined, because: verbatim(stackLines(parseStack(error.stack), this.place)) }
+      this.context.kernel.fail({ error, crash })
     }
   }
 

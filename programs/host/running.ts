@@ -139,10 +139,12 @@ function streamBlobsAtOnce(): void {
 /** Node raises other warnings once per process, so only the first run would see them. */
 function forwardWarnings(): void {
   const { emitWarning } = process
+  // Every run loads its packages again, and with them their once-only deprecation warnings.
+  const printed = new Set<string>()
   process.emitWarning = (...items: unknown[]): void => {
     const name = (items[0] as Partial<Error> | undefined)?.name ?? items[1]
     if (running !== undefined && (name === 'MaxListenersExceededWarning' || name === 'TimeoutOverflowWarning'))
       running.warn(items)
-    else Reflect.apply(emitWarning, process, items)
+    else if (running === undefined || printed.size < printed.add(String(items[0])).size) Reflect.apply(emitWarning, process, items)
   }
 }

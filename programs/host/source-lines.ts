@@ -1,16 +1,15 @@
-import { readFileSync } from 'node:fs'
-import { relative, sep } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { promiseHooks } from 'node:v8'
-import type { SourceLine } from '../../sim/machine/kernel.ts'
+import type { CodeSite, PendingAwait, SourceLine } from '../../sim/machine/kernel.ts'
+import { isPackageFrame, parseStack } from '../../sim/process/stack.ts'
 import type { Place } from '../modules/place.ts'
+import { callSites, MAX_FRAMES } from './call-sites.ts'
+import { linesOf, shownPath } from './source-files.ts'
 import type { StackOf } from './stacks.ts'
 
-/** A deeper stack is probably about to overflow, which is fatal inside a promise hook. */
-const MAX_FRAMES = 400
 /** Bounds the time spent on a program that creates millions of promises. */
 const MAX_STACKS_PER_EVENT = 2000
 const MAX_STACKS_PER_PROCESS = 20_000
+const MAX_SITES = 20
 const CONTEXT_LINES = 2
 const MAX_LINE_LENGTH = 300
 
@@ -28,79 +27,120 @@ export function resumeSource(key: object): void {
   active?.resume(key)
 }
 
+/** The code that led to a callback. */
+export interface Origin {
+  /** The innermost line of the user's code. */
+  readonly line: CodeSite | undefined
+  /** True if `line` only opened the socket whose event led here. */
+  readonly isIndirect: boolean
+  /** The callers, followed across promises and timers, back to the last event of a socket. */
+  readonly stack: readonly CodeSite[]
+  /** The stack that opened that socket. */
+  readonly socketStack?: readonly CodeSite[] | undefined
+}
+
 /**
- * Finds the line of the user's code that caused an I/O call. Libraries often make the call later, when the user's code is
- * no longer on the stack, so promises, ticks and timers inherit the line that created them.
+ * Finds the code that caused an I/O call or a crash, and the awaits that are pending. Libraries often make a call later,
+ * when the user's code is no longer on the stack, so promises, ticks and timers inherit the stack that created them.
  */
 export class SourceLines {
   private readonly place: Place
   private readonly stackOf: StackOf
   private readonly mapStack: StackOf
-  private readonly origins = new WeakMap<object, SourceLine | undefined>()
-  private readonly positions = new Map<string, SourceLine | undefined>()
-  private readonly files = new Map<string, readonly string[]>()
-  private readonly indirect = new Map<SourceLine, SourceLine>()
-  private readonly unresolved: (readonly [NodeJS.CallSite, SourceLine])[] = []
-  private inherited: SourceLine | undefined
+  private readonly clock: { readonly nowUs: number }
+  private readonly origins = new WeakMap<object, Origin>()
+  /** By file and offset. Undefined for Petrel's own frames. */
+  private readonly sites = new Map<string, Map<number, CodeSite | undefined>>()
+  private readonly functions = new Map<CodeSite, string>()
+  private readonly excerpts = new Map<CodeSite, Pick<SourceLine, 'code' | 'firstLine'>>()
+  private readonly unresolved: (() => void)[] = []
+  private readonly pending = new Map<object, Omit<PendingAwait, 'count'>>()
+  private inherited: Origin | undefined
   private stacksLeft = 0
   private stacksTaken = 0
   private stopHooks: Function | undefined
 
   /** `isInline`: the test runner compiled the code, so only its stack formatter knows the source maps. */
-  constructor(place: Place, stackOf: StackOf, isInline: boolean) {
+  constructor(place: Place, stackOf: StackOf, isInline: boolean, clock: { readonly nowUs: number }) {
     this.place = place
     this.stackOf = stackOf
+    this.clock = clock
     this.mapStack = (isInline ? (Error.prepareStackTrace as StackOf | undefined) : undefined) ?? stackOf
   }
 
   /** Handles one event. Unlike `async_hooks`, V8's hooks leave no mark on promises that a program could print. */
   static track(lines: SourceLines | undefined, work: () => void): void {
-    if (lines === undefined || lines.stacksTaken >= MAX_STACKS_PER_PROCESS) return work()
-    active = lines
-    lines.stacksLeft = MAX_STACKS_PER_EVENT
-    lines.stopHooks = promiseHooks.createHook({ init: (promise) => rememberSource(promise), before: resumeSource })
+    if (lines === undefined) return work()
+    // This hook outlasts the budget of stacks, or an await that has resumed would be reported as pending.
+    const stopResuming = promiseHooks.onBefore((promise) => {
+      lines.pending.delete(promise)
+      resumeSource(promise)
+    })
+    if (lines.stacksTaken < MAX_STACKS_PER_PROCESS) {
+      active = lines
+      lines.stacksLeft = MAX_STACKS_PER_EVENT
+      lines.stopHooks = promiseHooks.createHook({
+        init: (promise, parent) => active?.remember(promise, false, parent !== undefined),
+        settled: (promise) => void lines.pending.delete(promise),
+      })
+    }
     try {
       work()
     } finally {
       lines.stop()
+      stopResuming()
     }
   }
 
-  remember(key: object, isSocket: boolean): void {
+  /** `isContinuation`: the key is a promise that `await` or `then` has created. */
+  remember(key: object, isSocket: boolean, isContinuation = false): void {
     if (--this.stacksLeft < 0) return this.stop()
     this.stacksTaken++
-    const source = this.current()
-    this.origins.set(key, source && isSocket ? (this.indirect.get(source) ?? source) : source)
+    const frames = callSites()
+    const origin = this.originOf(frames)
+    const { line, stack } = origin
+    this.origins.set(key, isSocket ? { line, isIndirect: true, stack: [], socketStack: stack } : origin)
+    if (isContinuation && active === this && this.isAwait(frames))
+      this.pending.set(key, { stack, sinceUs: this.clock.nowUs })
   }
 
   resume(key: object): void {
     this.inherited = this.origins.get(key)
   }
 
+  /** The origin of a promise, or else of the callback that is executing. */
+  origin(promise?: object): Origin | undefined {
+    return promise === undefined ? this.inherited : this.origins.get(promise)
+  }
+
   current(): SourceLine | undefined {
-    const frames = callSites()
-    if (frames.length >= MAX_FRAMES) this.stop()
-    for (const frame of frames) {
-      if (frame.getFunctionName() === 'runAs') break
-      const file = frame.getFileName() ?? 'node:'
-      if (/^node:|[\\/]node_modules[\\/]/.test(file)) continue
-      const key = `${file}:${frame.getLineNumber()}:${frame.getColumnNumber()}`
-      if (!this.positions.has(key)) this.positions.set(key, this.placeholderFor(frame, file))
-      const source = this.positions.get(key)
-      if (source !== undefined) return source
+    const { line, isIndirect, stack } = this.originOf(callSites())
+    if (line === undefined) return undefined
+    const source = { file: line.file, line: line.line, firstLine: 0, code: [], stack, ...(isIndirect && { isIndirect }) }
+    this.unresolved.push(() => Object.assign(source, { file: line.file, line: line.line }, this.excerpts.get(line)))
+    return source
+  }
+
+  /** Oldest first. An await in a package is left out if it is the caller of another one. */
+  pendingAwaits(): readonly PendingAwait[] {
+    const position = ({ file, line }: CodeSite): string => `${file}:${line}`
+    const awaits = new Map<string, PendingAwait>()
+    const callers = new Set<string>()
+    for (const one of this.pending.values()) {
+      const positions = [...new Set(one.stack.map(position))]
+      for (const caller of positions.slice(1)) callers.add(caller)
+      const known = awaits.get(positions.join()) ?? { ...one, count: 0 }
+      awaits.set(positions.join(), { ...known, count: known.count + 1 })
     }
-    return this.inherited
+    return [...awaits.values()].filter(({ stack: [site] }) => !isPackageFrame(site!) || !callers.has(position(site!)))
   }
 
   /**
-   * Fills in the lines that the last event found. This reads files and calls the test runner, so it must happen after the
-   * program's turn, during which either would count as the program's own doing.
+   * Fills in the lines that the last event found. This calls the test runner, so it must happen after the program's turn,
+   * during which it would count as the program's own doing.
    */
   resolve(): void {
-    for (const [frame, source] of this.unresolved.splice(0)) {
-      const line = this.lineOf(frame)
-      for (const target of [source, this.indirect.get(source)!]) Object.assign(target, line)
-    }
+    for (const resolve of this.unresolved.splice(0)) resolve()
   }
 
   private stop(): void {
@@ -108,45 +148,74 @@ export class SourceLines {
     active = this.stopHooks = this.inherited = undefined
   }
 
-  /** Undefined for Petrel's own frames. */
-  private placeholderFor(frame: NodeJS.CallSite, file: string): SourceLine | undefined {
-    if (this.stackOf('', [frame]) === '') return undefined
-    const source = { file, line: frame.getLineNumber() ?? 0, firstLine: 0, code: [] }
-    this.indirect.set(source, { ...source, isIndirect: true })
-    this.unresolved.push([frame, source])
-    return source
-  }
-
-  private lineOf(frame: NodeJS.CallSite): SourceLine | undefined {
-    try {
-      const stack = this.mapStack(new Error('source'), [frame])
-      const [, name, row] = /\n\s*at (?:async )?(?:[^(]* \()?(.+?):(\d+):\d+\)?$/.exec(stack) ?? []
-      if (name === undefined) return undefined
-      const path = this.place.real(name.startsWith('file:') ? fileURLToPath(name) : name)
-      if (!this.files.has(path)) this.files.set(path, readFileSync(path, 'utf8').split(/\r\n?|\n/))
-      const line = Number(row)
-      const firstLine = Math.max(1, line - CONTEXT_LINES)
-      const code = this.files
-        .get(path)!
-        .slice(firstLine - 1, line + CONTEXT_LINES)
-        .map((text) => (text.length > MAX_LINE_LENGTH ? '…' : text))
-      return { file: relative(this.place.root, path).replaceAll(sep, '/'), line, firstLine, code }
-    } catch {
-      // Generated code has no file. A missing line in the report must not change the run.
-      return undefined
+  private originOf(frames: readonly NodeJS.CallSite[]): Origin {
+    if (frames.length >= MAX_FRAMES) this.stop()
+    const own: CodeSite[] = []
+    let isBelow = false
+    for (const frame of frames) {
+      if (isBelow && !frame.isAsync()) continue
+      const site = this.siteOf(frame)
+      if (site !== undefined) own.push(site)
+      else isBelow ||= frame.getFunctionName() === 'runAs'
+    }
+    const { inherited } = this
+    if (own.length === 0 && inherited !== undefined) return inherited
+    // A function that has resumed appears once, at its present line.
+    const present = new Set(own.map((site) => this.functions.get(site)))
+    const earlier = inherited?.stack.filter((site) => !present.has(this.functions.get(site))) ?? []
+    const line = own.find((site) => !isPackageFrame(site))
+    return {
+      line: line ?? inherited?.line,
+      isIndirect: line === undefined && inherited?.isIndirect === true,
+      stack: [...new Set(own), ...earlier]
+        .filter((site, index) => index < MAX_SITES || !isPackageFrame(site))
+        .slice(0, 2 * MAX_SITES),
+      socketStack: inherited?.socketStack,
     }
   }
-}
 
-function callSites(): readonly NodeJS.CallSite[] {
-  const { prepareStackTrace, stackTraceLimit } = Error
-  Error.prepareStackTrace = (_error, frames) => frames
-  Error.stackTraceLimit = MAX_FRAMES
-  try {
-    const { stack } = new Error('source')
-    // V8 skips the formatter while another stack is being formatted.
-    return Array.isArray(stack) ? stack : []
-  } finally {
-    Object.assign(Error, { prepareStackTrace, stackTraceLimit })
+  /** For an `await`, the hook is called directly by the program's code. For `then`, a built-in function is in between. */
+  private isAwait(frames: readonly NodeJS.CallSite[]): boolean {
+    const hook = frames.findIndex((frame) => frame.getFunctionName() === 'init')
+    const caller = frames.slice(hook + 1).find((frame) => frame.getFileName() !== 'node:internal/promise_hooks')
+    return caller !== undefined && this.siteOf(caller) !== undefined
+  }
+
+  private siteOf(frame: NodeJS.CallSite): CodeSite | undefined {
+    const file = frame.getFileName()
+    if (!file) return undefined
+    let ofFile = this.sites.get(file)
+    if (ofFile === undefined) this.sites.set(file, (ofFile = new Map()))
+    const offset = frame.getPosition()
+    if (!ofFile.has(offset)) ofFile.set(offset, this.newSite(frame, file))
+    return ofFile.get(offset)
+  }
+
+  private newSite(frame: NodeJS.CallSite, file: string): CodeSite | undefined {
+    const [seen] = parseStack(this.stackOf('', [frame]))
+    if (seen === undefined) return undefined
+    const site = { name: seen.name.replace(/^\w+\.<anonymous>$|^Object\.| \[as .*/, ''), file, line: seen.line }
+    this.functions.set(site, `${file}:${frame.getEnclosingLineNumber()}:${frame.getEnclosingColumnNumber()}`)
+    this.unresolved.push(() => {
+      const { file: mappedFile, line } = (isPackageFrame(site) ? undefined : this.mapped(frame)) ?? seen
+      const path = this.place.real(mappedFile)
+      Object.assign(site, { file: shownPath(path, this.place), line })
+      if (isPackageFrame(site)) return
+      const firstLine = Math.max(1, line - CONTEXT_LINES)
+      const code = linesOf(path)
+        .slice(firstLine - 1, line + CONTEXT_LINES)
+        .map((text) => (text.length > MAX_LINE_LENGTH ? '…' : text))
+      this.excerpts.set(site, { firstLine, code })
+    })
+    return site
+  }
+
+  private mapped(frame: NodeJS.CallSite): CodeSite | undefined {
+    try {
+      return parseStack(this.mapStack(new Error('source'), [frame]))[0]
+    } catch {
+      // A test runner's formatter may fail on generated code, which must not change the run.
+      return undefined
+    }
   }
 }

@@ -1,15 +1,20 @@
 import { inspect, stripVTControlCharacters } from 'node:util'
 import { withoutNames } from '../../explore/run/fingerprint.ts'
-import { userFrame } from '../../sim/process/user-frame.ts'
+import { framesUnderTest } from '../../sim/process/user-frame.ts'
 import { messageOf } from '../client-errors.ts'
 import { withRealPaths } from '../host/stacks.ts'
 import type { Place } from '../modules/place.ts'
 import type { ScriptFailure } from './script-run.ts'
 import { mapTestStack } from './source-maps.ts'
+import { positionOf, type StackFrame } from '../../sim/process/stack.ts'
+import { placeOf, shownPath } from '../host/source-files.ts'
+import { causeLines, examine, stackLines, userFrames, verbatim, withoutValues } from '../host/thrown.ts'
 
 export const BODY_PROPERTY = 'the test body'
 
-const MAX_LINES = 20
+const MAX_LINES = 100
+
+const stalls = new WeakMap<object, Error>()
 
 interface Thrown extends Partial<Error> {
   readonly expected?: unknown
@@ -24,21 +29,36 @@ export function thrownFailure(thrown: unknown, place: Place): ScriptFailure {
     typeof error.message === 'string'
       ? `${error.name ?? 'Error'}: ${messageOf(error)}`
       : `${inspect(thrown)} was thrown`
-  const [summary = '', ...details] = stripVTControlCharacters(text)
-    .split('\n')
-    .filter((line) => line.trim() !== '')
-  const stack = mapTestStack(withRealPaths(String(error.stack ?? ''), place))
+  const [summary = '', ...rest] = stripVTControlCharacters(text).trim().split('\n')
+  const details = rest.slice(rest.findIndex((line) => line.trim() !== ''))
+  const framesOf = ({ stack = '', message = '' }: Thrown): readonly StackFrame[] =>
+    // A message may quote the stack of another error.
+    framesUnderTest(mapTestStack(withRealPaths(String(stack).replace(rest.length > 0 ? message : '', ''), place)))
+  const frames = framesOf(error)
+  const own = userFrames(userFrames(frames).length > 0 ? frames : framesOf(stalls.get(error) ?? {}))
+  const source = own[0] ?? frames[0]
   // A message of several lines shows both values already.
   const hasValues = details.length === 0 && isEquality(error)
   return {
     property: BODY_PROPERTY,
-    // Values differ between seeds, and change while a failure is shrunk.
-    shape: withoutNames(summary.replaceAll(/'[^']*'|"[^"]*"|[[{].*[\]}]/g, '·')),
+    shape: withoutValues(summary),
+    ...(own.length > 0 && { place: placeOf(String(error.name), own) }),
+    ...(stalls.has(error) && { isStall: true }),
     summary,
-    because: details.length > MAX_LINES ? [...details.slice(0, MAX_LINES), '...'] : details,
-    source: userFrame(Object.assign(new Error(summary), { stack }))?.replace(`${place.root}/`, ''),
+    because: [
+      ...verbatim(stackLines(own.filter(({ file, line }) => file !== source!.file || line !== source!.line), place)),
+      ...verbatim(details.length > MAX_LINES ? [...details.slice(0, MAX_LINES), '...'] : details),
+      ...verbatim(causeLines(examine(thrown, place), place)),
+    ],
+    source: source && positionOf({ ...source, file: shownPath(source.file, place) }),
     ...(hasValues && { expected: inspect(error.expected, { depth: 5 }), actual: inspect(error.actual, { depth: 5 }) }),
   }
+}
+
+/** Marks the error with which a wait has timed out. `call` was created where the body began to wait. */
+export function stalled(error: unknown, call: Error): unknown {
+  stalls.set(Object(error) as object, call)
+  return error
 }
 
 /** For other assertions, such as "less than", the `expected` field is not the value that was expected. */
@@ -51,10 +71,11 @@ export function unfinishedFailure(elapsedMs: number, pending: readonly string[])
   return {
     property: BODY_PROPERTY,
     shape: 'never finishes',
+    isStall: true,
     summary: `the body did not finish within ${Math.round(elapsedMs / 1000)} s of virtual time`,
     because: [
       ...(pending.length === 0 ? [] : [`It is still in ${pending.join(', ')}.`]),
-      'Look for a request that is never answered. If the body needs longer, raise "timeLimit".',
+      'If the body needs longer, raise "timeLimit".',
       'A promise from outside the simulation, such as import(), never settles here: await it before simulation().',
     ],
   }

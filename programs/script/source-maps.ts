@@ -1,6 +1,7 @@
 import { findSourceMap, SourceMap, type SourceMapPayload } from 'node:module'
 import { fileURLToPath } from 'node:url'
 import type { StackOf } from '../host/stacks.ts'
+import { frameText, parseFrame } from '../../sim/process/stack.ts'
 
 /** Where vitest 4 and vitest 3 keep the source maps of the modules that they have compiled. */
 interface VitestWorker {
@@ -8,16 +9,14 @@ interface VitestWorker {
   readonly moduleCache?: { getSourceMap?(file: string): SourceMapPayload | null }
 }
 
-const POSITION = /(?<=^ +at (?:async )?(?:.* \()?)((?:file:|\/|[A-Za-z]:).+):(\d+):(\d+)(?=\)?$)/gm
-
 /** Maps the positions in a stack of a test file, which the test runner or a loader has compiled, to its source. */
 export function mapTestStack(stack: string): string {
-  return stack.replaceAll(POSITION, (position, name: string, line: string, column: string) => {
-    const file = name.startsWith('file:') ? fileURLToPath(name) : name
-    const entry = sourceMapOf(file)?.findEntry(Number(line) - 1, Number(column) - 1)
-    if (entry === undefined || !('originalLine' in entry)) return position
-    const source = entry.originalSource.startsWith('file:') ? fileURLToPath(entry.originalSource) : file
-    return `${source}:${entry.originalLine + 1}:${entry.originalColumn + 1}`
+  return stack.replaceAll(/^ +at .+/gm, (text) => {
+    const frame = parseFrame(text)
+    const entry = frame && sourceMapOf(frame.file)?.findEntry(frame.line - 1, frame.column - 1)
+    if (frame === undefined || entry === undefined || !('originalLine' in entry)) return text
+    const file = entry.originalSource.startsWith('file:') ? fileURLToPath(entry.originalSource) : frame.file
+    return `    at ${frameText({ ...frame, file, line: entry.originalLine + 1, column: entry.originalColumn + 1 })}`
   })
 }
 

@@ -62,7 +62,7 @@ function decode(trace: Trace): Activity {
     const body = isTcp(event) ? (event.body as { error?: string } | undefined)?.error : event.body
     return { ...event, ...secrets.redactData({ label, reason, notes, body }), description }
   })
-  return { steps, secrets, trace: { ...trace, events } }
+  return { steps, secrets, trace: { ...trace, events, secrets: undefined } }
 }
 
 /** Texts are cut only after masking, so that the start of a credential cannot remain. */

@@ -6,7 +6,7 @@ import { ClusterWalk, roleWords } from '../trace/roles.ts'
 import type { Story } from './story.ts'
 import { COLUMNS } from '../text/style.ts'
 import type { Style } from '../text/style.ts'
-import { clip, safe, wrap } from '../text/text.ts'
+import { clip, printable, safe, wrap } from '../text/text.ts'
 import { moment, plural } from '../text/words.ts'
 
 const MOST_OPERATIONS = 12
@@ -26,7 +26,8 @@ export function conflictLines(story: Story, style: Style): readonly string[] {
     violation.nodes === undefined || violation.nodes.every((node) => node === 'test')
       ? []
       : wrap(safe(`    nodes ${violation.nodes.join(', ')}`, style), COLUMNS, 6)
-  const because = violation.because.flatMap((sentence) => wrap(safe(`    - ${sentence}`, style), COLUMNS, 6))
+  const because = violation.because.flatMap((text) =>
+ text.endsWith('\n') ? text.trimEnd().split('\n').map((line) => `    ${printable(line, style)}`.trimEnd()) : wrap(safe(`    - ${text}`, style), COLUMNS, 6))
   return [...aligned(rows), ...more, ...nodes, ...because]
 }
 

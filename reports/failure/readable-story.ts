@@ -13,24 +13,13 @@ export function readableStory(story: Story): Story {
   const violation = recovery?.violations[0] ?? story.violation
   const redact = redactorOf(result?.trace)
   const observations = violation.property === result?.violations[0]?.property ? (result.trace?.observations ?? []) : []
-  const notes = [...crashExplanation(violation), ...observations]
-  const because = [...violation.because, ...notes.filter((text) => !violation.because.includes(text))]
+  const because = [...violation.because, ...observations.filter((text) => !violation.because.includes(text))]
   return {
     ...story,
     violation: redact({ ...violation, ...boundOf(violation), because }),
     plan: story.plan && { ...story.plan, faults: redact(effectiveFaults(story.plan)) },
     result: result && readableResult(result),
   }
-}
-
-/** Only for socket errors: the same property also reports programs that Petrel stopped, as in an endless loop. */
-function crashExplanation({ property, summary }: Violation): readonly string[] {
-  return property === 'no machine throws' &&
-    /ECONNRESET|ECONNREFUSED|EPIPE|ETIMEDOUT|Connection terminated/.test(summary)
-    ? [
-        "The process crashed on an uncaught exception. A socket error usually means a missing 'error' listener on a socket, client or pool, or an unhandled rejection.",
-      ]
-    : []
 }
 
 /** The recovery phase ends a fault early. */

@@ -16,6 +16,11 @@ export function safe(text: string, style: Style): string {
   return text.replace(style.unicode ? ESCAPED_UNICODE : ESCAPED_ASCII, escape)
 }
 
+/** For text that need not fit into columns: only what could control the terminal is escaped. */
+export function printable(text: string, style: Style): string {
+  return text.replace(style.unicode ? /(?!\t)[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu : /[^\t -~]/gu, escape)
+}
+
 function escape(character: string): string {
   if (character === '\n') return '\\n'
   if (character === '\r') return '\\r'

@@ -1,5 +1,4 @@
-import { dirname, relative } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { dirname, normalize, relative } from 'node:path'
 import type { Failure, SweepSummary } from '../../explore/result.ts'
 import { failureReport } from '../../reports/failure/failure.ts'
 import { quoted } from '../../reports/text/quoted.ts'
@@ -8,6 +7,7 @@ import { seedText } from '../../reports/text/words.ts'
 import { findConfig } from '../project/load-user-code.ts'
 import { styleFor } from '../terminal/style-for.ts'
 import { petrelVersion } from '../project/version.ts'
+import { parseStack } from '../../sim/process/stack.ts'
 
 /** The error of a failed simulation test. Its stack points to the test's definition. */
 export class SimulationFailure extends Error {
@@ -32,9 +32,8 @@ export function callSite(callee: (...args: never[]) => unknown): CallSite {
   const holder: { stack?: string } = {}
   Error.captureStackTrace(holder, callee)
   const frames = (holder.stack ?? '').split('\n').slice(1).join('\n')
-  const [, named, bare] = /^\s*at (?:async )?(?:.*? \((.+):\d+:\d+\)|(.+):\d+:\d+)$/m.exec(frames) ?? []
-  const file = named ?? bare
-  return { frames, file: file?.startsWith('file:') ? fileURLToPath(file) : file }
+  const file = parseStack(frames)[0]?.file
+  return { frames, file: file && normalize(file) }
 }
 
 /** What went wrong in a sweep, in full; undefined where nothing did. */

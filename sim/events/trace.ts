@@ -1,5 +1,6 @@
 import type { NodeId, PlainData } from '../machine/machine.ts'
 import type { IoRecord } from './io.ts'
+import type { PendingAwait } from '../machine/kernel.ts'
 
 /**
  * The kind of a trace event. Traces are kept only on request, but their rolling hash is always computed. Event numbers
@@ -113,6 +114,18 @@ export interface Trace {
   readonly events: readonly TraceEvent[]
   /** Sentences about the events that led to the run's first violation. */
   readonly observations?: readonly string[]
+  /** The Node.js programs at the end of the run. */
+  readonly processes?: readonly ProcessAtEnd[] | undefined
+  /** The values of their secret variables, each with its name, for reports to mask. */
+  readonly secrets?: ReadonlyMap<string, string> | undefined
+  /** The same run without its faults, if it was made and passed. */
+  readonly baseline?: Trace | undefined
+}
+
+export interface ProcessAtEnd {
+  readonly node: NodeId
+  readonly isUp: boolean
+  readonly awaits: readonly PendingAwait[]
 }
 
 /** Whether the event used sockets or files of Node.js, or ran a test body. */

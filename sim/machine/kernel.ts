@@ -48,8 +48,41 @@ export interface Kernel {
   fail(failure: ProcessFailure): void
   /** Adds a sentence to the summary of the test. It does not affect the run. */
   notice(sentence: string): void
-  /** Registers a function that returns the line being executed. Returns false, and ignores it, if the run is not traced. */
-  traceSources(locate: () => SourceLine | undefined): boolean
+  /** Registers what reports need to know about this process. In a traced run, returns the clock of the trace. */
+  describe(environment: Readonly<Record<string, string>>, probe: ProcessProbe): { readonly nowUs: number } | undefined
+}
+
+/** Used only in traced runs. */
+export interface ProcessProbe {
+  /** The line that is executing. */
+  locate(): SourceLine | undefined
+  pendingAwaits(): readonly PendingAwait[]
+  /** Its variables now, which include those that it has loaded itself. */
+  environment(): Readonly<Record<string, string | undefined>>
+}
+
+/** An `await` that has not resumed. */
+export interface PendingAwait {
+  /** Its position and its callers, innermost first. */
+  readonly stack: readonly CodeSite[]
+  /** How many calls are waiting here, and since when the first of them. */
+  readonly count: number
+  readonly sinceUs: number
+}
+
+/** A line of the user's code or of a package. */
+export interface CodeSite {
+  /** The function, or ''. */
+  readonly name: string
+  /** Relative to the project. */
+  readonly file: string
+  readonly line: number
+}
+
+/** What an uncaught error of a program adds to its violation. */
+export interface Crash {
+  readonly place: string | undefined
+  readonly because: readonly string[]
 }
 
 /** When a connection with keep-alive gives up. Default: Node's settings, 10 probes at intervals of a second. */
@@ -70,6 +103,8 @@ export interface SourceLine {
   readonly firstLine: number
   /** True if this line only opened the socket whose event led to the call. */
   readonly isIndirect?: boolean
+  /** The calls that led here, innermost first, including those in packages. */
+  readonly stack?: readonly CodeSite[]
 }
 
 /** A network interface. Only the host itself can reach `loopback`. */
@@ -105,7 +140,7 @@ export interface SignalEvent {
   readonly signal: 'SIGTERM'
 }
 
-export type ProcessFailure = { readonly error: unknown } | { readonly reason: string }
+export type ProcessFailure = { readonly error: unknown; readonly crash?: Crash } | { readonly reason: string }
 
 /** The Node.js error code for a connection that failed. */
 export type ConnectionError = 'ECONNREFUSED' | 'ECONNRESET' | 'ETIMEDOUT'

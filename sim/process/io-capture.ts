@@ -1,7 +1,10 @@
 import type { FileChange, IoCall, IoRecord } from '../events/io.ts'
 import type { TraceRecorder } from '../events/run-record.ts'
-import type { SourceLine } from '../machine/kernel.ts'
+import type { ProcessProbe, SourceLine } from '../machine/kernel.ts'
 import type { Write } from '../node/write.ts'
+import type { Trace } from '../events/trace.ts'
+import type { SimulatedNode } from '../node/node.ts'
+import { secretValues } from './secret-variables.ts'
 
 const MAX_WRITE_BYTES = 16_384
 
@@ -12,11 +15,34 @@ const MAX_WRITE_BYTES = 16_384
 export class IoCapture {
   /** For each node that runs a program, a function that returns the line it is executing. */
   readonly locators = new Map<string, () => SourceLine | undefined>()
+  private readonly probes = new Map<string, ProcessProbe>()
+  private readonly secrets = new Map<string, string>()
   private readonly records = new WeakMap<object, IoRecord>()
   private readonly recorder: TraceRecorder
 
   constructor(recorder: TraceRecorder) {
     this.recorder = recorder
+  }
+
+  started(node: string, probe: ProcessProbe): void {
+    this.collectSecrets(this.probes.get(node))
+    this.probes.set(node, probe)
+    this.locators.set(node, probe.locate)
+  }
+
+  /** Adds the present state of the programs, if there are any. */
+  withProcesses(trace: Trace, nodes: readonly SimulatedNode[]): Trace {
+    if (this.probes.size === 0) return trace
+    const processes = nodes.flatMap(({ id, up }) => {
+      const probe = this.probes.get(id)
+      this.collectSecrets(probe)
+      return probe === undefined ? [] : [{ node: id, isUp: up, awaits: up ? probe.pendingAwaits() : [] }]
+    })
+    return { ...trace, processes, secrets: this.secrets }
+  }
+
+  private collectSecrets(probe: ProcessProbe | undefined): void {
+    for (const [value, name] of secretValues(probe?.environment() ?? {})) this.secrets.set(value, name)
   }
 
   requested(node: string, key: object, call: IoCall): void {

@@ -1,4 +1,4 @@
-import type { KernelEvent } from '../machine/kernel.ts'
+import type { Crash, KernelEvent } from '../machine/kernel.ts'
 import type { NodeId } from '../machine/machine.ts'
 import type { ConnectionTask } from '../delivery/connection.ts'
 import { Connections } from '../delivery/connections.ts'
@@ -32,7 +32,7 @@ export interface KernelHost {
   readonly delivery: { messages: number; forkOfSegment(number: number): MessageFate | undefined }
   readonly processes: {
     stop(node: SimulatedNode, reason: string): void
-    stopAfter(node: SimulatedNode, error: unknown): void
+    stopAfter(node: SimulatedNode, error: unknown, crash?: Crash): void
   }
   find(id: NodeId): SimulatedNode | undefined
   handle(node: SimulatedNode, handler: Handler, name: 'onKernel'): void
@@ -101,7 +101,7 @@ export class Kernels {
         connections.close(node, call.socket, call.abruptly, cause)
         break
       case 'fail':
-        if ('error' in call.failure) this.host.processes.stopAfter(node, call.failure.error)
+        if ('error' in call.failure) this.host.processes.stopAfter(node, call.failure.error, call.failure.crash)
         else this.host.processes.stop(node, call.failure.reason)
         break
     }

@@ -4,11 +4,12 @@ import type { Network } from '../network/network.ts'
 import type { File } from '../node/file.ts'
 import { syncFails } from '../node/luck.ts'
 import type { Scheduler } from './scheduler.ts'
-import type { Interface, KeepAliveProbes, Kernel, ProcessFailure, SourceLine } from '../machine/kernel.ts'
+import type { Interface, KeepAliveProbes, Kernel, ProcessFailure, ProcessProbe } from '../machine/kernel.ts'
 import type { NodeId } from '../machine/machine.ts'
 import { MOST_UNREAD_BYTES } from '../delivery/connection.ts'
 import { OutputKind, type SimulatedNode } from '../node/node.ts'
 import type { IoCapture } from './io-capture.ts'
+import type { SecretVariables } from './secret-variables.ts'
 
 /** A system call, as stored in a handler's output. */
 export type KernelCall =
@@ -34,6 +35,7 @@ export interface KernelCaller {
   readonly nowUs: number
   readonly network: Network
   readonly io: IoCapture | undefined
+  readonly secrets: SecretVariables
   readonly scheduler: Scheduler
   readonly director?: { readonly aliases: readonly NodeId[] } | undefined
   readonly nodes: readonly SimulatedNode[]
@@ -167,9 +169,10 @@ export class ProcessKernel implements Kernel {
     this.node.notices.add(sentence)
   }
 
-  traceSources(locate: () => SourceLine | undefined): boolean {
-    this.host.io?.locators.set(this.node.id, locate)
-    return this.host.io !== undefined
+  describe(environment: Readonly<Record<string, string>>, probe: ProcessProbe): { readonly nowUs: number } | undefined {
+    this.host.secrets.add(environment)
+    this.host.io?.started(this.node.id, probe)
+    return this.host.io && this.host
   }
 
   /** For a database: a statement of this client suits this kind of fault. Returns the fault if it strikes now. */

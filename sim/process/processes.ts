@@ -20,6 +20,7 @@ import { Kind } from '../events/trace.ts'
 import { UsageError } from '../validation/usage-error.ts'
 import { userFrame } from './user-frame.ts'
 import type { IoCapture } from './io-capture.ts'
+import type { Crash } from '../machine/kernel.ts'
 
 /** The parameters of a restart. */
 export interface StartRequest {
@@ -51,7 +52,7 @@ export interface ProcessHost extends ResumeHost {
   readonly kernels: ResumeHost['kernels'] & { crash(node: SimulatedNode, ending: Ending): void }
   emit(node: SimulatedNode, kind: number, body?: unknown): void
   count(effect: string): void
-  finding(property: string, summary: string, node: SimulatedNode, thrownAt?: string): void
+  finding(property: string, summary: string, node: SimulatedNode, thrownAt?: string, crash?: Crash): void
 }
 
 const SUPERVISOR = 0x50000000
@@ -232,13 +233,13 @@ export class Processes {
   }
 
   /** Stops a node after an uncaught error. Anything but a disk error is a violation, and the node is not restarted. */
-  stopAfter(node: SimulatedNode, error: unknown): void {
+  stopAfter(node: SimulatedNode, error: unknown, crash?: Crash): void {
     // A usage error is a mistake in the test rather than a failure of this run.
     if (error instanceof UsageError) throw error
     const message = error instanceof Error ? `${error.name}: ${error.message}` : String(error)
     if (!(error instanceof DiskError)) {
       const property = error instanceof InvariantError ? 'invariant of the machine' : 'no machine throws'
-      this.host.finding(property, message, node, userFrame(error))
+      this.host.finding(property, message, node, userFrame(error), crash)
       node.ended = true
     }
     this.stop(node, message)

@@ -1,52 +1,36 @@
-/** The source location at the end of a V8 stack frame. */
-const PLACE = /(?:\(|at (?:async )?)((?:file:\/\/)?(?:[A-Za-z]:)?[^():]+):(\d+):(\d+)\)?$/
-/** Petrel's source directories, relative to its root. */
+import { isPackageFrame, parseStack, positionOf, type StackFrame } from './stack.ts'
+
+/** Petrel's own folders, relative to where it is installed. */
 const OWN = /^(?:sim|checks|explore|nodes|scenarios|runtime|commands|runner|programs|apps|reports|bench)\//
-/** The modules that call user code. Frames below them only show how the run was started. */
+/** These call the user's code. The frames below them only show how the run was started. */
 const CALLERS =
   /^(?:sim\/process\/(?:handlers|processes)|explore\/run\/(?:asked|watch|run)|explore\/exhaustive\/[\w/-]+)\.[jt]s$/
-/** The bundled systems count as code under test if the stack has no user frame. */
+/** The bundled state machines count as code under test if the stack has no user code. */
 const MACHINES = /^(?:nodes|scenarios)\//
 
 /** Petrel's folder, as stacks name it. */
-const HOME = placesOf(new Error('here'))[0]?.file.replace(/sim\/process\/user-frame\.[jt]s$/, '') ?? ''
+const HOME = (parseStack(new Error('here').stack)[0]?.file ?? '')
+  .replaceAll('\\', '/')
+  .replace(/sim\/process\/user-frame\.[jt]s$/, '')
 
-interface Place {
-  readonly file: string
-  readonly position: string
-}
-
-/**
- * The file, line and column of the first stack frame outside Petrel and `node_modules`. Falls back to a frame in a
- * package or a bundled system, and then to undefined.
- */
+/** The position, as `file:line:column`, of the first frame that is in neither Petrel nor a package. */
 export function userFrame(error: unknown): string | undefined {
-  let other: string | undefined
-  for (const { file, position } of placesOf(error)) {
-    const own = file.startsWith(HOME) && OWN.test(file.slice(HOME.length)) ? file.slice(HOME.length) : undefined
-    if (own === undefined && !file.includes('/node_modules/')) return `${file}:${position}`
-    if (own !== undefined && CALLERS.test(own)) break
-    if (own === undefined || MACHINES.test(own)) other ??= `${file}:${position}`
-  }
-  return other
+  const frames = framesUnderTest(error instanceof Error ? error.stack : undefined)
+  const frame = frames.find((one) => ownPath(one) === undefined && !isPackageFrame(one)) ?? frames[0]
+  return frame && positionOf(frame)
 }
 
-function placesOf(error: unknown): readonly Place[] {
-  const stack = error instanceof Error && typeof error.stack === 'string' ? error.stack : ''
-  return stack.split('\n').flatMap((line) => {
-    const [, file, row, column] = PLACE.exec(line) ?? []
-    if (file === undefined || file.startsWith('node:')) return []
-    return [{ file: pathOf(file), position: `${row}:${column}` }]
+/** The frames of a stack that belong to the code under test or to its packages. */
+export function framesUnderTest(stack: unknown): readonly StackFrame[] {
+  const frames = parseStack(stack)
+  const end = frames.findIndex((frame) => CALLERS.test(ownPath(frame) ?? ''))
+  return frames.slice(0, end < 0 ? undefined : end).filter((frame) => {
+    const own = ownPath(frame)
+    return own === undefined || MACHINES.test(own)
   })
 }
 
-/** ES modules appear in stacks as percent-encoded file URLs. */
-function pathOf(file: string): string {
-  if (!file.startsWith('file://')) return file
-  const path = file.slice('file://'.length).replace(/^\/([A-Za-z]:)/, '$1')
-  try {
-    return decodeURIComponent(path)
-  } catch {
-    return path
-  }
+function ownPath({ file }: StackFrame): string | undefined {
+  const path = file.replaceAll('\\', '/')
+  return path.startsWith(HOME) && OWN.test(path.slice(HOME.length)) ? path.slice(HOME.length) : undefined
 }

@@ -7,6 +7,7 @@ import { localize } from './locale.ts'
 import { dateArguments } from './time-zone.ts'
 import { reachableFrom, Untouched } from './untouched.ts'
 import { translateCallSites } from './call-sites.ts'
+import { rememberAwaiters } from '../call-sites.ts'
 
 /** What the language itself would tell of this computer, as the program is to see it. */
 export interface Clockwork {
@@ -96,7 +97,7 @@ const BYTES = [
  * are its own.
  */
 const SETUP = new Script(
-  `(function (clockwork, host, mayBeEndless, dateArguments) {
+  `(function (clockwork, host, mayBeEndless, dateArguments, rememberAwaiters) {
   'use strict'
   const Real = Date
   const SimulatedDate = function Date(...parts) {
@@ -129,6 +130,11 @@ const SETUP = new Script(
   delete Real.prototype.toTemporalInstant
 
   Error.prepareStackTrace = (error, frames) => clockwork.stackOf(error, frames)
+  const capture = Error.captureStackTrace
+  Error.captureStackTrace = function captureStackTrace(error, above) {
+    capture(error, typeof above === 'function' ? above : captureStackTrace)
+    if (above === undefined) rememberAwaiters(error)
+  }
 
   Math.random = () => clockwork.random()
   const { then } = Promise.prototype
@@ -211,6 +217,7 @@ type SetUp = (
   host: unknown,
   mayBeEndless: (pattern: string) => boolean,
   inZone: typeof dateArguments,
+  captured: typeof rememberAwaiters,
 ) => Language
 
 /** What is left of a program that has ended asks for nothing. */
@@ -274,7 +281,7 @@ export class Realm {
     localize(this.scope as typeof globalThis)
     simulateBackgroundWork(this.scope as typeof globalThis)
     const setUp = SETUP.runInContext(this.context) as SetUp
-    const { hidden, pattern } = setUp(this.clockwork, host, mayBeEndless, dateArguments)
+    const { hidden, pattern } = setUp(this.clockwork, host, mayBeEndless, dateArguments, rememberAwaiters)
     this.resetFormatter = translateCallSites((this.scope as typeof globalThis).Error)
     const own = Reflect.ownKeys(this.scope).filter((name) => !this.given.has(name))
     this.names = new Map(own.map((name) => [name, Reflect.get(this.scope, name) as unknown]))

@@ -1,0 +1,23 @@
+import type { Violation } from '../../checks/verdict.ts'
+import type { SecretVariables } from '../../sim/process/secret-variables.ts'
+import { fingerprintOf, withoutNames } from './fingerprint.ts'
+
+/** A violation without the values of secret variables, so that no report, shard or JSON document can contain them. */
+export function maskedViolation(scenario: string, violation: Violation, secrets: SecretVariables): Violation {
+  if (secrets.isEmpty) return violation
+  const { expected, actual, shape } = violation
+  const summary = secrets.mask(violation.summary)
+  // A shape that was derived from the message has the secret without its digits.
+  const maskedShape = summary === violation.summary ? shape : secrets.mask(shape, withoutNames)
+  return {
+    ...violation,
+    summary,
+    because: violation.because.map((text) => secrets.mask(text)),
+    ...(expected !== undefined && { expected: secrets.mask(expected) }),
+    ...(actual !== undefined && { actual: secrets.mask(actual) }),
+    ...(maskedShape !== shape && {
+      shape: maskedShape,
+      formerFingerprint: fingerprintOf(scenario, { ...violation, place: undefined }),
+    }),
+  }
+}

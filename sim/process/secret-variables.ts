@@ -1,0 +1,92 @@
+type Variables = Readonly<Record<string, string | undefined>>
+
+const SECRET_WORD =
+  /(?:secrets?|pass(?:word|wd|phrase)|tokens?|credentials?|apikey)(?:_|\d*$)|(?:^|_)(?:keys?|pass|pw|salt|pepper|jwt|auth|dsn|cookie)(?:_?\d+|_base(?:64)?|_hex|_pem)?$|_pwd$/
+/** These describe a secret, or are keys in another sense. */
+const NOT_SECRET =
+  /_(?:file|path|dir|name|url|uri|endpoint|host|header|prefix|type|ttl|ms|seconds|expiry|in|length|table|issuer|audience|algorithm|provider)$|(?:public|publishable|idempotency|routing|partition|primary|sort|cache|lock|queue|stream)_key$/
+/** A shorter value, or one of these, also occurs by coincidence. */
+const MIN_LENGTH = 6
+const PLACEHOLDER = /^(?:postgres|password|secret|enabled|disabled|required|default|undefined)$/i
+const URL_PASSWORD = /:\/\/[^\s/:@]*:([^\s/]+)@/
+/** The end of a webhook's path is its credential. */
+const WEBHOOK_KEY = /^https?:\/\/.+\/((?=[\w-]*\d)[\w-]{16,})$/
+
+const found = new WeakMap<Variables, ReadonlyMap<string, string>>()
+
+/** The values of variables that look secret, each with the name of its variable. */
+export function secretValues(variables: Variables): ReadonlyMap<string, string> {
+  const values = new Map<string, string>()
+  for (const [name, value = ''] of Object.entries(variables)) {
+    const words = name.replaceAll(/(?<=[a-z])(?=[A-Z])|[.-]/g, '_').toLowerCase()
+    const isSecret = SECRET_WORD.test(words) && !NOT_SECRET.test(words)
+    const parts = [
+      // Output is recorded line by line, and a list of keys is used one at a time.
+      ...(isSecret ? [value, ...value.split(words.endsWith('keys') ? /, ?/ : /\r?\n|\\n/)] : []),
+      URL_PASSWORD.exec(value)?.[1],
+      words.includes('hook') ? WEBHOOK_KEY.exec(value)?.[1] : undefined,
+    ]
+    for (const part of parts)
+      if (part !== undefined && part.length >= MIN_LENGTH && !PLACEHOLDER.test(part)) values.set(part, name)
+  }
+  return values
+}
+
+/** A value as it may appear in a URL, a form, JSON or SQL, or decoded. */
+export function spellingsOf(value: string): readonly string[] {
+  const conversions = [
+    () => value,
+    () => encodeURIComponent(value),
+    () => encodeURI(value),
+    () =>
+      encodeURIComponent(value)
+        .replaceAll('%20', '+')
+        .replaceAll(/[!'()~]/g, (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`),
+    () => decodeURIComponent(value),
+    () => JSON.stringify(value).slice(1, -1),
+    () => JSON.parse(`"${value}"`) as string,
+    () => value.replaceAll("'", "''"),
+  ]
+  return conversions.flatMap((convert) => {
+    try {
+      return [convert()]
+    } catch {
+      // The value is not in this encoding.
+      return []
+    }
+  })
+}
+
+/** Masks the secret variables of a run's programs in texts that exist without a trace: violations and names of steps. */
+export class SecretVariables {
+  private readonly environments = new Set<Variables>()
+  /** Longest first, because one value may contain another. */
+  private readonly spellings: (readonly [text: string, name: string])[] = []
+
+  get isEmpty(): boolean {
+    return this.spellings.length === 0
+  }
+
+  add(variables: Variables): void {
+    if (this.environments.has(variables)) return
+    this.environments.add(variables)
+    if (!found.has(variables)) found.set(variables, secretValues(variables))
+    for (const [value, name] of found.get(variables)!)
+      for (const spelling of new Set(spellingsOf(value))) this.spellings.push([spelling, name])
+    this.spellings.sort(([a], [b]) => b.length - a.length)
+  }
+
+  /** Replaces each value by `[NAME]`, which stays the same when the value changes. `convert` is what was done to the text. */
+  mask(text: string, convert?: (value: string) => string): string {
+    let masked = text
+    for (const [value, name] of this.spellings) {
+ const spelling = convert?.(value) ?? value
+ if (spelling.length < MIN_LENGTH) continue
+      masked = masked.replaceAll(spelling, () => `[${name}]`)
+      // Assertion messages shorten long strings.
+      for (let length = spelling.length - 1; length >= 12 && masked.includes(spelling.slice(0, 12)); length--)
+        for (const cut of ['…', '...']) masked = masked.replaceAll(spelling.slice(0, length) + cut, () => `[${name}]`)
+    }
+    return masked
+  }
+}
