@@ -10,7 +10,10 @@ import { COLUMNS, glyphsOf, heading } from './text/style.ts'
 import type { Style } from './text/style.ts'
 import { clip, safe } from './text/text.ts'
 import { moment, plural, seedText } from './text/words.ts'
-import { readableTrace, redactorOf } from './activity/readable.ts'
+import { activityOf, readableTrace, redactorOf } from './activity/readable.ts'
+import { changesOf } from './activity/changes.ts'
+import { changeLines } from './activity/explanation.ts'
+import { sectionLines } from './activity/terminal.ts'
 
 /** The number of entries shown per section. The rest are only counted. */
 const MOST_ENTRIES = 12
@@ -34,6 +37,7 @@ export function differenceReport(difference: RunDifference, traces: Pair<Trace>,
       `${faults.both} in both`,
       style,
     ),
+    stepLines(traces, style),
     section('OPS', operations.differing.flatMap(operationLines), `${operations.same} alike`, style),
     section(
       'NOTES',
@@ -58,6 +62,12 @@ export function differenceReport(difference: RunDifference, traces: Pair<Trace>,
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.join('\n'))
     .join('\n\n')}\n`
+}
+
+function stepLines(traces: Pair<Trace>, style: Style): readonly string[] {
+  const [a, b] = [activityOf(traces.a), activityOf(traces.b)]
+  const lines = a === undefined || b === undefined ? [] : changeLines(changesOf(a.steps, b.steps), Infinity)
+  return sectionLines({ name: 'STEPS', about: 'of the first run, compared with the second', lines }, style)
 }
 
 function firstLines({ first }: RunDifference, traces: Pair<Trace>, style: Style): readonly string[] {

@@ -335,7 +335,15 @@ export class World implements ContextHost {
   }
 
   finding(property: string, summary: string, node: SimulatedNode, thrownAt?: string, crash?: Crash): void {
-    this.findings.push({ property, summary, node: node.id, atMs: this.nowMs, atEvent: this.hash.events, thrownAt, ...(crash && { crash }) })
+    this.findings.push({
+      property,
+      summary,
+      node: node.id,
+      atMs: this.nowMs,
+      atEvent: this.hash.events,
+      thrownAt,
+      ...(crash && { crash }),
+    })
   }
 
   // ── Handlers ─────────────────────────────────────────────────────────────────────────────────────────────────

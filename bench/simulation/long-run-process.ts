@@ -8,6 +8,7 @@ import { documentOf, toldRun } from '../../commands/report/document.ts'
 import { planRun } from '../../explore/plan/plan-run.ts'
 import { openPlan } from '../../runner/sweep/failures.ts'
 import { raftKv } from '../../scenarios/raft-kv.ts'
+import { executeRun } from '../../explore/run/run.ts'
 
 const SIZE = { columns: 120, rows: 40 }
 const STEPS = 200
@@ -15,6 +16,7 @@ const STEPS = 200
 /** The measurements for one run length. */
 export interface LongRun {
   readonly events: number
+  readonly runMs: number
   readonly openMs: number
   readonly jumpMs: number
   readonly slowestStepMs: number
@@ -42,6 +44,7 @@ function press(key: string, event: number): void {
   viewer.draw(SIZE, { colour: 1, unicode: true })
 }
 
+const runMs = processorMs(() => void executeRun(raftKv, plan))
 const openMs = processorMs(() => {
   viewer = new Viewer(raftKv.name, new Keeper(catalogue, raftKv), plan)
 })
@@ -56,6 +59,7 @@ const pageMs = processorMs(() => {
 })
 const measured: LongRun = {
   events: length,
+  runMs,
   openMs,
   jumpMs,
   slowestStepMs: Math.max(...back, ...on),

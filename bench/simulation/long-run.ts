@@ -7,9 +7,10 @@ import type { LongRun } from './long-run-process.ts'
 export function longRun(name: string, durationMs: number): readonly Figure[] {
   const script = fileURLToPath(new URL('long-run-process.js', import.meta.url))
   const { stdout } = spawnSync(process.execPath, [script, String(durationMs)], { encoding: 'utf8' })
-  const { events, openMs, jumpMs, slowestStepMs, mebibytes, pageMs } = JSON.parse(stdout) as LongRun
+  const { events, runMs, openMs, jumpMs, slowestStepMs, mebibytes, pageMs } = JSON.parse(stdout) as LongRun
   return [
     { name, value: events, unit: 'events' },
+    { name: `${name}/run`, value: runMs / 1000, unit: 's for the run alone' },
     { name: `${name}/open`, value: openMs / 1000, unit: 's to the first screen' },
     { name: `${name}/jump`, value: jumpMs / 1000, unit: 's to seek to the last event' },
     { name: `${name}/step`, value: slowestStepMs, unit: 'ms for the slowest step' },

@@ -11,6 +11,7 @@ import { plainJson } from '../../runner/terminal/plain-json.ts'
 import { styleFor } from '../../runner/terminal/style-for.ts'
 import { openToken, type TokenRun } from '../../runner/project/token-run.ts'
 import { outsidePromises } from '../../programs/host/microtasks.ts'
+import { readableEvent, redactorOf } from '../../reports/activity/readable.ts'
 
 export interface DiffOptions {
   /** Compares with the run of this seed, using the first run's settings. */
@@ -39,9 +40,16 @@ export async function diffCommand(first: string, second: string | undefined, opt
   const a = await outsidePromises(() => runOf(one))
   const b = await outsidePromises(() => (other === undefined ? runOfSeed(one, options.seed!) : runOf(other)))
   const difference = differenceOf(a, b)
-  if (options.json === true)
-    printJson(plainJson(differenceDocument(difference, { a: nameOf(a), b: nameOf(b) })) as object)
-  else print(differenceReport(difference, { a: a.result.trace, b: b.result.trace }, styleFor(process.stdout)))
+  const [traceA, traceB] = [a.result.trace, b.result.trace]
+  // The raw events of programs have the bytes that they sent.
+  const firstEvents = difference.first && {
+    ...difference.first,
+    a: difference.first.a && readableEvent(traceA, difference.first.a),
+    b: difference.first.b && readableEvent(traceB, difference.first.b),
+  }
+  const masked = redactorOf(traceA)(redactorOf(traceB)({ ...difference, first: firstEvents }))
+  if (options.json === true) printJson(plainJson(differenceDocument(masked, { a: nameOf(a), b: nameOf(b) })) as object)
+  else print(differenceReport(difference, { a: traceA, b: traceB }, styleFor(process.stdout)))
   return isSame(difference) ? ExitCode.pass : ExitCode.violated
 }
 

@@ -23,6 +23,9 @@ import { writeReport } from '../../runner/terminal/output-file.ts'
 import { diagramOf } from '../run/run-reports.ts'
 import { outsidePromises } from '../../programs/host/microtasks.ts'
 import { VANISHED, VANISHED_ADVICE } from '../../reports/divergence.ts'
+import { withBaseline } from '../../explore/causes/baseline.ts'
+import { savedPageInstead } from '../../runner/project/saved-page.ts'
+import { outputLines } from '../../reports/activity/terminal.ts'
 
 export interface ReplayOptions extends Partial<BranchOptions> {
   readonly full?: boolean
@@ -56,7 +59,12 @@ export async function replayCommand(given: string, options: ReplayOptions): Prom
   if (ofSeed === undefined && isBranch(options))
     return (await import('./branch.ts')).branchCommand(given, isRecording, options)
   if (isRecording) return replayRecordingCommand(given, options)
-  const run = ofSeed ?? (await openToken(given, options.config))
+  const run =
+    ofSeed ??
+    (await openToken(given, options.config).catch((error: unknown) =>
+      options.watch === true ? savedPageInstead(given, error) : Promise.reject(error as Error),
+    ))
+  if (!('scenario' in run)) return (await import('../learn/watch.ts')).watchPage(run)
   const json = options.json === true || options.reporter === 'json'
   if (json || options.reporter === 'mermaid') sendConsoleToStderr()
   if (options.watch === true)
@@ -81,7 +89,8 @@ export async function replayCommand(given: string, options: ReplayOptions): Prom
   else {
     // Whoever asks for the run of a seed wants to see it, also where nothing is wrong with it.
     const full = options.full === true || (ofSeed !== undefined && replay.violation === undefined)
-    for (const text of terminalReport(run, result, replay, full)) print(text)
+    const compared = await outsidePromises(() => withBaseline(run.scenario, run.content.plan, result))
+    for (const text of terminalReport(run, compared, replay, full)) print(text)
   }
   return exitCodeOf(replay.outcome, result)
 }
@@ -152,6 +161,7 @@ function* terminalReport(run: TokenRun, result: RunResult, replay: Replay, full:
   const style = styleFor(process.stdout)
   const { violation } = replay
   if (violation !== undefined) yield failureReport(storyOfToken(run, result, violation), style)
+  yield* outputLines(result.trace, style)
   if (full) yield* fullTrace(result.trace!, style, violation)
   yield* conclusion(run, result, replay)
 }

@@ -14,6 +14,9 @@ import { openFile } from './open-file.ts'
 import { fileNameOf } from './page.ts'
 import type { ReportFormat } from './report-options.ts'
 import { outsidePromises } from '../../programs/host/microtasks.ts'
+import { withBaseline } from '../../explore/causes/baseline.ts'
+import { savedPageInstead } from '../../runner/project/saved-page.ts'
+import type { RunPageData } from '../../reports/run-page/data.ts'
 
 export interface ReportOptions {
   readonly format: ReportFormat
@@ -28,11 +31,16 @@ export async function reportCommand(given: string, options: ReportOptions): Prom
   if (open === true && format !== 'html')
     throw new UsageError('open-what', `--open only works with HTML reports. Remove --open or --format ${format}.`)
   checkOutputFile(options.outputFile)
-  const run = await openToken(given, options.config)
+  const run = await openToken(given, options.config).catch((error: unknown) => savedPageInstead(given, error))
+  if (!('scenario' in run)) return exportSaved(run, options)
   sendConsoleToStderr()
   const { scenario, content } = run
   const result = await outsidePromises(() =>
-    executeRun(scenario, content.plan, { trace: true, wire: content.wire === true }),
+    withBaseline(
+      scenario,
+      content.plan,
+      executeRun(scenario, content.plan, { trace: true, wire: content.wire === true }),
+    ),
   )
   if (diverged(run, result)) return ExitCode.diverged
   const told = toldRun(run, result)
@@ -40,10 +48,11 @@ export async function reportCommand(given: string, options: ReportOptions): Prom
   if (remark !== undefined) warn(remark)
   const path = options.outputFile ?? (open === true ? join(tmpdir(), fileNameOf(told, 'html')) : undefined)
   if (path === undefined) {
-    printPieces(text)
+    // Producing the text may run the programs again.
+    await outsidePromises(() => printPieces(text))
     return ExitCode.pass
   }
-  writeReport('--output-file', path, text)
+  await outsidePromises(() => writeReport('--output-file', path, text))
   print(`Wrote the ${format} report for ${scenario.name} to ${path}`)
   if (open === true) await openFile(resolve(path))
   return ExitCode.pass
@@ -63,4 +72,20 @@ function diverged({ content, otherCode, catalogue, scenario }: TokenRun, { trace
     `the code has changed since the token was created (${content.code}, now ${own}) and the run differs. The report shows the current behavior.`,
   )
   return false
+}
+
+/** Copies an export out of the HTML report of a test. */
+function exportSaved({ exports }: RunPageData, { format, outputFile }: ReportOptions): number {
+  const { text, remark } = exports.find(({ name }) => name === format) ?? {}
+  if (text === undefined)
+    throw new UsageError(
+      'bad-option',
+      format === 'html'
+        ? 'The test has already written its HTML report. Choose another --format.'
+        : `The run was too long to include the ${format} export in its report. Define the test with defineSimulation(), list it in petrel.config.ts and pass its token.`,
+    )
+  if (remark !== undefined) warn(remark)
+  if (outputFile === undefined) printPieces([text])
+  else writeReport('--output-file', outputFile, text)
+  return ExitCode.pass
 }

@@ -11,7 +11,7 @@ import type { Segment } from './segment.ts'
 
 /** The events of a segment: those after `from`, up to `to` or slightly beyond. */
 export interface SegmentRange {
-  /** The index of the segment within the run. */
+  /** Identifies the segment: it serves the events after this one. */
   readonly place: number
   readonly from: number
   readonly to: number

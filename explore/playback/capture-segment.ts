@@ -4,7 +4,7 @@ import { CapturePass } from './capture-pass.ts'
 import type { Segment } from './segment.ts'
 
 /** The budget of state items to compare, summed over all events. It takes about a second. */
-const MAX_ITEMS = 40_000_000
+const MAX_ITEMS = 10_000_000
 const MIN_EVENTS = 2_000
 
 /** A run that has already been executed. `length` is its number of events. */

@@ -13,6 +13,9 @@ const EVENTS_PER_SEGMENT = 10_000
 const EVENTS_BEFORE = 200
 /** Segments kept in memory, across all playbacks. */
 const MAX_SEGMENTS = 6
+/** Capturing compares a node's whole state after every event, so segments are shorter where states are large. */
+const MAX_ITEMS_PER_SEGMENT = 1_000_000
+const MIN_EVENTS_PER_SEGMENT = 400
 const MAX_FRAMES = 8
 
 export interface PlaybackOptions {
@@ -40,7 +43,7 @@ export class Playback {
   readonly result: RunResult
   private readonly scenario: Scenario
   private readonly cache: SegmentCache
-  private readonly eventsPerSegment: number
+  private eventsPerSegment: number
   private readonly mode: RunMode
   /** Cached, because several views request the same frame. */
   private readonly frames = new Map<number, Frame>()
@@ -50,7 +53,7 @@ export class Playback {
   private trace: Trace | undefined
 
   constructor(scenario: Scenario, plan: RunPlan, options: PlaybackOptions = {}) {
-    const { event = 0, cache = new SegmentCache(), eventsPerSegment = EVENTS_PER_SEGMENT, wire = false } = options
+    const { event = 0, cache = new SegmentCache(), eventsPerSegment = cache.eventsPerSegment, wire = false } = options
     this.scenario = scenario
     this.plan = plan
     this.cache = cache
@@ -175,6 +178,10 @@ export class Playback {
     const pass = this.startPass(ranges, this.scenario)
     pass.hear = (event) => (this.hasPrograms ||= isOfProgram(event))
     while (pass.result === undefined) pass.turn()
+    if (pass.result.events > EVENTS_PER_SEGMENT) {
+      const fitting = Math.max(MIN_EVENTS_PER_SEGMENT, Math.floor(MAX_ITEMS_PER_SEGMENT / pass.itemsOfStates))
+      this.cache.eventsPerSegment = this.eventsPerSegment = Math.min(this.eventsPerSegment, fitting)
+    }
     return pass.result
   }
 
@@ -186,11 +193,11 @@ export class Playback {
   }
 
   private rangeFor(event: number): SegmentRange {
-    return this.range(Math.max(0, Math.ceil(event / this.eventsPerSegment) - 1))
+    return this.range(Math.max(0, Math.ceil(event / this.eventsPerSegment) - 1) * this.eventsPerSegment)
   }
 
   private *rangesFrom({ place }: SegmentRange): Generator<SegmentRange> {
-    for (let next = place; ; next++) yield this.range(next)
+    for (let next = place; ; next += this.eventsPerSegment) yield this.range(next)
   }
 
   /** The range extends 10% past the segment, to include the arrival of its in-flight messages. */
@@ -198,8 +205,8 @@ export class Playback {
     const { eventsPerSegment } = this
     return {
       place,
-      from: Math.max(0, place * eventsPerSegment - EVENTS_BEFORE),
-      to: Math.ceil((place + 1.1) * eventsPerSegment),
+      from: Math.max(0, place - EVENTS_BEFORE),
+      to: place + Math.ceil(1.1 * eventsPerSegment),
     }
   }
 }
@@ -210,6 +217,8 @@ function withoutProperties(scenario: Scenario): Scenario {
 
 /** A least-recently-used cache of segments, shared between playbacks. */
 export class SegmentCache {
+  /** The length that suited the last playback, and so probably suits its branches. */
+  eventsPerSegment = EVENTS_PER_SEGMENT
   private readonly segments = new Map<string, Segment>()
   private readonly playbacks = new WeakMap<Playback, number>()
   private known = 0

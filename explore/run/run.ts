@@ -221,7 +221,7 @@ class Run {
         shape: withoutNames(summary),
         summary: withPlace(`${node}: ${summary}`, thrownAt),
         because: [],
- ...crash,
+        ...crash,
         operations: [],
         atMs,
         atEvent,

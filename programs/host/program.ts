@@ -358,7 +358,8 @@ export class Program implements Running {
 
   rejected(reason: unknown, promise: unknown): void {
     if (reason instanceof Ended || this.ending !== undefined) return
-    if (this.process.listenerCount('unhandledRejection') === 0) this.uncaught(reason, 'unhandledRejection', promise as object)
+    if (this.process.listenerCount('unhandledRejection') === 0)
+      this.uncaught(reason, 'unhandledRejection', promise as object)
     else this.call(() => this.process.emit('unhandledRejection', reason, promise), undefined, [])
   }
 
@@ -370,7 +371,11 @@ export class Program implements Running {
     if (error instanceof Ended || this.ending !== undefined) return
     const endingOf = (thrown: unknown, rejected?: object): Ending => ({
       error: thrown,
-      uncaught: { thrown: examine(thrown, this.place), isRejection: rejected !== undefined, origin: this.sources?.origin(rejected) },
+      uncaught: {
+        thrown: examine(thrown, this.place),
+        isRejection: rejected !== undefined,
+        origin: this.sources?.origin(rejected),
+      },
     })
     try {
       if (this.isCatching) throw error

@@ -145,6 +145,7 @@ function forwardWarnings(): void {
     const name = (items[0] as Partial<Error> | undefined)?.name ?? items[1]
     if (running !== undefined && (name === 'MaxListenersExceededWarning' || name === 'TimeoutOverflowWarning'))
       running.warn(items)
-    else if (running === undefined || printed.size < printed.add(String(items[0])).size) Reflect.apply(emitWarning, process, items)
+    else if (running === undefined || printed.size < printed.add(String(items[0])).size)
+      Reflect.apply(emitWarning, process, items)
   }
 }

@@ -116,7 +116,14 @@ export class SourceLines {
   current(): SourceLine | undefined {
     const { line, isIndirect, stack } = this.originOf(callSites())
     if (line === undefined) return undefined
-    const source = { file: line.file, line: line.line, firstLine: 0, code: [], stack, ...(isIndirect && { isIndirect }) }
+    const source = {
+      file: line.file,
+      line: line.line,
+      firstLine: 0,
+      code: [],
+      stack,
+      ...(isIndirect && { isIndirect }),
+    }
     this.unresolved.push(() => Object.assign(source, { file: line.file, line: line.line }, this.excerpts.get(line)))
     return source
   }

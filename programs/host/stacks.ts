@@ -25,7 +25,9 @@ export function stacksOf(place: Place): StackOf {
       if (source.line === 0) return []
       const position = `${place.seen(source.file)}:${source.line}:${source.column}`
       if (frame.getFunctionName() === 'petrelModule') return [`\n    at ${position}`]
-      return [`\n    at ${String(frame).replace(`${name}:${line}:${column}`, () => position)}`]
+      return [
+        `\n    at ${String(frame).replace(`${frame.getScriptNameOrSourceURL()}:${line}:${column}`, () => position)}`,
+      ]
     })
     return String(error) + lines.join('')
   }

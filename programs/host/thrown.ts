@@ -89,7 +89,10 @@ export function causeLines({ causes }: Thrown, place: Place): readonly string[] 
 
 export function stackLines(frames: readonly (CodeSite & { readonly isAsync?: boolean })[], place: Place): string[] {
   return frames
-    .map((frame) => `  at ${frame.isAsync === true ? 'async ' : ''}${siteText({ ...frame, file: shownPath(frame.file, place) })}`)
+    .map(
+      (frame) =>
+        `  at ${frame.isAsync === true ? 'async ' : ''}${siteText({ ...frame, file: shownPath(frame.file, place) })}`,
+    )
     .filter((line, index, all) => line !== all[index - 1])
 }
 
@@ -116,7 +119,10 @@ export function crashOf({ thrown, isRejection, origin }: Uncaught, place: Place,
     ...stackLines(frames, place),
     ...causeLines(thrown, place),
     ...section('The event was emitted:', emitted?.frames),
-    ...section(isRejection ? 'The promise that nothing handled was created:' : 'This code was scheduled:', origin?.stack),
+    ...section(
+      isRejection ? 'The promise that nothing handled was created:' : 'This code was scheduled:',
+      origin?.stack,
+    ),
     ...section('It was handling a socket that was opened:', isRejection ? [] : origin?.socketStack),
   ]
   return { place: crashPlace(thrown, basename(file)), because: [`The process crashed on ${kind}.`, ...verbatim(lines)] }

@@ -17,6 +17,7 @@ import { tsconfigOf } from './tsconfig.ts'
 import { hashOfFiles, transpile, type Transpiled, type TranspileRequest } from './typescript.ts'
 import { cachedScript } from './code-cache.ts'
 import { Recent } from './recent.ts'
+import { coverageOptOut } from './coverage.ts'
 
 /** A module's code, ready to run in any realm. */
 export interface Compiled {
@@ -81,7 +82,7 @@ function build(file: string, place: Place, source?: string): Compiled {
   const comment = map === undefined ? '' : registerSourceMap(file, { ...map, mappings: `;${map.mappings}` })
   const options = { filename: file, lineOffset: map === undefined ? -1 : 0 }
   try {
-    const text = `(function (${PARAMETERS}) {${body}})${comment}`
+    const text = `(function (${PARAMETERS}) {${body}})${isInPackage(file) ? '' : coverageOptOut(file)}${comment}`
     const script = source === undefined ? cachedScript(place.root, text, options) : new Script(text, options)
     return { script, text, isEsm, isAsync }
   } catch (error) {

@@ -13,6 +13,7 @@ import { causeLines, examine, stackLines, userFrames, verbatim, withoutValues } 
 export const BODY_PROPERTY = 'the test body'
 
 const MAX_LINES = 100
+const OUTPUT_LINES = 30
 
 const stalls = new WeakMap<object, Error>()
 
@@ -46,7 +47,12 @@ export function thrownFailure(thrown: unknown, place: Place): ScriptFailure {
     ...(stalls.has(error) && { isStall: true }),
     summary,
     because: [
-      ...verbatim(stackLines(own.filter(({ file, line }) => file !== source!.file || line !== source!.line), place)),
+      ...verbatim(
+        stackLines(
+          own.filter(({ file, line }) => file !== source!.file || line !== source!.line),
+          place,
+        ),
+      ),
       ...verbatim(details.length > MAX_LINES ? [...details.slice(0, MAX_LINES), '...'] : details),
       ...verbatim(causeLines(examine(thrown, place), place)),
     ],
@@ -84,4 +90,22 @@ export function unfinishedFailure(elapsedMs: number, pending: readonly string[])
 /** The body returned, but did not test what it says. */
 export function mistake(summary: string): ScriptFailure {
   return { property: BODY_PROPERTY, shape: withoutNames(summary), summary, because: [] }
+}
+
+/** The end of a service's output, without stack frames and without the repetitions of a crash loop. */
+export function lastOutput(node: string, output: readonly string[]): readonly string[] {
+  const distinct = new Map<string, string>()
+  for (const line of output.map((text) => stripVTControlCharacters(text))) {
+    const key = line.replaceAll(/\d{10,}|\d\d?:\d\d:[\d.]+/g, '')
+    distinct.delete(key)
+    if (!/^\s+at /.test(line)) distinct.set(key, line)
+  }
+  const lines = [...distinct.values()]
+  // An error with many properties pushes its own message out of the last lines.
+  const error = lines
+    .slice(0, -OUTPUT_LINES)
+    .reverse()
+    .find((line) => /^(?!\s).*(?:error|exception|fatal)/i.test(line))
+  const shown = [...(error === undefined ? [] : [error, '...']), ...lines.slice(-OUTPUT_LINES)]
+  return verbatim(shown.length === 0 ? [] : [`${node} printed:`, ...shown.map((line) => `  ${line}`)])
 }

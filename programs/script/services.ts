@@ -6,6 +6,7 @@ import { draw, mixText } from '../../sim/random/mix.ts'
 import { mustPass, oneOf } from '../../sim/validation/checked.ts'
 import type { World } from '../../sim/world.ts'
 import type { ServicePlan } from './service-plan.ts'
+import { lastOutput } from './failures.ts'
 
 /** A program that runs for this long without listening is taken for a worker. */
 const PORTLESS_AFTER_US = 3_000_000
@@ -13,7 +14,6 @@ const PORTLESS_AFTER_US = 3_000_000
 const FIRST_RESTART_MS = 100
 const MAX_RESTART_MS = 20_000
 const BACKOFF_WINDOW_US = 120_000_000
-const SHOWN_LINES = 5
 
 /** One process of a service. */
 export interface Replica {
@@ -108,7 +108,7 @@ export class Services {
     const state = exit === undefined ? `has not ${awaitedOf(plan)}` : `exited (${exit})`
     return [
       `${node.id} ${state}.`,
-      ...node.output.slice(-SHOWN_LINES).map((line) => `${node.id} printed: ${line}`),
+      ...lastOutput(node.id, node.output),
       ...(plan.lacksEnvFile ? ["Your .env file is not loaded unless you set envFile: '.env'."] : []),
     ]
   }

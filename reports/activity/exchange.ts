@@ -9,6 +9,10 @@ export type Part = Decoded<{
   readonly details?: readonly Detail[]
   /** True for a database's error reply. */
   readonly isError?: boolean
+  /** A warning that came with a reply. */
+  readonly warning?: string | undefined
+  /** See `Step.binary`. */
+  readonly binary?: string
 }>
 
 /** A request with its response if one was sent, or a message that expects none. */
@@ -33,4 +37,13 @@ export function payloadText(bytes: Uint8Array): string {
   const text = textOf(bytes.subarray(0, MAX_PAYLOAD_BYTES))
   const unprintable = text.match(/(?![\t\r\n])[\p{Cc}\ufffd]/gu)?.length ?? 0
   return unprintable * 5 > text.length ? `<${plural(bytes.length, 'byte')}>` : text
+}
+
+/** A whole message of an unknown format: as text if it is text, and otherwise as bytes. */
+export function payloadOf(bytes: Uint8Array, name: string): Pick<Part, 'preview' | 'details' | 'binary'> {
+  const start = bytes.subarray(0, MAX_PAYLOAD_BYTES)
+  const text = textOf(start)
+  const unprintable = text.match(/(?![\t\r\n])[\p{Cc}\ufffd]/gu)?.length ?? 0
+  if (unprintable * 100 <= text.length) return { preview: text, details: [[name, text]] }
+  return { binary: String.fromCharCode(...start), details: [['Size', plural(bytes.length, 'byte')]] }
 }

@@ -2,7 +2,7 @@ import { Decompress, inflateSync } from 'fflate'
 import { concat, type Decoded, integerOf } from '../../sim/protocols/decoder.ts'
 import { headerOf, type HttpHeaders, type HttpMessage } from '../../sim/protocols/http.ts'
 import { plural } from '../text/words.ts'
-import { type Exchange, MAX_PAYLOAD_BYTES, type Part, payloadText, spanOf } from './exchange.ts'
+import { type Exchange, MAX_PAYLOAD_BYTES, type Part, payloadOf, payloadText, spanOf } from './exchange.ts'
 import { FENCING_TOKEN, isSecretName, type Secrets } from './secrets.ts'
 
 const CONTROL_FRAMES: Readonly<Record<number, string>> = { 8: ' close', 9: ' ping', 10: ' pong' }
@@ -21,7 +21,11 @@ export function httpExchanges(messages: readonly Decoded<HttpMessage>[], secrets
       const hasCode = opcode === 8 && body.length >= 2
       const preview = hasCode ? `${integerOf(body.subarray(0, 2))} ${payloadText(body.subarray(2))}` : payloadText(body)
       const title = `WebSocket${CONTROL_FRAMES[opcode] ?? ''}`
-      const request: Part = { ...spanOf(message), title, preview, details: [['Message', preview]] }
+      const request: Part = {
+        ...spanOf(message),
+        title,
+        ...(opcode === 2 ? payloadOf(body, 'Message') : { preview, details: [['Message', preview]] }),
+      }
       exchanges.push({ kind: 'message', request, isRoutine: opcode > 8 })
       continue
     }

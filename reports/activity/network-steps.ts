@@ -33,20 +33,55 @@ export function networkSteps(connections: readonly Connection[], secrets: Secret
   }
   return [...decoded].flatMap(([connection, exchanges]) => {
     const first = exchanges.findIndex(({ isRoutine }) => isRoutine !== true)
+    const held = heldAtEnd(connection, exchanges)
     const steps = exchanges.flatMap((exchange, index) => {
       const own =
         exchange.kind === 'statement' ? statementSteps(connection, exchange, lanes) : messageSteps(connection, exchange)
+      const next = exchanges[index + 1]
+      const precedesError = next?.kind === 'message' && next.request.isError === true
       return [...own, ...abandoned(connection, exchange)].map((step) => {
         // The line that opened a connection is responsible for its first request only.
         const isOwn =
           step.source?.isIndirect !== true ||
           (index <= first && step.node === connection.client.node && isSameLine(step.source, connection.source))
-        const isRoutine = exchange.isRoutine === true && (step.problem === undefined || step.problem === IN_FLIGHT)
-        return { ...step, group: `${connection.id}.${index}`, isRoutine, source: isOwn ? step.source : undefined }
+        const isRoutine =
+          exchange.isRoutine === true && !precedesError && (step.problem === undefined || step.problem === IN_FLIGHT)
+        const { stack, ...source } = step.source ?? ({} as SourceLine)
+        const isRequest = step.kind === 'request' || step.kind === 'statement'
+        return {
+          ...step,
+          group: `${connection.id}.${index}`,
+          isRoutine,
+          source: isOwn ? step.source && source : undefined,
+          stack,
+          isAwaited: isRequest && connection.client.ended === undefined && !isAnswered(connection, exchange),
+          holds: isRequest ? held.get(exchange) : undefined,
+        }
       })
     })
     return [...steps, ...endingSteps(connection, exchanges)].map((step) => ({ ...step, lane: lanes.get(connection) }))
   })
+}
+
+function isAnswered({ client }: Connection, { response }: Exchange): boolean {
+  return response !== undefined && reaching(client.received, response.end) !== undefined
+}
+
+/** The statements whose transaction or session lock is still open when the run ends. */
+function heldAtEnd({ server }: Connection, exchanges: readonly Exchange[]): ReadonlyMap<Exchange, string> {
+  let begin: Exchange | undefined
+  let locks: Exchange[] = []
+  for (const exchange of server.ended === undefined ? exchanges : []) {
+    const { request, response, inTransaction } = exchange
+    if (response === undefined) continue
+    if (inTransaction !== undefined) begin = inTransaction ? (begin ?? exchange) : undefined
+    if (response.isError === true || /: (?:false|0)\}/.test(response.preview ?? '')) continue
+    if (/\b(?:pg_(?:try_)?advisory_lock|get_lock)/i.test(request.title)) locks.push(exchange)
+    // Which lock was released is not decoded, so none is claimed to be held.
+    if (/pg_advisory_unlock|release_(?:all_)?lock|^discard all/i.test(request.title)) locks = []
+  }
+  const held = new Map(locks.map((exchange) => [exchange, 'an advisory lock']))
+  return begin === undefined ? held : held.set(begin, 'an open transaction and its locks')
 }
 
 function isSameLine(one: SourceLine, other: SourceLine | undefined): boolean {
@@ -97,19 +132,27 @@ function messageSteps(connection: Connection, { kind, request, response }: Excha
   return [request, response ?? []].flat().map((part): Step => {
     const own = part === request ? kind : 'response'
     const { sent, arrived, problem, source } = transferOf(connection, part, own)
-    const { from, title, preview, details } = part
+    const { from, title, preview, details, binary } = part
     const [node, to] = [connection[from].node, connection[PEER[from]].node]
     // A streamed message starts to have an effect long before it is complete.
     const began = arrived && reaching(connection[PEER[from]].received, part.start + 1)!.at
+    const isSameRead =
+      part.start > 0 && began !== undefined && reaching(connection[PEER[from]].received, part.start)!.at === began
     return {
       ...(began ?? sent),
+      sentUs: sent.atUs,
+      binary,
+      remark: isSameRead && own === 'message' ? 'in one read with the previous message' : undefined,
       kind: own,
       node,
       to,
       title,
       preview,
       details,
-      problem: problem ?? delayOf(sent, began),
+      problem:
+        problem ??
+        delayOf(sent, began) ??
+        (part.isError === true && own === 'message' ? 'an error without a request' : undefined),
       source,
       isLost: arrived === undefined,
     }
@@ -142,7 +185,11 @@ function statementSteps(
   const outcome = response === undefined ? 'no reply' : [response.title, response.preview].filter(Boolean).join(' ')
   const isError = response?.isError === true
   const problems = [
-    isError ? outcome : undefined,
+    isError ? outcome : response?.warning,
+    // A server does not notice that its client has gone until it has a result to send.
+    arrived !== undefined && reply === undefined && connection.server.ended !== undefined
+      ? 'received, but the connection ended before a reply: it may have taken effect'
+      : undefined,
     (reply === undefined ? problem : reply.problem) ??
       delayOf(sent, arrived) ??
       (reply && delayOf(reply.sent, reply.arrived, 'reply ')),
@@ -154,10 +201,13 @@ function statementSteps(
     atUs,
     order,
     kind: 'statement',
+    sentUs: sent.atUs,
+    failure: isError ? outcome : undefined,
     result:
       isError || arrived === undefined ? undefined : title.trim().toUpperCase().startsWith(outcome) ? 'OK' : outcome,
     problem: problems.length === 0 ? undefined : problems.join('; '),
-    isLost: arrived === undefined,
+    // The error with which a server closes a connection may cross a statement on its way.
+    isLost: arrived === undefined || (isError && reaching(connection.server.received, request.start + 1) === undefined),
     inTransaction: response && inTransaction,
     details: [...(request.details ?? []), ...(response?.details ?? [])],
   }
@@ -165,10 +215,16 @@ function statementSteps(
 }
 
 /** How a client learns that it will get no response. */
-function abandoned({ client }: Connection, { kind, request, response }: Exchange): readonly Step[] {
-  const { node, ended, received, sent } = client
-  const isAnswered = response !== undefined && reaching(received, response.end) !== undefined
-  if (kind !== 'request' || isAnswered || ended === undefined || ['crash', 'exit'].includes(ended.reason)) return []
+function abandoned(connection: Connection, exchange: Exchange): readonly Step[] {
+  const { kind, request } = exchange
+  const { node, ended, sent } = connection.client
+  if (
+    kind !== 'request' ||
+    isAnswered(connection, exchange) ||
+    ended === undefined ||
+    ['crash', 'exit'].includes(ended.reason)
+  )
+    return []
   const waited = duration((ended.at.atUs - reaching(sent, request.start + 1)!.at.atUs) / 1000)
   const problem =
     ended.reason === 'close'
@@ -200,6 +256,12 @@ function endingSteps(
     .reverse()
     .find(({ response, inTransaction }) => response !== undefined && inTransaction !== undefined)
   if (last?.inTransaction !== true || server.ended === undefined) return []
+  const mayHaveCommitted = exchanges.some(
+    ({ request, response }) =>
+      response === undefined &&
+      /(?:^|;)\s*(?:COMMIT|END|EXEC)\b/i.test(request.title) &&
+      reaching(server.received, request.end) !== undefined,
+  )
   const replied = reaching(server.sent, last.response!.end)!.at
   const at = replied.order > server.ended.at.order ? replied : server.ended.at
   return [
@@ -208,7 +270,7 @@ function endingSteps(
       kind: 'connection',
       node: server.node,
       title: 'connection ends',
-      problem: 'with an open transaction',
+      problem: mayHaveCommitted ? 'while the server is committing' : 'with an open transaction',
       inTransaction: false,
     },
   ]

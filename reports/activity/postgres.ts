@@ -25,10 +25,16 @@ export function postgresExchanges(messages: readonly Message[], secrets: Secrets
     if (type === 'p' && body.indexOf(0) === body.length - 1) secrets.mask(new Fields(body).string())
   const replies = splitAfter(received, ['Z'])
   const columns = new Map<string | undefined, readonly Column[]>()
+  const statements = splitAfter(sent, ['startup', 'Q', 'S']).flatMap((batch, index) =>
+    statementsOf(batch, replies[index] ?? [], columns),
+  )
+  const answers = new Set(statements.map(({ response }) => response?.end))
   return [
-    ...splitAfter(sent, ['startup', 'Q', 'S']).flatMap((batch, index) =>
-      statementsOf(batch, replies[index] ?? [], columns),
-    ),
+    ...statements,
+    // The server also sends an error unasked, just before it closes the connection.
+    ...received
+      .filter(({ type, end }) => type === 'E' && !answers.has(end))
+      .map((message): Exchange => ({ kind: 'message', request: errorOf(message) })),
     ...received.filter(({ type }) => type === 'A').map(notificationOf),
   ]
 }
@@ -91,15 +97,8 @@ function resultOf(messages: readonly Message[], described: readonly Column[]): P
   const ends = messages.filter(({ type }) => ['C', 'E', 'I', 's'].includes(type))
   const last = ends.at(-1)
   if (last === undefined) return undefined
-  if (last.type === 'E') {
-    const error = new Map(
-      textOf(last.body)
-        .split('\0')
-        .map((field) => [field[0], field.slice(1)]),
-    )
-    const title = `${error.get('S')} ${error.get('C')}: ${error.get('M')}`
-    return { ...spanOf(last), title, isError: true, details: [['Error', `${title}\n${error.get('D') ?? ''}`.trim()]] }
-  }
+  if (last.type === 'E') return errorOf(last)
+  const notices = messages.filter(({ type }) => type === 'N').map((message) => errorOf(message).title)
   const rows: string[] = []
   let columns = described
   let total = 0
@@ -115,8 +114,23 @@ function resultOf(messages: readonly Message[], described: readonly Column[]): P
     ...spanOf(last),
     title: total === 1 && ends.length === 1 ? '' : summary,
     preview: rows.join(', '),
-    details: [['Result', [tags, ...rows, ...more].join('\n')]],
+    warning: notices.find((text) => text.startsWith('WARNING')),
+    details: [
+      ['Result', [tags, ...rows, ...more].join('\n')],
+      ['Notices', notices.join('\n')],
+    ],
   }
+}
+
+/** An ErrorResponse or a NoticeResponse. */
+function errorOf(message: Message): Part {
+  const fields = new Map(
+    textOf(message.body)
+      .split('\0')
+      .map((field) => [field[0], field.slice(1)]),
+  )
+  const title = `${fields.get('S')} ${fields.get('C')}: ${fields.get('M')}`
+  return { ...spanOf(message), title, isError: true, details: [['Error', `${title}\n${fields.get('D') ?? ''}`.trim()]] }
 }
 
 function columnsOf(body: Uint8Array): readonly Column[] {

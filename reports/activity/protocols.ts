@@ -4,7 +4,7 @@ import { http2Decoder } from '../../sim/protocols/http2.ts'
 import { postgresDecoder } from '../../sim/protocols/postgres.ts'
 import { redisDecoder } from '../../sim/protocols/redis.ts'
 import { type Chunk, type Connection, reaching } from './connections.ts'
-import { type Exchange, type Part, payloadText } from './exchange.ts'
+import { type Exchange, type Part, payloadOf } from './exchange.ts'
 import { httpExchanges } from './http.ts'
 import { http2Exchanges } from './http2.ts'
 import { postgresExchanges } from './postgres.ts'
@@ -55,7 +55,6 @@ function protocol<Message extends object>(
 }
 
 function rawExchange({ from, bytes, end }: Chunk): readonly Exchange[] {
-  const preview = payloadText(bytes)
-  const request: Part = { from, start: end - bytes.length, end, title: 'TCP', preview, details: [['Data', preview]] }
+  const request: Part = { from, start: end - bytes.length, end, title: 'TCP', ...payloadOf(bytes, 'Data') }
   return bytes.length === 0 ? [] : [{ kind: 'message', request }]
 }

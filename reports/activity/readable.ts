@@ -3,6 +3,8 @@ import { isTcp } from './connections.ts'
 import { Secrets } from './secrets.ts'
 import { type Step, stepText } from './step.ts'
 import { stepsOf } from './steps.ts'
+import { binaryPreview, hexDump } from './binary.ts'
+import { type Change, changesOf } from './changes.ts'
 
 const MAX_LINE_LENGTH = 400
 const MAX_DETAIL_LENGTH = 8000
@@ -13,6 +15,8 @@ export interface Activity {
   /** The same events without raw bytes, each described by its steps. */
   readonly trace: Trace
   readonly secrets: Secrets
+  /** How the run differs from the one without faults. Empty if that is not known. */
+  readonly changes: readonly Change[]
 }
 
 const activities = new WeakMap<Trace, Activity | undefined>()
@@ -29,7 +33,9 @@ export function activityOf(trace: Trace | undefined): Activity | undefined {
 
 /** The trace as reports may show it. */
 export function readableTrace(trace: Trace): Trace {
-  return activityOf(trace)?.trace ?? trace
+  const readable = activityOf(trace)?.trace
+  if (readable !== undefined || !trace.secrets?.size) return readable ?? trace
+  return { ...trace, events: redactorOf(trace)(trace.events), secrets: undefined }
 }
 
 /** An event as reports may show it, given the whole trace of its run. */
@@ -39,17 +45,16 @@ export function readableEvent(trace: Trace | undefined, event: TraceEvent): Trac
 
 /** Returns a function that masks the credentials of this run in a text or in plain data. */
 export function redactorOf(trace: Trace | undefined): <Data>(data: Data) => Data {
-  const secrets = activityOf(trace)?.secrets
+  const secrets = activityOf(trace)?.secrets ?? (trace?.secrets?.size ? new Secrets(trace.secrets) : undefined)
   return (data) => (secrets === undefined ? data : secrets.redactData(data))
 }
 
 function decode(trace: Trace): Activity {
-  const secrets = new Secrets()
-  const raw = stepsOf(trace, secrets)
-  // A first pass finds the credentials, which may appear without a name before they appear with one.
-  for (const event of trace.events) secrets.redactData(event.body)
-  for (const step of raw) redacted(step, secrets)
-  const steps = raw.map((step) => redacted(step, secrets))
+  const secrets = new Secrets(trace.secrets)
+  const own = redactedSteps(trace, secrets)
+  const changes = trace.baseline === undefined ? [] : changesOf(own, redactedSteps(trace.baseline, secrets))
+  const marks = new Map(changes.flatMap(({ step, kind }) => (kind === 'missing' ? [] : [[step, kind] as const])))
+  const steps = own.map((step) => (marks.has(step) ? { ...step, change: marks.get(step) } : step))
   const texts = new Map<number, string[]>()
   for (const step of steps) {
     if (['log', 'process', 'fault', 'operation', 'phase'].includes(step.kind)) continue
@@ -62,21 +67,33 @@ function decode(trace: Trace): Activity {
     const body = isTcp(event) ? (event.body as { error?: string } | undefined)?.error : event.body
     return { ...event, ...secrets.redactData({ label, reason, notes, body }), description }
   })
-  return { steps, secrets, trace: { ...trace, events, secrets: undefined } }
+  return { steps, secrets, changes, trace: { ...trace, events, secrets: undefined, baseline: undefined } }
+}
+
+function redactedSteps(trace: Trace, secrets: Secrets): readonly Step[] {
+  const raw = stepsOf(trace, secrets)
+  // A first pass finds the credentials, which may appear without a name before they appear with one.
+  for (const event of trace.events) secrets.redactData(event.body)
+  for (const step of raw) redacted(step, secrets)
+  return raw.map((step) => redacted(step, secrets))
 }
 
 /** Texts are cut only after masking, so that the start of a credential cannot remain. */
 function redacted(step: Step, secrets: Secrets): Step {
   const line = (text: string | undefined) =>
     text && cut(secrets.redact(text).replace(/\s+/g, ' ').trim(), MAX_LINE_LENGTH)
+  const binary = step.binary && secrets.redact(step.binary)
+  const details = binary === undefined ? step.details : [...step.details!, ['Bytes', hexDump(binary)] as const]
   return {
     ...step,
+    binary,
     title: line(step.title)!,
-    preview: line(step.preview),
+    preview: binary === undefined ? line(step.preview) : binaryPreview(binary),
+    failure: line(step.failure),
     result: line(step.result),
     problem: line(step.problem),
     source: step.source && { ...step.source, code: secrets.redactData(step.source.code) },
-    details: step.details
+    details: details
       ?.filter(([, text]) => text !== '')
       .map(([title, text]) => [title, cut(secrets.redact(text), MAX_DETAIL_LENGTH)]),
   }

@@ -1,3 +1,6 @@
+import { strFromU8, strToU8 } from 'fflate'
+import { spellingsOf } from '../../sim/process/secret-variables.ts'
+
 /** The endings of names of headers, parameters and fields that hold credentials. */
 const NAME =
   '(?:pass(?:word|wd|phrase)(?:[-_]?hash)?|secret|token|jwt|auth|authorization|cookie|credentials?|signature(?:-\\d+)?|' +
@@ -37,6 +40,17 @@ export class Secrets {
   /** By their first characters, longest first. */
   private readonly values = new Map<string, string[]>()
 
+  /** `variables`: the values of secret variables, each with its name, which becomes its mask. */
+  constructor(variables: ReadonlyMap<string, string> = new Map()) {
+    for (const [value, name] of variables) {
+      const mask = `[${name}]`
+      // As the bytes of a binary message, and in base64.
+      const bytes = strFromU8(strToU8(value), true)
+      for (const spelling of [...spellingsOf(value), bytes, btoa(bytes)]) this.register(spelling, mask)
+      this.masks.set(mask, mask)
+    }
+  }
+
   /** Registers a credential and returns its mask. An authentication scheme stays readable. */
   mask(credential: string): string {
     // Text may be redacted more than once.
@@ -44,7 +58,8 @@ export class Secrets {
     const [, scheme = '', value = ''] = /^((?:Bearer|Basic|Token|Digest) )?(.*)$/is.exec(credential)!
     if (!this.masks.has(value)) {
       const mask = `[secret-${++this.count}]`
-      for (const spelling of spellingsOf(value, scheme)) this.register(spelling, mask)
+      for (const spelling of [...spellingsOf(value), ...(/^basic/i.test(scheme) ? basicPassword(value) : [])])
+        this.register(spelling, mask)
     }
     return scheme + this.masks.get(value)!
   }
@@ -118,23 +133,12 @@ export class Secrets {
   }
 }
 
-/** The value as it may appear in a URL, in JSON or decoded. */
-function spellingsOf(value: string, scheme: string): readonly string[] {
-  const conversions = [
-    () => value,
-    () => encodeURIComponent(value),
-    () => decodeURIComponent(value),
-    () => JSON.stringify(value).slice(1, -1),
-    () => JSON.parse(`"${value}"`) as string,
-    // Some APIs send their key as the user name, without a password.
-    () => (/^basic/i.test(scheme) ? atob(value).replace(/:$|^[^:]*:(?!$)/, '') : value),
-  ]
-  return conversions.flatMap((convert) => {
-    try {
-      return [convert()]
-    } catch {
-      // The value is not in this encoding.
-      return []
-    }
-  })
+/** Some APIs send their key as the user name, without a password. */
+function basicPassword(value: string): readonly string[] {
+  try {
+    return [atob(value).replace(/:$|^[^:]*:(?!$)/, '')]
+  } catch {
+    // It is not base64.
+    return []
+  }
 }

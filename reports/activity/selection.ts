@@ -1,6 +1,6 @@
 import type { Violation } from '../../checks/verdict.ts'
 import { IN_FLIGHT } from './network-steps.ts'
-import { type Step, stepText } from './step.ts'
+import { groupsOf, type Step, stepText } from './step.ts'
 
 /** A step in the context of a failure. */
 export interface Row extends Step {
@@ -17,6 +17,7 @@ const MIN_REPEATS = 4
 const MIN_PERIOD_US = 20_000
 /** Two executions may be an attempt and its retry. */
 const MIN_BACKGROUND_REPEATS = 3
+const MAX_PROMOTED = 8
 const SQL_WRITE = /(?:^|[();/] ?)(?:INSERT|UPDATE|DELETE|MERGE|TRUNCATE) /i
 
 /** The steps up to the violation, ranked by how much they are likely to explain it. */
@@ -41,7 +42,8 @@ export function rankedRows(steps: readonly Step[], violation: Violation | undefi
   const inConflict = rowsOfOperations(rows, conflict)
   if (rows.filter(({ rank }) => rank === 0).length > MIN_ROWS_TO_FOLD)
     foldPeriodic(groups.filter((group) => !group.some((row) => inConflict.has(row))))
-  const anchors = new Set([...inConflict, ...troubledRows(rows, groups)])
+  const changed = rows.filter(({ change, kind }) => change !== undefined && kind !== 'log').slice(0, MAX_PROMOTED)
+  const anchors = new Set([...inConflict, ...troubledRows(rows, groups), ...changed])
   const live = rows.filter(({ rank }) => rank === 0)
   let distance = 0
   for (const row of [...live].reverse())
@@ -56,6 +58,11 @@ export function rankedRows(steps: readonly Step[], violation: Violation | undefi
   const statements = live.filter((row) => row.kind === 'statement' && !anchors.has(row))
   for (const alike of groupsOf(statements, (row) => `${row.source?.file}:${row.source?.line} ${background.has(row)}`))
     if (alike.length > MIN_REPEATS) for (const row of alike) row.rank = 3 * row.rank + alike.length
+  demote(
+    live,
+    (row) => row.kind === 'message' && row.repeats !== undefined && !anchors.has(row),
+    ({ kind }) => kind !== 'log',
+  )
   // A heartbeat is also a write, so it ranks between the other writes and the polls.
   demote(live, (row) => background.has(row), isWrite)
   demote(live, (row) => background.has(row) && !isWrite(row), isWrite)
@@ -64,11 +71,32 @@ export function rankedRows(steps: readonly Step[], violation: Violation | undefi
     ({ kind }) => kind === 'log',
     ({ kind }) => kind !== 'log',
   )
+  promote(live)
   for (const group of groups) {
     const rank = Math.min(...group.map((row) => row.rank))
     for (const row of group) row.rank = rank
   }
   return rows
+}
+
+/**
+ * The first problems and the first differences from the run without faults explain the later ones, so they come before
+ * rows that are merely close. A problem in a transaction needs its start and its end.
+ */
+function promote(rows: readonly Row[]): void {
+  const troubled = rows.filter((row) => row.kind === 'fault' || hasProblem(row))
+  const first = groupsOf(troubled, ({ problem, title }) => (problem ?? title).replaceAll(/[\d.]+/g, ''))
+    .flatMap((alike) => alike.slice(0, 2))
+    .slice(0, MAX_PROMOTED)
+  const boundaries = first.flatMap(({ lane, order, inTransaction }) => {
+    if (inTransaction !== true) return []
+    const own = rows.filter((row) => row.lane === lane && row.inTransaction !== undefined)
+    const starts = own.filter((row, index) => row.order <= order && own[index - 1]?.inTransaction !== true)
+    return [starts.slice(-1), own.find((row) => row.order > order && row.inTransaction === false) ?? []].flat()
+  })
+  const changed = rows.filter(({ change }) => change !== undefined).slice(0, MAX_PROMOTED)
+  for (const row of [...first, ...boundaries]) row.rank = Math.min(row.rank, -0.5)
+  for (const row of changed) row.rank = Math.min(row.rank, 0)
 }
 
 /** At most `maxRows` of the best-ranked rows. Later rows win a tie. */
@@ -84,23 +112,13 @@ export function keyRows(rows: readonly Row[], maxRows: number): ReadonlySet<Row>
   )
 }
 
-function groupsOf<Item>(items: readonly Item[], keyOf: (item: Item) => unknown): readonly (readonly Item[])[] {
-  const groups = new Map<unknown, Item[]>()
-  for (const item of items) {
-    const key = keyOf(item)
-    if (!groups.has(key)) groups.set(key, [])
-    groups.get(key)!.push(item)
-  }
-  return [...groups.values()]
-}
-
 /** Ranks the rows that match `yields` after all other preferred rows, keeping their order. */
 function demote(rows: readonly Row[], yields: (row: Row) => boolean, isPreferred: (row: Row) => boolean): void {
   const offset = rows.reduce((max, row) => (isPreferred(row) && !yields(row) ? Math.max(max, row.rank + 1) : max), 0)
   for (const row of rows) if (yields(row)) row.rank += offset
 }
 
-function hasProblem({ problem }: Row): boolean {
+export function hasProblem({ problem }: Step): boolean {
   return problem !== undefined && problem !== IN_FLIGHT
 }
 
@@ -154,7 +172,7 @@ function troubledRows(rows: readonly Row[], groups: readonly (readonly Row[])[])
     groups
       .filter((group) => group.some(hasProblem))
       .flat()
-      .filter(({ kind }) => kind !== 'response')
+      .filter(({ kind, title }) => kind !== 'response' && !/^(?:BEGIN|START|MULTI)\b/i.test(title))
       .map(attempt),
   )
   return rows.filter((row) => row.kind === 'fault' || hasProblem(row) || failed.has(attempt(row)))
@@ -164,18 +182,18 @@ function troubledRows(rows: readonly Row[], groups: readonly (readonly Row[])[])
 function foldPeriodic(groups: readonly (readonly Row[])[]): void {
   const foldable = groups.filter(
     ([row]) =>
-      !['fault', 'phase', 'process', 'operation'].includes(row!.kind) &&
+      !['fault', 'phase', 'operation'].includes(row!.kind) &&
       row!.inTransaction !== true &&
       !/^(?:COMMIT|ROLLBACK|EXEC)\b/i.test(row!.title),
   )
   const signature = (row: Row): string =>
-    `${row.node} ${row.to} ${stepText(row).replace(/\d{10,}|\d\d:\d\d:[\d.]+|[\d.]+ m?s\b/g, '')}`
+    `${row.node} ${row.to} ${row.binary} ${stepText(row).replace(/\d{10,}|\d\d:\d\d:[\d.]+|[\d.]+ m?s\b/g, '')}`
   for (const alike of groupsOf(foldable, (group) => group.map(signature).join())) {
     const repeated = alike.filter(
       ([row], index) => index > 0 && row!.atUs - alike[index - 1]![0]!.atUs >= MIN_PERIOD_US,
     )
     if (repeated.length + 1 < MIN_REPEATS) continue
     alike[0]![0]!.repeats = repeated.length + 1
-    for (const row of repeated.flat()) row.rank = Infinity
+    for (const row of repeated.flat()) if (row.change === undefined) row.rank = Infinity
   }
 }

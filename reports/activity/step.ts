@@ -1,4 +1,4 @@
-import type { SourceLine } from '../../sim/machine/kernel.ts'
+import type { CodeSite, SourceLine } from '../../sim/machine/kernel.ts'
 
 /** A point in a trace. `order` also orders the things that happen during one event. */
 export interface Position {
@@ -42,6 +42,21 @@ export interface Step extends Position {
   readonly result?: string | undefined
   /** What went wrong, such as `response lost: connection reset`. */
   readonly problem?: string | undefined
+  /** The error that a statement returned. It is also part of `problem`. */
+  readonly failure?: string | undefined
+  /** A circumstance that is no problem in itself. */
+  readonly remark?: string | undefined
+  /** A payload that is not text, with a character for each byte. It becomes hex once its credentials are masked. */
+  readonly binary?: string | undefined
+  /** How it differs from the run without faults. */
+  readonly change?: 'extra' | 'changed' | undefined
+  readonly sentUs?: number | undefined
+  /** True if its sender is still connected and has no reply at the end of the run. */
+  readonly isAwaited?: boolean | undefined
+  /** What it acquired and still holds at the end of the run. */
+  readonly holds?: string | undefined
+  /** The calls that led to it, including those in packages. */
+  readonly stack?: readonly CodeSite[] | undefined
   /** True if it never reached `to`. */
   readonly isLost?: boolean | undefined
   /** True for handshakes and keep-alives, which are hidden at first. */
@@ -56,4 +71,18 @@ export interface Step extends Position {
 /** A step on one line, without its nodes. */
 export function stepText({ title, preview, result, problem }: Step): string {
   return [title, preview, result && `-> ${result}`, problem && `(${problem})`].filter(Boolean).join(' ')
+}
+
+export function withoutColours(text: string): string {
+  return text.replace(/\p{Cc}\[[\d;]*m/gu, '')
+}
+
+export function groupsOf<Item>(items: readonly Item[], keyOf: (item: Item) => unknown): readonly (readonly Item[])[] {
+  const groups = new Map<unknown, Item[]>()
+  for (const item of items) {
+    const key = keyOf(item)
+    if (!groups.has(key)) groups.set(key, [])
+    groups.get(key)!.push(item)
+  }
+  return [...groups.values()]
 }

@@ -6,10 +6,10 @@ import { answerWords, dataWords, detailWords, inputWords } from '../text/data.ts
 import { faultWords, kindWords } from '../text/fault-words.ts'
 import { plural } from '../text/words.ts'
 import { ConnectionTable, isTcp } from './connections.ts'
-import { payloadText } from './exchange.ts'
+import { payloadOf, payloadText } from './exchange.ts'
 import { networkSteps } from './network-steps.ts'
 import type { Secrets } from './secrets.ts'
-import type { Position, Step } from './step.ts'
+import { type Position, type Step, withoutColours } from './step.ts'
 
 type Unplaced = Omit<Step, keyof Position>
 
@@ -40,16 +40,14 @@ export function stepsOf({ events }: Trace, secrets: Secrets): readonly Step[] {
       else if (note.event === 'query' && node === 'test' && note.detail !== undefined)
         add(queryStep(note.detail as unknown as Query))
       else if (!connections.noted(node, note, here())) {
-        const text = `${note.event} ${detailWords(secrets.redactData(note.detail))}`
-          .replace(/\p{Cc}\[[\d;]*m/gu, '')
-          .trim()
+        const text = withoutColours(`${note.event} ${detailWords(secrets.redactData(note.detail))}`).trim()
         add({
           kind: 'log',
           node,
           title: 'log:',
           preview: messageFirst(text),
           details: [['Output', text]],
-          isRoutine: isBoot && started.get(node)!.has(note.event),
+          isRoutine: (isBoot && started.get(node)!.has(note.event)) || /^\s+at /.test(note.event),
         })
       }
     }
@@ -112,12 +110,19 @@ function eventStep(event: TraceEvent, next: TraceEvent | undefined, input: unkno
     case 'deliver':
     case 'drop': {
       const bytes = Object.values(body ?? {}).find((value) => value instanceof Uint8Array)
-      const preview = bytes === undefined ? dataWords(body) : payloadText(bytes)
+      const preview = dataWords(body)
+      const payload =
+        bytes === undefined ? { preview, details: [['Message', preview] as const] } : payloadOf(bytes, 'Message')
       const loss = kind === 'drop' ? { isLost: true, problem: `message lost: ${reason}` } : {}
-      return { kind: 'message', node: peer, to: node, title: label, preview, details: [['Message', preview]], ...loss }
+      return { kind: 'message', node: peer, to: node, title: label, ...payload, ...loss }
     }
     case 'crash':
-      return { kind: 'process', node, title: 'crashes', problem: reason }
+      return {
+        kind: 'process',
+        node,
+        title: /^(?:shut down|exit code 0) after/.test(reason ?? '') ? 'exits' : 'crashes',
+        problem: reason,
+      }
     case 'exit':
       return { kind: 'process', node, title: 'exits', preview: reason }
     case 'timer':

@@ -1,9 +1,12 @@
 import type { Violation } from '../../checks/verdict.ts'
 import { colours, COLUMNS, glyphsOf, heading, type Style } from '../text/style.ts'
-import { clip, safe, wrap } from '../text/text.ts'
+import { clip, printable, safe, wrap } from '../text/text.ts'
 import { count, moment, plural } from '../text/words.ts'
 import { keyRows, rankedRows, type Row } from './selection.ts'
 import type { Step } from './step.ts'
+import type { Trace } from '../../sim/events/trace.ts'
+import { outputOf, type Section } from './explanation.ts'
+import { readableTrace } from './readable.ts'
 
 const MAX_ROWS = 24
 const MAX_LANES = 8
@@ -41,8 +44,19 @@ export function activityLines(steps: readonly Step[], violation: Violation, styl
   return lines
 }
 
+/** The lines are neither cut nor wrapped, so that terminals can link their paths. */
+export function sectionLines({ name, about, lines }: Section, style: Style): readonly string[] {
+  if (lines.length === 0) return []
+  return [heading(`  ${name.padEnd(8)} ${about}`, style), ...lines.map((line) => INDENT + printable(line, style))]
+}
+
+/** The OUTPUT section of a replay. */
+export function outputLines(trace: Trace | undefined, style: Style): readonly string[] {
+  return trace?.processes === undefined ? [] : sectionLines(outputOf(readableTrace(trace)), style)
+}
+
 /** The client is always on the left, so that a response lines up with its request. */
-function routeOf({ kind, node, to, lane, isLost }: Row, style: Style): string {
+export function routeOf({ kind, node, to, lane, isLost }: Step, style: Style): string {
   const { dash, left, right, lost, ellipsis } = glyphsOf(style)
   const name = (text = ''): string => clip(safe(text, style), MAX_NAME_WIDTH, ellipsis)
   if (to === undefined) return kind === 'fault' ? 'FAULT' : name(lane ?? node)
@@ -61,6 +75,8 @@ function textLines(row: Row, width: number, style: Style): readonly string[] {
     ...wrap(fit(title, 2 * width - 20), width - 2).map((text) => [text, paint] as const),
     [fit(row.preview ?? '', title.length < width / 3 ? width - title.length - 1 : width - 2), paint],
     [row.result === undefined ? '' : fit(`${arrow} ${row.result}`), colour.cyan],
+    [row.change === undefined ? '' : row.change === 'extra' ? '[extra]' : '[differs]', colour.magenta],
+    [row.remark === undefined ? '' : fit(`(${row.remark})`), colour.dim],
     [row.repeats === undefined ? '' : `(${plural(row.repeats, 'time')})`, colour.dim],
     ...wrap(row.problem === undefined ? '' : fit(`<== ${row.problem}`, 2 * width - 20), width - 2).map(
       (text) => [text, row.kind === 'wait' ? colour.yellow : colour.bold.red] as const,

@@ -6,6 +6,9 @@ import { count, seedText } from '../text/words.ts'
 import { tellingOfHistory } from '../trace/row-words.ts'
 import { sliceOf } from '../trace/slice.ts'
 import type { Exported, ExportedRun } from './exported-run.ts'
+import { activityData } from '../activity/activity-data.ts'
+import { type Activity, activityOf } from '../activity/readable.ts'
+import { StepViewer } from '../activity/step-viewer.ts'
 
 const SIZE: Size = { columns: 80, rows: 24 }
 const STYLE: Style = { colour: 1, unicode: true }
@@ -30,7 +33,7 @@ const END = '\x1b[?7h\x1b[?25h'
 export function asciicast(run: ExportedRun): Exported {
   const { trace, story } = run
   const remark =
-    story === undefined && trace.events.length > MOST_EVENTS
+    story === undefined && activityOf(trace) === undefined && trace.events.length > MOST_EVENTS
       ? `The run has ${count(trace.events.length)} events. Only the first ${MOST_EVENTS} are shown.`
       : undefined
   return { text: recording(run), remark }
@@ -45,12 +48,14 @@ function* recording(run: ExportedRun): Generator<string> {
   yield event('o', BEGIN)
   let before: readonly string[] = []
   let lastMs: number | undefined
-  for (const { view, atMs, marker } of scenes(run, title)) {
+  const activity = activityOf(run.trace)
+  for (const { lines, atMs, marker } of activity === undefined
+    ? scenes(run, title)
+    : stepScenes(run, activity, title)) {
     const passed = ((atMs - (lastMs ?? atMs)) / 1e3) * SLOWER
     if (lastMs !== undefined) seconds += Math.min(MOST_SECONDS, Math.max(LEAST_SECONDS, passed))
     lastMs = atMs
     if (marker !== undefined) yield event('m', marker)
-    const lines = drawScreen(view, SIZE, STYLE)
     yield event('o', changes(before, lines))
     before = lines
   }
@@ -64,10 +69,22 @@ function changes(before: readonly string[], now: readonly string[]): string {
 }
 
 interface Scene {
-  readonly view: ScreenView
+  readonly lines: readonly string[]
   readonly atMs: number
   /** A chapter marker that players can jump to. */
   readonly marker?: string
+}
+
+function* stepScenes({ story }: ExportedRun, activity: Activity, title: string): Generator<Scene> {
+  const data = activityData(activity, story?.violation, story?.plan?.faults)
+  const viewer = new StepViewer(title, data)
+  for (const [index, { atUs }] of data.rows.filter(({ isKey }) => isKey).entries()) {
+    viewer.press(index === 0 ? 'g' : 'n')
+    yield { lines: viewer.draw(SIZE, STYLE), atMs: atUs / 1000 }
+  }
+  if (story === undefined) return
+  for (const key of ['escape', 'w']) viewer.press(key)
+  yield { lines: viewer.draw(SIZE, STYLE), atMs: story.violation.atMs, marker: 'why' }
 }
 
 function* scenes(run: ExportedRun, title: string): Generator<Scene> {
@@ -96,7 +113,7 @@ function* scenes(run: ExportedRun, title: string): Generator<Scene> {
       isStoryWhole,
       keys: 'petrel replay --watch steps through this run',
     }
-    return { view, atMs: playback.at(event).atMs }
+    return { lines: drawScreen(view, SIZE, STYLE), atMs: playback.at(event).atMs }
   }
   for (const event of eventsToShow(run)) yield sceneAt(event, [], false)
   if (story === undefined) return

@@ -27,7 +27,7 @@ function endsOf({ result }: ExportedRun): readonly End[] {
 
 /** The history as lines of JSON for `petrel check`. */
 export function jsonLines(run: ExportedRun): Exported {
-  return { text: endsOf(run).map((end) => `${JSON.stringify(jsonLine(end), jsonValue)}\n`) }
+  return { text: endsOf(run).map((end) => `${JSON.stringify(jsonLine(end), jsonValue)}\n`), remark: emptyRemark(run) }
 }
 
 function jsonLine({ operation, type, atMs }: End): object {
@@ -49,7 +49,7 @@ function jsonLine({ operation, type, atMs }: End): object {
  * process number after an unknown outcome.
  */
 export function jepsenHistory(run: ExportedRun): Exported {
-  return { text: ednLines(run) }
+  return { text: ednLines(run), remark: emptyRemark(run) }
 }
 
 function* ednLines(run: ExportedRun): Generator<string> {
@@ -106,4 +106,10 @@ function edn(value: unknown): string {
 function ednString(text: string): string {
   const escaped = text.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n').replaceAll('\r', '\\r').replaceAll('\t', '\\t')
   return `"${escaped}"`
+}
+
+function emptyRemark({ result, played }: ExportedRun): string | undefined {
+  return result.history.length === 0 && played.scenario.scripted === true
+    ? 'The history is empty: it holds only the operations that the test wraps in sim.record().'
+    : undefined
 }

@@ -7,6 +7,9 @@ import { happenedWords, noteWords, tellingOf } from '../trace/row-words.ts'
 import type { Telling } from '../trace/row-words.ts'
 import { jsonValue, violationOf } from './exported-run.ts'
 import type { Exported, ExportedRun } from './exported-run.ts'
+import { activityOf } from '../activity/readable.ts'
+import { hasProblem } from '../activity/selection.ts'
+import { groupsOf, stepText } from '../activity/step.ts'
 
 /** The start of virtual time, matching the nodes' wall clocks. */
 const EPOCH_MS = 1_700_000_000_000n
@@ -74,6 +77,7 @@ function* pieces(run: ExportedRun): Generator<string> {
     const span = spanOf(run, event, operation, { graph, operationOf, telling, arrived })
     add(event.node ?? event.peer ?? 'unknown', span)
   }
+  if (run.played.scenario.scripted === true) for (const [node, span] of stepSpans(run)) add(node, span)
   yield '{"resourceSpans":[\n'
   let separator = ''
   for (const [node, own] of spans) {
@@ -82,6 +86,46 @@ function* pieces(run: ExportedRun): Generator<string> {
     separator = ',\n'
   }
   yield '\n]}\n'
+}
+
+/** One trace for a script test, with a span for each request, statement and message. Everything else is an event. */
+function* stepSpans(run: ExportedRun): Generator<readonly [NodeId, Span]> {
+  const steps = (activityOf(run.trace)?.steps ?? []).filter(({ isRoutine }) => isRoutine !== true)
+  const root = { traceId: traceId(run, -1), spanId: rootId(-1) }
+  const statusOf = (message: string | undefined): Span['status'] =>
+    message === undefined ? { code: STATUS.unset } : { code: STATUS.error, message }
+  const events: object[] = []
+  for (const [index, group] of groupsOf(steps, (step) => step.group ?? step).entries()) {
+    const first = group.find(({ kind }) => kind === 'request' || kind === 'statement') ?? group[0]!
+    const { node = 'test', to, title, source, sentUs, atUs } = first
+    if (to === undefined) {
+      events.push({ timeUnixNano: nanoseconds(atUs), name: `${node} ${stepText(first)}` })
+      continue
+    }
+    yield [
+      node,
+      {
+        traceId: root.traceId,
+        spanId: `e${hex(index, 15)}`,
+        parentSpanId: root.spanId,
+        name: title,
+        kind: KIND.client,
+        startTimeUnixNano: nanoseconds(Math.min(sentUs ?? atUs, atUs)),
+        endTimeUnixNano: nanoseconds(first.isAwaited === true ? run.result.virtualMs * 1000 : group.at(-1)!.atUs),
+        attributes: [
+          text('server.address', to),
+          ...(source === undefined
+            ? []
+            : [text('code.file.path', source.file), whole('code.line.number', source.line)]),
+        ],
+        events: group.map((step) => ({ timeUnixNano: nanoseconds(step.atUs), name: stepText(step) })),
+        status: statusOf(group.find(hasProblem)?.problem),
+      },
+    ]
+  }
+  const times = { startTimeUnixNano: nanoseconds(0), endTimeUnixNano: nanoseconds(run.result.virtualMs * 1000) }
+  const status = statusOf(violationOf(run)?.summary)
+  yield ['test', { ...root, ...times, name: run.scenario, kind: KIND.internal, attributes: [], events, status }]
 }
 
 interface Around {

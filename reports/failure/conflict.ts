@@ -27,7 +27,13 @@ export function conflictLines(story: Story, style: Style): readonly string[] {
       ? []
       : wrap(safe(`    nodes ${violation.nodes.join(', ')}`, style), COLUMNS, 6)
   const because = violation.because.flatMap((text) =>
- text.endsWith('\n') ? text.trimEnd().split('\n').map((line) => `    ${printable(line, style)}`.trimEnd()) : wrap(safe(`    - ${text}`, style), COLUMNS, 6))
+    text.endsWith('\n')
+      ? text
+          .trimEnd()
+          .split('\n')
+          .map((line) => `    ${printable(line, style)}`.trimEnd())
+      : wrap(safe(`    - ${text}`, style), COLUMNS, 6),
+  )
   return [...aligned(rows), ...more, ...nodes, ...because]
 }
 

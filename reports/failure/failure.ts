@@ -11,8 +11,10 @@ import { leftAndRight, safe, wrap } from '../text/text.ts'
 import { count, duration, moment, plural, seedText } from '../text/words.ts'
 import { propertyLabel } from '../text/violation-words.ts'
 import { activityOf } from '../activity/readable.ts'
-import { activityLines } from '../activity/terminal.ts'
+import { activityLines, outputLines, sectionLines } from '../activity/terminal.ts'
 import { readableStory } from './readable-story.ts'
+import { explanationOf } from '../activity/explanation.ts'
+import { quoted } from '../text/quoted.ts'
 
 const MAX_VALUE_LINES = 10
 
@@ -23,6 +25,8 @@ const MAX_VALUE_LINES = 10
  */
 export function failureReport(original: Story, style: Style): string {
   const story = readableStory(original)
+  const activity = activityOf(story.result?.trace)
+  const explanation = activity === undefined ? [] : explanationOf(activity, story.violation)
   const sections = [
     [...headLines(story, style), ...replayLines(story, style), ...reportLines(story)],
     [
@@ -33,6 +37,8 @@ export function failureReport(original: Story, style: Style): string {
     ],
     [...faultSection(story, style), ...causeLines(story, style)],
     traceLines(story, style),
+    ...explanation.map((section) => sectionLines(section, style)),
+    story.showsOutput === true ? outputLines(story.result?.trace, style) : [],
     [...(story.bakedIn === undefined ? [] : bakedInLines(story.bakedIn, style)), ...nextLines(original, style)],
   ]
   return sections
@@ -81,8 +87,13 @@ function replayLines(story: Story, style: Style): readonly string[] {
   ]
 }
 
-function reportLines({ reportPath }: Story): readonly string[] {
-  return reportPath === undefined ? [] : [`  report   ${reportPath}`]
+function reportLines({ reportPath, result }: Story): readonly string[] {
+  if (reportPath === undefined) return []
+  const hasSteps = activityOf(result?.trace) !== undefined
+  return [
+    `  report   ${reportPath}`,
+    ...(hasSteps ? [`  view     npx petrel replay ${quoted(reportPath)} --watch`] : []),
+  ]
 }
 
 function foundLines({ count: times = 1, runs, fingerprint }: Story): readonly string[] {

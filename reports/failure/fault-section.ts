@@ -31,7 +31,11 @@ function headLines({ plan, shrunk }: Story): readonly string[] {
   const faults = (plan?.faults.length ?? 0) - choices
   const scheduling = choices === 0 ? '' : `, ${plural(choices, 'scheduling choice')}`
   if (shrunk === undefined || plan === undefined) {
-    return leftAndRight(`  FAULTS   ${faults === 0 ? 'none' : count(faults)}${scheduling}`, '(not shrunk)', COLUMNS)
+    return leftAndRight(
+      `  FAULTS   ${faults === 0 ? 'none' : count(faults)}${scheduling}`,
+      plan?.scheduling === 'fixed' ? '' : '(not shrunk)',
+      COLUMNS,
+    )
   }
   const { before } = shrunk
   // A script test plans no faults or operations to compare with.

@@ -24,6 +24,8 @@ export interface Story {
   readonly next?: readonly string[] | undefined
   /** The command that reproduces the run. Default: `npx petrel replay` with the token. */
   readonly replay?: string | undefined
+  /** True for a replay, whose report has everything that the programs printed. */
+  readonly showsOutput?: boolean | undefined
   /** Where the HTML report was written. */
   readonly reportPath?: string | undefined
   /** The code hash, as 7 hex digits. */

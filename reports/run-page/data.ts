@@ -19,7 +19,7 @@ import type { ExportedRun } from '../exports/exported-run.ts'
 import { bandsOf } from './bands.ts'
 import type { Band } from './bands.ts'
 import { activityOf, redactorOf } from '../activity/readable.ts'
-import { type ActivityData, activityData } from './activity-data.ts'
+import { type ActivityData, activityData } from '../activity/activity-data.ts'
 
 /** The results of analysing a failure with additional runs. */
 export interface Insight {
@@ -61,6 +61,7 @@ export interface PageExport {
   readonly reader: string
   /** Undefined where it would make the page too large. */
   readonly text?: string | undefined
+  readonly remark?: string | undefined
 }
 
 /** The page's data, apart from the event columns. */
@@ -154,8 +155,8 @@ export function runPageData(
   const bodiesFrom = Math.max(0, end - MOST_BODIES)
   const events = eventColumns(run, nodes, texts, bodiesFrom)
   const { columns, parts, isWhole } = stateColumns(captured, nodes.names, texts, redactorOf(trace))
-  const steps = activityOf(trace)?.steps
-  const activity = steps && activityData(steps, story?.violation)
+  const decoded = activityOf(trace)
+  const activity = decoded && activityData(decoded, story?.violation, story?.plan?.faults)
   const telling = tellingOf(trace, story?.violation)
   const roles = trace.events.flatMap((event) => rolesOf(event, nodes))
   const left = [

@@ -32,6 +32,7 @@ const BODY = `
 <section id="comparison-part"><div id="comparison"></div></section>
 <section id="conflict-part"><div id="conflict"></div></section>
 <section id="because-part"><ul id="because"></ul></section>
+<section id="sections-part"><div id="sections"></div></section>
 </div><div>
 <section id="faults-part"><h2>Injected faults <span id="faults-about"></span></h2><div id="faults"></div></section>
 <p id="cause"></p>

@@ -39,14 +39,11 @@ export function pageOf(original: ExportedRun, insight: Insight): Iterable<string
 
 function exportsOf(run: ExportedRun): readonly PageExport[] {
   const isShort = run.trace.events.length <= MOST_EVENTS
-  // An asciicast would run the programs again.
-  const formats = Object.entries(EXPORTS).filter(
-    ([name]) => name !== 'asciicast' || activityOf(run.trace) === undefined,
-  )
-  return formats.map(([name, { ending, reader, write }]) => {
-    const text = isShort ? [...write(run).text].join('') : ''
+  return Object.entries(EXPORTS).map(([name, { ending, reader, write }]) => {
+    const exported = isShort ? write(run) : undefined
+    const text = [...(exported?.text ?? [])].join('')
     const fits = isShort && text.length <= LONGEST_EXPORT
-    return { name, file: fileNameOf(run, ending), reader, text: fits ? text : undefined }
+    return { name, file: fileNameOf(run, ending), reader, text: fits ? text : undefined, remark: exported?.remark }
   })
 }
 

@@ -27,6 +27,7 @@ body.activity { grid-template: auto auto minmax(0, 1fr) / minmax(0, 1fr) minmax(
 .text .preview, .text .result { flex: 1 1 24ch; max-width: max-content }
 .preview, .repeats, .source, .log .title, .phase .title, .fold button.link { color: var(--muted) } .result { color: var(--good) } .source { font-size: 12px }
 .problem, .fault .title { font: 600 12px/18px system-ui, sans-serif; color: var(--bad); white-space: normal } .wait .problem, .fault .title { color: var(--unsure) }
+.verbatim { list-style: none; margin-left: -16px } .change { color: var(--accent) } #sections summary { font-weight: 600 }
 .phase .title { font-style: italic } .step.phase { box-shadow: inset 0 1px var(--grid) } .step.fold { line-height: 16px; font-size: 11px } .fold button { justify-self: start; margin-left: 7px }
 `
 

@@ -11,6 +11,7 @@ import { unlessAborted } from '../terminal/interruption.ts'
 import type { OpenRunner } from './task.ts'
 import { outsidePromises } from '../../programs/host/microtasks.ts'
 import { hasVanished } from '../../explore/run/corpus.ts'
+import { withBaseline } from '../../explore/causes/baseline.ts'
 
 /** A failure with the run that shows it best: the shrunk one where there is one. */
 export interface TracedFailure {
@@ -67,7 +68,7 @@ export async function describeFailures(
 function traced(job: FailureJob, raw: RawFailure, shrunk: Failure['shrunk']): TracedFailure {
   const { scenario, request } = job
   const plan = shrunk?.plan ?? plansOf(scenario, request, raw).next().value!
-  const result = executeRun(scenario, plan, { trace: true, wire: request.wire === true })
+  const result = withBaseline(scenario, plan, executeRun(scenario, plan, { trace: true, wire: request.wire === true }))
   // The token names the current code, so it must not claim a violation that only other code had.
   const isFixed =
     job.otherCode === true && hasVanished({ scenario: scenario.name, fingerprint: raw.fingerprint }, result)

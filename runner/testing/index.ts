@@ -17,5 +17,7 @@ export type {
   SimulationBody,
   SimulationSetup,
 } from '../../programs/script/types.ts'
+import { watchProjectFiles } from '../vitest/watch-mode.ts'
 
 liftVitestTimeout()
+watchProjectFiles()

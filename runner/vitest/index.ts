@@ -19,6 +19,7 @@ import { simulate as run } from './simulate.ts'
 import { warn } from '../terminal/output.ts'
 import { safe } from '../../reports/text/text.ts'
 import { styleFor } from '../terminal/style-for.ts'
+import { watchProjectFiles } from './watch-mode.ts'
 
 export { faultPlans } from '../../explore/plan/arbitraries.ts'
 export type { FaultPlanConstraints } from '../../explore/plan/arbitraries.ts'
@@ -29,6 +30,7 @@ export type { Judged } from './matchers.ts'
 export type { ReplayTestOptions, SimulationOptions, SimulationTestOptions } from './options.ts'
 
 addVerdictMatchers(expect)
+watchProjectFiles()
 
 type DefineTest = (name: string, scenario: Scenario, options?: SimulationTestOptions) => void
 

@@ -80,8 +80,8 @@ export class SecretVariables {
   mask(text: string, convert?: (value: string) => string): string {
     let masked = text
     for (const [value, name] of this.spellings) {
- const spelling = convert?.(value) ?? value
- if (spelling.length < MIN_LENGTH) continue
+      const spelling = convert?.(value) ?? value
+      if (spelling.length < MIN_LENGTH) continue
       masked = masked.replaceAll(spelling, () => `[${name}]`)
       // Assertion messages shorten long strings.
       for (let length = spelling.length - 1; length >= 12 && masked.includes(spelling.slice(0, 12)); length--)

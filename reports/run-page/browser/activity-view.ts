@@ -1,5 +1,5 @@
 import type { PageElement } from '../../timeline/dom.ts'
-import type { PageRow } from '../activity-data.ts'
+import type { PageRow } from '../../activity/activity-data.ts'
 import { indent } from './indent.ts'
 import type { RunView } from './run-view.ts'
 
@@ -134,7 +134,8 @@ export class ActivityView {
       preview: row.preview,
       result: row.result && `→ ${row.result}`,
       problem: row.problem,
-      repeats: row.repeats && `(${row.repeats} times)`,
+      change: row.change && (row.change === 'extra' ? '[extra]' : '[differs]'),
+      repeats: [row.remark && `(${row.remark})`, row.repeats && `(${row.repeats} times)`].filter(Boolean).join(' '),
     }
     for (const [name, part] of Object.entries(parts)) if (part) text.append(page.make('span', `${part} `, name))
     const source = row.source === undefined ? '' : `${row.source.file.split('/').at(-1)}:${row.source.line}`
@@ -179,12 +180,15 @@ export class ActivityView {
     if (row.problem !== undefined) section.append(page.make('p', row.problem, 'problem'))
     const block = (name: string, content: PageElement): void => {
       const box = page.make('details', '')
-      box.open = !/headers$|^Script$/.test(name)
+      box.open = !/headers$|^Script$|^Stack$/.test(name)
       box.append(page.make('summary', name), content)
       section.append(box)
     }
-    for (const [name, text] of row.details ?? []) block(name, page.make('pre', indent(text, 44)))
+    for (const [name, text] of row.details ?? [])
+      block(name, page.make('pre', name === 'Bytes' ? text : indent(text, 44)))
     if (row.details === undefined && row.result !== undefined) block('Result', page.make('pre', indent(row.result, 44)))
+    const stack = (row.stack ?? []).map(({ name, file, line }) => `${name} ${file}:${line}`.trim())
+    if (stack.length > 1) block('Stack', page.make('pre', stack.join('\n')))
     if (row.source === undefined) return section
     const { file, line, firstLine, code } = row.source
     const margin = Math.min(...code.filter((text) => text.trim() !== '').map((text) => text.search(/\S/)))

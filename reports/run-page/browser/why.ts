@@ -32,6 +32,18 @@ export function tellWhy(page: RunView): void {
     data.because.map((text) => sentence(page, text)),
   )
   fill(
+    'sections',
+    (data.activity?.sections ?? []).map(({ name, about, lines }) => {
+      const box = page.make('details', '')
+      box.open = name === 'WAITING'
+      box.append(
+        page.make('summary', `${name[0]}${name.slice(1).toLowerCase()} ${about}`),
+        page.make('pre', lines.join('\n')),
+      )
+      return box
+    }),
+  )
+  fill(
     'faults',
     data.faults.map((fault) => {
       const card = page.make('button', '', 'card')
@@ -65,7 +77,11 @@ export function comparison(page: RunView): readonly PageElement[] {
 
 /** Renders a sentence with references such as T1 and #412 as links to their events. */
 export function sentence(page: RunView, text: string): PageElement {
-  const line = page.make('li', '')
+  const line = page.make('li', '', text.endsWith('\n') ? 'verbatim' : '')
+  if (text.endsWith('\n')) {
+    line.append(page.make('pre', text))
+    return line
+  }
   for (const part of text.split(/\b(T\d+)\b|(#\d+)/)) {
     if (part === undefined || part === '') continue
     const card = page.model.data.conflict.find(({ name }) => name === part)

@@ -70,9 +70,9 @@ test('--watch steps through a run of programs', () => {
     'terminal.cjs': `const { stdin, stdout } = process
       stdin.isTTY = stdout.isTTY = true
       stdin.resume = () => stdin
-      stdin.setRawMode = () => setImmediate(() => [...'nnnnnnnnnq'].forEach((key) => stdin.emit('data', key)))`,
+      stdin.setRawMode = () => setImmediate(() => [...'gnennnnnnnnnq'].forEach((key) => stdin.emit('data', key)))`,
   })
   const { status, stdout } = petrel(folder, ['run', '--watch'], { NODE_OPTIONS: '-r ./terminal.cjs' })
   expect(status).toBe(0)
-  expect(stdout).toMatch(/event 9 of[^]*api-1[^]*To see this run again/)
+  expect(stdout).toMatch(/key step 2 of[^]*POST \/orders[^]*event 9 of[^]*api-1[^]*To see this run again/)
 })

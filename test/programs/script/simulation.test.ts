@@ -277,10 +277,10 @@ test('a scenario needs no protocol, and its properties see files and output', as
 test.each([
   ["require('node:net').connect(81, 'store')", true],
   ['null.length', false],
-])('the report explains a crash only for socket errors: %s', async (code, isSocketError) => {
+])('the report blames a missing listener only if one was missing: %s', async (code, isSocketError) => {
   const folder = temporaryFolder({ 'api.cjs': `require('node:http').createServer(() => ${code}).listen(80)` })
   const services = { store, api: { run: join(folder, 'api.cjs') } }
   const report = await reportOf(once(async () => void (await fetch('http://api/')), { services }))
   expect(report).toContain('no machine throws: api: ')
-  expect(/crashed on an uncaught exception.*missing 'error' listener/.test(report)).toBe(isSocketError)
+  expect(/crashed on an 'error' event on \w+ that had no listener/.test(report)).toBe(isSocketError)
 })

@@ -61,7 +61,7 @@ describe('the steps of programs', () => {
       n2: `import net from 'node:net'; net.connect(80, 'n1').resume().write('hello \\x1b[2J' + 'x'.repeat(500))`,
     })
     const lines = activityLines(activityOf(world.trace)!.steps, VIOLATION, PLAIN)
-    expect(lines.join('\n')).toMatch(/n2 -> n1 +TCP hello \\x1b\[2Jx[^]*n1 -> n2 +TCP <9 bytes>/)
+    expect(lines.join('\n')).toMatch(/n2 -> n1 +TCP hello \\x1b\[2Jx[^]*n1 -> n2 +TCP (?:00 ){9}\|\.{9}\|/)
     expect(lines.filter((line) => !/^[ -~]{1,100}$/.test(line))).toEqual([])
     expect([...fullTrace(world.trace!, PLAIN)].join()).toContain('TCP hello')
   })

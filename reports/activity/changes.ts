@@ -1,0 +1,92 @@
+import { groupsOf, type Step } from './step.ts'
+
+/** A way in which a run differs from another one. Steps that differ only in their values share a change. */
+export interface Change {
+  readonly kind: 'extra' | 'missing' | 'changed'
+  /** The first of them. A missing step belongs to the other run. */
+  readonly step: Step
+  /** How often such a step occurs in this run and in the other. */
+  readonly counts: readonly [own: number, other: number]
+  /** For a changed step: its answer in this run and in the other. */
+  readonly answers?: readonly [own: string, other: string]
+}
+
+/** A request with its answer, or a step that has none. */
+interface Action {
+  readonly step: Step
+  readonly answer: string
+  readonly key: string
+  readonly shape: string
+}
+
+const COMPARED = new Set(['request', 'statement', 'message', 'file', 'log'])
+/** Times, durations and generated ids, which differ between any two runs. */
+const VOLATILE =
+  /\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b|\b(?=[a-z]*\d)[\da-z]{16,}\b|\d{10,}|\d\d:\d\d:[\d.]+|\b[\d.]+ ?m?s\b|\[secret-\d+\]/gi
+/** A step that both runs make, and one of them this much more often, is a poll. */
+const MIN_POLLS = 3
+
+/** The steps that are extra, missing or answered differently, compared with the other run. Their order is ignored. */
+export function changesOf(steps: readonly Step[], otherSteps: readonly Step[]): readonly Change[] {
+  const [own, other] = [actionsOf(steps), actionsOf(otherSteps)]
+  const [extra, missing] = [new Set(own), new Set(other)]
+  const pairOff = (keyOf: (action: Action) => string): ReadonlyMap<Action, Action> => {
+    const waiting = new Map(groupsOf([...missing].reverse(), keyOf).map((group) => [keyOf(group[0]!), [...group]]))
+    const pairs = new Map<Action, Action>()
+    for (const action of extra) {
+      const partner = waiting.get(keyOf(action))?.pop()
+      if (partner === undefined) continue
+      pairs.set(action, partner)
+      extra.delete(action)
+      missing.delete(partner)
+    }
+    return pairs
+  }
+  pairOff(({ key, answer }) => `${key} ${answer.replaceAll(VOLATILE, '')}`)
+  const changed = pairOff(({ key }) => key)
+  pairOff(({ shape }) => shape)
+
+  const [ownCounts, otherCounts] = [own, other].map(
+    (actions) => new Map(byShape(actions).map((group) => [group[0]!.shape, group.length])),
+  )
+  const changes = (kind: Change['kind'], actions: Iterable<Action>): readonly Change[] =>
+    byShape([...actions]).map(([action]) => ({
+      kind,
+      step: action!.step,
+      counts: [ownCounts!.get(action!.shape) ?? 0, otherCounts!.get(action!.shape) ?? 0],
+      ...(kind === 'changed' && { answers: [action!.answer, changed.get(action!)!.answer] }),
+    }))
+  const isPoll = ({ counts: [here, there] }: Change): number =>
+    Number(Math.min(here, there) > 0 && Math.abs(here - there) >= MIN_POLLS)
+  return [...changes('changed', changed.keys()), ...changes('extra', extra), ...changes('missing', missing)]
+    .filter((change) => !(isPoll(change) && change.kind === 'extra' && change.step.node === 'test'))
+    .sort((a, b) => isPoll(a) - isPoll(b))
+}
+
+function byShape(actions: readonly Action[]): readonly (readonly Action[])[] {
+  return groupsOf(actions, ({ shape }) => shape)
+}
+
+function actionsOf(steps: readonly Step[]): readonly Action[] {
+  const responses = new Map(steps.filter(({ kind }) => kind === 'response').map((step) => [step.group, step]))
+  return steps
+    .filter(({ kind, isRoutine, isLost }) => COMPARED.has(kind) && isRoutine !== true && isLost !== true)
+    .map((step) => {
+      const { kind, node, to, title, preview = '', result, failure } = step
+      const response = kind === 'request' ? responses.get(step.group) : undefined
+      // Any replica may take a request.
+      const route = [node, to].map((name) => name?.replace(/-\d+$/, '')).join()
+      const key = `${route} ${title} ${preview}`.replaceAll(VOLATILE, '')
+      const hasParameters = kind === 'request' || kind === 'file' || (kind === 'statement' && title.includes(' '))
+      // A command is known by its name and its first argument, and a packet by its first byte.
+      const name = hasParameters ? '' : kind === 'log' ? preview : preview.split(' ')[0]!
+      const shape = `${title} ${name}`.replaceAll(VOLATILE, '')
+      const answer = response === undefined ? (failure ?? result) : `${response.title} ${response.preview ?? ''}`.trim()
+      return {
+        step,
+        answer: answer ?? 'no response',
+        key,
+        shape: `${route} ${step.binary === undefined ? shape.replaceAll(/'[^']*'|\?.*|\d+/g, '') : shape}`,
+      }
+    })
+}

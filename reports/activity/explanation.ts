@@ -1,0 +1,190 @@
+import type { Violation } from '../../checks/verdict.ts'
+import type { ProcessAtEnd, Trace } from '../../sim/events/trace.ts'
+import type { CodeSite } from '../../sim/machine/kernel.ts'
+import { isPackageFrame, siteText } from '../../sim/process/stack.ts'
+import { clip } from '../text/text.ts'
+import { moment, plural } from '../text/words.ts'
+import type { Change } from './changes.ts'
+import type { Activity } from './readable.ts'
+import { hasProblem } from './selection.ts'
+import { groupsOf, type Step, withoutColours } from './step.ts'
+
+/** A part of a report, as plain text for the terminal, the viewer and the HTML page alike. */
+export interface Section {
+  readonly name: string
+  readonly about: string
+  readonly lines: readonly string[]
+}
+
+const MAX_ENTRIES = 4
+const MAX_STACKS = 3
+const MAX_SITES = 8
+const LAST_OUTPUT_LINES = 3
+const MAX_TEXT_LENGTH = 150
+/** A request that a live server has not answered for this long is stuck. */
+const STUCK_US = 1_000_000
+
+/** What explains a failure of programs, apart from its steps. */
+export function explanationOf(activity: Activity, violation: Violation): readonly Section[] {
+  // A crash ends the run, so everything after it would be listed as missing.
+  const changes = activity.changes.filter(
+    ({ kind }) => kind !== 'missing' || violation.property !== 'no machine throws',
+  )
+  return [
+    { name: 'CHANGED', about: 'compared with the same run without these faults', lines: changeLines(changes) },
+    {
+      name: 'WAITING',
+      about: 'at the end of the run',
+      lines: isStall(activity, violation) ? waitingLines(activity) : [],
+    },
+    { name: 'CALLERS', about: 'of the steps that went wrong', lines: callerLines(activity.steps, changes) },
+  ].filter(({ lines }) => lines.length > 0)
+}
+
+/** Every line that the programs and the test body printed, with its virtual time. `trace` must be redacted. */
+export function outputOf({ events, processes = [] }: Trace): Section {
+  const programs = new Set(processes.map(({ node }) => node))
+  const nameWidth = Math.max(0, ...[...programs].map(({ length }) => length))
+  const timeWidth = time(events.at(-1)?.atUs ?? 0).length
+  const lines = events.flatMap(({ node = '', atUs, notes }) =>
+    notes
+      .filter(({ detail }) => detail === undefined && programs.has(node))
+      .map(({ event }) => `${time(atUs).padStart(timeWidth)}  ${node.padEnd(nameWidth)}  ${withoutColours(event)}`),
+  )
+  return { name: 'OUTPUT', about: plural(lines.length, 'line'), lines }
+}
+
+export function changeLines(changes: readonly Change[], maxOfKind = MAX_ENTRIES): readonly string[] {
+  return (['changed', 'extra', 'missing'] as const).flatMap((kind) =>
+    firstFew(
+      changes.filter((change) => change.kind === kind),
+      ({ step, answers, counts: [own, other] }) => {
+        const head = `${(kind === 'changed' ? 'differs' : kind).padEnd(7)}  ${stepLine(step)}`
+        if (answers === undefined) return [own + other === 1 ? head : `${head} (${own} like it, instead of ${other})`]
+        const same = [...answers[0]].findIndex((letter, index) => letter !== answers[1][index])
+        const [got, usual] = answers.map((text) => short(same > 60 ? `...${text.slice(same - 20)}` : text))
+        return [head, `           got ${got}`, `           not ${usual}`]
+      },
+      maxOfKind,
+    ),
+  )
+}
+
+function isStall({ steps, trace }: Activity, violation: Violation): boolean {
+  const endUs = trace.events.at(-1)!.atUs
+  return (
+    violation.isStall === true ||
+    ['not ready', 'never in the calm'].includes(violation.shape) ||
+    unansweredRequests(steps).some(({ atUs }) => endUs - atUs >= STUCK_US)
+  )
+}
+
+/** Those that reached a process which is still running. */
+function unansweredRequests(steps: readonly Step[]): readonly Step[] {
+  const answered = new Set(steps.filter(({ kind }) => kind === 'response').map(({ group }) => group))
+  const stops = steps.filter(({ kind, title }) => kind === 'process' && title !== 'receives SIGTERM')
+  const since = new Map(stops.map(({ node, order }) => [node, order]))
+  return steps.filter(
+    ({ kind, group, isLost, to, order }) =>
+      kind === 'request' && isLost !== true && !answered.has(group) && order > (since.get(to) ?? -1),
+  )
+}
+
+function waitingLines({ steps, trace }: Activity): readonly string[] {
+  const unanswered = unansweredRequests(steps)
+  return (trace.processes ?? []).flatMap((process) => {
+    const own = steps.filter(({ node }) => node === process.node)
+    const output = own.filter(({ kind, preview = '' }) => kind === 'log' && !/^at |^[}\]],?$/.test(preview))
+    const lines = [
+      ...awaitLines(process),
+      ...firstFew(
+        unanswered.filter(({ to }) => to === process.node),
+        (step) => [`has not answered ${stepLine(step)}, received at ${time(step.atUs)}`],
+      ),
+      ...firstFew(
+        own.filter(({ isAwaited }) => isAwaited),
+        (step) => [
+          `has no reply to ${stepLine(step)}, sent at ${time(step.sentUs!)}`,
+          ...own
+            .filter(({ kind, group }) => kind === 'wait' && group === step.group)
+            .slice(-1)
+            .map(({ problem }) => `  ${problem}`),
+        ],
+      ),
+      ...firstFew(
+        own.filter(({ holds }) => holds !== undefined),
+        (step) => [`holds ${step.holds} since ${time(step.atUs)}: ${stepLine(step)}`],
+      ),
+      ...output.slice(-LAST_OUTPUT_LINES).map(({ atUs, preview }) => `printed at ${time(atUs)}: ${preview}`),
+    ]
+    if (lines.length === 0 && process.node === 'test') return []
+    return [`${process.node} is ${process.isUp ? 'running' : 'down'}`, ...lines.map((line) => `  ${line}`)]
+  })
+}
+
+function awaitLines({ awaits }: ProcessAtEnd): readonly string[] {
+  return groupsOf(awaits, ({ stack }) => isPackageFrame(stack[0]!)).flatMap((group) =>
+    firstFew(group, ({ stack, count, sinceUs }) => {
+      const [site, ...callers] = keySites(stack, MAX_ENTRIES)
+      const calls = count > 1 ? ` (${plural(count, 'call')})` : ''
+      return [`awaits since ${time(sinceUs)}${calls} at ${site}`, ...callers.map((caller) => `  from ${caller}`)]
+    }),
+  )
+}
+
+/** The trace names only the user's line, which says little if a library made the call. */
+function callerLines(steps: readonly Step[], changes: readonly Change[]): readonly string[] {
+  const isOfPackage = ({ stack, kind }: Step): boolean => kind !== 'response' && stack?.some(isPackageFrame) === true
+  const troubled = new Set(steps.filter(hasProblem).map(({ group }) => group))
+  const distinct = (all: readonly Step[]): readonly Step[] =>
+    groupsOf(all, ({ stack }) => keySites(stack!, MAX_ENTRIES).join()).map(([step]) => step!)
+  const own = distinct(steps.filter((step) => troubled.has(step.group) && isOfPackage(step))).slice(0, MAX_STACKS)
+  const [extra, missing] = ['extra', 'missing'].map(
+    (kind) => changes.find((change) => change.kind === kind && isOfPackage(change.step))?.step,
+  )
+  return distinct([...own, extra ?? [], missing ?? []].flat()).flatMap((step) => [
+    `${step === missing ? 'missing' : time(step.atUs)}  ${clip(stepLine(step), 80, '...')}`,
+    ...keySites(step.stack!, MAX_SITES).map((site) => `  at ${site}`),
+  ])
+}
+
+/** Shortens a stack by dropping frames that follow one of the same file, and the internals of the innermost package. */
+function keySites(stack: readonly CodeSite[], max: number): readonly string[] {
+  const packageOf = ({ file }: CodeSite): string | undefined => /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file)?.[1]
+  const sites = groupsOf(stack, ({ file, line }) => `${file}:${line}`).map(([site]) => site!)
+  const driver = packageOf(sites[0]!)
+  const isWrapped = sites.some((site) => ![driver, undefined].includes(packageOf(site)))
+  const cost = (site: CodeSite, index: number): number =>
+    index === 0 || !isPackageFrame(site)
+      ? 0
+      : 1 + 2 * Number(isWrapped && packageOf(site) === driver) + Number(site.file === sites[index - 1]!.file)
+  return sites
+    .map((site, index) => ({ site, index, cost: cost(site, index) }))
+    .sort((a, b) => a.cost - b.cost)
+    .slice(0, max)
+    .sort((a, b) => a.index - b.index)
+    .map(({ site }) => siteText(site))
+}
+
+function firstFew<Item>(
+  items: readonly Item[],
+  linesOf: (item: Item) => readonly string[],
+  max = MAX_ENTRIES,
+): readonly string[] {
+  const more = items.length - max
+  return [...items.slice(0, max).flatMap(linesOf), ...(more > 0 ? [`... and ${more} more`] : [])]
+}
+
+function stepLine({ kind, node, to, lane, title, preview, source }: Step): string {
+  const route = to === undefined ? node : `${node} -> ${kind === 'statement' ? (lane ?? to) : to}`
+  const text = short([title, preview].filter(Boolean).join(' '))
+  return `${route} ${text}${source === undefined ? '' : ` (${source.file}:${source.line})`}`
+}
+
+function short(text: string): string {
+  return clip(text, MAX_TEXT_LENGTH, '...')
+}
+
+function time(atUs: number): string {
+  return moment(atUs / 1000)
+}
