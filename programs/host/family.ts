@@ -29,11 +29,17 @@ export class Family {
   lastThreadId = 0
   private readonly create: (spec: ProgramSpec, index: number) => Member
   private readonly inboxes = new WeakMap<Program, Map<Program, (() => void)[]>>()
+  private disposed: readonly Program[] | undefined
   private started = 0
   private accepted = 0
 
   constructor(create: Family['create']) {
     this.create = create
+  }
+
+  /** Those that are running, or were when the node or the run ended. */
+  get programs(): readonly Program[] {
+    return this.disposed ?? this.members.map(({ program }) => program)
   }
 
   /** Adds a member that has not run yet. */
@@ -83,6 +89,7 @@ export class Family {
   }
 
   dispose(): void {
+    this.disposed = this.programs
     // All must be dead before one of them is cleaned up, so that none is sent a message.
     for (const { program } of this.members) program.markDead()
     for (const member of this.members.splice(0)) member.dispose()

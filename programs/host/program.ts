@@ -34,7 +34,9 @@ export type ProgramProcess = EventEmitter & {
   reallyExit(code?: number | string | null): void
 }
 
-export type Ending = { readonly code: number; readonly signal?: string | undefined } | { readonly error: unknown; readonly uncaught?: Uncaught }
+export type Ending =
+  | { readonly code: number; readonly signal?: string | undefined }
+  | { readonly error: unknown; readonly uncaught?: Uncaught }
 
 /** Thrown where a program asks for anything after its end: it unwinds what is left of it. */
 class Ended extends Error {}
@@ -120,8 +122,14 @@ export class Program implements Running {
     const isInline = spec.exports !== undefined
     const clock = context.kernel.describe(spec.environment, {
       locate: () => (running instanceof Program ? running : this).sources?.current(),
-      pendingAwaits: () => this.sources?.pendingAwaits() ?? [],
-      environment: () => ({ ...(isInline ? process.env : this.process?.env), ...spec.environment }),
+      pendingAwaits: () => family.programs.flatMap(({ sources }) => sources?.pendingAwaits() ?? []),
+      environment: () =>
+        Object.assign(
+          {},
+          isInline && process.env,
+          ...family.programs.map((program) => program.process?.env),
+          spec.environment,
+        ) as Record<string, string>,
     })
     this.sources = clock && new SourceLines(this.place, this.stackOf, isInline, clock)
   }

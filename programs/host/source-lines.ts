@@ -201,7 +201,11 @@ export class SourceLines {
   private newSite(frame: NodeJS.CallSite, file: string): CodeSite | undefined {
     const [seen] = parseStack(this.stackOf('', [frame]))
     if (seen === undefined) return undefined
-    const site = { name: seen.name.replace(/^\w+\.<anonymous>$|^Object\.| \[as .*/, ''), file, line: seen.line }
+    const site = {
+      name: seen.name.replace(/^\w+\.<anonymous>$|^Object\.|^Simulated| \[as .*/g, ''),
+      file,
+      line: seen.line,
+    }
     this.functions.set(site, `${file}:${frame.getEnclosingLineNumber()}:${frame.getEnclosingColumnNumber()}`)
     this.unresolved.push(() => {
       const { file: mappedFile, line } = (isPackageFrame(site) ? undefined : this.mapped(frame)) ?? seen

@@ -57,7 +57,8 @@ export function examine(value: unknown, place: Place, seen = new Set<unknown>())
     heading: shortened(stripVTControlCharacters(heading), MAX_MESSAGE_LENGTH),
     frames: framesOf(ownStack + stacksOf(place)('', awaitersOf(error))),
     causes,
-    emitted: by === undefined ? undefined : { by: by.replace(/ instance$/, ''), frames: framesOf(emittedAt!) },
+    emitted:
+      by === undefined ? undefined : { by: by.replace(/Simulated| instance$/g, ''), frames: framesOf(emittedAt!) },
   }
 }
 

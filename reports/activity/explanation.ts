@@ -38,6 +38,11 @@ export function explanationOf(activity: Activity, violation: Violation): readonl
       lines: isStall(activity, violation) ? waitingLines(activity) : [],
     },
     { name: 'CALLERS', about: 'of the steps that went wrong', lines: callerLines(activity.steps, changes) },
+    {
+      name: 'NOTES',
+      about: 'on the simulated environment',
+      lines: activity.secrets.redactData(activity.trace.processes?.flatMap(({ notices }) => notices) ?? []),
+    },
   ].filter(({ lines }) => lines.length > 0)
 }
 
@@ -123,12 +128,15 @@ function waitingLines({ steps, trace }: Activity): readonly string[] {
 }
 
 function awaitLines({ awaits }: ProcessAtEnd): readonly string[] {
-  return groupsOf(awaits, ({ stack }) => isPackageFrame(stack[0]!)).flatMap((group) =>
-    firstFew(group, ({ stack, count, sinceUs }) => {
-      const [site, ...callers] = keySites(stack, MAX_ENTRIES)
-      const calls = count > 1 ? ` (${plural(count, 'call')})` : ''
-      return [`awaits since ${time(sinceUs)}${calls} at ${site}`, ...callers.map((caller) => `  from ${caller}`)]
-    }),
+  const callerSites = new Set(awaits.flatMap(({ stack }) => keySites(stack, MAX_ENTRIES).slice(1)))
+  const innermost = awaits.filter(({ stack }) => !callerSites.has(siteText(stack[0]!)))
+  return groupsOf(innermost.length > 0 ? innermost : awaits, ({ stack }) => isPackageFrame(stack[0]!)).flatMap(
+    (group) =>
+      firstFew(group, ({ stack, count, sinceUs }) => {
+        const [site, ...callers] = keySites(stack, MAX_ENTRIES)
+        const calls = count > 1 ? ` (${plural(count, 'call')})` : ''
+        return [`awaits since ${time(sinceUs)}${calls} at ${site}`, ...callers.map((caller) => `  from ${caller}`)]
+      }),
   )
 }
 

@@ -17,6 +17,8 @@ const MIN_REPEATS = 4
 const MIN_PERIOD_US = 20_000
 /** Two executions may be an attempt and its retry. */
 const MIN_BACKGROUND_REPEATS = 3
+const PAUSE_US = 100_000
+const PAUSE_DISTANCE = 6
 const MAX_PROMOTED = 8
 const SQL_WRITE = /(?:^|[();/] ?)(?:INSERT|UPDATE|DELETE|MERGE|TRUNCATE) /i
 
@@ -46,11 +48,15 @@ export function rankedRows(steps: readonly Step[], violation: Violation | undefi
   const anchors = new Set([...inConflict, ...troubledRows(rows, groups), ...changed])
   const live = rows.filter(({ rank }) => rank === 0)
   let distance = 0
-  for (const row of [...live].reverse())
-    row.rank = distance = anchors.has(row) ? 0 : distance + Number(row.kind !== 'log')
+  // A pause separates a burst of related steps from what merely happened next.
+  const stride = (row: Row, neighbour: Row = row): number =>
+    Number(row.kind !== 'log') + (Math.abs(row.atUs - neighbour.atUs) > PAUSE_US ? PAUSE_DISTANCE : 0)
+  for (const [index, row] of [...live.entries()].reverse())
+    row.rank = distance = anchors.has(row) ? 0 : distance + stride(row, live[index + 1])
   distance = Infinity
-  for (const row of live) {
-    distance = anchors.has(row) ? 0 : distance + Number(row.kind !== 'log')
+  for (const [index, row] of live.entries()) {
+    // Consequences explain more than what came before.
+    distance = anchors.has(row) ? 0 : distance + stride(row, live[index - 1]) / 2
     row.rank = inConflict.has(row) ? -1 : Math.min(row.rank, distance)
   }
   const background = backgroundRows(rows, groups)

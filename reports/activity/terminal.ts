@@ -8,7 +8,7 @@ import type { Trace } from '../../sim/events/trace.ts'
 import { outputOf, type Section } from './explanation.ts'
 import { readableTrace } from './readable.ts'
 
-const MAX_ROWS = 24
+const MAX_ROWS = 32
 const MAX_LANES = 8
 const MAX_NAME_WIDTH = 12
 const INDENT = '    '

@@ -125,6 +125,8 @@ export interface Trace {
 export interface ProcessAtEnd {
   readonly node: NodeId
   readonly isUp: boolean
+  /** How its environment differed from a real one. */
+  readonly notices: readonly string[]
   readonly awaits: readonly PendingAwait[]
 }
 

@@ -33,10 +33,12 @@ export class IoCapture {
   /** Adds the present state of the programs, if there are any. */
   withProcesses(trace: Trace, nodes: readonly SimulatedNode[]): Trace {
     if (this.probes.size === 0) return trace
-    const processes = nodes.flatMap(({ id, up }) => {
+    const processes = nodes.flatMap(({ id, up, notices }) => {
       const probe = this.probes.get(id)
       this.collectSecrets(probe)
-      return probe === undefined ? [] : [{ node: id, isUp: up, awaits: up ? probe.pendingAwaits() : [] }]
+      return probe === undefined
+        ? []
+        : [{ node: id, isUp: up, notices: [...notices], awaits: up ? probe.pendingAwaits() : [] }]
     })
     return { ...trace, processes, secrets: this.secrets }
   }
