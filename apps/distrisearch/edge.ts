@@ -27,14 +27,17 @@ import { Reindexer } from './agent/reindexer.ts'
 import { rpcRoute } from './http/rpc-route.ts'
 import { passiveService } from '../../runtime/host/services.ts'
 
-/** One request may bring a large file over a slow line. */
+/** Long enough to upload a large file over a slow connection in one request. */
 const REQUEST_MS = 6 * 3_600_000
 const HEADERS_MS = 20_000
 const SLACK_MS = 5_000
-/** The id of a file with a long path is a part of the URL. */
+/** URLs contain file ids, which grow with the file's path. */
 const HEADER_BYTES = 32 * 1024
 
-/** What clients and other nodes ask over HTTP. Both come in at one port; their routes are apart, so that they need not. */
+/**
+ * Builds a node's HTTP API and its services. Client routes and internal routes are kept apart, so that they can be
+ * served on different ports.
+ */
 export function searchEdge(
   { REQUEST_TIMEOUT }: SearchParameters,
   { dataDirectory, folder, role, log, url, keyFile }: NodeSurroundings,

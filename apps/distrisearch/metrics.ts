@@ -10,7 +10,7 @@ const SEARCH_SECONDS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10]
 /** `partial`: some part of the ring did not answer. */
 export type SearchResult = 'whole' | 'partial' | 'failed'
 
-/** Figures that only rise, and what they count. */
+/** The name and help text of each counter. */
 const COUNTED = {
   uploads: ['distrisearch_uploads_total', 'Files that clients have uploaded'],
   uploadedBytes: ['distrisearch_uploaded_bytes_total', 'Bytes of the files that clients have uploaded'],
@@ -21,7 +21,7 @@ const COUNTED = {
 
 type Counted = keyof typeof COUNTED
 
-/** What DistriSearch tells Prometheus. It counts from when somebody wants to see it. */
+/** DistriSearch's Prometheus metrics. Nothing is counted until `addMetrics` is called. */
 export class SearchMetrics implements PeerService {
   private readonly desk: Desk
   private readonly role: NodeRole
@@ -57,7 +57,7 @@ export class SearchMetrics implements PeerService {
         this.counters.set(what as Counted, new prometheus.Counter({ name, help, registers }))
       }
     }
-    // It holds nothing, and what it asks is answered by others.
+    // A gateway stores nothing, so these gauges would describe other nodes.
     if (this.role !== 'gateway') await addRingGauges(registry, this.desk)
   }
 

@@ -2,20 +2,20 @@ import { z } from 'zod'
 import type { Millis } from '../../sim/machine/machine.ts'
 import { durationSchema } from '../cluster/system/duration.ts'
 
-/** The file of parameters, in milliseconds. The same for all nodes of a ring. */
+/** The parsed parameters file, in milliseconds. It must be the same on all nodes of a ring. */
 export interface SearchParameters {
-  /** On so many nodes each file is kept. */
+  /** The number of nodes that store each file. */
   readonly REPLICAS: number
   readonly WRITE_QUORUM: number
   readonly READ_QUORUM: number
   readonly GOSSIP_INTERVAL: Millis
   readonly SUSPECT_AFTER: Millis
   readonly REQUEST_TIMEOUT: Millis
-  /** A deletion is remembered for at least so long. */
+  /** The minimum time to keep a tombstone. */
   readonly COLLECT_AFTER: Millis
-  /** How often the coordinator tells the nodes that keep the registry that it is there. */
+  /** The heartbeat interval of the Raft group that holds the registry. */
   readonly HEARTBEAT_TIMEOUT: Millis
-  /** How long they wait for that before they elect another: drawn from this range each time. */
+  /** Each election timeout is drawn at random from this range. */
   readonly ELECTION_INTERVAL: readonly [min: Millis, max: Millis]
 }
 
@@ -62,7 +62,7 @@ export const searchParametersSchema: z.ZodType<SearchParameters, unknown> = z
     message: 'the minimum must be below the maximum, and at least twice HEARTBEAT_TIMEOUT',
   })
 
-/** So many copies of each file, and quorums that are majorities of them: as parameters are written. */
+/** Returns the parameters for a replication factor, with majority quorums. */
 export function replicasAsParameters(replicas: number): Readonly<Record<string, unknown>> {
   const majority = Math.floor(replicas / 2) + 1
   return { REPLICAS: replicas, WRITE_QUORUM: majority, READ_QUORUM: majority }

@@ -36,18 +36,21 @@ const RELIABILITY: Gauges<Reliability> = {
   ],
 }
 
-/** What a node holds; and from the coordinator alone, as all know the same, how reliable each member was. */
+/**
+ * Adds gauges for this node's files and each member's reliability. Only the coordinator reports the latter, to avoid
+ * duplicates.
+ */
 export async function addRingGauges(registry: Registry, desk: Desk): Promise<void> {
   const { Gauge } = await import('prom-client')
-  const lookAtSelf = shared(async () => (await desk.ask({ type: 'HEALTH' })).health)
-  const lookAtAll = shared(async () => membersIn((await desk.ask({ type: 'NODES' })).nodes ?? []))
+  const fetchHealth = shared(async () => (await desk.ask({ type: 'HEALTH' })).health)
+  const fetchMembers = shared(async () => membersIn((await desk.ask({ type: 'NODES' })).nodes ?? []))
   for (const [name, [help, read]] of Object.entries(HEALTH)) {
     const gauge = new Gauge({
       name,
       help,
       registers: [],
       async collect() {
-        const health = await lookAtSelf()
+        const health = await fetchHealth()
         if (health !== undefined) this.set(read(health) ?? 0)
       },
     })
@@ -60,7 +63,7 @@ export async function addRingGauges(registry: Registry, desk: Desk): Promise<voi
       labelNames: ['member'],
       registers: [],
       async collect() {
-        const members = await lookAtAll()
+        const members = await fetchMembers()
         this.reset()
         for (const [member, reliability] of members) {
           const value = read(reliability)
@@ -77,7 +80,7 @@ function membersIn(nodes: readonly ShownNode[]): readonly (readonly [member: str
   return nodes.flatMap(({ name, record }) => (record === null ? [] : [[name, reliabilityOf(record)] as const]))
 }
 
-/** Whoever asks while an answer is awaited gets the same: gauges are read all at once. */
+/** Makes concurrent callers share one request, because all gauges are collected at once. */
 function shared<Answer>(ask: () => Promise<Answer>): () => Promise<Answer> {
   let asking: Promise<Answer> | undefined
   return () => (asking ??= ask().finally(() => (asking = undefined)))

@@ -21,14 +21,14 @@ import { JOURNAL_PATH } from '../../nodes/dht/state/persistence.ts'
 import type { SearchNodeState } from '../../nodes/distrisearch/state/state.ts'
 
 const MiB = 1024 * 1024
-/** Contents are long, and to send them again to a node that has much to do gives it more. */
-const STORE_AGAIN_MS = 1_000
-const LOOK_AGAIN_MS = 250
-/** Both go through all that a node holds, which may be tens of thousands of files. */
+/** Values are large, so resending them early would only add load to a busy node. */
+const STORE_RETRY_MS = 1_000
+const SEARCH_RETRY_MS = 250
+/** Repair and maintenance both scan all of a node's data, which may be tens of thousands of files. */
 const REPAIR_EVERY_MS = 15_000
 const CHORES_EVERY_MS = 1_000
 
-/** Files that are found by their words, on nodes that come and go. Other nodes and clients come in at one port. */
+/** Replicated file storage with full-text search and dynamic membership. Nodes and clients share one port. */
 export const distriSearchSystem: OpenSystem<SearchParameters> = {
   name: 'distrisearch',
   about: 'replicated file storage with full-text search',
@@ -86,7 +86,7 @@ export const distriSearchSystem: OpenSystem<SearchParameters> = {
     }
   },
   sentence: () => undefined,
-  // Each file takes several requests.
+  // These occur several times per file or search.
   isLeftOut: (event) => event === 'storage/forwarding' || event === 'looks',
   hasJoined: (event) => ['storage/is member', 'storage/is leaving', 'knows the nodes'].includes(event),
   hasLeft: (reason) => reason === 'it has left the ring',
@@ -128,7 +128,7 @@ function server(
       gossipEveryMs: parameters.GOSSIP_INTERVAL,
       suspectAfterMs: parameters.SUSPECT_AFTER,
       requestTimeoutMs: parameters.REQUEST_TIMEOUT,
-      retryMs: STORE_AGAIN_MS,
+      retryMs: STORE_RETRY_MS,
       repairEveryMs: REPAIR_EVERY_MS,
       choresEveryMs: CHORES_EVERY_MS,
       collectAfterMs: parameters.COLLECT_AFTER,
@@ -140,7 +140,7 @@ function server(
       electionTimeoutMs: parameters.ELECTION_INTERVAL,
       serverTimeoutMs: parameters.ELECTION_INTERVAL[0],
     },
-    lookAgainMs: LOOK_AGAIN_MS,
+    lookAgainMs: SEARCH_RETRY_MS,
     ...(revision === undefined ? {} : { catchesUp: true, phiThreshold: 8 }),
     computer,
     isWorker: role === 'worker',

@@ -6,8 +6,8 @@ import type { PeerService } from '../../runtime/host/services.ts'
 type Headers = Readonly<Record<string, string | readonly string[] | undefined>>
 
 /**
- * Each search as one trace of OpenTelemetry: a span where it was asked for, and below it one at each node that looks.
- * Who records them, and where they go, is up to whoever starts the process; without that nothing is made of it.
+ * Traces each search with OpenTelemetry: one span on the node that received it, and a child span on each node that
+ * searches its index. Does nothing unless the process is started with an OpenTelemetry SDK.
  */
 export class SearchTracing implements PeerService {
   private readonly url: string
@@ -27,11 +27,11 @@ export class SearchTracing implements PeerService {
     return Promise.resolve()
   }
 
-  /** What `ask` is given belongs into the search, so that other nodes know its trace. */
+  /** Runs `ask` in a span. It must put the trace context into the search request, for the other nodes. */
   async search(headers: Headers, ask: (trace?: TraceContext) => Promise<FileAnswer>): Promise<FileAnswer> {
     if (this.telemetry === undefined) return ask()
     const { context, propagation, SpanKind, SpanStatusCode, trace } = this.telemetry
-    // Where the process traces HTTP by itself, the request has a span already.
+    // With HTTP instrumentation enabled, the request already has a span.
     const isTraced = trace.getActiveSpan() !== undefined
     const parent = isTraced ? context.active() : propagation.extract(context.active(), headers)
     const span = this.tracer!.startSpan('search', { kind: isTraced ? SpanKind.INTERNAL : SpanKind.SERVER }, parent)
@@ -45,13 +45,13 @@ export class SearchTracing implements PeerService {
     return answer
   }
 
-  /** This node looks for what a search wants, perhaps that of another. */
+  /** Records a span when this node searches its index. */
   onNote(event: string, detail: PlainData): void {
     if (event !== 'looks' || this.telemetry === undefined) return
     const { propagation, ROOT_CONTEXT, SpanKind } = this.telemetry
     const parent = propagation.extract(ROOT_CONTEXT, (detail as { readonly trace: TraceContext }).trace)
     const span = this.tracer!.startSpan('look', { kind: SpanKind.SERVER, attributes: this.attributes({}) }, parent)
-    // The machine has looked when its handler is done.
+    // The search is complete once the machine's handler returns.
     queueMicrotask(() => span.end())
   }
 

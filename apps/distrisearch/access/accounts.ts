@@ -4,13 +4,15 @@ import type { Records, SystemRecord } from './records.ts'
 
 interface Account {
   readonly role: AccountRole
-  /** Its hash. */
+  /** The password's hash. */
   readonly password: string
 }
 
 export type KnownAccount = SystemRecord<Account>
 
-/** Letters of any language, and few signs: a name is shown to others, and stands in the audit log. */
+/**
+ * Allows letters of any script but little punctuation, because names are shown to others and written to the audit log.
+ */
 const NAME = /^[\p{L}\p{N}][\p{L}\p{M}\p{N}._@-]{0,63}$/u
 
 export function accountNameProblem(name: string): string | undefined {
@@ -19,7 +21,7 @@ export function accountNameProblem(name: string): string | undefined {
     : 'a name must have 1 to 64 letters, digits, dots, hyphens, underscores or @, and start with a letter or digit'
 }
 
-/** Who may log in, on whichever node. */
+/** The user accounts, shared by all nodes. */
 export class Accounts {
   private readonly records: Records
 
@@ -28,10 +30,10 @@ export class Accounts {
   }
 
   find(name: string): Promise<KnownAccount | undefined> {
-    return this.records.find<Account>(placeOf(name))
+    return this.records.find<Account>(recordPath(name))
   }
 
-  /** The account of that name and password. */
+  /** Returns the account if the password is correct. */
   async identify(name: string, password: string): Promise<KnownAccount | undefined> {
     const known = accountNameProblem(name) === undefined ? await this.find(name) : undefined
     return (await isPassword(password, known?.value.password)) ? known : undefined
@@ -49,19 +51,19 @@ export class Accounts {
   /** Creates or updates an account, which ends its sessions. Returns false, changing nothing, if `mustExist` is not met. */
   async put(name: string, password: string, role?: AccountRole, mustExist?: boolean): Promise<boolean> {
     const hash = await hashPassword(password)
-    return this.records.change<Account>(placeOf(name), (known) =>
+    return this.records.change<Account>(recordPath(name), (known) =>
       mustExist === (known === undefined) ? undefined : { role: role ?? known?.role ?? 'user', password: hash },
     )
   }
 
-  /** False where there is none. */
+  /** Returns false if the account does not exist. */
   async remove(name: string): Promise<boolean> {
     if ((await this.find(name)) === undefined) return false
-    await this.records.change<Account>(placeOf(name), () => null)
+    await this.records.change<Account>(recordPath(name), () => null)
     return true
   }
 }
 
-function placeOf(name: string): string {
+function recordPath(name: string): string {
   return `accounts/${name.normalize('NFC')}`
 }

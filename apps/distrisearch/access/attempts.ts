@@ -5,7 +5,7 @@ import { SharedBuckets } from './shared-buckets.ts'
 
 const LIMIT = { aMinute: 10 }
 
-/** How often passwords are tried from an address, at all nodes together. */
+/** Limits login attempts per client address, across all nodes. */
 export class Attempts {
   private readonly buckets: SharedBuckets
 
@@ -13,7 +13,7 @@ export class Attempts {
     this.buckets = new SharedBuckets(records, 'attempts', LIMIT)
   }
 
-  /** How long to wait before the next attempt; 0: it may be made now, and counts. */
+  /** Counts an attempt and returns 0, or returns how long to wait if the limit is reached. */
   take(address: string): Promise<Millis> {
     return this.buckets.take(networkOf(address))
   }

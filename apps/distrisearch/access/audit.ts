@@ -12,7 +12,7 @@ export function auditAs(response: ServerResponse, resource: string): void {
   resources.set(response, resource)
 }
 
-/** Writes down what came of requests that change something, and of all that were refused. */
+/** Logs the outcome of every modifying request and every denied request. */
 export class Audit {
   private readonly log: AuditLog
   private readonly users = new WeakMap<ServerResponse, string>()
@@ -21,7 +21,7 @@ export class Audit {
     this.log = log
   }
 
-  /** Who it is, as far as that is known; of a login, who it claims to be. */
+  /** Records who made the request. For a login, this is the claimed name. */
   attribute(response: ServerResponse, user: string): void {
     this.users.set(response, user)
   }
@@ -49,7 +49,7 @@ export class Audit {
   }
 }
 
-/** Files by their names, as their ids say nothing to people. */
+/** Replaces a file's id with its readable name. */
 function resourceIn(url: string): string {
   const [, id = ''] = /^\/api\/files\/([\w-]+)/.exec(url) ?? []
   const name = resourceOf(id)

@@ -3,13 +3,13 @@ import { type Claims, signToken, type SignedClaims } from '../auth/tokens.ts'
 import { clusterFetch } from '../../../runtime/tls/node-fetch.ts'
 import type { SystemAccess } from '../../cluster/system/system.ts'
 
-/** What a token of a session is for; and one that begins a session at this node. */
+/** The purpose (JWT audience) of session tokens. */
 export const SESSION = 'session'
 export function loginPurpose(url: string): string {
   return `login at ${url}`
 }
 
-/** Whoever may read the cluster's key: no account has such a name. */
+/** The identity of anyone who holds the cluster key. `.operator` is not a valid account name. */
 export const OPERATOR: Claims = { sub: '.operator', username: 'operator', roles: ['admin'] }
 
 const REQUEST_SECONDS = 60
@@ -26,7 +26,7 @@ async function headers(keyFile: string): Promise<Readonly<Record<string, string>
   return { authorization: `Bearer ${await signToken(key, SESSION, REQUEST_SECONDS, OPERATOR)}` }
 }
 
-/** What `petrel` does with the key in the name of those who run the nodes. */
+/** Operator access for the `petrel` command, based on the cluster key. */
 export const searchAccess: SystemAccess = {
   headers,
   fetch: (keyFile) => {

@@ -1,8 +1,8 @@
 import type { Policy, Right } from '../../../runtime/http/policy.ts'
 
 /**
- * Who may do what. Files that are not in a public folder take `read:private` besides. Whatever a route asks for that is
- * not here, administrators alone may do.
+ * The rights of each role. Files outside public folders also require `read:private`. Rights not listed here are for
+ * administrators only.
  */
 export const policy = {
   guest: ['use:login', 'use:session', 'use:health', 'read:files'],
@@ -10,9 +10,9 @@ export const policy = {
   admin: ['*:*'],
 } as const satisfies Policy
 
-/** Where passwords can be tried. */
+/** The rights of the routes that check a password, and so are rate limited against guessing. */
 export const GUESSED_AT: ReadonlySet<Right> = new Set<Right>(['use:login', 'write:password'])
 
-/** Those that an account may have. */
+/** The roles that an account can have. */
 export const ACCOUNT_ROLES = ['user', 'admin'] as const
 export type AccountRole = (typeof ACCOUNT_ROLES)[number]

@@ -5,7 +5,7 @@ import type { Caller } from '../../../runtime/http/policy.ts'
 import type { Records } from './records.ts'
 import { spellingsOf } from '../files/lookup.ts'
 
-const PLACE = 'public-folders'
+const RECORD_PATH = 'public-folders'
 
 /** The folders that guests may read. */
 export class PublicFolders {
@@ -16,10 +16,10 @@ export class PublicFolders {
   }
 
   async all(): Promise<readonly Folder[]> {
-    return (await this.records.find<readonly Folder[]>(PLACE))?.value ?? []
+    return (await this.records.find<readonly Folder[]>(RECORD_PATH))?.value ?? []
   }
 
-  /** The same in every Unicode spelling, for matching file names. */
+  /** The public folders in every Unicode normalization form, for matching file names. */
   async readable(): Promise<readonly Folder[]> {
     const all = await this.all()
     const others = all.flatMap(({ node, path }) =>
@@ -30,7 +30,7 @@ export class PublicFolders {
     return [...all, ...others].slice(0, MOST_FOLDERS)
   }
 
-  /** False where one can't know that there is such a file. */
+  /** Whether the caller may read the file, or even learn that it exists. */
   async isReadable(name: FileName, caller: Caller): Promise<boolean> {
     return caller.may('read:private') || isInAny(await this.readable(), name)
   }
@@ -38,7 +38,7 @@ export class PublicFolders {
   /** Unpublishing includes the folders below. Returns why nothing was changed, if so. */
   async mark(folder: Folder, isPublic: boolean): Promise<string | undefined> {
     let problem: string | undefined
-    await this.records.change<readonly Folder[]>(PLACE, (known = []) => {
+    await this.records.change<readonly Folder[]>(RECORD_PATH, (known = []) => {
       const others = known.filter((other) => !contains(folder, other) || (isPublic && !contains(other, folder)))
       const parent = isPublic ? undefined : others.find((other) => contains(other, folder))
       problem =

@@ -5,14 +5,14 @@ import type { Desk } from '../files/desk.ts'
 import { insist, patience } from '../files/patience.ts'
 import { Unavailable, listFiles } from '../files/lookup.ts'
 
-/** Files of the system itself are of this node, which is none. */
-const NODE = '.access'
-const PATIENCE_MS = 5_000
-const MOST_TRIES = 10
+/** The reserved node name under which system records are stored. */
+const SYSTEM_NODE = '.access'
+const TIMEOUT_MS = 5_000
+const MAX_ATTEMPTS = 10
 
 export interface SystemRecord<Value> {
   readonly value: Value
-  /** Another one after each change. */
+  /** A version id that changes with every write. */
   readonly state: string
 }
 
@@ -20,10 +20,10 @@ const CLUSTER_ID = 'cluster-id'
 
 /** False for records that describe one running cluster, and mean nothing in another. */
 export function isRestorable({ node, path }: FileName): boolean {
-  return node !== NODE || !(path === CLUSTER_ID || path.startsWith('attempts/') || path.startsWith('requests/'))
+  return node !== SYSTEM_NODE || !(path === CLUSTER_ID || path.startsWith('attempts/') || path.startsWith('requests/'))
 }
 
-/** Small documents that all nodes have in common: each is kept as a file is, on as many nodes and by the same quorums. */
+/** Small JSON documents shared by all nodes. They are stored as files, with the same replication and quorums. */
 export class Records {
   private readonly desk: Pick<Desk, 'ask'>
 
@@ -37,12 +37,12 @@ export class Records {
   }
 
   /**
-   * Puts in its place what `next` makes of it; null: nothing. Begins anew where somebody else has changed it meanwhile,
-   * so `next` may be asked several times. If it returns undefined, nothing changes and the result is false.
+   * Replaces a record with the result of `next`, where null deletes it. Retries after a concurrent change, so `next`
+   * may be called several times. If it returns undefined, nothing changes and the result is false.
    */
   async change<Value>(path: string, next: (value: Value | undefined) => Value | null | undefined): Promise<boolean> {
     let lastRevision = 0
-    for (let tries = 0; tries < MOST_TRIES; tries++) {
+    for (let tries = 0; tries < MAX_ATTEMPTS; tries++) {
       const known = await this.fileAt(path)
       const value = next(known?.content ? (JSON.parse(known.content.text) as Value) : undefined)
       if (value === undefined) return false
@@ -50,11 +50,11 @@ export class Records {
       const file = versionOf(path, value, Math.max(lastRevision, known?.revision ?? 0) + 1)
       const answer = await this.ask({ type: 'STORE FILE', file })
       if (answer.status === 409) {
-        // A deletion is not found, but counts.
+        // Reads do not return a tombstone, but the new revision must exceed its revision.
         const isDeletion = answer.file?.content === null
         lastRevision = isDeletion ? answer.file!.revision : 0
       } else if (answer.status !== 200) throw unavailable(answer)
-      // Of two that were written at the same time one counts, and its writer need not be this one.
+      // Only one of two concurrent writes wins, so read back to see whether it was this one.
       else if ((await this.fileAt(path))?.upload === (value === null ? undefined : file.upload)) return true
     }
     throw new Unavailable('the record is being changed concurrently; try again')
@@ -63,7 +63,7 @@ export class Records {
   /** The names of the records in a folder. */
   async list(folder: string): Promise<readonly string[]> {
     const names: string[] = []
-    for await (const { path } of listFiles(this.desk, { node: NODE, path: `${folder}/` }))
+    for await (const { path } of listFiles(this.desk, { node: SYSTEM_NODE, path: `${folder}/` }))
       names.push(path.slice(folder.length + 1))
     return names
   }
@@ -77,14 +77,14 @@ export class Records {
   }
 
   private async fileAt(path: string): Promise<FileVersion | undefined> {
-    const answer = await this.ask({ type: 'FIND FILE', node: NODE, path })
+    const answer = await this.ask({ type: 'FIND FILE', node: SYSTEM_NODE, path })
     if (answer.status === 404) return undefined
     if (answer.file === undefined) throw unavailable(answer)
     return answer.file
   }
 
   private ask(request: Parameters<Desk['ask']>[0]): Promise<FileAnswer> {
-    return insist(this.desk, request, patience(PATIENCE_MS))
+    return insist(this.desk, request, patience(TIMEOUT_MS))
   }
 }
 
@@ -104,5 +104,5 @@ function versionOf(path: string, value: unknown, revision: number): FileVersion 
     pieceBytes: 1,
     text,
   }
-  return { node: NODE, path, revision, upload: randomUUID(), content: value === null ? null : content }
+  return { node: SYSTEM_NODE, path, revision, upload: randomUUID(), content: value === null ? null : content }
 }

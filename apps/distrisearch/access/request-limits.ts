@@ -12,7 +12,7 @@ import { SharedBuckets } from './shared-buckets.ts'
 const FOR_GUESTS = { aMinute: 100 }
 const FOR_USERS = { aMinute: 200 }
 
-/** What goes on with an upload that has been counted, or costs nothing. */
+/** Routes that are cheap, or that continue an upload which was already counted. */
 const UNCOUNTED: ReadonlySet<string> = new Set([
   'GET /api/uploads/:upload',
   'PUT /api/uploads/:upload',
@@ -20,7 +20,7 @@ const UNCOUNTED: ReadonlySet<string> = new Set([
   'GET /health/ready',
 ])
 
-/** How often the nodes can be asked by one user, or from one address without a login. */
+/** Limits the request rate per user, and per address for guests. */
 export class RequestLimits {
   private readonly ofGuests: SpreadLimit
   private readonly ofUsers: SpreadLimit
@@ -30,37 +30,37 @@ export class RequestLimits {
     this.ofUsers = new SpreadLimit(new SharedBuckets(records, 'requests/users', FOR_USERS), FOR_USERS)
   }
 
-  /** How long whoever holds these claims must wait; 0: not at all. Those who run the nodes never do. */
+  /** Returns how long the caller must wait, or 0 if the request is allowed. Operators are never limited. */
   take(claims: Claims | undefined, { socket }: IncomingMessage, { method, path }: AnyRoute): Millis {
     if (UNCOUNTED.has(`${method} ${path}`) || claims?.sub === OPERATOR.sub) return 0
     if (claims !== undefined) return this.ofUsers.take(claims.sub)
-    // This is how one looks for a node that answers.
+    // Clients use this route to find a responsive node.
     if (path === '/api/auth/session') return 0
     return this.ofGuests.take(networkOf(socket.remoteAddress ?? ''))
   }
 }
 
-/** So many requests a node counts by itself before it tells the others of them. */
-const TOLD_AT_ONCE = 20
+/** How many requests a node counts locally before adding them to the shared bucket. */
+const REPORT_BATCH = 20
 const MINUTE_MS = 60_000
 
-interface Asker {
+interface Usage {
   untold: number
-  /** By what all nodes together have counted. */
+  /** When the shared bucket allows the next request. */
   waitsUntilMs: Millis
   lastMs: Millis
 }
 
 /**
- * A limit for all nodes together. A write to the ring for each request would cost more than most requests do, and make it
- * wait. So a node counts by itself, and tells of many at once, while the requests go on.
+ * An approximate cluster-wide rate limit. A ring write per request would cost more than most requests do, so each node
+ * counts locally and reports in batches, in the background.
  */
 export class SpreadLimit {
   private readonly shared: Pick<SharedBuckets, 'spend'>
   private readonly limit: RateLimit
   private readonly now: () => Millis
   private readonly own: RateLimiter
-  private readonly askers = new Map<string, Asker>()
+  private readonly askers = new Map<string, Usage>()
 
   constructor(shared: Pick<SharedBuckets, 'spend'>, limit: RateLimit, now: () => Millis = () => performance.now()) {
     this.shared = shared
@@ -71,27 +71,27 @@ export class SpreadLimit {
 
   take(name: string): Millis {
     const nowMs = this.now()
-    const asker = this.askers.get(name) ?? { untold: 0, waitsUntilMs: 0, lastMs: nowMs }
-    if (asker.waitsUntilMs > nowMs) return Math.ceil(asker.waitsUntilMs - nowMs)
+    const usage = this.askers.get(name) ?? { untold: 0, waitsUntilMs: 0, lastMs: nowMs }
+    if (usage.waitsUntilMs > nowMs) return Math.ceil(usage.waitsUntilMs - nowMs)
     const waitMs = this.own.take(name, this.limit)
     if (waitMs > 0) return waitMs
-    asker.untold++
-    asker.lastMs = nowMs
-    // Whoever asked last comes last.
+    usage.untold++
+    usage.lastMs = nowMs
+    // Reinsert to keep the map ordered by last use.
     this.askers.delete(name)
-    this.askers.set(name, asker)
-    if (asker.untold >= TOLD_AT_ONCE) void this.tell(name, asker)
+    this.askers.set(name, usage)
+    if (usage.untold >= REPORT_BATCH) void this.tell(name, usage)
     this.forgetBefore(nowMs - MINUTE_MS)
     return 0
   }
 
-  private async tell(name: string, asker: Asker): Promise<void> {
-    const { untold } = asker
-    asker.untold = 0
+  private async tell(name: string, usage: Usage): Promise<void> {
+    const { untold } = usage
+    usage.untold = 0
     try {
-      asker.waitsUntilMs = (await this.shared.spend(name, untold)) + this.now()
+      usage.waitsUntilMs = (await this.shared.spend(name, untold)) + this.now()
     } catch {
-      // Where too few nodes answer, each counts for itself.
+      // Without a quorum, only the local limit applies.
     }
   }
 

@@ -36,13 +36,13 @@ interface SessionOptions {
   readonly audit: Audit
   readonly metrics: SearchMetrics
   readonly keyFile: string
-  /** Of this node. */
+  /** This node's URL. */
   readonly url: string
 }
 
 const GUEST = callerWith(policy, { id: '', name: 'guest', roles: ['guest'] })
 
-/** Says who calls, and whether they may do what they ask for: the only place that does. */
+/** Authenticates and authorizes every request. */
 export class Sessions implements PeerService {
   private readonly records: Records
   private readonly admitted = new WeakMap<IncomingMessage, SignedClaims>()
@@ -67,7 +67,7 @@ export class Sessions implements PeerService {
     this.url = url
   }
 
-  /** Makes the key where there is none, so that those who run the node find it. */
+  /** Creates the key file if it is missing, so that the operator can use it right away. */
   async start(): Promise<void> {
     this.knownKey = keyIn(this.keyFile)
   }
@@ -78,14 +78,16 @@ export class Sessions implements PeerService {
     return this.audit.close()
   }
 
-  /** The caller, or why they are refused. What asks for no right that is known here is for administrators. */
+  /**
+   * Returns the caller, or the response that denies the request. A route without a right is for administrators only.
+   */
   async admit(request: IncomingMessage, route: AnyRoute, response: ServerResponse): Promise<Caller | HttpAnswer> {
     const { right = 'internal:unnamed' } = route
     const token = tokenIn(request.headers)
     const claims = token === undefined ? undefined : await readToken(this.key, SESSION, token)
     const waitMs = this.requests.take(claims, request, route)
     if (waitMs > 0) {
-      // Not written down one by one: they may be many.
+      // Counted rather than audited, to avoid flooding the audit log.
       this.metrics.count('limitedRequests')
       return tooMany(
         `too many requests ${claims === undefined ? 'from this address' : `of ${claims.username}`}`,
@@ -94,7 +96,7 @@ export class Sessions implements PeerService {
     }
     this.audit.follow(request, route, response)
     try {
-      // Who holds a token that has ended must be able to log in again.
+      // A client with an expired token must still be able to log in.
       const isBeginning = right === 'use:session' || right === 'use:login'
       const caller = token === undefined ? GUEST : ((await this.holderOf(claims)) ?? (isBeginning ? GUEST : undefined))
       if (caller === undefined) return unauthorized('the login is invalid or has expired: log in again')
@@ -153,7 +155,7 @@ export class Sessions implements PeerService {
     return this.begin({ sub: username, username, roles: [account.value.role], account: account.state })
   }
 
-  /** By a link that `petrel` made for this node, and that nobody has used yet. */
+  /** Logs in with a single-use link that `petrel` created for this node. */
   async logInByLink(link: string): Promise<Session | undefined> {
     const claims = await readToken(this.key, loginPurpose(this.url), link)
     return claims !== undefined && this.usedLinks.isFirstUse(claims) ? this.begin(OPERATOR) : undefined
@@ -163,7 +165,7 @@ export class Sessions implements PeerService {
     return { token: await signToken(this.key, SESSION, SESSION_SECONDS, claims), caller: callerOf(claims) }
   }
 
-  /** An account's token holds as long as the account is as it was. */
+  /** Returns the token's holder, unless the token was revoked or the account has changed since it was issued. */
   private async holderOf(claims: SignedClaims | undefined): Promise<Caller | undefined> {
     if (claims === undefined) return undefined
     if (isKeyRequest(claims)) return callerOf(claims)
@@ -190,9 +192,9 @@ function refused(status: number, error: string): HttpAnswer {
   return { status, body: { error }, headers: { 'cache-control': 'no-store' } }
 }
 
-function tooMany(sentence: string, waitMs: Millis): HttpAnswer {
+function tooMany(message: string, waitMs: Millis): HttpAnswer {
   const seconds = Math.ceil(waitMs / 1_000)
-  const answer = refused(429, `${sentence}: wait ${plural(seconds, 'second')}`)
+  const answer = refused(429, `${message}: wait ${plural(seconds, 'second')}`)
   return { ...answer, headers: { ...answer.headers, 'retry-after': String(seconds) } }
 }
 

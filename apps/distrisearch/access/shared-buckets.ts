@@ -3,10 +3,10 @@ import type { Millis } from '../../../sim/machine/machine.ts'
 import { type RateLimit, spendTokens, takeToken, type TokenBucket } from '../auth/token-bucket.ts'
 import type { Records } from './records.ts'
 
-/** Names share these, so that no number of them fills the ring with records. */
+/** Names are hashed into a fixed number of buckets, so that clients cannot fill the ring with records. */
 const BUCKETS = 65_536
 
-/** Token buckets that all nodes have in common, as each reads and changes the same records. */
+/** Token buckets that all nodes share, stored as records in the ring. */
 export class SharedBuckets {
   private readonly records: Records
   private readonly folder: string
@@ -18,26 +18,26 @@ export class SharedBuckets {
     this.limit = limit
   }
 
-  /** How long to wait; 0: it may be done now, and counts. */
+  /** Takes a token and returns 0, or returns how long to wait for one. */
   async take(name: string): Promise<Millis> {
-    const place = this.placeOf(name)
-    // Who is refused in any case costs the ring no write.
-    const known = await this.records.find<TokenBucket>(place)
+    const path = this.placeOf(name)
+    // Read first, so that a rejected request costs no write.
+    const known = await this.records.find<TokenBucket>(path)
     const { waitMs } = takeToken(known?.value, this.limit, Date.now())
-    return waitMs > 0 ? waitMs : this.change(place, (held) => takeToken(held, this.limit, Date.now()))
+    return waitMs > 0 ? waitMs : this.change(path, (held) => takeToken(held, this.limit, Date.now()))
   }
 
-  /** Counts what was done already. How long to wait before there may be more. */
+  /** Charges for requests that were already served. Returns how long to wait before the next. */
   spend(name: string, count: number): Promise<Millis> {
     return this.change(this.placeOf(name), (held) => spendTokens(held, this.limit, Date.now(), count))
   }
 
   private async change(
-    place: string,
+    path: string,
     take: (held: TokenBucket | undefined) => { readonly bucket: TokenBucket; readonly waitMs: Millis },
   ): Promise<Millis> {
     let waitMs = 0
-    await this.records.change<TokenBucket>(place, (held) => {
+    await this.records.change<TokenBucket>(path, (held) => {
       const taken = take(held)
       waitMs = taken.waitMs
       return taken.bucket

@@ -1,10 +1,10 @@
 export interface CrewLimits {
   readonly things: number
-  /** What all of them may weigh together; one may always be done, however much it weighs. */
+  /** The maximum total weight of pending tasks. A single task can always run, whatever its weight. */
   readonly weight: number
 }
 
-/** Does many things at once, within limits; of one name one after the other, in the order they came. */
+/** Runs tasks concurrently within limits. Tasks that share a name run in order. */
 export class Crew {
   private readonly most: CrewLimits
   private weight = 0
@@ -15,7 +15,7 @@ export class Crew {
     this.most = most
   }
 
-  /** Resolves once it has begun, or waits for others of its name alone. What is done must not reject. */
+  /** Resolves once the task is admitted, not when it finishes. `work` must not reject. */
   async begin(names: readonly string[], weight: number, work: () => Promise<void>): Promise<void> {
     while (this.busy.size >= this.most.things || (this.busy.size > 0 && this.weight + weight > this.most.weight)) {
       await Promise.race(this.busy)
@@ -31,7 +31,7 @@ export class Crew {
     for (const name of names) this.last.set(name, done)
   }
 
-  /** Resolves once nothing is under way. */
+  /** Resolves once all tasks have finished. */
   async rest(): Promise<void> {
     while (this.busy.size > 0) await Promise.all(this.busy)
   }

@@ -21,20 +21,20 @@ export interface FolderAgentOptions {
   readonly log: Log
 }
 
-/** Each waits for its quorums most of the time; their pieces and words are in memory meanwhile. */
-const AT_ONCE: CrewLimits = { things: 64, weight: 64 << 20 }
-/** A file that is longer is never in memory as a whole. */
-const MOST_WEIGHT = 8 << 20
-const ASK_AGAIN_MS: Millis = 250
-/** What fails for another reason than that too few nodes answer is tried so often, each time later. */
-const MOST_TRIES = 4
+/** Stores mostly wait for quorums, so many can run at once. The weight limits the memory for their chunks and text. */
+const CONCURRENCY: CrewLimits = { things: 64, weight: 64 << 20 }
+/** Caps a file's weight, because larger files are streamed. */
+const MAX_WEIGHT = 8 << 20
+const POLL_INTERVAL_MS: Millis = 250
+/** The attempts per change, with exponential backoff. A missing quorum is retried without limit. */
+const MAX_ATTEMPTS = 4
 const RETRY_MS: Millis = 1_000
 
-/** Watches a folder, and keeps what the ring has of it as the folder is. */
+/** Watches a folder and mirrors its changes to the ring. */
 export class FolderAgent implements PeerService {
   private readonly options: FolderAgentOptions
   private readonly folder: string
-  private readonly crew = new Crew(AT_ONCE)
+  private readonly crew = new Crew(CONCURRENCY)
   private readonly closing = new AbortController()
   private readonly patience: Patience = { untilMs: Infinity, signal: this.closing.signal }
   private running: Promise<void> = Promise.resolve()
@@ -45,12 +45,12 @@ export class FolderAgent implements PeerService {
   constructor(options: FolderAgentOptions) {
     this.options = options
     this.folder = resolve(options.folder)
-    // Each file that is under way listens to it.
+    // Every file in flight listens to this signal.
     setMaxListeners(0, this.closing.signal)
   }
 
   async start(): Promise<void> {
-    // The machine, which it asks, starts after its peers.
+    // Not awaited: `run` needs the machine, which starts after its peer services.
     this.running = this.run().catch((error: unknown) =>
       this.options.log.error({ folder: this.folder, error: String(error) }, 'stopped watching the folder'),
     )
@@ -101,18 +101,18 @@ export class FolderAgent implements PeerService {
     return this.closing.signal.aborted
   }
 
-  /** Files lie under the name of their node, which it has once it is a member. */
+  /** Waits until the node is a member and returns its name, under which its files are stored. */
   private async ownName(): Promise<string> {
     while (!this.isClosing) {
       const { nodes = [] } = await this.options.desk.ask({ type: 'NODES' })
       const self = nodes.find(({ isSelf }) => isSelf)
       if (self !== undefined) return self.name
-      await setTimeout(ASK_AGAIN_MS, undefined, { signal: this.closing.signal }).catch(() => undefined)
+      await setTimeout(POLL_INTERVAL_MS, undefined, { signal: this.closing.signal }).catch(() => undefined)
     }
     return ''
   }
 
-  /** The node watched another folder before: what it had of that one is shared no more. */
+  /** If the node previously watched another folder, deletes that folder's files from the ring. */
   private async leaveOther(known: KnownFiles): Promise<void> {
     if (known.origin === undefined || known.origin.folder === this.folder) {
       known.origin ??= { folder: this.folder }
@@ -131,8 +131,8 @@ export class FolderAgent implements PeerService {
   }
 
   private begin(change: FileChange): Promise<void> {
-    const weight = change.kind === 'deleted' ? 0 : Math.min(2 * change.file.sizeBytes, MOST_WEIGHT)
-    return this.crew.begin(placesOf(change), weight, () => this.carryOut(change))
+    const weight = change.kind === 'deleted' ? 0 : Math.min(2 * change.file.sizeBytes, MAX_WEIGHT)
+    return this.crew.begin(pathsOf(change), weight, () => this.carryOut(change))
   }
 
   /** Never rejects. */
@@ -146,9 +146,9 @@ export class FolderAgent implements PeerService {
         return
       } catch (error) {
         const { code, message } = error as NodeJS.ErrnoException
-        // It has gone since, which is told as well.
+        // The file has been deleted since. The watcher reports that separately.
         if (code === 'ENOENT' || this.isClosing) return
-        if (tries === MOST_TRIES || error instanceof NotStored) {
+        if (tries === MAX_ATTEMPTS || error instanceof NotStored) {
           this.tellProblem({ path, message: `Skipped: ${message}.` })
           return
         }
@@ -192,13 +192,13 @@ export class FolderAgent implements PeerService {
     this.note('watching', `${join(this.folder, path)}: ${message}`, { path: join(this.folder, path), problem: message })
   }
 
-  /** As the machine's own notes are logged, so that `petrel up` shows it. */
+  /** Logs in the format of machine notes, so that `petrel up` shows the event. */
   private note(event: string, sentence: string, detail: object): void {
     this.options.log.info({ note: `folder/${event}`, detail }, sentence)
   }
 }
 
-function placesOf(change: FileChange): readonly string[] {
+function pathsOf(change: FileChange): readonly string[] {
   if (change.kind === 'deleted') return [change.path]
   return change.kind === 'moved' ? [change.file.path, change.from] : [change.file.path]
 }

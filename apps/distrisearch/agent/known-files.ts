@@ -3,14 +3,14 @@ import { dirname, join, resolve } from 'node:path'
 import { makePrivateFolder } from '../../../runtime/disk/make-folder.ts'
 import type { WatchedFile } from '../watching/watched-file.ts'
 
-/** A file as it was stored last. */
+/** The last stored version of a file. */
 export interface KnownFile extends WatchedFile {
   readonly revision: number
   /** Not all of its text is searchable. */
   readonly hasProblem?: boolean
 }
 
-/** Which folder it was, and by what a watcher knows it again. */
+/** The watched folder's path, and its device and inode. */
 export interface KnownFolder {
   readonly folder: string
   readonly place?: string | undefined
@@ -18,12 +18,12 @@ export interface KnownFolder {
 
 type Line = KnownFolder | KnownFile | { readonly gone: string }
 
-/** So many lines more than there are files, and the list is written anew. */
-const MOST_OLD_LINES = 10_000
+/** The log is compacted once it has this many obsolete lines. */
+const MAX_OBSOLETE_LINES = 10_000
 
 /**
- * What of a folder is stored in the ring, a line for each change: so that after a restart only what has changed since is sent.
- * A line that was lost costs that its file is sent once more.
+ * An append-only log of the watched files that are stored in the ring, so that only changes are sent after a restart.
+ * Losing a line only causes its file to be sent again.
  */
 export class KnownFiles {
   readonly files = new Map<string, KnownFile>()
@@ -39,7 +39,7 @@ export class KnownFiles {
     this.output = this.rewrite()
   }
 
-  /** The one that the files are of; undefined before there was any. */
+  /** The folder that the files belong to. Undefined until one has been watched. */
   get origin(): KnownFolder | undefined {
     return this.folder
   }
@@ -69,7 +69,7 @@ export class KnownFiles {
     try {
       line = JSON.parse(text) as Line
     } catch {
-      // The last one was cut off.
+      // A torn last line.
       return
     }
     if ('folder' in line) this.folder = line
@@ -78,7 +78,7 @@ export class KnownFiles {
   }
 
   private append(line: Line): void {
-    if (this.lines - this.files.size > MOST_OLD_LINES) {
+    if (this.lines - this.files.size > MAX_OBSOLETE_LINES) {
       closeSync(this.output)
       this.output = this.rewrite()
       return

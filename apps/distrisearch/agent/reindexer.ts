@@ -17,7 +17,7 @@ import { makePrivateFolder } from '../../../runtime/disk/make-folder.ts'
 const POLL_MS = 5_000
 const PASS_EVERY_MS = 600_000
 const STORE_TIMEOUT_MS = 60_000
-/** Per start of the node. */
+/** Per file, until the node restarts. */
 const MAX_RETRIES = 3
 const TRANSIENT: ReadonlySet<Problem | undefined> = new Set(['timeout', 'interrupted', 'unreadable'] as const)
 
@@ -26,7 +26,7 @@ export interface ReindexerOptions {
   readonly desk: Desk
   readonly store: FileStore
   readonly log: Log
-  /** Of this node. */
+  /** This node's URL. */
   readonly url: string
 }
 

@@ -2,7 +2,7 @@ import { appendFile, mkdir, readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Log } from '../../../runtime/log/log.ts'
 
-/** Who did what, to what, from where, and what came of it. */
+/** One audited request. */
 export interface AuditEntry {
   readonly user_id: string
   readonly action: string
@@ -12,18 +12,18 @@ export interface AuditEntry {
 }
 
 const DAY_MS = 86_400_000
-const KEPT_DAYS = 90
+const RETENTION_DAYS = 90
 const FILE = /^(\d{4}-\d\d-\d\d)\.jsonl$/
-/** Whoever asks decides how long a path is. */
-const LONGEST_TEXT = 1_024
+/** Fields are truncated, because clients control their length. */
+const MAX_FIELD_LENGTH = 1_024
 
-/** JSON lines, a file for each day in UTC, which only the owner may read. */
+/** Writes JSON lines to one file per UTC day, readable only by the owner. */
 export class AuditLog {
   private readonly folder: string
   private readonly log: Log
   private readonly now: () => number
   private today = ''
-  /** Entries stand in the order in which they happened. */
+  /** Chains the writes to keep entries in order. */
   private writing = Promise.resolve()
 
   constructor(folder: string, log: Log, now: () => number = Date.now) {
@@ -34,14 +34,14 @@ export class AuditLog {
 
   write(entry: AuditEntry): void {
     const timestamp = new Date(this.now()).toISOString()
-    const short = Object.entries(entry).map(([name, text]: [string, string]) => [name, text.slice(0, LONGEST_TEXT)])
+    const short = Object.entries(entry).map(([name, text]: [string, string]) => [name, text.slice(0, MAX_FIELD_LENGTH)])
     const line = `${JSON.stringify({ timestamp, ...Object.fromEntries(short) })}\n`
     this.writing = this.writing
       .then(() => this.append(timestamp.slice(0, 10), line))
       .catch((error: unknown) => this.log.error({}, `the audit log can't be written: ${(error as Error).message}`))
   }
 
-  /** Resolves once all is written. */
+  /** Resolves once all entries are written. */
   async close(): Promise<void> {
     await this.writing
   }
@@ -49,7 +49,7 @@ export class AuditLog {
   private async append(day: string, line: string): Promise<void> {
     if (day !== this.today) {
       await mkdir(this.folder, { recursive: true, mode: 0o700 })
-      await this.forgetBefore(Date.parse(day) - KEPT_DAYS * DAY_MS)
+      await this.forgetBefore(Date.parse(day) - RETENTION_DAYS * DAY_MS)
       this.today = day
     }
     await appendFile(join(this.folder, `${day}.jsonl`), line, { mode: 0o600 })

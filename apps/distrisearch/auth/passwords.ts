@@ -4,34 +4,38 @@ import { randomBytes, scrypt, type ScryptOptions, timingSafeEqual } from 'node:c
 const COST = { N: 2 ** 15, r: 8, p: 1 }
 const SALT_BYTES = 16
 const HASH_BYTES = 32
-/** Hashes of other parameters stay valid, up to so much memory. */
+/** The memory limit for scrypt. It leaves room to verify hashes made with a higher cost. */
 const MOST_MEMORY_BYTES = 256 * 1024 * 1024
 
-const SHORTEST = 8
-const LONGEST = 1_024
+const MIN_LENGTH = 8
+const MAX_LENGTH = 1_024
 
-/** What is wrong with a new password; undefined where it may be one. */
+/** Returns why a new password is unacceptable, or undefined. */
 export function passwordProblem(password: string): string | undefined {
   const { length } = [...password]
-  return length < SHORTEST || length > LONGEST ? `a password must have ${SHORTEST} to ${LONGEST} characters` : undefined
+  return length < MIN_LENGTH || length > MAX_LENGTH
+    ? `a password must have ${MIN_LENGTH} to ${MAX_LENGTH} characters`
+    : undefined
 }
 
-/** To be stored: `scrypt$N$r$p$salt$hash`. */
+/** Returns the hash to store, as `scrypt$N$r$p$salt$hash`. */
 export async function hashPassword(password: string): Promise<string> {
   const salt = randomBytes(SALT_BYTES)
-  return written(salt, await derive(password, salt, COST))
+  return formatHash(salt, await derive(password, salt, COST))
 }
 
-function written(salt: Buffer, hash: Buffer): string {
+function formatHash(salt: Buffer, hash: Buffer): string {
   const { N, r, p } = COST
   return ['scrypt', N, r, p, salt.toString('base64url'), hash.toString('base64url')].join('$')
 }
 
-/** Nobody's: no password is known for it. */
-const UNKNOWN = written(randomBytes(SALT_BYTES), randomBytes(HASH_BYTES))
+/** A random hash that no password matches. */
+const DUMMY_HASH = formatHash(randomBytes(SALT_BYTES), randomBytes(HASH_BYTES))
 
-/** Without a stored hash it takes as long, so that nobody learns which names there are. */
-export async function isPassword(password: string, stored: string = UNKNOWN): Promise<boolean> {
+/**
+ * Verifies a password. Takes equally long without a stored hash, so that timing does not reveal which accounts exist.
+ */
+export async function isPassword(password: string, stored: string = DUMMY_HASH): Promise<boolean> {
   const [method, N, r, p, salt = '', hash = ''] = stored.split('$')
   if (method !== 'scrypt') throw new Error('the stored password hash has an unknown format')
   const expected = Buffer.from(hash, 'base64url')
@@ -40,7 +44,7 @@ export async function isPassword(password: string, stored: string = UNKNOWN): Pr
   return expected.length === found.length && timingSafeEqual(expected, found)
 }
 
-/** The same letters may be typed as other characters on another keyboard. */
+/** Normalizes the password first, because keyboards may encode the same letters differently. */
 function derive(password: string, salt: Buffer, cost: ScryptOptions): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     scrypt(password.normalize('NFC'), salt, HASH_BYTES, { ...cost, maxmem: MOST_MEMORY_BYTES }, (error, hash) =>

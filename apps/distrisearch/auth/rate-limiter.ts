@@ -3,7 +3,7 @@ import { type RateLimit, takeToken, type TokenBucket } from './token-bucket.ts'
 
 const MINUTE_MS = 60_000
 
-/** Token buckets in memory, by the names of those who ask. */
+/** In-memory token buckets, one per client. */
 export class RateLimiter {
   private readonly buckets = new Map<string, TokenBucket>()
   private readonly now: () => Millis
@@ -12,23 +12,23 @@ export class RateLimiter {
     this.now = now
   }
 
-  /** How many have asked within a minute. */
+  /** The number of clients seen in the last minute. */
   get size(): number {
     return this.buckets.size
   }
 
-  /** How long to wait before the next request; 0: it may be made now, and counts. */
+  /** Takes a token and returns 0, or returns how long to wait for one. */
   take(name: string, limit: RateLimit): Millis {
     const nowMs = this.now()
     const { bucket, waitMs } = takeToken(this.buckets.get(name), limit, nowMs)
-    // Whoever asked last comes last.
+    // Reinsert to keep the map ordered by last use.
     this.buckets.delete(name)
     this.buckets.set(name, bucket)
     this.forgetBefore(nowMs - MINUTE_MS)
     return waitMs
   }
 
-  /** After a minute a bucket is full again, as if there had been none. */
+  /** A bucket that has been idle for a minute is full, so it can be dropped. */
   private forgetBefore(atMs: Millis): void {
     for (const [name, bucket] of this.buckets) {
       if (bucket.atMs > atMs) return

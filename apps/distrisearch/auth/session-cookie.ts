@@ -1,7 +1,7 @@
 import type { IncomingHttpHeaders } from 'node:http'
 
 const NAME = 'petrel-session'
-/** No script reads it, and a browser sends it with nothing that another site has asked for, nor unencrypted. */
+/** Hides the cookie from scripts, cross-site requests and unencrypted connections. */
 const ATTRIBUTES = 'Path=/; HttpOnly; SameSite=Strict; Secure'
 
 export function sessionCookie(token: string, seconds: number): string {
@@ -10,7 +10,7 @@ export function sessionCookie(token: string, seconds: number): string {
 
 export const NO_SESSION_COOKIE = sessionCookie('', 0)
 
-/** What a request shows for itself: a bearer's token, or that of a browser's session. */
+/** Extracts a request's token from its `Authorization` header or its session cookie. */
 export function tokenIn({ authorization, cookie = '' }: IncomingHttpHeaders): string | undefined {
   if (authorization !== undefined) return /^Bearer +(\S+)$/i.exec(authorization)?.[1] ?? ''
   const pairs = cookie.split(';').map((pair) => pair.trim())

@@ -1,17 +1,17 @@
-/** How much somebody may do yet, and when that was so. */
+/** The number of tokens left at time `atMs`. */
 export interface TokenBucket {
   readonly tokens: number
   readonly atMs: number
 }
 
 export interface RateLimit {
-  /** So many at once, and so many in each minute. */
+  /** Both the burst size and the refill per minute. */
   readonly aMinute: number
 }
 
 const MINUTE_MS = 60_000
 
-/** Takes a token where there is one; otherwise says how long until there is. */
+/** Takes a token if one is available. Otherwise returns the time until the next one. */
 export function takeToken(
   known: TokenBucket | undefined,
   limit: RateLimit,
@@ -22,7 +22,7 @@ export function takeToken(
   return { bucket: { tokens: waitMs > 0 ? tokens : tokens - 1, atMs }, waitMs }
 }
 
-/** Takes tokens for what has been done already: more than there are, if need be, but nobody waits longer than a minute. */
+/** Charges for requests that were already served. The bucket can go into debt, by at most a minute's refill. */
 export function spendTokens(
   known: TokenBucket | undefined,
   limit: RateLimit,
@@ -39,7 +39,7 @@ function refilled(
   { aMinute }: RateLimit,
   nowMs: number,
 ): TokenBucket {
-  // Computers share a bucket, and their clocks differ a little. One that was far ahead must lock nobody out.
+  // Hosts with different clocks share a bucket. A timestamp far in the future must not lock clients out.
   if (atMs - nowMs > MINUTE_MS) return { tokens: aMinute, atMs: nowMs }
   const since = (Math.max(0, nowMs - atMs) * aMinute) / MINUTE_MS
   return { tokens: Math.min(aMinute, tokens + since), atMs: Math.max(atMs, nowMs) }

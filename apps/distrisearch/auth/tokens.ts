@@ -4,15 +4,15 @@ import { z } from 'zod'
 
 const ALGORITHM = 'HS256'
 const ISSUER = 'petrel'
-/** Clocks of computers differ. */
+/** The allowed clock skew between hosts. */
 const TOLERANCE_SECONDS = 30
 
-/** What a token says of its holder. */
+/** The identity of a token's holder. */
 export interface Claims {
   readonly sub: string
   readonly username: string
   readonly roles: readonly string[]
-  /** The state of the account that it was given for: it ends with the next change. */
+  /** The account's version when the token was issued. Any change to the account invalidates the token. */
   readonly account?: string | undefined
 }
 
@@ -32,9 +32,9 @@ const claimsSchema = z.object({
   exp: z.number(),
 })
 
-/** A JWT for one purpose: as any other it counts for nothing. */
+/** Signs a JWT that is only valid for one purpose. */
 export function signToken(key: Uint8Array, purpose: string, seconds: number, claims: Claims): Promise<string> {
-  // With its fractions, so that what was signed before a start is told from what was signed after it.
+  // Keep the fraction, so that `UsedTokens` can tell whether a token was signed before or after a restart.
   const now = Date.now() / 1_000
   return new SignJWT({ ...claims })
     .setProtectedHeader({ alg: ALGORITHM, typ: 'JWT' })
@@ -46,7 +46,7 @@ export function signToken(key: Uint8Array, purpose: string, seconds: number, cla
     .sign(key)
 }
 
-/** Undefined where it is forged, expired, or for another purpose. */
+/** Verifies a token. Undefined if it is forged, expired or meant for another purpose. */
 export async function readToken(key: Uint8Array, purpose: string, token: string): Promise<SignedClaims | undefined> {
   try {
     const { payload } = await jwtVerify(token, key, {

@@ -9,14 +9,14 @@ import { download, search } from './people/file-work.ts'
 import { Person } from './people/person.ts'
 import type { End, Scene } from './people/scene.ts'
 
-/** Nothing more comes of a node that has given no answer for so long. */
+/** A node that makes no progress for this long counts as stuck. */
 const STUCK_MS: Millis = 60_000
-const AGAIN_MS: Millis = 250
-const AT_ONCE = 4
+const RETRY_MS: Millis = 250
+const CONCURRENCY = 4
 
 /**
- * Has each node find all files, and give back each of them. What it says is judged with all else that was said; here, only that
- * it says something.
+ * The final reads: searches and downloads every file through each node. Only reports nodes that never answer. The
+ * answers themselves are checked with the rest of the history.
  */
 export async function lookAtAll(scene: Scene, now: () => Millis, signal: AbortSignal): Promise<readonly Violation[]> {
   const missing: Violation[] = []
@@ -25,30 +25,30 @@ export async function lookAtAll(scene: Scene, now: () => Millis, signal: AbortSi
       (person) => search(person, url),
       ...[...scene.files].map((file) => (person: Person) => download(person, file, { url })),
     ]
-    let movedMs = performance.now()
-    const ask = async (place: number): Promise<void> => {
-      const person = new Person(`the end of ${url}, ${place}`, scene, independentStream(0, 'end'))
+    let lastProgressMs = performance.now()
+    const ask = async (index: number): Promise<void> => {
+      const person = new Person(`the end of ${url}, ${index}`, scene, independentStream(0, 'end'))
       for (let question = questions.shift(); question !== undefined && !signal.aborted; question = questions.shift()) {
         person.token = await operatorToken(scene.options.clusterKey)
         const [outcome, answer] = await question(person)
-        if (outcome === 'ok' && !isPartial(answer)) movedMs = performance.now()
-        else if (performance.now() - movedMs > STUCK_MS) {
+        if (outcome === 'ok' && !isPartial(answer)) lastProgressMs = performance.now()
+        else if (performance.now() - lastProgressMs > STUCK_MS) {
           missing.push(
             neverCame('each node gives all files in the end', `${url} does not: ${JSON.stringify(answer)}`, now()),
           )
           return
         } else {
           questions.push(question)
-          await pause(AGAIN_MS)
+          await pause(RETRY_MS)
         }
       }
     }
-    await Promise.all(Array.from({ length: AT_ONCE }, (_, place) => ask(place)))
+    await Promise.all(Array.from({ length: CONCURRENCY }, (_, index) => ask(index)))
   }
   return missing
 }
 
-/** A search that nodes did not answer, and may yet. */
+/** Whether a search result is incomplete and should be retried. */
 function isPartial(answer: End[1]): boolean {
   const { files, isWhole } = answer as { readonly files?: readonly unknown[]; readonly isWhole?: boolean }
   return files !== undefined && files.length < MOST_HITS && isWhole !== true

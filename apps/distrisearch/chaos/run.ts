@@ -24,26 +24,26 @@ import { Scene } from './people/scene.ts'
 import { Uploads } from './people/uploads.ts'
 
 export interface HttpsRunRequest {
-  /** As `overHttps` has it. */
+  /** The result of `overHttps`. */
   readonly scenario: Scenario
   readonly seed: number
   readonly settings: Settings
   readonly nemesis: readonly FaultKind[] | undefined
-  /** For the nodes. */
+  /** The cluster's directory. */
   readonly directory: string
-  /** What is to go if this process is killed outright; null: nothing. */
+  /** The folder to remove if this process is killed, or null. */
   readonly temporaryFolder: string | null
   readonly historyFile: string
   readonly signal: AbortSignal
-  /** Told now and then how many operations have ended. */
+  /** Periodically receives the number of completed operations. */
   readonly onProgress: (ended: number) => void
 }
 
-const LOOK_EVERY_MS: Millis = 100
-/** Nobody is waited for where nothing has ended ok for so long. */
+const POLL_INTERVAL_MS: Millis = 100
+/** Stop waiting for more operations if none has succeeded for this long. */
 const STUCK_MS: Millis = 60_000
 
-/** One plan against whole nodes, from their set-up to their end, and what those who asked them were told. */
+/** Sets up a real cluster, runs one fault plan against it, and checks the clients' history. */
 export async function runOverHttps(request: HttpsRunRequest): Promise<ChaosRun> {
   const { scenario, seed, settings, directory, temporaryFolder, historyFile, signal } = request
   const startedMs = performance.now()
@@ -61,12 +61,12 @@ export async function runOverHttps(request: HttpsRunRequest): Promise<ChaosRun> 
     onBroken: (node, reason) => broken.push({ node, reason, atMs: now() }),
     onProcesses: (pids) => guard.watch({ pids, folder: temporaryFolder }),
   })
-  let last: LastLook = { missing: [], busy: undefined }
+  let last: FinalCheck = { missing: [], busy: undefined }
   try {
     await nodes.open().catch((error: Error) => {
       throw error instanceof NotSettled ? new UnavailableError(`No verdict: ${error.message}.`) : error
     })
-    if (!signal.aborted) last = await live(request, { nodes, recorder, now, made })
+    if (!signal.aborted) last = await runWorkload(request, { nodes, recorder, now, made })
   } finally {
     await nodes.close()
     await guard.close()
@@ -90,28 +90,28 @@ export async function runOverHttps(request: HttpsRunRequest): Promise<ChaosRun> 
   }
 }
 
-/** What should have come in the end and has not; and that the computer was too busy for it, where it was. */
-interface LastLook {
+/** The liveness violations at the end of a run, and a description of any host overload that may explain them. */
+interface FinalCheck {
   readonly missing: readonly Violation[]
   readonly busy: string | undefined
 }
 
-interface Life {
+interface RunContext {
   readonly nodes: WholeNodes
   readonly recorder: ChaosRecorder
   readonly now: () => Millis
   readonly made: Map<string, number>
 }
 
-/** People ask while nodes come and go; and when all is calm again, each node shows all that it should have. */
-async function live(request: HttpsRunRequest, { nodes, recorder, now, made }: Life): Promise<LastLook> {
+/** Runs the workload during the faults, then reads every file through every node. */
+async function runWorkload(request: HttpsRunRequest, { nodes, recorder, now, made }: RunContext): Promise<FinalCheck> {
   const { seed, settings, nemesis, signal } = request
   const clusterKey = readKey(nodes.layout.keyFile)!
   const client = new HttpsClient((await authorityOf(clusterKey)).certificate, signal)
   const urls = (): readonly string[] => nodes.places
   const scene = new Scene({ seed, client, recorder, uploads: new Uploads(seed), clusterKey, urls })
   const crowd = new Crowd(scene)
-  const watch = new Watch(request, recorder, now)
+  const watch = new ProgressMonitor(request, recorder, now)
   try {
     await unlessAborted(crowd.begin(settings.clients), signal)
     const beganMs = now()
@@ -133,8 +133,8 @@ async function live(request: HttpsRunRequest, { nodes, recorder, now, made }: Li
   }
 }
 
-/** Looks now and then how far the run is, and how late it can look. */
-class Watch {
+/** Reports progress, and measures timer delays to detect an overloaded host. */
+class ProgressMonitor {
   private readonly request: HttpsRunRequest
   private readonly recorder: ChaosRecorder
   private readonly now: () => Millis
@@ -147,25 +147,25 @@ class Watch {
     this.request = request
     this.recorder = recorder
     this.now = now
-    this.looking = setInterval(() => this.look(), LOOK_EVERY_MS)
+    this.looking = setInterval(() => this.look(), POLL_INTERVAL_MS)
   }
 
-  /** Undefined where nobody can say that the computer had no time. */
+  /** Describes the overload, if there was any. */
   get busy(): string | undefined {
     return this.lateness.ofAtLeast(EXCUSED_MS)
   }
 
-  /** Resolves once the time is over and enough was done to judge; or nothing is done any more. */
+  /** Resolves once the duration has passed and either enough operations have succeeded or progress has stopped. */
   async untilEnough(beganMs: Millis): Promise<void> {
     const { scenario, settings, signal } = this.request
     const wanted = evidenceOf(scenario, settings)
-    let [ok, movedMs] = [0, this.now()]
+    let [ok, lastProgressMs] = [0, this.now()]
     while (!signal.aborted && !this.isOver) {
-      if (this.recorder.ok > ok) movedMs = this.now()
+      if (this.recorder.ok > ok) lastProgressMs = this.now()
       ok = this.recorder.ok
-      const isStuck = this.now() - movedMs > STUCK_MS
+      const isStuck = this.now() - lastProgressMs > STUCK_MS
       if (this.now() - beganMs >= settings.durationMs && (ok >= wanted || isStuck)) return
-      await pause(LOOK_EVERY_MS)
+      await pause(POLL_INTERVAL_MS)
     }
   }
 
@@ -176,7 +176,7 @@ class Watch {
 
   private look(): void {
     const nowMs = performance.now()
-    this.lateness.of('the command', nowMs - this.lookedMs - LOOK_EVERY_MS, this.now())
+    this.lateness.of('the command', nowMs - this.lookedMs - POLL_INTERVAL_MS, this.now())
     this.lookedMs = nowMs
     this.request.onProgress(this.recorder.ended)
   }

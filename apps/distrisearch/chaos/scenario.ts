@@ -3,7 +3,7 @@ import type { Scenario } from '../../../explore/scenario/scenario.ts'
 import { downloadsAreWhole, searchesAreTrue } from '../../../nodes/distrisearch/properties/sees-files.ts'
 import { loginsHold, rightsAreKept } from './people/rights.ts'
 
-/** The same judgements of files as in simulation, and those of rights. */
+/** Adapts the scenario for `--https`: the file properties of the simulation, plus the authorization properties. */
 export function overHttps(scenario: Scenario): Scenario {
   if (scenario.name !== 'distrisearch')
     throw new UsageError('no-https', `--https is only supported for distrisearch, not ${scenario.name}.`)

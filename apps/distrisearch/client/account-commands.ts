@@ -12,7 +12,7 @@ export type Work = (client: NodeClient) => Promise<Shown>
 export const ACCOUNT_HELP =
   'login [NAME], logout, users, add-user NAME [user|admin], password NAME [user|admin], remove-user NAME, publish NODE/FOLDER, unpublish NODE/FOLDER'
 
-/** What concerns accounts and public folders; undefined for other words. */
+/** Parses the commands for accounts and public folders. Undefined for any other command. */
 export function accountWork([action, ...rest]: readonly string[]): Work | undefined {
   const [first, role] = rest
   if (action === 'login' && rest.length <= 1) return first === undefined ? linkToLogIn : logIn(first)
@@ -26,7 +26,7 @@ export function accountWork([action, ...rest]: readonly string[]): Work | undefi
   return undefined
 }
 
-/** A page that is logged in, for those who hold the cluster's key. */
+/** Prints a single-use login link. Requires the cluster key. */
 const linkToLogIn: Work = async (client) => {
   if (client.keyFile === undefined)
     throw new NotDone('a login link requires the cluster key; log in with an account name instead')
@@ -34,7 +34,7 @@ const linkToLogIn: Work = async (client) => {
   return { outcome: 'yes', text: link, document: { link } }
 }
 
-/** A token, for `PETREL_TOKEN`. */
+/** Prints a token for `PETREL_TOKEN`. */
 function logIn(name: string): Work {
   return async (client) => {
     const password = await askPassword(`Password for ${name}: `)
@@ -59,46 +59,46 @@ const listUsers: Work = async (client) => {
   }
 }
 
-function placeOf(name: string): string {
+function accountPath(name: string): string {
   const problem = accountNameProblem(name)
   if (problem !== undefined) throw new UsageError('bad-name', `${name}: ${problem}.`)
   return `/api/accounts/${encodeURIComponent(name)}`
 }
 
-/** Without a role it keeps the one that it has. */
+/** Without a role, the account keeps its current one. */
 function putUser(name: string, role: string | undefined, headers: Record<string, string>): Work {
-  const place = placeOf(name)
+  const target = accountPath(name)
   if (role !== undefined && !ACCOUNT_ROLES.some((one) => one === role)) {
     throw new UsageError('bad-role', `${role} is not a role. Use ${ACCOUNT_ROLES.join(' or ')}.`)
   }
   return async (client) => {
     const password = await askNewPassword(name)
-    await client.json(place, { method: 'PUT', headers, body: JSON.stringify({ password, role }) })
+    await client.json(target, { method: 'PUT', headers, body: JSON.stringify({ password, role }) })
     return { outcome: 'yes', text: `${name} can log in with this password`, document: { name } }
   }
 }
 
 function removeUser(name: string): Work {
-  const place = placeOf(name)
+  const target = accountPath(name)
   return async (client) => {
-    await client.json(place, { method: 'DELETE' })
+    await client.json(target, { method: 'DELETE' })
     return { outcome: 'yes', text: `${name} is removed`, document: { name } }
   }
 }
 
-function mark(place: string, isPublic: boolean): Work {
-  const [node = '', path = ''] = place.replace(/\/+$/, '').split(/\/(.*)/s)
+function mark(target: string, isPublic: boolean): Work {
+  const [node = '', path = ''] = target.replace(/\/+$/, '').split(/\/(.*)/s)
   const problem = path === '' ? undefined : pathProblem(path)
   if (node === '' || problem !== undefined) {
     throw new UsageError(
       'bad-folder',
-      `${place} is not a valid folder. Use NODE/FOLDER, or NODE for all files of a node.`,
+      `${target} is not a valid folder. Use NODE/FOLDER, or NODE for all files of a node.`,
     )
   }
   return async (client) => {
     const folder = { node, path, isPublic }
     await client.json('/api/public-folders', { method: 'PUT', body: JSON.stringify(folder) })
-    const text = isPublic ? `${place} is now public` : `${place} is not public`
+    const text = isPublic ? `${target} is now public` : `${target} is not public`
     return { outcome: 'yes', text, document: { ...folder } }
   }
 }

@@ -15,8 +15,8 @@ import { resourceId } from '../files/resource-id.ts'
 
 type Work = (client: NodeClient) => Promise<Shown>
 
-/** Of one file; each is in memory while it comes. */
-const PIECES_AT_ONCE = 4
+/** Concurrent chunk transfers per file. Each chunk is buffered in memory. */
+const CONCURRENT_CHUNKS = 4
 
 const MAX_INTERVAL_MS = 14 * 24 * 3_600_000
 const RETRY_MS = 60_000
@@ -47,8 +47,8 @@ export function checkpointWork(
   })
 }
 
-/** How much a checkpoint holds of people's files; accounts and public folders come along. */
-class Extent {
+/** Counts files and bytes, excluding system records such as accounts. */
+class Totals {
   files = 0
   bytes = 0
 
@@ -70,18 +70,18 @@ export function saveCheckpoint(path: string): Work {
     const { checkpoint, cluster } = await client.json<{ checkpoint: number; cluster?: string }>('/api/checkpoints', {
       method: 'POST',
     })
-    const place = `/api/checkpoints/${checkpoint}`
-    const extent = new Extent()
+    const route = `/api/checkpoints/${checkpoint}`
+    const totals = new Totals()
     async function* fetchFiles(): AsyncIterable<FileVersion> {
       for (let after: string | undefined = ''; after !== undefined;) {
-        const page: Page = await client.json<Page>(`${place}/files?after=${after}`)
+        const page: Page = await client.json<Page>(`${route}/files?after=${after}`)
         for (const file of page.files.filter(isRestorable)) {
-          await eachPiece(file, async (piece, hash) => {
+          await forEachChunk(file, async (piece, hash) => {
             if ((await folder.piece(hash)) !== undefined) return
-            const response = await client.response(`${place}/pieces/${piece}`)
+            const response = await client.response(`${route}/pieces/${piece}`)
             await folder.addPiece(hash, new Uint8Array(await response.arrayBuffer()))
           })
-          extent.add(file)
+          totals.add(file)
           yield file
         }
         after = page.next
@@ -91,8 +91,8 @@ export function saveCheckpoint(path: string): Work {
       if (error instanceof DataDirectoryInUse) throw new NotDone(`another checkpoint is being saved in ${path}`)
       throw error.syscall === undefined ? error : new NotDone(`cannot write to ${path}: ${error.message}`)
     })
-    const { files, bytes } = extent
-    return { outcome: 'yes', text: `${extent.inWords} saved in ${path}`, document: { folder: path, files, bytes } }
+    const { files, bytes } = totals
+    return { outcome: 'yes', text: `${totals.inWords} saved in ${path}`, document: { folder: path, files, bytes } }
   }
 }
 
@@ -125,17 +125,17 @@ function verifyCheckpoints(path: string): Work {
     const lines: string[] = []
     const generations = []
     for (const [index, manifest] of folder.generations().entries()) {
-      const extent = new Extent()
+      const totals = new Totals()
       const damaged: string[] = []
       for await (const file of manifest.files()) {
-        if (await folder.isIntact(file)) extent.add(file)
+        if (await folder.isIntact(file)) totals.add(file)
         else damaged.push(nameOf(file))
       }
       damaged.push(...manifest.damage)
       const { takenAt = null } = (await manifest.header()) ?? {}
-      generations.push({ generation: index + 1, takenAt, files: extent.files, bytes: extent.bytes, damaged })
+      generations.push({ generation: index + 1, takenAt, files: totals.files, bytes: totals.bytes, damaged })
       lines.push(
-        `generation ${index + 1}  ${takenAt ?? 'date unknown'}  ${extent.inWords} intact${section('Damaged', damaged)}`,
+        `generation ${index + 1}  ${takenAt ?? 'date unknown'}  ${totals.inWords} intact${section('Damaged', damaged)}`,
       )
     }
     const outcome = generations.some(({ damaged }) => damaged.length > 0) ? 'no' : 'yes'
@@ -166,7 +166,7 @@ export function restoreCheckpoint(path: string, options: RestoreOptions = {}): W
     throw new UsageError('no-checkpoint', `${path} has only ${plural(folder.generations().length, 'generation')}.`)
   const prefix = only?.normalize().replace(/\/*$/, '/') ?? ''
   return async (client) => {
-    const restored = new Extent()
+    const restored = new Totals()
     const names: Record<Restored, string[]> = { restored: [], changed: [], deleted: [], damaged: [] }
     let replaced = 0
     for await (const file of manifest.files()) {
@@ -217,7 +217,7 @@ async function restoreFile(
   if (current !== undefined && !overwrite) return 'changed'
   // The cluster may be deleting the pieces of the original upload.
   const file = { ...saved, upload: yieldingUploadId(saved.upload) }
-  await eachPiece(file, async (piece, hash) => {
+  await forEachChunk(file, async (piece, hash) => {
     const body = (await folder.piece(hash)) as NonNullable<RequestInit['body']>
     await client.json(`/api/restored/pieces/${piece}`, { method: 'PUT', body })
   })
@@ -243,14 +243,14 @@ function section(heading: string, names: readonly string[]): string {
   return names.length === 0 ? '' : `\n${heading}:${names.map((name) => `\n  ${printable(name)}`).join('')}`
 }
 
-/** Several at once. A piece may be in a file more than once, and is one all the same. */
-async function eachPiece(
+/** Processes each distinct chunk of a file, several at a time. */
+async function forEachChunk(
   { upload, content }: FileVersion,
   work: (piece: string, hash: string) => Promise<void>,
 ): Promise<void> {
   const hashes = [...new Set(content?.pieces)]
-  for (let first = 0; first < hashes.length; first += PIECES_AT_ONCE) {
-    const some = hashes.slice(first, first + PIECES_AT_ONCE)
+  for (let first = 0; first < hashes.length; first += CONCURRENT_CHUNKS) {
+    const some = hashes.slice(first, first + CONCURRENT_CHUNKS)
     await Promise.all(some.map((hash) => work(`${upload}/${hash}`, hash)))
   }
 }

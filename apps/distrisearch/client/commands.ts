@@ -49,7 +49,7 @@ function shownReason(error: unknown): Shown {
   return { outcome, text: outcome === 'failed' ? `not done: ${reason}` : reason, document: { reason } }
 }
 
-/** `type=pdf` and the like narrow the search, as in a URL; all else is looked for. */
+/** Arguments such as `type=pdf` are filters, as in the HTTP API. The rest are search terms. */
 function search(words: readonly string[]): Work {
   const isFilter = (word: string): boolean => word.includes('=') && PARAMETERS.has(word.slice(0, word.indexOf('=')))
   const filters = words.filter(isFilter).map((word) => word.split(/=(.*)/s).slice(0, 2) as [string, string])
@@ -76,28 +76,28 @@ interface SearchResult {
   readonly isWhole: boolean
 }
 
-/** As `search` shows it. */
-function idOf(place: string): string {
-  const [node = '', path = ''] = place.split(/\/(.*)/s)
+/** Converts NODE/PATH, as printed by `search`, to a resource id. */
+function idOf(fileName: string): string {
+  const [node = '', path = ''] = fileName.split(/\/(.*)/s)
   if (node === '' || pathProblem(path) !== undefined) {
     throw new UsageError(
       'bad-file',
-      `${place} is not a valid file name. Use NODE/PATH, as shown by petrel client distrisearch search.`,
+      `${fileName} is not a valid file name. Use NODE/PATH, as shown by petrel client distrisearch search.`,
     )
   }
   return resourceId({ node, path })
 }
 
-/** Under its own name unless another is given. */
-function get(place: string, localPath: string, consistency?: string): Work {
-  const id = idOf(place)
-  const target = localPath === '' ? basename(place) : localPath
+/** Downloads a file, by default under its own name. */
+function get(fileName: string, localPath: string, consistency?: string): Work {
+  const id = idOf(fileName)
+  const target = localPath === '' ? basename(fileName) : localPath
   if (target !== '-' && existsSync(target)) {
     throw new UsageError('file-exists', `${target} already exists. Choose another output file.`)
   }
   return async (client) => {
     const file = await download(client, id, target, consistency)
-    // What was written to standard output is all that belongs there.
+    // Print nothing else if the content went to standard output.
     return { outcome: 'yes', text: file === '-' ? '' : file, document: { id, file } }
   }
 }
@@ -119,11 +119,11 @@ function put(localPath: string, path: string, consistency?: string): Work {
   }
 }
 
-function remove(place: string, consistency = ''): Work {
-  const id = idOf(place)
+function remove(fileName: string, consistency = ''): Work {
+  const id = idOf(fileName)
   return async (client) => {
     await client.json(`/api/files/${id}?consistency=${consistency}`, { method: 'DELETE' })
-    return { outcome: 'yes', text: `${place} is deleted`, document: { id } }
+    return { outcome: 'yes', text: `${fileName} is deleted`, document: { id } }
   }
 }
 
@@ -142,7 +142,7 @@ const nodes: Work = async (client) => {
   return { outcome: 'yes', text: lines.join('\n'), document: { nodes: all } }
 }
 
-/** What browsers and other programs are to trust, so that they know the nodes. */
+/** Prints the cluster's CA certificate, for browsers and other clients to trust. */
 const authority: Work = async ({ keyFile }) => {
   const key = keyFile === undefined ? undefined : readKey(keyFile)
   if (key === undefined)

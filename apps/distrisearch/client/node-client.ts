@@ -2,12 +2,12 @@ import { setTimeout } from 'node:timers/promises'
 import { clusterFetch, type Fetch } from '../../../runtime/tls/node-fetch.ts'
 import { searchAccess } from '../access/operator.ts'
 
-/** A node that answers nothing in this time is taken for halted, and another is asked. */
+/** How long to wait for a node before trying the next. */
 const CONNECT_MS = 5_000
 
-/** Asks any of these nodes over HTTP: the first that answers, and that one from then on. */
+/** An HTTP client that picks the first responsive node and keeps using it until a request fails. */
 export class NodeClient {
-  /** Of those who run these nodes; undefined for others. */
+  /** The cluster key, which only operators have. */
   readonly keyFile: string | undefined
   private readonly urls: readonly string[]
   private readonly fetch: Fetch
@@ -19,7 +19,7 @@ export class NodeClient {
     this.fetch = keyFile === undefined ? fetch : clusterFetch(keyFile)
   }
 
-  /** The answer's document. Throws {@link NotDone} with the node's own words. */
+  /** Returns the parsed response. Throws {@link NotDone} with the node's error message. */
   async json<Document>(path: string, options: RequestInit = {}): Promise<Document> {
     const response = await this.response(path, options)
     return (await response.json()) as Document
@@ -39,7 +39,7 @@ export class NodeClient {
       throw new NotDone(`${url} did not answer (${reasonOf(error)})`, isReading ? 'failed' : 'unknown')
     }
     if (response.ok) return response
-    // Who guesses passwords is told at once.
+    // Wait out a rate limit, except for logins, where it is reported.
     if (response.status === 429 && !path.startsWith('/api/auth/')) {
       await setTimeout(1_000 * Number(response.headers.get('retry-after')))
       return this.response(path, options)
@@ -48,14 +48,14 @@ export class NodeClient {
     throw new NotDone(error, response.status === 404 ? 'no' : 'failed')
   }
 
-  /** A token that is given counts before the key. */
+  /** `PETREL_TOKEN` takes precedence over the cluster key. */
   private async credentials(): Promise<Readonly<Record<string, string>>> {
     const token = process.env['PETREL_TOKEN']
     if (token !== undefined && token !== '') return { authorization: `Bearer ${token}` }
     return this.keyFile === undefined ? {} : searchAccess.headers(this.keyFile)
   }
 
-  /** The URL of one that answers. */
+  /** Returns the URL of a responsive node. */
   async find(): Promise<string> {
     if (this.url !== undefined) return this.url
     // Loads the HTTP client and issues its certificate, which must not count against the first node's timeout.
@@ -65,16 +65,16 @@ export class NodeClient {
         const { ok } = await this.fetch(`${url}/api/auth/session`, { signal: AbortSignal.timeout(CONNECT_MS) })
         if (ok) return (this.url = url)
       } catch (error) {
-        if (isMistrust(error))
+        if (isCertificateError(error))
           throw new NotDone(`${url} has a certificate that this client does not trust (${reasonOf(error)})`)
-        // Otherwise the next one may.
+        // Try the next node.
       }
     }
     throw new NotDone(`no node is responding at ${this.urls.join(', ') || 'any known address'}`)
   }
 }
 
-/** What was asked was not done, or nobody knows; or the answer is no. The message says why. */
+/** A request failed, has an unknown outcome, or got a negative answer. */
 export class NotDone extends Error {
   readonly outcome: 'no' | 'failed' | 'unknown'
 
@@ -84,8 +84,8 @@ export class NotDone extends Error {
   }
 }
 
-/** Somebody answers, and may be anyone. */
-function isMistrust(error: unknown): boolean {
+/** Whether certificate verification failed. */
+function isCertificateError(error: unknown): boolean {
   const { code = '' } = ((error as Error).cause ?? {}) as NodeJS.ErrnoException
   return /CERT|SIGNATURE|ISSUER/.test(code)
 }

@@ -6,9 +6,9 @@ import type { ReadableStream } from 'node:stream/web'
 import type { ShownFile } from '../http/shown.ts'
 import { type NodeClient, NotDone } from './node-client.ts'
 
-const MOST_TRIES = 5
+const MAX_ATTEMPTS = 5
 
-/** Sends a file piece by piece; where a piece is lost, it asks how far the node has come, and goes on there. */
+/** Uploads a file in chunks. After a failure, it resumes from the offset that the node has received. */
 export async function upload(
   client: NodeClient,
   localPath: string,
@@ -18,27 +18,27 @@ export async function upload(
   const { size: sizeBytes, mtime } = await stat(localPath)
   const body = JSON.stringify({ path, sizeBytes, modified: mtime.toISOString() })
   const begun = await client.json<{ upload: string; pieceBytes: number }>('/api/uploads', { method: 'POST', body })
-  const place = `/api/uploads/${begun.upload}`
+  const route = `/api/uploads/${begun.upload}`
   const file = await open(localPath)
   try {
     for (let [offset, tries] = [0, 1]; ;) {
-      const piece = Buffer.alloc(Math.min(begun.pieceBytes, sizeBytes - offset))
-      const { bytesRead } = await file.read(piece, 0, piece.length, offset)
-      if (bytesRead < piece.length) throw new NotDone(`${localPath} was truncated during the upload`)
+      const chunk = Buffer.alloc(Math.min(begun.pieceBytes, sizeBytes - offset))
+      const { bytesRead } = await file.read(chunk, 0, chunk.length, offset)
+      if (bytesRead < chunk.length) throw new NotDone(`${localPath} was truncated during the upload`)
       try {
         const answer = await client.json<Partial<ShownFile> & { received: number }>(
-          `${place}?offset=${offset}&consistency=${consistency}`,
+          `${route}?offset=${offset}&consistency=${consistency}`,
           {
             method: 'PUT',
-            body: piece,
+            body: chunk,
           },
         )
         if (answer.id !== undefined) return answer as ShownFile
         offset = answer.received
         tries = 1
       } catch (error) {
-        if (!(error instanceof NotDone) || tries++ === MOST_TRIES) throw error
-        offset = (await client.json<{ received: number }>(place)).received
+        if (!(error instanceof NotDone) || tries++ === MAX_ATTEMPTS) throw error
+        offset = (await client.json<{ received: number }>(route)).received
       }
     }
   } finally {
@@ -46,7 +46,7 @@ export async function upload(
   }
 }
 
-/** Writes a file here, never over one that is there; `-`: to standard output. */
+/** Downloads a file to `target` without overwriting. `-` means standard output. */
 export async function download(client: NodeClient, id: string, target: string, consistency = ''): Promise<string> {
   const { body } = await client.response(`/api/files/${id}/download?consistency=${consistency}`)
   const bytes = Readable.fromWeb(body as ReadableStream)
@@ -57,7 +57,7 @@ export async function download(client: NodeClient, id: string, target: string, c
   try {
     await pipeline(bytes, createWriteStream(target, { flags: 'wx' }))
   } catch (error) {
-    // What is not whole must not pass for the file.
+    // Do not leave a partial file.
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') await rm(target, { force: true })
     throw new NotDone(`could not download to ${target} (${(error as Error).message})`)
   }

@@ -14,7 +14,7 @@ import { plainText } from './formats/plain-text.ts'
 const HEAD_BYTES = 2 * MAX_TEXT_BYTES
 const MAX_ATTACHMENT_DEPTH = 3
 
-/** What documents begin with, whatever their name is. */
+/** Magic bytes, which identify a format regardless of the file name. */
 const PDF = '%PDF-'
 const RTF = '{\\rtf'
 const ZIP = 'PK\u0003\u0004'
@@ -37,7 +37,7 @@ interface Document {
 export async function extractText(path: string): Promise<ExtractedText> {
   let file: number | undefined
   try {
-    // Without waiting: opening a pipe would block until someone writes to it.
+    // Non-blocking, because opening a named pipe would otherwise wait for a writer.
     file = openSync(path, constants.O_RDONLY | (constants.O_NONBLOCK ?? 0))
     const stats = fstatSync(file)
     if (!stats.isFile()) return { text: '', problem: 'unreadable', detail: 'not a regular file' }
@@ -92,7 +92,7 @@ async function parse({ name, head, readAll }: Document, depth: number): Promise<
   return { ...plain, text: (HTML.has(type) ? textOfHtml : textOfMarkdown)(plain.text) }
 }
 
-/** From the beginning; less where the file has become shorter. */
+/** Reads the first `length` bytes, or fewer if the file has shrunk. */
 function read(file: number, length: number): Buffer {
   if (length > LARGEST_DOCUMENT_BYTES) throw new Unreadable('too-large')
   const bytes = Buffer.alloc(length)

@@ -28,9 +28,9 @@ export const PROBLEMS = {
 
 export type Problem = keyof typeof PROBLEMS
 
-/** What a search can read of a file. */
+/** The searchable text of a file. */
 export interface ExtractedText {
-  /** Empty where there is none, or none that can be read. */
+  /** Empty if no text could be extracted. */
   readonly text: string
   readonly problem?: Problem
   /** The line or the underlying error. It is reported when the file is stored, but not kept. */

@@ -3,15 +3,15 @@ import { Worker } from 'node:worker_threads'
 import type { ExtractedText } from './extracted-text.ts'
 
 export interface TextExtractorOptions {
-  /** For one file, by the clock on the wall; 30 seconds unless said otherwise. */
+  /** The wall-clock limit per file. Default: 30 seconds. */
   readonly timeLimitMs?: number
-  /** For the thread, without the file's own bytes; 512 MiB unless said otherwise. */
+  /** The worker's heap limit, which excludes the file's bytes. Default: 512 MiB. */
   readonly memoryLimitMiB?: number
 }
 
 /**
- * Reads text out of files, one after the other, in a thread of its own. A file that breaks the thread, or holds it up, costs
- * this one thread: the next file gets another.
+ * Extracts text from one file at a time in a worker thread. If a file crashes or hangs the worker, the next file gets a
+ * new one.
  */
 export class TextExtractor {
   private readonly timeLimitMs: number
@@ -25,14 +25,14 @@ export class TextExtractor {
     this.memoryLimitMiB = memoryLimitMiB
   }
 
-  /** Never fails: what goes wrong is the file's `problem`. */
+  /** Never rejects. Failures are reported in `problem`. */
   extract(path: string): Promise<ExtractedText> {
     const text = this.last.then(() => this.inThread(path))
     this.last = text
     return text
   }
 
-  /** Files that still wait get a `problem` that says so. */
+  /** Pending files get the problem `interrupted`. */
   async close(): Promise<void> {
     this.closing.abort()
     await this.last
@@ -58,7 +58,7 @@ export class TextExtractor {
   private start(): Worker {
     const resourceLimits = { maxOldGenerationSizeMb: this.memoryLimitMiB }
     const worker = new Worker(new URL('./worker.js', import.meta.url), { resourceLimits })
-    // It may also break between two files.
+    // The worker can also fail while idle.
     worker.on('error', () => this.forget(worker))
     worker.on('exit', () => this.forget(worker))
     return worker

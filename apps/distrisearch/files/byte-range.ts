@@ -1,12 +1,12 @@
-/** Bytes from the first up to and with the last. */
+/** An inclusive range of byte offsets. */
 export interface ByteRange {
   readonly first: number
   readonly last: number
 }
 
 /**
- * What a `Range` asks of so many bytes (RFC 9110, section 14): all where it is missing, in another unit, malformed or of
- * several parts, as a server may ignore it; `null` where there is nothing of it.
+ * Parses a `Range` header (RFC 9110, section 14). Returns null if it is unsatisfiable. Returns `all` if it is missing,
+ * malformed, multi-part or in another unit, since a server may ignore it.
  */
 export function rangeOf(header: string | undefined, sizeBytes: number): ByteRange | 'all' | null {
   const [, from = '', to = ''] = /^bytes=(\d*)-(\d*)$/.exec(header?.replaceAll(' ', '') ?? '') ?? []

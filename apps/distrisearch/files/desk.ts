@@ -3,9 +3,9 @@ import type { SearchMessage } from '../../../nodes/distrisearch/messages/message
 import type { Millis, Tagged } from '../../../sim/machine/machine.ts'
 import type { PeerService } from '../../../runtime/host/services.ts'
 
-/** Longer than the machine takes for any request, so that it answers first where it can. */
-const ANSWER_MS: Millis = 30_000
-/** A subscription must be renewed well before it ends. */
+/** Longer than the machine's request timeouts, so that its own error normally comes first. */
+const RESPONSE_TIMEOUT_MS: Millis = 30_000
+/** Subscriptions expire, so they are renewed at this interval. */
 const SUBSCRIBE_EVERY_MS: Millis = 5_000
 
 interface Waiting {
@@ -13,14 +13,14 @@ interface Waiting {
   readonly late: NodeJS.Timeout
 }
 
-/** Asks the node's machine, as a peer in its process. What takes several requests asks here, one after the other. */
+/** A promise-based interface to the node's machine, which it reaches as a local peer. */
 export class Desk implements PeerService {
   private deliver: ((message: Tagged) => boolean) | undefined
   private readonly waiting = new Map<number, Waiting>()
   private readonly listeners = new Set<(event: SearchEvent) => void>()
   private isStopped = false
   private subscribing: NodeJS.Timeout | undefined
-  /** Begins at random: a late answer to an earlier incarnation's request is nobody's. */
+  /** Starts at random, so that a late reply to a request from before a restart matches nothing. */
   private nextId = Math.floor(Math.random() * 2 ** 40) * 1_024
 
   async start(deliver: (message: Tagged) => boolean): Promise<void> {
@@ -28,9 +28,9 @@ export class Desk implements PeerService {
   }
 
   receive(message: Tagged): void {
-    const heard = message as SearchMessage
-    if (heard.type === 'Answer') this.settle(heard.id, heard.answer)
-    else if (heard.type === 'Happened') for (const listener of this.listeners) listener(heard.event)
+    const received = message as SearchMessage
+    if (received.type === 'Answer') this.settle(received.id, received.answer)
+    else if (received.type === 'Happened') for (const listener of this.listeners) listener(received.event)
   }
 
   async stop(): Promise<void> {
@@ -40,18 +40,18 @@ export class Desk implements PeerService {
     for (const id of this.waiting.keys()) this.settle(id, ENDING)
   }
 
-  /** Never rejects: what goes wrong is an answer, as the machine's own are. */
+  /** Never rejects. Failures are returned as answers with an error status. */
   ask(request: FileRequest): Promise<FileAnswer> {
     const id = this.nextId++
     return new Promise((resolve) => {
-      const late = setTimeout(() => this.settle(id, LATE), ANSWER_MS)
+      const late = setTimeout(() => this.settle(id, TIMED_OUT), RESPONSE_TIMEOUT_MS)
       this.waiting.set(id, { settle: resolve, late })
       const message: SearchMessage = { type: 'Request', id, request }
       if (this.deliver?.(message) !== true) this.settle(id, this.isStopped ? ENDING : NOT_RUNNING)
     })
   }
 
-  /** Hears of all that happens in the ring, until it is called off by what this returns. */
+  /** Subscribes to the cluster's events. Returns a function that unsubscribes. */
   listen(listener: (event: SearchEvent) => void): () => void {
     this.listeners.add(listener)
     this.subscribe()
@@ -81,4 +81,4 @@ export class Desk implements PeerService {
 /** Retrying after this answer would only delay the shutdown. */
 export const ENDING: FileAnswer = { status: 503, message: 'the node is shutting down', mayTakeEffect: true }
 const NOT_RUNNING: FileAnswer = { status: 503, message: 'the node is starting or stopping' }
-const LATE: FileAnswer = { status: 503, message: 'the request timed out', mayTakeEffect: true }
+const TIMED_OUT: FileAnswer = { status: 503, message: 'the request timed out', mayTakeEffect: true }

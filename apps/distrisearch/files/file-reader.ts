@@ -5,27 +5,28 @@ import type { Desk } from './desk.ts'
 import { insist, patience } from './patience.ts'
 import { findFile } from './lookup.ts'
 
-const PATIENCE_MS = 10_000
-/** A file that is replaced again and again while it is looked up. */
-const MOST_TRIES = 5
+const TIMEOUT_MS = 10_000
+/** Limits the retries for a file that keeps being replaced during the lookup. */
+const MAX_ATTEMPTS = 5
 
-/** A version of a file with its bytes, from the first that was wanted on. */
+/** A file version and a stream of the requested bytes. */
 export interface OpenFile {
   readonly file: FileVersion
   readonly bytes: AsyncIterable<Uint8Array>
 }
 
-/** What of the version is wanted; null: none of it. */
-type Choice = (file: FileVersion) => ByteRange | null
+/** Selects the byte range to read, or null for none. */
+type RangeSelector = (file: FileVersion) => ByteRange | null
 
 /**
- * Finds a file and its first piece; the others come as they are read, one ahead. A file that is replaced at that moment has
- * lost its pieces, and is looked up again. Later on the reading fails, so that nobody takes it for whole.
+ * Looks up a file and fetches its first chunk. Later chunks are fetched one ahead of the reader. If the file is
+ * replaced before the first chunk arrives, the lookup is retried. After that, a missing chunk fails the stream, so that
+ * a partial file cannot pass for a complete one.
  */
 export async function openFile(
   desk: Desk,
   name: FileName,
-  choose: Choice,
+  choose: RangeSelector,
   consistency?: Consistency,
 ): Promise<OpenFile | FileAnswer> {
   for (let tries = 1; ; tries++) {
@@ -34,18 +35,18 @@ export async function openFile(
     if (file === undefined) return answer
     const range = choose(file)
     if (range === null || range.last < range.first) return { file, bytes: nothing() }
-    const first = await fetchPiece(desk, file, placeOf(file, range.first))
+    const first = await fetchChunk(desk, file, chunkIndexOf(file, range.first))
     if (first.bytes !== undefined) return { file, bytes: bytesIn(desk, file, range, first) }
-    if (first.status !== 404 || tries === MOST_TRIES) return { ...first, status: 503 }
+    if (first.status !== 404 || tries === MAX_ATTEMPTS) return { ...first, status: 503 }
   }
 }
 
-function placeOf({ content }: FileVersion, byte: number): number {
+function chunkIndexOf({ content }: FileVersion, byte: number): number {
   return Math.floor(byte / content!.pieceBytes)
 }
 
-function fetchPiece(desk: Desk, { upload, content }: FileVersion, place: number): Promise<FileAnswer> {
-  return insist(desk, { type: 'FETCH PIECE', upload, hash: content!.pieces[place]! }, patience(PATIENCE_MS))
+function fetchChunk(desk: Desk, { upload, content }: FileVersion, index: number): Promise<FileAnswer> {
+  return insist(desk, { type: 'FETCH PIECE', upload, hash: content!.pieces[index]! }, patience(TIMEOUT_MS))
 }
 
 async function* nothing(): AsyncIterable<Uint8Array> {}
@@ -54,16 +55,16 @@ async function* bytesIn(
   desk: Desk,
   file: FileVersion,
   { first, last }: ByteRange,
-  firstPiece: FileAnswer,
+  firstChunk: FileAnswer,
 ): AsyncIterable<Uint8Array> {
   const { pieceBytes } = file.content!
-  const end = placeOf(file, last)
-  let next = Promise.resolve(firstPiece)
-  for (let place = placeOf(file, first); place <= end; place++) {
+  const end = chunkIndexOf(file, last)
+  let next = Promise.resolve(firstChunk)
+  for (let index = chunkIndexOf(file, first); index <= end; index++) {
     const { bytes, message } = await next
     if (bytes === undefined) throw new Error(`a chunk is missing: ${message ?? 'it was not found'}`)
-    if (place < end) next = fetchPiece(desk, file, place + 1)
-    const start = place * pieceBytes
+    if (index < end) next = fetchChunk(desk, file, index + 1)
+    const start = index * pieceBytes
     yield bytes.subarray(Math.max(0, first - start), last - start + 1)
   }
 }

@@ -21,12 +21,12 @@ import type { Log } from '../../../runtime/log/log.ts'
 
 export const PIECE_BYTES = 1 << 20
 export const MOST_FILE_BYTES = MOST_PIECES * PIECE_BYTES
-/** Of one file; a piece that waits for its quorum is in memory. */
-const PIECES_AT_ONCE = 4
-/** As the type of a file is kept. */
-const LONGEST_TYPE = 64
+/** Concurrent chunk writes per file. Each chunk stays in memory until it has a quorum. */
+const CONCURRENT_CHUNKS = 4
+/** The longest extension that is stored as a file's type. */
+const MAX_TYPE_LENGTH = 64
 
-/** Why a file was not stored: a sentence, and a status of HTTP. */
+/** A file could not be stored. Carries an HTTP status. */
 export class NotStored extends Error {
   readonly status: number
 
@@ -43,10 +43,10 @@ export class NotStored extends Error {
 }
 
 export interface Source {
-  /** Where its bytes are now. */
+  /** The local file to read. */
   readonly absolutePath: string
   readonly modifiedMs: number
-  /** The number of the last version that its writer knows of; it follows the last one of all in any case. */
+  /** The latest revision that the writer knows. Only a hint: the write always follows the latest stored revision. */
   readonly lastRevision?: number
 }
 
@@ -60,11 +60,11 @@ type NewVersion = Omit<FileVersion, 'revision'>
 
 export interface Stored {
   readonly file: FileVersion
-  /** Why it is not found by all of its words. */
+  /** Why the file is not fully searchable. */
   readonly problem?: string | undefined
 }
 
-/** Stores files of this computer in the ring: their pieces, and then their words. */
+/** Stores local files in the ring: first their chunks, then their metadata and text. */
 export class FileStore {
   private readonly desk: Pick<Desk, 'ask'>
   private readonly extractor: TextExtractor
@@ -80,24 +80,26 @@ export class FileStore {
     this.extractor = extractor
   }
 
-  /** Resolves once a quorum has all of it; throws {@link NotStored} where that can't be. */
-  async store(name: FileName, source: Source, patience: Patience, options: WriteOptions = {}): Promise<Stored> {
+  /**
+   * Resolves once a quorum has the file (with eventual consistency, its chunks). Throws {@link NotStored} on failure.
+   */
+  async store(name: FileName, source: Source, deadline: Patience, options: WriteOptions = {}): Promise<Stored> {
     await this.check(name, options)
     const { text, ...extraction } = await this.extractor.extract(source.absolutePath)
     const upload = newUploadId(extraction.problem)
-    const pieces = await this.storePieces(upload, source, patience)
+    const pieces = await this.storePieces(upload, source, deadline)
     const content: FileContent = { ...pieces, type: typeOf(name.path), modifiedMs: source.modifiedMs, text }
-    const file = await this.commit({ ...name, upload, content }, source.lastRevision ?? 0, patience, options)
+    const file = await this.commit({ ...name, upload, content }, source.lastRevision ?? 0, deadline, options)
     return { file, problem: problemMessage(extraction) }
   }
 
   async remove(
     name: FileName,
     lastRevision: number,
-    patience: Patience,
+    deadline: Patience,
     options: WriteOptions = {},
   ): Promise<FileVersion> {
-    return this.commit({ ...name, upload: randomUUID(), content: null }, lastRevision, patience, options)
+    return this.commit({ ...name, upload: randomUUID(), content: null }, lastRevision, deadline, options)
   }
 
   /** Where an upload goes: over the file that has this name in any spelling, or else under the name in NFC. */
@@ -107,13 +109,13 @@ export class FileStore {
   }
 
   /** Extracts the text again from a local copy, and stores it if it differs. A newer version is never replaced. */
-  async reindex(file: FileVersion, absolutePath: string, patience: Patience): Promise<void> {
+  async reindex(file: FileVersion, absolutePath: string, deadline: Patience): Promise<void> {
     const content = file.content!
     const { text, problem } = await this.extractor.extract(absolutePath)
     const isSame = text === content.text && problem === extractionOf(file.upload).problem
     if (isSame) return
     const upload = yieldingUploadId(newUploadId(problem))
-    const pieces = await this.storePieces(upload, { absolutePath, modifiedMs: content.modifiedMs }, patience)
+    const pieces = await this.storePieces(upload, { absolutePath, modifiedMs: content.modifiedMs }, deadline)
     if (pieces.hash !== content.hash) throw new Error('the downloaded copy does not match its checksum')
     // A failed attempt must not take away text that was searchable.
     const version = {
@@ -122,7 +124,7 @@ export class FileStore {
       revision: file.revision + 1,
       content: { ...content, ...pieces, text: text || content.text },
     }
-    const answer = await insist(this.desk, { type: 'STORE FILE', file: version }, patience)
+    const answer = await insist(this.desk, { type: 'STORE FILE', file: version }, deadline)
     if (answer.status !== 200 && answer.status !== 409) throw new NotStored(answer)
   }
 
@@ -141,12 +143,12 @@ export class FileStore {
   private async commit(
     file: NewVersion,
     lastRevision: number,
-    patience: Patience,
+    deadline: Patience,
     options: WriteOptions,
   ): Promise<FileVersion> {
     const key = fileKey(file)
     const written = Promise.allSettled([this.writes.get(key)]).then(() =>
-      this.publish(file, lastRevision, patience, options),
+      this.publish(file, lastRevision, deadline, options),
     )
     this.writes.set(key, written)
     void Promise.allSettled([written]).then(() => this.writes.get(key) === written && this.writes.delete(key))
@@ -163,28 +165,30 @@ export class FileStore {
     return version
   }
 
-  /** It has a number of its own, so it may be asked for twice; where that is taken, a higher one. */
+  /**
+   * Stores the version under an explicit revision, which makes retries safe. On a conflict, tries a higher revision.
+   */
   private async publish(
     file: NewVersion,
     lastRevision: number,
-    patience: Patience,
+    deadline: Patience,
     options: WriteOptions,
   ): Promise<FileVersion> {
     for (let revision = lastRevision + 1; ;) {
       await this.check(file, options)
       const version: FileVersion = { ...file, revision }
-      const answer = await insist(this.desk, { type: 'STORE FILE', file: version }, patience)
+      const answer = await insist(this.desk, { type: 'STORE FILE', file: version }, deadline)
       if (answer.status === 200) return version
       if (answer.status !== 409 || answer.file === undefined) throw new NotStored(answer)
       revision = answer.file.revision + 1
     }
   }
 
-  /** What is read is what is described, also where the file changes meanwhile. */
+  /** Computes the size and hashes from the bytes read, so that they match even if the file changes meanwhile. */
   private async storePieces(
     upload: string,
     { absolutePath }: Source,
-    patience: Patience,
+    deadline: Patience,
   ): Promise<Pick<FileContent, 'hash' | 'pieceBytes' | 'pieces' | 'sizeBytes'>> {
     const whole = createHash('sha256')
     const pieces: string[] = []
@@ -193,7 +197,7 @@ export class FileStore {
     const file = await open(absolutePath, constants.O_RDONLY | (constants.O_NOFOLLOW ?? 0))
     try {
       for (;;) {
-        const bytes = await nextPiece(file, sizeBytes)
+        const bytes = await readChunk(file, sizeBytes)
         if (bytes.length === 0) break
         if (pieces.length === MOST_PIECES) {
           throw new NotStored({ status: 413, message: `a file may have at most ${MOST_FILE_BYTES} bytes` })
@@ -202,9 +206,9 @@ export class FileStore {
         whole.update(bytes)
         const hash = createHash('sha256').update(bytes).digest('hex')
         pieces.push(hash)
-        const stored = this.storePiece(upload, hash, bytes, patience).finally(() => storing.delete(stored))
+        const stored = this.storePiece(upload, hash, bytes, deadline).finally(() => storing.delete(stored))
         storing.add(stored)
-        if (storing.size >= PIECES_AT_ONCE) await Promise.race(storing)
+        if (storing.size >= CONCURRENT_CHUNKS) await Promise.race(storing)
         if (bytes.length < PIECE_BYTES) break
       }
       await Promise.all(storing)
@@ -215,14 +219,14 @@ export class FileStore {
     return { hash: whole.digest('hex'), pieceBytes: PIECE_BYTES, pieces, sizeBytes }
   }
 
-  private async storePiece(upload: string, hash: string, bytes: Uint8Array, patience: Patience): Promise<void> {
-    const answer = await insist(this.desk, { type: 'STORE PIECE', upload, hash, bytes }, patience)
+  private async storePiece(upload: string, hash: string, bytes: Uint8Array, deadline: Patience): Promise<void> {
+    const answer = await insist(this.desk, { type: 'STORE PIECE', upload, hash, bytes }, deadline)
     if (answer.status !== 200) throw new NotStored(answer)
   }
 }
 
-/** A whole piece, or the end of the file. */
-async function nextPiece(file: FileHandle, position: number): Promise<Uint8Array> {
+/** Reads a full chunk, or the rest of the file. */
+async function readChunk(file: FileHandle, position: number): Promise<Uint8Array> {
   const { size } = await file.stat()
   const bytes = new Uint8Array(Math.max(0, Math.min(PIECE_BYTES, size - position)))
   let length = 0
@@ -236,5 +240,5 @@ async function nextPiece(file: FileHandle, position: number): Promise<Uint8Array
 
 function typeOf(path: string): string {
   const type = posix.extname(path).slice(1).toLowerCase()
-  return type.length > LONGEST_TYPE ? '' : type
+  return type.length > MAX_TYPE_LENGTH ? '' : type
 }

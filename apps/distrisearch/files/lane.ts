@@ -1,18 +1,18 @@
 import type { Millis } from '../../../sim/machine/machine.ts'
 
-/** What takes longer waited for nodes that have enough to do. */
-const GOOD_MS: Millis = 600
-const FIRST = 16
-const FEWEST = 2
-const MOST = 64
+/** Slower responses indicate overloaded nodes. */
+const TARGET_LATENCY_MS: Millis = 600
+const INITIAL_WIDTH = 16
+const MIN_WIDTH = 2
+const MAX_WIDTH = 64
 
 /**
- * Lets as many requests through at a time as the nodes answer soon: one more after each round that went well, fewer at
- * once when answers take long, as TCP does (Congestion Avoidance and Control, Jacobson, SIGCOMM '88). More would only wait
- * elsewhere, where they are taken for lost and sent again, and hold up those who search.
+ * An adaptive concurrency limit with additive increase and multiplicative decrease, as in TCP (Congestion Avoidance and
+ * Control, Jacobson, SIGCOMM '88). Excess requests would only queue elsewhere, where they would time out, be resent,
+ * and delay searches.
  */
 export class Lane {
-  private width = FIRST
+  private width = INITIAL_WIDTH
   private under = 0
   private narrowedMs = 0
   private readonly waiting: (() => void)[] = []
@@ -32,10 +32,10 @@ export class Lane {
 
   private adapt(startedMs: number): void {
     const nowMs = performance.now()
-    if (nowMs - startedMs <= GOOD_MS) this.width = Math.min(MOST, this.width + 1 / this.width)
+    if (nowMs - startedMs <= TARGET_LATENCY_MS) this.width = Math.min(MAX_WIDTH, this.width + 1 / this.width)
     else if (startedMs > this.narrowedMs) {
-      // Those that were under way with it say the same once more.
-      this.width = Math.max(FEWEST, this.width * 0.7)
+      // Decrease once per window: requests that were already in flight signal the same congestion.
+      this.width = Math.max(MIN_WIDTH, this.width * 0.7)
       this.narrowedMs = nowMs
     }
   }

@@ -6,18 +6,18 @@ import { type Desk, ENDING } from './desk.ts'
 const FIRST_WAIT_MS: Millis = 50
 const LONGEST_WAIT_MS: Millis = 2_000
 
-/** How long something is tried again that may go well another time. */
+/** A deadline for retries. */
 export interface Patience {
   readonly untilMs: Millis
   readonly signal?: AbortSignal
 }
 
-/** Of this length from now on. */
+/** Creates a deadline `forMs` from now. */
 export function patience(forMs: Millis, signal?: AbortSignal): Patience {
   return { untilMs: performance.now() + forMs, ...(signal === undefined ? {} : { signal }) }
 }
 
-/** Asks again as long as too few nodes answer. Only for requests that may be carried out twice. */
+/** Retries a request with exponential backoff while it fails with 503. The request must be idempotent. */
 export async function insist(
   desk: Pick<Desk, 'ask'>,
   request: FileRequest,
@@ -27,7 +27,7 @@ export async function insist(
     const answer = await desk.ask(request)
     if (answer.status !== 503 || answer === ENDING || signal?.aborted === true || performance.now() + waitMs > untilMs)
       return answer
-    // At different times, so that those who wait for the same don't all come back at once.
+    // Add jitter, so that waiting requests do not all retry at once.
     await setTimeout(waitMs * (0.5 + Math.random() / 2), undefined, { signal }).catch(() => undefined)
   }
 }

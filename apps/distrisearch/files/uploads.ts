@@ -9,28 +9,28 @@ import { type FileStore, MOST_FILE_BYTES, NotStored, type Stored, type WriteOpti
 import { patience } from './patience.ts'
 import { makePrivateFolder } from '../../../runtime/disk/make-folder.ts'
 
-/** Files that people upload lie under this name, whichever node took them. */
+/** The node name under which uploaded files are stored, whichever node received them. */
 export const UPLOADS = 'uploads'
 
-/** Of an upload that nobody has gone on with for so long nothing is kept. */
-const FORGOTTEN_AFTER_MS = 24 * 3_600_000
-const PATIENCE_MS = 60_000
+/** An incomplete upload is deleted after being idle for this long. */
+const EXPIRES_AFTER_MS = 24 * 3_600_000
+const STORE_TIMEOUT_MS = 60_000
 
 export interface Upload {
   readonly path: string
   readonly modifiedMs: number
-  /** Null where only the end of the request tells. */
+  /** Null if the size is unknown until the request ends. */
   readonly sizeBytes: number | null
 }
 
-/** How far an upload is; with the file once all is there and stored. */
+/** The bytes received so far, and the stored file once the upload is complete. */
 export interface Progress extends Partial<Stored> {
   readonly received: number
 }
 
 /**
- * Uploads come in pieces of any length, and are kept on this node's disk until they are whole: so they can go on after
- * a lost connection, and after a restart.
+ * Resumable uploads. Parts are kept on this node's disk until the file is complete, so an upload survives lost
+ * connections and restarts.
  */
 export class Uploads {
   private readonly folder: string
@@ -53,7 +53,7 @@ export class Uploads {
     return id
   }
 
-  /** Undefined where there is no such upload, or no more. */
+  /** Undefined if the upload is unknown, complete or expired. */
   async find(id: string): Promise<(Upload & Progress) | undefined> {
     if (!/^[\da-f-]{36}$/.test(id)) return undefined
     try {
@@ -64,7 +64,7 @@ export class Uploads {
     }
   }
 
-  /** Takes what comes next. What has come stays, also where the connection breaks. */
+  /** Appends the next part. Received bytes are kept even if the connection breaks. */
   async take(id: string, offset: number, bytes: Readable, options?: WriteOptions): Promise<Progress> {
     if (this.busy.has(id)) throw new NotStored({ status: 409, message: 'another request is writing to this upload' })
     this.busy.add(id)
@@ -76,13 +76,13 @@ export class Uploads {
         throw new NotStored({ status: 409, message: `the upload continues at offset ${received}, not ${offset}` })
       }
       const content = this.contentOf(id, upload)
-      const most = sizeBytes ?? MOST_FILE_BYTES
+      const limit = sizeBytes ?? MOST_FILE_BYTES
       await pipeline(
         bytes,
-        atMost(most - received),
+        atMost(limit - received),
         createWriteStream(content, { flags: 'r+', start: received }),
       ).catch(async (error: unknown) => {
-        // Of a piece that is too long nothing counts, as nobody knows where it went wrong.
+        // Discard an oversized part entirely, because any of it may be wrong.
         if (error instanceof NotStored) await truncate(content, received)
         throw error
       })
@@ -106,16 +106,16 @@ export class Uploads {
     options?: WriteOptions,
   ): Promise<Progress> {
     const name = await this.store.targetOf({ node: UPLOADS, path })
-    const stored = await this.store.store(name, { absolutePath, modifiedMs }, patience(PATIENCE_MS), options)
+    const stored = await this.store.store(name, { absolutePath, modifiedMs }, patience(STORE_TIMEOUT_MS), options)
     await this.forget(id)
     this.onStored(stored.file)
     return { ...stored, received: stored.file.content!.sizeBytes }
   }
 
-  /** With the ending of its name, by which its text is read. */
+  /** The temporary file keeps the extension, which text extraction relies on. */
   private contentOf(id: string, { path }: Upload): string {
-    const ending = extname(path)
-    return join(this.folder, id, `content${/^\.[\w-]{1,32}$/.test(ending) ? ending : ''}`)
+    const extension = extname(path)
+    return join(this.folder, id, `content${/^\.[\w-]{1,32}$/.test(extension) ? extension : ''}`)
   }
 
   private async forgetOld(): Promise<void> {
@@ -127,15 +127,15 @@ export class Uploads {
 
 function isOld(folder: string): boolean {
   const times = readdirSync(folder).map((name) => statSync(join(folder, name), { throwIfNoEntry: false })?.mtimeMs ?? 0)
-  return Date.now() - Math.max(0, ...times) > FORGOTTEN_AFTER_MS
+  return Date.now() - Math.max(0, ...times) > EXPIRES_AFTER_MS
 }
 
 function atMost(mostBytes: number): Transform {
   let left = mostBytes
   return new Transform({
-    transform: (piece: Buffer, _encoding, done) => {
-      left -= piece.length
-      if (left >= 0) done(null, piece)
+    transform: (chunk: Buffer, _encoding, done) => {
+      left -= chunk.length
+      if (left >= 0) done(null, chunk)
       else done(new NotStored({ status: 413, message: 'the upload is larger than its declared size' }))
     },
   })

@@ -13,7 +13,7 @@ import { pathProblem } from '../files/resource-id.ts'
 import { found, refused } from './answers.ts'
 import { Unavailable } from '../files/lookup.ts'
 
-/** `isBrowser`: the token goes into a cookie that no script can read, and not into the answer. */
+/** With `isBrowser`, the token is returned in an HttpOnly cookie instead of the body. */
 const login = z.union([
   z.strictObject({ name: z.string(), password: z.string(), isBrowser: z.boolean().optional() }),
   z.strictObject({ link: z.string(), isBrowser: z.boolean().optional() }),
@@ -29,7 +29,7 @@ interface AccountServices {
   readonly audit: Audit
 }
 
-/** Logging in, and what administrators decide on accounts and folders. */
+/** Routes for logging in, and for managing accounts and public folders. */
 export function accountRoutes({ sessions, accounts, folders, audit }: AccountServices): readonly ServedRoute[] {
   const routes: readonly ServedRoute[] = [
     {
@@ -38,9 +38,9 @@ export function accountRoutes({ sessions, accounts, folders, audit }: AccountSer
       right: 'use:login',
       body: login,
       serve: ({ body, response }) => {
-        const asked = body as z.infer<typeof login>
-        audit.attribute(response, 'link' in asked ? OPERATOR.sub : asked.name)
-        return logIn(sessions, asked)
+        const credentials = body as z.infer<typeof login>
+        audit.attribute(response, 'link' in credentials ? OPERATOR.sub : credentials.name)
+        return logIn(sessions, credentials)
       },
     },
     {
@@ -50,7 +50,12 @@ export function accountRoutes({ sessions, accounts, folders, audit }: AccountSer
       serve: ({ request }) => sessions.logOut(request).then(() => LOGGED_OUT),
     },
     { method: 'GET', path: '/api/accounts', right: 'write:accounts', serve: async () => found(await accounts.list()) },
-    { method: 'GET', path: '/api/auth/session', right: 'use:session', serve: async (exchange) => look(exchange) },
+    {
+      method: 'GET',
+      path: '/api/auth/session',
+      right: 'use:session',
+      serve: async (exchange) => describeSession(exchange),
+    },
     {
       method: 'PUT',
       path: '/api/auth/password',
@@ -90,30 +95,30 @@ export function shownUnavailable(error: unknown): HttpAnswer {
 
 const LOGGED_OUT: HttpAnswer = { status: 200, body: {}, headers: { 'set-cookie': NO_SESSION_COOKIE } }
 
-function shown({ name, roles, may }: HttpExchange['caller']): HttpAnswer {
+function describeCaller({ name, roles, may }: HttpExchange['caller']): HttpAnswer {
   return found({ name, roles, isGuest: !may('read:private') })
 }
 
-/** A browser would go on to show a session that has ended, and be refused with it. */
-function look({ caller, request }: HttpExchange): HttpAnswer {
-  const answer = shown(caller)
+/** Describes the session. Clears an expired cookie, which would otherwise get the browser's requests rejected. */
+function describeSession({ caller, request }: HttpExchange): HttpAnswer {
+  const answer = describeCaller(caller)
   const hasEnded = caller.name === 'guest' && request.headers.cookie !== undefined
   return hasEnded ? { ...answer, headers: { ...answer.headers, 'set-cookie': NO_SESSION_COOKIE } } : answer
 }
 
-async function logIn(sessions: Sessions, asked: z.infer<typeof login>): Promise<HttpAnswer> {
-  const session = await ('link' in asked
-    ? sessions.logInByLink(asked.link)
-    : sessions.logIn(asked.name, asked.password))
+async function logIn(sessions: Sessions, credentials: z.infer<typeof login>): Promise<HttpAnswer> {
+  const session = await ('link' in credentials
+    ? sessions.logInByLink(credentials.link)
+    : sessions.logIn(credentials.name, credentials.password))
   if (session === undefined) {
     return refused(
       401,
-      'link' in asked ? 'this link has expired or has already been used' : 'the name or the password is wrong',
+      'link' in credentials ? 'this link has expired or has already been used' : 'the name or the password is wrong',
     )
   }
   const { token, caller } = session
-  const answer = shown(caller)
-  if (asked.isBrowser === true) {
+  const answer = describeCaller(caller)
+  if (credentials.isBrowser === true) {
     return { ...answer, headers: { ...answer.headers, 'set-cookie': sessionCookie(token, SESSION_SECONDS) } }
   }
   return found({ ...(answer.body as object), token, expiresInSeconds: SESSION_SECONDS })

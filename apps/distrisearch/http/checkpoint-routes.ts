@@ -12,13 +12,13 @@ import { auditAs } from '../access/audit.ts'
 import { extractionOf } from '../files/upload-id.ts'
 import { EXTRACTOR_VERSION } from '../extraction/extracted-text.ts'
 
-/** The ring may be changing, or a node have died a moment ago: others notice that in a few seconds. */
-const PATIENCE_MS = 20_000
-/** The longest text of a file, and its pieces. */
+/** Long enough for the ring to finish a membership change or to notice a dead node. */
+const TIMEOUT_MS = 20_000
+/** Fits a file's extracted text and its list of chunks. */
 const MOST_VERSION_BYTES = 16 << 20
 const MOST_PIECE_BYTES = 8 << 20
 
-/** All files as they are at one moment, for administrators to save and to bring back. */
+/** Administrator routes for taking a point-in-time checkpoint and restoring files from it. */
 export function checkpointRoutes(desk: Desk, records: Records, reindexer: Reindexer): readonly ServedRoute[] {
   const right = 'internal:checkpoints'
   const piece = ':upload/:hash'
@@ -52,7 +52,7 @@ export function checkpointRoutes(desk: Desk, records: Records, reindexer: Reinde
 
 async function take(desk: Desk, records: Records): Promise<HttpAnswer> {
   const cluster = await records.clusterId()
-  const answer = await insist(desk, { type: 'TAKE CHECKPOINT' }, patience(PATIENCE_MS))
+  const answer = await insist(desk, { type: 'TAKE CHECKPOINT' }, patience(TIMEOUT_MS))
   return answer.status === 200 ? found({ checkpoint: answer.checkpoint, cluster }, 201) : refusal(answer)
 }
 
@@ -66,7 +66,7 @@ async function list(desk: Desk, exchange: HttpExchange): Promise<HttpAnswer> {
   const { after = '' } = exchange.query
   if (!Number.isSafeInteger(checkpoint)) return refused(404, 'there is no such checkpoint')
   if (!/^([0-9a-f]{40})?$/.test(after)) return refused(400, '"after" must be the "next" value of the previous response')
-  const answer = await insist(desk, { type: 'CHECKPOINT FILES', checkpoint, after }, patience(PATIENCE_MS))
+  const answer = await insist(desk, { type: 'CHECKPOINT FILES', checkpoint, after }, patience(TIMEOUT_MS))
   const { status, files, next } = answer
   return status === 200 ? found({ files, ...(next === undefined ? {} : { next }) }) : refusal(answer)
 }
@@ -75,7 +75,7 @@ async function fetchPiece(desk: Desk, exchange: HttpExchange): Promise<HttpAnswe
   const checkpoint = numberOf(exchange)
   const name = pieceOf(exchange)
   if (!Number.isSafeInteger(checkpoint) || name === undefined) return refused(404, 'there is no such chunk')
-  const answer = await insist(desk, { type: 'CHECKPOINT PIECE', checkpoint, ...name }, patience(PATIENCE_MS))
+  const answer = await insist(desk, { type: 'CHECKPOINT PIECE', checkpoint, ...name }, patience(TIMEOUT_MS))
   return answer.bytes === undefined ? refusal(answer) : found(answer.bytes)
 }
 
@@ -89,7 +89,7 @@ async function restorePiece(desk: Desk, exchange: HttpExchange): Promise<HttpAns
   const name = pieceOf(exchange)
   if (name === undefined) return refused(400, 'the path must contain an upload id and the SHA-256 of the chunk')
   const bytes = exchange.body as Uint8Array
-  const answer = await insist(desk, { type: 'STORE PIECE', ...name, bytes }, patience(PATIENCE_MS))
+  const answer = await insist(desk, { type: 'STORE PIECE', ...name, bytes }, patience(TIMEOUT_MS))
   return answer.status === 200 ? found({}) : refusal(answer)
 }
 
@@ -106,8 +106,8 @@ async function restoreFile(
   auditAs(response, `${saved.node}/${saved.path}`)
   if (!isRestorable(saved)) return found({ isRestored: false })
   const store = (revision: number) =>
-    insist(desk, { type: 'STORE FILE', file: { ...saved, revision } }, patience(PATIENCE_MS))
-  const present = await insist(desk, { type: 'FIND FILE', node: saved.node, path: saved.path }, patience(PATIENCE_MS))
+    insist(desk, { type: 'STORE FILE', file: { ...saved, revision } }, patience(TIMEOUT_MS))
+  const present = await insist(desk, { type: 'FIND FILE', node: saved.node, path: saved.path }, patience(TIMEOUT_MS))
   // The first revision is refused if the cluster has ever had the file, and the answer then holds its deletion.
   let answer = present.status === 404 ? await store(1) : present
   const current = answer.file

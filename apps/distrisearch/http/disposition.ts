@@ -1,10 +1,7 @@
-/** Characters that stand for themselves in an extended value (RFC 8187, section 3.2.1). */
+/** Characters that need no escaping in an extended value (RFC 8187, section 3.2.1). */
 const PLAIN = /^[A-Za-z0-9!#$&+.^_`|~-]$/
 
-/**
- * Has a browser save what comes, under the file's own name: in UTF-8 for all of today's, and without what a header can't
- * hold for others (RFC 6266, appendix D).
- */
+/** Builds a `Content-Disposition` header with the file name in UTF-8 and an ASCII fallback (RFC 6266, appendix D). */
 export function attachment(path: string): string {
   const name = path.slice(path.lastIndexOf('/') + 1)
   const plain = name.replaceAll(/[^\x20-\x7e]|["\\%]/gu, '_')

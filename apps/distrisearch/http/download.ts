@@ -10,7 +10,7 @@ import { attachment } from './disposition.ts'
 import { LAST_TIME_MS } from './shown.ts'
 import { consistencyOf } from './request-options.ts'
 
-/** The bytes of a file, or a part of them, as they come from the nodes that hold them. */
+/** Streams a file, or a range of it, from its replicas. */
 export async function download(desk: Desk, exchange: HttpExchange): Promise<HttpAnswer | undefined> {
   const { parameters, request, response } = exchange
   const name = resourceOf(parameters['id']!)
@@ -42,14 +42,14 @@ function planFor({ content }: FileVersion, { request: { headers } }: HttpExchang
   const tag = `"${hash}"`
   const isKnown = headers['if-none-match']?.split(',').some((one) => one.trim().replace(/^W\//, '') === tag)
   if (isKnown === true) return { status: 304, range: null }
-  // A part of another version would not fit what the client has.
+  // Send the whole file if the client's partial copy is of another version.
   const isSame = headers['if-range'] === undefined || headers['if-range'] === tag
   const range = isSame ? rangeOf(headers.range, sizeBytes) : 'all'
   if (range === null) return { status: 416, range }
   return range === 'all' ? { status: 200, range: { first: 0, last: sizeBytes - 1 } } : { status: 206, range }
 }
 
-/** Whatever it is, it is bytes to be saved: a browser must not run it as a page of this node. */
+/** Always serves the file as an attachment, so that a browser cannot run it in this node's origin. */
 function headersFor({ path, content }: FileVersion, { status, range }: Plan): Record<string, string | number> {
   const { hash, modifiedMs, sizeBytes } = content!
   const shared = { etag: `"${hash}"`, 'accept-ranges': 'bytes', 'cache-control': 'private, no-cache' }

@@ -3,12 +3,12 @@ import type { Desk } from '../files/desk.ts'
 import { shownEvent } from './shown.ts'
 import type { Sessions } from '../access/sessions.ts'
 
-/** So that nobody between takes the connection for dead. */
-const SIGN_OF_LIFE_MS = 15_000
-/** Who reads so slowly connects again, and has missed something in any case. */
-const MOST_WAITING_BYTES = 1 << 20
+/** Keeps proxies from closing an idle connection. */
+const KEEPALIVE_MS = 15_000
+/** A client that falls this far behind is disconnected. */
+const MAX_BUFFERED_BYTES = 1 << 20
 
-/** What happens in the ring, as server-sent events, until the client has enough. */
+/** Streams the cluster's events as server-sent events until the client disconnects. */
 export function streamEvents(desk: Desk, sessions: Sessions, { request, response }: HttpExchange): Promise<undefined> {
   response.writeHead(200, {
     'content-type': 'text/event-stream',
@@ -35,13 +35,13 @@ export function streamEvents(desk: Desk, sessions: Sessions, { request, response
   const stopListening = desk.listen((event) => {
     const [name, data] = shownEvent(event)
     queued += `event: ${name}\ndata: ${JSON.stringify(data)}\n\n`
-    if (response.writableLength + queued.length > MOST_WAITING_BYTES) response.destroy()
+    if (response.writableLength + queued.length > MAX_BUFFERED_BYTES) response.destroy()
     else if (!isFlushing) void flush()
   })
-  const living = setInterval(() => response.write(':\n\n'), SIGN_OF_LIFE_MS)
+  const keepalive = setInterval(() => response.write(':\n\n'), KEEPALIVE_MS)
   return new Promise((resolve) => {
     response.once('close', () => {
-      clearInterval(living)
+      clearInterval(keepalive)
       stopListening()
       resolve(undefined)
     })

@@ -18,8 +18,8 @@ import { auditAs } from '../access/audit.ts'
 import { findFile, listFiles } from '../files/lookup.ts'
 import { consistencyOf, BAD_CONSISTENCY, writeOptionsOf } from './request-options.ts'
 
-/** People wait for it. */
-const PATIENCE_MS = 10_000
+/** Short, because a user is waiting. */
+const TIMEOUT_MS = 10_000
 
 export interface FileServices {
   readonly desk: Desk
@@ -38,7 +38,7 @@ export function fileRoutes(services: FileServices): readonly ServedRoute[] {
     right,
     serve: (exchange) => serve(exchange).catch(shownUnavailable),
   })
-  /** Who may not read a file is told the same as if there were none. */
+  /** A file that the caller may not read gets the same 404 as a missing one. */
   const getFile = (path: string, serve: (desk: Desk, exchange: HttpExchange) => ReturnType<ServedRoute['serve']>) =>
     get(path, 'read:files', async (exchange) => {
       if (consistencyOf(exchange.query['consistency']) === undefined) return refused(400, BAD_CONSISTENCY)
@@ -78,7 +78,7 @@ async function search(
   const request = readsAll ? asked : { ...asked, within: await folders.readable() }
   const startedMs = performance.now()
   const answer = await tracing.search(headers, (trace) =>
-    insist(desk, { ...request, ...(trace === undefined ? {} : { trace }) }, patience(PATIENCE_MS)),
+    insist(desk, { ...request, ...(trace === undefined ? {} : { trace }) }, patience(TIMEOUT_MS)),
   )
   const { status, hits = [], unanswered = [], isWhole = false } = answer
   const durationMs = Math.round(10 * (performance.now() - startedMs)) / 10
@@ -87,7 +87,7 @@ async function search(
   if (asked.needsAllReplicas === true && !isWhole)
     return refused(503, 'strong consistency needs every replica, and some did not respond')
   if (readsAll) return found({ hits: hits.map(shownHit), unanswered, isWhole, durationMs })
-  // How a hit is rated tells how many other files have its words.
+  // Scores would reveal how many private files contain the search terms.
   const withoutScores = hits.map(shownHit).map(({ score: _score, ...hit }) => hit)
   return found({ hits: withoutScores, unanswered: [], isWhole, durationMs })
 }
@@ -103,7 +103,7 @@ async function describe(desk: Desk, { parameters, caller, query }: HttpExchange)
   return found({ ...shownFile(answer.file), copies })
 }
 
-/** A watched file comes back when it is changed in its folder. */
+/** Deletes a file. A watched file is stored again if it later changes in its folder. */
 async function remove(desk: Desk, store: FileStore, exchange: HttpExchange): Promise<HttpAnswer> {
   const { parameters } = exchange
   const options = writeOptionsOf(exchange)
@@ -114,7 +114,7 @@ async function remove(desk: Desk, store: FileStore, exchange: HttpExchange): Pro
   const answer = await findFile(desk, name, isEventual ? 'eventual' : 'quorum')
   if (answer.file === undefined) return refusal(answer)
   try {
-    await store.remove({ ...name, path: answer.file.path }, answer.file.revision, patience(PATIENCE_MS), options)
+    await store.remove({ ...name, path: answer.file.path }, answer.file.revision, patience(TIMEOUT_MS), options)
     return found({ id: parameters['id'], ...name }, isEventual ? 202 : 200)
   } catch (error) {
     if (error instanceof NotStored) return refused(error.status, error.message)

@@ -2,11 +2,11 @@ import type { HttpAnswer, ServedRoute } from '../../../runtime/http/routes.ts'
 import type { Desk } from '../files/desk.ts'
 import { found, refused } from './answers.ts'
 
-/** For whoever starts and ends nodes, and leads clients to them. */
+/** Liveness and readiness probes for orchestrators and load balancers. */
 export function healthRoutes(desk: Desk): readonly ServedRoute[] {
   const right = 'use:health'
   return [
-    // Its process ends where its machine does, so whoever answers at all is alive.
+    // The process exits when its machine does, so any response proves that it is alive.
     { method: 'GET', path: '/health/live', right, serve: async () => found({ status: 'live' }) },
     { method: 'GET', path: '/health/ready', right, serve: () => readiness(desk) },
   ]

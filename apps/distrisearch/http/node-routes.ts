@@ -12,11 +12,11 @@ import { insist, patience } from '../files/patience.ts'
 import { resourceOf } from '../files/resource-id.ts'
 import { found, refusal, refused } from './answers.ts'
 
-const PATIENCE_MS = 10_000
-/** The longest text of a file, and its pieces. */
+const TIMEOUT_MS = 10_000
+/** Fits a file's extracted text and its list of chunks. */
 const MOST_VERSION_BYTES = 16 << 20
 
-/** What nodes and those who look after them ask, and clients have no business with. */
+/** Internal routes for nodes and operators. */
 export function nodeRoutes(desk: Desk): readonly ServedRoute[] {
   const right = 'internal:files'
   return [
@@ -33,16 +33,16 @@ export function nodeRoutes(desk: Desk): readonly ServedRoute[] {
   ]
 }
 
-/** A version as its writer numbered it; its pieces must be there already. */
+/** Stores a version with the caller's revision number. Its chunks must already be stored. */
 async function write(desk: Desk, file: FileVersion): Promise<HttpAnswer> {
-  const answer = await insist(desk, { type: 'STORE FILE', file }, patience(PATIENCE_MS))
+  const answer = await insist(desk, { type: 'STORE FILE', file }, patience(TIMEOUT_MS))
   return answer.status === 200 ? found({}) : refusal(answer)
 }
 
 async function read(desk: Desk, { parameters }: HttpExchange): Promise<HttpAnswer> {
   const name = resourceOf(parameters['id']!)
   if (name === undefined) return refused(404, 'there is no such file')
-  const answer = await insist(desk, { type: 'FIND FILE', ...name }, patience(PATIENCE_MS))
+  const answer = await insist(desk, { type: 'FIND FILE', ...name }, patience(TIMEOUT_MS))
   return answer.file === undefined ? refusal(answer) : found(answer.file)
 }
 
@@ -53,7 +53,7 @@ async function merkleRoot(desk: Desk): Promise<HttpAnswer> {
 
 const removal = z.looseObject({ type: z.literal('REMOVE'), nodeId: z.string() })
 
-/** The ring's own requests, as `petrel client` asks them of any ring. */
+/** The membership routes that `petrel client` expects of every ring. */
 export const ringRoutes: readonly HttpRoute[] = [
   ringRoute('GET', '/ring', () => ({ type: 'RING' })),
   ringRoute('GET', '/events', () => ({ type: 'EVENTS' })),

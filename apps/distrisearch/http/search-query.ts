@@ -4,12 +4,12 @@ import { consistencyOf, BAD_CONSISTENCY } from './request-options.ts'
 import { withOrdinaryLetters } from '../extraction/extracted-text.ts'
 
 const DEFAULT_LIMIT = 20
-const MOST_WORDS_LENGTH = 1_000
+const MAX_QUERY_LENGTH = 1_000
 const DAY_MS = 86_400_000
 
 type Query = Readonly<Record<string, string>>
 
-/** What narrows a search, and its words. */
+/** The valid query parameters of a search. */
 export const PARAMETERS: ReadonlySet<string> = new Set([
   'q',
   'type',
@@ -23,14 +23,14 @@ export const PARAMETERS: ReadonlySet<string> = new Set([
   'consistency',
 ])
 
-/** What the query of a URL asks for, or a sentence that says what is wrong with it. An empty field counts as none. */
+/** Parses query parameters into a search, or returns an error message. Empty parameters are ignored. */
 export function searchOf(query: Query): Search | string {
   const given = Object.fromEntries(Object.entries(query).filter(([name, value]) => name === 'q' || value !== ''))
   const unknown = Object.keys(given).find((name) => !PARAMETERS.has(name))
   if (unknown !== undefined)
     return `unknown parameter ${unknown.slice(0, 64)}; valid parameters are ${[...PARAMETERS].join(', ')}`
   const { q = '', type, folder, thorough = 'false' } = given
-  if (q.length > MOST_WORDS_LENGTH) return `"q" may have at most ${MOST_WORDS_LENGTH} characters`
+  if (q.length > MAX_QUERY_LENGTH) return `"q" may have at most ${MAX_QUERY_LENGTH} characters`
   if (thorough !== 'true' && thorough !== 'false') return '"thorough" must be true or false'
   const consistency = consistencyOf(given['consistency'] ?? (thorough === 'true' ? 'quorum' : 'eventual'))
   if (consistency === undefined) return BAD_CONSISTENCY
@@ -41,7 +41,7 @@ export function searchOf(query: Query): Search | string {
   if (typeof bounds === 'string') return bounds
   return {
     type: 'SEARCH',
-    words: withOrdinaryLetters(q).slice(0, MOST_WORDS_LENGTH),
+    words: withOrdinaryLetters(q).slice(0, MAX_QUERY_LENGTH),
     limit,
     isThorough: consistency !== 'eventual',
     ...(consistency === 'strong' && { needsAllReplicas: true }),
@@ -83,7 +83,7 @@ function wholeNumber(query: Query, name: string): number | string | undefined {
   return /^\d+$/.test(text) && Number.isSafeInteger(number) ? number : `"${name}" must be a whole number`
 }
 
-/** In ISO 8601. Of a day without a time it is the beginning, or the end, in UTC. */
+/** Parses ISO 8601, in UTC by default. A date without a time means the start of the day, or its end with `isEnd`. */
 function timeOf(text: string, isEnd: boolean): number | undefined {
   if (!/^\d{4}-\d\d-\d\d(?:T\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d:\d\d)?)?$/.test(text)) return undefined
   const isDay = !text.includes('T')

@@ -6,11 +6,11 @@ import { fileId, resourceId } from '../files/resource-id.ts'
 import { extractionOf } from '../files/upload-id.ts'
 import { problemMessage } from '../extraction/extracted-text.ts'
 
-/** A file as HTTP shows it. */
+/** A file's representation in the HTTP API. */
 export interface ShownFile extends FileName {
-  /** Of the resource: stays when the file is changed. */
+  /** The resource id, which is the same for all versions. */
   readonly id: string
-  /** Of this version. */
+  /** The id of this version. */
   readonly fileId: string
   readonly type: string
   readonly sizeBytes: number
@@ -65,7 +65,7 @@ export function shownHit(hit: FoundFile): ShownHit {
   }
 }
 
-/** Those of other worlds' calendars too. */
+/** The largest time that a `Date` can represent. */
 export const LAST_TIME_MS = 8.64e15
 
 export function shownTime(timeMs: number): string {
@@ -78,7 +78,9 @@ export interface ListedNode extends Pick<ShownNode, 'name' | 'url' | 'status' | 
   readonly reliability: (Reliability & { readonly failures: number; readonly observedMs: Millis }) | null
 }
 
-/** The coordinator looks after the others beside its other work. */
+/**
+ * A node's representation in the HTTP API. The coordinator is listed as such, although it also keeps its other role.
+ */
 export function shownNode({ isWorker, isSelf: _isSelf, record, ...node }: ShownNode): ListedNode {
   const role = node.isCoordinator ? 'COORDINATOR' : isWorker ? 'WORKER' : 'HYBRID'
   if (record === null) return { ...node, role, reliability: null }
@@ -86,7 +88,7 @@ export function shownNode({ isWorker, isSelf: _isSelf, record, ...node }: ShownN
   return { ...node, role, reliability: { ...reliabilityOf(record), failures, observedMs: upMs + downMs } }
 }
 
-/** Its name, and what else is told of it. */
+/** The name and data of a server-sent event. */
 export function shownEvent({ type, ...event }: SearchEvent): readonly [name: string, data: object] {
   return [type, 'path' in event ? { id: resourceId(event), ...event } : event]
 }

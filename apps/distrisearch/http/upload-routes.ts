@@ -8,9 +8,9 @@ import { shownFile } from './shown.ts'
 import { auditAs } from '../access/audit.ts'
 import { writeOptionsOf } from './request-options.ts'
 
-/** Who sends nothing for so long is gone; what has come stays. */
-const SILENT_MS = 60_000
-/** What clients are told to send at a time: few enough requests, and little to send again. */
+/** Idle connections are closed after this time. The bytes received so far are kept. */
+const IDLE_TIMEOUT_MS = 60_000
+/** The part size suggested to clients. It balances the number of requests against the cost of a retry. */
 const REQUEST_BYTES = 8 * PIECE_BYTES
 
 const announcement = z.strictObject({
@@ -23,8 +23,8 @@ export function uploadRoutes(uploads: Uploads): readonly ServedRoute[] {
   const right = 'write:files'
   return [
     { method: 'POST', path: '/api/uploads', right, body: announcement, serve: (exchange) => begin(uploads, exchange) },
-    { method: 'GET', path: '/api/uploads/:upload', right, serve: (exchange) => look(uploads, exchange) },
-    { method: 'PUT', path: '/api/uploads/:upload', right, serve: (exchange) => goOn(uploads, exchange) },
+    { method: 'GET', path: '/api/uploads/:upload', right, serve: (exchange) => describeUpload(uploads, exchange) },
+    { method: 'PUT', path: '/api/uploads/:upload', right, serve: (exchange) => continueUpload(uploads, exchange) },
     { method: 'PUT', path: '/api/files', right, serve: (exchange) => putWhole(uploads, exchange) },
   ]
 }
@@ -39,14 +39,14 @@ async function begin(uploads: Uploads, { body, response }: HttpExchange): Promis
   return found({ upload, pieceBytes: REQUEST_BYTES, received: 0 }, 201)
 }
 
-async function look(uploads: Uploads, { parameters }: HttpExchange): Promise<HttpAnswer> {
+async function describeUpload(uploads: Uploads, { parameters }: HttpExchange): Promise<HttpAnswer> {
   const upload = await uploads.find(parameters['upload']!)
   if (upload === undefined) return refused(404, 'there is no such upload, or it is complete')
   const { path, sizeBytes, received } = upload
   return found({ upload: parameters['upload'], path, sizeBytes, pieceBytes: REQUEST_BYTES, received })
 }
 
-async function goOn(uploads: Uploads, exchange: HttpExchange): Promise<HttpAnswer> {
+async function continueUpload(uploads: Uploads, exchange: HttpExchange): Promise<HttpAnswer> {
   const offset = Number(exchange.query['offset'] ?? 'missing')
   if (!Number.isSafeInteger(offset) || offset < 0) return refused(400, '"offset" must be a non-negative integer')
   return take(uploads, exchange, parameterOf(exchange), offset)
@@ -56,7 +56,7 @@ function parameterOf({ parameters }: HttpExchange): string {
   return parameters['upload']!
 }
 
-/** For programs that have a file and one request. */
+/** Uploads a file in a single request. */
 async function putWhole(uploads: Uploads, exchange: HttpExchange): Promise<HttpAnswer> {
   const { path = '' } = exchange.query
   const problem = pathProblem(path)
@@ -77,8 +77,8 @@ async function take(uploads: Uploads, exchange: HttpExchange, upload: string, of
   if (known !== undefined) auditAs(response, `${UPLOADS}/${known.path}`)
   const { socket } = request
   const close = (): void => void socket.destroy()
-  socket.setTimeout(SILENT_MS, close)
-  // With it its listener goes, of which each upload over the connection has one.
+  socket.setTimeout(IDLE_TIMEOUT_MS, close)
+  // This also removes the listener, which would otherwise accumulate on a reused connection.
   request.once('end', () => socket.setTimeout(0, close))
   try {
     return shownProgress(await uploads.take(upload, offset, request, options), options.consistency === 'eventual')

@@ -2,7 +2,7 @@ import type { Dragged, DroppedEntry, PageElement, PageFile } from './dom.ts'
 
 export interface ChosenFile {
   readonly file: PageFile
-  /** With the folders that were chosen with it. */
+  /** The relative path, including the chosen folder. */
   readonly path: string
 }
 
@@ -11,7 +11,7 @@ export interface Unreadable {
   readonly problem: string
 }
 
-/** What people choose or drop: files, and all that is in folders but what is hidden there. */
+/** Collects files from a file picker or a drop. Folders are read recursively, skipping hidden entries. */
 export class ChosenFiles {
   readonly add: (files: readonly ChosenFile[]) => void
   readonly refuse: (unreadable: Unreadable) => void
@@ -24,7 +24,7 @@ export class ChosenFiles {
   takeFrom(field: PageElement): void {
     const files = Array.from(field.files ?? [], (file) => ({ file, path: file.webkitRelativePath || file.name }))
     this.add(files.filter(({ path }) => !path.includes('/') || !this.isHidden(path)))
-    // So that the same can be chosen again.
+    // Reset the input, so that choosing the same files again fires an event.
     field.value = ''
   }
 
@@ -33,15 +33,15 @@ export class ChosenFiles {
   }
 
   async takeDropped({ items }: Dragged): Promise<void> {
-    // They are gone once the event is over.
+    // The items are only accessible until the event handler returns.
     const dropped = Array.from(items, (item) => ({ entry: item.webkitGetAsEntry(), file: item.getAsFile() }))
     const entries = dropped.flatMap(({ entry }) => entry ?? [])
-    // A picture out of another page is a file that lies nowhere.
+    // An image dragged from another page has no file system entry.
     this.add(dropped.flatMap(({ entry, file }) => (entry === null && file !== null ? [{ file, path: file.name }] : [])))
     for (const entry of entries) await this.takeEntry(entry)
   }
 
-  /** Folder by folder, so that the first files are on their way while others are still being found. */
+  /** Adds files as they are found, so that uploads start before the traversal ends. */
   async takeEntry(entry: DroppedEntry): Promise<void> {
     const path = entry.fullPath.replace(/^\//, '')
     try {
@@ -58,7 +58,7 @@ export class ChosenFiles {
     }
   }
 
-  /** They come a hundred at a time, until none come. */
+  /** `readEntries` returns batches, and an empty one at the end. */
   async entriesOf(folder: DroppedEntry): Promise<readonly DroppedEntry[]> {
     const reader = folder.createReader()
     const all: DroppedEntry[] = []

@@ -12,7 +12,7 @@ import { UploadsView } from './uploads-view.ts'
 
 const CLASSES = [PageTools, SessionView, HitList, SearchView, NodesView, ChosenFiles, Transfer, UploadsView]
 
-/** The page of a node for people: search, files, uploads and nodes. */
+/** A node's web interface: search, files, uploads and node status. */
 export const searchPage = embeddedPage({
   title: 'DistriSearch',
   style: STYLE,

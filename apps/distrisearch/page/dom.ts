@@ -1,6 +1,6 @@
 /**
- * What the page uses of a browser. The project compiles without the types of a browser, so that nothing else can lean on
- * one by mistake.
+ * The browser APIs that the page uses. The project compiles without DOM types, so that no other code can depend on a
+ * browser by accident.
  */
 export interface PageElement {
   textContent: string | null
@@ -10,9 +10,9 @@ export interface PageElement {
   open: boolean
   id: string
   title: string
-  /** Of a field. */
+  /** Only on form fields. */
   value: string
-  /** Of a field for files. */
+  /** Only on file inputs. */
   readonly files: Iterable<PageFile> | null
   readonly isConnected: boolean
   readonly tagName: string
@@ -30,7 +30,7 @@ export interface PageElement {
   close(): void
 }
 
-/** Of a key, a field, or something that is dragged. */
+/** A keyboard, input or drag event. */
 export interface PageEvent {
   readonly key: string
   readonly ctrlKey: boolean
@@ -47,7 +47,7 @@ export interface PageFile {
   readonly name: string
   readonly size: number
   readonly lastModified: number
-  /** Where it was chosen with its folder. */
+  /** Set if the file was chosen as part of a folder. */
   readonly webkitRelativePath: string
   slice(from: number, to: number): { arrayBuffer(): Promise<ArrayBuffer> }
 }
@@ -60,7 +60,7 @@ export interface Dragged {
 /** A file or a folder. */
 export interface DroppedEntry {
   readonly name: string
-  /** With a slash in front. */
+  /** Starts with a slash. */
   readonly fullPath: string
   readonly isDirectory: boolean
   file(found: (file: PageFile) => void, failed: (error: Error) => void): void
@@ -80,13 +80,13 @@ export interface PageDocument {
 }
 
 export interface EventSource {
-  /** 2: closed for good. */
+  /** 2 means closed, with no automatic reconnection. */
   readonly readyState: number
   addEventListener(type: string, listener: (event: { readonly data: string }) => void): void
   close(): void
 }
 
-/** The one kind of request that tells how much was sent. */
+/** `XMLHttpRequest`, which unlike `fetch` reports upload progress. */
 export interface SendingRequest {
   readonly status: number
   readonly responseText: string
@@ -114,7 +114,7 @@ export interface PageWindow {
     pushState(state: null, title: string, address: string): void
     replaceState(state: null, title: string, address: string): void
   }
-  /** Throws where the reader's browser keeps nothing. */
+  /** Throws if the browser has storage disabled. */
   readonly localStorage: { getItem(name: string): string | null; setItem(name: string, value: string): void }
   readonly EventSource: new (path: string) => EventSource
   readonly XMLHttpRequest: new () => SendingRequest

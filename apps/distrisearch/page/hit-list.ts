@@ -10,7 +10,7 @@ export interface ShownHit {
   readonly modified: string
   readonly snippet: string
   readonly problem?: string
-  /** Where words stand in the snippet. */
+  /** The ranges of the snippet to highlight. */
   readonly marked: readonly (readonly [from: number, to: number])[]
 }
 
@@ -20,10 +20,10 @@ interface Described {
   readonly revision: number
 }
 
-/** A hit as it stands on the page. */
+/** A hit and its elements. */
 interface Item {
   readonly hit: ShownHit
-  /** What is shown of it: where that stays the same, so does the element. */
+  /** The displayed data as JSON. The elements are reused while it is unchanged. */
   readonly text: string
   readonly row: PageElement
   readonly link: PageElement
@@ -31,12 +31,12 @@ interface Item {
   readonly details: PageElement
 }
 
-/** The files found: each can be downloaded, and opens to show where it lives. */
+/** The list of search results. Each has a download link and expands to show its replicas. */
 export class HitList {
   readonly tools: PageTools
   readonly list: PageElement
   items: readonly Item[] = []
-  /** The file that the dialog asks about. */
+  /** The file that the delete dialog refers to. */
   doomed: Item | undefined = undefined
 
   constructor(tools: PageTools) {
@@ -62,7 +62,7 @@ export class HitList {
     )
   }
 
-  /** Who was at a hit stays there; where it is gone, at the one that took its place. */
+  /** Replaces the list. Focus stays on the same hit, or moves to the one that takes its position. */
   place(items: readonly Item[]): void {
     if (items.length === this.items.length && items.every((item, place) => item === this.items[place])) return
     const focused = this.tools.page.activeElement
@@ -96,7 +96,7 @@ export class HitList {
     else this.focusAt(next)
   }
 
-  // ── A hit ────────────────────────────────────────────────────────────────────────────────────────────────────
+  // Rendering a hit
 
   itemOf(hit: ShownHit, text: string): Item {
     const { tools } = this
@@ -116,7 +116,7 @@ export class HitList {
       tools.name(folder),
     ])
     const about = tools.make('p', 'about', tools.make('span', 'place', ...folders))
-    // A name may be written so that it seems to end otherwise.
+    // Show the type separately, because a name can disguise its extension.
     if (hit.type !== '') about.append(tools.make('span', '', tools.name(hit.type)))
     about.append(tools.make('span', '', tools.size(hit.sizeBytes)), tools.make('span', '', tools.time(hit.modified)))
     if (hit.problem !== undefined) about.append(tools.make('span', '', hit.problem))
@@ -164,7 +164,7 @@ export class HitList {
         tools.make('dt', '', 'SHA-256'),
         tools.make('dd', 'hash', hash),
       )
-      // What has the focus stays, where only the copies have changed.
+      // On a refresh, keep the button, which may have the focus.
       if (isNew)
         details.replaceChildren(
           facts,
@@ -177,12 +177,12 @@ export class HitList {
     }
   }
 
-  /** Nodes have come or gone, and copies with them. */
+  /** Reloads the replica lists of expanded hits after a membership change. */
   refreshCopies(): void {
     for (const item of this.items) if (!item.details.hidden) void this.open(item)
   }
 
-  // ── Deleting ─────────────────────────────────────────────────────────────────────────────────────────────────
+  // Deleting
 
   question(item: Item): void {
     this.doomed = item
@@ -206,7 +206,7 @@ export class HitList {
       await this.tools.ask(`/api/files/${hit.id}`, { method: 'DELETE' })
       this.tools.element('question').close()
       this.forget(hit.id)
-      // Its event may have been here first, so that the dialog had nowhere to give the focus back to.
+      // If the deletion event arrived first, the element to which the dialog returns the focus is gone.
       if (!this.list.contains(this.tools.page.activeElement)) this.focusAt(Math.max(0, place))
       this.tools.announce(`${this.tools.isolated(hit.path)} is deleted.`)
     } catch (error) {
@@ -217,7 +217,7 @@ export class HitList {
     button.disabled = false
   }
 
-  /** It was deleted, here or by somebody else. */
+  /** Removes a deleted file from the list. */
   forget(id: string): void {
     this.place(this.items.filter(({ hit }) => hit.id !== id))
   }

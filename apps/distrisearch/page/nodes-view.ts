@@ -13,12 +13,12 @@ interface ShownNode {
   readonly bytes: number
 }
 
-/** The nodes as they are, and what happens to them and to files, as soon as it does. */
+/** Shows the nodes' status, and updates the page on cluster events. */
 export class NodesView {
   readonly tools: PageTools
   readonly search: SearchView
   readonly hits: HitList
-  /** Some things change without an event: what nodes hold, and who is slow. */
+  /** The polling interval for changes without an event, such as file counts and degraded nodes. */
   readonly everyMs = 5000
   readonly mostNews = 5
   nodes: ReadonlyMap<string, ShownNode> = new Map()
@@ -32,7 +32,7 @@ export class NodesView {
     this.tools = tools
     this.search = search
     this.hits = hits
-    // A browser has few connections to a node: who doesn't see the page needs none.
+    // Browsers limit connections per host, so a hidden tab closes its event stream.
     tools.page.addEventListener('visibilitychange', () => (tools.page.hidden ? this.rest() : this.watch()))
     if (!tools.page.hidden) this.watch()
   }
@@ -54,7 +54,7 @@ export class NodesView {
     })
     events.addEventListener('error', () => {
       look()
-      // Else the browser itself tries again.
+      // In any other state, the browser reconnects by itself.
       if (events.readyState === 2) this.tools.window.setTimeout(() => this.events === events && this.watch(), 2000)
     })
     for (const type of ['node_joined', 'node_left', 'leader_elected', 'replication_required']) {
@@ -104,7 +104,7 @@ export class NodesView {
     this.tools.element('nodes').replaceChildren(...nodes.map((node) => this.rowOf(node)))
   }
 
-  /** In words, what is other than it was. */
+  /** Describes the changes since the last poll. */
   changesOf(nodes: readonly ShownNode[]): readonly string[] {
     const urls = new Set(nodes.map(({ url }) => url))
     const gone = [...this.nodes.values()].filter(({ url }) => !urls.has(url))
@@ -123,7 +123,7 @@ export class NodesView {
     return [...gone.map(({ name }) => `${this.tools.isolated(name)} has left.`), ...changed]
   }
 
-  /** The latest first. */
+  /** Adds messages to the top of the news list. */
   tell(news: readonly string[]): void {
     const list = this.tools.element('news') as PageElement & { readonly children: ArrayLike<PageElement> }
     const time = new Date().toLocaleTimeString('en', { timeStyle: 'short' })
@@ -144,7 +144,7 @@ export class NodesView {
     return tools.make('tr', '', called, state, ...held)
   }
 
-  /** To the same page there, for when this node goes; a worker has none. */
+  /** Links to another node's page, which is useful if this node fails. Workers serve no page. */
   linkTo(url: string, role: string, name: string): PageElement {
     const words = this.tools.name(name)
     if (role === 'WORKER' || !/^https?:\/\//.test(url)) return words

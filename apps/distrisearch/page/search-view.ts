@@ -8,25 +8,25 @@ interface Found {
   readonly isWhole: boolean
 }
 
-/** The field and the filters, the address that keeps them, and what is found. */
+/** The search form and its results. The query is mirrored in the URL. */
 export class SearchView {
   readonly tools: PageTools
   readonly hits: HitList
-  /** Between two requests lies at least so much. */
+  /** The minimum interval between requests. */
   readonly everyMs = 300
-  /** Who types on after such a pause begins a search of its own, to which one can go back. */
+  /** Typing after a pause this long creates a new browser history entry. */
   readonly pauseMs = 2000
   readonly firstLimit = 50
   readonly mostHits = 1000
   limit = this.firstLimit
   timer: number | undefined = undefined
-  /** Times of the last request, and of the last change, by the page's own clock. */
+  /** The time of the last request, from `performance.now()`. */
   askedMs = -Infinity
   changedMs = -Infinity
-  /** Counts requests: only the answer to the last one is shown. */
+  /** Numbers the requests, so that only the latest response is shown. */
   asked = 0
   hasFailed = false
-  /** Where the hits begin that were asked for by the button below them. */
+  /** The index of the hit to focus once more results have loaded. */
   goOnAt = 0
 
   constructor(tools: PageTools, hits: HitList) {
@@ -60,17 +60,17 @@ export class SearchView {
     event.preventDefault()
   }
 
-  // ── What is looked for ───────────────────────────────────────────────────────────────────────────────────────
+  // The query
 
   field(id: string): string {
     return this.tools.element(id).value.trim()
   }
 
-  /** The fields as parameters of `/api/search`, which are those of the address too. */
+  /** The form's values as parameters for `/api/search` and the page URL. */
   parameters(): URLSearchParams {
     const [minimumBytes = '', maximumBytes = ''] = this.field('size').split('-')
     const given = {
-      // A space behind the last word says that it is whole.
+      // Not trimmed: a trailing space marks the last word as complete.
       q: this.field('words') === '' ? '' : this.tools.element('words').value,
       type: this.field('type'),
       folder: this.field('folder'),
@@ -86,7 +86,7 @@ export class SearchView {
     return ['type', 'folder', 'size', 'from', 'until'].filter((id) => this.field(id) !== '')
   }
 
-  /** Days are the reader's own. */
+  /** Dates are in the user's time zone. */
   timeOf(day: string, time: string): string {
     const moment = new Date(`${day}${time}`)
     return Number.isNaN(moment.getTime()) ? '' : moment.toISOString()
@@ -112,7 +112,7 @@ export class SearchView {
     this.changedMs = -Infinity
   }
 
-  /** An address may ask for sizes that are not among those to choose from. */
+  /** Selects a size range, adding an option if the URL has a custom one. */
   fillSize(least: string, most: string): void {
     const size = this.tools.element('size')
     const isGiven = /^\d*$/.test(least) && /^\d*$/.test(most) && least + most !== ''
@@ -137,7 +137,7 @@ export class SearchView {
     this.ask(delayMs)
   }
 
-  /** One who types on changes the last entry of the history. */
+  /** Updates the URL and title. Continuous typing replaces the last history entry. */
   writeAddress(parameters: URLSearchParams): void {
     const { location, history } = this.tools.window
     const search = parameters.size === 0 ? '' : `?${parameters}`
@@ -151,16 +151,16 @@ export class SearchView {
     this.tools.page.title = words === null ? 'DistriSearch' : `${this.tools.isolated(words)} · DistriSearch`
   }
 
-  // ── What is found ────────────────────────────────────────────────────────────────────────────────────────────
+  // Results
 
-  /** Asks after so long, and not too soon after the last time. What is asked for is read then. */
+  /** Schedules a debounced, rate-limited search. The form is read when it runs. */
   ask(delayMs: number): void {
     this.tools.window.clearTimeout(this.timer)
     const waitMs = Math.max(delayMs, this.askedMs + this.everyMs - performance.now())
     this.timer = this.tools.window.setTimeout(() => void this.search(), waitMs)
   }
 
-  /** Something has changed in the ring: soon enough, and without a hurry where much changes. */
+  /** Repeats the search after a cluster event, at most once a second. */
   refresh(): void {
     if (this.timer === undefined) this.ask(1000)
   }
@@ -177,7 +177,7 @@ export class SearchView {
     results.setAttribute('aria-busy', 'true')
     try {
       const answer = this.tools.ask(`/api/search?${query}`)
-      // Only now: on a busy computer what comes before takes its time, which would be missing from the pause.
+      // Take the time after sending, so that slow preparation does not shorten the interval.
       this.askedMs = performance.now()
       const found = (await answer) as Found
       if (number === this.asked) this.show(found, parameters)
@@ -187,7 +187,7 @@ export class SearchView {
     if (number === this.asked) results.removeAttribute('aria-busy')
   }
 
-  /** The word that is still being typed is the beginning of one. */
+  /** Turns the word being typed into a prefix query. */
   withBeginning(words: string): string {
     const isInPhrase = words.split('"').length % 2 === 0
     return !isInPhrase && /[\p{L}\p{N}]{2}$/u.test(words) ? `${words}*` : words
@@ -232,7 +232,7 @@ export class SearchView {
     this.tools.tell('advice', advice!)
   }
 
-  /** What was found before stays. */
+  /** Shows an error, keeping the previous results. */
   fail({ message, status }: Refusal): void {
     this.hasFailed = true
     this.tools.tell('reason', status === 400 ? `Invalid search: ${message}.` : `Search is unavailable: ${message}.`)

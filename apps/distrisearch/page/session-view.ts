@@ -5,7 +5,7 @@ interface Session {
   readonly isGuest: boolean
 }
 
-/** Who is logged in. The browser keeps the session in a cookie, which this page can't read. */
+/** The login form and the current user. The session is in a cookie that scripts cannot read. */
 export class SessionView {
   readonly tools: PageTools
 
@@ -18,14 +18,14 @@ export class SessionView {
     tools.element('log-out').addEventListener('click', () => void this.logOut())
   }
 
-  /** False for guests, who can do nothing but search and download. */
+  /** Loads the session. Returns false for guests, who can only search and download. */
   async begin(): Promise<boolean> {
     await this.useLink()
     let session: Session
     try {
       session = (await this.tools.ask('/api/auth/session')) as Session
     } catch {
-      // The other parts of the page say that the node does not answer, and try again.
+      // The other views report an unresponsive node and retry.
       return true
     }
     const { name, isGuest } = session
@@ -36,7 +36,7 @@ export class SessionView {
     return !isGuest
   }
 
-  /** One that logs in goes out of the address at once, so that nobody copies it or comes back to it. */
+  /** Logs in with a token in the URL, first removing it so that it is not copied or kept in the history. */
   async useLink(): Promise<void> {
     const { hash, pathname, search } = this.tools.window.location
     if (!hash.startsWith('#login=')) return

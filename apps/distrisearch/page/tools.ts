@@ -1,16 +1,16 @@
 import type { PageDocument, PageElement, PageWindow } from './dom.ts'
 
 /*
- * The classes of this folder run in the browser: they are written into the page as they are. So each uses nothing but
- * itself, and what it is given.
+ * The classes in this folder run in the browser. Their source is embedded in the page, so they cannot use imported
+ * values.
  */
 
-/** What went wrong with a request: the sentence of the node, and its status; 0 where no answer came. */
+/** A failed request, with the node's error message. The status is 0 if there was no response. */
 export interface Refusal extends Error {
   readonly status: number
 }
 
-/** Elements, words, and requests to the node that served the page. */
+/** Helpers for building elements, formatting text and calling the node's API. */
 export class PageTools {
   readonly page: PageDocument
   readonly window: PageWindow
@@ -24,7 +24,7 @@ export class PageTools {
     return this.page.getElementById(id)!
   }
 
-  /** Children that are texts stay texts: names and snippets are whatever somebody wrote. */
+  /** Strings become text nodes, never markup, because names and snippets are untrusted. */
   make(tag: string, className: string, ...children: readonly (PageElement | string)[]): PageElement {
     const element = this.page.createElement(tag)
     if (className !== '') element.className = className
@@ -39,12 +39,12 @@ export class PageTools {
     return button
   }
 
-  /** A name of somebody's, which does not turn the line around it when it is written from right to left. */
+  /** Isolates a user-supplied name, so that right-to-left text cannot reorder its surroundings. */
   name(text: string): PageElement {
     return this.make('bdi', '', text)
   }
 
-  /** The same for titles and labels, which have no elements. */
+  /** Like `name`, for plain-text contexts such as titles and labels. */
   isolated(text: string): string {
     return `\u2068${text}\u2069`
   }
@@ -69,14 +69,14 @@ export class PageTools {
     return element
   }
 
-  /** Reads it out, where what has changed is seen but not heard. */
+  /** Announces a message to screen readers. */
   announce(sentence: string): void {
     const announced = this.element('announced')
-    // The same sentence again is news too.
+    // A repeated message must differ to be announced again.
     announced.textContent = announced.textContent === sentence ? `${sentence}\u00a0` : sentence
   }
 
-  /** Who was at it goes back to the search field. */
+  /** Shows or hides an element. If that hides the focus, it moves to the search field. */
   show(id: string, isShown: boolean): void {
     const element = this.element(id)
     const hadFocus = element.contains(this.page.activeElement)
@@ -84,7 +84,7 @@ export class PageTools {
     if (hadFocus && !isShown) this.element('words').focus()
   }
 
-  /** Said again only where it has changed, as it may be read out. True where it has. */
+  /** Sets an element's text only if it changed, so that screen readers do not repeat it. Returns whether it changed. */
   tell(id: string, sentence: string): boolean {
     const element = this.element(id)
     element.hidden = sentence === ''
@@ -93,9 +93,9 @@ export class PageTools {
     return true
   }
 
-  // ── Requests ─────────────────────────────────────────────────────────────────────────────────────────────────
+  // Requests
 
-  /** What the node answers; throws a {@link Refusal} where that is not what was asked for. */
+  /** Returns the parsed response. Throws a {@link Refusal} on failure. */
   async ask(path: string, options: object = {}): Promise<unknown> {
     let answer: { readonly status: number; readonly body: unknown; readonly waitSeconds: number }
     try {
@@ -105,7 +105,7 @@ export class PageTools {
     } catch {
       throw this.refusal(0, 'this node is not responding')
     }
-    // Whoever asks much waits a moment; who guesses passwords is told.
+    // Wait out a rate limit, except for logins, where it is reported.
     if (answer.status === 429 && !path.startsWith('/api/auth/')) {
       await this.pause(1_000 * answer.waitSeconds)
       return this.ask(path, options)
@@ -128,7 +128,7 @@ export class PageTools {
     })
   }
 
-  /** By which the node knows a file: of whose it is and its path, as `resourceId` makes it there. */
+  /** Computes a file's resource id. Must match `resourceId` on the server. */
   fileId(node: string, path: string): string {
     const bytes = new TextEncoder().encode(`${node.length}:${node}${path}`)
     const letters = btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''))

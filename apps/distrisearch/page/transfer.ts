@@ -1,7 +1,7 @@
 import type { PageFile, SendingRequest } from './dom.ts'
 import type { PageTools, Refusal } from './tools.ts'
 
-/** How a transfer ended; `taken`: there is another file at its path. */
+/** The result of an upload. `taken` means that a different file exists at its path. */
 export type Outcome =
   | { readonly kind: 'stored'; readonly problem?: string | undefined }
   | { readonly kind: 'there already' | 'taken' }
@@ -19,13 +19,13 @@ interface Begun {
   readonly sinceMs: number
 }
 
-/** A file on its way to the node, which goes on where it was broken off: also after the page was loaded again. */
+/** Uploads one file. It can resume after an interruption, even across a page reload. */
 export class Transfer {
   readonly tools: PageTools
   readonly file: PageFile
   readonly path: string
   readonly tell: (stage: Stage, sentBytes: number) => void
-  /** Uploads that are not whole are forgotten by the node after a day. */
+  /** The node deletes incomplete uploads after a day. */
   readonly keptMs = 24 * 3_600_000
   readonly longestWaitMs = 10_000
   mayReplace = false
@@ -49,7 +49,7 @@ export class Transfer {
     this.request?.abort()
   }
 
-  /** Throws where trying again won't help. */
+  /** Retries transient failures and throws on permanent ones. */
   async send(): Promise<Outcome> {
     for (;;) {
       try {
@@ -67,7 +67,7 @@ export class Transfer {
 
   async attempt(): Promise<Outcome> {
     const there = await this.look()
-    // Only the answer was lost, where it has been sent.
+    // An earlier attempt succeeded, but its response was lost.
     if (there === 'there already' && this.request !== undefined) return { kind: 'stored' }
     if (there !== 'nothing' && !(there === 'taken' && this.mayReplace)) return { kind: there }
     const { upload, received, pieceBytes } = await this.begin()
@@ -83,14 +83,17 @@ export class Transfer {
     }
   }
 
-  /** A file of the same size and time is taken for the same, so that a folder can be uploaded again for the rest. */
+  /**
+   * Treats a file with the same size and time as identical, so that uploading a folder again only sends what is
+   * missing.
+   */
   async look(): Promise<'nothing' | 'taken' | 'there already'> {
     try {
       const there = await this.tools.ask(`/api/files/${this.tools.fileId('uploads', this.path)}`)
       const { sizeBytes, modified } = there as { readonly sizeBytes: number; readonly modified: string }
       return sizeBytes === this.file.size && modified === this.modified ? 'there already' : 'taken'
     } catch (error) {
-      // What is wrong with a path is said when the upload begins.
+      // An invalid path is reported when the upload begins.
       if (![400, 404, 431].includes((error as Refusal).status)) throw error
       return 'nothing'
     }
@@ -111,7 +114,7 @@ export class Transfer {
     return place
   }
 
-  /** Read before it is sent, so that a file that can't be read is not taken for a broken connection. */
+  /** Reads before sending, so that an unreadable file is not mistaken for a lost connection. */
   async read(from: number, to: number): Promise<ArrayBuffer> {
     try {
       return await this.file.slice(from, to).arrayBuffer()
@@ -145,7 +148,7 @@ export class Transfer {
     })
   }
 
-  // ── Over a reload ────────────────────────────────────────────────────────────────────────────────────────────
+  // Resuming after a reload
 
   get key(): string {
     return `${this.path}\n${this.file.size}\n${this.file.lastModified}`
@@ -167,7 +170,7 @@ export class Transfer {
     try {
       this.tools.window.localStorage.setItem('uploads', JSON.stringify(begun))
     } catch {
-      // Then it goes on only as long as the page is open.
+      // Without storage, the upload cannot resume after a reload.
     }
   }
 }

@@ -14,7 +14,7 @@ type NewChosenFiles = new (
   refuse: (unreadable: Unreadable) => void,
 ) => ChosenFiles
 
-/** An upload as it stands on the page. */
+/** The elements that show one upload. */
 interface Row {
   readonly element: PageElement
   readonly bar: PageElement
@@ -24,22 +24,22 @@ interface Row {
 
 interface Job extends ChosenFile {
   readonly mayReplace: boolean
-  /** Where it stands already, as it was tried before. */
+  /** The existing row, if this is a retry. */
   readonly row?: Row
 }
 
-/** Files on their way to the ring: several at once, each with how far it is and what went wrong. */
+/** The upload queue. Runs several uploads at once, and shows their progress and errors. */
 export class UploadsView {
   readonly tools: PageTools
   readonly newTransfer: NewTransfer
   readonly chosen: ChosenFiles
   readonly atOnce = 3
-  /** Rows of files that are stored make room for others. */
+  /** How many completed uploads stay in the list. */
   readonly mostStoredRows = 5
   readonly waiting: Job[] = []
   readonly going = new Set<Transfer>()
   readonly storedRows: PageElement[] = []
-  /** Those that are not stored, and how to try them again. */
+  /** The failed uploads, each with the job that retries it, if there is one. */
   readonly unsent = new Map<Row, Job | null>()
   stored = 0
 
@@ -90,7 +90,7 @@ export class UploadsView {
     })
   }
 
-  /** In place of what was not stored under the same paths. */
+  /** Queues files, replacing failed uploads with the same paths. */
   add(files: readonly ChosenFile[]): void {
     const paths = new Set(files.map(({ path }) => path))
     for (const [row, job] of this.unsent) {
@@ -128,7 +128,7 @@ export class UploadsView {
     this.goOn()
   }
 
-  /** While there is something to do it ends that; then it ends the list. */
+  /** Cancels the uploads, or closes the list if none is active. */
   stop(): void {
     if (this.isBusy()) {
       for (const job of this.waiting) if (job.row !== undefined) this.fail(job.row, 'stopped', 'Try again', job)
@@ -161,7 +161,7 @@ export class UploadsView {
     for (const [row, job] of taken) this.again(row, job!)
   }
 
-  // ── What is shown ────────────────────────────────────────────────────────────────────────────────────────────
+  // Rendering
 
   rowOf(path: string): Row {
     const { tools } = this
@@ -197,7 +197,7 @@ export class UploadsView {
     if (this.storedRows.length > this.mostStoredRows) this.storedRows.shift()!.remove()
   }
 
-  /** With what can be done about it, where something can. */
+  /** Shows a failure, with a retry button if `job` is given. */
   fail(row: Row, problem: string, words = '', job: Job | null = null): void {
     this.unsent.set(row, job)
     row.element.className = 'unsent'
@@ -216,7 +216,7 @@ export class UploadsView {
     this.tools.element('stop').textContent = isBusy ? 'Stop' : 'Close'
     const taken = [...this.unsent.values()].filter((job) => job?.mayReplace === true).length
     this.tools.show('replace-all', taken > 1)
-    // Read out once, and not with each file.
+    // Announce once at the end, not for every file.
     if (!isBusy && all > 0) this.tools.announce(`Upload finished: ${stored}.`)
   }
 }

@@ -1,18 +1,18 @@
 import { watch, type FSWatcher } from 'node:fs'
 
 /**
- * Tells in which folders something happened, by one watch of the system for each of them. These are only hints: systems lose
- * some, allow a limited number of watches, and have none for folders on other machines.
+ * Reports changed folders, using one `fs.watch` per folder. These are only hints: operating systems drop events, limit
+ * the number of watches, and may not support network drives.
  */
 export class FolderHints {
   private readonly watches = new Map<string, { readonly watcher: FSWatcher; readonly inode: number }>()
   private readonly changed = new Set<string>()
 
-  /** @returns false where the system allows no further watch */
+  /** @returns false if the folder cannot be watched */
   watch(folder: string, absolutePath: string, inode: number): boolean {
     const present = this.watches.get(folder)
     if (present?.inode === inode) return true
-    // Another folder has taken its name, while the old watch went with the old one.
+    // The folder was replaced, and the old watch still follows the old inode.
     present?.watcher.close()
     this.watches.delete(folder)
     try {
@@ -25,7 +25,7 @@ export class FolderHints {
     }
   }
 
-  /** The folders in which something happened since the last call. */
+  /** Returns the folders that have changed since the last call. */
   take(): readonly string[] {
     const folders = [...this.changed]
     this.changed.clear()

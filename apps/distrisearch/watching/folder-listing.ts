@@ -1,15 +1,14 @@
 import type { Dirent } from 'node:fs'
 import { readdir } from 'node:fs/promises'
 
-/** Names that people don't mean when they share a folder: settings, keys and what Office writes while a file is open. */
+/** Names that users do not intend to share: dotfiles such as settings and keys, and Office lock files. */
 const HIDDEN = /^(?:\.|~\$)/
 
-/** What a folder holds: names of files, and names of folders with a slash behind them. */
+/** The names in a folder. Subfolders have a trailing slash. */
 export type Listing = ReadonlySet<string>
 
 /**
- * Links are left out: what they lead to is found where it lies, they may go round, and may lead to what was never meant to
- * be shared.
+ * Lists a folder. Skips symbolic links, which could duplicate files, form cycles or expose files outside the folder.
  */
 export async function listFolder(absolutePath: string): Promise<Listing> {
   const entries = await readdir(absolutePath, { withFileTypes: true })
@@ -21,7 +20,7 @@ function nameOf(entry: Dirent): readonly string[] {
   return entry.isFile() ? [entry.name] : []
 }
 
-/** The listings that folders had when they held these files. */
+/** Reconstructs the folder listings from a set of file paths. */
 export function listingsOf(paths: Iterable<string>): Map<string, Listing> {
   const listings = new Map<string, Set<string>>()
   for (const path of paths) {

@@ -8,41 +8,41 @@ import { isSameVersion, readWatchedFile, type WatchedFile } from './watched-file
 
 export type FileChange =
   | { readonly kind: 'added' | 'changed'; readonly file: WatchedFile }
-  /** Also renamed. Where it was seen in its new place first, it is added there and then deleted here. */
+  /** Includes renames. If the new path is noticed first, a move is reported as `added` and `deleted` instead. */
   | { readonly kind: 'moved'; readonly file: WatchedFile; readonly from: string }
   | { readonly kind: 'deleted'; readonly path: string }
 
-/** What can't be watched or read, and why, in a sentence. */
+/** A path that cannot be watched or read, and the reason. */
 export interface WatchProblem {
-  /** Below the watched folder, with a slash behind a folder; empty for the watched one. */
+  /** Relative to the watched folder, which itself is ''. Folders have a trailing slash. */
   readonly path: string
   readonly message: string
 }
 
 export interface FolderWatcherOptions {
   readonly folder: string
-  /** The files that earlier changes told of, so that after a restart only what has changed since is told. */
+  /** The files reported before a restart, so that only changes are reported now. */
   readonly known?: Iterable<WatchedFile>
-  /** Which folder held them: the `place` of the watcher that told of them. */
+  /** The `place` of the watcher that reported those files. */
   readonly knownPlace?: string
-  /** Gets one change after the other. If it fails, the change is told again. */
+  /** Receives one change at a time. If it throws, the change is reported again. */
   readonly onChange: (change: FileChange) => void | Promise<void>
-  /** Gets each problem once, as long as it stays the same. */
+  /** Receives each problem once, until it changes. */
   readonly onProblem: (problem: WatchProblem) => void
-  /** Files that were written to so recently are waited for; 2 seconds unless said otherwise. */
+  /** How long a file must be unmodified before it is reported. Default: 2 seconds. */
   readonly quietMs?: number
-  /** A file that never stops growing is told of this often; every minute unless said otherwise. */
+  /** How often a file that keeps changing is reported anyway. Default: 1 minute. */
   readonly longestWaitMs?: number
-  /** How often all is looked at, for what the system did not tell; every 5 minutes unless said otherwise. */
+  /** The interval between full scans, which catch missed events. Default: 5 minutes. */
   readonly scanEveryMs?: number
 }
 
-const LOOK_EVERY_MS = 250
-/** Waiting for the disk takes longer than the work. */
-const READ_AT_ONCE = 16
-/** When the receiver of changes has failed. */
+const POLL_INTERVAL_MS = 250
+/** Files are read concurrently, because disk latency dominates. */
+const CONCURRENT_READS = 16
+/** The pause after `onChange` has failed. */
 const RETRY_AFTER_MS = 1000
-/** Of its time, one part in so many is spent on looking, however much happens in a large folder. */
+/** Scanning takes at most a quarter of the time, however busy the folder is. */
 const SHARE_OF_TIME = 4
 
 const REASONS: Readonly<Record<string, string>> = {
@@ -54,22 +54,24 @@ const REPLACED =
   'This is a different folder with none of the known files. Is its disk mounted? The known files stay in the cluster.'
 const INVALID_NAME = 'Skipped: the name is not valid UTF-8. Rename it, for example with convmv.'
 
-/** Tells of the files in a folder, and in those below it, until it is closed.  */
+/** Watches a folder recursively and reports file changes until it is closed. */
 export class FolderWatcher {
-  /** Done when all that was there at the start, or no longer there, has been told, but for files that still grow. */
+  /** Resolves once the initial scan has been reported, except for files that are still being written. */
   readonly scanned: Promise<void>
   private readonly options: Required<Omit<FolderWatcherOptions, 'knownPlace'>>
   private lastPlace: string | undefined
   private readonly files: Map<string, WatchedFile>
-  /** By folder, with a slash at its end; the watched one is the empty text. */
+  /** Keyed by folder path with a trailing slash. The watched folder is ''. */
   private readonly listings: Map<string, Listing>
   private readonly hints = new FolderHints()
   private readonly problems = new Map<string, string>()
-  /** Since when files grow. */
+  /** When each file was first seen being written. */
   private readonly growing = new Map<string, number>()
-  /** Folders to look at again. */
+  /** Folders to scan again. */
   private readonly unsettled = new Set<string>()
-  /** Files that are no longer in their place. Whoever saves a file may take it away for a moment. */
+  /**
+   * Files that have disappeared. They are not reported at once, because editors may briefly remove a file while saving.
+   */
   private missing = new Set<string>()
   private nextScanMs = 0
   /** The folder that is at the watched path now, which differs from `lastPlace` while the disk is away. */
@@ -88,12 +90,15 @@ export class FolderWatcher {
     this.running = this.scanned.then(() => this.goOn())
   }
 
-  /** Tells the folder from another one that goes under its name, as an empty one does where a disk was. */
+  /**
+   * The folder's device and inode. They distinguish it from another folder at the same path, such as an empty mount
+   * point.
+   */
   get place(): string | undefined {
     return this.lastPlace
   }
 
-  /** After this, nothing more is told. */
+  /** Stops watching. Nothing is reported afterwards. */
   async close(): Promise<void> {
     this.closing.abort()
     await this.running
@@ -104,18 +109,18 @@ export class FolderWatcher {
     return this.closing.signal.aborted
   }
 
-  /** What is missing is deleted only if it is missing still a moment later, and that is told, too, before all is. */
+  /** The initial scan. Deletions need a second pass to be confirmed. */
   private async begin(): Promise<void> {
     await this.look()
     if (this.missing.size === 0) return
-    await this.pause(LOOK_EVERY_MS)
+    await this.pause(POLL_INTERVAL_MS)
     if (!this.isClosing) await this.look()
   }
 
   private async goOn(): Promise<void> {
     let busyMs = 0
     while (!this.isClosing) {
-      await this.pause(Math.max(LOOK_EVERY_MS, busyMs * (SHARE_OF_TIME - 1)))
+      await this.pause(Math.max(POLL_INTERVAL_MS, busyMs * (SHARE_OF_TIME - 1)))
       const startedMs = performance.now()
       if (!this.isClosing) await this.look()
       busyMs = performance.now() - startedMs
@@ -134,7 +139,7 @@ export class FolderWatcher {
     const longMissing = this.missing
     this.missing = new Set()
     const paths: string[] = []
-    // Those below are added on the way.
+    // Subfolders are added to the set during the iteration.
     for (const folder of folders) {
       if (this.isClosing) return
       for (const name of await this.lookInto(folder)) {
@@ -145,8 +150,8 @@ export class FolderWatcher {
     }
     const missing = [...longMissing, ...this.missing].filter((path) => this.files.has(path) && !this.isAway(path))
     const moved = new Map(missing.map((path) => [this.files.get(path)!.contentHash, path]))
-    for (let from = 0; from < paths.length; from += READ_AT_ONCE) {
-      const files = await Promise.all(paths.slice(from, from + READ_AT_ONCE).map((path) => this.newVersionOf(path)))
+    for (let from = 0; from < paths.length; from += CONCURRENT_READS) {
+      const files = await Promise.all(paths.slice(from, from + CONCURRENT_READS).map((path) => this.newVersionOf(path)))
       for (const file of files) if (file !== undefined) await this.tellFile(file, moved)
     }
     for (const path of longMissing) if (this.files.has(path)) await this.tellDeleted(path)
@@ -170,7 +175,7 @@ export class FolderWatcher {
         )
       return listing
     } catch (error) {
-      // Of a folder that has gone, the one above tells. The watched one may be on a disk that comes back.
+      // A deleted subfolder is handled by its parent's listing. The watched folder may be on a disk that comes back.
       if (folder === '' || (error as NodeJS.ErrnoException).code !== 'ENOENT') this.tellError(folder, error)
       else if (folder.includes('\ufffd')) this.tellProblem(folder, INVALID_NAME)
       if (folder === '') this.nextScanMs = 0
@@ -215,7 +220,7 @@ export class FolderWatcher {
     return place === undefined || (place !== this.lastPlace && place !== this.files.get(path)?.place)
   }
 
-  /** What was there, and is no longer: a file, or a folder with all that it held. */
+  /** Marks a file, or everything in a folder, as missing. */
   private lose(place: string): void {
     if (!place.endsWith('/')) {
       if (this.files.has(place)) this.missing.add(place)
@@ -229,7 +234,7 @@ export class FolderWatcher {
     }
   }
 
-  /** Nothing where it is known already, still grows, or can't be read. */
+  /** Reads a file. Undefined if it is unchanged, still being written, or unreadable. */
   private async newVersionOf(path: string): Promise<WatchedFile | undefined> {
     if (this.isClosing) return undefined
     const absolutePath = join(this.options.folder, path)
@@ -244,14 +249,14 @@ export class FolderWatcher {
       this.problems.delete(path)
       return { ...file, place: this.currentPlace }
     } catch (error) {
-      // Where it has gone, its folder has changed, and is looked at again.
+      // If the file is gone, its folder has changed and will be scanned again.
       if ((error as NodeJS.ErrnoException).code !== 'ENOENT') this.tellError(path, error)
       else if (path.includes('\ufffd')) this.tellProblem(path, INVALID_NAME)
       return undefined
     }
   }
 
-  /** @param moved files that are missing, by their content */
+  /** @param moved the paths of missing files, by content hash */
   private async tellFile(file: WatchedFile, moved: Map<string, string>): Promise<void> {
     const isKnown = this.files.has(file.path)
     const from = isKnown ? undefined : moved.get(file.contentHash)
@@ -263,7 +268,7 @@ export class FolderWatcher {
   private mustWait(path: string, { mtimeMs }: Stats): boolean {
     const now = Date.now()
     const since = this.growing.get(path) ?? now
-    // A time may lie ahead: by less than a millisecond where it is of just now, or by hours where a clock was wrong.
+    // The modification time can be in the future, through rounding or a wrong clock.
     const isQuiet = Math.abs(now - mtimeMs) >= this.options.quietMs
     if (isQuiet || now - since >= this.options.longestWaitMs) return false
     this.growing.set(path, since)
@@ -276,7 +281,7 @@ export class FolderWatcher {
       if ((await lstat(join(this.options.folder, path))).isFile()) return
     } catch (error) {
       const { code = '' } = error as NodeJS.ErrnoException
-      // A disk that is failing has deleted nothing.
+      // An I/O error does not mean that the file was deleted.
       if (code !== 'ENOENT' && code !== 'ENOTDIR') return this.tellError(path, error)
     }
     // The disk may have gone during a long scan.

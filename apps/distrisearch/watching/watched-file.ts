@@ -4,14 +4,14 @@ import { open } from 'node:fs/promises'
 import { posix } from 'node:path'
 
 export interface WatchedFile {
-  /** Below the watched folder, with slashes between its parts. */
+  /** Relative to the watched folder, with forward slashes. */
   readonly path: string
-  /** What its name ends with, in lower case and without the dot, such as `pdf`; empty where there is nothing. */
+  /** The lowercase extension without the dot, such as `pdf`. Empty if there is none. */
   readonly type: string
   readonly sizeBytes: number
   readonly modifiedMs: number
   readonly createdMs: number
-  /** SHA-256, in hexadecimal digits. */
+  /** SHA-256, in hex. */
   readonly contentHash: string
   /** Inode and ctime: these change even if a replacement has the same size and modification time. */
   readonly stamp?: string
@@ -19,17 +19,17 @@ export interface WatchedFile {
   readonly place?: string | undefined
 }
 
-const LONGEST_READ = 1 << 20
+const MAX_READ_BYTES = 1 << 20
 
-/** Reads the file; it may grow meanwhile, so what is said of it is what held before. */
+/** Hashes a file. Its size and times are taken before reading, so that a concurrent write is noticed later. */
 export async function readWatchedFile(path: string, absolutePath: string): Promise<WatchedFile> {
-  // What has taken its place meanwhile may be a link, or a pipe that waits for someone to write.
+  // The path may have been replaced by a symbolic link, or by a pipe that would block.
   const { O_RDONLY, O_NOFOLLOW = 0, O_NONBLOCK = 0 } = constants
   const file = await open(absolutePath, O_RDONLY | O_NOFOLLOW | O_NONBLOCK)
   try {
     const stats = await file.stat()
     const hash = createHash('sha256')
-    const buffer = Buffer.allocUnsafe(Math.min(stats.size + 1, LONGEST_READ))
+    const buffer = Buffer.allocUnsafe(Math.min(stats.size + 1, MAX_READ_BYTES))
     for (let length = -1; length !== 0;) {
       length = (await file.read(buffer, 0, buffer.length)).bytesRead
       hash.update(buffer.subarray(0, length))

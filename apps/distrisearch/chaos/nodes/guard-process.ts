@@ -3,37 +3,37 @@ import { createInterface } from 'node:readline'
 import { setTimeout as pause } from 'node:timers/promises'
 
 /**
- * Outlives a command that is killed outright, for as long as it takes to end its nodes and to remove their data. A node
- * that is halted just then would never learn that nobody is left to let it go on.
+ * Kills the nodes and removes their data if the parent command is killed. A paused node would otherwise stay forever,
+ * because it cannot notice that its parent is gone.
  */
 
-/** What the command told last. */
+/** What to clean up, as last reported by the parent. */
 export interface Guarded {
   readonly pids: readonly number[]
-  /** Null: it stays. */
+  /** Null keeps the data. */
   readonly folder: string | null
 }
 
-const MOST_TRIES = 20
-const AGAIN_MS = 100
+const MAX_ATTEMPTS = 20
+const RETRY_MS = 100
 
 let guarded: Guarded = { pids: [], folder: null }
 
-async function clearUp(): Promise<void> {
+async function cleanUp(): Promise<void> {
   for (const pid of guarded.pids) {
     try {
       process.kill(pid, 'SIGKILL')
     } catch {
-      // It has ended.
+      // It has already exited.
     }
   }
-  for (let tries = 0; guarded.folder !== null && tries < MOST_TRIES; tries++) {
+  for (let tries = 0; guarded.folder !== null && tries < MAX_ATTEMPTS; tries++) {
     try {
       rmSync(guarded.folder, { recursive: true, force: true })
       break
     } catch {
-      // One of them was still writing.
-      await pause(AGAIN_MS)
+      // A node was still writing.
+      await pause(RETRY_MS)
     }
   }
   process.exit()
@@ -41,4 +41,4 @@ async function clearUp(): Promise<void> {
 
 // Unlike IPC events, standard input is not lost if the command is killed while this module is still loading.
 for await (const line of createInterface({ input: process.stdin })) guarded = JSON.parse(line) as Guarded
-await clearUp()
+await cleanUp()

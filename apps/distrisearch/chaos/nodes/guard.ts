@@ -5,15 +5,15 @@ import type { Guarded } from './guard-process.ts'
 
 const ENTRY = fileURLToPath(new URL('guard-process.js', import.meta.url))
 
-/** A small process that clears up after this one, should it be killed outright. */
+/** Starts a small process that cleans up if this one is killed. */
 export class Guard {
   private readonly child: ChildProcess
 
   constructor() {
-    // In a group of its own, so that what ends the command does not end it as well.
+    // Use a separate process group, so that a signal to the command's group does not kill it too.
     this.child = spawn(process.execPath, [ENTRY], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] })
     this.child.unref()
-    // Without it there is no harm as long as nobody is killed.
+    // The guard is best effort: a normal run cleans up without it.
     this.child.on('error', () => undefined)
     this.child.stdin?.on('error', () => undefined)
   }
@@ -22,7 +22,7 @@ export class Guard {
     if (this.child.stdin?.writable === true) this.child.stdin.write(`${JSON.stringify(guarded)}\n`)
   }
 
-  /** There is nothing left to clear up. */
+  /** Stops the guard without cleaning anything up. */
   async close(): Promise<void> {
     if (this.child.stdin?.writable !== true) return
     const ended = once(this.child, 'exit')

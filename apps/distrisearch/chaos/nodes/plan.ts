@@ -2,29 +2,29 @@ import type { FaultKind } from '../../../../sim/faults/faults.ts'
 import type { Millis, Random } from '../../../../sim/machine/machine.ts'
 import { independentStream } from '../../../../sim/random/random.ts'
 
-/** What happens to one of the nodes. `luck`, from 0 to 1, says to which of those there are by then. */
+/** A fault or membership change. `luck`, from 0 to 1, selects among the nodes that exist at the time. */
 export type Trouble =
   | { readonly kind: 'kill' | 'pause'; readonly luck: number; readonly forMs: Millis }
   | { readonly kind: 'join' }
   | { readonly kind: 'leave'; readonly luck: number }
 
-/** A trouble begins at its time, or later: once the one before it is over. */
+/** A fault starts at `atMs`, or once the previous one is over. */
 export type PlannedTrouble = Trouble & { readonly atMs: Millis }
 
 const EVERY_MS: Millis = 5_000
 const FIRST_MS: Millis = 1_000
 const MOST_JOINED = 2
-/** The others may have given the node up before it comes back, or not have noticed. */
-const AWAY_MS: readonly (readonly [least: Millis, most: Millis])[] = [
+/** Downtime ranges, from too short to be noticed to long enough to be declared down. */
+const DOWNTIME_MS: readonly (readonly [least: Millis, most: Millis])[] = [
   [100, 1_000],
   [1_000, 5_000],
   [6_000, 18_000],
 ]
 
-/** Which of these there are, as `--nemesis` names them; undefined: all. */
+/** The supported fault kinds, as `--nemesis` names them. */
 export const TROUBLES = ['kill', 'pause', 'members'] as const satisfies readonly FaultKind[]
 
-/** The same for the same seed; how long the nodes take to get over each trouble is theirs. */
+/** Generates the fault plan for a seed. The actual timing also depends on how fast the nodes recover. */
 export function planTroubles(
   seed: number,
   durationMs: Millis,
@@ -35,7 +35,7 @@ export function planTroubles(
   if (wanted.length === 0) return []
   const planned: PlannedTrouble[] = []
   let joined = 0
-  /** In turns of another order each, so that a short run has some of each as well. */
+  /** Cycle through the kinds in shuffled rounds, so that even a short run includes each. */
   let turn: (typeof TROUBLES)[number][] = []
   for (let atMs = FIRST_MS; atMs < durationMs || planned.length === 0; atMs += random.integer(1, 2 * EVERY_MS)) {
     if (turn.length === 0) turn = shuffled(wanted, random)
@@ -44,7 +44,7 @@ export function planTroubles(
       const joins = joined === 0 || (joined < MOST_JOINED && random.chance(0.5))
       joined += joins ? 1 : -1
       planned.push(joins ? { kind: 'join', atMs } : { kind: 'leave', atMs, luck: random.float() })
-    } else planned.push({ kind, atMs, luck: random.float(), forMs: random.integer(...random.pick(AWAY_MS)) })
+    } else planned.push({ kind, atMs, luck: random.float(), forMs: random.integer(...random.pick(DOWNTIME_MS)) })
   }
   return planned
 }

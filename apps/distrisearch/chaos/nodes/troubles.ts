@@ -6,38 +6,35 @@ import type { WholeNodes } from './whole-nodes.ts'
 export interface Course {
   readonly now: () => Millis
   readonly signal: AbortSignal
-  /** Counts what came about, by kind. */
+  /** The number of injected faults, by kind. */
   readonly made: Map<string, number>
 }
 
-/**
- * Carries out a plan, one trouble after the other: of three copies of a file one may be away, and whoever reads or writes
- * needs two.
- */
+/** Injects the planned faults one at a time, because quorums need two of a file's three replicas. */
 export async function makeTroubles(
   plan: readonly PlannedTrouble[],
   nodes: WholeNodes,
   { now, signal, made }: Course,
 ): Promise<void> {
-  for (const trouble of plan) {
-    await pause(Math.max(0, trouble.atMs - now()), undefined, { signal }).catch(() => undefined)
+  for (const fault of plan) {
+    await pause(Math.max(0, fault.atMs - now()), undefined, { signal }).catch(() => undefined)
     if (signal.aborted) return
-    made.set(trouble.kind, (made.get(trouble.kind) ?? 0) + 1)
-    await make(trouble, nodes)
+    made.set(fault.kind, (made.get(fault.kind) ?? 0) + 1)
+    await inject(fault, nodes)
     await nodes.settle()
   }
 }
 
-async function make(trouble: PlannedTrouble, nodes: WholeNodes): Promise<void> {
-  switch (trouble.kind) {
+async function inject(fault: PlannedTrouble, nodes: WholeNodes): Promise<void> {
+  switch (fault.kind) {
     case 'kill':
-      return nodes.kill(nodes.pick(trouble.luck), trouble.forMs)
+      return nodes.kill(nodes.pick(fault.luck), fault.forMs)
     case 'pause':
-      return nodes.halt(nodes.pick(trouble.luck), trouble.forMs)
+      return nodes.halt(nodes.pick(fault.luck), fault.forMs)
     case 'join':
       return nodes.join()
     case 'leave': {
-      const joined = nodes.pickJoined(trouble.luck)
+      const joined = nodes.pickJoined(fault.luck)
       return joined === undefined ? undefined : nodes.leave(joined)
     }
   }

@@ -22,34 +22,36 @@ export interface WholeNodesOptions {
   readonly nodes: number
   readonly bug?: string | undefined
   readonly signal: AbortSignal
-  /** One ended that nobody had ended. */
+  /** Called when a node exits unexpectedly. */
   readonly onBroken: (node: NodeId, reason: string) => void
-  /** Hears which processes there are now. */
+  /** Receives the process ids whenever they change. */
   readonly onProcesses: (pids: readonly number[]) => void
 }
 
-/** What has not come about by then never will. */
-const PATIENCE_MS: Millis = 120_000
-const ANSWER_MS: Millis = 5_000
-const LOOK_EVERY_MS: Millis = 200
+/** How long to wait for the cluster to recover. */
+const RECOVERY_TIMEOUT_MS: Millis = 120_000
+const REQUEST_TIMEOUT_MS: Millis = 5_000
+const POLL_INTERVAL_MS: Millis = 200
 const HOST = '127.0.0.1'
-/** With these exit codes a node says that this computer does not let it run. */
-const REFUSED = new Set(['exit code 64', 'exit code 69'])
+/** Exit codes that indicate a problem with the environment rather than a bug. */
+const ENVIRONMENT_ERRORS = new Set(['exit code 64', 'exit code 69'])
 const LAST_LINES = 3
 
-/** The nodes did not get over a trouble in time: what is missing, in a clause. */
+/** The cluster did not recover from a fault in time. */
 export class NotSettled extends Error {}
 
-/** Nodes as people run them: set up, started with `petrel node`, and changed as `petrel client` does. */
+/**
+ * A real cluster, operated like a deployment: created by setup, run with `petrel node`, and changed by `RingOperator`.
+ */
 export class WholeNodes {
   readonly layout: Layout
   private readonly options: WholeNodesOptions
   private readonly cluster: ProcessCluster
   private readonly operator: RingOperator
   private readonly ask: Fetch
-  /** The members, and where they are. */
+  /** The members' URLs. */
   private readonly urls = new Map<NodeId, string>()
-  /** Whose end is no surprise. */
+  /** Nodes that are expected to exit. */
   private readonly ending = new Set<NodeId>()
   private readonly said = new Map<NodeId, string[]>()
   private founders = 0
@@ -71,14 +73,20 @@ export class WholeNodes {
       onChange: (change) => this.changed(change),
       onLog: (node, line) => this.heard(node, line),
     })
-    this.operator = new RingOperator({ layout: this.layout, system, patienceMs: PATIENCE_MS, say: () => {}, signal })
+    this.operator = new RingOperator({
+      layout: this.layout,
+      system,
+      patienceMs: RECOVERY_TIMEOUT_MS,
+      say: () => {},
+      signal,
+    })
   }
 
-  /** Resolves once all nodes take requests. */
+  /** Sets up and starts the cluster. Resolves once all nodes are ready. */
   async open(): Promise<void> {
     const { nodes } = this.options
     const ports = await freePorts(nodes)
-    const addresses = Object.fromEntries(ports.map((port, place) => [`n${place + 1}`, { host: HOST, port }]))
+    const addresses = Object.fromEntries(ports.map((port, index) => [`n${index + 1}`, { host: HOST, port }]))
     const { servers } = setUp(this.layout, distriSearchSystem, { addresses, clients: 0 })
     this.founders = nodes
     for (const node of servers) this.include(node)
@@ -90,23 +98,23 @@ export class WholeNodes {
     await this.settle()
   }
 
-  /** Where people believe that there are nodes. */
+  /** The members' URLs, whether or not they are up. */
   get places(): readonly string[] {
     return [...this.urls.values()]
   }
 
-  /** One of those that are there now. */
-  pick(luck: number): NodeId {
-    return among([...this.urls.keys()], luck)
+  /** Picks a member, given a number from 0 to 1. */
+  pick(fraction: number): NodeId {
+    return among([...this.urls.keys()], fraction)
   }
 
-  /** One of those that have joined. The first ones keep the registry, and stay. */
-  pickJoined(luck: number): NodeId | undefined {
+  /** Picks a member that joined later. The initial nodes hold the registry and never leave. */
+  pickJoined(fraction: number): NodeId | undefined {
     const joined = [...this.urls.keys()].slice(this.founders)
-    return joined.length === 0 ? undefined : among(joined, luck)
+    return joined.length === 0 ? undefined : among(joined, fraction)
   }
 
-  /** Ends its process without a word, and starts it again after this time. */
+  /** Kills a node with SIGKILL and restarts it after `forMs`. */
   async kill(node: NodeId, forMs: Millis): Promise<void> {
     const { supervisor } = this.cluster
     this.ending.add(node)
@@ -129,14 +137,14 @@ export class WholeNodes {
     this.include((document as { readonly server: NodeId }).server)
   }
 
-  /** In good order: it hands over what it holds, and goes. */
+  /** Removes a node gracefully, after it has handed over its data. */
   async leave(node: NodeId): Promise<void> {
     this.ending.add(node)
     done(await this.operator.remove(node))
     this.urls.delete(node)
   }
 
-  /** Resolves once each node takes requests, and knows of no other that is silent. */
+  /** Resolves once all nodes are ready and none is suspected. */
   async settle(): Promise<void> {
     for (const [node, url] of this.urls) {
       await this.until(async () => (await this.problemOf(url)) === undefined, `${node} takes no requests again`)
@@ -144,7 +152,7 @@ export class WholeNodes {
     await this.until(async () => (await this.operator.status()).outcome === 'yes', 'nodes take another for silent')
   }
 
-  /** Nothing of them is left but their data. */
+  /** Kills all nodes, leaving their data. */
   async close(): Promise<void> {
     this.stopWatching()
     const { supervisor } = this.cluster
@@ -161,23 +169,23 @@ export class WholeNodes {
 
   private async problemOf(url: string): Promise<string | undefined> {
     try {
-      const { status } = await this.ask(`${url}/health/ready`, { signal: AbortSignal.timeout(ANSWER_MS) })
+      const { status } = await this.ask(`${url}/health/ready`, { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) })
       return status === 200 ? undefined : `status ${status}`
     } catch (error) {
       return (error as Error).message
     }
   }
 
-  private async until(isSo: () => boolean | Promise<boolean>, otherwise: string): Promise<void> {
-    const untilMs = performance.now() + PATIENCE_MS
-    while (!this.options.signal.aborted && !(await isSo())) {
+  private async until(condition: () => boolean | Promise<boolean>, otherwise: string): Promise<void> {
+    const untilMs = performance.now() + RECOVERY_TIMEOUT_MS
+    while (!this.options.signal.aborted && !(await condition())) {
       if (this.refusal !== undefined) throw new UnavailableError(`No verdict: ${this.refusal}`)
       if (performance.now() > untilMs) throw new NotSettled(otherwise)
-      await this.wait(LOOK_EVERY_MS)
+      await this.wait(POLL_INTERVAL_MS)
     }
   }
 
-  /** Shorter where the run is interrupted. */
+  /** Returns early if the run is interrupted. */
   private async wait(forMs: Millis): Promise<void> {
     await pause(forMs, undefined, { signal: this.options.signal }).catch(() => undefined)
   }
@@ -193,17 +201,17 @@ export class WholeNodes {
     this.options.onProcesses(supervisor.list().flatMap((one) => supervisor.pidOf(one.name) ?? []))
     if (status !== 'given up' || this.ending.has(name)) return
     const words = `${reason}: ${(this.said.get(name) ?? []).join(' ')}`
-    if (REFUSED.has(reason ?? '')) this.refusal ??= `${name} has ended with ${words}`
+    if (ENVIRONMENT_ERRORS.has(reason ?? '')) this.refusal ??= `${name} has ended with ${words}`
     else {
       this.options.onBroken(name, words)
-      // What the others make of it is to be seen as well.
+      // Restart it, so that the rest of the run is still checked.
       this.cluster.startServer(name)
     }
   }
 }
 
-function among(nodes: readonly NodeId[], luck: number): NodeId {
-  return nodes[Math.floor(luck * nodes.length)]!
+function among(nodes: readonly NodeId[], fraction: number): NodeId {
+  return nodes[Math.floor(fraction * nodes.length)]!
 }
 
 function done(shown: Shown): Shown {

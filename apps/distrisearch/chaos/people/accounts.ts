@@ -7,23 +7,23 @@ import type { Account, Person } from './person.ts'
 
 const PASSWORD_BYTES = 12
 const OPERATOR_SECONDS = 3_600
-const AGAIN_MS: Millis = 200
+const RETRY_MS: Millis = 200
 
 export function newPassword(): string {
   return randomBytes(PASSWORD_BYTES).toString('base64url')
 }
 
-/** What `petrel client` takes where the cluster's key is. */
+/** Signs an operator token with the cluster key, as `petrel client` does. */
 export function operatorToken(clusterKey: Uint8Array): Promise<string> {
   return signToken(clusterKey, SESSION, OPERATOR_SECONDS, OPERATOR)
 }
 
-/** An account that was made at the first attempt; of others nobody knows whether they will change yet. */
+/** Creates an account. Each retry uses a new name, because an earlier attempt may still take effect. */
 export async function makeAccount(administrator: Person, kind: string, role: AccountRole): Promise<Account> {
   for (;;) {
     const account = { name: administrator.scene.newName(kind), password: newPassword() }
     const { name, password } = account
     if (await administrator.change({ request: `PUT /api/accounts/${name}`, body: { password, role } })) return account
-    await administrator.wait(AGAIN_MS)
+    await administrator.wait(RETRY_MS)
   }
 }

@@ -2,7 +2,7 @@ import { makeAccount } from './accounts.ts'
 import { type Account, Person } from './person.ts'
 import type { SharedFolder } from './scene.ts'
 
-/** Makes folders public and private again, and removes accounts that are in use. */
+/** A simulated administrator who publishes and unpublishes folders, and removes accounts that are in use. */
 export class Administrator {
   readonly person: Person
   private account: Account | undefined
@@ -11,7 +11,7 @@ export class Administrator {
     this.person = person
   }
 
-  /** The first one is made with the cluster's key, as `petrel client distrisearch add-user` does. */
+  /** Creates the administrator's account with the cluster key, as `petrel client distrisearch add-user` does. */
   async begin(operator: Person): Promise<void> {
     this.account = await makeAccount(operator, this.person.who, 'admin')
     await this.person.logIn(this.account)
@@ -25,7 +25,7 @@ export class Administrator {
     else await this.removeVisitor()
   }
 
-  /** Of one whose state nobody knows it never is known again. */
+  /** Toggles whether a folder is public. After an unknown outcome, the folder is never changed again. */
   async shareFolder(folder: SharedFolder): Promise<void> {
     const { node, path, isPublic } = folder
     if (isPublic === undefined) return
@@ -37,7 +37,7 @@ export class Administrator {
     folder.changes++
   }
 
-  /** Somebody who has logged in is let in no more once the account is gone. */
+  /** Creates an account, logs in and removes it. Its token must be rejected from then on. */
   private async removeVisitor(): Promise<void> {
     const { random, scene } = this.person
     const account = await makeAccount(this.person, 'visitor', 'user')

@@ -13,16 +13,16 @@ import type { Scene } from './scene.ts'
 import { User } from './user.ts'
 
 const GUESTS = 2
-/** How long people wait between two things, at most. All of them stay below what nodes allow a user and an address. */
+/** The maximum pauses between actions. They keep all clients below the rate limits. */
 const USERS_WAIT_MS: Millis = 600
 const GUESTS_WAIT_MS: Millis = 3_000
 const ADMINISTRATORS_WAIT_MS: Millis = 8_000
-/** Longer ago than clocks may differ. */
+/** Further in the past than the allowed clock skew. */
 const EXPIRED_SECONDS = -300
 
 type Actor = { readonly act: () => Promise<void>; readonly mostWaitMs: Millis; readonly name: string }
 
-/** An administrator, users and guests, who all ask at the same time. */
+/** The workload: an administrator, users and guests who send requests concurrently. */
 export class Crowd {
   private readonly scene: Scene
   private readonly lives: Promise<void>[] = []
@@ -31,7 +31,7 @@ export class Crowd {
     this.scene = scene
   }
 
-  /** Resolves once there are accounts, and folders for guests. */
+  /** Creates the administrator and the public folders, and starts all clients. */
   async begin(users: number): Promise<void> {
     const { scene } = this
     const { clusterKey } = scene.options
@@ -41,7 +41,7 @@ export class Crowd {
     operator.token = await operatorToken(clusterKey)
     const administrator = new Administrator(this.person('administrator'))
     await administrator.begin(operator)
-    const names = Array.from({ length: users }, (_, place) => `u${place + 1}`)
+    const names = Array.from({ length: users }, (_, index) => `u${index + 1}`)
     for (const name of names) {
       const folder = { node: UPLOADS, path: `open/${name}`, isPublic: false, changes: 0 }
       scene.folders.push(folder)
@@ -50,13 +50,13 @@ export class Crowd {
       this.live({ name, act: () => user.act(), mostWaitMs: USERS_WAIT_MS })
     }
     this.live({ name: 'administrator', act: () => administrator.act(), mostWaitMs: ADMINISTRATORS_WAIT_MS })
-    for (let place = 1; place <= GUESTS; place++) {
-      const guest = this.person(`guest ${place}`)
+    for (let index = 1; index <= GUESTS; index++) {
+      const guest = this.person(`guest ${index}`)
       this.live({ name: guest.who, act: () => actAsGuest(guest), mostWaitMs: GUESTS_WAIT_MS })
     }
   }
 
-  /** Resolves once everybody has had the last answer. */
+  /** Stops all clients and waits for their last requests. */
   async end(): Promise<void> {
     this.scene.over.abort()
     await Promise.all(this.lives)
@@ -69,18 +69,18 @@ export class Crowd {
   private live({ act, mostWaitMs, name }: Actor): void {
     const { signal } = this.scene.over
     const random = independentStream(this.scene.options.seed, 'waits', name)
-    const life = async (): Promise<void> => {
+    const loop = async (): Promise<void> => {
       while (!signal.aborted) {
-        // Who was not answered goes on with something else.
+        // After an unanswered request, continue with the next action.
         await act().catch((error: unknown) => {
           if (!(error instanceof NoAnswer)) throw error
         })
         await pause(random.integer(0, mostWaitMs), undefined, { signal }).catch(() => undefined)
       }
     }
-    const lived = life()
-    // Whoever ends the crowd hears of it.
-    lived.catch(() => undefined)
-    this.lives.push(lived)
+    const finished = loop()
+    // `end` rethrows the error.
+    finished.catch(() => undefined)
+    this.lives.push(finished)
   }
 }

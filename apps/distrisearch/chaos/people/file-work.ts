@@ -7,8 +7,8 @@ import { documentIn, NoAnswer, type Told } from './https-client.ts'
 import type { Person } from './person.ts'
 import type { End, Scene } from './scene.ts'
 
-/** A node goes on with a change that too few others take. */
-const CHANGE_WITHIN_MS: Millis = 15_000
+/** The timeout for writes. A node keeps retrying a write that lacks a quorum. */
+const WRITE_TIMEOUT_MS: Millis = 15_000
 
 export const SEARCH = `GET /api/search?q=${COMMON_WORD}&thorough=true&limit=${MOST_HITS}`
 
@@ -16,7 +16,7 @@ export function placeOf(file: string): string {
   return `/api/files/${resourceId(nameOf(file))}`
 }
 
-/** In one request, or announced first and then sent in two parts, as the page and `petrel client` do with long ones. */
+/** Uploads a file in one request, or as a resumable upload in two parts, the way the page and `petrel client` do. */
 export function upload(person: Person, file: string, isAnnounced: boolean): Promise<End> {
   const { scene, who } = person
   return scene.note(who, { action: 'upload', file, isNumbered: false }, (id) => {
@@ -25,36 +25,36 @@ export function upload(person: Person, file: string, isAnnounced: boolean): Prom
     const { path } = nameOf(file)
     if (isAnnounced) return uploadInParts(person, path, bytes)
     const request = `PUT /api/files?path=${encodeURIComponent(path)}`
-    return endOfChange(() => person.askAsKnown({ request, body: bytes, withinMs: CHANGE_WITHIN_MS }))
+    return endOfChange(() => person.askAsKnown({ request, body: bytes, withinMs: WRITE_TIMEOUT_MS }))
   })
 }
 
 async function uploadInParts(person: Person, path: string, bytes: Buffer): Promise<End> {
   const url = person.random.pick(person.scene.options.urls())
   const middle = person.random.integer(1, bytes.length - 1)
-  let place: string
+  let route: string
   try {
     const body = { path, sizeBytes: bytes.length }
     const begun = await person.askAsKnown({ request: 'POST /api/uploads', body }, url)
     if (begun.status !== 201) return ['fail', `status ${begun.status}`]
-    place = `PUT /api/uploads/${documentIn<{ readonly upload: string }>(begun).upload}`
-    const part = await person.askAsKnown({ request: `${place}?offset=0`, body: bytes.subarray(0, middle) }, url)
+    route = `PUT /api/uploads/${documentIn<{ readonly upload: string }>(begun).upload}`
+    const part = await person.askAsKnown({ request: `${route}?offset=0`, body: bytes.subarray(0, middle) }, url)
     if (part.status !== 200) return ['fail', `status ${part.status}`]
   } catch (error) {
-    // Without its end it is no file.
+    // The last part was never sent, so the upload definitely failed.
     return failed(error)
   }
-  const rest = { request: `${place}?offset=${middle}`, body: bytes.subarray(middle), withinMs: CHANGE_WITHIN_MS }
+  const rest = { request: `${route}?offset=${middle}`, body: bytes.subarray(middle), withinMs: WRITE_TIMEOUT_MS }
   return endOfChange(() => person.askAsKnown(rest, url))
 }
 
 export function remove(person: Person, file: string): Promise<End> {
   return person.scene.note(person.who, { action: 'delete', file, isNumbered: false }, () =>
-    endOfChange(() => person.askAsKnown({ request: `DELETE ${placeOf(file)}`, withinMs: CHANGE_WITHIN_MS })),
+    endOfChange(() => person.askAsKnown({ request: `DELETE ${placeOf(file)}`, withinMs: WRITE_TIMEOUT_MS })),
   )
 }
 
-/** Of what a node could not finish, or did not answer, nobody knows whether it will take effect. */
+/** Classifies a write's outcome. It is unknown after a server error, a conflict or a lost response. */
 async function endOfChange(ask: () => Promise<Told>): Promise<End> {
   try {
     const { status, bytes } = await ask()
@@ -67,9 +67,9 @@ async function endOfChange(ask: () => Promise<Told>): Promise<End> {
 }
 
 interface DownloadOptions {
-  /** Of the node to ask; any unless given. */
+  /** The node to use. Default: a random one. */
   readonly url?: string
-  /** Says afterwards whether they might read it all the while. */
+  /** Called afterwards: whether the client was allowed to read the file throughout the request. */
   readonly isReadable?: () => boolean
 }
 
@@ -77,8 +77,8 @@ export function download(person: Person, file: string, options: DownloadOptions 
   const { url, isReadable = () => true } = options
   return person.scene.note(person.who, { action: 'download', file }, async () => {
     try {
-      const told = await person.askAsKnown({ request: `GET ${placeOf(file)}/download` }, url)
-      return isReadable() ? downloaded(person.scene, told) : ['fail', 'its folder was changed meanwhile']
+      const response = await person.askAsKnown({ request: `GET ${placeOf(file)}/download` }, url)
+      return isReadable() ? downloaded(person.scene, response) : ['fail', 'its folder was changed meanwhile']
     } catch (error) {
       return failed(error)
     }
@@ -91,13 +91,13 @@ function downloaded({ options: { uploads } }: Scene, { status, headers, bytes }:
   return ['ok', uploads.downloaded(bytes, (headers.get('etag') ?? '').replaceAll('"', ''))]
 }
 
-/** Of all files, for somebody who may see them all. */
+/** Searches for all files, as a client who may see them all. */
 export function search(person: Person, url?: string): Promise<End> {
   return person.scene.note(person.who, { action: 'search', isThorough: true }, async () => {
     try {
-      const told = await person.askAsKnown({ request: SEARCH }, url)
-      if (told.status !== 200) return ['fail', `status ${told.status}: ${told.bytes.toString().trim()}`]
-      return ['ok', found(person.scene, documentIn<Found>(told))]
+      const response = await person.askAsKnown({ request: SEARCH }, url)
+      if (response.status !== 200) return ['fail', `status ${response.status}: ${response.bytes.toString().trim()}`]
+      return ['ok', found(person.scene, documentIn<Found>(response))]
     } catch (error) {
       return failed(error)
     }
@@ -117,7 +117,7 @@ function found(
     const file = `${node}/${path}`
     return [file, uploads.found(file, sizeBytes)]
   })
-  // There may be more than are shown.
+  // A full page of hits may be truncated.
   return { files, isWhole: isWhole && hits.length < MOST_HITS }
 }
 

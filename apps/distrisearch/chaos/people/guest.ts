@@ -4,23 +4,23 @@ import { askBeyondRight, FOR_ADMINISTRATORS, FOR_READERS, FOR_USERS, searchAsGue
 
 const DOWNLOADS = 0.3
 const SEARCHES = 0.15
-/** How often they show a login that is none. */
+/** The probability of presenting an invalid token. */
 const WITH_LOGIN = 0.5
 
-/** Somebody without an account: takes what is public, and tries what is not. */
+/** Performs one guest action: reads public files, or attempts something forbidden. */
 export async function actAsGuest(person: Person): Promise<void> {
   const { random, scene } = person
   const files = [...scene.files]
   const [open, closed] = [files.filter((file) => scene.isPublic(file)), files.filter((file) => scene.isPrivate(file))]
-  const luck = random.float()
+  const roll = random.float()
   const before = scene.changesOfFolders
   const isStill = (): boolean => scene.changesOfFolders === before
-  if (luck < DOWNLOADS && open.length > 0) {
+  if (roll < DOWNLOADS && open.length > 0) {
     await download(person, random.pick(open), { isReadable: isStill })
-  } else if (luck < DOWNLOADS + SEARCHES) await searchAsGuest(person)
+  } else if (roll < DOWNLOADS + SEARCHES) await searchAsGuest(person)
   else if (closed.length > 0) {
-    const wish = random.pick(random.pick([FOR_READERS, FOR_USERS, FOR_ADMINISTRATORS]))
+    const attempt = random.pick(random.pick([FOR_READERS, FOR_USERS, FOR_ADMINISTRATORS]))
     const login = random.chance(WITH_LOGIN) ? random.pick(scene.invalidLogins) : undefined
-    await askBeyondRight(person, login?.who ?? 'a guest', login?.token, wish, { file: random.pick(closed), isStill })
+    await askBeyondRight(person, login?.who ?? 'a guest', login?.token, attempt, { file: random.pick(closed), isStill })
   }
 }

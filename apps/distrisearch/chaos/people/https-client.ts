@@ -2,13 +2,13 @@ import { Agent, fetch } from 'undici'
 import type { Millis } from '../../../../sim/machine/machine.ts'
 
 export interface Asked {
-  /** `GET /api/nodes`. */
+  /** The method and path, such as `GET /api/nodes`. */
   readonly request: string
   readonly token?: string | undefined
-  /** Bytes as they are, anything else as JSON. */
+  /** Bytes are sent unchanged, anything else as JSON. */
   readonly body?: Uint8Array | object | undefined
   readonly withinMs?: Millis
-  /** False for answers that may go on for ever. */
+  /** Set to false for responses that may never end, such as event streams. */
   readonly readsBody?: boolean
 }
 
@@ -18,9 +18,9 @@ export interface Told {
   readonly bytes: Buffer
 }
 
-/** Nobody answered, or not to the end. */
+/** A request got no complete response. */
 export class NoAnswer extends Error {
-  /** False where nobody can have heard the request. */
+  /** False if the request definitely did not reach a node. */
   readonly isHeard: boolean
 
   constructor(reason: string, isHeard: boolean) {
@@ -29,9 +29,9 @@ export class NoAnswer extends Error {
   }
 }
 
-const WITHIN_MS: Millis = 5_000
+const DEFAULT_TIMEOUT_MS: Millis = 5_000
 
-/** Asks nodes as any program does that was given the certificate of their authority. */
+/** An HTTPS client that trusts the cluster's certificate authority. */
 export class HttpsClient {
   private readonly agent: Agent
   private readonly signal: AbortSignal
@@ -41,7 +41,10 @@ export class HttpsClient {
     this.signal = signal
   }
 
-  async ask(url: string, { request, token, body, withinMs = WITHIN_MS, readsBody = true }: Asked): Promise<Told> {
+  async ask(
+    url: string,
+    { request, token, body, withinMs = DEFAULT_TIMEOUT_MS, readsBody = true }: Asked,
+  ): Promise<Told> {
     const [method = 'GET', path = '/'] = request.split(' ')
     const over = new AbortController()
     const timer = setTimeout(() => over.abort(new Error('no answer in time')), withinMs)

@@ -9,13 +9,13 @@ export interface Account {
   readonly password: string
 }
 
-/** Nobody waits longer for a node that takes requests. */
-const PATIENCE_MS: Millis = 30_000
-const AGAIN_MS: Millis = 100
+/** How long to keep retrying a request that no node accepts. */
+const RETRY_FOR_MS: Millis = 30_000
+const RETRY_MS: Millis = 100
 
-/** Asks any node, one thing after the other; with a login, or as a guest. */
+/** A simulated client that sends one request at a time to random nodes, logged in or as a guest. */
 export class Person {
-  /** In histories. */
+  /** The client's name in the history. */
   readonly who: string
   readonly scene: Scene
   readonly random: Random
@@ -28,20 +28,20 @@ export class Person {
   }
 
   /**
-   * The answer of one that takes the request: who is told to wait does, and where nobody listens another node is asked.
-   * Throws {@link NoAnswer}.
+   * Sends a request. Waits if it is rate limited, and tries another node if the connection is refused. Throws {@link
+   * NoAnswer}.
    */
   async ask(asked: Asked, url?: string): Promise<Told> {
     const { client, urls } = this.scene.options
-    const untilMs = performance.now() + PATIENCE_MS
+    const untilMs = performance.now() + RETRY_FOR_MS
     for (;;) {
-      let waitMs = AGAIN_MS
+      let waitMs = RETRY_MS
       try {
-        const told = await client.ask(url ?? this.random.pick(urls()), { token: this.token, ...asked })
-        if (told.status !== 429) return told
-        waitMs = 1_000 * Number(told.headers.get('retry-after') ?? 1)
+        const response = await client.ask(url ?? this.random.pick(urls()), { token: this.token, ...asked })
+        if (response.status !== 429) return response
+        waitMs = 1_000 * Number(response.headers.get('retry-after') ?? 1)
       } catch (error) {
-        // Who wants that node alone decides what to do without it.
+        // A caller that asked for a specific node handles the failure itself.
         if (!(error instanceof NoAnswer) || error.isHeard || url !== undefined) throw error
       }
       if (performance.now() + waitMs > untilMs) throw new NoAnswer('no node takes the request', false)
@@ -49,41 +49,41 @@ export class Person {
     }
   }
 
-  /** Throws {@link NoAnswer} where everybody is to end. */
+  /** Throws {@link NoAnswer} if the run ends meanwhile. */
   async wait(waitMs: Millis): Promise<void> {
     const { signal } = this.scene.over
     await pause(waitMs, undefined, { signal }).catch(() => undefined)
     if (signal.aborted) throw new NoAnswer('it is over', false)
   }
 
-  /** As before, for somebody whose login holds: who is told otherwise says so in the history. */
+  /** Like `ask`, for a client whose login should be valid. Records a 401 in the history as a wrongful denial. */
   async askAsKnown(asked: Asked, url?: string): Promise<Told> {
-    const told = await this.ask(asked, url)
-    if (told.status === 401) {
+    const response = await this.ask(asked, url)
+    if (response.status === 401) {
       this.token = undefined
-      await this.complain(`for ${asked.request}`, told.status)
+      await this.complain(`for ${asked.request}`, response.status)
     }
-    return told
+    return response
   }
 
-  /** Until it is let in; a refusal is none that a right password may get. */
+  /** Retries until logged in. The password is correct, so a rejection is recorded as a wrongful denial. */
   async logIn({ name, password }: Account): Promise<void> {
-    const untilMs = performance.now() + PATIENCE_MS
+    const untilMs = performance.now() + RETRY_FOR_MS
     while (performance.now() < untilMs) {
-      const told = await this.tried({ request: 'POST /api/auth/login', token: undefined, body: { name, password } })
-      if (told?.status === 200) {
-        this.token = documentIn<{ readonly token: string }>(told).token
+      const response = await this.tried({ request: 'POST /api/auth/login', token: undefined, body: { name, password } })
+      if (response?.status === 200) {
+        this.token = documentIn<{ readonly token: string }>(response).token
         return
       }
-      if (told !== undefined && !isUndecided(told.status)) {
-        await this.complain(`to log in as ${name}`, told.status)
+      if (response !== undefined && !isUndecided(response.status)) {
+        await this.complain(`to log in as ${name}`, response.status)
         return
       }
-      await this.wait(AGAIN_MS)
+      await this.wait(RETRY_MS)
     }
   }
 
-  /** Changes something that others don't. Undefined: nobody knows whether it is changed, or will be. */
+  /** Changes something that only this client changes. Returns whether it succeeded, or undefined if that is unknown. */
   async change(asked: Asked): Promise<boolean | undefined> {
     try {
       const { status } = await this.askAsKnown(asked)

@@ -1,30 +1,30 @@
 import { actionOf, type Operation } from '../../../../checks/history.ts'
 import { type Breach, type HistoryProperty, inHistory } from '../../../../checks/property.ts'
 
-/** A request that is judged by whether it was let through, whatever it was about. */
+/** A request that is only checked for whether it was authorized. */
 export interface RightInput {
   readonly action: 'ask'
-  /** Who asked, with which login: `a guest`. */
+  /** Describes the client and its login, such as `a guest`. */
   readonly who: string
-  /** What for: `to remove an account (DELETE /api/accounts/u1)`. */
+  /** Describes the request, such as `to remove an account (DELETE /api/accounts/u1)`. */
   readonly request: string
   readonly mayHave: boolean
 }
 
 export interface RightOutput {
   readonly status: number
-  /** What was shown that is not for them, where the request itself is anybody's. */
+  /** Private data that leaked in the response to a permitted request. */
   readonly shown?: string
 }
 
-/** Whoever may not know that there is something is told that there is nothing. */
+/** Includes 404, which hides a resource's existence from unauthorized clients. */
 const REFUSALS: ReadonlySet<number> = new Set([401, 403, 404])
 
 export function isRefusal(status: number): boolean {
   return REFUSALS.has(status)
 }
 
-/** Nobody decided on the request: too many at once, or the node could not say. */
+/** Whether the request was rate limited or failed, and so says nothing about authorization. */
 export function isUndecided(status: number): boolean {
   return status === 429 || status >= 500
 }
@@ -43,7 +43,7 @@ function firstOf(
   return undefined
 }
 
-/** Who may not have something is refused, at every node and at any time. */
+/** Every node always denies unauthorized requests. */
 export const rightsAreKept: HistoryProperty = {
   ...inHistory('no request is served beyond its right', (history) =>
     firstOf(history, ({ input: { who, request, mayHave }, output }) => {
@@ -57,7 +57,7 @@ export const rightsAreKept: HistoryProperty = {
   prefixClosed: true,
 }
 
-/** An account that was made is not forgotten, and who has logged in at one node is known to all. */
+/** Accounts are never lost, and a login at one node is valid at all of them. */
 export const loginsHold: HistoryProperty = {
   ...inHistory('a login holds at every node until it ends', (history) =>
     firstOf(history, ({ input: { who, request, mayHave }, output }) =>

@@ -3,22 +3,22 @@ import type { ChaosRecorder } from '../../../../runtime/chaos/recorder.ts'
 import type { HttpsClient } from './https-client.ts'
 import type { Uploads } from './uploads.ts'
 
-/** How an operation ended: with its answer, or why it has none. */
+/** An operation's outcome, with its result or the reason why it has none. */
 export type End = readonly ['ok', AnyPlainData] | readonly ['fail' | 'info', string]
 
-/** A folder that administrators make public, and private again. */
+/** A folder that the administrator publishes and unpublishes. */
 export interface SharedFolder {
   readonly node: string
   readonly path: string
-  /** Undefined while that is being changed, and for good where nobody knows what came of it. */
+  /** Undefined during a change, and permanently after a change with an unknown outcome. */
   isPublic: boolean | undefined
-  /** Counts its changes, so that whoever asked meanwhile knows. */
+  /** Incremented before and after each change, so that clients can detect a concurrent one. */
   changes: number
 }
 
-/** A login that must not be let in, or not any more. */
+/** A token that must be rejected. */
 export interface InvalidLogin {
-  /** `u1 with a login from before the password was changed`. */
+  /** A description, such as `u1 with a login from before the password was changed`. */
   readonly who: string
   readonly token: string
 }
@@ -29,18 +29,18 @@ export interface SceneOptions {
   readonly recorder: ChaosRecorder
   readonly uploads: Uploads
   readonly clusterKey: Uint8Array
-  /** Where nodes are that people know of, be they up or not. */
+  /** The members' URLs, whether or not they are up. */
   readonly urls: () => readonly string[]
 }
 
-/** What everybody who asks the nodes has in common. */
+/** The state shared by all simulated clients. */
 export class Scene {
   readonly options: SceneOptions
-  /** All that were ever uploaded. */
+  /** Every file that was ever uploaded. */
   readonly files = new Set<string>()
   readonly folders: SharedFolder[] = []
   readonly invalidLogins: InvalidLogin[] = []
-  /** Ends all waits: what is under way is finished, and nothing begun. */
+  /** Aborted at the end of the run. Requests in flight finish, and no new ones start. */
   readonly over = new AbortController()
   private nextId = 0
   private accounts = 0
@@ -49,12 +49,12 @@ export class Scene {
     this.options = options
   }
 
-  /** A name that no account has had: what is not known of an old one can't matter. */
+  /** Returns an unused account name, which no earlier operation with an unknown outcome can affect. */
   newName(kind: string): string {
     return `${kind}-${++this.accounts}`
   }
 
-  /** Records an operation of one who does one thing after the other. */
+  /** Runs a client's operation and records it in the history. */
   async note(who: string, input: AnyPlainData, act: (id: number) => Promise<End>): Promise<End> {
     const id = this.nextId++
     const history = this.options.recorder.forClient(who)
@@ -65,7 +65,7 @@ export class Scene {
     return end
   }
 
-  /** Known to be in no public folder. */
+  /** Whether the file is definitely not in a public folder. */
   isPrivate(file: string): boolean {
     const folder = this.folderOf(file)
     return folder === undefined || folder.isPublic === false

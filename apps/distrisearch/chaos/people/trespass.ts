@@ -6,7 +6,7 @@ import type { Person } from './person.ts'
 import { isUndecided } from './rights.ts'
 import type { End } from './scene.ts'
 
-/** Something to ask for, about one of the files where it is about any. */
+/** A request template for testing authorization. */
 export interface Wish {
   readonly words: string
   readonly request: (file: string) => string
@@ -14,13 +14,13 @@ export interface Wish {
 }
 
 const PASSWORD = 'let me in, please'
-const WORDS = 'replaced by somebody who may not'
+const CONTENT = 'replaced by somebody who may not'
 
-/** What every user may do, and no guest, nor anybody whose login has ended. */
+/** Requests that need a valid login. */
 export const FOR_USERS: readonly Wish[] = [
   { words: 'to see the nodes', request: () => 'GET /api/nodes' },
   { words: 'to hear of all changes', request: () => 'GET /api/events' },
-  { words: 'to replace a file', request: (file) => `PUT /api/files?path=${pathOf(file)}`, body: Buffer.from(WORDS) },
+  { words: 'to replace a file', request: (file) => `PUT /api/files?path=${pathOf(file)}`, body: Buffer.from(CONTENT) },
   { words: 'to delete a file', request: (file) => `DELETE ${placeOf(file)}` },
   {
     words: 'to announce an upload',
@@ -34,13 +34,13 @@ export const FOR_USERS: readonly Wish[] = [
   },
 ]
 
-/** Private files, to whoever is no user. */
+/** Reads of private files, which need a valid login. */
 export const FOR_READERS: readonly Wish[] = [
   { words: 'to see what is known of a private file', request: (file) => `GET ${placeOf(file)}` },
   { words: 'to download a private file', request: (file) => `GET ${placeOf(file)}/download` },
 ]
 
-/** Also what only nodes ask of each other. */
+/** Requests that need the administrator role, including the internal routes. */
 export const FOR_ADMINISTRATORS: readonly Wish[] = [
   {
     words: 'to make an administrator',
@@ -77,21 +77,21 @@ function pathOf(file: string): string {
 
 interface Circumstances {
   readonly file?: string
-  /** Says afterwards whether it was beyond their right all the while. */
+  /** Called afterwards: whether the request was forbidden for its whole duration. */
   readonly isStill?: () => boolean
 }
 
-/** Asks for what those with this token may not have. */
+/** Sends a request that this token does not authorize, and records the status. */
 export function askBeyondRight(
   person: Person,
   who: string,
   token: string | undefined,
-  wish: Wish,
+  attempt: Wish,
   { file = person.random.pick([...person.scene.files]), isStill = () => true }: Circumstances = {},
 ): Promise<End> {
-  const request = wish.request(file)
-  const body = typeof wish.body === 'function' ? wish.body(file) : wish.body
-  const input = { action: 'ask', who, request: `${wish.words} (${request})`, mayHave: false }
+  const request = attempt.request(file)
+  const body = typeof attempt.body === 'function' ? attempt.body(file) : attempt.body
+  const input = { action: 'ask', who, request: `${attempt.words} (${request})`, mayHave: false }
   return person.scene.note(person.who, input, async () => {
     try {
       const { status } = await person.ask({ request, token, body, readsBody: false })
@@ -102,16 +102,16 @@ export function askBeyondRight(
   })
 }
 
-/** Anybody may search, and guests are shown no private file. */
+/** Searches as a guest, and records any private file among the hits. */
 export function searchAsGuest(person: Person): Promise<End> {
   const { scene } = person
   const before = scene.changesOfFolders
   const input = { action: 'ask', who: 'a guest', request: `to search (${SEARCH})`, mayHave: true }
   return scene.note(person.who, input, async () => {
     try {
-      const told = await person.ask({ request: SEARCH })
-      if (told.status !== 200) return ['fail', `status ${told.status}`]
-      const { hits } = documentIn<{ readonly hits: readonly FileName[] }>(told)
+      const response = await person.ask({ request: SEARCH })
+      if (response.status !== 200) return ['fail', `status ${response.status}`]
+      const { hits } = documentIn<{ readonly hits: readonly FileName[] }>(response)
       const shown = hits.map(({ node, path }) => `${node}/${path}`).find((file) => scene.isPrivate(file))
       if (shown === undefined) return ['ok', { status: 200 }]
       return scene.changesOfFolders === before

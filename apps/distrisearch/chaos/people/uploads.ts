@@ -2,7 +2,7 @@ import { createCipheriv, createHash } from 'node:crypto'
 import { COMMON_WORD } from '../../../../nodes/distrisearch/client/operations.ts'
 import { independentStream } from '../../../../sim/random/random.ts'
 
-/** Most files are short; those of the last kind take several pieces. */
+/** Most files are small. Those in the last range span several chunks. */
 const SIZES_BYTES: readonly (readonly [least: number, most: number])[] = [
   [200, 3_000],
   [200, 3_000],
@@ -10,12 +10,12 @@ const SIZES_BYTES: readonly (readonly [least: number, most: number])[] = [
   [5_000, 60_000],
   [1_100_000, 2_500_000],
 ]
-/** Words are kept in memory for each file, so texts stay short. */
+/** Text files stay small, because nodes keep the index in memory. */
 const LONGEST_TEXT_BYTES = 20_000
-/** No upload has this number. */
+/** An operation id that no upload has. */
 const UNKNOWN = -1
 
-/** Knows what each operation uploaded, by all that a node may show of it. */
+/** Generates file contents, and maps a hash or size back to the operation that uploaded it. */
 export class Uploads {
   private readonly seed: number
   private readonly byHash = new Map<string, number>()
@@ -25,7 +25,9 @@ export class Uploads {
     this.seed = seed
   }
 
-  /** The bytes follow from the seed. No two uploads of a file are of one length, so that a search tells which it shows. */
+  /**
+   * Generates content from the seed. Each upload of a file has a different size, which identifies it in search results.
+   */
   make(id: number, file: string): Buffer {
     const random = independentStream(this.seed, 'upload', id)
     const isText = file.endsWith('.txt')
@@ -40,12 +42,12 @@ export class Uploads {
     return bytes
   }
 
-  /** Which operation uploaded these bytes to the file, and whether they are all. */
+  /** Identifies the upload by its hash, and checks the downloaded bytes against it. */
   downloaded(bytes: Buffer, hash: string): { readonly upload: number; readonly isWhole: boolean } {
     return { upload: this.byHash.get(hash) ?? UNKNOWN, isWhole: hashOf(bytes) === hash }
   }
 
-  /** The operation whose upload a search shows. */
+  /** Identifies the upload behind a search hit. */
   found(file: string, sizeBytes: number): number {
     return this.bySize.get(`${sizeBytes} ${file}`) ?? UNKNOWN
   }
@@ -55,7 +57,7 @@ function hashOf(bytes: Buffer): string {
   return createHash('sha256').update(bytes).digest('hex')
 }
 
-/** As long as the noise, of a few hundred words. */
+/** Turns random bytes into text of the same length, with a vocabulary of 256 words. */
 function textOf(id: number, noise: Buffer): Buffer {
   const words = Array.from(noise.subarray(0, noise.length / 2), (byte) => `w${byte}`).join(' ')
   return Buffer.from(`${COMMON_WORD} ${id} ${words}`.padEnd(noise.length, '.').slice(0, noise.length))

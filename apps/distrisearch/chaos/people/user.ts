@@ -5,14 +5,14 @@ import type { Account, Person } from './person.ts'
 import type { InvalidLogin, SharedFolder } from './scene.ts'
 import { askBeyondRight, FOR_ADMINISTRATORS } from './trespass.ts'
 
-/** How many files a user looks after at a time. */
+/** The number of files that a user works on at a time. */
 const FILES = 6
-const ENDINGS = ['txt', 'txt', 'bin'] as const
+const EXTENSIONS = ['txt', 'txt', 'bin'] as const
 const CHANGES = 0.4
 const DELETIONS = 0.25
 const SEARCHES = 0.15
-const BEYOND = 0.1
-/** How long a login is used: passwords can only be tried ten times a minute. */
+const FORBIDDEN_REQUESTS = 0.1
+/** How long a login is used. Logins must be rare, because they are limited to ten a minute. */
 const LOGIN_MS: readonly [min: Millis, max: Millis] = [10_000, 120_000]
 
 interface OwnFile {
@@ -21,8 +21,8 @@ interface OwnFile {
 }
 
 /**
- * Somebody with files and an account of their own. Whatever they don't know the outcome of they leave alone from then on,
- * so that all else can be judged sharply.
+ * A simulated user with their own account and files. A file or account is abandoned after a change with an unknown
+ * outcome, so that everything else can be checked exactly.
  */
 export class User {
   private readonly person: Person
@@ -33,7 +33,7 @@ export class User {
   private account: Account | undefined
   private loginEndsAtMs = 0
 
-  /** Who makes accounts, and the folder of which a part may be public. */
+  /** `administrator` creates the user's accounts. `folder` is the user's folder that is sometimes public. */
   constructor(person: Person, administrator: Person, folder: SharedFolder) {
     this.person = person
     this.administrator = administrator
@@ -47,35 +47,37 @@ export class User {
       await this.renewLogin()
       return
     }
-    const luck = random.float()
-    if (luck < CHANGES || scene.files.size === 0) await this.changeFile()
-    else if (luck < CHANGES + SEARCHES) await search(person)
-    else if (luck < CHANGES + SEARCHES + BEYOND) {
+    const roll = random.float()
+    if (roll < CHANGES || scene.files.size === 0) await this.changeFile()
+    else if (roll < CHANGES + SEARCHES) await search(person)
+    else if (roll < CHANGES + SEARCHES + FORBIDDEN_REQUESTS) {
       await askBeyondRight(person, `${person.who}, a user,`, person.token, random.pick(FOR_ADMINISTRATORS))
     } else await download(person, random.pick([...scene.files]))
   }
 
   private async changeFile(): Promise<void> {
     const { person } = this
-    const place = person.random.integer(0, FILES - 1)
-    const file = (this.files[place] ??= this.newFile())
+    const index = person.random.integer(0, FILES - 1)
+    const file = (this.files[index] ??= this.newFile())
     const isDeletion = file.isThere && person.random.chance(DELETIONS)
     const [outcome] = await (isDeletion
       ? remove(person, file.name)
       : upload(person, file.name, person.random.chance(0.5)))
     if (outcome === 'ok') file.isThere = !isDeletion
-    if (outcome === 'info') this.files[place] = this.newFile()
+    if (outcome === 'info') this.files[index] = this.newFile()
   }
 
-  /** Every other one lies where guests may read at times. */
+  /** Every second file goes into the folder that is sometimes public. */
   private newFile(): OwnFile {
     const { node, path } = this.folder
     const number = ++this.names
     const folder = number % 2 === 0 ? `${node}/${path}` : `${node}/${this.person.who}`
-    return { name: `${folder}/petrel-${number}.${this.person.random.pick(ENDINGS)}`, isThere: false }
+    return { name: `${folder}/petrel-${number}.${this.person.random.pick(EXTENSIONS)}`, isThere: false }
   }
 
-  /** By another password, which ends the login; who does not know which one holds takes another account. */
+  /**
+   * Changes the password, which invalidates the token, and logs in again. Uses a new account if the outcome is unknown.
+   */
   private async renewLogin(): Promise<void> {
     const { account, person } = this
     const { token, who, scene } = person
@@ -95,7 +97,7 @@ export class User {
   }
 }
 
-/** With another role than the one that was signed. */
+/** Forges a token by changing its role without signing it again. */
 function asAdministrator(who: string, token: string): InvalidLogin {
   const [head, claims = '', signature] = token.split('.')
   const changed = { ...(JSON.parse(Buffer.from(claims, 'base64url').toString()) as object), roles: ['admin'] }

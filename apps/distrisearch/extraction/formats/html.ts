@@ -2,14 +2,14 @@ import { Parser } from 'htmlparser2'
 import { marked } from 'marked'
 
 const NOT_SHOWN = new Set(['script', 'style', 'template', 'noscript', 'svg', 'math'])
-/** These stand within words and sentences; all others begin a new line. */
+/** Elements that do not break the text. All others start a new line. */
 const INLINE = new Set(
   'a abbr acronym b bdi bdo big cite code del dfn em font i ins kbd label mark q s samp small span strike strong sub sup tt u var wbr'.split(
     ' ',
   ),
 )
 
-/** What a browser would show, with the title, and what is said in place of pictures. */
+/** Extracts the visible text, the title and the alt text of images. */
 export function textOfHtml(html: string): string {
   const parts: string[] = []
   let hidden = 0
@@ -35,7 +35,7 @@ export function textOfHtml(html: string): string {
   return withoutEmptyLines(parts.join(''))
 }
 
-/** Without its signs, and without the addresses of its links. */
+/** Extracts the text without markup or link targets. */
 export function textOfMarkdown(markdown: string): string {
   return textOfHtml(marked.parse(markdown, { async: false }))
 }

@@ -8,7 +8,7 @@ const CMAPS = `${dirname(createRequire(import.meta.url).resolve('pdf.js-extract'
 
 type Document = Awaited<ReturnType<typeof getDocumentProxy>>
 
-/** The text of a PDF page by page, until there is more than is taken. */
+/** Extracts text page by page, stopping once it exceeds the size limit. */
 export async function textOfPdf(bytes: Uint8Array): Promise<string> {
   const document = await opened(bytes)
   let text = ''
