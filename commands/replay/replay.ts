@@ -30,10 +30,10 @@ import { outputLines } from '../../reports/activity/terminal.ts'
 export interface ReplayOptions extends Partial<BranchOptions> {
   readonly full?: boolean
   readonly watch?: boolean
-  /** With a scenario's name in place of a token: a planted bug of it. */
+  /** The planted bug to enable when a scenario name is given instead of a token. */
   readonly bug?: string
   readonly at?: number
-  /** Where to keep the run with a hash of each event. */
+  /** The file in which to save the run with a hash of each event. */
   readonly save?: string
   readonly reporter?: 'terminal' | 'json' | 'mermaid'
   readonly config?: string
@@ -44,15 +44,15 @@ export interface ReplayOptions extends Partial<BranchOptions> {
 
 interface Replay {
   readonly outcome: ReplayOutcome
-  /** The recorded violation where it is still there, otherwise the first there is. */
+  /** The recorded violation if it still occurs, otherwise the first one. */
   readonly violation: Violation | undefined
-  /** Between which events, counted from 1, it left the recorded run; undefined where it is the same. */
+  /** The range of event numbers in which the replay diverged. Undefined if it did not. */
   readonly within: readonly [from: number, to: number] | undefined
-  /** What happened at that event, where a saved run tells it. */
+  /** The handler of the divergent event, known only for a saved run. */
   readonly handler: string | undefined
 }
 
-/** Runs a token or a recording again and says whether it went as it did; gives the exit code. */
+/** Replays a token or recording and reports whether it was reproduced. Returns the exit code. */
 export async function replayCommand(given: string, options: ReplayOptions): Promise<number> {
   const isRecording = existsSync(given) && statSync(given).isDirectory()
   const ofSeed = isRecording || options.branch !== undefined ? undefined : await openSeed(given, options)
@@ -87,7 +87,7 @@ export async function replayCommand(given: string, options: ReplayOptions): Prom
   if (json) printJson(jsonDocument(run, result, replay, wallMs))
   else if (options.reporter === 'mermaid') print(diagramOf({ result }))
   else {
-    // Whoever asks for the run of a seed wants to see it, also where nothing is wrong with it.
+    // A passing seed has no failure report, so show its full trace.
     const full = options.full === true || (ofSeed !== undefined && replay.violation === undefined)
     const compared = await outsidePromises(() => withBaseline(run.scenario, run.content.plan, result))
     for (const text of terminalReport(run, compared, replay, full)) print(text)
@@ -95,7 +95,7 @@ export async function replayCommand(given: string, options: ReplayOptions): Prom
   return exitCodeOf(replay.outcome, result)
 }
 
-/** A token of a run that passed is reproduced by one that passes. */
+/** A reproduced run exits according to its own verdict, which may be a pass. */
 function exitCodeOf(outcome: ReplayOutcome, { verdict }: RunResult): number {
   if (outcome === 'diverged') return ExitCode.diverged
   if (outcome === 'gone') return ExitCode.pass
@@ -103,8 +103,8 @@ function exitCodeOf(outcome: ReplayOutcome, { verdict }: RunResult): number {
 }
 
 /**
- * The same code must give the same run. With other code the question is whether the violation is still there; that it
- * is gone can be said only of a run that met the same faults.
+ * Unchanged code must reproduce the run exactly. With changed code, what matters is whether the violation remains. It
+ * counts as gone only if the run injected the same faults.
  */
 function judge(run: TokenRun, result: RunResult): Replay {
   const { content, scenario, otherCode } = run
@@ -127,7 +127,7 @@ function judge(run: TokenRun, result: RunResult): Replay {
   }
 }
 
-/** A token places it within an interval, a saved run at the event. */
+/** A token locates a divergence within an interval, and a saved run at the exact event. */
 function divergence(
   { content, contents }: TokenRun,
   result: RunResult,

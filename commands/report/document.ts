@@ -6,7 +6,7 @@ import { shownToken, storyOfToken, type TokenRun } from '../../runner/project/to
 import { runPage } from './page.ts'
 import type { ReportFormat } from './report-options.ts'
 
-/** The run of a token as reports tell it; `result` has its trace, and `shown` is the token as it stands in a shell. */
+/** Prepares a token's run for reporting. `result` must have a trace, and `shown` is the token as a shell argument. */
 export function toldRun(run: TokenRun, result: RunResult, shown = shownToken(run)): ExportedRun {
   const { scenario, content } = run
   const still = result.violations.find((violation) => hasFingerprint(scenario.name, violation, content.fingerprint))
@@ -22,7 +22,7 @@ export function toldRun(run: TokenRun, result: RunResult, shown = shownToken(run
   }
 }
 
-/** It in one of the formats of `petrel report`. */
+/** Renders a run in one of the formats of `petrel report`. */
 export function documentOf(run: ExportedRun, format: ReportFormat): Exported {
   return format === 'html' ? { text: runPage(run) } : EXPORTS[format].write(readableRun(run))
 }

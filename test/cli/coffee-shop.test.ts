@@ -60,10 +60,10 @@ test.each([
   [['compute', 'coffee-shop', '--data', '.', '--results', 'notes.md'], /--results notes\.md cannot be created/],
   [['compute', 'coffee-shop', '--data', '.', '--results', 'x', '--top', 'all'], /--top all: expected an integer/],
   [['compute', 'coffee-shop', '--data', '.'], /required option '--results/],
-])('invalid input gets an error message and exit code 64: %j', (args, sentence) => {
+])('invalid input gets an error message and exit code 64: %j', (args, expectedError) => {
   const own = temporaryFolder({ 'notes.md': 'mine' })
   const { status, stdout, stderr } = petrel(own, args)
-  expect(stderr).toMatch(sentence)
+  expect(stderr).toMatch(expectedError)
   expect({ status, stdout }).toEqual({ status: 64, stdout: '' })
   expect(readFileSync(join(own, 'notes.md'), 'utf8')).toBe('mine')
 })

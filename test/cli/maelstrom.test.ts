@@ -15,9 +15,9 @@ test("a Maelstrom program's failure replays from its token until the program is 
   expect(failure.summary).toContain('came back as')
   expect(petrel(folder, ['replay', failure.token])).toMatchObject({ status: 1 })
   writeFileSync(join(folder, 'echo.js'), solution.replace("=== 'buggy'", "=== 'never'"))
-  const mended = petrel(folder, ['replay', failure.token])
-  expect(mended).toMatchObject({ status: 0 })
-  expect(mended.stdout).toContain('GONE')
+  const afterFix = petrel(folder, ['replay', failure.token])
+  expect(afterFix).toMatchObject({ status: 0 })
+  expect(afterFix.stdout).toContain('GONE')
 })
 
 test.each([

@@ -44,10 +44,10 @@ test.each([
   [['check', 'nowhere.edn', '--model', 'kv'], /There is no file nowhere\.edn/],
   [['check', 'other.json'], /required option '--model.*Available: .*cas-register/],
   [['bench', '--only', 'pingpang'], /no benchmark "pingpang". Did you mean pingpong\?/],
-])('invalid input gets an error message and exit code 64: %j', async (args, sentence) => {
+])('invalid input gets an error message and exit code 64: %j', async (args, expectedError) => {
   const folder = temporaryFolder({ 'garbage.token': 'not a token at all\n', 'other.json': '{ "name": 1 }' })
   const { status, stdout, stderr } = await petrelInProcess(folder, args)
-  expect(stderr).toMatch(sentence)
+  expect(stderr).toMatch(expectedError)
   expect(stderr).not.toMatch(/\n\s+at /)
   expect({ status, stdout }).toEqual({ status: 64, stdout: '' })
 })

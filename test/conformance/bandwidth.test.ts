@@ -7,7 +7,7 @@ const BYTES_PER_SECOND = 100_000
 describe.each(WORLDS)('with %s, a low-bandwidth link', (_name, newStage) => {
   test.each(['datagram', 'stream'] as const)('delays each %s message by its size, one at a time', async (type) => {
     const stage = newStage()
-    let saidMs = 0
+    let sentMs = 0
     const tookMs: number[] = []
     const messages = range(3).map((n): Word => ({ type, n, text: 'x'.repeat(20_000) }))
     await stage.begin({
@@ -15,10 +15,10 @@ describe.each(WORLDS)('with %s, a low-bandwidth link', (_name, newStage) => {
       a: {
         start: (ctx) => ctx.setTimer('say', 20),
         onTimer: (ctx: StageContext) => {
-          saidMs = ctx.now
+          sentMs = ctx.now
           for (const message of messages) ctx.send('b', message)
         },
-        onMessage: (ctx) => void tookMs.push(ctx.now - saidMs),
+        onMessage: (ctx) => void tookMs.push(ctx.now - sentMs),
       },
     })
     stage.change({ kind: 'bandwidth', bytesPerSecond: BYTES_PER_SECOND, from: ['a'], id: 1, atMs: 0, forMs: 1e6 })

@@ -94,9 +94,9 @@ export function loopbackStage(fillDisk: () => void = cannotFill): Stage {
       for (const { links } of players.values()) links?.setActiveFaults(active)
     },
     heard: (id) => players.get(id)!.heard,
-    until: async (isSo) => {
+    until: async (condition) => {
       const startedMs = performance.now()
-      while (!isSo()) {
+      while (!condition()) {
         if (performance.now() - startedMs > LONGEST_MS) {
           const heard = [...players.values()].map((player) => [player.id, player.heard.slice(-20)])
           throw new Error(`it did not come about; heard at the end ${JSON.stringify(heard)}`)
@@ -119,7 +119,7 @@ export function loopbackStage(fillDisk: () => void = cannotFill): Stage {
   }
 }
 
-/** Resolves when the node has fired its earlier timers and sent all that waited for its disk, or has ended. */
+/** Resolves when the node has exited, or has fired its earlier timers and sent the messages that waited for a sync. */
 async function markerHandled(player: Player): Promise<void> {
   const handled = new Promise<void>((resolve) => (player.onMarker = resolve))
   if (player.node?.deliver('test', MARKER) === true) await Promise.race([handled, player.node.ended])

@@ -11,7 +11,7 @@ test(
   async () => {
     const example = spawn(process.execPath, ['example.mjs'], { cwd: join(ROOT, 'examples', 'growing-ring') })
     let text = ''
-    for (const output of [example.stdout, example.stderr]) output.on('data', (piece: Buffer) => (text += String(piece)))
+    for (const output of [example.stdout, example.stderr]) output.on('data', (chunk: Buffer) => (text += String(chunk)))
     const closed = new Promise<number | null>((resolve) => void example.once('close', resolve))
     onTestFinished(async () => {
       example.kill('SIGKILL')

@@ -18,6 +18,6 @@ test('the recorded-store example passes its tests and writes a history that petr
   expect(status).toBe(0)
   // The last recording comes from the buggy store.
   expect(readFileSync(join(folder, 'history.jsonl'), 'utf8').split('\n').length).toBeGreaterThan(900)
-  const judged = petrel(folder, ['check', 'history.jsonl', '--model', 'dictionary'])
-  expect(judged).toMatchObject({ status: 1, stdout: expect.stringContaining('a contradiction') })
+  const checked = petrel(folder, ['check', 'history.jsonl', '--model', 'dictionary'])
+  expect(checked).toMatchObject({ status: 1, stdout: expect.stringContaining('a contradiction') })
 })

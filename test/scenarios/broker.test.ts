@@ -18,8 +18,8 @@ describe('the broker scenario', () => {
       results.filter(({ verdict }) => verdict !== 'ok').map(({ seed, violations }) => ({ seed, violations })),
     ).toEqual([])
     const seen = new Set(results.flatMap(({ sometimes }) => Object.keys(sometimes)))
-    const sightings = broker.properties(broker.defaults).filter(({ kind }) => kind === 'sometimes')
-    expect([...seen].sort()).toEqual(sightings.map(({ name }) => name).sort())
+    const coverageProperties = broker.properties(broker.defaults).filter(({ kind }) => kind === 'sometimes')
+    expect([...seen].sort()).toEqual(coverageProperties.map(({ name }) => name).sort())
   })
 
   test('sends only messages that match its schemas', () => {

@@ -20,8 +20,8 @@ describe('monitors of a pipeline', () => {
       results.filter(({ verdict }) => verdict !== 'ok').map(({ seed, violations }) => ({ seed, violations })),
     ).toEqual([])
     const seen = new Set(results.flatMap(({ sometimes }) => Object.keys(sometimes)))
-    const sightings = monitor.properties(monitor.defaults).filter(({ kind }) => kind === 'sometimes')
-    expect([...seen].sort()).toEqual(sightings.map(({ name }) => name).sort())
+    const coverageProperties = monitor.properties(monitor.defaults).filter(({ kind }) => kind === 'sometimes')
+    expect([...seen].sort()).toEqual(coverageProperties.map(({ name }) => name).sort())
   })
 
   test('send only messages that match their schemas', () => {

@@ -10,9 +10,9 @@ const SEEDS = Array.from({ length: 20 }, (_, place) => place + 1)
 test.each([dhtKv, distriSearch])(
   '$name allows permanent node loss at its default size, but not with one or two nodes',
   (scenario) => {
-    const mostLost = (nodes: number): number =>
+    const maxLost = (nodes: number): number =>
       Math.max(...SEEDS.map((seed) => subjectOf(scenario, seed, { ...scenario.defaults, nodes }).menu.lostForGood!))
-    expect([1, 2, scenario.defaults.nodes].map(mostLost)).toEqual([0, 0, 1])
+    expect([1, 2, scenario.defaults.nodes].map(maxLost)).toEqual([0, 0, 1])
   },
 )
 

@@ -10,7 +10,7 @@ import type { Command } from './transcript.ts'
 /** The message latency. Syncs are instant unless the disk was slowed down. */
 const HOP_MS = 1
 const FOREVER_MS = 1e9
-const MOST_ROUNDS = 200
+const MAX_ROUNDS = 200
 
 /**
  * A world driven by transcript commands. Messages between servers are held until a command delivers, drops or
@@ -148,7 +148,7 @@ export class TranscriptWorld {
   /** Delivers the selected messages, including those sent in response, until none remain. */
   private stabilize(words: readonly string[]): void {
     for (let round = 0; round === 0 || this.held.some(choice(words)); round++) {
-      if (round === MOST_ROUNDS) throw new Error(`messages bring forth messages, still after ${MOST_ROUNDS} rounds`)
+      if (round === MAX_ROUNDS) throw new Error(`messages bring forth messages, still after ${MAX_ROUNDS} rounds`)
       this.deliver(words)
     }
   }

@@ -65,9 +65,9 @@ describe('a Raft transcript reports errors', () => {
     ['servers 2\npass', 'say for how many milliseconds'],
     ['servers 2\nchange n1 admin.1 paint n2', 'a cluster is changed by add, remove, transfer, not "paint"'],
     ['servers 2\nask n1 alice.1 steal x', 'a client can get, set, delete and cas, not "steal"'],
-  ])('%s', (commands, sentence) => {
+  ])('%s', (commands, expectedError) => {
     const raft = new RaftTranscript()
-    expect(() => retell(`${commands}\n----\n`, (command) => raft.interpret(command))).toThrow(sentence)
+    expect(() => retell(`${commands}\n----\n`, (command) => raft.interpret(command))).toThrow(expectedError)
   })
 
   test('a violated property is printed in the transcript', () => {

@@ -69,8 +69,8 @@ test('far_stations lists Montreal stations with an average trip over 6 km, inclu
 test.each([
   [{ 'trips.csv': TRIPS }, /has no subfolder with input tables\. Create one per city/],
   [{ ...toronto, 'ottawa/trips.csv': TRIPS }, /ottawa has no weather and no stations/],
-])('rejects a data set with missing folders or tables', async (files, sentence) => {
-  await expect(computed(files)).rejects.toThrow(sentence)
+])('rejects a data set with missing folders or tables', async (files, expectedError) => {
+  await expect(computed(files)).rejects.toThrow(expectedError)
 })
 
 test('coordinates out of range are rejected and counted', async () => {

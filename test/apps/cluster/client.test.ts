@@ -14,8 +14,8 @@ test('a written value can be read after the leader is killed', async () => {
   const client = (words: readonly string[], input = ''): Outcome =>
     petrel(folder, ['client', 'raft-kv', '--directory', folder, ...words], {}, input)
   expect(client(['set', 'bird', 'a petrel'])).toMatchObject({ status: 0, stdout: 'ok\n' })
-  const told = client(['leader', '--json'])
-  const { leader } = JSON.parse(told.stdout) as { readonly leader: string }
+  const leaderResult = client(['leader', '--json'])
+  const { leader } = JSON.parse(leaderResult.stdout) as { readonly leader: string }
   await until(() => processesIn(cluster.text()).has(leader))
   process.kill(processesIn(cluster.text()).get(leader)!, 'SIGKILL')
   expect(client(['get', 'bird'])).toMatchObject({ status: 0, stdout: 'a petrel\n', stderr: '' })

@@ -36,8 +36,8 @@ test(
     expect(whole.status).toBe(0)
 
     const branch = (...options: readonly string[]): Outcome => petrel(folder, ['replay', recording, ...options])
-    const futures = [0, 1].map(() => branch('--branch', 'end', '--runs', '3', '--json'))
-    const [one, other] = futures.map(({ stdout }) => JSON.parse(stdout) as { readonly traceHash: string })
+    const continuations = [0, 1].map(() => branch('--branch', 'end', '--runs', '3', '--json'))
+    const [one, other] = continuations.map(({ stdout }) => JSON.parse(stdout) as { readonly traceHash: string })
     expect(one).toMatchObject({
       command: 'replay',
       scenario: 'raft-kv',
@@ -46,7 +46,7 @@ test(
       branch: { missing: [] },
     })
     expect(one!.traceHash).toBe(other!.traceHash)
-    expect(futures[0]!.status).toBe(0)
+    expect(continuations[0]!.status).toBe(0)
     expect(branch('--branch', allUp, '--seed', '7', '--for', '2s').stdout).toMatch(
       /^BRANCH at event #\d+ of [\d,]+, .* by the clocks of the nodes\n( {2}n\d {2}is up, after .*\n){3}/,
     )

@@ -117,10 +117,10 @@ describe('a configuration error names the file and location:', () => {
     ['params.json', '"75ms"', '"75"', /params\.json: "HEARTBEAT_TIMEOUT": .* with its unit, such as 500ms/],
     ['params.json', '"75ms"', '"300ms"', /params\.json: "HEARTBEAT_TIMEOUT": must be at most half/],
     ['params.json', 'SERVER_TIMEOUT', 'SERVER_TIMEOT', /params\.json: "SERVER_TIMEOUT"/],
-  ])('%s with %s replaced by %s', (file, from, to, sentence) => {
+  ])('%s with %s replaced by %s', (file, from, to, expectedError) => {
     const layout = fresh()
     edit(join(layout.configuration, file), from, to)
-    expect(() => serverOptions(layout, raftKvSystem, 'n1')).toThrow(sentence)
+    expect(() => serverOptions(layout, raftKvSystem, 'n1')).toThrow(expectedError)
   })
 
   test('a file over 1 MiB', () => {

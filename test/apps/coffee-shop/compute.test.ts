@@ -122,11 +122,11 @@ describe('rejects input when', () => {
       { 'transactions.csv': `${header}t,1,5,8.1234,2024-01-01 10:00\n` },
       /more than three decimals/,
     ],
-  ])('%s', async (_, files, sentence) => {
+  ])('%s', async (_, files, expectedError) => {
     const folder = temporaryFolder(
       'stores.csv' in files ? files : { ...CATALOGUES, 'transaction_items.csv': ITEMS, ...files },
     )
-    await expect(compute(folder)).rejects.toThrow(sentence)
+    await expect(compute(folder)).rejects.toThrow(expectedError)
   })
 })
 

@@ -128,7 +128,7 @@ describe('files over HTTP', () => {
     const { body } = await fetch(`${gateway}/api/events`, { signal: closing.signal })
     let received = ''
     const listening = (async () => {
-      for await (const piece of body!) received += Buffer.from(piece).toString()
+      for await (const chunk of body!) received += Buffer.from(chunk).toString()
     })().catch(() => undefined)
     await until(() => nodes.every(({ state }) => state().subscribers.size > 0))
     const bytes = randomBytes(1_500_000)
@@ -150,7 +150,7 @@ describe('files over HTTP', () => {
     const response = await fetch(`${two!.url}/api/events`, { signal: closing.signal })
     let received = ''
     const listening = (async () => {
-      for await (const piece of response.body!) received += Buffer.from(piece).toString()
+      for await (const chunk of response.body!) received += Buffer.from(chunk).toString()
     })().catch(() => undefined)
     await until(() => one!.state().subscribers.size > 0)
     const [, { id }] = await put(one!.url, 'a.txt', 'gull')

@@ -94,7 +94,7 @@ async function start(
   const voters = urls.slice(0, urls.length < 3 ? 1 : 3)
   const seeds = urls.slice(0, 1)
   const said: string[] = []
-  const say = (_fields: object, sentence: string): void => void said.push(sentence)
+  const say = (_fields: object, message: string): void => void said.push(message)
   const log: Log = { info: say, warn: say, error: say }
   const keyFile = join(dataDirectory, '..', 'access.key')
   const made = { keyFile, url, listen, seeds, tokens: 4, parameters: parsed.data, dataDirectory, voters }

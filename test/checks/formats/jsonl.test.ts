@@ -148,7 +148,7 @@ describe('other JSON layouts', () => {
     ['truncated', JSON.stringify(events).slice(0, -1), /line 1: the text ends in the middle of an array/],
     ['nested too deeply', `[{"a":${'['.repeat(100_000)}`, /nested more than 256 deep/],
     ['followed by more text', `${JSON.stringify(events)}\n{}`, /line 2: unexpected text after the array/],
-  ])('rejects an array that is %s', (_, text, sentence) => {
-    expect(() => parseRecording(text)).toThrow(sentence)
+  ])('rejects an array that is %s', (_, text, expectedError) => {
+    expect(() => parseRecording(text)).toThrow(expectedError)
   })
 })

@@ -54,14 +54,14 @@ const withAction = (history: readonly CheckedOperation[], action: string): reado
 
 function expectAgreement(
   anyCall: fc.Arbitrary<Call>,
-  judge: (history: History) => { readonly verdict: string },
+  checker: (history: History) => { readonly verdict: string },
   isGood: (history: readonly CheckedOperation[]) => boolean,
   numRuns = 600,
 ): void {
   const seen = new Set<string>()
   fc.assert(
     fc.property(histories(anyCall), (history) => {
-      const { verdict } = judge(history)
+      const { verdict } = checker(history)
       seen.add(verdict)
       expect(verdict).toBe(isGood(history) ? 'ok' : 'violated')
     }),
@@ -288,15 +288,15 @@ describe('a corrupted stream', () => {
   test('gets exact counts of lost, duplicated and altered records', () => {
     fc.assert(
       fc.property(tampered, ({ length, keys, lost, doubled, altered }) => {
-        const judge = new DeliveryJudge()
+        const checker = new DeliveryJudge()
         const isIn = (places: readonly number[], id: number): boolean => places.includes(id) && !lost.includes(id)
-        for (let id = 0; id < length; id++) judge.expect({ id, key: id % keys, value: `v${id}` })
+        for (let id = 0; id < length; id++) checker.expect({ id, key: id % keys, value: `v${id}` })
         for (let id = 0; id < length; id++) {
           if (lost.includes(id)) continue
-          judge.receive({ id, key: id % keys, value: isIn(altered, id) ? 'other' : `v${id}` })
-          if (isIn(doubled, id)) judge.receive({ id, key: id % keys, value: `v${id}` })
+          checker.receive({ id, key: id % keys, value: isIn(altered, id) ? 'other' : `v${id}` })
+          if (isIn(doubled, id)) checker.receive({ id, key: id % keys, value: `v${id}` })
         }
-        const judgement = judge.verdict()
+        const judgement = checker.verdict()
         const count = (places: readonly number[]): number => places.filter((id) => id < length).length
         expect(figureIn(judgement, 'lost')).toBe(count(lost))
         expect(figureIn(judgement, 'doubled')).toBe(count(doubled.filter((id) => !lost.includes(id))))
@@ -312,10 +312,10 @@ describe('a corrupted stream', () => {
       fc.property(fc.integer({ min: 2, max: 30 }), fc.nat(28), (length, place) => {
         fc.pre(place + 1 < length)
         const order = Array.from({ length }, (_, id) => (id === place ? id + 1 : id === place + 1 ? id - 1 : id))
-        const judge = new DeliveryJudge()
-        for (let id = 0; id < length; id++) judge.expect({ key: 'k', value: id })
-        for (const id of order) judge.receive({ key: 'k', value: id })
-        expect(shapesIn(judge.verdict())).toEqual(['out of order'])
+        const checker = new DeliveryJudge()
+        for (let id = 0; id < length; id++) checker.expect({ key: 'k', value: id })
+        for (const id of order) checker.receive({ key: 'k', value: id })
+        expect(shapesIn(checker.verdict())).toEqual(['out of order'])
       }),
       { seed: 1, numRuns: 100 },
     )

@@ -36,8 +36,8 @@ test.each<[string, (history: History) => Verdict]>([
   ['causal order', (history) => judgeCausal(history, register, { level: 'convergent' })],
   ['causal memory', (history) => judgeCausal(history, register, { level: 'memory' })],
   ['sessions', (history) => judgeSessions(history, register)],
-])('the cost of checking %s is subquadratic', (_what, judge) => {
-  const [small, large] = [judge(registers(LENGTH)), judge(registers(4 * LENGTH))]
+])('the cost of checking %s is subquadratic', (_what, checker) => {
+  const [small, large] = [checker(registers(LENGTH)), checker(registers(4 * LENGTH))]
   expect([small.verdict, large.verdict]).toEqual(['ok', 'ok'])
   expect(large.steps).toBeLessThan(8 * small.steps)
 })

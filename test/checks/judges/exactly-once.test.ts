@@ -157,11 +157,15 @@ describe('a history of sends and receives', () => {
 })
 
 describe('DeliveryJudge', () => {
-  function judged(expected: readonly unknown[], received: readonly unknown[], options: ExactlyOnceOptions = {}) {
-    const judge = new DeliveryJudge(options)
-    for (const value of expected) judge.expect({ value, key: 'k' })
-    for (const value of received) judge.receive({ value, key: 'k' })
-    return judge.verdict()
+  function checkDeliveries(
+    expected: readonly unknown[],
+    received: readonly unknown[],
+    options: ExactlyOnceOptions = {},
+  ) {
+    const checker = new DeliveryJudge(options)
+    for (const value of expected) checker.expect({ value, key: 'k' })
+    for (const value of received) checker.receive({ value, key: 'k' })
+    return checker.verdict()
   }
 
   test.each([
@@ -176,16 +180,16 @@ describe('DeliveryJudge', () => {
     ['detects reordering among identical records', [1, 2, 1], [2, 1, 1], ['out of order']],
     ['does not mistake the loss of an identical record for reordering', [1, 2, 1], [2, 1], ['lost record']],
   ])('%s', (_what, expected, received, shapes) => {
-    expect(shapesIn(judged(expected, received))).toEqual(shapes)
+    expect(shapesIn(checkDeliveries(expected, received))).toEqual(shapes)
   })
 
   test('reports the source of each record', () => {
-    const judge = new DeliveryJudge({ name: 'orders' })
-    judge.receive({ value: 'p' })
-    judge.expect({ value: 'p', source: 'orders.csv:17' })
-    expect(judge.verdict().verdict).toBe('ok')
-    judge.receive({ value: 'p', source: 'partition 3, offset 9' })
-    expect(violationIn(judge.verdict())).toMatchObject({
+    const checker = new DeliveryJudge({ name: 'orders' })
+    checker.receive({ value: 'p' })
+    checker.expect({ value: 'p', source: 'orders.csv:17' })
+    expect(checker.verdict().verdict).toBe('ok')
+    checker.receive({ value: 'p', source: 'partition 3, offset 9' })
+    expect(violationIn(checker.verdict())).toMatchObject({
       property: 'orders',
       because: [
         'input 1 (orders.csv:17) sent "p"',
@@ -196,17 +200,17 @@ describe('DeliveryJudge', () => {
   })
 
   test('allows duplicates in at-least-once mode and orders by first delivery', () => {
-    expect(judged([1, 2, 3], [1, 2, 1, 2, 3], { mode: 'at-least-once' }).verdict).toBe('ok')
-    expect(shapesIn(judged([1, 2, 3], [1, 3, 2, 3], { mode: 'at-least-once' }))).toEqual(['out of order'])
+    expect(checkDeliveries([1, 2, 3], [1, 2, 1, 2, 3], { mode: 'at-least-once' }).verdict).toBe('ok')
+    expect(shapesIn(checkDeliveries([1, 2, 3], [1, 3, 2, 3], { mode: 'at-least-once' }))).toEqual(['out of order'])
   })
 
   test('checks 200,000 records incrementally', () => {
-    const judge = new DeliveryJudge()
+    const checker = new DeliveryJudge()
     for (let id = 0; id < 200_000; id++) {
-      judge.expect({ id, key: id % 100, value: 2 * id })
-      if (id >= 50) judge.receive({ id: id - 50, key: (id - 50) % 100, value: 2 * (id - 50) })
+      checker.expect({ id, key: id % 100, value: 2 * id })
+      if (id >= 50) checker.receive({ id: id - 50, key: (id - 50) % 100, value: 2 * (id - 50) })
     }
-    const judgement = judge.verdict()
+    const judgement = checker.verdict()
     expect(shapesIn(judgement)).toEqual(['lost record'])
     expect([figureIn(judgement, 'received'), figureIn(judgement, 'lost')]).toEqual([199_950, 50])
     expect(judgement.steps).toBe(399_950)

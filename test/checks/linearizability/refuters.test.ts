@@ -68,7 +68,7 @@ const appends = many((number) => ({ action: 'append', key: 'x', value: `v${numbe
 const changes = many((number) => ({ action: number % 2 ? 'add' : 'remove', value: number >> 1 }))
 const additions = many((number) => ({ action: 'add', amount: 2 ** number }))
 const owned = many((number) => ({ action: number % 2 ? 'acquire' : 'release', owner: `c${number >> 1}` }))
-const doubled = (action: string) => many((number) => ({ action, value: number >> 1 }))
+const duplicated = (action: string) => many((number) => ({ action, value: number >> 1 }))
 const swaps = many((number) => ({ action: 'cas', expected: number % 5, next: (number * 3 + 1) % 5 }))
 
 describe('finds an impossible result among many clients without trying every order', () => {
@@ -77,8 +77,8 @@ describe('finds an impossible result among many clients without trying every ord
     ['a string that the appends cannot produce', kv, appends, { action: 'get', key: 'x' }, 'v1z'],
     ['a string that contains one append twice', kv, appends, { action: 'get', key: 'x' }, 'v1v1'],
     ['a value that was never added', set, changes, { action: 'read' }, [99]],
-    ['a value that was never enqueued', queue, doubled('enqueue'), { action: 'dequeue' }, 99],
-    ['a value that was never pushed', stack, doubled('push'), { action: 'pop' }, 99],
+    ['a value that was never enqueued', queue, duplicated('enqueue'), { action: 'dequeue' }, 99],
+    ['a value that was never pushed', stack, duplicated('push'), { action: 'pop' }, 99],
     ['a count above the sum of all adds', counter, additions, { action: 'read' }, 2 ** CLIENTS],
     ['a negative count', counter, additions, { action: 'add-and-get', amount: 1 }, -1],
     ['a release by a client that never held the lock', lock, owned, { action: 'release', owner: 'z' }, true],

@@ -125,8 +125,8 @@ class Store {
     const keys = [...new Set(operation.input.filter(isWrite).map(([, key]) => key))]
     const isConflict = keys.some((key) => (this.writtenAt.get(key) ?? 0) > session.began)
     const mustAbort = this.level === 'snapshot' && this.bug !== 'lost update' && isConflict
-    const luck = this.draw(20)
-    const takesEffect = !mustAbort && luck !== 0 && luck !== 1
+    const roll = this.draw(20)
+    const takesEffect = !mustAbort && roll !== 0 && roll !== 1
     if (takesEffect && this.bug === 'torn commit' && keys.length > 1 && !session.isTorn) {
       session.isTorn = true
       this.commit(session, keys.slice(0, 1))
@@ -134,7 +134,7 @@ class Store {
     }
     this.sessions[process] = undefined
     if (takesEffect || session.isTorn) this.commit(session, session.isTorn ? keys.slice(1) : keys)
-    if (luck === 1 || luck === 2) return
+    if (roll === 1 || roll === 2) return
     operation.returnedAtMs = atMs
     operation.outcome = takesEffect || session.isTorn ? 'ok' : 'fail'
     if (operation.outcome === 'ok') operation.output = done
@@ -155,8 +155,8 @@ class Store {
     const world = new Map(this.worlds.at(-1))
     for (const key of keys) {
       const own = operation.input.filter((micro) => isWrite(micro) && micro[1] === key)
-      const isDoubled = this.bug === 'doubled append' && this.draw(20) === 0
-      world.set(key, [...own, ...(isDoubled ? own.slice(-1) : [])].reduce(this.after, base.get(key) ?? null))
+      const isDuplicated = this.bug === 'doubled append' && this.draw(20) === 0
+      world.set(key, [...own, ...(isDuplicated ? own.slice(-1) : [])].reduce(this.after, base.get(key) ?? null))
       this.writtenAt.set(key, this.worlds.length)
     }
     this.committedAt.set(operation.process, this.worlds.length)

@@ -81,19 +81,21 @@ describe('the corpus', () => {
     const folder = keeping()
     const good = readFileSync(join(folder, FILE), 'utf8')
     const entry = JSON.parse(good.split('\n')[0]!)
-    const said = (line: string): string => {
+    const errorOutput = (line: string): string => {
       writeFiles(folder, { [FILE]: `${good}${line}\n` })
       const { status, stderr } = petrel(folder, ['corpus', 'run'])
       expect(status).toBe(64)
       return stderr
     }
-    expect(said('{"token":')).toContain(`${FILE}, line 3: invalid JSON`)
-    expect(said('[]')).toContain('line 3: ')
-    expect(said(JSON.stringify({ ...entry, token: 'x; rm -rf /' }))).toContain('line 3: "token": is not a token')
-    expect(said(JSON.stringify({ ...entry, token: `${entry.token}x` }))).toContain('line 3: this token is damaged')
-    expect(said(JSON.stringify({ ...entry, scenario: 'none' }))).toContain('line 3: There is no scenario "none"')
-    expect(said(JSON.stringify({ ...entry, more: 1 }))).toContain('line 3: ')
-    expect(said(JSON.stringify({ ...entry, expect: 'maybe' }))).toContain('line 3: "expect"')
+    expect(errorOutput('{"token":')).toContain(`${FILE}, line 3: invalid JSON`)
+    expect(errorOutput('[]')).toContain('line 3: ')
+    expect(errorOutput(JSON.stringify({ ...entry, token: 'x; rm -rf /' }))).toContain('line 3: "token": is not a token')
+    expect(errorOutput(JSON.stringify({ ...entry, token: `${entry.token}x` }))).toContain(
+      'line 3: this token is damaged',
+    )
+    expect(errorOutput(JSON.stringify({ ...entry, scenario: 'none' }))).toContain('line 3: There is no scenario "none"')
+    expect(errorOutput(JSON.stringify({ ...entry, more: 1 }))).toContain('line 3: ')
+    expect(errorOutput(JSON.stringify({ ...entry, expect: 'maybe' }))).toContain('line 3: "expect"')
   })
 
   test('loses no entries under concurrent adds', async () => {

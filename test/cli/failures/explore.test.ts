@@ -33,15 +33,15 @@ describe('petrel explore', () => {
   })
 
   test('rejects an unknown event or node, and several interventions at once', () => {
-    const said = (...args: string[]): string => {
+    const errorOutput = (...args: string[]): string => {
       const { status, stderr } = petrel(folder, ['explore', token, ...args])
       expect(status).toBe(64)
       return stderr
     }
-    expect(said('--at', '99999')).toMatch(/the run has only \d+ events/)
-    expect(said('--at', '3', '--crash', 'n7')).toContain('There is no node "n7". Did you mean n1?')
-    expect(said('--at', '3', '--drop', '--duplicate')).toContain('Use only one')
-    expect(said()).toContain('--at')
+    expect(errorOutput('--at', '99999')).toMatch(/the run has only \d+ events/)
+    expect(errorOutput('--at', '3', '--crash', 'n7')).toContain('There is no node "n7". Did you mean n1?')
+    expect(errorOutput('--at', '3', '--drop', '--duplicate')).toContain('Use only one')
+    expect(errorOutput()).toContain('--at')
   })
 
   test('warns that event numbers may differ after a code change', () => {

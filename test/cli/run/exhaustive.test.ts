@@ -53,8 +53,8 @@ test.each([
   [['run', '--exhaustive', '--symmetry', '--partial-order'], /Choose one of them/],
   [['run', '--exhaustive', '--symmetry', '--nodes', '6'], /supports at most 5 nodes/],
   [['run', '--exhaustive', '--network', 'pigeons'], /Allowed choices are unordered, duplicating, ordered/],
-])('invalid options get an error message and exit code 64: %j', (args, sentence) => {
+])('invalid options get an error message and exit code 64: %j', (args, expectedError) => {
   const { status, stdout, stderr } = petrel(temporaryFolder(), args)
-  expect(stderr).toMatch(sentence)
+  expect(stderr).toMatch(expectedError)
   expect({ status, stdout }).toEqual({ status: 64, stdout: '' })
 })

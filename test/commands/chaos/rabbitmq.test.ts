@@ -10,8 +10,8 @@ test.each([
   ['TLS', coffeeShop, { broker: 'amqps://127.0.0.1:1' }, 'needs an address without TLS'],
   ['an invalid URL', coffeeShop, { broker: 'rabbit' }, 'needs an address without TLS'],
   ['a recording', coffeeShop, { broker: 'amqp://127.0.0.1:1', record: 'r' }, 'cannot be used with --broker'],
-])('rejects %s', async (_, scenario, options, sentence) => {
-  await expect(brokerFor(scenario, options)).rejects.toThrow(sentence)
+])('rejects %s', async (_, scenario, options, expectedError) => {
+  await expect(brokerFor(scenario, options)).rejects.toThrow(expectedError)
 })
 
 test('splits a command into arguments, keeping quoted spaces', () => {

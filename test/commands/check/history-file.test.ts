@@ -56,7 +56,7 @@ describe('reports a clear error for', () => {
   const faulty = Buffer.concat([Buffer.from(GOOD), Buffer.from(event(1, 'invoke', 'write', 'é'), 'latin1')])
   const pair = event(1, 'invoke', 'write', 1) + event(1, 'ok', 'write', 1)
   const far = Buffer.concat([Buffer.from(pair.repeat(20_000)), faulty])
-  test.each<readonly [what: string, content: string | Uint8Array, sentence: RegExp]>([
+  test.each<readonly [what: string, content: string | Uint8Array, expectedError: RegExp]>([
     ['an empty file', '', /history is empty: there is nothing to check/],
     ['blank lines', '\n\n', /is empty/],
     ['only nemesis events', '{:process :nemesis, :type :info, :f :start}\n', /contains no client operations/],
@@ -86,10 +86,10 @@ describe('reports a clear error for', () => {
       '{:type "'.padEnd(70 * 1024 * 1024, 'x'),
       /line 1: the event exceeds the limit of 67108864/,
     ],
-  ])('%s', async (_what, content, sentence) => {
+  ])('%s', async (_what, content, expectedError) => {
     const reading = readHistoryFile(fileWith(content), undefined)
     await expect(reading).rejects.toThrow(UsageError)
-    await expect(reading).rejects.toThrow(sentence)
+    await expect(reading).rejects.toThrow(expectedError)
   })
 
   test('a missing file or a directory', async () => {

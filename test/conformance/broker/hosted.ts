@@ -35,9 +35,9 @@ function stageOf(folder: string, reach: () => Promise<Pick<HostOptions, 'peers' 
   let clients = 0
   let markerId = 1_000_000
   const live = new Set<Puppet>()
-  const until = async (isSo: () => boolean): Promise<void> => {
+  const until = async (condition: () => boolean): Promise<void> => {
     const startedMs = performance.now()
-    while (!isSo()) {
+    while (!condition()) {
       if (performance.now() - startedMs > LONGEST_MS) throw new Error('it did not come about')
       await new Promise((resolve) => setTimeout(resolve, 2))
     }

@@ -136,8 +136,8 @@ describe('machines', () => {
   })
 
   test('explores every outcome of a small random draw but only one of a large draw', () => {
-    const draws = (most: number): Machine<object, Note, 'later'> => ({
-      start: (ctx) => ({ drawn: ctx.random.integer(1, most) }),
+    const draws = (max: number): Machine<object, Note, 'later'> => ({
+      start: (ctx) => ({ drawn: ctx.random.integer(1, max) }),
       onMessage: () => {},
       onTimer: () => {},
     })

@@ -16,8 +16,8 @@ describe('state counts match those published by stateright', () => {
     [5, { network: 'duplicating', drops: Infinity } as const, 4_094],
     [5, { network: 'duplicating' } as const, 11],
     [5, { network: 'unordered' } as const, 11],
-  ])('ping-pong up to %i, with %j: %i', (most, bounds, states) => {
-    const result = exploreAll(pingPong, { ...bounds, within: upTo(most) })
+  ])('ping-pong up to %i, with %j: %i', (max, bounds, states) => {
+    const result = exploreAll(pingPong, { ...bounds, within: upTo(max) })
     expect(result).toMatchObject({ verdict: 'ok', explored: 'all', states })
   })
 

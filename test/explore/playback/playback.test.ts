@@ -10,7 +10,7 @@ import { messagesUnderWay } from '../../../sim/delivery/under-way.ts'
 
 /** Large enough to include crashes, pauses and partitions. */
 const SMALL = { nodes: 3, clients: 2, operations: 30, durationMs: 2000 }
-/** So that a small run has many segments. */
+/** A short interval gives even a small run many segments. */
 const EVENTS_PER_SEGMENT = 150
 
 describe.each([raftKv, dhtKv])('a playback of $name', (scenario) => {
@@ -53,10 +53,10 @@ describe.each([raftKv, dhtKv])('a playback of $name', (scenario) => {
         expect(timers).toEqual(armed.map(({ key, deadlineUs }) => ({ name: key, atMs: deadlineUs / 1000 })))
         seen.add(up ? 'up' : 'down')
       }
-      const underWay = messagesUnderWay(world).map(({ number }) => number)
+      const inFlight = messagesUnderWay(world).map(({ number }) => number)
       // A message waiting for a disk sync is in flight in the playback, but the world has not numbered it yet.
-      expect(messages.map(({ number }) => number).filter((number) => number <= world.messages)).toEqual(underWay)
-      if (underWay.length > 1) seen.add('messages')
+      expect(messages.map(({ number }) => number).filter((number) => number <= world.messages)).toEqual(inFlight)
+      if (inFlight.length > 1) seen.add('messages')
     }
     expect([...seen].sort()).toEqual(['down', 'messages', 'up'])
   })

@@ -108,14 +108,14 @@ describe('a shrunk failure', () => {
 
   test('permanently loses no more servers than the system claims to tolerate', () => {
     const scenario = scenarioOf(notTwoAway, { defaults: { nodes: 5 } })
-    const forGood = ['n4', 'n5'].map((node, index): Fault => ({
+    const permanent = ['n4', 'n5'].map((node, index): Fault => ({
       id: index + 1,
       kind: 'kill',
       node,
       atMs: 1000 + 100 * index,
       forGood: true,
     }))
-    const { plan } = shrink(scenario, planOf(scenario, forGood))
+    const { plan } = shrink(scenario, planOf(scenario, permanent))
     const lost = plan.faults.filter((fault) => fault.forGood === true).length
     expect(lost).toBeLessThanOrEqual((plan.settings.nodes - 1) >> 1)
   })

@@ -33,8 +33,8 @@ describe('the hash of a sweep', () => {
         const [a, b] = [one % Math.max(1, runs.length), other % Math.max(1, runs.length)]
         fc.pre(runs[a] !== runs[b])
         const swapped = runs.map((run, index) => (index === a ? runs[b]! : index === b ? runs[a]! : run))
-        const doubled = runs.map((run, index) => (index === a ? runs[b]! : run))
-        expect([swapped, doubled].map(chained)).not.toContain(chained(runs))
+        const duplicated = runs.map((run, index) => (index === a ? runs[b]! : run))
+        expect([swapped, duplicated].map(chained)).not.toContain(chained(runs))
       }),
     )
   })

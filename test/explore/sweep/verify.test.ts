@@ -97,15 +97,15 @@ describe('a message that is changed after it was sent', () => {
   })
 
   test('is reported when the receiver mutates it while a duplicate is in flight', () => {
-    const says: Script = { start: (ctx) => ctx.send('n2', { type: 'datagram', n: 1 }) }
+    const sender: Script = { start: (ctx) => ctx.send('n2', { type: 'datagram', n: 1 }) }
     const changes: Script = {
       onMessage: (_ctx, message) => {
         ;(message as { n: number }).n = 2
       },
     }
-    expect(findings(says, changes, true)).toEqual([expected('datagram')])
+    expect(findings(sender, changes, true)).toEqual([expected('datagram')])
     const keeps: Script = { onMessage: (_ctx, message: Message, _from, log) => log.push(`${message.n}`) }
-    expect(findings(says, keeps, true)).toEqual([])
+    expect(findings(sender, keeps, true)).toEqual([])
   })
 
   test('is not reported for a correct system', () => {

@@ -57,10 +57,10 @@ describe('a large value', () => {
     const table = new Table({ nodes: FOUNDERS, founders: FOUNDERS, options: bounded })
     const keys = Array.from({ length: 12 }, (_, place) => `k${place}`)
     for (const key of keys) table.put('n1', key, long(key))
-    let most = 0
+    let max = 0
     table.world.rule(({ message }) => {
       const { items = [] } = message as { items?: readonly unknown[] }
-      most = Math.max(most, JSON.stringify(items).length)
+      max = Math.max(max, JSON.stringify(items).length)
       return 'pass'
     })
     table.join('n5', { ...bounded, tokens: 8 })
@@ -74,8 +74,8 @@ describe('a large value', () => {
       expect([...valueFiles(table, id).keys()].sort()).toEqual(namedFiles(table, id).sort())
     }
     expect(valueFiles(table, 'n3').size).toBe(0)
-    expect(most).toBeGreaterThan(200)
-    expect(most).toBeLessThan(2_000)
+    expect(max).toBeGreaterThan(200)
+    expect(max).toBeLessThan(2_000)
   })
 })
 
@@ -168,10 +168,10 @@ describe('a replica whose file was damaged', () => {
           expect(table.get(asked, 'k')).toMatchObject({ status: 200, values: [long('whale')] })
           table.runFor(3_000)
           expect(table.state(id).items.get(sha1OfText('k'))!.isLost).toBe(false)
-          const mended = [...valueFiles(table, id).values()].map((one) =>
+          const repaired = [...valueFiles(table, id).values()].map((one) =>
             Buffer.from(one.bytes.subarray(0, one.length)).toString(),
           )
-          expect(mended).toEqual([long('whale')])
+          expect(repaired).toEqual([long('whale')])
         }
       }),
       { seed: 11, numRuns: 15 },

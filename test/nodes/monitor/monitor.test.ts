@@ -45,12 +45,12 @@ describe('leader election among monitors', () => {
 })
 
 describe('the leading monitor restarts nodes', () => {
-  test.each(['crashes', 'hangs'] as const)('a worker that %s runs again within 25 seconds', (trouble) => {
-    const pipeline = new WatchedPipeline({}, trouble === 'hangs' ? [['w1', 'hang']] : [])
+  test.each(['crashes', 'hangs'] as const)('a worker that %s runs again within 25 seconds', (failure) => {
+    const pipeline = new WatchedPipeline({}, failure === 'hangs' ? [['w1', 'hang']] : [])
     pipeline.world.run(500)
-    if (trouble === 'crashes') pipeline.world.inject({ kind: 'kill', node: 'w1', restartAfterMs: 100 })
+    if (failure === 'crashes') pipeline.world.inject({ kind: 'kill', node: 'w1', restartAfterMs: 100 })
     pipeline.world.run(1_000)
-    expect(pipeline.process('w1')?.hangs).toBe(trouble === 'hangs' ? true : undefined)
+    expect(pipeline.process('w1')?.hangs).toBe(failure === 'hangs' ? true : undefined)
     pipeline.world.run(25_000)
     expect(pipeline.process('w1')).toMatchObject({ hangs: false, startedBy: 'm3' })
     expect(pipeline.notes('revives a node')).toHaveLength(1)

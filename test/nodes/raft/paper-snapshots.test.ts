@@ -65,7 +65,7 @@ function receiveAll(server: Server, received: readonly object[]): void {
 }
 
 describe('taking a snapshot (section 7)', () => {
-  test('covers what is committed and applied, and nothing else', () => {
+  test('covers only committed and applied entries', () => {
     const server = newServer(SMALL)
     server.receive(
       'n2',

@@ -40,7 +40,7 @@ const protocol = Object.fromEntries(
   Object.entries(dhtProtocol()).map(([type, declared]) => [type, { ...declared, transport: 'datagram' }]),
 ) as Protocol<DhtMessage>
 
-/** What one client knows of a key from its last read. */
+/** A client's state for a key, from its last read. */
 interface Seen {
   readonly values: readonly string[]
   readonly context: Context
@@ -90,9 +90,9 @@ export class DhtTranscript {
       case 'judge':
         return this.judge(world, words[0] === 'answers')
     }
-    const told = world.execute(command)
-    if (told === undefined) throw new Error(`there is no command "${name}"`)
-    return told
+    const output = world.execute(command)
+    if (output === undefined) throw new Error(`there is no command "${name}"`)
+    return output
   }
 
   private begin(founders: readonly string[], options: ReadonlyMap<string, string>): readonly string[] {
@@ -111,8 +111,13 @@ export class DhtTranscript {
       machine: () => dhtNodeWithBug(configuration),
       ...(disks.has(id) ? { disk: disks.get(id)! } : {}),
     }))
-    const told = (_client: string, message: Tagged): void => this.onAnswer(message)
-    this.world = new TranscriptWorld({ seed: Number(seed), protocol, nodes }, this.words as never, dhtInvariants, told)
+    const output = (_client: string, message: Tagged): void => this.onAnswer(message)
+    this.world = new TranscriptWorld(
+      { seed: Number(seed), protocol, nodes },
+      this.words as never,
+      dhtInvariants,
+      output,
+    )
     const begun = this.world.tell()
     // Run one gossip timer on each founder, so that it suspects no other member at the start.
     for (const id of founders) this.world.execute({ name: 'fire', words: [id, 'gossip'], options: new Map() })

@@ -74,9 +74,9 @@ export class RaftTranscript {
       case 'status':
         return perServer(world, words, statusInWords)
     }
-    const told = world.execute(command)
-    if (told === undefined) throw new Error(`there is no command "${name}"`)
-    return told
+    const output = world.execute(command)
+    if (output === undefined) throw new Error(`there is no command "${name}"`)
+    return output
   }
 
   /** `servers 5`, or by name: `servers a b c`. Options are those of `raftServer`, and `seed`. */

@@ -35,8 +35,8 @@ const WORDS: { readonly [Type in RaftMessage['type']]: (message: Extract<RaftMes
     return `, term ${term}, refused behind ${prevLogIndex}${conflictIndex === 0 ? '' : `, has ${there}`}`
   },
   InstallSnapshot: ({ term, lastIndex: last, lastTerm: termOfLast, offset, bytes, done }) => {
-    const piece = `bytes ${offset} to ${offset + bytes.length}${done ? ', the last' : ''}`
-    return `, term ${term}, up to ${placeInWords(last, termOfLast)}, ${piece}`
+    const chunk = `bytes ${offset} to ${offset + bytes.length}${done ? ', the last' : ''}`
+    return `, term ${term}, up to ${placeInWords(last, termOfLast)}, ${chunk}`
   },
   InstallSnapshotReply: ({ term, lastIndex: last, receivedBytes, installed }) =>
     `, term ${term}, has ${installed ? `all up to ${last}` : `${receivedBytes} bytes of the one up to ${last}`}`,

@@ -28,20 +28,20 @@ export async function makeRaftKv(build: Build, folder: string): Promise<Acknowle
     'raft-kv',
   ])
   const cluster = build.start(folder, ['up', 'raft-kv', '--directory', 'raft-kv', '--no-restart'])
-  const told = new Map<string, string | null>()
+  const acknowledged = new Map<string, string | null>()
   await cluster.says(/leads in term/)
-  ask(build, folder, told, requests(0, 40))
+  ask(build, folder, acknowledged, requests(0, 40))
   await killServer(cluster, 'n3')
-  ask(build, folder, told, requests(40, 1_120))
+  ask(build, folder, acknowledged, requests(40, 1_120))
   for (const words of [
     'set bird petrel',
     'cas bird petrel gull',
     'delete fish',
     'set "two words" "a \\"quoted\\" one"',
   ])
-    ask(build, folder, told, [words])
+    ask(build, folder, acknowledged, [words])
   await cluster.interrupt()
-  return Object.fromEntries(told)
+  return Object.fromEntries(acknowledged)
 }
 
 function requests(from: number, to: number): readonly string[] {
@@ -53,7 +53,7 @@ function requests(from: number, to: number): readonly string[] {
 }
 
 /** Sends the commands in one client session and records the acknowledged values. */
-function ask(build: Build, folder: string, told: Map<string, string | null>, lines: readonly string[]): void {
+function ask(build: Build, folder: string, acknowledged: Map<string, string | null>, lines: readonly string[]): void {
   const { stdout, stderr } = build.run(folder, ['client', 'raft-kv', '--directory', 'raft-kv'], `${lines.join('\n')}\n`)
   const answers = stdout.trimEnd().split('\n')
   if (answers.length !== lines.length || answers.some((answer) => answer !== 'ok'))
@@ -62,7 +62,7 @@ function ask(build: Build, folder: string, told: Map<string, string | null>, lin
     const [action, key = '', ...values] = [...line.matchAll(/"((?:\\.|[^"])*)"|(\S+)/g)].map(
       ([, quoted, plain]) => quoted?.replaceAll('\\"', '"') ?? plain!,
     )
-    told.set(key, action === 'delete' ? null : values.at(-1)!)
+    acknowledged.set(key, action === 'delete' ? null : values.at(-1)!)
   }
 }
 
@@ -93,27 +93,27 @@ export async function makeDhtKv(build: Build, folder: string): Promise<Acknowled
   const cluster = build.start(folder, ['up', 'dht-kv', '--directory', 'dht-kv', '--no-restart'])
   await cluster.says(/(?:[^]*is a member of the ring){4}/)
   await new Promise((resolve) => setTimeout(resolve, 5_000))
-  const told = new Map<string, readonly string[] | null>()
+  const acknowledged = new Map<string, readonly string[] | null>()
   const put = async (key: string, value: string, context?: unknown): Promise<void> => {
     await ringAnswer({ type: 'PUT', key, value, ...(context === undefined ? {} : { context }) })
-    told.set(key, [value])
+    acknowledged.set(key, [value])
   }
   const remove = async (key: string): Promise<void> => {
     await ringAnswer({ type: 'DELETE', key })
-    told.set(key, null)
+    acknowledged.set(key, null)
   }
   for (let number = 0; number < 24; number++) await put(`key-${number}`, `value-${number}`)
   for (const number of [3, 7, 11]) await remove(`key-${number}`)
   const { context } = await ringAnswer({ type: 'GET', key: 'key-1' })
   await put('key-1', 'one', context)
   await put('key-1', 'another', context)
-  told.set('key-1', ['another', 'one'])
+  acknowledged.set('key-1', ['another', 'one'])
   await killServer(cluster, 'n4')
   await new Promise((resolve) => setTimeout(resolve, 3_000))
   for (let number = 16; number < 32; number++) await put(`key-${number}`, `later-${number}`)
   await remove('key-5')
   await cluster.interrupt()
-  return Object.fromEntries(told)
+  return Object.fromEntries(acknowledged)
 }
 
 async function ringAnswer(request: object): Promise<Readonly<Record<string, unknown>>> {

@@ -26,8 +26,8 @@ export interface Going {
   readonly interrupt: (signal?: NodeJS.Signals) => Promise<void>
 }
 
-const LOOK_EVERY_MS = 20
-const PATIENCE_MS = 120_000
+const POLL_INTERVAL_MS = 20
+const TIMEOUT_MS = 120_000
 
 export function buildAt(root: string): Build {
   const command = join(root, 'dist', 'cli.js')
@@ -49,14 +49,14 @@ export function buildAt(root: string): Build {
     start: (folder, args) => {
       const child = spawn(process.execPath, [command, ...args], { cwd: folder, env })
       let text = ''
-      for (const output of [child.stdout, child.stderr]) output.on('data', (piece: Buffer) => (text += piece))
+      for (const output of [child.stdout, child.stderr]) output.on('data', (chunk: Buffer) => (text += chunk))
       const closed = new Promise<void>((resolve) => void child.once('close', () => resolve()))
       return {
         says: async (pattern) => {
           const startedMs = performance.now()
           while (!pattern.test(text)) {
-            if (performance.now() - startedMs > PATIENCE_MS) throw new Error(`it never said ${pattern}: ${text}`)
-            await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY_MS))
+            if (performance.now() - startedMs > TIMEOUT_MS) throw new Error(`it never said ${pattern}: ${text}`)
+            await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS))
           }
           return text
         },

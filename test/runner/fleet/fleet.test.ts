@@ -218,9 +218,9 @@ describe('a fleet reports that Redis is unavailable', () => {
     ['when the address is not a URL', ['--redis', 'localhost:6379'], /--redis is not a valid Redis URL/],
     ['when the URL has another scheme', ['--redis', 'http://secret@a'], /--redis is not a valid Redis URL/],
     ['when the database is not a number', ['--redis', 'redis://a/b'], /--redis is not a valid Redis URL/],
-  ])('%s, with exit 64', async (_where, options, sentence) => {
+  ])('%s, with exit 64', async (_where, options, expectedError) => {
     const { status, stdout, stderr } = await ended(['run', ...options])
-    expect(stderr).toMatch(sentence)
+    expect(stderr).toMatch(expectedError)
     expect(stderr).not.toContain('secret')
     expect({ status, stdout }).toEqual({ status: 64, stdout: '' })
   })
@@ -233,12 +233,12 @@ describe('a fleet reports that Redis is unavailable', () => {
     ],
     ['asks for a password', '-NOAUTH Authentication required.\r\n', /denied access \(NOAUTH Authentication required/],
     ['is not Redis', 'HTTP/1.1 400 Bad Request\r\n\r\n', /can't be reached \(Unknown RESP type/],
-  ])('when the server %s, with exit 69 and without printing the password', async (_what, line, sentence) => {
+  ])('when the server %s, with exit 69 and without printing the password', async (_what, line, expectedError) => {
     const port = await answeringServer(line)
     const url = `redis://petrel:secret@127.0.0.1:${port}`
     for (const command of ['run', 'work']) {
       const { status, stdout, stderr } = await ended([command], { PETREL_REDIS_URL: url, PETREL_STACK: '1' })
-      expect(stderr).toMatch(sentence)
+      expect(stderr).toMatch(expectedError)
       expect(stderr).toContain(`redis://127.0.0.1:${port}`)
       expect(stderr).not.toContain('secret')
       expect({ status, stdout }).toEqual({ status: 69, stdout: '' })

@@ -29,11 +29,11 @@ describe('queue payloads', () => {
 
   test('a shrunk failure round-trips with its plan, including permanent faults, and its run result', () => {
     const shrunk = shrinkFailure(raftKv, planRun(raftKv, failure!.seed, request.settings), failure!.fingerprint)
-    const forGood = { ...shrunk, plan: { ...shrunk.plan, faults: shrunk.plan.faults.map(lasting) } }
-    const read = readResult(raftKv, 'shrink', writeResult('shrink', forGood))!
-    expect(JSON.stringify(read.plan)).toBe(JSON.stringify(forGood.plan))
-    expect(read.plan).toEqual(forGood.plan)
-    expect(read.result.traceHash).toBe(executeRun(raftKv, forGood.plan).traceHash)
+    const permanent = { ...shrunk, plan: { ...shrunk.plan, faults: shrunk.plan.faults.map(lasting) } }
+    const read = readResult(raftKv, 'shrink', writeResult('shrink', permanent))!
+    expect(JSON.stringify(read.plan)).toBe(JSON.stringify(permanent.plan))
+    expect(read.plan).toEqual(permanent.plan)
+    expect(read.result.traceHash).toBe(executeRun(raftKv, permanent.plan).traceHash)
   })
 
   test('the undefined result of an unsuccessful shrink round-trips', () => {
@@ -56,8 +56,8 @@ describe('queue payloads', () => {
       JSON.stringify({ verify: true, task: task('sweep', { firstSeed: 1, count: 1 }) }),
       /requests --verify/,
     ],
-  ])('work that %s is rejected', (_what, text, sentence) => {
-    expect(() => readWork(text)).toThrow(sentence)
+  ])('work that %s is rejected', (_what, text, expectedError) => {
+    expect(() => readWork(text)).toThrow(expectedError)
   })
 
   test.each([

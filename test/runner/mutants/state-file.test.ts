@@ -42,10 +42,10 @@ test.each([
   ['different code', { ...HEAD, code: 'fff0000' }, /measured with a different version of the code/],
   ['another first seed', { ...HEAD, firstSeed: 2 }, /measured with another --seed/],
   ['another oracle', { ...HEAD, keepGoing: false }, /measured with another --oracle/],
-])('rejects a state file measured with %s', (_what, head, sentence) => {
+])('rejects a state file measured with %s', (_what, head, expectedError) => {
   const path = freshPath()
   StateFile.open(path, HEAD)
-  expect(() => StateFile.open(path, head)).toThrow(sentence)
+  expect(() => StateFile.open(path, head)).toThrow(expectedError)
 })
 
 test('an unrelated file is rejected and left unchanged', () => {

@@ -94,7 +94,7 @@ describe('loadUserCode', () => {
 })
 
 describe('invalid user code produces an error message with its location', () => {
-  const cases: readonly [what: string, files: Readonly<Record<string, string>>, sentence: string][] = [
+  const cases: readonly [what: string, files: Readonly<Record<string, string>>, expectedError: string][] = [
     [
       'a syntax error',
       { 'one.ts': 'export const a = 1\nexport const b: number = = 2\n' },
@@ -133,11 +133,11 @@ describe('invalid user code produces an error message with its location', () => 
     ],
   ]
 
-  test.each(cases)('%s', async (_what, files, sentence) => {
+  test.each(cases)('%s', async (_what, files, expectedError) => {
     const folder = temporaryFolder(files)
     const failure = loadUserCode(join(folder, 'one.ts'))
     await expect(failure).rejects.toMatchObject({ name: 'UsageError' })
-    await expect(failure).rejects.toThrow(sentence.replaceAll('DIR', folder))
+    await expect(failure).rejects.toThrow(expectedError.replaceAll('DIR', folder))
   })
 
   test('a path that does not exist', async () => {

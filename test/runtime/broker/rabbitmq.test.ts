@@ -14,20 +14,20 @@ test.each(['', 'localhost', 'amqp://shop:50%off@127.0.0.1', 'amqp://shop:50#off@
 test('a machine receives the reason for a failed RabbitMQ connection and can retry', async () => {
   const [port] = await reservePorts(1)
   const broker = await rabbitMq(`amqp://guest:guest@127.0.0.1:${port}`)
-  const heard: BrokerReply[] = []
+  const received: BrokerReply[] = []
   onTestFinished(() => broker.stop())
-  await broker.start((message) => heard.push(message as BrokerReply) > 0)
+  await broker.start((message) => received.push(message as BrokerReply) > 0)
   for (const connection of [1, 2]) {
     broker.receive({ type: 'connection.open', connection, heartbeatMs: 1_000 } as never)
-    await expect.poll(() => heard.length, { timeout: 10_000 }).toBe(connection)
-    expect(heard.at(-1)).toMatchObject({
+    await expect.poll(() => received.length, { timeout: 10_000 }).toBe(connection)
+    expect(received.at(-1)).toMatchObject({
       type: 'connection.closed',
       connection,
       reason: expect.stringContaining('ECONNREFUSED') as string,
     })
   }
   broker.receive({ type: 'connection.heartbeat', connection: 2 } as never)
-  expect(heard.at(-1)).toEqual({ type: 'connection.closed', connection: 2, reason: 'there is no such connection' })
+  expect(received.at(-1)).toEqual({ type: 'connection.closed', connection: 2, reason: 'there is no such connection' })
 })
 
 test('queues name their type, and request at-least-once dead-lettering unless they drop on overflow', () => {

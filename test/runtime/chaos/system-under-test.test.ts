@@ -24,16 +24,16 @@ test('the same request always produces the same system', () => {
 })
 
 test('the topology differs from simulation only in having doubled timeouts', () => {
-  const heard: unknown[] = []
+  const inputs: unknown[] = []
   const scenario: Scenario = {
     ...raftKv,
     topology: ({ choose: _choose, ...input }) => {
-      heard.push(input)
+      inputs.push(input)
       return raftKv.topology({ choose: _choose, ...input })
     },
   }
   const { plan } = systemUnderTest({ scenario, seed: 3, settings: raftKv.defaults, strategy: 'cycles' })
-  expect(heard.at(-1)).toEqual({ settings: raftKv.defaults, operations: plan.operations, timeoutFactor: 2 })
+  expect(inputs.at(-1)).toEqual({ settings: raftKv.defaults, operations: plan.operations, timeoutFactor: 2 })
 })
 
 test('nodes that join later are known from the start, keyed by their spawn index', () => {

@@ -29,17 +29,17 @@ const settled = (disk: FileDisk): Promise<void> =>
 test('operations issued after a sync wait for it, while reads see all queued writes', async () => {
   const folder = temporaryFolder()
   const disk = diskIn(folder)
-  const said: string[] = []
+  const emitted: string[] = []
   disk.append('log', bytes('one '))
   disk.sync()
-  disk.emit(() => said.push(`ack one, file: ${readFileSync(join(folder, 'log'), 'utf8')}`))
+  disk.emit(() => emitted.push(`ack one, file: ${readFileSync(join(folder, 'log'), 'utf8')}`))
   disk.append('log', bytes('two '))
   disk.write('log', 0, bytes('ONE'))
-  expect(said).toEqual([])
+  expect(emitted).toEqual([])
   expect(text(disk.read('log'))).toBe('ONE two ')
   expect(readFileSync(join(folder, 'log'), 'utf8')).toBe('one ')
   await settled(disk)
-  expect(said).toEqual(['ack one, file: one '])
+  expect(emitted).toEqual(['ack one, file: one '])
   expect(readFileSync(join(folder, 'log'), 'utf8')).toBe('ONE two ')
 })
 
@@ -47,10 +47,10 @@ test('a sync with nothing to flush does not delay output', async () => {
   const disk = diskIn(temporaryFolder())
   // The first sync flushes files that a previous process wrote or removed.
   await settled(disk)
-  const said: string[] = []
+  const emitted: string[] = []
   disk.sync()
-  disk.emit(() => said.push('at once'))
-  expect(said).toEqual(['at once'])
+  disk.emit(() => emitted.push('at once'))
+  expect(emitted).toEqual(['at once'])
 })
 
 test('renames and removals queued behind a sync apply in order', async () => {
@@ -157,13 +157,13 @@ test('a path cannot leave the folder', () => {
 test('files from a previous process count as durable only after the first sync', async () => {
   const folder = temporaryFolder({ 'a/log': 'one' })
   const disk = diskIn(folder)
-  const said: string[] = []
+  const emitted: string[] = []
   expect([text(disk.read('a/log')), disk.durableLength('a/log')]).toEqual(['one', 0])
   disk.sync()
-  disk.emit(() => said.push('durable'))
-  expect(said).toEqual([])
+  disk.emit(() => emitted.push('durable'))
+  expect(emitted).toEqual([])
   await settled(disk)
-  expect([said, disk.durableLength('a/log')]).toEqual([['durable'], 3])
+  expect([emitted, disk.durableLength('a/log')]).toEqual([['durable'], 3])
 })
 
 test('a file renamed before it is durable becomes durable with the next sync', async () => {
@@ -178,16 +178,16 @@ test('a file renamed before it is durable becomes durable with the next sync', a
 test('a handler that throws keeps the writes before its first sync and sends nothing', () => {
   const folder = temporaryFolder()
   const disk = diskIn(folder)
-  const said: string[] = []
+  const emitted: string[] = []
   disk.hold()
   disk.append('log', bytes('one '))
-  disk.emit(() => said.push('message'))
+  disk.emit(() => emitted.push('message'))
   disk.append('log', bytes('two '))
   expect(text(disk.read('log'))).toBe('one two ')
   disk.sync()
   disk.append('log', bytes('three'))
   disk.abandon()
-  expect([said, readFileSync(join(folder, 'log'), 'utf8')]).toEqual([[], 'one two '])
+  expect([emitted, readFileSync(join(folder, 'log'), 'utf8')]).toEqual([[], 'one two '])
 })
 
 test('a journal recovers whichever record of a group commit is lost in a power failure', async () => {

@@ -26,12 +26,12 @@ function holder(folder: string): Holder {
       setInterval(() => undefined, 1000)
     } catch (error) { console.log(error.message) }`
   const child = spawn(process.execPath, ['--input-type=module', '-e', script])
-  let said = ''
-  child.stdout.on('data', (piece: Buffer) => (said += piece.toString()))
+  let output = ''
+  child.stdout.on('data', (chunk: Buffer) => (output += chunk.toString()))
   const ended = new Promise<void>((resolve) => child.once('exit', () => resolve()))
   onTestFinished(() => void child.kill('SIGKILL'))
   return {
-    text: () => said,
+    text: () => output,
     signal: (name) => void child.kill(name),
     kill: () => {
       child.kill('SIGKILL')
@@ -121,11 +121,11 @@ describe('a lock holder in another container or on another host', () => {
     let atS = 2_000_000_000
     const signs = setInterval(() => utimesSync(lockFileOf(folder), atS, atS--), 200)
     onTestFinished(() => clearInterval(signs))
-    const heard: string[] = []
-    await expect(lockDataDirectory(folder, { onWait: (sentence) => heard.push(sentence) })).rejects.toThrow(
+    const messages: string[] = []
+    await expect(lockDataDirectory(folder, { onWait: (message) => messages.push(message) })).rejects.toThrow(
       /is in use by process 7 of another container or host/,
     )
-    expect(heard).toEqual([expect.stringContaining('whether that process is alive')])
+    expect(messages).toEqual([expect.stringContaining('whether that process is alive')])
     expect(readFileSync(lockFileOf(folder), 'utf8')).toBe(FOREIGN)
   })
 

@@ -82,13 +82,13 @@ describe('a faulty disk', () => {
       },
       { b: { diskFaults, limits: { waiting: 500 } } },
     )
-    let most = 0
+    let max = 0
     await until(() => {
-      most = Math.max(most, b.figures.waiting)
+      max = Math.max(max, b.figures.waiting)
       return (b.figures.drops.get('too busy') ?? 0) > 200
     })
     // The queue can exceed the limit only by the work that one datagram produces.
-    expect(most).toBeLessThan(500 + 3 * 3_000)
+    expect(max).toBeLessThan(500 + 3 * 3_000)
   })
 })
 

@@ -16,7 +16,7 @@ function logger(stderr: 'pipe' | number) {
   const child = spawn(process.execPath, ['--input-type=module', '-e', script], { stdio: ['pipe', 'pipe', stderr] })
   onTestFinished(() => void child.kill('SIGKILL'))
   let said = ''
-  child.stdout!.on('data', (piece: Buffer) => (said += piece.toString()))
+  child.stdout!.on('data', (chunk: Buffer) => (said += chunk.toString()))
   const ended = new Promise<number | null>((resolve) => child.once('close', (code) => resolve(code)))
   return { child, said: () => said, ended }
 }
@@ -25,7 +25,7 @@ test('an unread log does not block the process, and later reports how many lines
   const { child, said, ended } = logger('pipe')
   await until(() => said() !== '')
   let read = ''
-  child.stderr!.on('data', (piece: Buffer) => (read += piece.toString()))
+  child.stderr!.on('data', (chunk: Buffer) => (read += chunk.toString()))
   await until(() => read.length > 1_000_000)
   child.stdin!.write('go on')
   expect(await ended).toBe(0)

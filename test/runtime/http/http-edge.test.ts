@@ -301,7 +301,7 @@ const sendPartialRequest = (url: string): Promise<string> =>
 async function responseTo(url: string, bytes: string, isAll = false): Promise<string> {
   const socket = connect({ port: Number(new URL(url).port), host: '127.0.0.1', allowHalfOpen: true })
   let text = ''
-  socket.on('data', (piece) => (text += piece.toString()))
+  socket.on('data', (chunk) => (text += chunk.toString()))
   socket.on('end', () => socket.end())
   socket.on('error', () => undefined)
   if (isAll) socket.end(bytes)
@@ -318,19 +318,19 @@ async function responseAfterUpload(url: string, bytes: string): Promise<string> 
     socket.write(bytes, (error) => (error ? reject(error) : resolve()))
   })
   let text = ''
-  for await (const piece of socket) text += String(piece)
+  for await (const chunk of socket) text += String(chunk)
   return text
 }
 
 /** Sends a chunked body and returns the status code. */
-function chunked(url: string, pieces: number, bytes: number): Promise<number | undefined> {
+function chunked(url: string, chunks: number, bytes: number): Promise<number | undefined> {
   return new Promise((resolve, reject) => {
     const sending = request(url, { method: 'PUT' }, (response) => {
       response.resume()
       resolve(response.statusCode)
     })
     sending.on('error', reject)
-    for (let piece = 0; piece < pieces; piece++) sending.write('x'.repeat(bytes))
+    for (let chunk = 0; chunk < chunks; chunk++) sending.write('x'.repeat(bytes))
     sending.end()
   })
 }

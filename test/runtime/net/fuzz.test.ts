@@ -115,10 +115,10 @@ describe('arbitrary network input', () => {
           const reader = new FrameReader(partial)
           const read: Uint8Array[] = []
           for (let from = 0, turn = 0; from < stream.length; turn++) {
-            const piece = stream.subarray(from, from + sizes[turn % sizes.length]!)
-            from += piece.length
+            const chunk = stream.subarray(from, from + sizes[turn % sizes.length]!)
+            from += chunk.length
             const problem = reader.take(
-              piece,
+              chunk,
               () => 100,
               (_kind, content) => read.push(new Uint8Array(content)) > 0,
             )
@@ -134,13 +134,13 @@ describe('arbitrary network input', () => {
 
   test('never makes the frame reader buffer more than its limit', () => {
     fc.assert(
-      fc.property(fc.array(fc.uint8Array({ minLength: 1, maxLength: 50 }), { maxLength: 50 }), (pieces) => {
+      fc.property(fc.array(fc.uint8Array({ minLength: 1, maxLength: 50 }), { maxLength: 50 }), (chunks) => {
         const partial = { bytes: 0, most: 2_000 }
         const reader = new FrameReader(partial)
-        for (const piece of pieces) {
+        for (const chunk of chunks) {
           if (
             reader.take(
-              piece,
+              chunk,
               () => 64,
               () => true,
             ) !== undefined

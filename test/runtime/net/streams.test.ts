@@ -6,11 +6,11 @@ import { temporaryFolder } from '../../support/temp-folder.ts'
 
 const periodicSender = (to: string, everyMs: number) => {
   let n = 0
-  const say = (ctx: WordContext): void => {
+  const sendNext = (ctx: WordContext): void => {
     ctx.send(to, { type: 'stream', n: ++n })
     ctx.setTimer('say', everyMs)
   }
-  return { start: say, onTimer: say }
+  return { start: sendNext, onTimer: sendNext }
 }
 
 const numbers = (entries: readonly string[], from: string): readonly number[] =>

@@ -99,7 +99,7 @@ describe('a consistent cut', () => {
 })
 
 describe('messages in flight at a cut', () => {
-  const underWay = (all: Survey, firstEvents: number, self: string): readonly number[] => [
+  const inFlight = (all: Survey, firstEvents: number, self: string): readonly number[] => [
     ...new Traffic(all, consistentCut(all, firstEvents)).of(self).underWay,
   ]
   const streams = (all: Survey, firstEvents: number, self: string): unknown =>
@@ -114,8 +114,8 @@ describe('messages in flight at a cut', () => {
       ],
       b: [{ at: 1 }, { at: 4, hears: [2, 'a'] }],
     } as const
-    expect(underWay(survey(events), 5, 'a')).toEqual([2])
-    expect(underWay(survey(events, 'datagram'), 5, 'a')).toEqual([0, 2])
+    expect(inFlight(survey(events), 5, 'a')).toEqual([2])
+    expect(inFlight(survey(events, 'datagram'), 5, 'a')).toEqual([0, 2])
   })
 
   test('exclude old datagrams and messages to a node that is down', () => {
@@ -129,7 +129,7 @@ describe('messages in flight at a cut', () => {
       },
       'datagram',
     )
-    expect(underWay(long, 3, 'a')).toEqual([1])
+    expect(inFlight(long, 3, 'a')).toEqual([1])
     const gone = survey(
       {
         a: [
@@ -140,7 +140,7 @@ describe('messages in flight at a cut', () => {
       },
       'datagram',
     )
-    expect(underWay(gone, 3, 'a')).toEqual([])
+    expect(inFlight(gone, 3, 'a')).toEqual([])
     expect(new Traffic(gone, consistentCut(gone, 3)).isRunning('b')).toBe(false)
   })
 
@@ -155,7 +155,7 @@ describe('messages in flight at a cut', () => {
         { at: 3, peer: ['a', 'down'] },
       ],
     })
-    expect([underWay(broken, 4, 'a'), streams(broken, 4, 'a'), streams(broken, 4, 'b')]).toEqual([
+    expect([inFlight(broken, 4, 'a'), streams(broken, 4, 'a'), streams(broken, 4, 'b')]).toEqual([
       [],
       [{ peer: 'b', isBroken: true }],
       [],
@@ -171,6 +171,6 @@ describe('messages in flight at a cut', () => {
         { at: 10, starts: true },
       ],
     })
-    expect([underWay(again, 5, 'a'), streams(again, 5, 'a')]).toEqual([[], [{ peer: 'b', isBroken: true }]])
+    expect([inFlight(again, 5, 'a'), streams(again, 5, 'a')]).toEqual([[], [{ peer: 'b', isBroken: true }]])
   })
 })

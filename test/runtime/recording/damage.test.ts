@@ -43,16 +43,16 @@ describe('a recording whose process was killed', () => {
     const copy = copyOf(whole)
     const path = segmentsOf(copy, 'a').at(-1)!
     const all = replayWalk(copy)
-    let most = all.events
+    let previousEvents = all.events
     for (let length = readFileSync(path).length - 1; length >= 0; length--) {
       truncateSync(path, length)
       const { divergence, events, incarnations } = replayWalk(copy)
       expect(divergence).toBeUndefined()
-      expect(events).toBeLessThanOrEqual(most)
-      most = events
+      expect(events).toBeLessThanOrEqual(previousEvents)
+      previousEvents = events
       expect(incarnations.find(({ self }) => self === 'a')?.ended).toBeUndefined()
     }
-    expect(most).toBeLessThan(all.events)
+    expect(previousEvents).toBeLessThan(all.events)
   })
 
   test('may end in zeros that the file system allocated but never wrote', () => {

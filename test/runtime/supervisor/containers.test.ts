@@ -37,17 +37,17 @@ test.skipIf(process.platform === 'win32')(
     const nodes = await labelledContainers()
     expect(nodes.map(({ name }) => name)).toEqual(['worker-1', 'worker-2'])
     const supervisor = new SupervisorPeer(nodes, { launcher: containers(), graceMs: 20 })
-    const heard: string[] = []
+    const received: string[] = []
     await supervisor.start((message: Tagged) => {
       const { name, status } = message as Tagged & { readonly name: string; readonly status: string }
-      heard.push(`${name} ${status}`)
+      received.push(`${name} ${status}`)
       return true
     })
     const isRunning = (): boolean => existsSync(join(folder, 'running-worker-1'))
     supervisor.receive({ type: 'StartProcess', name: 'worker-1' } as Tagged)
     await until(isRunning)
     supervisor.receive({ type: 'StopProcess', name: 'worker-1' } as Tagged)
-    await until(() => heard.includes('worker-1 stopped'))
+    await until(() => received.includes('worker-1 stopped'))
     expect(isRunning()).toBe(false)
     supervisor.receive({ type: 'StartProcess', name: 'worker-1' } as Tagged)
     await until(isRunning)

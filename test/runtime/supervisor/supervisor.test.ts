@@ -94,7 +94,7 @@ describe('a supervisor', () => {
     const parent = spawn(process.execPath, ['--input-type=module', '-e', script])
     onTestFinished(() => void parent.kill('SIGKILL'))
     let text = ''
-    parent.stdout.on('data', (piece: Buffer) => (text += piece.toString()))
+    parent.stdout.on('data', (chunk: Buffer) => (text += chunk.toString()))
     await until(
       () => text.includes('\n'),
       () => text,
@@ -107,7 +107,7 @@ describe('a supervisor', () => {
 })
 
 test('a machine can start and stop configured processes, and no others, through a supervisor peer', async () => {
-  const heard: SupervisorMessage[] = []
+  const received: SupervisorMessage[] = []
   const machine: AnyMachine = {
     start: (ctx: Context<SupervisorMessage>) => {
       ctx.send('supervisor', { type: 'StartProcess', name: 'worker' })
@@ -115,7 +115,7 @@ test('a machine can start and stop configured processes, and no others, through 
       return {}
     },
     onMessage: (_state, ctx: Context<SupervisorMessage>, _from, message: SupervisorMessage) => {
-      heard.push(message)
+      received.push(message)
       if (message.type === 'ProcessChanged' && message.status === 'running') {
         ctx.send('supervisor', { type: 'StopProcess', name: message.name })
       }
@@ -124,10 +124,10 @@ test('a machine can start and stop configured processes, and no others, through 
   const peer = new SupervisorPeer([node('worker', STAYS)])
   await hosted('n1', {}, { machine: () => machine, protocol: supervisorProtocol, services: { supervisor: peer } })
   await until(
-    () => heard.length === 3,
-    () => heard,
+    () => received.length === 3,
+    () => received,
   )
-  expect(heard).toEqual([
+  expect(received).toEqual([
     { type: 'ProcessChanged', name: 'worker', status: 'running', starts: 1, reason: null },
     {
       type: 'ProcessChanged',
@@ -141,13 +141,13 @@ test('a machine can start and stop configured processes, and no others, through 
 })
 
 test('stopping a process that was never started reports its status', async () => {
-  const heard: SupervisorMessage[] = []
+  const received: SupervisorMessage[] = []
   const peer = new SupervisorPeer([node('idle', STAYS)])
   onTestFinished(() => peer.stop())
-  await peer.start((message) => heard.push(message as SupervisorMessage) > 0)
+  await peer.start((message) => received.push(message as SupervisorMessage) > 0)
   peer.receive({ type: 'StopProcess', name: 'idle' } as SupervisorMessage)
   peer.receive({ type: 'StopProcess', name: 'nobody' } as SupervisorMessage)
-  expect(heard).toMatchObject([
+  expect(received).toMatchObject([
     { name: 'idle', status: 'stopped', starts: 0 },
     { name: 'nobody', status: 'unknown', starts: 0 },
   ])

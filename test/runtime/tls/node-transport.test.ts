@@ -41,7 +41,7 @@ async function nodeWith(options: NodeOptions = {}): Promise<Node> {
   const url = `https://127.0.0.1:${port}`
   const { keyFile = join(temporaryFolder(), 'access.key'), greets, name = url, certified = name, forClients } = options
   const warnings: string[] = []
-  const warn = (_fields: object, sentence: string): void => void warnings.push(sentence)
+  const warn = (_fields: object, message: string): void => void warnings.push(message)
   const log: Log = { info: () => undefined, warn, error: warn }
   const page = { contentType: 'text/plain', content: 'a page' }
   const http = new HttpEdge({ routes: [], pages: { '/': page }, answer: () => undefined })

@@ -49,7 +49,7 @@ test('disconnects a client whose handshake stalls', async () => {
 
 test('rejects new connections while 256 handshakes are pending', async () => {
   const { listener, stall } = await listening(NEVER_MS)
-  const isHeard = () =>
+  const isAccepted = () =>
     new Promise<boolean>((resolve) => {
       const client = connectTls({ ...listener.address, rejectUnauthorized: false })
       client.on('error', () => resolve(false)).resume()
@@ -57,7 +57,7 @@ test('rejects new connections while 256 handshakes are pending', async () => {
     })
   const stalled = []
   while (stalled.length < 256) stalled.push(await stall())
-  expect(await isHeard()).toBe(false)
+  expect(await isAccepted()).toBe(false)
   for (const { socket } of stalled) socket.destroy()
-  await expect.poll(isHeard, { timeout: 30_000 }).toBe(true)
+  await expect.poll(isAccepted, { timeout: 30_000 }).toBe(true)
 })

@@ -20,8 +20,8 @@ describe('the coffee shop pipeline under crashes', () => {
       results.filter(({ verdict }) => verdict !== 'ok').map(({ seed, violations }) => ({ seed, violations })),
     ).toEqual([])
     const seen = new Set(results.flatMap(({ sometimes }) => Object.keys(sometimes)))
-    const sightings = coffeeShop.properties(coffeeShop.defaults).filter(({ kind }) => kind === 'sometimes')
-    expect([...seen].sort()).toEqual(sightings.map(({ name }) => name).sort())
+    const coverageProperties = coffeeShop.properties(coffeeShop.defaults).filter(({ kind }) => kind === 'sometimes')
+    expect([...seen].sort()).toEqual(coverageProperties.map(({ name }) => name).sort())
   })
 
   test('sends only messages that match its schemas', () => {

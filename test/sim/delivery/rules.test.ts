@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { drops, events, heard, logOf, node, worldOf, type Message } from '../support/world.ts'
 
-const says = (type: 'datagram' | 'stream'): ReturnType<typeof node> =>
+const sender = (type: 'datagram' | 'stream'): ReturnType<typeof node> =>
   node('n1', {
     start: (ctx) => {
       for (const n of [1, 2, 3]) ctx.send('n2', { type, n })
@@ -12,7 +12,7 @@ const number = (message: unknown): number => (message as Message).n
 
 describe('rules', () => {
   test('drop, delay or pass packets, and the first rule that does not pass wins', () => {
-    const world = worldOf([says('datagram'), node('n2')])
+    const world = worldOf([sender('datagram'), node('n2')])
     world.rule(({ message }) => (number(message) === 1 ? 'drop' : 'pass'))
     world.rule(({ message }) => (number(message) < 3 ? { delayMs: 10 } : 'pass'))
     world.run(100)
@@ -22,7 +22,7 @@ describe('rules', () => {
   })
 
   test('hold packets and release all or some of them in send order', () => {
-    const world = worldOf([says('datagram'), node('n2')])
+    const world = worldOf([sender('datagram'), node('n2')])
     world.rule(() => 'hold')
     world.run(50)
     expect(heard(world, 'n2')).toEqual([])
@@ -35,7 +35,7 @@ describe('rules', () => {
   })
 
   test('that delay a stream message also delay later ones', () => {
-    const world = worldOf([says('stream'), node('n2')])
+    const world = worldOf([sender('stream'), node('n2')])
     world.rule(({ message }) => (number(message) === 2 ? { delayMs: 50 } : 'pass'))
     world.run(100)
     expect(heard(world, 'n2')).toEqual(['up n1', ...[1, 2, 3].map((n) => `stream ${n} from n1`)])
@@ -43,7 +43,7 @@ describe('rules', () => {
   })
 
   test('lose a held stream message when its sender crashes', () => {
-    const world = worldOf([says('stream'), node('n2')])
+    const world = worldOf([sender('stream'), node('n2')])
     world.rule(({ message, atMs }) => (number(message) === 2 && atMs < 10 ? 'hold' : 'pass'))
     world.run(20)
     world.inject({ kind: 'kill', node: 'n1', restartAfterMs: 1 })
@@ -58,7 +58,7 @@ describe('rules', () => {
 
 describe('breakpoints', () => {
   test('runToEvent stops at the given event and returns false if it is never reached', () => {
-    const world = worldOf([says('datagram'), node('n2')])
+    const world = worldOf([sender('datagram'), node('n2')])
     expect(world.runToEvent(3, 1000)).toBe(true)
     expect([world.hash.events, logOf(world, 'n2')]).toEqual([3, ['start', 'datagram 1 from n1']])
     expect(world.runToEvent(1000, 1000)).toBe(false)
@@ -66,7 +66,7 @@ describe('breakpoints', () => {
   })
 
   test('run stops when its predicate returns true', () => {
-    const world = worldOf([says('datagram'), node('n2')])
+    const world = worldOf([sender('datagram'), node('n2')])
     world.run(1000, () => world.hash.events === 4)
     expect([world.hash.events, world.nowMs]).toEqual([4, 1])
     expect(world.state('n2')).toEqual({ log: ['start', 'datagram 1 from n1', 'datagram 2 from n1'] })

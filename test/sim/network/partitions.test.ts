@@ -84,9 +84,9 @@ describe('a partition', () => {
   })
 
   test('drops an in-flight message only if it is active on arrival', () => {
-    const says = node('n1', { start: (ctx) => ctx.send('n2', { type: 'datagram', n: 1 }) })
+    const sender = node('n1', { start: (ctx) => ctx.send('n2', { type: 'datagram', n: 1 }) })
     const across = (begin: number, forMs: number): number => {
-      const world = worldOf([says, node('n2')], { network: { latencyMs: [10, 10], loss: 0, duplication: 0 } })
+      const world = worldOf([sender, node('n2')], { network: { latencyMs: [10, 10], loss: 0, duplication: 0 } })
       world.run(begin)
       world.inject({ kind: 'partition', groups: [['n1'], ['n2']], forMs })
       world.run(100)

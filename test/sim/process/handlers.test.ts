@@ -69,7 +69,7 @@ describe('a zero-delay loop', () => {
   })
 
   test('is not reported for a node that catches up after a long pause', () => {
-    const says = node('n1', {
+    const sender = node('n1', {
       start: (ctx) => ctx.setTimer('tick', 1),
       onTimer: (ctx) => {
         for (let n = 0; n < 1000; n++) ctx.send('n2', { type: 'datagram', n })
@@ -77,7 +77,7 @@ describe('a zero-delay loop', () => {
       },
     })
     const faults = [{ id: 1, kind: 'pause', node: 'n2', atMs: 1, forMs: 250 }] as const
-    const world = worldOf([says, node('n2')], { faults, trace: false })
+    const world = worldOf([sender, node('n2')], { faults, trace: false })
     world.run(260)
     expect([world.findings, heard(world, 'n2').length > 200_000]).toEqual([[], true])
   })

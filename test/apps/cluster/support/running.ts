@@ -33,7 +33,7 @@ export function running(
     env: { ...process.env, NO_COLOR: '1', ...environment },
   })
   let text = ''
-  for (const output of [child.stdout, child.stderr]) output.on('data', (piece: Buffer) => (text += piece.toString()))
+  for (const output of [child.stdout, child.stderr]) output.on('data', (chunk: Buffer) => (text += chunk.toString()))
   const closed = new Promise<number | null>((resolve) => void child.once('close', resolve))
   onTestFinished(async () => {
     child.kill('SIGKILL')

@@ -9,7 +9,7 @@ const scenario = overHttps(distriSearch)
 const file = 'uploads/u1/petrel-1.txt'
 
 /** Checks a history of sequential, successful operations and returns the verdict and violations. */
-function judged(...operations: readonly (readonly [input: object, output: object])[]) {
+function checkHistory(...operations: readonly (readonly [input: object, output: object])[]) {
   const history = operations.map(([input, output], id): Operation => ({
     id,
     process: 'u1',
@@ -38,39 +38,39 @@ const asked = (status: number, more: object = {}) =>
   ] as const
 
 test('detects an acknowledged file that is lost, truncated or restored after deletion', () => {
-  expect(judged(upload, download(0), deletion, download(null))).toEqual(['ok'])
+  expect(checkHistory(upload, download(0), deletion, download(null))).toEqual(['ok'])
   const property = 'a download gives the file as it is, and whole'
-  expect(judged(upload, download(null))).toEqual([
+  expect(checkHistory(upload, download(null))).toEqual([
     'violated',
     `${property}: T1 had uploaded ${file}, and T2 did not find it`,
   ])
-  expect(judged(upload, download(0, false))).toEqual([
+  expect(checkHistory(upload, download(0, false))).toEqual([
     'violated',
     `${property}: T1 uploaded ${file}, and T2 got only parts of it`,
   ])
-  expect(judged(upload, deletion, download(0))[1]).toContain('T1 had deleted')
+  expect(checkHistory(upload, deletion, download(0))[1]).toContain('T1 had deleted')
   const search = [
     { action: 'search', isThorough: true },
     { files: [], isWhole: true },
   ] as const
-  expect(judged(upload, search)[1]).toContain('a search finds the files as they are')
+  expect(checkHistory(upload, search)[1]).toContain('a search finds the files as they are')
 })
 
 test('detects and explains an unauthorized request that was served', () => {
-  expect(judged(asked(401), asked(403), asked(404))).toEqual(['ok'])
-  expect(judged(asked(401), asked(200))).toEqual([
+  expect(checkHistory(asked(401), asked(403), asked(404))).toEqual(['ok'])
+  expect(checkHistory(asked(401), asked(200))).toEqual([
     'violated',
     'no request is served beyond its right: T1: a guest asked to see the ring (GET /ring), and was served with status 200',
   ])
   // Status 400 means that the request got past authorization.
-  expect(judged(asked(400))[0]).toBe('violated')
+  expect(checkHistory(asked(400))[0]).toBe('violated')
   const search = { action: 'ask', who: 'a guest', request: 'to search', mayHave: true }
-  expect(judged([search, { status: 200 }])).toEqual(['ok'])
-  expect(judged([search, { status: 200, shown: file }])[1]).toContain(`was shown ${file}`)
+  expect(checkHistory([search, { status: 200 }])).toEqual(['ok'])
+  expect(checkHistory([search, { status: 200, shown: file }])[1]).toContain(`was shown ${file}`)
 })
 
 test('detects a valid login that is rejected before it expires', () => {
-  expect(judged(asked(401, { mayHave: true }))).toEqual([
+  expect(checkHistory(asked(401, { mayHave: true }))).toEqual([
     'violated',
     expect.stringContaining('a login holds at every node until it ends'),
   ])

@@ -49,8 +49,8 @@ test.runIf(IS_LINUX).each(['SIGINT', 'SIGKILL'] as const)(
   '%s leaves no process and no data',
   async (signal) => {
     const { folder, place } = folderWithPlace()
-    const isUnderWay = (): boolean => processesOf(place.TMPDIR) >= 5
-    const ended = await endedBy(folder, [...RUN, '--nemesis', 'pause'], place, [signal], isUnderWay)
+    const hasStarted = (): boolean => processesOf(place.TMPDIR) >= 5
+    const ended = await endedBy(folder, [...RUN, '--nemesis', 'pause'], place, [signal], hasStarted)
     expect(ended.status ?? ended.signal).toBe(signal === 'SIGINT' ? 130 : signal)
     await expect.poll(() => processesOf(place.TMPDIR), { timeout: 30_000 }).toBe(0)
     expect(readdirSync(place.TMPDIR)).toEqual([])

@@ -36,8 +36,8 @@ test.each([
   [['users_by_stores.csv'], /users_by_stores\.csv matches the tables stores and users/],
   [['users.xlsx'], /users\.xlsx is not a CSV file/],
   [['users/a.csv', 'users/a.csv.gz'], /would both be counted/],
-])('%j is refused', (paths, sentence) => {
-  expect(() => found(...paths)).toThrow(sentence)
+])('%j is refused', (paths, expectedError) => {
+  expect(() => found(...paths)).toThrow(expectedError)
 })
 
 test('rejects a path that is not a folder', () => {

@@ -159,9 +159,9 @@ describe('reports the file, line and cause for', () => {
       /line 1: this is a spreadsheet .*: save the table as CSV/,
     ],
     ['a truncated gzip file', gzipSync(PLAIN).subarray(0, 30), /is not a valid gzip file: unexpected end of file/],
-  ])('%s', async (_, contents, sentence) => {
+  ])('%s', async (_, contents, expectedError) => {
     const error = await read(contents).catch((thrown: unknown) => thrown)
-    expect(error).toMatchObject({ name: 'UsageError', message: expect.stringMatching(sentence) })
+    expect(error).toMatchObject({ name: 'UsageError', message: expect.stringMatching(expectedError) })
     expect(String(error)).toContain('sales.csv')
   })
 

@@ -14,7 +14,7 @@ import { queueing } from '../../support/plays.ts'
 const enqueue = (value: unknown): QueueInput => ({ action: 'enqueue', value })
 const dequeue: QueueInput = { action: 'dequeue' }
 
-const judged = (history: History<QueueInput, unknown>) => judgedBy(fifoQueue, queue, history)
+const checkHistory = (history: History<QueueInput, unknown>) => judgedBy(fifoQueue, queue, history)
 
 test('agrees with brute force on small histories and gives valid evidence', () => {
   const tally = holdAgainstBruteForce(fifoQueue, queueing, { seed: 1, count: 12_000, length: 9 })
@@ -24,7 +24,10 @@ test('agrees with brute force on small histories and gives valid evidence', () =
 
 describe('rejects', () => {
   test('a value that was never enqueued', () => {
-    expect(judged(historyOf(['c1', enqueue(1), null, 0, 10], ['c2', dequeue, 2, 20, 30]))).toEqual(['violated', 1])
+    expect(checkHistory(historyOf(['c1', enqueue(1), null, 0, 10], ['c2', dequeue, 2, 20, 30]))).toEqual([
+      'violated',
+      1,
+    ])
   })
 
   test('a value dequeued twice', () => {
@@ -34,7 +37,7 @@ describe('rejects', () => {
       ['c2', dequeue, 1, 25, 35],
       ['c2', enqueue(2), null, 40, 50],
     )
-    expect(judged(history)).toEqual(['violated', 0, 1, 2])
+    expect(checkHistory(history)).toEqual(['violated', 0, 1, 2])
   })
 
   test('two values dequeued out of order', () => {
@@ -45,7 +48,7 @@ describe('rejects', () => {
       ['c2', dequeue, 1, 60, 70],
     )
     // The violation is certain once 2 is dequeued: 1 was enqueued first and no other dequeue has started.
-    expect(judged(history)).toEqual(['violated', 0, 1, 2])
+    expect(checkHistory(history)).toEqual(['violated', 0, 1, 2])
   })
 
   test('a lost value when a later one is dequeued', () => {
@@ -57,7 +60,7 @@ describe('rejects', () => {
       ['c4', dequeue, 3, 60, 70],
     )
     // The crashed dequeue may have taken 1 or 2, but not both.
-    expect(judged(history)).toEqual(['violated', 0, 1, 2, 3, 4])
+    expect(checkHistory(history)).toEqual(['violated', 0, 1, 2, 3, 4])
   })
 
   test('an empty result when the queue held some value throughout the call', () => {
@@ -68,7 +71,7 @@ describe('rejects', () => {
       ['c3', dequeue, 1, 50, 60],
       ['c3', dequeue, 2, 110, 120],
     )
-    expect(judged(history)).toEqual(['violated', 0, 1, 2, 3])
+    expect(checkHistory(history)).toEqual(['violated', 0, 1, 2, 3])
   })
 })
 
@@ -81,7 +84,7 @@ describe('accepts', () => {
       ['c3', dequeue, 1, 50, 60],
       ['c3', dequeue, 2, 110, 120],
     )
-    expect(judged(history)).toEqual(['ok', 0, 3, 1, 2, 4])
+    expect(checkHistory(history)).toEqual(['ok', 0, 3, 1, 2, 4])
   })
 
   test('crashed enqueues whether or not their values are dequeued', () => {
@@ -91,7 +94,7 @@ describe('accepts', () => {
       ['c3', dequeue, 2, 10, 20],
       ['c3', dequeue, null, 30, 40],
     )
-    expect(judged(history)).toEqual(['ok', 1, 2, 3])
+    expect(checkHistory(history)).toEqual(['ok', 1, 2, 3])
   })
 
   test('as many missing values as crashed dequeues', () => {
@@ -101,12 +104,12 @@ describe('accepts', () => {
       ['c1', enqueue(2), null, 20, 30],
       ['c3', dequeue, 2, 40, 50],
     )
-    expect(judged(history)).toEqual(['ok', 0, 2, 1, 3])
+    expect(checkHistory(history)).toEqual(['ok', 0, 2, 1, 3])
   })
 
   test('a value that is enqueued twice and never dequeued', () => {
     const history = historyOf(['c1', enqueue(1), null, 0, 10], ['c1', enqueue(1), null, 20, 30])
-    expect(judged(history)).toEqual(['ok', 0, 1])
+    expect(checkHistory(history)).toEqual(['ok', 0, 1])
   })
 })
 
@@ -117,13 +120,13 @@ describe('falls back to the general search for', () => {
       ['c2', enqueue(1), null, 0, 10],
       ['c2', dequeue, 1, 20, 30],
     ] as const
-    expect(judged(historyOf(...twice))).toEqual(['left'])
-    expect(judged(historyOf(...twice, ['c2', dequeue, 3, 40, 50]))).toEqual(['violated', 3])
+    expect(checkHistory(historyOf(...twice))).toEqual(['left'])
+    expect(checkHistory(historyOf(...twice, ['c2', dequeue, 3, 40, 50]))).toEqual(['violated', 3])
   })
 
   test('another collection type, or an enqueue of null, which stands for empty', () => {
     expect(fifoQueue([], { ...queue, collection: { ...queue.collection!, kind: 'stack' } })).toBe(undefined)
-    expect(judged(historyOf(['c1', enqueue(null), null, 0, 10]))).toEqual(['left'])
+    expect(checkHistory(historyOf(['c1', enqueue(null), null, 0, 10]))).toEqual(['left'])
   })
 })
 

@@ -10,7 +10,8 @@ import { holdAgainstBruteForce } from '../../support/hold-against.ts'
 import { judgedBy } from '../../support/judged.ts'
 import { compareAndSet, writesAndReads } from '../../support/plays.ts'
 
-const judged = (history: History<CasRegisterInput, unknown>) => judgedBy(uniqueWriteRegister, casRegister, history)
+const checkHistory = (history: History<CasRegisterInput, unknown>) =>
+  judgedBy(uniqueWriteRegister, casRegister, history)
 
 describe('agrees with brute force on small histories and gives valid evidence', () => {
   test('writes and reads', () => {
@@ -28,7 +29,7 @@ describe('agrees with brute force on small histories and gives valid evidence', 
 
 describe('rejects', () => {
   test('a value that was never written', () => {
-    expect(judged(historyOf(['c1', write(1), null, 0, 10], ['c2', read, 7, 20, 30]))).toEqual(['violated', 1])
+    expect(checkHistory(historyOf(['c1', write(1), null, 0, 10], ['c2', read, 7, 20, 30]))).toEqual(['violated', 1])
   })
 
   test('a stale read, reporting both writes', () => {
@@ -38,16 +39,16 @@ describe('rejects', () => {
       ['c2', read, 2, 40, 50],
       ['c2', read, 1, 60, 70],
     )
-    expect(judged(history)).toEqual(['violated', 0, 1, 3])
+    expect(checkHistory(history)).toEqual(['violated', 0, 1, 3])
   })
 
   test('a value read before its write was invoked', () => {
-    expect(judged(historyOf(['c2', read, 1, 0, 10], ['c1', write(1), null, 20, 30]))).toEqual(['violated', 0])
+    expect(checkHistory(historyOf(['c2', read, 1, 0, 10], ['c1', write(1), null, 20, 30]))).toEqual(['violated', 0])
   })
 
   test('a read of the initial value after a crashed write was observed', () => {
     const history = historyOf(['c1', write(1), undefined, 0], ['c2', read, 1, 10, 20], ['c2', read, null, 30, 40])
-    expect(judged(history)).toEqual(['violated', 0, 1, 2])
+    expect(checkHistory(history)).toEqual(['violated', 0, 1, 2])
   })
 
   test('a lost update: two compare-and-sets that replace the same value', () => {
@@ -56,11 +57,11 @@ describe('rejects', () => {
       ['c1', cas(1, 2), true, 20, 50],
       ['c2', cas(1, 3), true, 21, 51],
     )
-    expect(judged(history)).toEqual(['violated', 0, 1, 2])
+    expect(checkHistory(history)).toEqual(['violated', 0, 1, 2])
   })
 
   test('updates that depend on each other in a cycle', () => {
-    expect(judged(historyOf(['c1', cas(1, 2), true, 0, 50], ['c2', cas(2, 1), true, 1, 51]))).toEqual([
+    expect(checkHistory(historyOf(['c1', cas(1, 2), true, 0, 50], ['c2', cas(2, 1), true, 1, 51]))).toEqual([
       'violated',
       0,
       '1 open',
@@ -75,13 +76,13 @@ describe('rejects', () => {
       ['c3', read, 1, 50, 60],
       ['c3', read, null, 70, 80],
     )
-    expect(judged(history)).toEqual(['violated', 0, '1 open', 2, 3])
+    expect(checkHistory(history)).toEqual(['violated', 0, '1 open', 2, 3])
   })
 })
 
 describe('accepts', () => {
   test('a crashed write that is never read', () => {
-    expect(judged(historyOf(['c1', write(1), undefined, 0], ['c2', read, null, 10, 20]))).toEqual(['ok', 1])
+    expect(checkHistory(historyOf(['c1', write(1), undefined, 0], ['c2', read, null, 10, 20]))).toEqual(['ok', 1])
   })
 
   test('a crashed update that another update depends on', () => {
@@ -90,17 +91,17 @@ describe('accepts', () => {
       ['c2', cas(1, 2), undefined, 5],
       ['c3', read, 2, 10, 20],
     )
-    expect(judged(history)).toEqual(['ok', 0, 1, 2])
+    expect(checkHistory(history)).toEqual(['ok', 0, 1, 2])
   })
 
   test('a value that is written twice and never read', () => {
     const history = historyOf(['c1', write(1), null, 0, 10], ['c2', write(1), null, 0, 10], ['c2', read, null, 2, 8])
-    expect(judged(history)).toEqual(['ok', 2, 0, 1])
+    expect(checkHistory(history)).toEqual(['ok', 2, 0, 1])
   })
 
   test('an unsuccessful compare-and-set, which only rules out one value', () => {
     const history = historyOf(['c1', write(1), null, 0, 100], ['c2', cas(null, 2), false, 10, 20])
-    expect(judged(history)).toEqual(['ok', 0, 1])
+    expect(checkHistory(history)).toEqual(['ok', 0, 1])
   })
 })
 
@@ -111,7 +112,7 @@ describe('falls back to the general search for', () => {
       ['c2', write(1), null, 0, 10],
       ['c2', cas(1, 2), true, 20, 30],
     )
-    expect(judged(twice)).toEqual(['left'])
+    expect(checkHistory(twice)).toEqual(['left'])
   })
 
   test('a completed update whose output is unknown', () => {

@@ -16,7 +16,7 @@ const remove = (value: unknown): SetInput => ({ action: 'remove', value })
 const contains = (value: unknown): SetInput => ({ action: 'contains', value })
 const read: SetInput = { action: 'read' }
 
-const judged = (history: History<SetInput, unknown>) => judgedBy(onceInsertedSet, set, history)
+const checkHistory = (history: History<SetInput, unknown>) => judgedBy(onceInsertedSet, set, history)
 
 describe('agrees with brute force on small histories and gives valid evidence', () => {
   test('values that are added, removed and looked up', () => {
@@ -34,13 +34,13 @@ describe('agrees with brute force on small histories and gives valid evidence', 
 
 describe('rejects', () => {
   test('a value that is in the set and was never added', () => {
-    expect(judged(historyOf(['c1', contains(1), true, 0, 10]))).toEqual(['violated', 0])
-    expect(judged(historyOf(['c1', read, [1], 0, 10]))).toEqual(['violated', 0])
+    expect(checkHistory(historyOf(['c1', contains(1), true, 0, 10]))).toEqual(['violated', 0])
+    expect(checkHistory(historyOf(['c1', read, [1], 0, 10]))).toEqual(['violated', 0])
   })
 
   test('a value that is lost', () => {
     const history = historyOf(['c1', add(1), true, 0, 10], ['c1', add(2), true, 11, 12], ['c2', read, [2], 20, 30])
-    expect(judged(history)).toEqual(['violated', 0, 2])
+    expect(checkHistory(history)).toEqual(['violated', 0, 2])
   })
 
   test('a value that comes back after it was removed', () => {
@@ -50,7 +50,7 @@ describe('rejects', () => {
       ['c3', contains(1), false, 40, 50],
       ['c3', contains(1), true, 60, 70],
     )
-    expect(judged(history)).toEqual(['violated', 0, 1, 3])
+    expect(checkHistory(history)).toEqual(['violated', 0, 1, 3])
   })
 
   test('a value that is found and then missing while its add is pending', () => {
@@ -59,7 +59,7 @@ describe('rejects', () => {
       ['c2', contains(1), true, 10, 20],
       ['c2', contains(1), false, 30, 40],
     )
-    expect(judged(history)).toEqual(['violated', '0 open', 1, 2])
+    expect(checkHistory(history)).toEqual(['violated', '0 open', 1, 2])
   })
 
   test('two reads that each miss a value seen by the other', () => {
@@ -69,7 +69,7 @@ describe('rejects', () => {
       ['c3', read, [1], 10, 20],
       ['c4', read, [2], 10, 20],
     )
-    expect(judged(history)).toEqual(['violated', '0 open', '1 open', 2, 3])
+    expect(checkHistory(history)).toEqual(['violated', '0 open', '1 open', 2, 3])
   })
 
   test('a read that has a later value but not an earlier one', () => {
@@ -79,7 +79,7 @@ describe('rejects', () => {
       ['c2', read, [2], 5, 30],
       ['c2', read, [1, 2], 40, 50],
     )
-    expect(judged(history)).toEqual(['violated', 0, 2, '1 open'])
+    expect(checkHistory(history)).toEqual(['violated', 0, 2, '1 open'])
   })
 })
 
@@ -91,7 +91,7 @@ describe('accepts', () => {
       ['c3', read, [], 10, 20],
       ['c3', read, [2], 30, 40],
     )
-    expect(judged(history)).toEqual(['ok', 2, 1, 3])
+    expect(checkHistory(history)).toEqual(['ok', 2, 1, 3])
   })
 
   test('a remove that does not report whether the value was present', () => {
@@ -100,7 +100,7 @@ describe('accepts', () => {
       ['c2', remove(1), null, 10, 20],
       ['c3', contains(1), true, 40, 50],
     )
-    expect(judged(history)).toEqual(['ok', 1, 0, 2])
+    expect(checkHistory(history)).toEqual(['ok', 1, 0, 2])
   })
 
   test('a concurrent add and remove of one value', () => {
@@ -110,14 +110,14 @@ describe('accepts', () => {
       ['c3', contains(1), false, 5, 70],
       ['c4', contains(1), true, 20, 40],
     )
-    expect(judged(history)[0]).toBe('ok')
+    expect(checkHistory(history)[0]).toBe('ok')
   })
 })
 
 describe('falls back to the general search for', () => {
   test('a value added twice, or removes mixed with reads of the whole set', () => {
-    expect(judged(historyOf(['c1', add(1), true, 0, 10], ['c1', add(1), true, 20, 30]))).toEqual(['left'])
-    expect(judged(historyOf(['c1', remove(1), true, 0, 10], ['c1', read, [], 20, 30]))).toEqual(['left'])
+    expect(checkHistory(historyOf(['c1', add(1), true, 0, 10], ['c1', add(1), true, 20, 30]))).toEqual(['left'])
+    expect(checkHistory(historyOf(['c1', remove(1), true, 0, 10], ['c1', read, [], 20, 30]))).toEqual(['left'])
   })
 })
 

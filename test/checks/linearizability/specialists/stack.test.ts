@@ -14,7 +14,7 @@ import { stacking } from '../../support/plays.ts'
 const push = (value: unknown): StackInput => ({ action: 'push', value })
 const pop: StackInput = { action: 'pop' }
 
-const judged = (history: History<StackInput, unknown>) => judgedBy(lifoStack, stack, history)
+const checkHistory = (history: History<StackInput, unknown>) => judgedBy(lifoStack, stack, history)
 
 test('agrees with brute force on small histories and gives valid evidence', () => {
   const tally = holdAgainstBruteForce(lifoStack, stacking, { seed: 1, count: 12_000, length: 9 })
@@ -30,7 +30,7 @@ describe('rejects', () => {
       ['c2', pop, 1, 40, 50],
       ['c2', pop, 2, 60, 70],
     )
-    expect(judged(history)).toEqual(['violated', 0, 1, 2])
+    expect(checkHistory(history)).toEqual(['violated', 0, 1, 2])
   })
 
   test('three values, none of which can be at the bottom', () => {
@@ -42,12 +42,12 @@ describe('rejects', () => {
       ['c3', pop, 2, 61, 70],
       ['c1', pop, 3, 100, 110],
     )
-    expect(judged(history)[0]).toBe('violated')
+    expect(checkHistory(history)[0]).toBe('violated')
   })
 
   test('an empty result while the stack holds a value', () => {
     const history = historyOf(['c1', push(1), null, 0, 10], ['c2', pop, null, 20, 30], ['c2', pop, 1, 40, 50])
-    expect(judged(history)).toEqual(['violated', 0, 1])
+    expect(checkHistory(history)).toEqual(['violated', 0, 1])
   })
 
   test('two missing values with only one crashed pop', () => {
@@ -57,7 +57,7 @@ describe('rejects', () => {
       ['c2', pop, undefined, 35],
       ['c3', pop, null, 60, 70],
     )
-    expect(judged(history)).toEqual(['violated', 0, 1, 2, 3])
+    expect(checkHistory(history)).toEqual(['violated', 0, 1, 2, 3])
   })
 })
 
@@ -69,7 +69,7 @@ describe('accepts', () => {
       ['c3', pop, 1, 30, 60],
       ['c1', pop, 2, 40, 70],
     )
-    expect(judged(history)).toEqual(['ok', 0, 2, 1, 3])
+    expect(checkHistory(history)).toEqual(['ok', 0, 2, 1, 3])
   })
 
   test('a crashed pop that may have removed the top value', () => {
@@ -81,14 +81,14 @@ describe('accepts', () => {
       ['c2', pop, undefined, 80],
       ['c4', push(3), null, 90, 100],
     )
-    expect(judged(history)).toEqual(['ok', 0, 1, 2, 3, 5])
+    expect(checkHistory(history)).toEqual(['ok', 0, 1, 2, 3, 5])
   })
 })
 
 describe('falls back to the general search for', () => {
   test('a popped value that was pushed twice', () => {
     const history = historyOf(['c1', push(1), null, 0, 10], ['c1', push(1), null, 20, 30], ['c2', pop, 1, 40, 50])
-    expect(judged(history)).toEqual(['left'])
+    expect(checkHistory(history)).toEqual(['left'])
   })
 })
 

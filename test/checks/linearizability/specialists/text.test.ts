@@ -14,7 +14,7 @@ const get: KvInput = { action: 'get', key: 'k' }
 const put = (value: string): KvInput => ({ action: 'put', key: 'k', value })
 const append = (value: string): KvInput => ({ action: 'append', key: 'k', value })
 
-function judged(history: History<KvInput, unknown>): readonly (string | number)[] {
+function checkHistory(history: History<KvInput, unknown>): readonly (string | number)[] {
   return judgedBy(textOfPieces, kv, history)
 }
 
@@ -43,8 +43,8 @@ describe('the checker for strings whose chunks have known writers', () => {
       ['c1', put('b'), null, 20, 30],
       ['c1', append('a'), null, 40, 50],
     ] as const
-    expect(judged(historyOf(...twice, ['c2', get, 'ba', 60, 70]))).toEqual(['ok', 0, 1, 2, 3])
-    expect(judged(historyOf(...twice, ['c2', get, 'aa', 60, 70]))[0]).toBe('violated')
+    expect(checkHistory(historyOf(...twice, ['c2', get, 'ba', 60, 70]))).toEqual(['ok', 0, 1, 2, 3])
+    expect(checkHistory(historyOf(...twice, ['c2', get, 'aa', 60, 70]))[0]).toBe('violated')
   })
 
   test('keeps the operations that identify the writer of a chunk in the core', () => {
@@ -55,7 +55,7 @@ describe('the checker for strings whose chunks have known writers', () => {
       ['c2', get, 'a', 50, 60],
     )
     // Without the put of b, the first a could have been read.
-    expect(judged(history)).toEqual(['violated', 0, 1, '2 open', 3])
+    expect(checkHistory(history)).toEqual(['violated', 0, 1, '2 open', 3])
   })
 
   test('falls back to the general search when both writers are possible', () => {
@@ -63,7 +63,7 @@ describe('the checker for strings whose chunks have known writers', () => {
       ['c1', append('a'), null, 0, 10],
       ['c1', append('a'), null, 20, 30],
     ] as const
-    expect(judged(historyOf(...twice, ['c2', get, 'a', 5, 40]))).toEqual(['left'])
+    expect(checkHistory(historyOf(...twice, ['c2', get, 'a', 5, 40]))).toEqual(['left'])
   })
 
   test('orders an unobserved append after the read that missed it', () => {
@@ -72,7 +72,7 @@ describe('the checker for strings whose chunks have known writers', () => {
       ['c2', append('b'), null, 20, 90],
       ['c1', get, 'a', 30, 40],
     )
-    expect(judged(history)).toEqual(['ok', 0, 2, 1])
+    expect(checkHistory(history)).toEqual(['ok', 0, 2, 1])
   })
 
   test('rejects two chunks that are read in both orders', () => {
@@ -82,6 +82,6 @@ describe('the checker for strings whose chunks have known writers', () => {
       ['c3', get, 'ab', 60, 70],
       ['c3', get, 'ba', 80, 90],
     )
-    expect(judged(history)).toEqual(['violated', 0, 1, 2, 3])
+    expect(checkHistory(history)).toEqual(['violated', 0, 1, 2, 3])
   })
 })

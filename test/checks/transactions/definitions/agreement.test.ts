@@ -16,7 +16,7 @@ test.each(['list-append', 'rw-register'] as const)(
       const history = randomTransactions(diceOf(seed), workload)
       const context = `seed ${seed}\n${inLines(history)}`
       const allowed = levelsOf(history, workload)
-      expect([context, judged(history, workload)]).toEqual([
+      expect([context, checkHistory(history, workload)]).toEqual([
         context,
         ISOLATION_LEVELS.filter((level) => allowed.has(level)),
       ])
@@ -33,7 +33,7 @@ test.each(['list-append', 'rw-register'] as const)(
   },
 )
 
-function judged(history: TransactionHistory, workload: Workload): readonly string[] {
+function checkHistory(history: TransactionHistory, workload: Workload): readonly string[] {
   const { not, alsoNot } = checkTransactions(history, { workload })
   return ISOLATION_LEVELS.filter((level) => !not.includes(level) && !alsoNot.includes(level))
 }

@@ -38,6 +38,6 @@ export const pingPong: SmallSystem = {
   ],
 }
 
-export function upTo(most: number): (view: ClusterView) => boolean {
-  return (view) => view.nodes.every((node) => count(node) <= most)
+export function upTo(max: number): (view: ClusterView) => boolean {
+  return (view) => view.nodes.every((node) => count(node) <= max)
 }

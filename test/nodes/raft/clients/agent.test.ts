@@ -114,13 +114,13 @@ test('raftAgent writes, reads and polls server status in a simulated cluster wit
       { id: 'n4', role: 'deaf', machine: () => ({ start: () => ({}), onMessage: () => undefined }) },
     ],
   })
-  const heard = (): AskedOutcome[] => world.state<AskedOutcome[]>('person') ?? []
-  for (let events = 0; heard().length < 3 && events < 100_000; events++) world.step()
-  expect(heard().slice(0, 2)).toEqual([
+  const received = (): AskedOutcome[] => world.state<AskedOutcome[]>('person') ?? []
+  for (let events = 0; received().length < 3 && events < 100_000; events++) world.step()
+  expect(received().slice(0, 2)).toEqual([
     { outcome: 'ok', answer: null },
     { outcome: 'ok', answer: 'a' },
   ])
-  const [, , polled] = heard()
+  const [, , polled] = received()
   if (polled?.outcome !== 'status') throw new Error('it was not told how the servers are')
   expect(polled.servers.map(({ server }) => server)).toEqual([...SERVERS, 'n4'])
   expect(polled.servers.filter(({ status }) => status?.role === 'leader')).toHaveLength(1)

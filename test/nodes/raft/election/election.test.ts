@@ -87,7 +87,7 @@ describe('an election', () => {
     expect(server.state.role).toBe('leader')
   })
 
-  test('an election that nobody wins is tried again in a later term', () => {
+  test('an election without a winner is retried in a later term', () => {
     const server = newServer()
     server.fire('election')
     server.fire('election')

@@ -262,7 +262,7 @@ describe('a leader', () => {
   })
 })
 
-test('R15: a follower acknowledges what is not yet on its disk', () => {
+test('R15: a follower acknowledges entries before they are durable', () => {
   const server = newServer({ bug: 'R15' })
   server.receive('n2', appendEntries(1, 0, 0, [entry(1, 1)]))
   expect(server.ctx.said.slice(-2)).toEqual(['send AppendEntriesReply n2', 'sync'])

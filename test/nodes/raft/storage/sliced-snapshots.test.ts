@@ -76,7 +76,7 @@ describe('a snapshot in slices', () => {
         slices = slicesOf(server.receive('n1', slices[0]!.message))
         const encoded = (server.state.underWay?.image.length ?? length) - length
         expect(encoded).toBeLessThanOrEqual(SLICE_BYTES + ENTRY_BYTES)
-        expect(pieces.every((piece) => piece.length <= SLICE_BYTES + ENTRY_BYTES)).toBe(true)
+        expect(pieces.every((chunk) => chunk.length <= SLICE_BYTES + ENTRY_BYTES)).toBe(true)
       }
       expect(server.state.snapshot!.lastIndex).toBe(keys + 1)
       // One event may write both a snapshot slice and a journal slice.
@@ -150,7 +150,7 @@ describe('a snapshot in slices', () => {
     const { lastIndex: last, lastTerm, bytes } = sender.state.snapshot!
     const server = follower(50)
     const [slice] = slicesOf(commitNext(server, 'k1'))
-    const piece = {
+    const chunk = {
       type: 'InstallSnapshot',
       term: 2,
       round: 1,
@@ -160,7 +160,7 @@ describe('a snapshot in slices', () => {
       bytes,
       done: true,
     }
-    expect(server.receive('n3', piece)).toMatchObject([{ message: { installed: true } }])
+    expect(server.receive('n3', chunk)).toMatchObject([{ message: { installed: true } }])
     expect(server.receive('n1', slice!.message)).toEqual([])
     for (const { state } of [server, restarted(server)]) {
       expect(state).toMatchObject({ underWay: null, snapshot: { lastIndex: last }, data: new Map([['x', 'y']]) })

@@ -18,22 +18,22 @@ export function chromeTraceFindings(events: readonly ChromeTraceEvent[]): readon
   const findings: string[] = []
   for (const event of events) {
     const { ph, name, pid, tid, ts, dur, cat, id, bp } = event
-    const say = (what: string): unknown => findings.push(`${what}: ${JSON.stringify(event)}`)
-    if (typeof name !== 'string' || !named.has(pid)) say('no name, or of a process without one')
+    const report = (what: string): unknown => findings.push(`${what}: ${JSON.stringify(event)}`)
+    if (typeof name !== 'string' || !named.has(pid)) report('no name, or of a process without one')
     if (ph === 'M') continue
-    if (typeof ts !== 'number' || !(ts >= 0)) say('no time')
+    if (typeof ts !== 'number' || !(ts >= 0)) report('no time')
     const place = `${pid} ${tid} ${ts}`
     const key = `${ph === 's' || ph === 'f' ? 'flow' : 'bar'} ${cat} ${name} ${id}`
     if (ph === 'X') {
-      if (!(dur! > 0)) say('no duration')
-      if (slices.has(place)) say('two slices at one place')
+      if (!(dur! > 0)) report('no duration')
+      if (slices.has(place)) report('two slices at one place')
       slices.add(place)
     } else if (ph === 's' || ph === 'f') {
-      if (!slices.has(place)) say('an arrow without a slice')
-      if (ph === 'f' && (bp !== 'e' || !open.has(key))) say('an arrow that ends and never began')
+      if (!slices.has(place)) report('an arrow without a slice')
+      if (ph === 'f' && (bp !== 'e' || !open.has(key))) report('an arrow that ends and never began')
       if (ph === 's') open.set(key, ts!)
     } else if (ph === 'b') open.set(key, ts!)
-    else if (ph === 'e' && !(open.get(key)! <= ts!)) say('a bar that ends before it began')
+    else if (ph === 'e' && !(open.get(key)! <= ts!)) report('a bar that ends before it began')
   }
   return findings
 }

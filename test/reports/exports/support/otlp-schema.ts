@@ -12,9 +12,9 @@ const identifier =
   (value) =>
     typeof value === 'string' && new RegExp(`^[0-9a-f]{${2 * bytes}}$`).test(value) && /[^0]/.test(value)
 const oneOf =
-  (most: number): Check =>
+  (max: number): Check =>
   (value) =>
-    Number.isInteger(value) && (value as number) >= 0 && (value as number) <= most
+    Number.isInteger(value) && (value as number) >= 0 && (value as number) <= max
 const listOf =
   (fields: Fields): Check =>
   (value) =>

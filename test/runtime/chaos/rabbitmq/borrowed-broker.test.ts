@@ -22,7 +22,7 @@ function borrow(restart?: readonly string[]) {
 }
 
 /** Publishes to a queue of its own, and consumes from it. */
-function echo(heard: string[]): AnyMachine {
+function echo(received: string[]): AnyMachine {
   const client = brokerClient({
     broker: 'broker',
     topology: { queues: [{ queue: 'echo' }] },
@@ -37,7 +37,7 @@ function echo(heard: string[]): AnyMachine {
     },
     onMessage: (state, ctx, from, message) => {
       const event = client.onMessage(state, ctx, from, message)
-      if (event?.event === 'delivered') heard.push(...event.deliveries.map(({ routingKey }) => routingKey))
+      if (event?.event === 'delivered') received.push(...event.deliveries.map(({ routingKey }) => routingKey))
     },
     onTimer: (state, ctx, timer) => void client.onTimer(state, ctx, timer as never),
   }
@@ -49,18 +49,18 @@ describe.runIf(hasRabbitMq)('a user-provided RabbitMQ', () => {
     const luck = randomStream(1, 'luck')
     const links = new InjectedLinkFaults('w1', NETWORK, luck)
     const peer = new BrokerPeer(broker.node, { self: 'w1', links, network: NETWORK, luck }, broker.declared)
-    const heard: string[] = []
+    const received: string[] = []
     const node = await hostMachine({
       self: 'w1',
-      machine: () => echo(heard),
+      machine: () => echo(received),
       protocol: brokerProtocol,
       dataDirectory: join(temporaryFolder(), 'w1'),
       services: peer.services,
     })
-    await expect.poll(() => heard, { timeout: 20_000 }).toEqual(['echo'])
+    await expect.poll(() => received, { timeout: 20_000 }).toEqual(['echo'])
     // The message was not acknowledged, so it is redelivered on the next connection.
     peer.reset(['broker'])
-    await expect.poll(() => heard, { timeout: 20_000 }).toEqual(['echo', 'echo'])
+    await expect.poll(() => received, { timeout: 20_000 }).toEqual(['echo', 'echo'])
     await node.stop()
     await broker.close()
     const own = new Connection({ url: RABBITMQ_URL })

@@ -11,7 +11,7 @@ async function stage(there = open, back = open) {
   const served: Socket[] = []
   const server = createServer((socket) => {
     served.push(socket)
-    socket.on('data', (piece) => heard.push(piece.toString()))
+    socket.on('data', (chunk) => heard.push(chunk.toString()))
     socket.on('end', () => heard.push('end'))
     socket.on('error', () => heard.push('error'))
   })
@@ -31,7 +31,7 @@ async function stage(there = open, back = open) {
 test('relays data in order in both directions, and forwards the end of the stream', async () => {
   const { client, served, heard } = await stage()
   const answers: string[] = []
-  client.on('data', (piece) => answers.push(piece.toString()))
+  client.on('data', (chunk) => answers.push(chunk.toString()))
   for (const word of ['one ', 'two ', 'three']) client.write(word)
   await expect.poll(() => heard.join('')).toBe('one two three')
   served[0]!.write('four')
@@ -43,12 +43,12 @@ test('relays data in order in both directions, and forwards the end of the strea
 test('holds back data and the end of the stream during a partition', async () => {
   let cutMs = 200
   const { client, heard } = await stage({ ...open, holdMs: () => cutMs })
-  const saidMs = performance.now()
+  const sentMs = performance.now()
   client.write('held')
   await once(client.end(), 'close')
   cutMs = 0
   await expect.poll(() => heard).toEqual(['held', 'end'])
-  expect(performance.now() - saidMs).toBeGreaterThanOrEqual(199)
+  expect(performance.now() - sentMs).toBeGreaterThanOrEqual(199)
 })
 
 test('a reset closes the connections on both sides', async () => {

@@ -6,7 +6,7 @@ export async function saidToStream(port: number, options: ConnectionOptions = {}
   const socket = connect({ port, host: '127.0.0.1', rejectUnauthorized: false, ...options })
   socket.on('error', () => undefined)
   let text = ''
-  socket.on('data', (piece: Buffer) => (text += piece.toString()))
+  socket.on('data', (chunk: Buffer) => (text += chunk.toString()))
   socket.write(Uint8Array.of(0, 0, 0, 1, 1))
   await until(() => socket.closed)
   return text
