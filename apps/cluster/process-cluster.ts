@@ -75,14 +75,14 @@ export class ProcessCluster {
   }
 
   /** A ring node exits with code 0 after leaving the ring, and must not be restarted either. */
-  private endedForGood(reason: string | null): boolean {
+  private isPermanentExit(reason: string | null): boolean {
     return (
       PERMANENT_FAILURES.has(reason ?? '') || (this.options.system.membership === 'open' && reason === 'exit code 0')
     )
   }
 
   private changed(change: ProcessChange): void {
-    if (change.status === 'restarting' && this.endedForGood(change.reason)) {
+    if (change.status === 'restarting' && this.isPermanentExit(change.reason)) {
       this.final.add(change.name)
       void this.supervisor.stop(change.name)
       this.options.onChange?.({ ...change, status: 'given up' })

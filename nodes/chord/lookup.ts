@@ -16,7 +16,7 @@ const ALTERNATIVES = 3
 /** The number of recently seen peers that a node returns after it has left the ring. */
 const REFERRALS = 8
 /** Only a badly broken ring needs this many hops. */
-const MOST_HOPS = 64
+const MAX_HOPS = 64
 
 /** Starts a lookup at the nodes in `at`, or at this node by default. */
 export function beginLookup(chord: Chord, target: Identifier, purpose: LookupPurpose, at?: readonly Peer[]): void {
@@ -61,7 +61,7 @@ function nearest(peers: Peer[], target: Identifier, size: number): Peer[] {
 function advance(chord: Chord, id: number, lookup: Lookup): void {
   const { state } = chord
   const next = lookup.candidates.find(({ node }) => !lookup.asked.has(node))
-  if (next === undefined || lookup.asked.size > MOST_HOPS) {
+  if (next === undefined || lookup.asked.size > MAX_HOPS) {
     state.lookups.delete(id)
     state.outcomes.push({ type: 'lookup failed', purpose: lookup.purpose })
     return

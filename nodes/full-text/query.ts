@@ -2,7 +2,7 @@ import { VARIANTS, DIGRAPHS } from './letters.ts'
 import { LETTERS, LONGEST_WORD, MARKS, wordsOf, isUnspaced, UNSPACED } from './words.ts'
 
 /** Further words cost time but hardly narrow a search. */
-const MOST_WORDS = 32
+const MAX_WORDS = 32
 
 /** A single word or a phrase of consecutive words. */
 export interface Term {
@@ -27,7 +27,7 @@ export function queryOf(typed: string): Query {
   let [count, ignoredWords] = [0, 0]
   for (const piece of pieces) {
     const words = wordsOf(piece)
-    const kept = words.slice(0, MOST_WORDS - count)
+    const kept = words.slice(0, MAX_WORDS - count)
     const isWhole = kept.length === words.length
     if (kept.length > 0) terms.push({ words: kept, isPrefix: isWhole && /\*"?$/.test(piece) })
     count += kept.length

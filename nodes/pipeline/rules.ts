@@ -33,7 +33,7 @@ export interface Rules {
   endsFor(session: KeptSession, sources: readonly string[]): readonly End[]
 }
 
-const MOST_FIRST_EPOCH = 0xffffffff
+const MAX_FIRST_EPOCH = 0xffffffff
 
 export const correctRules: Rules = {
   isKnown,
@@ -45,6 +45,6 @@ export const correctRules: Rules = {
   takesLast: true,
   isOver: ({ ended }, session) => ended.has(session),
   standingOf,
-  firstEpoch: (random) => random.named('epoch').integer(1, MOST_FIRST_EPOCH),
+  firstEpoch: (random) => random.named('epoch').integer(1, MAX_FIRST_EPOCH),
   endsFor: () => [],
 }

@@ -63,7 +63,7 @@ interface Member {
 const RESTART_MS = [30, 150] as const
 const READY_WITHIN_MS = 120_000
 /** Spares cover killing all servers at once plus the next run, up to this limit on memory use. */
-const MOST_SPARES = 10
+const MAX_SPARES = 10
 /** Startup time beyond this counts as a host stall. */
 const START_MS = 1_000
 const SETTLE_WITHIN_MS = 3_000
@@ -128,7 +128,7 @@ export class Cluster implements FaultTarget {
       }
     })
     this.refusal = undefined
-    this.setup.processes.keep(Math.min(MOST_SPARES, 2 * this.members.size))
+    this.setup.processes.keep(Math.min(MAX_SPARES, 2 * this.members.size))
   }
 
   /** Waits briefly for a leader, if the system has one, so that faults hit a working cluster. */
@@ -322,10 +322,10 @@ export class Cluster implements FaultTarget {
     if (end.kind === 'ended' && end.diskFailed)
       this.setup.onTrouble(`${id} hit a disk error that was not injected: ${end.reason}`)
     if (end.kind === 'ended' && end.how === 'failed' && end.error !== 'DiskError') this.setup.onBroken(id, end.reason)
-    this.bringBack(member)
+    this.restart(member)
   }
 
-  private bringBack(member: Member): void {
+  private restart(member: Member): void {
     if (member.isOver) return
     const { restartPolicy } = member
     const [minMs, maxMs] = RESTART_MS

@@ -21,9 +21,9 @@ import { makeFolder } from './make-folder.ts'
 
 const EMPTY = new Uint8Array(0)
 /** The most that Node can read at once. A larger file could not be recovered after a restart. */
-const MOST_FILE_BYTES = 2 ** 31 - 1
+const MAX_FILE_BYTES = 2 ** 31 - 1
 /** A node can have thousands of files, but a process may be limited to a few hundred descriptors. */
-const MOST_OPEN_FILES = 64
+const MAX_OPEN_FILES = 64
 
 interface OpenFile {
   readonly fd: number
@@ -59,7 +59,7 @@ export class DiskFolder {
     return attempt(path, () => {
       const length = this.lengthNow(path)
       if (length === undefined) return undefined
-      if (length > MOST_FILE_BYTES) throw new DiskError('EIO', path, 'is longer than 2 GiB, the maximum file size')
+      if (length > MAX_FILE_BYTES) throw new DiskError('EIO', path, 'is longer than 2 GiB, the maximum file size')
       const bytes = readFileSync(file)
       // Copy a small buffer out of Node's shared pool, but use a large one as it is.
       return new Uint8Array(bytes.length === bytes.buffer.byteLength ? bytes.buffer : bytes)
@@ -138,8 +138,8 @@ export class DiskFolder {
   }
 
   private async syncFiles(paths: readonly string[]): Promise<void> {
-    for (let start = 0; start < paths.length; start += MOST_OPEN_FILES) {
-      const some = paths.slice(start, start + MOST_OPEN_FILES)
+    for (let start = 0; start < paths.length; start += MAX_OPEN_FILES) {
+      const some = paths.slice(start, start + MAX_OPEN_FILES)
       const files = some.flatMap((path) => this.openExisting(path) ?? [])
       await Promise.all(files.map(({ fd }) => syncFile(fd)))
       for (const file of files) file.durableLength = file.length
@@ -150,7 +150,7 @@ export class DiskFolder {
   /** Closes the least recently used clean files while too many are open. */
   private closeIdle(): void {
     for (const [path, { length, durableLength }] of this.open) {
-      if (this.open.size <= MOST_OPEN_FILES) return
+      if (this.open.size <= MAX_OPEN_FILES) return
       if (durableLength === length) this.closeFile(path)
     }
   }
@@ -183,7 +183,7 @@ export class DiskFolder {
 
   private writeFile(path: string, offset: number, bytes: Uint8Array, append: boolean): void {
     const existing = this.openExisting(path)
-    if (offset + bytes.length > MOST_FILE_BYTES) throw new DiskError('ENOSPC', path, 'would be longer than 2 GiB')
+    if (offset + bytes.length > MAX_FILE_BYTES) throw new DiskError('ENOSPC', path, 'would be longer than 2 GiB')
     const file = existing ?? this.create(path)
     // Save the overwritten bytes, to restore them if the write fails partway.
     const before = append ? EMPTY : readAt(file.fd, offset, Math.min(bytes.length, file.length - offset))

@@ -112,7 +112,7 @@ export interface TrafficFigures {
 }
 
 /** The maximum number of distinct notes counted. Further ones count as `other`. */
-const MOST_NOTES = 256
+const MAX_NOTES = 256
 const AGREE_EVERY_MS = 250
 const LOOPBACK: Address = { host: '127.0.0.1', port: 0 }
 
@@ -347,7 +347,7 @@ class HostedNode implements HostedMachine {
   }
 
   private countNote(event: string): void {
-    const counted = this.notes.has(event) || this.notes.size < MOST_NOTES ? event : 'other'
+    const counted = this.notes.has(event) || this.notes.size < MAX_NOTES ? event : 'other'
     this.notes.set(counted, (this.notes.get(counted) ?? 0) + 1)
   }
 

@@ -5,7 +5,7 @@ import type { HostedMachine } from './host-machine.ts'
 import { metricsOf } from './metrics.ts'
 import type { PeerServices } from './services.ts'
 
-const MOST_CONNECTIONS = 64
+const MAX_CONNECTIONS = 64
 const REQUEST_MS = 5_000
 
 /** A node's `/healthz` and `/metrics`. */
@@ -50,7 +50,7 @@ export async function serveStatus(
   const server = createServer({ requestTimeout: REQUEST_MS, headersTimeout: REQUEST_MS }, (request, response) => {
     answer(request, response).catch(() => end(response, 500, 'text/plain', 'Failed to collect the metrics.\n'))
   })
-  server.maxConnections = MOST_CONNECTIONS
+  server.maxConnections = MAX_CONNECTIONS
   const listening = await listen(server, address)
   void node.ended.then(() => close(server))
   return { address: listening, close: () => close(server) }

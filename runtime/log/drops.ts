@@ -3,7 +3,7 @@ import type { Log } from './log.ts'
 /** At most one drop is logged per interval. */
 const LINE_EVERY_MS = 5_000
 /** The maximum number of distinct reasons counted. Reasons are fixed strings, never remote input. */
-const MOST_REASONS = 64
+const MAX_REASONS = 64
 
 /** Counts dropped messages by reason. Logging is rate-limited, so flooding a node cannot flood its log. */
 export class Drops {
@@ -22,7 +22,7 @@ export class Drops {
 
   /** Counts a drop. The sender and `detail` appear only in the log. */
   count(reason: string, from?: string, detail?: string): void {
-    const counted = this.counts.has(reason) || this.counts.size < MOST_REASONS ? reason : 'other'
+    const counted = this.counts.has(reason) || this.counts.size < MAX_REASONS ? reason : 'other'
     this.counts.set(counted, (this.counts.get(counted) ?? 0) + 1)
     const nowMs = performance.now()
     if (nowMs - this.lastLineMs < LINE_EVERY_MS) {

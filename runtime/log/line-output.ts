@@ -1,5 +1,5 @@
 /** The maximum amount of output buffered for a slow reader. */
-const MOST_WAITING_BYTES = 1024 * 1024
+const MAX_WAITING_BYTES = 1024 * 1024
 
 /**
  * Returns a log writer that never blocks or crashes the process. It drops lines on a full disk, a closed pipe or a slow
@@ -12,7 +12,7 @@ export function lineOutput(
   let dropped = 0
   stream.on('error', () => undefined)
   return (line) => {
-    if (stream.writableLength > MOST_WAITING_BYTES) {
+    if (stream.writableLength > MAX_WAITING_BYTES) {
       dropped++
       return
     }

@@ -6,7 +6,7 @@ import type { Outgoing } from './outgoing.ts'
 import { tcp, type StreamTransport } from './streams/stream-transport.ts'
 import { Streams } from './streams/streams.ts'
 
-const MOST_TRIES = 8
+const MAX_TRIES = 8
 
 /** The actual bound address for each configured address. */
 export interface Listening {
@@ -30,7 +30,7 @@ export class Links {
   async open(listen: readonly Address[]): Promise<Listening> {
     await this.context.book.ready()
     try {
-      return await this.listen(listen, MOST_TRIES)
+      return await this.listen(listen, MAX_TRIES)
     } catch (error) {
       await this.close(false)
       throw error

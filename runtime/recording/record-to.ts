@@ -39,7 +39,7 @@ export interface RecordOptions {
 
 const MEBIBYTE = 1024 * 1024
 const SEGMENT_BYTES = 16 * MEBIBYTE
-const MOST_BYTES = 256 * MEBIBYTE
+const MAX_BYTES = 256 * MEBIBYTE
 /**
  * Within the size limit, a segment holds up to this many event bytes per snapshot byte, to amortize large snapshots.
  */
@@ -47,7 +47,7 @@ const EVENTS_PER_IMAGE = 5
 const MIN_SEGMENTS = 3
 /** Limits on buffering events that have had no external effect yet. */
 const FLUSH_MS = 50
-const MOST_WAITING_BYTES = MEBIBYTE
+const MAX_WAITING_BYTES = MEBIBYTE
 
 /**
  * Records a hosted machine to a folder. Pass a new recorder as the `tap` option of each `hostMachine` call. If the
@@ -111,7 +111,7 @@ class FlightRecorder implements InputTap {
   readonly handled = (error: Error | undefined): void => {
     if (this.fd === undefined) return
     this.events.handled(error)
-    if (this.events.length > MOST_WAITING_BYTES) this.write()
+    if (this.events.length > MAX_WAITING_BYTES) this.write()
   }
 
   readonly keep = (): void => {
@@ -175,11 +175,11 @@ class FlightRecorder implements InputTap {
     }
     events.whole(RecordKind.image, serialize(image))
     events.take((bytes) => this.writeAll(bytes))
-    this.fullBytes = this.written + this.mostEventBytes(this.written)
+    this.fullBytes = this.written + this.maxEventBytes(this.written)
   }
 
-  private mostEventBytes(imageBytes: number): number {
-    const { segmentBytes = SEGMENT_BYTES, mostBytes = MOST_BYTES } = this.options
+  private maxEventBytes(imageBytes: number): number {
+    const { segmentBytes = SEGMENT_BYTES, mostBytes = MAX_BYTES } = this.options
     const withinBounds = Math.max(imageBytes, mostBytes / MIN_SEGMENTS - imageBytes)
     return Math.max(segmentBytes, Math.min(EVENTS_PER_IMAGE * imageBytes, withinBounds))
   }
@@ -203,7 +203,7 @@ class FlightRecorder implements InputTap {
   }
 
   private dropOldest(): void {
-    const { mostBytes = MOST_BYTES } = this.options
+    const { mostBytes = MAX_BYTES } = this.options
     const segments = readdirSync(this.folder)
       .filter((name) => name.endsWith('.rec'))
       .sort()

@@ -7,7 +7,7 @@ import { tcp, type StreamListener } from '../net/streams/stream-transport.ts'
 
 /** The first byte of a TLS handshake. */
 const HANDSHAKE = 22
-const MOST_HANDSHAKES = 256
+const MAX_HANDSHAKES = 256
 
 /** Accepts connections and passes them on after their TLS handshake. Plain HTTP requests get an explanatory error. */
 export async function listenTls(
@@ -34,7 +34,7 @@ export async function listenTls(
     newcomers.hear(socket, (first) => {
       if (first !== HANDSHAKE) {
         closeWithError(socket, '400 Bad Request', 'this port requires TLS: use https:// instead of http://')
-      } else if (handshakes.size >= MOST_HANDSHAKES) socket.destroy()
+      } else if (handshakes.size >= MAX_HANDSHAKES) socket.destroy()
       else shakeHands(socket)
     }),
   )

@@ -30,7 +30,7 @@ export class FileKeeper {
   noted(event: string): void {
     if (!MEMBERSHIP_NOTES.has(event) || this.isClosed) return
     this.isDue = true
-    this.work ??= this.keep().finally(() => {
+    this.work ??= this.syncWhileDue().finally(() => {
       this.work = undefined
     })
   }
@@ -40,11 +40,11 @@ export class FileKeeper {
     await this.work
   }
 
-  private async keep(): Promise<void> {
+  private async syncWhileDue(): Promise<void> {
     while (this.isDue && !this.isClosed) {
       this.isDue = false
       try {
-        await this.look()
+        await this.syncFiles()
       } catch (error) {
         this.onProblem(
           `The configuration in ${this.layout.configuration} may be out of date: ${(error as Error).message}`,
@@ -53,7 +53,7 @@ export class FileKeeper {
     }
   }
 
-  private async look(): Promise<void> {
+  private async syncFiles(): Promise<void> {
     const { layout, system } = this
     const servers = placesHere(layout, system)
     const session = await ClientSession.open({ layout, system, client: 'files', servers, timeoutMs: TIMEOUT_MS })

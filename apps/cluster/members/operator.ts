@@ -40,9 +40,9 @@ export class Operator {
   add(name: NodeId, address?: Address): Promise<Shown> {
     return attempt(async () => {
       const { layout, system } = this.options
-      const members = await this.look()
+      const members = await this.fetchMembers()
       if (!members.servers.includes(name)) {
-        await this.admit(await prepareServer(layout, system, members, { name, address }))
+        await this.addMember(await prepareServer(layout, system, members, { name, address }))
       }
       return this.done(`${name} is a member`, name)
     })
@@ -50,7 +50,7 @@ export class Operator {
 
   remove(name: NodeId): Promise<Shown> {
     return attempt(async () => {
-      await this.dismiss(name)
+      await this.removeMember(name)
       return this.done(`${name} is no longer a member`, name)
     })
   }
@@ -62,7 +62,7 @@ export class Operator {
   replace(name: NodeId, address?: Address): Promise<Shown> {
     return attempt(async () => {
       const { layout, system } = this.options
-      const members = await this.look()
+      const members = await this.fetchMembers()
       const begun = this.files.find(({ replaces }) => replaces === name)
       if (!members.servers.includes(name) && begun === undefined) throw this.unknown(name, members)
       const isMember = begun !== undefined && members.servers.includes(begun.node)
@@ -70,9 +70,9 @@ export class Operator {
         ? begun
         : await prepareServer(layout, system, members, { name: begun?.node, address, replaces: name })
       const isLost = !members.answering.includes(name)
-      if (isLost && members.servers.includes(name)) await this.dismiss(name)
-      if (!isMember) await this.admit(server)
-      if (!isLost) await this.dismiss(name)
+      if (isLost && members.servers.includes(name)) await this.removeMember(name)
+      if (!isMember) await this.addMember(server)
+      if (!isLost) await this.removeMember(name)
       return this.done(`${server.node} has replaced ${name}`, server.node)
     })
   }
@@ -84,14 +84,14 @@ export class Operator {
   /** Updates the configuration files and reports the new membership. */
   private async done(message: string, server: NodeId): Promise<Shown> {
     const { layout, system } = this.options
-    const members = await this.look()
+    const members = await this.fetchMembers()
     writeMembers(layout, system, members)
     const { servers } = members
     return { outcome: 'yes', text: `${message}: ${servers.join(', ')}`, document: { server, servers } }
   }
 
   /** Fetches the leader's view of the membership, waiting for a leader if necessary. */
-  private async look(): Promise<Members> {
+  private async fetchMembers(): Promise<Members> {
     const { patienceMs, session, system } = this.options
     const untilMs = performance.now() + patienceMs
     for (;;) {
@@ -102,7 +102,7 @@ export class Operator {
     }
   }
 
-  private async admit({ node, servers }: ServerConfiguration): Promise<void> {
+  private async addMember({ node, servers }: ServerConfiguration): Promise<void> {
     const { layout, patienceMs, say } = this.options
     const address = servers[node]!
     if (isHere(address) && !existsSync(diskFolderOf(dataDirectoryOf(layout, node)))) {
@@ -124,13 +124,13 @@ export class Operator {
       if (changed.outcome === 'failed' && tookMs > patienceMs) {
         throw new NotDone(`${changed.reason}, at ${formatAddress(address)}. Once it is running, repeat the command`)
       }
-      await this.look()
+      await this.fetchMembers()
       await pause()
     }
   }
 
-  private async dismiss(name: NodeId): Promise<void> {
-    const members = await this.look()
+  private async removeMember(name: NodeId): Promise<void> {
+    const members = await this.fetchMembers()
     if (!members.servers.includes(name)) {
       const file = this.files.find(({ node }) => node === name)
       if (file === undefined) throw this.unknown(name, members)
@@ -140,15 +140,15 @@ export class Operator {
     }
     checkQuorumWithout(name, members)
     const changed = await this.change({ action: 'remove server', server: name })
-    if (changed.outcome !== 'ok' && (await this.look()).servers.includes(name)) {
+    if (changed.outcome !== 'ok' && (await this.fetchMembers()).servers.includes(name)) {
       throw new NotDone(`${changed.reason}. Repeat the command`, changed.outcome)
     }
-    if (!isHere(this.placeOf(name))) {
+    if (!isHere(this.addressOf(name))) {
       this.options.say(`${name} is no longer in the cluster. Stop it on its host; its data can then be deleted.`)
     }
   }
 
-  private placeOf(name: NodeId): Address {
+  private addressOf(name: NodeId): Address {
     const file = this.files.find(({ servers }) => Object.hasOwn(servers, name))
     return file?.servers[name] ?? { host: 'localhost', port: 0 }
   }

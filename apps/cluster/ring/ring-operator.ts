@@ -42,7 +42,7 @@ export class RingOperator {
   /** Shows the ring as seen by the first configured node that responds. */
   status(): Promise<Shown> {
     return attempt(async () => {
-      const members = await this.look()
+      const members = await this.fetchMembers()
       const lines = members.map(({ nodeId, name, uri, tokens, isSuspected }) =>
         [this.nameOf(uri) ?? '-', name, uri, `${tokens.length} tokens`, isSuspected ? 'silent' : 'up', nodeId].join(
           '  ',
@@ -59,7 +59,7 @@ export class RingOperator {
 
   add(name?: NodeId, address?: Address): Promise<Shown> {
     return attempt(async () => {
-      const node = await this.admit(name, address)
+      const node = await this.addMember(name, address)
       return this.done(`${node.node} is a member`, node.node)
     })
   }
@@ -67,7 +67,7 @@ export class RingOperator {
   /** A responsive node hands over its data and leaves. An unresponsive one is removed as dead. */
   remove(name: string): Promise<Shown> {
     return attempt(async () => {
-      await this.dismiss(name)
+      await this.removeMember(name)
       return this.done(`${name} is no longer a member`, name)
     })
   }
@@ -75,9 +75,9 @@ export class RingOperator {
   /** Adds the new node before removing the old one, so that the number of replicas never drops. */
   replace(name: string, address?: Address): Promise<Shown> {
     return attempt(async () => {
-      this.find(name, await this.look())
-      const node = await this.admit(undefined, address)
-      await this.dismiss(name)
+      this.find(name, await this.fetchMembers())
+      const node = await this.addMember(undefined, address)
+      await this.removeMember(name)
       return this.done(`${node.node} has replaced ${name}`, node.node)
     })
   }
@@ -91,12 +91,12 @@ export class RingOperator {
   }
 
   private async done(message: string, node: string): Promise<Shown> {
-    const servers = (await this.look()).map(({ uri }) => this.nameOf(uri) ?? uri)
+    const servers = (await this.fetchMembers()).map(({ uri }) => this.nameOf(uri) ?? uri)
     return { outcome: 'yes', text: `${message}: ${servers.join(', ')}`, document: { server: node, servers } }
   }
 
   /** Fetches the membership from the first node that responds, skipping the URL `except`. */
-  private look(except?: string): Promise<readonly ShownMember[]> {
+  private fetchMembers(except?: string): Promise<readonly ShownMember[]> {
     return this.askFirst((url) => membersAt(this.fetch, url), except)
   }
 
@@ -114,9 +114,9 @@ export class RingOperator {
     )
   }
 
-  private async admit(name?: NodeId, address?: Address): Promise<OpenNodeConfiguration> {
+  private async addMember(name?: NodeId, address?: Address): Promise<OpenNodeConfiguration> {
     const { layout, say, system } = this.options
-    await this.look()
+    await this.fetchMembers()
     const node =
       this.files.find((file) => file.node === name) ?? (await writeNode(layout, system, this.files, name, address))
     const beganMs = performance.now()
@@ -130,18 +130,18 @@ export class RingOperator {
           )
           isTold = true
         }
-        return (await this.look(node.url)).some(({ uri }) => uri === node.url)
+        return (await this.fetchMembers(node.url)).some(({ uri }) => uri === node.url)
       },
     )
     return node
   }
 
-  private async dismiss(name: string): Promise<void> {
+  private async removeMember(name: string): Promise<void> {
     const { layout } = this.options
     const file = this.files.find(({ node, url }) => node === name || url === name)
-    const there = await this.lookForAll(file?.url)
+    const there = await this.fetchMembersAndLeavers(file?.url)
     const isGone = file !== undefined && there.every(({ uri }) => uri !== file.url)
-    if (!isGone) await this.letGo(this.find(name, there))
+    if (!isGone) await this.removeFromRing(this.find(name, there))
     if (file !== undefined) removeNode(layout, this.files, file)
   }
 
@@ -154,15 +154,15 @@ export class RingOperator {
     throw new NotDone(`${name} is not a member of the ring. Members: ${there.join(', ')}`)
   }
 
-  private async letGo({ uri, nodeId }: Named): Promise<void> {
-    const isLeaving = await this.isToldToLeave(uri)
-    const other = (await this.look(uri)).find((one) => one.uri !== uri && !one.isSuspected)
+  private async removeFromRing({ uri, nodeId }: Named): Promise<void> {
+    const isLeaving = await this.requestLeave(uri)
+    const other = (await this.fetchMembers(uri)).find((one) => one.uri !== uri && !one.isSuspected)
     const wait = isLeaving ? 'the node is still handing over its data' : 'the other nodes have not removed it yet'
     let reason = wait
     await this.until(
       () => `${reason}. Repeat the command`,
       async () => {
-        const isOut = (await this.lookForAll(uri)).every((one) => one.nodeId !== nodeId)
+        const isOut = (await this.fetchMembersAndLeavers(uri)).every((one) => one.nodeId !== nodeId)
         // A leaving node exits on its own once all the others know that it has left.
         if (isOut) return !isLeaving || (await ask(this.fetch, uri, '/ring')) === undefined
         if (isLeaving) return false
@@ -174,12 +174,12 @@ export class RingOperator {
     )
   }
 
-  private lookForAll(except?: string): Promise<readonly Named[]> {
+  private fetchMembersAndLeavers(except?: string): Promise<readonly Named[]> {
     return this.askFirst((url) => thereAt(this.fetch, url), except)
   }
 
   /** Asks a node to leave the ring. Returns false if it does not respond. */
-  private async isToldToLeave(uri: string): Promise<boolean> {
+  private async requestLeave(uri: string): Promise<boolean> {
     if ((await membersAt(this.fetch, uri)) === undefined) return false
     const reply = await ask(this.fetch, uri, '/shutdown', 'nothing')
     if (reply !== undefined && reply.status !== 200) throw new NotDone(reasonIn(reply))

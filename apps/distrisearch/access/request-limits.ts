@@ -59,33 +59,33 @@ export class SpreadLimit {
   private readonly shared: Pick<SharedBuckets, 'spend'>
   private readonly limit: RateLimit
   private readonly now: () => Millis
-  private readonly own: RateLimiter
-  private readonly askers = new Map<string, Usage>()
+  private readonly local: RateLimiter
+  private readonly usageByName = new Map<string, Usage>()
 
   constructor(shared: Pick<SharedBuckets, 'spend'>, limit: RateLimit, now: () => Millis = () => performance.now()) {
     this.shared = shared
     this.limit = limit
     this.now = now
-    this.own = new RateLimiter(now)
+    this.local = new RateLimiter(now)
   }
 
   take(name: string): Millis {
     const nowMs = this.now()
-    const usage = this.askers.get(name) ?? { untold: 0, waitsUntilMs: 0, lastMs: nowMs }
+    const usage = this.usageByName.get(name) ?? { untold: 0, waitsUntilMs: 0, lastMs: nowMs }
     if (usage.waitsUntilMs > nowMs) return Math.ceil(usage.waitsUntilMs - nowMs)
-    const waitMs = this.own.take(name, this.limit)
+    const waitMs = this.local.take(name, this.limit)
     if (waitMs > 0) return waitMs
     usage.untold++
     usage.lastMs = nowMs
     // Reinsert to keep the map ordered by last use.
-    this.askers.delete(name)
-    this.askers.set(name, usage)
-    if (usage.untold >= REPORT_BATCH) void this.tell(name, usage)
+    this.usageByName.delete(name)
+    this.usageByName.set(name, usage)
+    if (usage.untold >= REPORT_BATCH) void this.report(name, usage)
     this.forgetBefore(nowMs - MINUTE_MS)
     return 0
   }
 
-  private async tell(name: string, usage: Usage): Promise<void> {
+  private async report(name: string, usage: Usage): Promise<void> {
     const { untold } = usage
     usage.untold = 0
     try {
@@ -96,9 +96,9 @@ export class SpreadLimit {
   }
 
   private forgetBefore(atMs: Millis): void {
-    for (const [name, { lastMs }] of this.askers) {
+    for (const [name, { lastMs }] of this.usageByName) {
       if (lastMs > atMs) return
-      this.askers.delete(name)
+      this.usageByName.delete(name)
     }
   }
 }

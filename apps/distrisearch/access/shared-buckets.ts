@@ -20,7 +20,7 @@ export class SharedBuckets {
 
   /** Takes a token and returns 0, or returns how long to wait for one. */
   async take(name: string): Promise<Millis> {
-    const path = this.placeOf(name)
+    const path = this.pathOf(name)
     // Read first, so that a rejected request costs no write.
     const known = await this.records.find<TokenBucket>(path)
     const { waitMs } = takeToken(known?.value, this.limit, Date.now())
@@ -29,7 +29,7 @@ export class SharedBuckets {
 
   /** Charges for requests that were already served. Returns how long to wait before the next. */
   spend(name: string, count: number): Promise<Millis> {
-    return this.change(this.placeOf(name), (held) => spendTokens(held, this.limit, Date.now(), count))
+    return this.change(this.pathOf(name), (held) => spendTokens(held, this.limit, Date.now(), count))
   }
 
   private async change(
@@ -45,7 +45,7 @@ export class SharedBuckets {
     return waitMs
   }
 
-  private placeOf(name: string): string {
+  private pathOf(name: string): string {
     return `${this.folder}/${createHash('sha256').update(name).digest().readUInt32BE() % BUCKETS}`
   }
 }

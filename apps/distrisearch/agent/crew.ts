@@ -6,18 +6,18 @@ export interface CrewLimits {
 
 /** Runs tasks concurrently within limits. Tasks that share a name run in order. */
 export class Crew {
-  private readonly most: CrewLimits
+  private readonly limits: CrewLimits
   private weight = 0
   private readonly busy = new Set<Promise<void>>()
   private readonly last = new Map<string, Promise<void>>()
 
   constructor(most: CrewLimits) {
-    this.most = most
+    this.limits = most
   }
 
   /** Resolves once the task is admitted, not when it finishes. `work` must not reject. */
   async begin(names: readonly string[], weight: number, work: () => Promise<void>): Promise<void> {
-    while (this.busy.size >= this.most.things || (this.busy.size > 0 && this.weight + weight > this.most.weight)) {
+    while (this.busy.size >= this.limits.things || (this.busy.size > 0 && this.weight + weight > this.limits.weight)) {
       await Promise.race(this.busy)
     }
     this.weight += weight

@@ -36,7 +36,7 @@ export class FolderAgent implements PeerService {
   private readonly folder: string
   private readonly crew = new Crew(CONCURRENCY)
   private readonly closing = new AbortController()
-  private readonly patience: Patience = { untilMs: Infinity, signal: this.closing.signal }
+  private readonly deadline: Patience = { untilMs: Infinity, signal: this.closing.signal }
   private running: Promise<void> = Promise.resolve()
   private known: KnownFiles | undefined
   private node = ''
@@ -69,7 +69,7 @@ export class FolderAgent implements PeerService {
     if (this.isClosing) return
     const known = new KnownFiles(knownFilesPath(dataDirectory))
     this.known = known
-    await this.leaveOther(known)
+    await this.removePreviousFolder(known)
     const startedMs = performance.now()
     this.note('watches', `watches ${this.folder}`, { folder: this.folder, files: known.files.size })
     const watcher = new FolderWatcher({
@@ -77,7 +77,7 @@ export class FolderAgent implements PeerService {
       known: known.files.values(),
       ...(known.origin?.place === undefined ? {} : { knownPlace: known.origin.place }),
       onChange: (change) => this.begin(change),
-      onProblem: (problem) => this.tellProblem(problem),
+      onProblem: (problem) => this.reportProblem(problem),
     })
     await watcher.scanned
     await this.crew.rest()
@@ -113,7 +113,7 @@ export class FolderAgent implements PeerService {
   }
 
   /** If the node previously watched another folder, deletes that folder's files from the ring. */
-  private async leaveOther(known: KnownFiles): Promise<void> {
+  private async removePreviousFolder(known: KnownFiles): Promise<void> {
     if (known.origin === undefined || known.origin.folder === this.folder) {
       known.origin ??= { folder: this.folder }
       return
@@ -132,11 +132,11 @@ export class FolderAgent implements PeerService {
 
   private begin(change: FileChange): Promise<void> {
     const weight = change.kind === 'deleted' ? 0 : Math.min(2 * change.file.sizeBytes, MAX_WEIGHT)
-    return this.crew.begin(pathsOf(change), weight, () => this.carryOut(change))
+    return this.crew.begin(pathsOf(change), weight, () => this.applyChange(change))
   }
 
   /** Never rejects. */
-  private async carryOut(change: FileChange): Promise<void> {
+  private async applyChange(change: FileChange): Promise<void> {
     const path = change.kind === 'deleted' ? change.path : change.file.path
     for (let tries = 1; !this.isClosing; tries++) {
       try {
@@ -149,7 +149,7 @@ export class FolderAgent implements PeerService {
         // The file has been deleted since. The watcher reports that separately.
         if (code === 'ENOENT' || this.isClosing) return
         if (tries === MAX_ATTEMPTS || error instanceof NotStored) {
-          this.tellProblem({ path, message: `Skipped: ${message}.` })
+          this.reportProblem({ path, message: `Skipped: ${message}.` })
           return
         }
         await setTimeout(RETRY_MS * 2 ** tries, undefined, { signal: this.closing.signal }).catch(() => undefined)
@@ -167,7 +167,7 @@ export class FolderAgent implements PeerService {
     }
     const lastRevision = before?.revision ?? 0
     const source = { absolutePath: join(this.folder, path), modifiedMs, lastRevision }
-    const { file, problem } = await this.options.store.store(this.nameOf(path), source, this.patience)
+    const { file, problem } = await this.options.store.store(this.nameOf(path), source, this.deadline)
     this.known!.add({
       ...watched,
       contentHash: file.content!.hash,
@@ -179,7 +179,7 @@ export class FolderAgent implements PeerService {
 
   private async remove(path: string): Promise<void> {
     const { revision = 0 } = this.known!.files.get(path) ?? {}
-    await this.options.store.remove(this.nameOf(path), revision, this.patience)
+    await this.options.store.remove(this.nameOf(path), revision, this.deadline)
     this.known!.remove(path)
   }
 
@@ -187,7 +187,7 @@ export class FolderAgent implements PeerService {
     return { node: this.node, path }
   }
 
-  private tellProblem({ path, message }: WatchProblem): void {
+  private reportProblem({ path, message }: WatchProblem): void {
     if (message.startsWith('Skipped')) this.skipped.add(path)
     this.note('watching', `${join(this.folder, path)}: ${message}`, { path: join(this.folder, path), problem: message })
   }

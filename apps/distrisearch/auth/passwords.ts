@@ -5,7 +5,7 @@ const COST = { N: 2 ** 15, r: 8, p: 1 }
 const SALT_BYTES = 16
 const HASH_BYTES = 32
 /** The memory limit for scrypt. It leaves room to verify hashes made with a higher cost. */
-const MOST_MEMORY_BYTES = 256 * 1024 * 1024
+const MAX_MEMORY_BYTES = 256 * 1024 * 1024
 
 const MIN_LENGTH = 8
 const MAX_LENGTH = 1_024
@@ -47,7 +47,7 @@ export async function isPassword(password: string, stored: string = DUMMY_HASH):
 /** Normalizes the password first, because keyboards may encode the same letters differently. */
 function derive(password: string, salt: Buffer, cost: ScryptOptions): Promise<Buffer> {
   return new Promise((resolve, reject) => {
-    scrypt(password.normalize('NFC'), salt, HASH_BYTES, { ...cost, maxmem: MOST_MEMORY_BYTES }, (error, hash) =>
+    scrypt(password.normalize('NFC'), salt, HASH_BYTES, { ...cost, maxmem: MAX_MEMORY_BYTES }, (error, hash) =>
       error === null ? resolve(hash) : reject(error),
     )
   })

@@ -87,7 +87,7 @@ export class FileStore {
     await this.check(name, options)
     const { text, ...extraction } = await this.extractor.extract(source.absolutePath)
     const upload = newUploadId(extraction.problem)
-    const pieces = await this.storePieces(upload, source, deadline)
+    const pieces = await this.storeChunks(upload, source, deadline)
     const content: FileContent = { ...pieces, type: typeOf(name.path), modifiedMs: source.modifiedMs, text }
     const file = await this.commit({ ...name, upload, content }, source.lastRevision ?? 0, deadline, options)
     return { file, problem: problemMessage(extraction) }
@@ -115,7 +115,7 @@ export class FileStore {
     const isSame = text === content.text && problem === extractionOf(file.upload).problem
     if (isSame) return
     const upload = yieldingUploadId(newUploadId(problem))
-    const pieces = await this.storePieces(upload, { absolutePath, modifiedMs: content.modifiedMs }, deadline)
+    const pieces = await this.storeChunks(upload, { absolutePath, modifiedMs: content.modifiedMs }, deadline)
     if (pieces.hash !== content.hash) throw new Error('the downloaded copy does not match its checksum')
     // A failed attempt must not take away text that was searchable.
     const version = {
@@ -185,7 +185,7 @@ export class FileStore {
   }
 
   /** Computes the size and hashes from the bytes read, so that they match even if the file changes meanwhile. */
-  private async storePieces(
+  private async storeChunks(
     upload: string,
     { absolutePath }: Source,
     deadline: Patience,
@@ -206,7 +206,7 @@ export class FileStore {
         whole.update(bytes)
         const hash = createHash('sha256').update(bytes).digest('hex')
         pieces.push(hash)
-        const stored = this.storePiece(upload, hash, bytes, deadline).finally(() => storing.delete(stored))
+        const stored = this.storeChunk(upload, hash, bytes, deadline).finally(() => storing.delete(stored))
         storing.add(stored)
         if (storing.size >= CONCURRENT_CHUNKS) await Promise.race(storing)
         if (bytes.length < PIECE_BYTES) break
@@ -219,7 +219,7 @@ export class FileStore {
     return { hash: whole.digest('hex'), pieceBytes: PIECE_BYTES, pieces, sizeBytes }
   }
 
-  private async storePiece(upload: string, hash: string, bytes: Uint8Array, deadline: Patience): Promise<void> {
+  private async storeChunk(upload: string, hash: string, bytes: Uint8Array, deadline: Patience): Promise<void> {
     const answer = await insist(this.desk, { type: 'STORE PIECE', upload, hash, bytes }, deadline)
     if (answer.status !== 200) throw new NotStored(answer)
   }

@@ -13,20 +13,20 @@ const MAX_WIDTH = 64
  */
 export class Lane {
   private width = INITIAL_WIDTH
-  private under = 0
+  private inFlight = 0
   private narrowedMs = 0
   private readonly waiting: (() => void)[] = []
 
   async pass<Answer>(request: () => Promise<Answer>): Promise<Answer> {
-    while (this.under >= Math.floor(this.width)) await new Promise<void>((resolve) => this.waiting.push(resolve))
-    this.under++
+    while (this.inFlight >= Math.floor(this.width)) await new Promise<void>((resolve) => this.waiting.push(resolve))
+    this.inFlight++
     const startedMs = performance.now()
     try {
       return await request()
     } finally {
-      this.under--
+      this.inFlight--
       this.adapt(startedMs)
-      for (let free = Math.floor(this.width) - this.under; free > 0; free--) this.waiting.shift()?.()
+      for (let free = Math.floor(this.width) - this.inFlight; free > 0; free--) this.waiting.shift()?.()
     }
   }
 

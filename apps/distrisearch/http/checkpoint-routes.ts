@@ -15,8 +15,8 @@ import { EXTRACTOR_VERSION } from '../extraction/extracted-text.ts'
 /** Long enough for the ring to finish a membership change or to notice a dead node. */
 const TIMEOUT_MS = 20_000
 /** Fits a file's extracted text and its list of chunks. */
-const MOST_VERSION_BYTES = 16 << 20
-const MOST_PIECE_BYTES = 8 << 20
+const MAX_VERSION_BYTES = 16 << 20
+const MAX_PIECE_BYTES = 8 << 20
 
 /** Administrator routes for taking a point-in-time checkpoint and restoring files from it. */
 export function checkpointRoutes(desk: Desk, records: Records, reindexer: Reindexer): readonly ServedRoute[] {
@@ -36,7 +36,7 @@ export function checkpointRoutes(desk: Desk, records: Records, reindexer: Reinde
       path: `/api/restored/pieces/${piece}`,
       right,
       body: 'bytes',
-      mostBodyBytes: MOST_PIECE_BYTES,
+      mostBodyBytes: MAX_PIECE_BYTES,
       serve: (exchange) => restorePiece(desk, exchange),
     },
     {
@@ -44,7 +44,7 @@ export function checkpointRoutes(desk: Desk, records: Records, reindexer: Reinde
       path: '/api/restored/files',
       right,
       body: versionSchema,
-      mostBodyBytes: MOST_VERSION_BYTES,
+      mostBodyBytes: MAX_VERSION_BYTES,
       serve: (exchange) => restoreFile(desk, reindexer, exchange),
     },
   ]

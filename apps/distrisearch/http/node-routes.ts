@@ -14,7 +14,7 @@ import { found, refusal, refused } from './answers.ts'
 
 const TIMEOUT_MS = 10_000
 /** Fits a file's extracted text and its list of chunks. */
-const MOST_VERSION_BYTES = 16 << 20
+const MAX_VERSION_BYTES = 16 << 20
 
 /** Internal routes for nodes and operators. */
 export function nodeRoutes(desk: Desk): readonly ServedRoute[] {
@@ -25,7 +25,7 @@ export function nodeRoutes(desk: Desk): readonly ServedRoute[] {
       path: '/api/replication/write',
       right,
       body: versionSchema,
-      mostBodyBytes: MOST_VERSION_BYTES,
+      mostBodyBytes: MAX_VERSION_BYTES,
       serve: ({ body }) => write(desk, body as FileVersion),
     },
     { method: 'GET', path: '/api/replication/read/:id', right, serve: (exchange) => read(desk, exchange) },

@@ -86,8 +86,8 @@ export class FolderWatcher {
     this.lastPlace = options.knownPlace
     this.files = new Map(Array.from(this.options.known, (file) => [file.path, file]))
     this.listings = listingsOf(this.files.keys())
-    this.scanned = this.begin()
-    this.running = this.scanned.then(() => this.goOn())
+    this.scanned = this.initialScan()
+    this.running = this.scanned.then(() => this.poll())
   }
 
   /**
@@ -110,24 +110,24 @@ export class FolderWatcher {
   }
 
   /** The initial scan. Deletions need a second pass to be confirmed. */
-  private async begin(): Promise<void> {
-    await this.look()
+  private async initialScan(): Promise<void> {
+    await this.scan()
     if (this.missing.size === 0) return
     await this.pause(POLL_INTERVAL_MS)
-    if (!this.isClosing) await this.look()
+    if (!this.isClosing) await this.scan()
   }
 
-  private async goOn(): Promise<void> {
+  private async poll(): Promise<void> {
     let busyMs = 0
     while (!this.isClosing) {
       await this.pause(Math.max(POLL_INTERVAL_MS, busyMs * (SHARE_OF_TIME - 1)))
       const startedMs = performance.now()
-      if (!this.isClosing) await this.look()
+      if (!this.isClosing) await this.scan()
       busyMs = performance.now() - startedMs
     }
   }
 
-  private async look(): Promise<void> {
+  private async scan(): Promise<void> {
     await this.checkPlace()
     const isScan = performance.now() >= this.nextScanMs
     const folders = new Set([...this.hints.take(), ...this.unsettled])
@@ -142,7 +142,7 @@ export class FolderWatcher {
     // Subfolders are added to the set during the iteration.
     for (const folder of folders) {
       if (this.isClosing) return
-      for (const name of await this.lookInto(folder)) {
+      for (const name of await this.scanFolder(folder)) {
         const path = folder + name
         if (!name.endsWith('/')) paths.push(path)
         else if (isScan || !this.listings.has(path)) folders.add(path)
@@ -152,32 +152,32 @@ export class FolderWatcher {
     const moved = new Map(missing.map((path) => [this.files.get(path)!.contentHash, path]))
     for (let from = 0; from < paths.length; from += CONCURRENT_READS) {
       const files = await Promise.all(paths.slice(from, from + CONCURRENT_READS).map((path) => this.newVersionOf(path)))
-      for (const file of files) if (file !== undefined) await this.tellFile(file, moved)
+      for (const file of files) if (file !== undefined) await this.reportFile(file, moved)
     }
-    for (const path of longMissing) if (this.files.has(path)) await this.tellDeleted(path)
+    for (const path of longMissing) if (this.files.has(path)) await this.reportDeleted(path)
   }
 
-  private async lookInto(folder: string): Promise<Listing> {
+  private async scanFolder(folder: string): Promise<Listing> {
     const absolutePath = join(this.options.folder, folder)
     try {
       const { ino } = await stat(absolutePath)
       const isWatched = this.hints.watch(folder, absolutePath, ino)
       const listing = await listFolder(absolutePath)
 
-      for (const name of this.listings.get(folder) ?? []) if (!listing.has(name)) this.lose(folder + name)
+      for (const name of this.listings.get(folder) ?? []) if (!listing.has(name)) this.markMissing(folder + name)
       this.listings.set(folder, listing)
-      if (folder === '' && this.currentPlace !== this.lastPlace) this.tellProblem('', REPLACED)
+      if (folder === '' && this.currentPlace !== this.lastPlace) this.reportProblem('', REPLACED)
       else if (isWatched) this.problems.delete(folder)
       else
-        this.tellProblem(
+        this.reportProblem(
           folder,
           'The system limit on file watches is reached, so changes are only noticed by the periodic scan.',
         )
       return listing
     } catch (error) {
       // A deleted subfolder is handled by its parent's listing. The watched folder may be on a disk that comes back.
-      if (folder === '' || (error as NodeJS.ErrnoException).code !== 'ENOENT') this.tellError(folder, error)
-      else if (folder.includes('\ufffd')) this.tellProblem(folder, INVALID_NAME)
+      if (folder === '' || (error as NodeJS.ErrnoException).code !== 'ENOENT') this.reportError(folder, error)
+      else if (folder.includes('\ufffd')) this.reportProblem(folder, INVALID_NAME)
       if (folder === '') this.nextScanMs = 0
       return new Set()
     }
@@ -221,7 +221,7 @@ export class FolderWatcher {
   }
 
   /** Marks a file, or everything in a folder, as missing. */
-  private lose(place: string): void {
+  private markMissing(place: string): void {
     if (!place.endsWith('/')) {
       if (this.files.has(place)) this.missing.add(place)
       return
@@ -250,19 +250,19 @@ export class FolderWatcher {
       return { ...file, place: this.currentPlace }
     } catch (error) {
       // If the file is gone, its folder has changed and will be scanned again.
-      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') this.tellError(path, error)
-      else if (path.includes('\ufffd')) this.tellProblem(path, INVALID_NAME)
+      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') this.reportError(path, error)
+      else if (path.includes('\ufffd')) this.reportProblem(path, INVALID_NAME)
       return undefined
     }
   }
 
   /** @param moved the paths of missing files, by content hash */
-  private async tellFile(file: WatchedFile, moved: Map<string, string>): Promise<void> {
+  private async reportFile(file: WatchedFile, moved: Map<string, string>): Promise<void> {
     const isKnown = this.files.has(file.path)
     const from = isKnown ? undefined : moved.get(file.contentHash)
-    if (from === undefined) return this.tell({ kind: isKnown ? 'changed' : 'added', file })
+    if (from === undefined) return this.report({ kind: isKnown ? 'changed' : 'added', file })
     moved.delete(file.contentHash)
-    await this.tell({ kind: 'moved', file, from })
+    await this.report({ kind: 'moved', file, from })
   }
 
   private mustWait(path: string, { mtimeMs }: Stats): boolean {
@@ -276,27 +276,27 @@ export class FolderWatcher {
     return true
   }
 
-  private async tellDeleted(path: string): Promise<void> {
+  private async reportDeleted(path: string): Promise<void> {
     try {
       if ((await lstat(join(this.options.folder, path))).isFile()) return
     } catch (error) {
       const { code = '' } = error as NodeJS.ErrnoException
       // An I/O error does not mean that the file was deleted.
-      if (code !== 'ENOENT' && code !== 'ENOTDIR') return this.tellError(path, error)
+      if (code !== 'ENOENT' && code !== 'ENOTDIR') return this.reportError(path, error)
     }
     // The disk may have gone during a long scan.
     if ((await this.placeNow()) !== this.currentPlace) this.missing.add(path)
     else if (this.isAway(path)) this.held.add(path)
-    else await this.tell({ kind: 'deleted', path })
+    else await this.report({ kind: 'deleted', path })
   }
 
-  private async tell(change: FileChange): Promise<void> {
+  private async report(change: FileChange): Promise<void> {
     if (this.isClosing) return
     const path = change.kind === 'deleted' ? change.path : change.file.path
     try {
       await this.options.onChange(change)
     } catch (error) {
-      this.tellProblem(path, `The change could not be stored and will be retried: ${messageOf(error)}.`)
+      this.reportProblem(path, `The change could not be stored and will be retried: ${messageOf(error)}.`)
       if (change.kind === 'deleted') this.missing.add(path)
       else this.unsettled.add(folderOf(path))
       await this.pause(RETRY_AFTER_MS)
@@ -311,12 +311,12 @@ export class FolderWatcher {
     await setTimeout(ms, undefined, { signal: this.closing.signal }).catch(() => undefined)
   }
 
-  private tellError(path: string, error: unknown): void {
+  private reportError(path: string, error: unknown): void {
     const { code = '' } = error as NodeJS.ErrnoException
-    this.tellProblem(path, REASONS[code] ?? `Skipped: ${messageOf(error)}.`)
+    this.reportProblem(path, REASONS[code] ?? `Skipped: ${messageOf(error)}.`)
   }
 
-  private tellProblem(path: string, message: string): void {
+  private reportProblem(path: string, message: string): void {
     if (this.problems.get(path) === message) return
     this.problems.set(path, message)
     this.options.onProblem({ path, message })

@@ -41,7 +41,9 @@ export class AnswerFiles {
 
   add(part: AnswerLines): void {
     for (const [name, answer] of this.files) {
-      const rows = (part[name] ?? []).filter((row) => !this.system.ranked?.includes(name) || this.isNamed(answer, row))
+      const rows = (part[name] ?? []).filter(
+        (row) => !this.system.ranked?.includes(name) || this.isWithinTop(answer, row),
+      )
       answer.rows += rows.length
       if (rows.length > 0) writeFileSync(answer.file, rows.map(spreadsheetLine).join(''))
     }
@@ -60,7 +62,7 @@ export class AnswerFiles {
     this.files.clear()
   }
 
-  private isNamed(answer: AnswerFile, [group]: readonly string[]): boolean {
+  private isWithinTop(answer: AnswerFile, [group]: readonly string[]): boolean {
     if (group !== answer.group) answer.inGroup = 0
     answer.group = group
     return ++answer.inGroup <= this.top

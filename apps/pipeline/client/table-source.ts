@@ -57,11 +57,11 @@ export class TableSource implements PeerService {
   private deliver: (message: Tagged) => boolean = () => false
   private reading: Promise<boolean> = Promise.resolve(false)
   /** The row count of each unacknowledged batch. */
-  private readonly given = new Map<string, number>()
+  private readonly inFlight = new Map<string, number>()
   private rowsTaken = 0
   private table = ''
   private isStopped = false
-  private goOn: () => void = () => undefined
+  private resume: () => void = () => undefined
 
   constructor(options: TableSourceOptions) {
     this.options = options
@@ -78,28 +78,28 @@ export class TableSource implements PeerService {
   }
 
   receive(message: Tagged): void {
-    this.hear(message as GatewayMessage).catch((error: unknown) => this.fail(error))
+    this.handle(message as GatewayMessage).catch((error: unknown) => this.fail(error))
   }
 
   async stop(): Promise<void> {
     this.isStopped = true
     this.deliver = () => false
-    this.goOn()
+    this.resume()
     this.options.answers.close()
   }
 
-  private async hear(message: GatewayMessage): Promise<void> {
+  private async handle(message: GatewayMessage): Promise<void> {
     if (message.type === 'session.opened') {
       this.configured = this.configure()
-      this.reading = this.configured.then(() => this.giveAll())
+      this.reading = this.configured.then(() => this.sendAll())
       await this.reading
     } else if (message.type === 'session.status') {
       this.version ??= message.version
       if (message.version !== this.version)
         throw new UnavailableError("The pipeline's query settings changed. Run the command again.")
       this.options.onStatus?.(message)
-    } else if (message.type === 'session.taken') this.taken(message)
-    else if (message.type === 'session.answers') await this.keep(message)
+    } else if (message.type === 'session.taken') this.onAcknowledged(message)
+    else if (message.type === 'session.answers') await this.saveResults(message)
   }
 
   private async configure(): Promise<void> {
@@ -108,15 +108,15 @@ export class TableSource implements PeerService {
     if (!this.isStopped) this.options.answers.begin(system?.answers)
   }
 
-  private taken({ source, batch }: Taken): void {
+  private onAcknowledged({ source, batch }: Taken): void {
     const name = `${source} ${batch}`
-    this.rowsTaken += this.given.get(name) ?? 0
-    this.given.delete(name)
+    this.rowsTaken += this.inFlight.get(name) ?? 0
+    this.inFlight.delete(name)
     this.options.onProgress(this.rowsTaken, this.table)
-    this.goOn()
+    this.resume()
   }
 
-  private async keep({ session, part, isLast, json }: Answers): Promise<void> {
+  private async saveResults({ session, part, isLast, json }: Answers): Promise<void> {
     const { answers, publish } = this.options
     await this.configured
     answers.add(JSON.parse(json) as AnswerLines)
@@ -133,7 +133,7 @@ export class TableSource implements PeerService {
   }
 
   /** Sends every table to the uploader. Returns false if the uploader stopped first. */
-  private async giveAll(): Promise<boolean> {
+  private async sendAll(): Promise<boolean> {
     const { tables, files, reading, rowsPerBatch } = this.options
     for (const entity of tables) {
       this.table = entity.name
@@ -143,19 +143,19 @@ export class TableSource implements PeerService {
       const rows = readEntity(cellsOf(entity, this.check), files.get(entity.name)!, count, reading)
       for await (const some of inBatches(rows, rowsPerBatch))
         for (const { bytes, size } of encodedBatches(some))
-          if (!(await this.give(entity.name, batch++, bytes, size))) return false
-      if (!(await this.give(entity.name, batch, END_OF_TABLE, 0))) return false
+          if (!(await this.sendBatch(entity.name, batch++, bytes, size))) return false
+      if (!(await this.sendBatch(entity.name, batch, END_OF_TABLE, 0))) return false
     }
     return true
   }
 
   /** Sends a batch once the window has room. Returns false if the uploader has stopped. */
-  private async give(source: string, batch: number, rows: Uint8Array, count: number): Promise<boolean> {
-    while (this.given.size >= MAX_IN_FLIGHT)
+  private async sendBatch(source: string, batch: number, rows: Uint8Array, count: number): Promise<boolean> {
+    while (this.inFlight.size >= MAX_IN_FLIGHT)
       await new Promise<void>((resolve) => {
-        this.goOn = resolve
+        this.resume = resolve
       })
-    this.given.set(`${source} ${batch}`, count)
+    this.inFlight.set(`${source} ${batch}`, count)
     const { session } = this.options
     const message: SendBatch = { type: 'session.batch', session, source, batch, rows }
     return this.deliver(message)

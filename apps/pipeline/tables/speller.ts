@@ -67,27 +67,27 @@ export class Speller {
   spell(rows: readonly TableRow[]): readonly TableRow[] {
     return rows.map((row) => {
       const { line, cells } = row
-      if (cells.every((cell, index) => this.isPlain(cell, this.kinds[index]!))) return row
+      if (cells.every((cell, index) => this.isNormalized(cell, this.kinds[index]!))) return row
       return { line, cells: cells.map((cell, index) => this.cell(cell, index, line, rows)) }
     })
   }
 
   /** Whether the cell is already normalized. */
-  private isPlain(cell: string, kind: CellKind): boolean {
+  private isNormalized(cell: string, kind: CellKind): boolean {
     if (cell === '' || kind === 'text') return true
     return kind === 'time' ? ISO_DATE.test(cell) : this.isPlainNumber(cell)
   }
 
   private cell(cell: string, index: number, line: number, rows: readonly TableRow[]): string {
     const kind = this.kinds[index]!
-    if (kind === 'text' || this.isPlain(cell, kind)) return cell
+    if (kind === 'text' || this.isNormalized(cell, kind)) return cell
     if (MISSING.test(cell)) return ''
     const readings = readingsOf(kind, cell)
     const [first, second] = readings.values()
     if (readings.size === 0 || first === second) return first ?? cell
     const spelling = (this.known[kind] ??= this.spellingIn(rows, kind))
     const reading = readings.get(spelling ?? '')
-    if (spelling === undefined || (second !== undefined && this.isBold(kind, reading))) {
+    if (spelling === undefined || (second !== undefined && this.isRiskyGuess(kind, reading))) {
       const cause = `“${cell}” could mean ${first} or ${second}, so its format is ambiguous: pass ${FORMAT_FLAGS[kind]}`
       throw spelling === undefined ? new AmbiguousCell(line, cause, kind) : new TableFault(line, cause)
     }
@@ -97,7 +97,7 @@ export class Speller {
   }
 
   /** Whether `1,234` would become 1234 only because other cells have a decimal point. The comma could be a typo. */
-  private isBold(kind: keyof Spelling, reading: string | undefined): boolean {
+  private isRiskyGuess(kind: keyof Spelling, reading: string | undefined): boolean {
     return kind === 'number' && this.given.number === undefined && reading?.includes('.') === false
   }
 

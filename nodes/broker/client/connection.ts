@@ -54,7 +54,7 @@ export type ClientContext = Context<BrokerMessage, BrokerClientTimer>
 
 const HEARTBEAT_MS = 10_000
 const BACKOFF_MS = [50, 5_000] as const
-const MOST_DOUBLINGS = 20
+const MAX_DOUBLINGS = 20
 
 export function begin(options: BrokerClientOptions, ctx: ClientContext): BrokerClientState {
   // Start at a random number, so that replies to an earlier incarnation do not match this connection.
@@ -202,7 +202,7 @@ export function isConnected({ status }: BrokerClientState): boolean {
 
 /** Returns the delay range before an attempt. Attempts are numbered from 1. */
 function backoff([first, longest]: readonly [Millis, Millis] = BACKOFF_MS, attempt: number): readonly [Millis, Millis] {
-  const maxMs = Math.min(longest, first * (1 << Math.min(Math.max(attempt - 1, 0), MOST_DOUBLINGS)))
+  const maxMs = Math.min(longest, first * (1 << Math.min(Math.max(attempt - 1, 0), MAX_DOUBLINGS)))
   return [maxMs / 2, maxMs]
 }
 

@@ -5,7 +5,7 @@ import { append, isDiskFull, noticeFull, pathOf, syncLog } from './log.ts'
 import { contentOf, messageRecord, type MessageRecord } from './records.ts'
 
 /** The log may grow to this multiple of its live data, plus `SPARE_SEGMENTS`. */
-const MOST_WASTE = 2
+const MAX_WASTE = 2
 const SPARE_SEGMENTS = 4
 
 /**
@@ -19,7 +19,7 @@ export function reclaim(broker: Broker): void {
 
 function isWasteful({ state, options }: Broker): boolean {
   const { bytes, liveBytes } = state.log
-  return bytes > MOST_WASTE * liveBytes + SPARE_SEGMENTS * options.segmentBytes
+  return bytes > MAX_WASTE * liveBytes + SPARE_SEGMENTS * options.segmentBytes
 }
 
 function moveOldest(broker: Broker): void {

@@ -9,7 +9,7 @@ import type { Broker, OutgoingDeliveries } from '../state/handling.ts'
 import type { Connection, Consumer, ConsumerKey, QueueState } from '../state/state.ts'
 
 /** The maximum bytes sent to one client per event. Delivery also pauses at `MAX_WAITING` unsent batches. */
-const MOST_BYTES = 4 * BATCH_BYTES
+const MAX_BYTES = 4 * BATCH_BYTES
 const MAX_WAITING = 16
 const RESUME_MS = 2
 
@@ -56,7 +56,7 @@ export function hasRoom({ prefetch, unacked, noAck }: Consumer): boolean {
 
 /** Applies backpressure for a slow client, so that its outgoing buffer does not fill the memory. */
 function isLinkFree({ ctx, outgoing }: Broker, connection: Connection, client: NodeId): boolean {
-  const isFree = (outgoing.get(connection)?.allBytes ?? 0) < MOST_BYTES && ctx.outboxLength(client) < MAX_WAITING
+  const isFree = (outgoing.get(connection)?.allBytes ?? 0) < MAX_BYTES && ctx.outboxLength(client) < MAX_WAITING
   if (!isFree) ctx.setTimer({ type: 'deliver', client }, RESUME_MS)
   return isFree
 }

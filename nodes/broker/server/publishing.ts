@@ -11,7 +11,7 @@ import type { Connection } from '../state/state.ts'
 import { store } from './storing.ts'
 
 /** Publishers are blocked at the memory limit. Messages that still arrive are accepted up to this multiple of it. */
-const MOST_MEMORY = 1.25
+const MAX_MEMORY = 1.25
 
 export function onPublish(broker: Broker, client: NodeId, connection: Connection, { first, messages }: Publish): void {
   const { ctx, state, rules } = broker
@@ -42,7 +42,7 @@ export function onPublish(broker: Broker, client: NodeId, connection: Connection
 /** Stores a message. Returns false, which causes a nack, unless every queue accepted it. */
 function accept(broker: Broker, message: Published, queues: readonly string[]): boolean {
   const { state, options, rules } = broker
-  if (state.log.isFull || memoryOf(broker) > MOST_MEMORY * options.memoryBytes) return false
+  if (state.log.isFull || memoryOf(broker) > MAX_MEMORY * options.memoryBytes) return false
   const open = queues.filter((name) => {
     const queue = state.queues.get(name)!
     if (!isFull(queue) || queue.queue.overflow !== 'reject-publish') return true

@@ -6,7 +6,7 @@ export interface Fifo {
 }
 
 /** The array is compacted once it has more removed items than this, and they are the majority. */
-const MOST_GONE = 1_024
+const MAX_GONE = 1_024
 
 export function newFifo(items: number[] = []): Fifo {
   return { items, head: 0 }
@@ -29,7 +29,7 @@ export function shift(fifo: Fifo): number | undefined {
   if (item === undefined) return undefined
   fifo.head++
   if (fifo.head === fifo.items.length) clear(fifo)
-  else if (fifo.head > MOST_GONE && 2 * fifo.head > fifo.items.length) {
+  else if (fifo.head > MAX_GONE && 2 * fifo.head > fifo.items.length) {
     fifo.items = fifo.items.slice(fifo.head)
     fifo.head = 0
   }

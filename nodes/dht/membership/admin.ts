@@ -15,7 +15,7 @@ import type { MembershipEvent } from '../messages/messages.ts'
 import { type AdminRequest, type Answer, type ShownEvent, type ShownItem, unavailable } from '../messages/requests.ts'
 import type { DhtState } from '../state/state.ts'
 
-const MOST_ITEMS = 1_000
+const MAX_ITEMS = 1_000
 
 type ItemsRequest = Extract<AdminRequest, { type: 'ITEMS' }>
 
@@ -101,11 +101,11 @@ function shownEvent({ history }: DhtState, { type, timestampMs, member }: Member
 /** Returns a page of this node's items, omitting tombstones. */
 function shownItems(dht: Dht, request: ItemsRequest): Answer {
   const { state, options } = dht
-  const { after = '', limit = MOST_ITEMS, cut } = request
+  const { after = '', limit = MAX_ITEMS, cut } = request
   const positions = [...state.items]
     .flatMap(([position, { siblings }]) => (position > after && !isTombstone(siblings) ? [position] : []))
     .sort(comparePositions)
-  const most = Math.max(1, Math.min(limit, MOST_ITEMS))
+  const most = Math.max(1, Math.min(limit, MAX_ITEMS))
   const first = positions.slice(0, most).map((position) => state.items.get(position)!)
   const present = cut === undefined ? fitting(first, options.maxBytesPerMessage) : first
   const items = present.map(({ key, siblings }, place): ShownItem => {

@@ -131,7 +131,7 @@ function bad(message: string): Answer {
 /** Limits on a context's writers and counters. No genuine context reaches them. */
 export const MOST_CONTEXT_ENTRIES = 1_000
 export const MOST_COUNT = 0x1_0000_0000_0000
-const MOST_ACTOR_LENGTH = 128
+const MAX_ACTOR_LENGTH = 128
 
 function isContext(value: unknown): value is Context {
   return (
@@ -143,7 +143,7 @@ function isContext(value: unknown): value is Context {
         entry.length === 2 &&
         typeof entry[0] === 'string' &&
         entry[0] !== '' &&
-        entry[0].length <= MOST_ACTOR_LENGTH &&
+        entry[0].length <= MAX_ACTOR_LENGTH &&
         Number.isSafeInteger(entry[1]) &&
         entry[1] > 0 &&
         entry[1] <= MOST_COUNT,

@@ -12,7 +12,7 @@ export type DhtSchemas = {
   readonly [Type in DhtMessage['type']]: Schema<Extract<DhtMessage, { readonly type: Type }>>
 }
 
-const MOST_ENTRIES = 100_000
+const MAX_ENTRIES = 100_000
 
 const count = z.int().nonnegative()
 const id = count
@@ -32,7 +32,7 @@ const counted = z
   .min(1)
   .max(2 * MOST_COUNT)
 
-const list = <Item extends z.ZodType>(item: Item): z.ZodArray<Item> => z.array(item).max(MOST_ENTRIES)
+const list = <Item extends z.ZodType>(item: Item): z.ZodArray<Item> => z.array(item).max(MAX_ENTRIES)
 const message = <Type extends string, Shape extends z.core.$ZodLooseShape>(type: Type, shape: Shape) =>
   z.strictObject({ type: z.literal(type), ...shape })
 

@@ -64,14 +64,14 @@ function markOf(value: KeptValue | null): string | null {
 }
 
 /** Views can differ temporarily, but no request should need more hops than this. */
-const MOST_HOPS = 4
+const MAX_HOPS = 4
 
 /** Nodes with different views do not forward a request in a loop. */
 export const requestsArrive: AlwaysProperty = always(
   'no request goes round for ever',
   (_view, _memory, changed) => {
     for (const { request, hops } of dhtState(changed)?.forwards.values() ?? []) {
-      if (hops > MOST_HOPS) return `${changed.id} is the ${hops}th node to pass on a request for ${request.key}`
+      if (hops > MAX_HOPS) return `${changed.id} is the ${hops}th node to pass on a request for ${request.key}`
     }
     return undefined
   },

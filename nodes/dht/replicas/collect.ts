@@ -9,7 +9,7 @@ import type { DhtState } from '../state/state.ts'
 import { rememberCollected } from '../state/collected.ts'
 
 /** The maximum number of tombstones processed per call. */
-const MOST_AT_ONCE = 50
+const MAX_AT_ONCE = 50
 
 /**
  * Collects tombstones. A tombstone stops a stale copy from resurrecting the value, so it can go only when no such copy
@@ -25,7 +25,7 @@ export function collect(dht: Dht): void {
   let looked = 0
   for (const [position, { digest, sinceMs, agreed }] of deletions) {
     if (ctx.now - sinceMs < dht.options.collectAfterMs) continue
-    if (ownersAt(history.ring, position, 1)[0] !== identity.id || ++looked > MOST_AT_ONCE) continue
+    if (ownersAt(history.ring, position, 1)[0] !== identity.id || ++looked > MAX_AT_ONCE) continue
     agreed.add(identity.id)
     const { view } = history
     const isAgreed = [...history.members.keys()].every((id) => agreed.has(id))

@@ -66,7 +66,7 @@ function namesOf(inOrder: readonly Member[]): ReadonlyMap<string, string> {
   return new Map(
     inOrder.map(({ id, name }) => {
       let own = name
-      for (let number = 2; taken.has(own); number++) own = `${name.slice(0, MOST_NAME_LENGTH)} ${number}`
+      for (let number = 2; taken.has(own); number++) own = `${name.slice(0, MAX_NAME_LENGTH)} ${number}`
       taken.add(own)
       return [id, own]
     }),
@@ -74,7 +74,7 @@ function namesOf(inOrder: readonly Member[]): ReadonlyMap<string, string> {
 }
 
 /** Leaves room for a number within the 64-character name limit. */
-const MOST_NAME_LENGTH = 56
+const MAX_NAME_LENGTH = 56
 
 /** Returns the unique display name of a current or former member. */
 export function nameOf({ members, leavers, gone }: History, { id, name }: Member): string {

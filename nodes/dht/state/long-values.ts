@@ -18,7 +18,7 @@ import { listValues, readValue, readValues, removeValue, writeValue } from './va
  */
 
 /** The maximum number of files removed per call. */
-const MOST_REMOVED = 1_000
+const MAX_REMOVED = 1_000
 
 /** Moves values larger than `largeValueBytes` into files. */
 export function putAway({ state, ctx, options, rules }: Dht, siblings: KeptSiblings): KeptSiblings {
@@ -74,7 +74,7 @@ export function removeUnused(dht: Dht): void {
   if (unused.length === 0 || arePinned) return
   // Sync first, or the journal could still refer to these files after a crash.
   makeDurable(dht)
-  for (const file of unused.splice(0, MOST_REMOVED)) removeValue(dht.ctx.disk, file)
+  for (const file of unused.splice(0, MAX_REMOVED)) removeValue(dht.ctx.disk, file)
 }
 
 /** At startup, removes orphaned files and marks values whose files are missing as lost. */

@@ -17,7 +17,7 @@ import type { CheckpointPart, Reading, Requester, Section } from '../state/state
 type PieceRequest = Extract<ReadCheckpoint, { readonly type: 'CHECKPOINT PIECE' }>
 
 /** The maximum number of files per member in one reply. */
-const MOST_FILES = 100
+const MAX_FILES = 100
 
 /**
  * Reads from a checkpoint. A member may have missed writes, so file lists are merged from a quorum. Chunks are
@@ -142,7 +142,7 @@ function filesAfter(node: SearchNode, part: CheckpointPart, after: Position | ''
   const positions = (part.files ??= [...items].flatMap(([at, { key }]) => (isFileKey(key) ? [at] : [])).sort())
   const first = positions.findIndex((position) => position > after)
   if (first < 0) return { status: 200, files: [] }
-  const some = positions.slice(first, first + MOST_FILES).map((position) => items.get(position)!)
+  const some = positions.slice(first, first + MAX_FILES).map((position) => items.get(position)!)
   // The members' replies are merged, so each gets a share of the size limit.
   const fit = fitting(some, node.dht.options.maxBytesPerMessage / members.length)
   const files: FileVersion[] = []

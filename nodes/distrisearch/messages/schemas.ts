@@ -20,8 +20,8 @@ export type SearchSchemas = {
 export const MOST_HITS = 1_000
 /** The maximum number of public folders. */
 export const MOST_FOLDERS = 1_000
-const MOST_ARCS = 100_000
-const MOST_MEMBERS = 10_000
+const MAX_ARCS = 100_000
+const MAX_MEMBERS = 10_000
 
 const count = z.int().nonnegative()
 const milliseconds = z.number().nonnegative()
@@ -137,7 +137,7 @@ const schemas = {
     part: count,
     view: position,
     to: z.string().min(1).max(64),
-    arcs: z.array(z.tuple([position, position])).max(MOST_ARCS),
+    arcs: z.array(z.tuple([position, position])).max(MAX_ARCS),
     search,
   }),
   Seen: z.strictObject({ type: z.literal('Seen'), id: count, part: count, view: position, hits, isWhole: z.boolean() }),
@@ -157,7 +157,7 @@ const schemas = {
     checkpoint: count,
     initiator: url,
     view: position,
-    members: z.array(z.string().min(1).max(64)).max(MOST_MEMBERS),
+    members: z.array(z.string().min(1).max(64)).max(MAX_MEMBERS),
   }),
   Recorded: z.strictObject({ type: z.literal('Recorded'), checkpoint: count }),
   ReadPart: z.strictObject({

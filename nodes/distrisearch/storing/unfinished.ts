@@ -21,7 +21,7 @@ import { forget } from './requests.ts'
  */
 
 /** Limits the uploads per query, because a truncated result could hide that one of them has a file. */
-const MOST_AT_ONCE = 100
+const MAX_AT_ONCE = 100
 /** The number of checks per expiry period. */
 const CHECKS_PER_PERIOD = 4
 
@@ -44,7 +44,7 @@ export function tendUploads(node: SearchNode): void {
       ? ctx.now - sinceMs >= options.forgetUploadsAfterMs
       : ctx.now - markedMs >= dht.options.collectAfterMs,
   )
-  const asked = due.slice(0, MOST_AT_ONCE).map(([upload]) => upload)
+  const asked = due.slice(0, MAX_AT_ONCE).map(([upload]) => upload)
   state.usage = { id: state.nextId++, uploads: asked }
   if (asked.length === 0) return
   const search = { type: 'SEARCH', words: '', uploads: asked, limit: MOST_HITS, isThorough: true } as const

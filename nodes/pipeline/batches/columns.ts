@@ -8,17 +8,17 @@ export type Column = readonly PlainData[] | Uint8Array | Int32Array | Texts
 
 type Texts = { readonly text: string; readonly lengths: Uint8Array | Uint32Array }
 
-const MOST_IN_BYTE = 0xff
+const MAX_IN_BYTE = 0xff
 
 export function packed(values: readonly PlainData[]): Column {
   if (areTexts(values)) {
     const lengths = values.map(({ length }) => length)
     return {
       text: values.join(''),
-      lengths: isWithin(lengths, 0, MOST_IN_BYTE) ? new Uint8Array(lengths) : new Uint32Array(lengths),
+      lengths: isWithin(lengths, 0, MAX_IN_BYTE) ? new Uint8Array(lengths) : new Uint32Array(lengths),
     }
   }
-  if (isWithin(values, 0, MOST_IN_BYTE)) return new Uint8Array(values)
+  if (isWithin(values, 0, MAX_IN_BYTE)) return new Uint8Array(values)
   return isWithin(values, -0x80000000, 0x7fffffff) ? new Int32Array(values) : values
 }
 

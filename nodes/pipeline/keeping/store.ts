@@ -46,7 +46,7 @@ interface RunOfRows {
 
 const PATH = 'kept'
 /** The number of session tombstones per stage that compaction keeps. */
-const MOST_ENDED = 10_000
+const MAX_ENDED = 10_000
 
 /** Recovers the store from disk. Exits the node if the journal is corrupt. */
 export function openStore(ctx: Context<never>, steps: readonly Step[], replaceAt: number): Store {
@@ -186,7 +186,7 @@ function append(store: Store, disk: Disk, record: StoreRecord | OwnRecord): void
 
 /** Returns the records that reproduce a stage's state, dropping its oldest tombstones. */
 function recordsOf({ step, epoch, sessions, ended }: Keeper): readonly StoreRecord[] {
-  const forgotten = [...ended.keys()].slice(0, Math.max(0, ended.size - MOST_ENDED))
+  const forgotten = [...ended.keys()].slice(0, Math.max(0, ended.size - MAX_ENDED))
   for (const session of forgotten) ended.delete(session)
   return [
     [step, 'epoch', epoch],

@@ -8,7 +8,7 @@ export interface RelayedLink {
 }
 
 /** The bytes buffered per direction before the sender is paused. */
-const MOST_HELD_BYTES = 4 * 1024 * 1024
+const MAX_HELD_BYTES = 4 * 1024 * 1024
 
 /**
  * A loopback TCP proxy that injects link faults between a node and an external service. Closing a connection is delayed
@@ -69,14 +69,14 @@ function forward(from: Socket, to: Socket, link: RelayedLink): void {
       heldBytes -= bytes
       act()
     }
-    if (heldBytes < MOST_HELD_BYTES && from.isPaused()) from.resume()
+    if (heldBytes < MAX_HELD_BYTES && from.isPaused()) from.resume()
     if (held.length > 0) timer = setTimeout(releaseDue, held[0]!.dueMs - performance.now())
   }
   const hold = (bytes: number, act: () => void): void => {
     dueMs = Math.max(dueMs, performance.now() + link.holdMs()) + (bytes * 1_000) / link.bytesPerSecond()
     held.push({ dueMs, bytes, act })
     heldBytes += bytes
-    if (heldBytes >= MOST_HELD_BYTES) from.pause()
+    if (heldBytes >= MAX_HELD_BYTES) from.pause()
     timer ??= setTimeout(releaseDue, dueMs - performance.now())
   }
   from.on('data', (chunk) => hold(chunk.length, () => to.write(chunk)))

@@ -33,7 +33,7 @@ export class Server {
   private readonly child: ChildProcess
   private news: ServerEnd | undefined
   private isKilled = false
-  private lastWords = ''
+  private lastOutput = ''
   private onState: (bytes: string) => void = () => undefined
 
   /** Starts the server in a preloaded spare process. */
@@ -41,13 +41,13 @@ export class Server {
     this.child = child
     this.tell({ kind: 'begin', request })
     this.child.stderr!.setEncoding('utf8').on('data', (text: string) => {
-      this.lastWords = (this.lastWords + text).slice(-STDERR_TAIL_LENGTH)
+      this.lastOutput = (this.lastOutput + text).slice(-STDERR_TAIL_LENGTH)
     })
     this.child.on('message', (news: ServerNews) => this.hear(news, listener))
     this.ended = new Promise((resolve) => {
       const end = (reason: string): void => {
         this.isUp = false
-        const lost = { kind: 'lost', reason: `${reason} ${this.lastWords}`.trim() } as const
+        const lost = { kind: 'lost', reason: `${reason} ${this.lastOutput}`.trim() } as const
         listener.ended(this.isKilled ? { kind: 'killed' } : (this.news ?? lost))
         resolve()
       }

@@ -132,7 +132,7 @@ class HeldLock implements DataLock {
   private readonly file: string
   private readonly words: string
   onLost: LockOptions['onLost']
-  private readonly signs = setInterval(() => this.giveSign(), HEARTBEAT_MS).unref()
+  private readonly heartbeatTimer = setInterval(() => this.heartbeat(), HEARTBEAT_MS).unref()
   private isOver = false
   private inode: bigint | undefined
   /** The last successful check, on two clocks: the monotonic one stops during suspend, and the wall clock can jump. */
@@ -179,7 +179,7 @@ class HeldLock implements DataLock {
     }
   }
 
-  private giveSign(): void {
+  private heartbeat(): void {
     if (!this.isOurs()) return
     const now = new Date()
     try {
@@ -192,7 +192,7 @@ class HeldLock implements DataLock {
   private end(): void {
     this.isOver = true
     this.seenMs = -Infinity
-    clearInterval(this.signs)
+    clearInterval(this.heartbeatTimer)
   }
 
   private lost(): DataDirectoryInUse {

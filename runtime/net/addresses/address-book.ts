@@ -19,7 +19,7 @@ export class AddressBook {
   private readonly peers = new Map<NodeId, Address>()
   private readonly outsiders = new Map<NodeId, Address>()
   private readonly hosts = new Map<string, Host>()
-  private readonly mostOutsiders: number
+  private readonly maxOutsiders: number
   private readonly placeOf: (id: NodeId) => Address | undefined
 
   /** `placeOf` derives an address from a node id, such as a URL. */
@@ -28,7 +28,7 @@ export class AddressBook {
     mostOutsiders: number,
     placeOf: (id: NodeId) => Address | undefined = () => undefined,
   ) {
-    this.mostOutsiders = mostOutsiders
+    this.maxOutsiders = mostOutsiders
     this.placeOf = placeOf
     for (const [id, address] of Object.entries(peers)) this.introduce(id, address)
   }
@@ -80,7 +80,7 @@ export class AddressBook {
     const known = this.outsiders.get(id)
     this.outsiders.delete(id)
     this.outsiders.set(id, known?.host === host && known.port === port ? known : { host, port })
-    if (this.outsiders.size <= this.mostOutsiders) return
+    if (this.outsiders.size <= this.maxOutsiders) return
     const [oldest] = this.outsiders.keys()
     this.outsiders.delete(oldest!)
   }

@@ -4,7 +4,7 @@ import { createServer, type Server } from 'node:net'
 /** This range is below the ephemeral ports, which an outgoing connection could take before the caller binds them. */
 const FIRST = 15_000
 const LAST = 32_767
-const MOST_TRIES = 50
+const MAX_TRIES = 50
 
 /** Returns distinct ports that are currently free. Another process may take one before you use it. */
 export async function freePorts(count: number, host = '127.0.0.1'): Promise<readonly number[]> {
@@ -15,7 +15,7 @@ export async function freePorts(count: number, host = '127.0.0.1'): Promise<read
 }
 
 async function listenSomewhere(host: string): Promise<Server> {
-  for (let tries = 0; tries < MOST_TRIES; tries++) {
+  for (let tries = 0; tries < MAX_TRIES; tries++) {
     try {
       return await listen(host, randomInt(FIRST, LAST + 1))
     } catch (error) {

@@ -13,12 +13,12 @@ import { isLoopback } from '../addresses/loopback.ts'
 import { decodeLabel, encodeLabel, OTHER_CLUSTER } from '../cluster-label.ts'
 
 /** The maximum total size of incomplete frames across all connections. */
-const MOST_PARTIAL_BYTES = 256 * 1024 * 1024
+const MAX_PARTIAL_BYTES = 256 * 1024 * 1024
 const TICK_MS = 100
 /** A gap this long between ticks means that the process was stalled. */
 const STALL_MS = 1_000
 /** After this many refusals, stop assuming that the peer is about to connect to this node. */
-const MOST_REFUSALS = 3
+const MAX_REFUSALS = 3
 /** Shorter connections count as failed attempts, so two processes with one name back off instead of looping. */
 const LASTING_MS = 1_000
 /** How long a graceful close waits for pending output. */
@@ -35,7 +35,7 @@ export class Streams implements ConnectionListener {
   private readonly context: LinkContext
   private readonly transport: StreamTransport
   private readonly greetings: Greetings
-  private readonly partial: PartialBytes = { bytes: 0, most: MOST_PARTIAL_BYTES }
+  private readonly partial: PartialBytes = { bytes: 0, most: MAX_PARTIAL_BYTES }
   private readonly peers = new Map<NodeId, Peer>()
   /** All connections, each with its peer once that is known. */
   private readonly connections = new Map<Connection, Peer | undefined>()
@@ -351,7 +351,7 @@ export class Streams implements ConnectionListener {
   /** A refusal usually means that the peer is connecting at the same time, so keep the buffered messages. */
   private onRefused(connection: Connection): void {
     const peer = this.connections.get(connection)
-    if (peer?.dialling === connection && peer.status === 'connecting' && peer.attempts < MOST_REFUSALS) {
+    if (peer?.dialling === connection && peer.status === 'connecting' && peer.attempts < MAX_REFUSALS) {
       this.connections.set(connection, undefined)
       peer.dialling = undefined
       peer.attempts++

@@ -12,14 +12,14 @@ export type BranchPoint =
   | { readonly wallClock: Millis }
   | 'end'
 
-const MOST_MS = 365 * 24 * 3_600_000
+const MAX_MS = 365 * 24 * 3_600_000
 
 /** Parses an event number (`812`), an offset (`12.5s`), a time (`2026-11-21T12:01:02Z`) or `end`. */
 export function parseBranchPoint(text: string): BranchPoint {
   const word = text.trim()
   if (word === 'end') return 'end'
   if (/^\d+$/.test(word)) return { event: Number(word) }
-  if (/^[\d.]+(ms|s|m|h)$/.test(word)) return { afterMs: parseDuration('--branch', MOST_MS)(word) }
+  if (/^[\d.]+(ms|s|m|h)$/.test(word)) return { afterMs: parseDuration('--branch', MAX_MS)(word) }
   const wallClock = /^\d{4}-\d\d-\d\dT/.test(word) ? Date.parse(word) : Number.NaN
   if (Number.isFinite(wallClock)) return { wallClock }
   throw new UsageError(

@@ -22,7 +22,7 @@ export const OUTPUT_KINDS = [
 ] as const satisfies readonly Output['kind'][]
 
 const FEW_BYTES = 1_024
-const MOST_NAMES = 1_000
+const MAX_NAMES = 1_000
 
 /** Computes digests of handler outputs. A broadcast message is hashed only once. */
 export class Digests {
@@ -64,7 +64,7 @@ export class Digests {
     let digest = this.names.get(name)
     if (digest === undefined) {
       digest = mixText(2, name) >>> 0
-      if (this.names.size < MOST_NAMES) this.names.set(name, digest)
+      if (this.names.size < MAX_NAMES) this.names.set(name, digest)
     }
     return digest
   }

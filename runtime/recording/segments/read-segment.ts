@@ -18,7 +18,7 @@ import {
 } from './layout.ts'
 
 /** The most that Node can read at once. */
-const MOST_SEGMENT_BYTES = 2 ** 31 - 1
+const MAX_SEGMENT_BYTES = 2 ** 31 - 1
 
 export interface Segment {
   readonly path: string
@@ -36,7 +36,7 @@ export interface Segment {
  * damaged or has an unsupported version.
  */
 export function readSegment(path: string): Segment | undefined {
-  refuseLonger(path, MOST_SEGMENT_BYTES)
+  refuseLonger(path, MAX_SEGMENT_BYTES)
   const bytes = readFileSync(path)
   if (bytes.length < PREAMBLE_BYTES) {
     if (`${MAGIC}${String.fromCharCode(FORMAT_VERSION)}`.startsWith(bytes.toString('latin1'))) return undefined

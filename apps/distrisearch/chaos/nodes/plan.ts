@@ -13,7 +13,7 @@ export type PlannedTrouble = Trouble & { readonly atMs: Millis }
 
 const EVERY_MS: Millis = 5_000
 const FIRST_MS: Millis = 1_000
-const MOST_JOINED = 2
+const MAX_JOINED = 2
 /** Downtime ranges, from too short to be noticed to long enough to be declared down. */
 const DOWNTIME_MS: readonly (readonly [least: Millis, most: Millis])[] = [
   [100, 1_000],
@@ -41,7 +41,7 @@ export function planTroubles(
     if (turn.length === 0) turn = shuffled(wanted, random)
     const kind = turn.pop()!
     if (kind === 'members') {
-      const joins = joined === 0 || (joined < MOST_JOINED && random.chance(0.5))
+      const joins = joined === 0 || (joined < MAX_JOINED && random.chance(0.5))
       joined += joins ? 1 : -1
       planned.push(joins ? { kind: 'join', atMs } : { kind: 'leave', atMs, luck: random.float() })
     } else planned.push({ kind, atMs, luck: random.float(), forMs: random.integer(...random.pick(DOWNTIME_MS)) })

@@ -53,7 +53,7 @@ export class WholeNodes {
   private readonly urls = new Map<NodeId, string>()
   /** Nodes that are expected to exit. */
   private readonly ending = new Set<NodeId>()
-  private readonly said = new Map<NodeId, string[]>()
+  private readonly lastLines = new Map<NodeId, string[]>()
   private founders = 0
   private refusal: string | undefined
   private stopWatching = (): void => undefined
@@ -71,7 +71,7 @@ export class WholeNodes {
       restarts: false,
       more: () => (bug === undefined ? [] : ['--bug', bug]),
       onChange: (change) => this.changed(change),
-      onLog: (node, line) => this.heard(node, line),
+      onLog: (node, line) => this.onLog(node, line),
     })
     this.operator = new RingOperator({
       layout: this.layout,
@@ -190,17 +190,17 @@ export class WholeNodes {
     await pause(forMs, undefined, { signal: this.options.signal }).catch(() => undefined)
   }
 
-  private heard(node: NodeId, line: LogLine): void {
+  private onLog(node: NodeId, line: LogLine): void {
     const text = line.kind === 'words' ? line.text : line.message
     appendFileSync(join(this.layout.directory, `${node}.log`), `${JSON.stringify(line)}\n`)
-    this.said.set(node, [...(this.said.get(node) ?? []), text].slice(-LAST_LINES))
+    this.lastLines.set(node, [...(this.lastLines.get(node) ?? []), text].slice(-LAST_LINES))
   }
 
   private changed({ name, status, reason }: ProcessChange): void {
     const { supervisor } = this.cluster
     this.options.onProcesses(supervisor.list().flatMap((one) => supervisor.pidOf(one.name) ?? []))
     if (status !== 'given up' || this.ending.has(name)) return
-    const words = `${reason}: ${(this.said.get(name) ?? []).join(' ')}`
+    const words = `${reason}: ${(this.lastLines.get(name) ?? []).join(' ')}`
     if (ENVIRONMENT_ERRORS.has(reason ?? '')) this.refusal ??= `${name} has ended with ${words}`
     else {
       this.options.onBroken(name, words)

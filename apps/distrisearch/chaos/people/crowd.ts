@@ -25,7 +25,7 @@ type Actor = { readonly act: () => Promise<void>; readonly mostWaitMs: Millis; r
 /** The workload: an administrator, users and guests who send requests concurrently. */
 export class Crowd {
   private readonly scene: Scene
-  private readonly lives: Promise<void>[] = []
+  private readonly loops: Promise<void>[] = []
 
   constructor(scene: Scene) {
     this.scene = scene
@@ -47,26 +47,26 @@ export class Crowd {
       scene.folders.push(folder)
       await administrator.shareFolder(folder)
       const user = new User(this.person(name), administrator.person, folder)
-      this.live({ name, act: () => user.act(), mostWaitMs: USERS_WAIT_MS })
+      this.startLoop({ name, act: () => user.act(), mostWaitMs: USERS_WAIT_MS })
     }
-    this.live({ name: 'administrator', act: () => administrator.act(), mostWaitMs: ADMINISTRATORS_WAIT_MS })
+    this.startLoop({ name: 'administrator', act: () => administrator.act(), mostWaitMs: ADMINISTRATORS_WAIT_MS })
     for (let index = 1; index <= GUESTS; index++) {
       const guest = this.person(`guest ${index}`)
-      this.live({ name: guest.who, act: () => actAsGuest(guest), mostWaitMs: GUESTS_WAIT_MS })
+      this.startLoop({ name: guest.who, act: () => actAsGuest(guest), mostWaitMs: GUESTS_WAIT_MS })
     }
   }
 
   /** Stops all clients and waits for their last requests. */
   async end(): Promise<void> {
     this.scene.over.abort()
-    await Promise.all(this.lives)
+    await Promise.all(this.loops)
   }
 
   private person(name: string): Person {
     return new Person(name, this.scene, independentStream(this.scene.options.seed, 'person', name))
   }
 
-  private live({ act, mostWaitMs, name }: Actor): void {
+  private startLoop({ act, mostWaitMs, name }: Actor): void {
     const { signal } = this.scene.over
     const random = independentStream(this.scene.options.seed, 'waits', name)
     const loop = async (): Promise<void> => {
@@ -81,6 +81,6 @@ export class Crowd {
     const finished = loop()
     // `end` rethrows the error.
     finished.catch(() => undefined)
-    this.lives.push(finished)
+    this.loops.push(finished)
   }
 }

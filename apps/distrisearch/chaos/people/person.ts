@@ -61,7 +61,7 @@ export class Person {
     const response = await this.ask(asked, url)
     if (response.status === 401) {
       this.token = undefined
-      await this.complain(`for ${asked.request}`, response.status)
+      await this.recordDenial(`for ${asked.request}`, response.status)
     }
     return response
   }
@@ -70,13 +70,17 @@ export class Person {
   async logIn({ name, password }: Account): Promise<void> {
     const untilMs = performance.now() + RETRY_FOR_MS
     while (performance.now() < untilMs) {
-      const response = await this.tried({ request: 'POST /api/auth/login', token: undefined, body: { name, password } })
+      const response = await this.tryAsk({
+        request: 'POST /api/auth/login',
+        token: undefined,
+        body: { name, password },
+      })
       if (response?.status === 200) {
         this.token = documentIn<{ readonly token: string }>(response).token
         return
       }
       if (response !== undefined && !isUndecided(response.status)) {
-        await this.complain(`to log in as ${name}`, response.status)
+        await this.recordDenial(`to log in as ${name}`, response.status)
         return
       }
       await this.wait(RETRY_MS)
@@ -94,7 +98,7 @@ export class Person {
     }
   }
 
-  private async tried(asked: Asked): Promise<Told | undefined> {
+  private async tryAsk(asked: Asked): Promise<Told | undefined> {
     try {
       return await this.ask(asked)
     } catch (error) {
@@ -103,7 +107,7 @@ export class Person {
     }
   }
 
-  private async complain(request: string, status: number): Promise<void> {
+  private async recordDenial(request: string, status: number): Promise<void> {
     const input = { action: 'ask', who: this.who, request, mayHave: true }
     await this.scene.note(`${this.who}, refused`, input, async () => ['ok', { status }])
   }
