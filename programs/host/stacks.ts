@@ -1,9 +1,9 @@
 import { fileURLToPath } from 'node:url'
-import { HOME, type Place } from '../modules/place.ts'
+import type { Place } from '../modules/place.ts'
 import { originalPosition } from '../modules/source-maps.ts'
 
 const PETREL = fileURLToPath(new URL('../..', import.meta.url))
-const OWN = /^(?:sim|explore|programs|runner)\//
+const OWN = /^(?:sim|explore|programs|runner)[\\/]/
 
 export type StackOf = (error: unknown, frames: readonly NodeJS.CallSite[]) => string
 
@@ -35,5 +35,5 @@ export function stacksOf(place: Place): StackOf {
 
 /** Replaces the simulated paths in a stack with host paths, for reports. */
 export function withRealPaths(stack: string, place: Place): string {
-  return stack.replaceAll(new RegExp(`(?<=^ +at .*)${HOME}/`, 'gm'), `${place.root}/`)
+  return stack.replaceAll(/(?<=^ +at (?:async |[^/\n]*\()?)\/.*(?=:\d+:\d+\)?$)/gm, (path) => place.real(path))
 }

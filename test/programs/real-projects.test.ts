@@ -201,7 +201,7 @@ test("programs have Node's globals and the exports of its modules", async () => 
   const { lines, folder } = await start({ 'main.cjs': source })
   const real = JSON.parse(await text(spawn(process.execPath, [join(folder, 'main.cjs')]).stdout!)) as string[]
   const own = new Set(JSON.parse(lines.at(-1)!) as string[])
-  // These would use the host's clock or disk.
-  const omitted = /^(?:Temporal|Storage|localStorage|sessionStorage)$/
+  // These would use the host's clock or disk. `mainModule` exists, but is not enumerable.
+  const omitted = /^(?:Temporal|Storage|localStorage|sessionStorage|process.mainModule)$/
   expect(real.filter((name) => !own.has(name) && !omitted.test(name))).toEqual([])
 })

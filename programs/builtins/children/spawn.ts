@@ -148,7 +148,8 @@ export function spawnSync(program: Program, [file, items, options]: Invocation<S
 function runWithoutWaiting(child: Member, name: string): void {
   const { program, loader } = child
   let waits = program.spec.preload.length > 0
-  const stopWatching = promiseHooks.onInit(() => (waits = true))
+  const ownPromise = program.prototypeOf!('Promise')
+  const stopWatching = promiseHooks.onInit((promise) => (waits ||= Object.getPrototypeOf(promise) === ownPromise))
   Object.assign(program.process, { nextTick: () => (waits = true) })
   try {
     loader.runMainSync(program.spec.file)

@@ -11,6 +11,10 @@ export function consoleOf(outputs: Outputs, now: () => number): Console {
   }
   return Object.assign(own, {
     Console,
+    // These act only in a debugger.
+    ...Object.fromEntries(['profile', 'profileEnd', 'timeStamp'].map((name) => [name, () => {}])),
+    context: () => own,
+    createTask: () => ({ run: (work: () => unknown) => work() }),
     time: (label = 'default') => void startTimes.set(label, now()),
     timeLog: (label = 'default', ...items: unknown[]) => logElapsed(label, items),
     timeEnd: (label = 'default') => {

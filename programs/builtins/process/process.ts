@@ -1,3 +1,4 @@
+import { ok } from 'node:assert'
 import { EventEmitter } from 'node:events'
 import type fs from 'node:fs'
 import { isBuiltin } from 'node:module'
@@ -14,6 +15,7 @@ import { machineFacts } from './machine-facts.ts'
 import { killOf, SIGNALS } from './signals.ts'
 import { warningsOf } from './warnings.ts'
 import { StandardInput } from './standard-streams.ts'
+import { refused } from '../refused.ts'
 
 const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
 
@@ -37,6 +39,7 @@ export function processOf(
 ): ProgramProcess {
   const { spec } = program
   const self = new Process()
+  const stdin = new StandardInput(program)
   const files = (): typeof fs => builtin('fs') as typeof fs
   const env = environmentOf({ HOSTNAME: program.ctx.self, HOME: '/root', PATH, ...spec.environment }, program.region)
   const now = (): number => program.ctx.now
@@ -57,7 +60,11 @@ export function processOf(
     argv: ['/usr/local/bin/node', main, ...spec.arguments],
     env,
     exitCode: undefined,
-    stdin: new StandardInput(program),
+    stdin,
+    openStdin: () => stdin.resume(),
+    ...('assert' in real && { assert: ok }),
+    ...('execve' in real && { execve: refused('process.execve', 'Start the other program as a service.') }),
+    ...('finalization' in real && { finalization: finalizationOf(self) }),
     stdout,
     stderr,
     cwd: () => program.cwd,
@@ -104,6 +111,22 @@ export function processOf(
     abort: () => program.die(128 + SIGNALS.SIGABRT, 'SIGABRT'),
     kill: killOf(program),
   })
+}
+
+/** Nothing is ever collected, so every callback that is still registered runs. */
+function finalizationOf(self: EventEmitter): object {
+  const registered = new Set<object>()
+  const on =
+    (event: string) =>
+    (target: object, callback: (target: object, event: string) => void): void => {
+      registered.add(target)
+      self.once(event, () => registered.has(target) && callback(target, event))
+    }
+  return {
+    register: on('exit'),
+    registerBeforeExit: on('beforeExit'),
+    unregister: (target: object) => void registered.delete(target),
+  }
 }
 
 function checkedMask(mask: number | string): number {

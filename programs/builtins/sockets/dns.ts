@@ -28,6 +28,10 @@ function* query(addresses: Addresses, { program }: Later, hostname: string, sysc
     yield { wait: (resume) => void program.wake(resume, RETRY_MS), isOnMainThread: true }
     state = kernel.nameServer()
   }
+  if (state === 'up' && isLookup && addresses.find(hostname) === undefined)
+    program.notice(
+      `found no host ${JSON.stringify(hostname)} (ENOTFOUND). To answer its requests, add a service with that name.`,
+    )
   if (state === 'up') return addresses.lookUp(hostname)
   throw socketError(isLookup ? 'EAI_AGAIN' : state === 'failing' ? 'ESERVFAIL' : 'ETIMEOUT', syscall, { hostname })
 }
