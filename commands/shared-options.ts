@@ -41,8 +41,8 @@ export function addSweepOptions(command: Command): void {
     .optionsGroup(RUN_OPTIONS)
     .option(
       '--runs <count>',
-      'Number of times to simulate each scenario, each with a different random seed (default: 1000)',
-      parseCount('--runs', 1, 1e9),
+      'Number of times to simulate each scenario, each with a different random seed (default: 1000). For a script test, "all" tries every single fault',
+      (text: string) => (text === 'all' ? Infinity : parseCount('--runs', 1, 1e9)(text)),
     )
     .option(
       '--seed <seed>',

@@ -5,6 +5,8 @@ import type { History } from '../checks/history.ts'
 import type { VerdictName, Violation } from '../checks/verdict.ts'
 import type { NetworkOptions, PlannedOperation, Settings } from './scenario/scenario.ts'
 import type { Scheduling } from '../sim/machine/choices.ts'
+import type { Facts, ScriptPlan } from './scenario/directed-search.ts'
+import type { SimulationSummary } from './sweep/coverage.ts'
 
 /** Everything that determines a run, as plain data. The same plan and code always produce the same run. */
 export interface RunPlan {
@@ -22,6 +24,8 @@ export interface RunPlan {
   readonly forks?: readonly Fork[] | undefined
   /** Where the scheduling choices of programs come from. Default: seeded. */
   readonly scheduling?: Scheduling | undefined
+  /** Set for a script test, unless it comes from a version 3 token. */
+  readonly script?: ScriptPlan | undefined
   readonly operations: readonly PlannedOperation[]
   readonly calmAtMs: number
   /** When the run ends: the scenario's duration, unless shrinking shortened it. */
@@ -74,6 +78,9 @@ export interface RunResult {
   readonly unknownNodes?: { readonly [node: string]: number } | undefined
   /** In a script test: how many faults of the plan are aimed at something that did not happen. */
   readonly missedFaults?: number | undefined
+  /** In a script test: what the run exercised, and what its search learns from it. */
+  readonly facts?: Facts | undefined
+  readonly lesson?: unknown
   readonly programExits?: readonly ProgramExit[] | undefined
   /** Names of the history properties that found no operation to check. */
   readonly unchecked?: readonly string[] | undefined
@@ -185,6 +192,8 @@ export interface SweepSummary {
   readonly reason?: string | undefined
   /** Problems in a passing sweep that violate no property, such as timeouts in runs without faults. */
   readonly warnings?: readonly string[] | undefined
+  /** What a script test exercised. */
+  readonly coverage?: SimulationSummary | undefined
   readonly firstSeed: number
   readonly runs: number
   readonly events: number

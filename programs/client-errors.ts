@@ -5,6 +5,10 @@ const MAX_CAUSES = 10
 const PROGRAMMING_ERROR = /^(?:Type|Reference|Range|Syntax|URI|Eval|Usage)Error$/
 const FATAL_CODE = /^(?:ERR_ASSERTION|ERR_PETREL_\w+|(?:ERR_)?MODULE_NOT_FOUND)$/
 const NETWORK_CODE = /^(?:E(?!RR_)[A-Z_]+|UND_ERR_(?!INVALID)\w+|HPE_\w+|ABORT_ERR)$/
+const NOT_A_FAULT = /^(?:ENOTFOUND|ENOENT|EACCES|EEXIST|EINVAL|EISDIR|ENOTDIR|ER_\w+|UND_ERR_INVALID\w+)$/
+/** How database, broker and gRPC clients report a lost connection or a timeout. */
+const DISCONNECTED =
+  /^(?:57P0[123]|08\w{3}|CONNECTION_\w+|PROTOCOL_CONNECTION_LOST|ERR_CANCELED|ERR_STREAM_PREMATURE_CLOSE) |Mongo(?:Network|ServerSelection)|MaxRetriesPerRequest|(?:Connection|Socket|Channel) (?:terminated|(?:is )?closed)|(?:Query read|Command) time|\d (?:UNAVAILABLE|DEADLINE_EXCEEDED):/
 /** `fetch` reports network errors as TypeErrors. */
 const FETCH_FAILURE = /^(?:fetch failed|terminated)$/
 /** What `JSON.parse` says about a response that a closed connection cut off. */
@@ -19,6 +23,14 @@ export function bugBehind(error: unknown): Error | undefined {
   const causes = causesOf(error)
   const bug = causes.find(isFatal) ?? (causes.some(isNetworkError) ? undefined : causes.find(isProgrammingError))
   return bug as Error | undefined
+}
+
+/** Whether a fault can explain an error. An unknown host name is a mistake in the test. */
+export function isConnectionFailure(error: unknown): boolean {
+  const causes = causesOf(error)
+  const isMistake = (cause: Thrown): boolean => isFatal(cause) || NOT_A_FAULT.test(String(cause['code']))
+  const isDisconnect = ({ name, code, message }: Thrown): boolean => DISCONNECTED.test(`${code} ${name} ${message}`)
+  return !causes.some(isMistake) && causes.some((cause) => isNetworkError(cause) || isDisconnect(cause))
 }
 
 /** The message of an error followed by those of its causes: `fetch failed` alone explains nothing. */

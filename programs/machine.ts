@@ -12,7 +12,7 @@ import type { ProgramSpec } from './host/program-spec.ts'
 import { adopt } from './host/realm/adopt.ts'
 import type { Clockwork, Realm } from './host/realm/realm.ts'
 import { Sandbox } from './host/sandbox.ts'
-import type { ProgramTimer } from './host/timers.ts'
+import type { ProgramTimer, ProgramTimers } from './host/timers.ts'
 import { Loader } from './modules/loader.ts'
 import type { SimulatedDisk } from '../sim/node/disk.ts'
 import { notSimulated } from './host/errors.ts'
@@ -34,7 +34,7 @@ export type Main = (load: () => Promise<unknown>, program: Program) => unknown
 /** Wraps a Node.js program as a simulated machine. Each start gets a clean realm and reloads all modules. */
 export function machineOf(spec: ProgramSpec, main: Main = (load) => load()): AnyMachine {
   let family: Family | undefined
-  return {
+  const machine: AnyMachine = {
     mount: spec.mount ?? { profile: {} },
     start: (ctx: ProgramContext): ProgramState => {
       if (ctx.kernel === undefined)
@@ -48,7 +48,8 @@ export function machineOf(spec: ProgramSpec, main: Main = (load) => load()): Any
           ? memberOf(own, ctx, family!, main)
           : memberOf(own, childContext(ctx, index), family!, (load) => load()),
       )
-      const { program, run } = family.add(spec)
+      const { program, timers, run } = family.add(spec)
+      processes.set(machine, { program, timers })
       program.enter(run)
       return { program: spec.place.seen(spec.file) }
     },
@@ -71,6 +72,14 @@ export function machineOf(spec: ProgramSpec, main: Main = (load) => load()): Any
       saveCodeCache()
     },
   }
+  return machine
+}
+
+const processes = new WeakMap<AnyMachine, { readonly program: Program; readonly timers: ProgramTimers }>()
+
+/** Undefined unless the machine is a program that has started. */
+export function processOf(machine: AnyMachine | undefined): ReturnType<typeof processes.get> {
+  return machine && processes.get(machine)
 }
 
 /** A child shares its node's clock, disk and network, and has random numbers of its own. */

@@ -7,6 +7,7 @@ import { safe, wrap } from './text/text.ts'
 import { count, firstSeedText, duration, plural, seedText, significant } from './text/words.ts'
 import { violationTitle } from './text/violation-words.ts'
 import { readableViolation } from './failure/readable-story.ts'
+import { coverageLines } from './coverage.ts'
 
 /**
  * What a sweep did and found: how much was simulated, what went wrong on purpose, what was seen, and the verdict.
@@ -21,7 +22,7 @@ export function sweepSummary(summary: SweepSummary, style: Style, exitCode = EXI
       .flatMap((line) => wrap(line, COLUMNS, 14))
       .map((line) => heading(line, style)),
     metricLines(summary, style),
-    faultTable(summary.faults, style),
+    summary.coverage ? coverageLines(summary.coverage, style) : faultTable(summary.faults, style),
     sometimesLines(summary, style),
     failureLines(summary, style),
     (summary.warnings ?? [])

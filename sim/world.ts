@@ -376,7 +376,7 @@ export class World implements ContextHost {
     }
     if (kind === OutputKind.write) this.io?.requestedWrite(node.id, body as Write)
     this.outputs.emit(kind, 0, body)
-    if (kind === OutputKind.write) this.director?.wrote(node)
+    if (kind === OutputKind.write) this.director?.wrote(node, (body as Write).path)
   }
 
   setTimer(node: SimulatedNode, timer: TimerName, after: Millis | readonly [Millis, Millis]): void {

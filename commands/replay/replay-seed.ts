@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import { planRun } from '../../explore/plan/plan-run.ts'
+import { planOfSeed } from '../../runner/sweep/directed.ts'
 import { findScenario, loadCatalogue } from '../../runner/project/catalogue.ts'
 import type { TokenRun } from '../../runner/project/token-run.ts'
 import { openPlan } from '../../runner/sweep/failures.ts'
@@ -19,6 +19,6 @@ export async function openSeed(given: string, options: SeedOptions): Promise<Tok
   const sizes = { ...(clients === undefined ? {} : { clients }), ...(operations === undefined ? {} : { operations }) }
   const chosen = { ...(bug === undefined ? {} : { bug }), ...(nemesis === undefined ? {} : { nemesis }) }
   const request = requestOf(scenario, { ...sizes, ...chosen, shrink: false })
-  const plan = planRun(scenario, seed, request.settings, request)
+  const plan = await planOfSeed(scenario, seed, request)
   return (await outsidePromises(() => openPlan(catalogue, scenario, plan))).run
 }

@@ -24,6 +24,8 @@ import { shownToken } from '../../runner/project/token-run.ts'
 import { petrelVersion } from '../../runner/project/version.ts'
 import type { Reporter, RunOptions } from './run-options.ts'
 import type { ScenarioOutcome } from './scenario-outcome.ts'
+import { operationsText } from '../../reports/operations.ts'
+import { operationsReportOf } from './operations-report.ts'
 
 /** The number of distinct failures per scenario that get a full report. The summary lists the rest. */
 const MAX_REPORTS = 3
@@ -138,6 +140,8 @@ export function diagramOf({ result }: Pick<TracedFailure, 'result'>): string {
 function terminalReport(catalogue: Catalogue, outcome: ScenarioOutcome, style: Style, exitCode: number): string {
   const { scenario, summary, failures, token } = outcome
   if (summary.runs === 0) return `${summary.scenario}: interrupted before the first run ended\n`
+  const operations = failures.length === 0 || isDiverged(summary) ? undefined : operationsReportOf(catalogue, outcome)
+  if (operations !== undefined) return operationsText(operations, style)
   const context = {
     runs: summary.runs,
     wallMs: summary.wallMs,

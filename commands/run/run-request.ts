@@ -39,7 +39,10 @@ export function chooseScenarios(
 export function rangeOf({ seed, runs, timeLimit }: Pick<RunOptions, 'seed' | 'runs' | 'timeLimit'>): SweepRange {
   const firstSeed = seed ?? DEFAULT_FIRST_SEED
   const count = runs ?? (timeLimit !== undefined ? Infinity : seed !== undefined ? 1 : DEFAULT_RUNS)
-  return checked({ firstSeed, runs: count, timeLimitMs: timeLimit }, firstSeed)
+  return checked(
+    { firstSeed, runs: count, timeLimitMs: timeLimit, ...(runs === Infinity && { isExhaustive: true }) },
+    firstSeed,
+  )
 }
 
 function checked(range: SweepRange, asked: number): SweepRange {
@@ -53,6 +56,11 @@ function checked(range: SweepRange, asked: number): SweepRange {
 
 /** Each shard gets consecutive seeds, and shard sizes differ by at most one run. */
 export function shardOf(range: SweepRange, { index, of }: Shard): SweepRange {
+  if (range.isExhaustive === true)
+    throw new UsageError(
+      'bad-shard',
+      '--runs all cannot be sharded. Give a number of runs, or use --jobs or petrel fleet.',
+    )
   if (!Number.isFinite(range.runs))
     return checked({ ...range, firstSeed: range.firstSeed + (index - 1) * SEEDS_PER_SHARD }, range.firstSeed)
   const from = Math.floor(((index - 1) * range.runs) / of)
@@ -62,7 +70,7 @@ export function shardOf(range: SweepRange, { index, of }: Shard): SweepRange {
       'bad-shard',
       `--shard ${index}/${of}: there are only ${range.runs} runs to divide; use fewer shards or more --runs.`,
     )
-  return { ...range, firstSeed: range.firstSeed + from, runs: to - from }
+  return { ...range, firstSeed: range.firstSeed + from, runs: to - from, wholeFirstSeed: range.firstSeed }
 }
 
 /** Converts the command-line options to the request shared by all runs of a scenario. */
@@ -74,6 +82,11 @@ export function requestOf(scenario: Scenario, options: Omit<RunOptions, 'shard' 
     throw new UsageError(
       'bad-option',
       `--${unusable} does not apply to the script test ${scenario.name}. Change its services or its body instead.`,
+    )
+  if (options.runs === Infinity && scenario.search === undefined)
+    throw new UsageError(
+      'bad-option',
+      `--runs all applies only to script tests. Give a number of runs for ${scenario.name}.`,
     )
   const base = settingsWithBug(scenario, bug)
   const settings: Settings = {

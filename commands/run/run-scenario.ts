@@ -1,4 +1,4 @@
-import { planRun } from '../../explore/plan/plan-run.ts'
+import { planOfSeed } from '../../runner/sweep/directed.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import type { SweepMerge, SweepRequest, SweepPart, SweepTotals } from '../../explore/sweep/sweep.ts'
 import { writeToken } from '../../explore/run/token.ts'
@@ -56,11 +56,19 @@ async function runScenario(job: ScenarioJob): Promise<ScenarioOutcome> {
   const progress = new ProgressLine()
   const merge = await sweep({
     ...job,
-    onProgress: (soFar) =>
-      progress.draw((style, columns) => lineOf(soFar(), job.range, performance.now() - startedMs, style, columns)),
+    onProgress: (soFar, text) =>
+      progress.draw(
+        (style, columns) => text ?? lineOf(soFar(), job.range, performance.now() - startedMs, style, columns),
+      ),
   })
   const wallMs = Math.round(performance.now() - startedMs)
-  const outcome = await outcomeOf(job, merge, wallMs, progress)
+  const outcome = await outcomeOf(
+    job,
+    merge,
+    wallMs,
+    progress,
+    job.range.runs === 1 && job.range.wholeFirstSeed === undefined,
+  )
   progress.clear()
   return outcome
 }
@@ -71,6 +79,7 @@ export async function outcomeOf(
   merge: SweepMerge,
   wallMs: number,
   progress: ProgressLine,
+  isSingleSeed = false,
 ): Promise<ScenarioOutcome> {
   const { catalogue, scenario, request } = job
   const totals = merge.totals()
@@ -105,8 +114,8 @@ export async function outcomeOf(
       ...(request.verify === true || vanished.length > 0 ? { diverged } : {}),
     },
     token:
-      part.checkpoints !== undefined && failures.length === 0
-        ? tokenOfSingleRun(catalogue, scenario, request, part)
+      part.checkpoints !== undefined && failures.length === 0 && (scenario.search === undefined || isSingleSeed)
+        ? await tokenOfSingleRun(catalogue, scenario, request, part)
         : undefined,
   }
 }
@@ -117,6 +126,8 @@ function lineOf(
   elapsedMs: number,
   ...how: Parameters<typeof progressLine> extends [unknown, ...infer Rest] ? Rest : never
 ): string {
+  const { tried = 0, possible = 0 } = totals.coverage?.faults ?? {}
+  if (range.isExhaustive === true) return `${totals.runs} runs, ${tried} of ${possible} faults tried`
   return progressLine(
     {
       runs: totals.runs,
@@ -130,9 +141,14 @@ function lineOf(
   )
 }
 
-function tokenOfSingleRun(catalogue: Catalogue, scenario: Scenario, request: SweepRequest, part: SweepPart): string {
+async function tokenOfSingleRun(
+  catalogue: Catalogue,
+  scenario: Scenario,
+  request: SweepRequest,
+  part: SweepPart,
+): Promise<string> {
   const { firstSeed: seed, traceHash, checkpoints } = part
-  const plan = planRun(scenario, seed, request.settings, request)
+  const plan = await planOfSeed(scenario, seed, request)
   const code = codeOf(catalogue, scenario)
   const content = {
     scenario: scenario.name,

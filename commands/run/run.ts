@@ -1,7 +1,7 @@
 import { outsidePromises } from '../../programs/host/microtasks.ts'
 import { UsageError } from '../../explore/usage-error.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
-import { planRun } from '../../explore/plan/plan-run.ts'
+import { planOfSeed } from '../../runner/sweep/directed.ts'
 import { availableParallelism } from 'node:os'
 import { type Catalogue, loadCatalogue } from '../../runner/project/catalogue.ts'
 import { listenForInterruption } from '../../runner/terminal/interruption.ts'
@@ -29,10 +29,16 @@ export async function runChosen(
   if (options.watch === true) {
     const [scenario] = scenarios
     const request = requestOf(scenario!, options)
-    const plan = planRun(scenario!, whole.firstSeed, request.settings, request)
+    const plan = await planOfSeed(scenario!, whole.firstSeed, request)
     return (await import('../learn/watch.ts')).watchRun(catalogue, scenario!, plan)
   }
   if (options.strategy === 'guided' && options.shard !== undefined) throw learnsInOrder()
+  const finite = scenarios.find(({ search }) => search?.isFinite === true)
+  if (finite !== undefined && options.shard !== undefined)
+    throw new UsageError(
+      'bad-shard',
+      `${finite.name} compares its runs, so it cannot be sharded. Use --jobs or petrel fleet.`,
+    )
   const range = options.shard === undefined ? whole : shardOf(whole, options.shard)
   checkOutputFile(options.outputFile)
   checkOutputFile(options.html, '--html')

@@ -9,8 +9,9 @@ export interface Recipe {
   readonly network: NetworkOptions
   readonly syncMs: RunPlan['syncMs']
   readonly faults: readonly Fault[]
+  readonly script?: RunPlan['script']
 }
 
-export function recipeOf({ seed, luck, network, syncMs, faults }: RunPlan): Recipe {
-  return { seed, luck, network, syncMs, faults }
+export function recipeOf({ seed, luck, network, syncMs, faults, script }: RunPlan): Recipe {
+  return { seed, luck, network, syncMs, faults, ...(script && { script }) }
 }

@@ -31,6 +31,8 @@ export interface PlanChoice {
   readonly strategy?: StrategyName | undefined
   /** The plans that a guided search has collected and mutates. */
   readonly corpus?: readonly Recipe[] | undefined
+  /** The runs that the search of a script test has planned, by the seed that they replace. */
+  readonly recipes?: Readonly<Record<number, Recipe>> | undefined
 }
 
 /**
@@ -39,6 +41,10 @@ export interface PlanChoice {
  */
 export function planRun(scenario: Scenario, seed: number, settings: Settings, choice: PlanChoice = {}): RunPlan {
   checkScenario(scenario)
+  if (scenario.search !== undefined) {
+    const recipe = choice.recipes?.[seed] ?? { ...freshRecipe(scenario, seed, settings, {}), script: { random: true } }
+    return planOf(scenario, recipe, settings)
+  }
   const corpus = choice.strategy === 'guided' ? (choice.corpus ?? []) : []
   const guided = guidedRecipe(seed, corpus, calmAt(scenario, settings))
   const plan = planOf(scenario, guided ?? freshRecipe(scenario, seed, settings, choice), settings)

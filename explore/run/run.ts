@@ -61,14 +61,14 @@ function buildWorld(
     ...(topology.spawn === undefined ? {} : { spawn: topology.spawn }),
     ...(topology.changeMembers === undefined ? {} : { changeMembers: topology.changeMembers }),
     ...watch,
-    trace: mode.trace === true,
+    trace: mode.trace === true || plan.script?.role === 'locate',
     verify: mode.verify === true,
     recordFates: mode.recordFates === true,
     wire: mode.wire === true,
     relatedStreams: plan.relatedStreams === true,
   })
   world.faultDriver.rejectUnknownNodes(knownNames(scenario, plan.seed, plan.settings))
-  world.director = topology.direct?.(world)
+  world.director = topology.direct?.(world, plan.script)
   return { world, topology }
 }
 
@@ -392,6 +392,7 @@ class Run {
   private resultWith(violations: readonly Violation[]): RunResult {
     const { world, plan } = this
     const masked = (violation: Violation): Violation => maskedViolation(this.scenario.name, violation, world.secrets)
+    const report = world.director?.report?.()
     const operations = { ok: 0, fail: 0, info: 0 }
     for (const { id, outcome } of this.history) if (id >= 0) operations[outcome]++
     return {
@@ -408,6 +409,8 @@ class Run {
       messagesByType: world.network.saidByType,
       programStarts: programStarts(world),
       missedFaults: world.director && world.scheduler.faultsMissed,
+      facts: report?.facts,
+      lesson: report?.lesson,
       unknownNodes: this.unknownNodes(),
       programExits: this.exits.of(world, plan.calmAtMs),
       unchecked: this.ofKind('history')

@@ -18,6 +18,8 @@ import type { NetworkOptions, PlannedOperation, Scenario, Settings } from '../sc
  *
  * Version 3 is written for runs with programs. In earlier versions those were recorded without scheduling choices, and
  * they are replayed that way.
+ *
+ * Version 4 is written for script tests. Its faults name steps, where version 3 had English sentences.
  */
 
 /** The contents of a replay token, apart from the scenario and seed. */
@@ -70,6 +72,8 @@ interface Payload {
   readonly b?: string
   /** The scheduling is fixed, apart from the choices among the faults. */
   readonly x?: true
+  /** The plan of a script test. */
+  readonly t?: RunPlan['script']
   /**
    * `s`: settings, `l`: `luck` if it differs from the seed, `n`: network, `d`: sync latency, `a`: faults, `r`: forks,
    * `m`: start of the recovery phase, `e`: end. Operations are given as id ranges (`o`) or in full (`p`), and default
@@ -122,6 +126,7 @@ export function writeToken(scenario: Scenario, content: TokenContent): string {
     ...(content.wire === true ? { w: true } : {}),
     ...(plan.scheduling === 'fixed' ? { x: true } : {}),
     ...(databases === '' ? {} : { b: databases }),
+    ...(plan.script && { t: { random: plan.script.random === true, experiment: plan.script.experiment } }),
     s: plan.settings,
     n: plan.network,
     d: plan.syncMs,
@@ -139,7 +144,11 @@ export function writeToken(scenario: Scenario, content: TokenContent): string {
   return `${versionOf(scenario, plan)}.${content.scenario}.${content.seed.toString(16)}.${toBase64Url(bytes)}`
 }
 
-function versionOf(scenario: Scenario, { relatedStreams, scheduling, seed, settings }: RunPlan): Parts['version'] {
+function versionOf(
+  scenario: Scenario,
+  { relatedStreams, scheduling, seed, settings, script }: RunPlan,
+): Parts['version'] {
+  if (script !== undefined) return 'v4'
   if (relatedStreams === true) return 'v1'
   if (scheduling === 'legacy') return 'v2'
   return scheduling === 'fixed' || programsOf(scenario, seed, settings).length > 0 ? 'v3' : 'v2'
@@ -174,7 +183,8 @@ export function readToken(scenario: Scenario, token: string): TokenContent {
       syncMs: value.d,
       faults: value.a,
       ...(value.x === true ? { scheduling: 'fixed' } : {}),
-      ...(version !== 'v3' && programsOf(scenario, seed, value.s).length > 0 ? { scheduling: 'legacy' } : {}),
+      ...(version === 'v4' && { script: { random: value.t?.random === true, experiment: value.t?.experiment } }),
+      ...(version < 'v3' && programsOf(scenario, seed, value.s).length > 0 ? { scheduling: 'legacy' } : {}),
       ...(value.r === undefined ? {} : { forks: value.r }),
       calmAtMs: value.m,
       endMs: value.e,
@@ -193,7 +203,7 @@ export function changedDatabases(scenario: Scenario, { databases }: TokenContent
 }
 
 interface Parts {
-  readonly version: 'v1' | 'v2' | 'v3'
+  readonly version: 'v1' | 'v2' | 'v3' | 'v4'
   readonly scenario: string
   readonly seed: number
   readonly payload: string
@@ -208,9 +218,9 @@ function split(token: string): Parts {
       'this is not a replay token. A token looks like v2.raft-kv.5eed1f.kQ4x…; copy the whole line that follows "petrel replay"',
     )
   }
-  if (version !== 'v1' && version !== 'v2' && version !== 'v3')
+  if (version !== 'v1' && version !== 'v2' && version !== 'v3' && version !== 'v4')
     throw new TokenError(
-      `this token has format ${version}, but this release reads v1 to v3. Install the Petrel release that created it`,
+      `this token has format ${version}, but this release reads v1 to v4. Install the Petrel release that created it`,
     )
   const seed = /^[0-9a-f]{1,14}$/.test(seedHex) ? Number.parseInt(seedHex, 16) : Number.NaN
   if (!Number.isSafeInteger(seed))

@@ -16,6 +16,7 @@ export type Network = NetworkOptions
 export type { NodePast, PastOperation, PastOutput, PastSaying, RunningPast } from '../../sim/events/past.ts'
 import type { Violation } from '../../checks/verdict.ts'
 import type { Trace } from '../../sim/events/trace.ts'
+import type { DirectedSearch, ScriptPlan } from './directed-search.ts'
 
 /** The size of a run and the code variant that it uses. Replay tokens include these settings. */
 export interface Settings {
@@ -49,7 +50,7 @@ export interface Topology {
   /** Creates the nodes for a `members` fault: the client that requests the change, and any server to add. */
   readonly changeMembers?: (change: MembersFault) => readonly NodeSpec[]
   /** Takes control of the world of a script test, before its first event. */
-  readonly direct?: (world: World) => Director
+  readonly direct?: (world: World, script?: ScriptPlan) => Director
   /** Overrides the scenario's fault model for this run. */
   readonly faults?: Partial<FaultMenu>
   /** Operations from before the run, which are included in its history. */
@@ -263,4 +264,8 @@ export interface Scenario {
   readonly sourceFiles?: readonly string[]
   /** True for a script test. It has no planned faults or operations, and ends its own runs. */
   readonly scripted?: boolean
+  /** Plans the runs of a script test. */
+  readonly search?: DirectedSearch
+  /** The failures of a script test that do not fail it. */
+  readonly known?: readonly (string | RegExp)[] | undefined
 }

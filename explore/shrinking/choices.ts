@@ -53,15 +53,12 @@ function neededChoices(all: readonly Fault[], fails: (choices: readonly Fault[])
 
 /** One lost message, above all a response, explains a failure better than delays and partitions with the same effect. */
 function lostMessages(scenario: Scenario, plan: RunPlan): readonly (readonly Fault[])[] {
-  const isLoss = ({ operation }: { readonly operation: string }): boolean => operation.endsWith(' is lost')
   const faults = plan.faults.filter((fault) => fault.kind === 'choice').filter(({ type }) => type === 'fault')
-  if (faults.length <= 1 && faults.every(isLoss)) return []
+  if (faults.length <= 1 && faults.every(({ step }) => step?.startsWith('lose '))) return []
   return schedulerAfter(scenario, plan)
-    .faultsOffered()
-    .filter(isLoss)
-    .sort((a, b) => Number(b.operation.startsWith('the response')) - Number(a.operation.startsWith('the response')))
+    .losses.flat()
     .slice(0, MAX_LOSSES_TRIED)
-    .map((loss) => [{ id: 1, kind: 'choice', type: 'fault', atMs: 0, value: 1, ...loss }])
+    .map((loss) => [{ id: 1, ...loss }])
 }
 
 /** Runs a plan and records its choices. */

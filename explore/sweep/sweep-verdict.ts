@@ -2,12 +2,14 @@ import { counted } from '../../checks/judges/finding.ts'
 import type { SweepSummary } from '../result.ts'
 import type { Scenario, Settings } from '../scenario/scenario.ts'
 import { MAX_KEYS, type Observation, type ObservationKind } from './observations.ts'
+import type { Coverage } from './coverage.ts'
 
 /** The totals that decide the verdict of a sweep without violations. */
 export interface Evidence extends Pick<SweepSummary, 'firstSeed' | 'runs' | 'unknown' | 'unknownNodes'> {
   readonly unknownReason: string | undefined
   readonly medianOk: number
   readonly observations: readonly Observation[]
+  readonly coverage?: Coverage | undefined
 }
 
 /** A rare type of operation can fail a few times by chance: it takes this many attempts, or all of this many runs. */
@@ -30,6 +32,11 @@ export function verdictWithoutViolations(
     const seed = first === undefined ? '' : ` ${seedOf(first)}`
     return { verdict: 'unknown', reason: `${evidence.unknownReason ?? 'a checker returned no verdict'}${seed}` }
   }
+  const { coverage } = evidence
+  const gaps = coverage?.gaps() ?? []
+  if (gaps.length > 0) return { verdict: 'unknown', reason: gaps.join(' ') }
+  if (scenario.search?.isFinite === true && coverage?.count('complete') === 0)
+    return { verdict: 'unknown', reason: 'the check was stopped before it had finished' }
   const gap =
     scenario.evidence === 0
       ? undefined
@@ -37,6 +44,7 @@ export function verdictWithoutViolations(
   if (gap !== undefined)
     return { verdict: 'unknown', reason: [`no evidence: ${gap}`, ...likelyCauses(evidence)].join(' ') }
   const warnings = [
+    ...(coverage?.summary().warnings ?? []),
     ...onlyEver(evidence, 'unsuccessful', 'succeeded').slice(0, MAX_LISTED).map(neverSucceeded),
     ...crashLoops(evidence),
     ...listed(evidence, 'error without faults', (one) => `Although no fault was injected, ${errorSentence(one)}`),

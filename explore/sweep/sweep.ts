@@ -11,6 +11,8 @@ import type { Scenario, Settings } from '../scenario/scenario.ts'
 import { type Checkpoints, thinCheckpoints } from '../run/token.ts'
 import { type Observation, observationsOf, ObservationTally } from './observations.ts'
 import { verdictWithoutViolations } from './sweep-verdict.ts'
+import type { Facts } from '../scenario/directed-search.ts'
+import { Coverage } from './coverage.ts'
 
 /** The options of a sweep, as plain data that can be sent to a worker. */
 export interface SweepRequest extends PlanChoice {
@@ -69,6 +71,10 @@ export interface SweepPart {
   readonly diverged: readonly DivergedSeed[]
   /** The coverage of each run in seed order, for guided search. */
   readonly shown?: readonly Shown[] | undefined
+  /** What the runs of a script test exercised. */
+  readonly facts?: Facts | undefined
+  /** What the search of a script test learns from a single run. */
+  readonly lesson?: unknown
 }
 
 /** Runs consecutive seeds. */
@@ -118,6 +124,8 @@ export class Tally {
   private readonly diverged: DivergedSeed[] = []
   private readonly shown: Shown[] = []
   private readonly observations = new ObservationTally()
+  private readonly facts = new Map<string, number>()
+  private lesson: unknown
   private unknown = 0
   private unknownReason: string | undefined
   private checkpoints: Checkpoints | undefined
@@ -136,7 +144,10 @@ export class Tally {
         result.metrics &&
         Object.fromEntries(Object.entries(result.metrics).map(([name, value]) => [name, { min: value, max: value }])),
       okCounts: [[result.operations.ok, 1]],
-      failures: result.verdict === 'violated' ? [failureOf(result, seed, plan.scenario, shown?.recipe)] : [],
+      failures:
+        result.verdict === 'violated'
+          ? [failureOf(result, seed, plan.scenario, plan.script ? recipeOf(plan) : shown?.recipe)]
+          : [],
       unknown: unknown ? 1 : 0,
       unknownReason: unknown ? result.reason : undefined,
       observations: observationsOf(result, plan, seed),
@@ -147,6 +158,8 @@ export class Tally {
 
   addPart(part: SweepPart): void {
     this.checkpoints = this.runs === 0 && part.runs === 1 ? part.checkpoints : undefined
+    this.lesson = part.lesson
+    if (part.facts !== undefined) this.addFacts(part.facts)
     this.runs += part.runs
     this.events += part.events
     this.messages += part.messages
@@ -169,6 +182,10 @@ export class Tally {
     for (const observation of part.observations ?? []) this.observations.add(observation)
     this.diverged.push(...part.diverged)
     if (part.shown !== undefined) this.shown.push(...part.shown)
+  }
+
+  addFacts(facts: Facts): void {
+    addAll(this.facts, facts)
   }
 
   get failed(): boolean {
@@ -197,6 +214,8 @@ export class Tally {
       ...(this.checkpoints === undefined ? {} : { checkpoints: this.checkpoints }),
       ...(this.unknownNodes.size === 0 ? {} : { unknownNodes: sorted(this.unknownNodes) }),
       ...(this.metrics.size === 0 ? {} : { metrics: Object.fromEntries(this.metrics) }),
+      ...(this.facts.size === 0 ? {} : { facts: sorted(this.facts) }),
+      ...(this.lesson === undefined ? {} : { lesson: this.lesson }),
       ...(this.shown.length === 0 ? {} : { shown: this.shown }),
     }
   }
@@ -230,7 +249,12 @@ export class SweepMerge {
   add(part: SweepPart): void {
     this.firstSeed ??= part.firstSeed
     // Guided search consumes the coverage as it arrives, so it is not accumulated.
-    this.tally.addPart({ ...part, shown: undefined })
+    this.tally.addPart({ ...part, shown: undefined, lesson: undefined })
+  }
+
+  /** Adds what a search has found out apart from its runs. */
+  addFacts(facts: Facts): void {
+    this.tally.addFacts(facts)
   }
 
   /** Returns everything added so far as one part. */
@@ -247,18 +271,27 @@ export class SweepMerge {
       observations = [],
       operations,
       checkpoints: _checkpoints,
+      facts,
       ...part
     } = this.part()
     const names = this.scenario
       .properties(this.settings)
       .flatMap((property) => (property.kind === 'sometimes' ? [property.name] : []))
     const medianOk = medianOf(okCounts, part.runs)
+    const coverage = (facts ?? this.scenario.search) && new Coverage(facts ?? {}, part.runs)
     const latencyMs = latenciesOf(latencyCounts)
     return {
       scenario: this.scenario.name,
       ...(part.failures.length > 0
         ? { verdict: 'violated' }
-        : verdictWithoutViolations(this.scenario, this.settings, { ...part, unknownReason, medianOk, observations })),
+        : verdictWithoutViolations(this.scenario, this.settings, {
+            ...part,
+            unknownReason,
+            medianOk,
+            observations,
+            coverage,
+          })),
+      ...(coverage && { coverage: coverage.summary() }),
       ...part,
       operations: { ...operations, medianOk },
       ...(latencyMs === undefined ? {} : { latencyMs }),

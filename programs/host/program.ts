@@ -62,6 +62,8 @@ export class Program implements Running {
   onDatagram: ((from: NodeId, message: Tagged) => void) | undefined
   /** Where its code is not in a realm of its own: puts its globals in place for as long as it runs. */
   within: (work: () => void) => void = (work) => work()
+  /** True if an uncaught error is ending it, as it would in Node. */
+  hasCrashed = false
   /** With which code it ends by itself: not 0 while its main module still awaits something. */
   idleExitCode: number | undefined
   /** Hears of errors that nobody caught, in place of the listeners of `process`. */
@@ -397,6 +399,7 @@ export class Program implements Running {
       if (this.process.emit('uncaughtException', error, origin)) return
       const ending = endingOf(error, promise)
       if (!this.isLegacy) this.fatal = ending
+      this.hasCrashed = true
       this.process.exitCode = 1
       if (!this.isExiting) {
         this.isExiting = true

@@ -165,6 +165,11 @@ export class ProgramTimers {
     timer._destroyed = true
   }
 
+  /** The pending results of `setTimeout` and `setInterval`. */
+  get timeouts(): readonly Timeout[] {
+    return [...this.armed.values()].filter(({ phase }) => phase === 'timers')
+  }
+
   arm(timer: Timeout): Timeout {
     const { ctx } = this.program
     timer._destroyed = false

@@ -1,30 +1,33 @@
-import { isRegExp } from 'node:util/types'
+import { inspect } from 'node:util'
 import { deserialize, serialize } from 'node:v8'
 import { aFault } from '../../sim/faults/checked-faults.ts'
 import type { Fault, FaultNow } from '../../sim/faults/faults.ts'
 import { rejectUnknownNodes } from '../../sim/faults/unknown-nodes.ts'
 import type { HistoryRecorder, PlainData } from '../../sim/machine/machine.ts'
-import { aCount, aFunction, fits, listOf, mustPass, oneOf, record } from '../../sim/validation/checked.ts'
-import { bugBehind, messageOf } from '../client-errors.ts'
+import { aCount, aFunction, type Check, fits, listOf, mustPass, oneOf, record } from '../../sim/validation/checked.ts'
+import { bugBehind, isConnectionFailure, messageOf } from '../client-errors.ts'
+import { adopt } from '../host/realm/adopt.ts'
+import { FAULT_GROUPS } from './candidates.ts'
 import { toMs } from './duration.ts'
-import { FAULT_GROUPS, FaultWindow } from './fault-window.ts'
+import { FaultWindow } from './fault-window.ts'
+import { manualFaults } from './manual-faults.ts'
 import type { ScriptRun } from './script-run.ts'
 import { DRAIN_MS, serviceHandle, type Track } from './service-handle.ts'
 import { TEST_NODE } from './service-plan.ts'
-import type { Duration, FaultGroup, Simulation } from './types.ts'
+import { aSelector, isWrite } from './step.ts'
+import type { Duration, FaultGroup, FaultOptions, Simulation } from './types.ts'
 
 const DEFAULT_FAULTS: readonly FaultGroup[] = ['network', 'crash', 'deploy', 'pause']
+/** A check that asserts returns undefined too, so only its code shows that it looked for something in vain. */
+const ENDS_IN_SEARCH = /^(?![^]*(?:expect|assert|throw|should))[^]*\.find(?:Last)?\(/
 const FIRST_RETRY_MS = 50
 const RETRIES_AT_LONGEST_INTERVAL = 30
 
 const aDuration = fits('a duration', (value) => toMs(value as Duration) >= 0)
-const aPattern = fits(
-  "a string such as 'POST /charges', or a regular expression",
-  (value) => typeof value === 'string' || isRegExp(value),
-)
+const someSelectors: Check = (value) => (Array.isArray(value) ? listOf(aSelector) : aSelector)(value)
 const FAULT_ARGUMENTS = record({
   required: { faults: listOf(oneOf(FAULT_GROUPS)), work: aFunction },
-  optional: { maxFaults: aCount },
+  optional: { maxFaults: aCount, only: someSelectors, except: someSelectors },
 })
 const SETTLE_OPTIONS = record({ optional: { quiet: aDuration, max: aDuration } })
 const EVENTUALLY_ARGUMENTS = record({ required: { check: aFunction }, optional: { timeout: aDuration } })
@@ -36,6 +39,8 @@ export class Controls {
   /** The calls that have not settled. */
   readonly pending = new Set<{ readonly name: string }>()
   sleeping = 0
+  /** Reports the timers that the last `settle` did not wait for. */
+  reportTimers: (() => void) | undefined
   private readonly run: ScriptRun
   private readonly fail: (error: unknown) => void
   private readonly manualFaults: Fault[] = []
@@ -54,23 +59,25 @@ export class Controls {
     const { run, track } = this
     const nodesOf = (name: string): readonly string[] =>
       name === TEST_NODE ? [name] : run.services.named(name).map(({ node }) => node.id)
-    const trap = (isResponse: boolean) => (pattern: string | RegExp) => {
-      mustPass(aPattern, pattern, 'bad-option', 'the request to lose')
-      run.traps.add({ isResponse, pattern })
-    }
     return {
-      withFaults: <Result>(faults: readonly FaultGroup[] | (() => Result), work?: () => Result, options?: object) =>
+      withFaults: <Result>(faults: readonly FaultGroup[] | (() => Result), work?: object, options?: object) =>
         track('sim.withFaults()', () =>
           typeof faults === 'function'
-            ? this.withFaults(DEFAULT_FAULTS, faults)
-            : this.withFaults(faults, work!, options),
+            ? this.withFaults(DEFAULT_FAULTS, faults, work)
+            : this.withFaults(faults, work as () => Result, options),
         ),
       settle: (options) => track('sim.settle()', () => this.settle(options)),
       sleep: (duration) => this.sleep(toMs(duration)),
-      eventually: (check, options) => track('sim.eventually()', () => this.eventually(check, options)),
+      eventually: (check, options) => track('sim.eventually()', () => this.retry('eventually', check, options)),
+      waitFor: (check, options) =>
+        track('sim.waitFor()', () => this.retry('waitFor', check, options) as Promise<never>),
+      allSettled: (values) => this.allSettled(values),
+      steps: () =>
+        adopt(
+          run.steps!.map(({ from, to, request }) => ({ from, to, request: request.key, isWrite: isWrite(request) })),
+        ),
       service: (name) => serviceHandle(run, name, track),
-      loseRequest: trap(false),
-      loseResponse: trap(true),
+      ...manualFaults(run, track),
       partition: (one, other, duration) =>
         this.inject({
           kind: 'partition',
@@ -95,20 +102,19 @@ export class Controls {
   private async withFaults<Result>(
     faults: readonly FaultGroup[],
     work: () => Result,
-    options: { readonly maxFaults?: number } = {},
+    options: FaultOptions = {},
   ): Promise<Awaited<Result>> {
     mustPass(FAULT_ARGUMENTS, { faults, work, ...options }, 'bad-option', 'sim.withFaults')
     const { run } = this
-    const window = new FaultWindow(run, faults, options.maxFaults ?? Infinity)
+    const window = new FaultWindow(run, run.evidence.opened(), faults, options)
     this.mark(`withFaults(${faults.join(', ')})`)
     run.windows.add(window)
     try {
       return await work()
     } finally {
       run.windows.delete(window)
-      if (window.opportunities > 0) run.faultCoverage = 'covered'
-      else if (faults.length > 0 && run.faultCoverage === 'unused') run.faultCoverage = 'no target'
-      await this.recover(window.begun)
+      run.evidence.closed(window)
+      await this.recover(window.candidates.begun)
       this.mark('end of withFaults')
     }
   }
@@ -123,7 +129,8 @@ export class Controls {
     await run.ready(() =>
       services.replicas.filter(({ node }) => !node.lost && !(node.awaitsPower && isStopped(node.disk))),
     )
-    await run.act(() => world.nodes.forEach((node) => world.kernels.connections.resetHalfOpen(node)))
+    // A service must find out for itself that a peer has rebooted, as in production.
+    await run.act(() => world.kernels.connections.resetHalfOpen(run.test))
     await run.sleep(DRAIN_MS)
   }
 
@@ -134,28 +141,45 @@ export class Controls {
     const maxUs = options.max === undefined ? 3 * quietUs : Math.round(1000 * toMs(options.max))
     run.extendTimeLimit(maxUs / 1000)
     this.mark('settle')
+    for (const release of run.holds) release()
     run.injector.defer(() => {
       for (const replica of run.services.replicas) if (!replica.node.ended) run.services.start(replica)
     })
     await this.recover(this.manualFaults)
     const fromUs = run.world.nowUs
     await run.until(() => Math.min(fromUs + maxUs, Math.max(fromUs, run.lastActiveUs) + quietUs))
+    this.reportTimers = run.evidence.settled(quietUs / 1000)
   }
 
   private async sleep(ms: number): Promise<void> {
     const { run } = this
-    for (const window of run.windows) window.atSleep()
+    run.slept()
     run.extendTimeLimit(ms)
     this.sleeping++
     await run.sleep(ms)
     this.sleeping--
   }
 
-  private async eventually<Result>(
+  private allSettled<Value>(values: Iterable<Value>): Promise<PromiseSettledResult<Awaited<Value>>[]> {
+    const settle = async (value: Value): Promise<PromiseSettledResult<Awaited<Value>>> => {
+      try {
+        if (typeof value === 'function')
+          throw new TypeError('sim.allSettled takes promises, but got a function. Call it.')
+        return { status: 'fulfilled', value: await value }
+      } catch (reason) {
+        if (!isConnectionFailure(reason)) throw reason
+        return { status: 'rejected', reason }
+      }
+    }
+    return Promise.all(Array.from(values, settle))
+  }
+
+  private async retry<Result>(
+    method: 'eventually' | 'waitFor',
     check: () => Result,
     options: { readonly timeout?: Duration } = {},
   ): Promise<Awaited<Result>> {
-    mustPass(EVENTUALLY_ARGUMENTS, { check, ...options }, 'bad-option', 'sim.eventually')
+    mustPass(EVENTUALLY_ARGUMENTS, { check, ...options }, 'bad-option', `sim.${method}`)
     const { run } = this
     const timeoutMs = toMs(options.timeout ?? '60s')
     const deadlineUs = run.world.nowUs + Math.round(1000 * timeoutMs)
@@ -163,8 +187,16 @@ export class Controls {
     for (let waitMs = FIRST_RETRY_MS; ; waitMs *= 2) {
       try {
         const result = await check()
-        if (result !== false) return result
-        throw new Error(`sim.eventually: the check still returned false after ${timeoutMs} ms`)
+        if (
+          method === 'eventually' &&
+          (result === null || result === 0 || (result === undefined && ENDS_IN_SEARCH.test(String(check))))
+        )
+          run.evidence.add(
+            'warning',
+            `sim.eventually accepted ${String(result)}. To wait for a truthy value, use sim.waitFor.`,
+          )
+        if (method === 'waitFor' ? result : result !== false) return result
+        throw new Error(`sim.${method}: the check still returned ${inspect(result)} after ${timeoutMs} ms`)
       } catch (error) {
         if (run.world.nowUs >= deadlineUs) throw error
       }
@@ -179,6 +211,7 @@ export class Controls {
     rejectUnknownNodes(given as Fault, run.world.nodes, (id) => run.world.find(id) !== undefined)
     if ('node' in given && given.node === TEST_NODE)
       throw new TypeError('sim.inject: choose a service, not the test itself.')
+    run.evidence.hasManualFaults = true
     const staysDown = (given.kind === 'kill' || given.kind === 'power-loss') && given.restartAfterMs === undefined
     if (staysDown) run.world.node(given.node).lost = true
     return run.act(() => this.manualFaults.push(run.injector.begin(given)))

@@ -1,14 +1,17 @@
+import { STATUS_CODES } from 'node:http'
 import type { Flow } from '../../sim/delivery/connection.ts'
 import { Kind } from '../../sim/events/trace.ts'
 import type { Fault, FaultNow } from '../../sim/faults/faults.ts'
 import { mix, mixText } from '../../sim/random/mix.ts'
 import type { World } from '../../sim/world.ts'
+import { TEST_NODE } from './service-plan.ts'
 
 export const GRACE_MS = 10_000
 /** Above the ids of planned faults and of `World.inject`. */
 const FIRST_ID = 0x1000000
 /** TCP backs off exponentially, so it can stay silent for as long again as the outage lasted, plus this. */
 const RETRANSMISSION_US = 1_000_000
+const HELD_UNTIL_US = Number.MAX_SAFE_INTEGER
 
 /** Injects the faults of a script, and ends them. */
 export class Injector {
@@ -67,6 +70,33 @@ export class Injector {
     const segment = flow.segments[0]!
     segment.atUs = this.world.nowUs + Math.round(ms * 1000)
     this.lateUntilUs = Math.max(this.lateUntilUs, segment.atUs)
+  }
+
+  /** Holds up one connection until the returned function is called. */
+  hold(flow: Flow, name: string): () => void {
+    const { world } = this
+    const segment = flow.segments[0]!
+    segment.atUs = HELD_UNTIL_US
+    world.note(world.node(TEST_NODE), 'step', `hold ${name}`)
+    return () => {
+      world.note(world.node(TEST_NODE), 'step', `release ${name}`)
+      segment.atUs = world.nowUs
+      world.kernels.connections.schedule(flow)
+    }
+  }
+
+  /** Acts as a gateway that drops the message and sends the client an error of its own. */
+  answer(flow: Flow, status: number): void {
+    const { world } = this
+    const client = flow.from.id > 0 ? flow.from : flow.to
+    const text = `${STATUS_CODES[status] ?? 'Error'} (injected)`
+    const body = JSON.stringify({ error: text })
+    const retry = status === 429 ? 'retry-after: 1\r\n' : ''
+    const head = `HTTP/1.1 ${status} ${text}\r\ncontent-type: application/json\r\ncontent-length: ${body.length}\r\n`
+    const bytes = new TextEncoder().encode(`${head}${retry}connection: close\r\n\r\n${body}`)
+    world.note(world.node(TEST_NODE), 'gateway response', { client: client.node.id, socket: client.id, bytes })
+    world.count('http-error')
+    world.kernels.connections.answerInstead(client, bytes)
   }
 
   private record(given: FaultNow): number {

@@ -1,15 +1,23 @@
 import type { Violation } from '../../checks/verdict.ts'
+import type { ScriptPlan } from '../../explore/scenario/directed-search.ts'
+import { factKey } from '../../explore/sweep/coverage.ts'
 import type { Flow, Segment } from '../../sim/delivery/connection.ts'
 import type { Director } from '../../sim/delivery/director.ts'
+import type { ChoiceFault } from '../../sim/faults/faults.ts'
 import type { NodeId } from '../../sim/machine/machine.ts'
 import type { Endpoint } from '../../sim/network/endpoint.ts'
 import type { SimulatedNode } from '../../sim/node/node.ts'
 import type { World } from '../../sim/world.ts'
+import { processOf } from '../machine.ts'
+import { Evidence } from './evidence.ts'
+import { FaultPoints } from './fault-points.ts'
 import type { FaultWindow } from './fault-window.ts'
 import { Injector } from './injector.ts'
 import { type ServicePlan, TEST_NODE } from './service-plan.ts'
 import { type Replica, Services } from './services.ts'
-import { type Message, Traffic } from './traffic.ts'
+import { fileStep, filterOf, matcherOf, messageStep, sleepStep, type Step, stepName } from './step.ts'
+import { Traffic } from './traffic.ts'
+import type { StepSelector } from './types.ts'
 
 /** The timer that resumes the body when something that it waits for has happened. */
 export const WAKE_TIMER = 'script'
@@ -17,6 +25,7 @@ export const WAKE_TIMER = 'script'
 const READY_WITHIN_US = 120_000_000
 /** Without a bound, a loop that sleeps and polls for ever would never reach the time limit. */
 const MAX_EXTENSIONS = 1000
+const MAX_LISTED_STEPS = 10_000
 
 export type ScriptFailure = Omit<Violation, 'atMs' | 'atEvent' | 'operations'>
 
@@ -26,11 +35,16 @@ interface Waiter {
   readonly resume: () => void
 }
 
-/** A call of `loseRequest` or `loseResponse` that has not matched yet. */
+/** A fault that the body has put at the next matching step. */
 export interface Trap {
-  readonly isResponse: boolean
-  readonly pattern: string | RegExp
+  /** As the body wrote it. */
+  readonly call: string
+  readonly matches: (step: Step) => boolean
+  readonly spring: (step: Step) => void
 }
+
+/** Injects a fault at a step. Returns true if the message arrives now all the same. */
+export type Interception = () => boolean
 
 /** The simulator's side of one run of a script test. */
 export class ScriptRun implements Director {
@@ -44,23 +58,45 @@ export class ScriptRun implements Director {
   readonly traps = new Set<Trap>()
   isOver = false
   violation: Violation | undefined
-  /** Whether `withFaults` was called, and whether it had anything to aim at. */
-  faultCoverage: 'unused' | 'no target' | 'covered' = 'unused'
+  /** Undefined when a version 3 token is replayed. */
+  readonly script: ScriptPlan | undefined
+  /** The faults of the plan, by the occurrence and the id of their step. */
+  readonly planned = new Map<string, ChoiceFault>()
+  readonly evidence: Evidence = new Evidence(this)
+  readonly points: FaultPoints | undefined
+  /** The requests and file writes since the body began. Undefined until then. */
+  steps: Step[] | undefined
+  /** The functions that release the held messages. */
+  readonly holds = new Set<() => void>()
+  /** Sees every step, and may inject a fault at it. */
+  watcher: ((step: Step) => Interception | undefined) | undefined
+  /** Makes every service restart after an uncaught error, and is told about it. */
+  onCrash: ((node: SimulatedNode, error: unknown) => void) | undefined
+  /** What the run reports to its search, instead of its fault points. */
+  lesson: unknown
   /** The last time at which data was sent or received, or a file written. */
   lastActiveUs = 0
   /** The time that `sleep` and similar calls have added to the time limit. */
   extraUs = 0
   private readonly waiters = new Set<Waiter>()
+  private readonly occurrences = new Map<string, number>()
+  private readonly postponed = new Map<Segment, Interception>()
   private wakeUs = Infinity
   private hasWritten = false
   private starts = 0
   private extensions = 0
 
-  constructor(world: World, plans: readonly ServicePlan[]) {
+  constructor(world: World, plans: readonly ServicePlan[], script: ScriptPlan | undefined) {
     this.world = world
     this.test = world.node(TEST_NODE)
     this.services = new Services(world, plans)
-    this.traffic = new Traffic(this.services)
+    this.traffic = new Traffic(world, this.services)
+    this.traffic.needsLegacyLabels = script === undefined
+    this.script = script
+    this.points = script?.teaches === true ? new FaultPoints(this) : undefined
+    for (const fault of world.options.faults ?? [])
+      if (fault.kind === 'choice' && fault.step !== undefined)
+        this.planned.set(fault.step.replace(/^\S+/, String(fault.occurrence)), fault)
     this.injector = new Injector(world)
     this.aliases = plans.filter(({ nodes }) => nodes.length > 1).map(({ name }) => name)
   }
@@ -71,17 +107,26 @@ export class ScriptRun implements Director {
 
   sent(flow: Flow, segment: Segment): void {
     this.lastActiveUs = this.world.nowUs
-    this.traffic.sent(flow, segment, this.world.nowUs)
+    this.traffic.sent(flow, segment)
   }
 
   admits(flow: Flow): boolean {
-    const message = this.traffic.take(flow.segments[0]!)
-    if (message === undefined) return true
-    const trap = [...this.traps].find((one) => matches(one, message))
-    if (trap === undefined) return ![...this.windows].some((window) => window.atMessage(flow, message))
-    this.traps.delete(trap)
-    this.injector.lose(flow)
-    return false
+    const { world } = this
+    // One read takes all the segments that are due, so each of them is a step now.
+    for (const [index, segment] of flow.segments.entries()) {
+      if (index > 0 && (segment.atUs > world.nowUs || this.script === undefined)) break
+      const message = this.traffic.take(segment)
+      const intercept = message
+        ? this.reached(messageStep(message, world.node(flow.to.node.id)))
+        : this.postponed.get(segment)
+      if (intercept === undefined) continue
+      this.postponed.delete(segment)
+      if (index === 0) return intercept()
+      segment.atUs = world.nowUs + 1
+      this.postponed.set(segment, intercept)
+      break
+    }
+    return true
   }
 
   received(flow: Flow, bytes: Uint8Array): void {
@@ -89,11 +134,88 @@ export class ScriptRun implements Director {
     this.traffic.received(flow, bytes)
   }
 
-  wrote({ id }: Endpoint): void {
+  wrote({ id }: Endpoint, path: string): void {
     this.lastActiveUs = this.world.nowUs
     if (this.hasWritten) return
     this.hasWritten = true
-    for (const window of this.windows) window.atWrite(this.world.node(id))
+    const node = this.world.node(id)
+    const line = this.script?.role === 'locate' ? this.world.io?.locators.get(id)?.() : undefined
+    this.reached(fileStep(this.services.nameOf(node), node, path, line))?.()
+  }
+
+  /** The body begins to sleep, which is a step of every service. */
+  slept(): void {
+    for (const window of this.windows) {
+      const { sleepWeight } = window
+      for (const { node, plan } of this.services.replicas) {
+        const step = sleepStep(plan.name, node)
+        window.at(step, this.count(step), sleepWeight)?.()
+      }
+    }
+  }
+
+  restartsAfter(node: SimulatedNode, error: unknown): boolean {
+    const plan = this.services.planOf(node)
+    // Petrel also stops programs itself, for example in an endless loop. A restart must not hide that.
+    if (plan === undefined || processOf(node.machine)?.program.hasCrashed !== true) return false
+    if (plan.restartOnCrash !== true) this.onCrash?.(node, error)
+    return plan.restartOnCrash === true || this.onCrash !== undefined
+  }
+
+  report(): ReturnType<NonNullable<Director['report']>> {
+    const { evidence, script } = this
+    const points = this.points?.list()
+    const hasMissed = this.world.scheduler.faultsMissed > 0
+    evidence.finish()
+    if (script?.role === 'single' && !hasMissed) evidence.add('tried')
+    if (script?.role === 'baseline')
+      evidence.facts[factKey('possible')] = points!.reduce((sum, { faults }) => sum + faults.length, 0)
+    return { facts: evidence.facts, lesson: this.lesson ?? (points && { points, hasMissed }) }
+  }
+
+  /** Throws if the selector names an unknown service. */
+  matcherOf(selector: StepSelector): (step: Step) => boolean {
+    const filter = filterOf(selector)
+    for (const name of [filter.from, filter.to]) if (name !== undefined && name !== TEST_NODE) this.services.named(name)
+    return matcherOf(filter)
+  }
+
+  /** Holds a message that is about to arrive. Returns the function that releases it. */
+  hold(step: Step): () => void {
+    const name = `${step.kind === 'response' ? 'the response to ' : ''}${stepName(step)}`
+    const resume = this.injector.hold(step.message!.flow, name)
+    const release = (): void => {
+      if (this.holds.delete(release)) this.injector.defer(resume)
+    }
+    this.holds.add(release)
+    return release
+  }
+
+  private reached(step: Step): Interception | undefined {
+    this.evidence.saw(step)
+    if (step.kind !== 'response' && this.steps !== undefined && this.steps.length < MAX_LISTED_STEPS)
+      this.steps.push(step)
+    let trap: Trap | undefined
+    // Every trap counts the step, even if an earlier one takes it.
+    for (const one of this.traps) if (one.matches(step)) trap ??= one
+    if (trap !== undefined) {
+      this.traps.delete(trap)
+      this.evidence.add('matched', trap.call)
+      this.evidence.add('faulted', stepName(step))
+      return () => {
+        trap.spring(step)
+        return false
+      }
+    }
+    let intercept = this.watcher?.(step)
+    for (const window of this.windows) intercept ??= window.at(step, this.count(step))
+    return intercept
+  }
+
+  private count({ id }: Step): number {
+    const occurrence = this.occurrences.get(id) ?? 0
+    this.occurrences.set(id, occurrence + 1)
+    return occurrence
   }
 
   stepped(): void {
@@ -167,10 +289,4 @@ export class ScriptRun implements Director {
     this.violation ??= { nodes: [TEST_NODE], ...failure, operations: [], atMs: nowMs, atEvent: hash.events }
     this.isOver = true
   }
-}
-
-function matches({ isResponse, pattern }: Trap, message: Message): boolean {
-  const label = message.request?.label
-  if (label === undefined || isResponse !== message.isResponse) return false
-  return typeof pattern === 'string' ? label === pattern : label.search(pattern) >= 0
 }

@@ -4,10 +4,11 @@ import { UsageError } from '../../explore/usage-error.ts'
 import { specOf } from '../program-options.ts'
 import { toMs } from './duration.ts'
 import { BODY_PROPERTY } from './failures.ts'
+import { searchFaults } from './fault-search.ts'
 import { ScriptRun } from './script-run.ts'
 import { planServices, TEST_NODE } from './service-plan.ts'
-import { testMachine } from './test-machine.ts'
-import type { SimulationBody, SimulationSetup } from './types.ts'
+import { type Script, testMachine } from './test-machine.ts'
+import type { SimulationSetup } from './types.ts'
 
 /** A script ends its own run, so the planned end must never come first. */
 const NEVER_MS = 4e12
@@ -24,19 +25,21 @@ const bodyPasses: HistoryProperty = {
   name: BODY_PROPERTY,
   clientVisible: true,
   check: (_history, view) => {
-    const { violation, isOver, faultCoverage } = runOf(view)
+    const { violation, isOver } = runOf(view)
     if (violation !== undefined) return { verdict: 'violated', steps: 0, violations: [violation] }
     if (!isOver) return { verdict: 'unknown', steps: 0, reason: 'the run ended before the body had finished' }
-    if (faultCoverage !== 'no target') return { verdict: 'ok', steps: 0 }
-    const reason =
-      'withFaults had nothing to aim at: no request or file write reached a service that these faults can hit. ' +
-      'Check the host names and ports, and that its callback returns a promise for its requests'
-    return { verdict: 'unknown', steps: 0, reason }
+    return { verdict: 'ok', steps: 0 }
   },
 }
 
-/** A script test as a scenario. Relative paths start at `testFile`. */
-export function scriptScenario(name: string, setup: SimulationSetup, body: SimulationBody, testFile: string): Scenario {
+/** A script test as a scenario. Relative paths start at `testFile`. `userCode` is any function of the test file. */
+export function scriptScenario(
+  name: string,
+  setup: SimulationSetup,
+  body: Script['body'],
+  testFile: string,
+  userCode: object,
+): Scenario {
   const { services = {}, properties = [], timeLimit = '10m' } = setup
   if (properties.some(({ kind }) => kind === 'eventually'))
     throw new UsageError(
@@ -44,14 +47,18 @@ export function scriptScenario(name: string, setup: SimulationSetup, body: Simul
       'A script test has no "eventually" properties. Call sim.eventually() in its body.',
     )
   const plans = planServices(services, testFile)
-  const spec = { ...specOf(testFile, {}, new Error('called')), exports: {}, testScope: globalScopeOf(body) }
+  const spec = { ...specOf(testFile, {}, new Error('called')), exports: {}, testScope: globalScopeOf(userCode) }
   const script = { spec, body, timeLimitMs: toMs(timeLimit) }
-  const serviceNodes = plans.flatMap(({ nodes, machine }) => nodes.map((id) => ({ id, role: 'server', machine })))
+  const serviceNodes = plans.flatMap(({ nodes, machine, next }) =>
+    nodes.map((id) => ({ id, role: 'server', machine, ...(next && { upgraded: next.machine }) })),
+  )
   return {
     name,
     about: `A script test${plans.length === 0 ? '' : ` of ${Object.keys(services).join(', ')}`}`,
     scripted: true,
-    sourceFiles: [testFile, ...plans.flatMap(({ file }) => file ?? [])],
+    search: { start: searchFaults },
+    known: setup.known,
+    sourceFiles: [testFile, ...plans.flatMap(({ file, next }) => [file ?? [], next?.file ?? []].flat())],
     defaults: { nodes: serviceNodes.length, clients: 1, operations: 0, durationMs: NEVER_MS },
     network: { latencyMs: [0.5, 5], loss: 0, duplication: 0 },
     calmAt: 0.5,
@@ -69,8 +76,8 @@ export function scriptScenario(name: string, setup: SimulationSetup, body: Simul
       return {
         protocol: {},
         nodes: [{ id: TEST_NODE, role: 'client', machine: () => testMachine(script, () => run) }, ...serviceNodes],
-        direct: (world) => {
-          run = new ScriptRun(world, plans)
+        direct: (world, plan) => {
+          run = new ScriptRun(world, plans, plan)
           runs.set(run.test, run)
           return run
         },

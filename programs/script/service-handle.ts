@@ -4,11 +4,13 @@ import type { FaultNow } from '../../sim/faults/faults.ts'
 import { fileError } from '../host/errors.ts'
 import { adopt } from '../host/realm/adopt.ts'
 import { HOME } from '../modules/place.ts'
+import { hasNextVersion } from './candidates.ts'
 import { GRACE_MS } from './injector.ts'
 import type { ScriptRun } from './script-run.ts'
 import type { Replica } from './services.ts'
 import type { ServiceHandle } from './types.ts'
 import type { PlainData } from '../../sim/machine/machine.ts'
+import type { QueryContext } from './service-provider.ts'
 
 /** Long enough for the peers of a stopped process to see its connections close. */
 export const DRAIN_MS = 50
@@ -31,6 +33,7 @@ export function serviceHandle(run: ScriptRun, name: string, track: Track): Servi
   }
   const stop = (method: string, faultOf: (node: string) => FaultNow) => (): Promise<void> =>
     track(`sim.service('${name}').${method}()`, async () => {
+      run.evidence.hasManualFaults = true
       await run.act(() => {
         for (const { node } of replicas) {
           node.lost = true
@@ -47,8 +50,12 @@ export function serviceHandle(run: ScriptRun, name: string, track: Track): Servi
       return port
     },
     output: () => adopt(replicas.flatMap(({ node }) => node.output)),
-    requests: () =>
-      structuredClone(run.traffic.requests().filter(({ to }) => replicas.some(({ node }) => node.id === to))),
+    requests: () => {
+      const requests = run.traffic.requests().filter(({ to }) => replicas.some(({ node }) => node.id === to))
+      if (requests.some(({ from, status = 0 }) => from === run.test.id && status >= 400))
+        run.evidence.add('requests read')
+      return structuredClone(requests)
+    },
     readFile: (path) => readBytes(path).toString(),
     readBytes,
     files: (folder = HOME) => {
@@ -61,6 +68,7 @@ export function serviceHandle(run: ScriptRun, name: string, track: Track): Servi
     kill: stop('kill', (node) => ({ kind: 'kill', node })),
     powerOff: stop('powerOff', (node) => ({ kind: 'power-loss', node })),
     terminate: stop('terminate', (node) => ({ kind: 'deploy', node, graceMs: GRACE_MS })),
+    deploy: () => track(`sim.service('${name}').deploy()`, () => rollOut(run, replicas)),
     start: () =>
       track(`sim.service('${name}').start()`, async () => {
         await run.act(() => replicas.forEach((replica) => services.start(replica)))
@@ -70,9 +78,8 @@ export function serviceHandle(run: ScriptRun, name: string, track: Track): Servi
     query: <Result>(statement: string, parameters?: readonly unknown[]) =>
       track(`sim.service('${name}').query()`, async () => {
         if (plan.provider?.query === undefined)
-          throw new TypeError(`The service ${name} is not a database. Only postgres() and redis() can be queried.`)
-        const until = (condition: () => boolean) => run.until(() => (condition() ? 0 : Infinity))
-        const context = { name, until, machine: world.node(name).machine! }
+          throw new TypeError(`The service ${name} is not a database. Only services such as postgres() can be queried.`)
+        const context = queryContext(run, name)
         const source = world.io?.locators.get(run.test.id)?.()
         const result: unknown = await plan.provider.query(context, statement, parameters)
         const detail = world.io && {
@@ -85,5 +92,31 @@ export function serviceHandle(run: ScriptRun, name: string, track: Track): Servi
         world.note(run.test, 'query', detail as PlainData)
         return adopt(result) as Result
       }),
+  }
+}
+
+export function queryContext(run: ScriptRun, name: string): QueryContext {
+  return {
+    name,
+    until: (condition) => run.until(() => (condition() ? 0 : Infinity)),
+    machine: run.world.node(name).machine!,
+  }
+}
+
+/** Replaces one replica after another, so that old and new ones serve together. */
+async function rollOut(run: ScriptRun, replicas: readonly Replica[]): Promise<void> {
+  run.evidence.hasManualFaults = true
+  for (const replica of replicas) {
+    const { node } = replica
+    // Another fault can end the process before it is replaced.
+    do {
+      await run.act(() => (node.lost || node.ended) && run.services.start(replica))
+      await run.ready(() => [replica])
+      await run.act(() =>
+        run.injector.begin({ kind: 'deploy', node: node.id, graceMs: GRACE_MS, upgrade: hasNextVersion(node) }),
+      )
+      await run.ready(() => [replica])
+    } while (hasNextVersion(node) && !node.ended)
+    await run.sleep(DRAIN_MS)
   }
 }

@@ -16,7 +16,7 @@ import type { ServiceOptions, SimulationSetup } from './types.ts'
 export const TEST_NODE = 'test'
 
 /** A validated service. */
-export interface ServicePlan extends Pick<ServiceOptions, 'ready'> {
+export interface ServicePlan extends Pick<ServiceOptions, 'ready' | 'restartOnCrash'> {
   readonly name: string
   readonly nodes: readonly NodeId[]
   readonly machine: () => AnyMachine
@@ -24,6 +24,8 @@ export interface ServicePlan extends Pick<ServiceOptions, 'ready'> {
   readonly dependsOn: readonly string[]
   readonly provider?: ServiceProvider
   readonly file?: string
+  /** The version that a deploy starts. */
+  readonly next?: { readonly file: string; readonly machine: () => AnyMachine }
   /** The project has a `.env` file that the program does not get. */
   readonly lacksEnvFile?: boolean
 }
@@ -55,7 +57,16 @@ export function planServices(services: NonNullable<SimulationSetup['services']>,
     if (isProvider(service))
       return { ...common, dependsOn: [], provider: service, machine: () => service.machine(name) }
     mustPass(check, service, 'bad-option', `the service ${name}`)
-    const { run, replicas = 1, faults: _faults, ready, dependsOn = [], ...options } = service
+    const {
+      run,
+      replicas = 1,
+      faults: _faults,
+      ready,
+      dependsOn = [],
+      restartOnCrash = false,
+      next,
+      ...options
+    } = service
     const spec = specOf(entryFile(name, run, testFile), { projectFiles: true, ...options }, new Error('called'))
     return {
       ...common,
@@ -63,6 +74,10 @@ export function planServices(services: NonNullable<SimulationSetup['services']>,
       ...(ready !== undefined && { ready }),
       dependsOn: [...providers, ...dependsOn],
       file: spec.file,
+      restartOnCrash,
+      ...(next && {
+        next: nextVersion(name, { run, ...options, ...next, env: { ...options.env, ...next.env } }, testFile),
+      }),
       lacksEnvFile: options.envFile === undefined && existsSync(resolve(spec.place.root, '.env')),
       machine: () => machineOf(spec),
     }
@@ -70,6 +85,11 @@ export function planServices(services: NonNullable<SimulationSetup['services']>,
   checkHostNames(plans)
   for (const plan of plans) checkDependencies(plans, [plan.name])
   return plans
+}
+
+function nextVersion(name: string, service: ServiceOptions, testFile: string): NonNullable<ServicePlan['next']> {
+  const [{ file, machine }] = planServices({ [name]: service }, testFile) as [ServicePlan]
+  return { file: file!, machine }
 }
 
 function isProvider(service: ServiceOptions | ServiceProvider | undefined): service is ServiceProvider {
@@ -88,6 +108,8 @@ function serviceCheck(names: readonly string[]): Check {
     optional: {
       replicas: fits(`an integer from 1 to ${MAX_REPLICAS}`, (value) => isUpTo(MAX_REPLICAS, value)),
       faults: aFlag,
+      restartOnCrash: aFlag,
+      next: record({ optional: { run: checkedBySpec, ...PROGRAM_OPTIONS } }),
       ready: fits(
         "a port, a regular expression or 'exit'",
         (value) => value === 'exit' || isRegExp(value) || isUpTo(65_535, value),

@@ -1,23 +1,29 @@
-import { inspect } from 'node:util'
 import type { AnyMachine } from '../../sim/machine/machine.ts'
 import type { Program } from '../host/program.ts'
 import type { ProgramSpec } from '../host/program-spec.ts'
 import { machineOf } from '../machine.ts'
+import { watchAllSettled, watchFetch } from './body-watch.ts'
 import { bridgeSockets } from './client-sockets.ts'
 import { Controls } from './controls.ts'
 import { mistake, thrownFailure, unfinishedFailure } from './failures.ts'
 import { type ScriptRun, WAKE_TIMER } from './script-run.ts'
 import { testStackFormatter } from './source-maps.ts'
-import type { SimulationBody } from './types.ts'
+import type { Simulation } from './types.ts'
 
 /** How long promises that the body did not await get to fail. */
 const LINGER_US = 2_000_000
 
 export interface Script {
   readonly spec: ProgramSpec
-  readonly body: SimulationBody
+  readonly body: (sim: Simulation, run: ScriptRun) => unknown
   readonly timeLimitMs: number
 }
+
+/** Runs a body on behalf of a test runner. */
+export type BodyHook = (body: () => unknown) => unknown
+
+/** Set while a test runner's test is running. Such tests take turns. */
+export const bodyHook: { current?: BodyHook | undefined } = {}
 
 /** The process in which the body runs. */
 export function testMachine(script: Script, run: () => ScriptRun): AnyMachine {
@@ -54,15 +60,22 @@ async function runBody({ spec, body, timeLimitMs }: Script, run: ScriptRun, prog
   program.onUncaught = fail
   if (spec.testScope !== globalThis) program.prototypeOf = (name) => spec.testScope![name as 'Object'].prototype
   bridgeSockets(program)
+  if (run.script !== undefined) {
+    const [{ within }, watched] = [program, watchAllSettled(run, spec.testScope!)]
+    program.within = (turn) => within(() => watched(turn))
+    watchFetch(run, spec.testScope!)
+  }
   await run.ready(() => services.replicas)
 
+  run.steps = []
   const beganUs = world.nowUs
   let endedUs = Infinity
   void run
     .until(() => (endedUs === Infinity ? beganUs + Math.round(timeLimitMs * 1000) + run.extraUs : Infinity))
     .then(() => run.fail(unfinishedFailure((world.nowUs - beganUs) / 1000, pending())))
   try {
-    await body(controls.sim)
+    await (bodyHook.current ?? ((work) => work()))(() => body(controls.sim, run))
+    controls.reportTimers?.()
   } catch (error) {
     return fail(error)
   }
@@ -72,10 +85,12 @@ async function runBody({ spec, body, timeLimitMs }: Script, run: ScriptRun, prog
     return run.fail(mistake(`the body returned before ${pending().join(', ')} had finished. Add "await".`))
   await run.until(() => (program.references > 1 || controls.sleeping > 0 ? endedUs + LINGER_US : 0))
   const [trap] = run.traps
-  // Under random faults, the request may have had no chance to be sent.
-  if (trap !== undefined && run.faultCoverage !== 'covered') {
-    const call = `sim.${trap.isResponse ? 'loseResponse' : 'loseRequest'}(${inspect(trap.pattern)})`
-    return run.fail(mistake(`${call} matched nothing. Give the method and the path, without the query string.`))
-  }
+  // Under other faults the request may have had no chance to be sent, so the sweep judges all runs together.
+  if (trap !== undefined && run.evidence.windows === 0)
+    return run.fail(
+      mistake(
+        `${trap.call} matched nothing. Give the method and the path, without the query string, or see sim.steps().`,
+      ),
+    )
   run.isOver = true
 }

@@ -1,25 +1,53 @@
 import type { Flow, Segment, Socket } from '../../sim/delivery/connection.ts'
+import type { SourceLine } from '../../sim/machine/kernel.ts'
 import type { NodeId } from '../../sim/machine/machine.ts'
 import { httpDecoder } from '../../sim/protocols/http.ts'
-import type { RequestLabel } from './service-provider.ts'
+import { httpSteps } from '../../sim/protocols/http-steps.ts'
+import { STEP_EFFECTS, type StepReader, type StepRequest, withoutIds } from '../../sim/protocols/steps.ts'
+import type { World } from '../../sim/world.ts'
+import type { RequestLabel, ServiceProvider } from './service-provider.ts'
 import type { Services } from './services.ts'
 import type { ServiceRequest } from './types.ts'
 
-/** A request or a response in flight. */
-export interface Message {
-  readonly isResponse: boolean
-  /** The request, or the one that is being answered. Undefined for an unknown protocol. */
-  readonly request: RequestLabel | undefined
+/** A request as it was sent. */
+export interface Call extends StepRequest {
+  /** The events between the client's previous input and this request. Timers that they set probably guard it. */
+  readonly events: readonly [first: number, last: number]
+  readonly bytes: Uint8Array
+  /** Known in a traced run. */
+  readonly source: SourceLine | undefined
 }
 
-interface Connection {
-  readonly from: NodeId
-  readonly to: NodeId
-  request: RequestLabel | undefined
-  lastFlow: Flow | undefined
-  lastSentUs: number
-  /** Set for HTTP. */
+/** What one end of a connection wrote in one instant, such as a head and its body. */
+export interface Message {
+  readonly flow: Flow
+  readonly isResponse: boolean
+  readonly link: Link
+  /** The requests that it carries or answers. Empty if it continues an earlier message. */
+  readonly calls: Call[]
+  /** The most significant of those, or the one that it continues. */
+  call: Call
+  status: number | undefined
+  sizeBytes: number
+  /** Its name in version 3 tokens. */
+  readonly legacy: RequestLabel | undefined
+}
+
+/** The two ends of a connection. */
+export interface Link {
+  readonly client: NodeId
+  readonly server: NodeId
+  /** The services to which those replicas belong. */
+  readonly from: string
+  readonly to: string
+  /** Set for HTTP/1. */
   decoder: ReturnType<typeof httpDecoder> | undefined
+}
+
+interface Connection extends Link {
+  reader: StepReader | undefined
+  last: Message | undefined
+  lastSentUs: number
   /** The nth status answers the nth request. It may be sent before that request is complete. */
   readonly statuses: number[]
   requests: number
@@ -27,34 +55,67 @@ interface Connection {
 
 const REQUEST_LINE = /^([A-Z-]+ [^\s?]+)\S* HTTP\/1/
 const MAX_REQUEST_LINE_BYTES = 8192
+const UNKNOWN: StepRequest = { label: 'data', key: 'data', effect: 'commit' }
+
+function requestLine(bytes: Uint8Array): string | undefined {
+  return REQUEST_LINE.exec(Buffer.from(bytes.subarray(0, MAX_REQUEST_LINE_BYTES)).toString('latin1'))?.[1]
+}
+
+/** Chooses the protocol from the first bytes that the client sends. */
+function readerFor(connection: Connection, provider: ServiceProvider | undefined, bytes: Uint8Array): StepReader {
+  if (provider === undefined && requestLine(bytes) !== undefined) {
+    connection.decoder = httpDecoder()
+    return httpSteps()
+  }
+  return {
+    request: (request) => {
+      const { label, weight = 1 } = provider?.describeRequest?.(request) ?? { label: UNKNOWN.label }
+      return [{ label, key: withoutIds(label), effect: weight < 1 ? 'routine' : 'commit' }]
+    },
+  }
+}
 
 /** Divides the TCP traffic of a run into messages that faults can aim at, and remembers the HTTP requests. */
 export class Traffic {
+  /** Older tests and tokens name requests by these labels, which cost a second look at each request. */
+  needsLegacyLabels = false
+  private readonly world: World
   private readonly services: Services
   /** By the socket that connected. */
   private readonly connections = new Map<Socket, Connection>()
-  private readonly inFlight = new Map<Segment, Message>()
+  private readonly inFlight = new WeakMap<Segment, Message>()
+  private readonly calls = new WeakMap<StepRequest, Call>()
+  private readonly lastInputEvent = new Map<NodeId, number>()
   /** What servers have read and written. It is decoded only if the test asks. */
   private readonly undecoded: (readonly [Connection, 'client' | 'server', Uint8Array])[] = []
   private readonly decoded: (readonly [Omit<ServiceRequest, 'status'>, Connection, index: number])[] = []
 
-  constructor(services: Services) {
+  constructor(world: World, services: Services) {
+    this.world = world
     this.services = services
   }
 
-  sent(flow: Flow, segment: Segment, nowUs: number): void {
+  sent(flow: Flow, segment: Segment): void {
+    const { bytes } = segment
     const connection = this.connectionOf(flow)
     const isResponse = flow.from.id < 0
-    if (isResponse && connection.decoder !== undefined) this.undecoded.push([connection, 'server', segment.bytes])
-    // Writes of the same instant, such as a head and its body, are one message.
-    if (connection.lastFlow === flow && connection.lastSentUs === nowUs) return
-    if (!isResponse) {
-      const continued = connection.lastFlow === flow ? connection.request : undefined
-      connection.request = this.labelOf(connection, flow, segment.bytes) ?? continued
+    if (isResponse && connection.decoder !== undefined) this.undecoded.push([connection, 'server', bytes])
+    if (!isResponse) connection.reader ??= readerFor(connection, this.services.planOf(flow.to.node)?.provider, bytes)
+    const isSameInstant = connection.last?.flow === flow && connection.lastSentUs === this.world.nowUs
+    const message = isSameInstant ? connection.last! : this.begin(connection, flow, segment)
+    const add = (call: Call): void => {
+      const isFirst = message.calls.push(call) === 1
+      if (isFirst || STEP_EFFECTS.indexOf(call.effect) > STEP_EFFECTS.indexOf(message.call.effect)) message.call = call
     }
-    connection.lastFlow = flow
-    connection.lastSentUs = nowUs
-    this.inFlight.set(segment, { isResponse, request: connection.request })
+    message.sizeBytes += bytes.length
+    if (!isResponse)
+      for (const request of connection.reader!.request(bytes)) add(this.callOf(request, connection, segment))
+    else if (connection.reader?.response === undefined) add(message.call)
+    else
+      for (const { request, status } of connection.reader.response(bytes)) {
+        add(this.calls.get(request) ?? this.callOf(request, connection, segment))
+        message.status ??= status
+      }
   }
 
   /** The message that begins with this segment. Each is returned once. */
@@ -66,7 +127,15 @@ export class Traffic {
 
   received(flow: Flow, bytes: Uint8Array): void {
     const connection = this.connectionOf(flow)
+    this.lastInputEvent.set(flow.to.node.id, this.world.hash.events + 1)
     if (flow.to.id < 0 && connection.decoder !== undefined) this.undecoded.push([connection, 'client', bytes])
+  }
+
+  /** Resets the connections of a client that are between two HTTP requests. */
+  closeIdleHttp(client: NodeId): void {
+    for (const [{ isOpen, flows }, { last, client: owner }] of this.connections)
+      if (isOpen && owner === client && last?.status !== undefined && last.status !== 101)
+        this.world.kernels.connections.break(flows!.out)
   }
 
   requests(): readonly ServiceRequest[] {
@@ -76,27 +145,60 @@ export class Traffic {
         if (message.type !== 'request') continue
         const { method, path } = message
         const [headers, body] = [Object.fromEntries(message.headers), Buffer.from(message.body).toString()]
-        const { from, to } = connection
+        const { client: from, server: to } = connection
         this.decoded.push([{ from, to, method, path, headers, body }, connection, connection.requests++])
       }
     return this.decoded.map(([request, { statuses }, index]) => ({ ...request, status: statuses[index] }))
   }
 
-  private labelOf(connection: Connection, flow: Flow, bytes: Uint8Array): RequestLabel | undefined {
+  private begin(link: Connection, flow: Flow, segment: Segment): Message {
+    const { last } = link
+    const isResponse = flow.from.id < 0
+    const own = this.needsLegacyLabels && !isResponse ? this.legacyLabel(flow, segment.bytes) : undefined
+    const legacy = own ?? (isResponse || last?.flow === flow ? last?.legacy : undefined)
+    const call = last?.call ?? this.callOf(UNKNOWN, link, segment)
+    link.last = { flow, isResponse, link, calls: [], call, status: undefined, sizeBytes: 0, legacy }
+    link.lastSentUs = this.world.nowUs
+    this.inFlight.set(segment, link.last)
+    return link.last
+  }
+
+  private callOf(request: StepRequest, { client }: Link, { bytes, cause }: Segment): Call {
+    const events = [this.lastInputEvent.get(client) ?? 0, cause] as const
+    const call = {
+      ...request,
+      key: this.world.secrets.mask(request.key),
+      bytes,
+      events,
+      source: this.world.io?.lastSource,
+    }
+    this.calls.set(request, call)
+    return call
+  }
+
+  private legacyLabel(flow: Flow, bytes: Uint8Array): RequestLabel | undefined {
     const provider = this.services.planOf(flow.to.node)?.provider
     if (provider !== undefined) return provider.describeRequest?.(bytes)
-    const label = REQUEST_LINE.exec(Buffer.from(bytes.subarray(0, MAX_REQUEST_LINE_BYTES)).toString('latin1'))?.[1]
-    if (label === undefined) return undefined
-    connection.decoder ??= httpDecoder()
-    return { label }
+    const label = requestLine(bytes)
+    return label === undefined ? undefined : { label }
   }
 
   private connectionOf({ from, to }: Flow): Connection {
     const [client, server] = from.id > 0 ? [from, to] : [to, from]
     let connection = this.connections.get(client)
     if (connection === undefined) {
-      const unused = { request: undefined, lastFlow: undefined, lastSentUs: 0, decoder: undefined }
-      connection = { from: client.node.id, to: server.node.id, statuses: [], requests: 0, ...unused }
+      connection = {
+        client: client.node.id,
+        server: server.node.id,
+        from: this.services.nameOf(client.node),
+        to: this.services.nameOf(server.node),
+        reader: this.services.planOf(server.node)?.provider?.steps?.(),
+        decoder: undefined,
+        last: undefined,
+        lastSentUs: 0,
+        statuses: [],
+        requests: 0,
+      }
       this.connections.set(client, connection)
     }
     return connection

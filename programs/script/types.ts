@@ -14,8 +14,45 @@ export type Duration = number | `${number}${'ms' | 's' | 'm' | 'h' | 'd'}`
  * - `pause`: a process freezes for a while.
  * - `disk`: file operations fail with EIO or ENOSPC.
  * - `clock`: a wall clock is wrong for a while.
+ * - `http-error`: a service's HTTP call gets status 429 or 5xx, before or after the other service has done the work.
  */
-export type FaultGroup = 'network' | 'crash' | 'kill' | 'power-loss' | 'deploy' | 'pause' | 'disk' | 'clock'
+export type FaultGroup =
+  | 'network'
+  | 'crash'
+  | 'kill'
+  | 'power-loss'
+  | 'deploy'
+  | 'pause'
+  | 'disk'
+  | 'clock'
+  | 'http-error'
+
+/** Selects steps: requests, statements, commands and file writes. All given fields must match. */
+export interface StepFilter {
+  /** The first words of the step, such as `'POST /charges'`, `'INSERT INTO orders'` or `'COMMIT'`, or a pattern. */
+  readonly request?: string | RegExp
+  /** The service or replica that makes the request. The body is `test`. */
+  readonly from?: string
+  /** The service or replica that answers it. */
+  readonly to?: string
+  /** True selects the response, and false the request. */
+  readonly response?: boolean
+  /** Selects only the nth match, counted from 1. */
+  readonly nth?: number
+}
+
+/** A filter, or just its `request`. */
+export type StepSelector = string | RegExp | StepFilter
+
+/** The options of `sim.withFaults`. */
+export interface FaultOptions {
+  /** The largest number of faults in one run. */
+  readonly maxFaults?: number
+  /** Injects faults only at these steps. */
+  readonly only?: StepSelector | readonly StepSelector[]
+  /** Injects no faults at these steps. */
+  readonly except?: StepSelector | readonly StepSelector[]
+}
 
 /** A Node.js program that runs as a service. */
 export interface ServiceOptions extends NodeProgramOptions {
@@ -32,6 +69,10 @@ export interface ServiceOptions extends NodeProgramOptions {
   readonly ready?: number | RegExp | 'exit'
   /** Services that must be ready before this one first starts. Databases always start first. */
   readonly dependsOn?: readonly string[]
+  /** Restarts the service after an uncaught error, instead of failing the test. */
+  readonly restartOnCrash?: boolean
+  /** The version that a deploy starts. Its options replace the service's own, except that `env` is merged. */
+  readonly next?: NodeProgramOptions & { readonly run?: string | FileUrl }
 }
 
 /** The system that a script test runs against. */
@@ -44,6 +85,8 @@ export interface SimulationSetup {
   readonly properties?: readonly Property[]
   /** The virtual time after which an unfinished body fails. `sim.sleep` extends it. Default: 10 minutes. */
   readonly timeLimit?: Duration
+  /** Failures that do not fail the test: a fingerprint, or part of the message or of the `file:line`. */
+  readonly known?: readonly (string | RegExp)[]
 }
 
 /** The body of a script test. It runs once for every seed, so it must keep its state in its own variables. */
@@ -58,10 +101,12 @@ export interface Simulation {
   withFaults<Result>(
     faults: readonly FaultGroup[],
     work: () => Result,
-    options?: { readonly maxFaults?: number },
+    options?: FaultOptions,
   ): Promise<Awaited<Result>>
   /** The same with `network`, `crash`, `deploy` and `pause`. */
-  withFaults<Result>(work: () => Result): Promise<Awaited<Result>>
+  withFaults<Result>(work: () => Result, options?: FaultOptions): Promise<Awaited<Result>>
+  /** Like `Promise.allSettled`, but tolerates only network errors and timeouts. It rejects with any other error. */
+  allSettled<Value>(values: Iterable<Value>): Promise<PromiseSettledResult<Awaited<Value>>[]>
   /**
    * Ends all faults, restarts stopped services, and waits until no TCP data was sent and no file written for `quiet`
    * (default: 10 s). Services that poll are never quiet, so it waits no longer than `max` (default: 3 times `quiet`).
@@ -71,12 +116,27 @@ export interface Simulation {
   sleep(duration: Duration): Promise<void>
   /** Retries `check` until it neither throws nor returns false. Fails after `timeout` (default: 60 s). */
   eventually<Result>(check: () => Result, options?: { readonly timeout?: Duration }): Promise<Awaited<Result>>
+  /** Retries `check` until it returns a truthy value, and returns that. Fails after `timeout` (default: 60 s). */
+  waitFor<Result>(
+    check: () => Result,
+    options?: { readonly timeout?: Duration },
+  ): Promise<Exclude<Awaited<Result>, false | null | undefined>>
+  /** The first 10,000 requests and file writes since the body began, without their values. */
+  steps(): { from: string; to: string; request: string; isWrite: boolean }[]
   /** A service with all its replicas, or one replica such as `api-2`. */
   service(name: string): ServiceHandle
   /** Resets the connection just before the next matching request, such as `'POST /charges'`, arrives. */
-  loseRequest(request: string | RegExp): void
+  loseRequest(request: StepSelector): void
   /** Resets the connection just before the response to the next matching request arrives. */
-  loseResponse(request: string | RegExp): void
+  loseResponse(request: StepSelector): void
+  /** Answers the next matching HTTP request with an error status (default: 503). The service does not receive it. */
+  failRequest(request: StepSelector, status?: number): void
+  /** Replaces the response to the next matching HTTP request by an error status (default: 502). */
+  failResponse(request: StepSelector, status?: number): void
+  /** Holds the next matching message, and those behind it on its connection, until `release` or `settle`. */
+  hold(step: StepSelector): { reached(): Promise<void>; release(): void }
+  /** Kills and restarts a service just before the next matching message arrives. Default: the caller, unless that is the test. */
+  killAt(step: StepSelector, service?: string): void
   /** Cuts the link between two services for `duration`, or until `settle`. The body's host is named `test`. */
   partition(one: string, other: string, duration?: Duration): Promise<void>
   /** Injects any other fault now. Its nodes are replicas, or services without replicas. */
@@ -108,6 +168,8 @@ export interface ServiceHandle {
   powerOff(): Promise<void>
   /** Sends SIGTERM and waits for the exit, with a kill after ten seconds. The service stays down as after `kill`. */
   terminate(): Promise<void>
+  /** Restarts the replicas gracefully, one after another, with the service's `next` version if it has one. */
+  deploy(): Promise<void>
   /** Starts a stopped service and waits until it is ready. */
   start(): Promise<void>
   // oxlint-disable typescript/no-explicit-any -- as in pg, rows are usable without a cast

@@ -39,6 +39,12 @@ export interface Connection extends Record<Side, Endpoint> {
   isEstablished: boolean
 }
 
+interface GatewayNote {
+  readonly client: string
+  readonly socket: number
+  readonly bytes: Uint8Array
+}
+
 interface DatabaseNote {
   readonly socket?: number
   readonly blockedBy?: readonly number[]
@@ -108,6 +114,17 @@ export class ConnectionTable {
     else if (event.kind === 'ended') own.ended ??= { at, reason: 'end' }
   }
 
+  /** An injected error takes the place of what the client has not yet received. */
+  private answeredByGateway(note: GatewayNote | undefined, at: Position): boolean {
+    const [connection] = this.sockets.get(`${note?.client} ${note?.socket}`) ?? []
+    if (connection === undefined) return false
+    const { sent } = connection.server
+    const offset = connection.client.received.at(-1)?.end ?? 0
+    while ((sent.at(-1)?.end ?? 0) > offset) sent.pop()
+    sent.push({ at, from: 'server', source: undefined, bytes: note!.bytes, end: offset + note!.bytes.length })
+    return true
+  }
+
   stopped(node: string, reason: 'crash' | 'exit', at: Position): void {
     for (const { client, server } of this.all)
       for (const endpoint of [client, server]) if (endpoint.node === node) endpoint.ended ??= { at, reason }
@@ -115,6 +132,7 @@ export class ConnectionTable {
 
   /** Returns false unless this is a database's note about one of its connections. */
   noted(node: string, { event, detail }: TraceNote, at: Position): boolean {
+    if (event === 'gateway response') return this.answeredByGateway(detail as unknown as GatewayNote, at)
     const { socket, blockedBy = [], lock, bytes } = (detail ?? {}) as DatabaseNote
     const find = (number: number | undefined) => this.sockets.get(`${node} ${number}`)?.[0]
     const connection = find(socket)

@@ -58,6 +58,7 @@ interface SweepFields {
   readonly verdict: VerdictName
   readonly reason?: string
   readonly warnings?: SweepSummary['warnings']
+  readonly coverage?: SweepSummary['coverage']
   readonly firstSeed: string
   readonly runs: number
   readonly events: number

@@ -39,7 +39,7 @@ function headLines({ plan, shrunk }: Story): readonly string[] {
   }
   const { before } = shrunk
   // A script test plans no faults or operations to compare with.
-  if (before.faults === 0 && before.operations === 0)
+  if (plan.script !== undefined || (before.faults === 0 && before.operations === 0))
     return leftAndRight(
       `  FAULTS   ${faults === 0 ? 'none' : count(faults)}${scheduling}`,
       `(shrunk: ${plural(shrunk.replays, 'replay')})`,

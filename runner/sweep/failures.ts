@@ -44,7 +44,7 @@ export async function describeFailures(
   job: FailureJob,
   found: readonly RawFailure[],
 ): Promise<readonly TracedFailure[]> {
-  const wanted = job.shrink ? Math.min(found.length, MOST_SHRUNK) : 0
+  const wanted = job.shrink && job.scenario.search?.isFinite !== true ? Math.min(found.length, MOST_SHRUNK) : 0
   const runner = job.openRunner(wanted)
   let done = 0
   try {

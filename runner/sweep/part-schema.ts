@@ -37,7 +37,9 @@ const recipeSchema = z.looseObject({
   luck: z.int(),
   network: z.looseObject({ latencyMs: z.tuple([z.number(), z.number()]), loss: z.number(), duplication: z.number() }),
   syncMs: z.tuple([z.number(), z.number()]),
-  faults: z.array(z.looseObject({ id: z.int(), kind: z.enum(NEMESIS_KINDS), atMs: z.number() })).max(MOST_ITEMS),
+  faults: z
+    .array(z.looseObject({ id: z.int(), kind: z.enum([...NEMESIS_KINDS, 'choice']), atMs: z.number() }))
+    .max(MOST_ITEMS),
 }) as unknown as z.ZodType<Recipe>
 
 export const rawFailureSchema = z.looseObject({
@@ -73,6 +75,7 @@ export const sweepPartSchema: z.ZodType<SweepPart> = z.looseObject({
     .array(z.object({ kind: z.enum(OBSERVATION_KINDS), key: sentence, example: sentence, seed, count, runs: count }))
     .max(MOST_ITEMS)
     .optional(),
+  facts: z.record(z.string(), count).optional(),
   unknownNodes: counts.optional(),
   diverged: z.array(z.looseObject({ seed, event: count, handler: sentence })).max(MOST_ITEMS),
   shown: z

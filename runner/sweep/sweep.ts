@@ -5,15 +5,9 @@ import { firstDifference } from '../../explore/sweep/verify.ts'
 import type { DivergedSeed } from '../../explore/result.ts'
 import { aborted } from '../terminal/interruption.ts'
 import type { OpenRunner, Runner, TaskResults, Tasks } from './task.ts'
+import { directedSweep, type SweepRange } from './directed.ts'
 
-/** Which seeds to run, and how far. */
-export interface SweepRange {
-  readonly firstSeed: number
-  /** Infinity where only the time limits it. */
-  readonly runs: number
-  /** Of the wall clock, in milliseconds. */
-  readonly timeLimitMs?: number | undefined
-}
+export type { SweepRange }
 
 export interface SweepJob {
   readonly scenario: Scenario
@@ -23,7 +17,7 @@ export interface SweepJob {
   /** Ends it early; what was found so far counts. */
   readonly signal: AbortSignal
   /** Called as parts come in. */
-  readonly onProgress: (totals: () => SweepTotals) => void
+  readonly onProgress: (totals: () => SweepTotals, text?: string) => void
 }
 
 /** A task takes about this long, so that a time limit and an interruption are met, and shall not be mostly overhead. */
@@ -44,7 +38,9 @@ const LEAST_RUNS_TO_LOOK_AGAIN = 100
  * nor the size of a task changes the outcome. Under a time limit the clock decides how many runs there are.
  */
 export async function sweep(job: SweepJob): Promise<SweepMerge> {
-  const runner = job.openRunner(Math.ceil(job.range.runs / LEAST_RUNS_A_WORKER))
+  const runner = job.openRunner(
+    Math.ceil((job.scenario.search?.isFinite === true ? Infinity : job.range.runs) / LEAST_RUNS_A_WORKER),
+  )
   try {
     return await new SweepDriver(job, runner).drive()
   } finally {
@@ -101,6 +97,10 @@ class SweepDriver {
   private async driveOn(): Promise<SweepMerge> {
     const guided = this.job.request.strategy === 'guided'
     const stopped = Promise.race([this.job.signal, this.bailed.signal, this.late.signal].map(aborted))
+    if (this.job.scenario.search !== undefined) {
+      await Promise.race([this.direct(), stopped])
+      return this.merge
+    }
     do {
       this.epochEndSeed = guided ? Math.min(this.endSeed, this.nextSeed + EPOCH_RUNS) : this.endSeed
       const lanes = Array.from({ length: this.runner.parallel }, () => this.lane())
@@ -108,6 +108,21 @@ class SweepDriver {
       this.knowledge.learn(this.shown.splice(0))
     } while (this.goesOn(this.endSeed))
     return this.merge
+  }
+
+  private direct(): Promise<void> {
+    const { job, merge } = this
+    const run = async (request: SweepRequest, firstSeed: number): Promise<SweepPart> => {
+      job.onProgress(() => merge.totals(), request.recipes?.[firstSeed]?.script?.progress)
+      const part = await this.part({ firstSeed, count: 1 }, request)
+      // The result has been returned by now, and must not change.
+      return this.over() ? await new Promise(() => {}) : part
+    }
+    const continues = (part: SweepPart | undefined): boolean => {
+      if (job.request.bail === true && part?.failures.length) this.bailed.abort()
+      return !this.over() && performance.now() < this.deadlineMs
+    }
+    return directedSweep({ ...job, parallel: this.runner.parallel, run, continues }, merge)
   }
 
   private goesOn(endSeed: number): boolean {
@@ -149,8 +164,8 @@ class SweepDriver {
 
   /** Whether a sweep repeats itself is cheap to know of one run among many. */
   private looksAgainAt(seed: number): boolean {
-    const { range } = this.job
-    return seed === range.firstSeed && range.runs >= LEAST_RUNS_TO_LOOK_AGAIN
+    const { range, scenario } = this.job
+    return scenario.search?.isFinite !== true && seed === range.firstSeed && range.runs >= LEAST_RUNS_TO_LOOK_AGAIN
   }
 
   /** Only where the traces of two runs differ are their contents hashed, which takes as long as many runs. */
@@ -166,10 +181,10 @@ class SweepDriver {
     return [{ seed, event, handler: await this.runner.run({ kind: 'handler', ...shared, input: { seed, event } }) }]
   }
 
-  private async part(input: Tasks['sweep']): Promise<SweepPart> {
+  private async part(input: Tasks['sweep'], given = this.job.request): Promise<SweepPart> {
     const { scenario } = this.job
     const { corpus } = this.knowledge
-    const request = corpus.length === 0 ? this.job.request : { ...this.job.request, corpus }
+    const request = corpus.length === 0 ? given : { ...given, corpus }
     const shared = { scenario: scenario.name, order: request, input }
     if (request.verify === true) return this.runner.verify({ kind: 'print', ...shared })
     const part = await this.runner.run({ kind: 'sweep', ...shared })

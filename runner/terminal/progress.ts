@@ -1,5 +1,6 @@
 import { styleFor } from './style-for.ts'
 import type { Style } from '../../reports/text/style.ts'
+import { warn } from './output.ts'
 
 /** At most so often the line is drawn anew. */
 const EVERY_MS = 100
@@ -30,5 +31,23 @@ export function saying<Result>(words: string, work: () => Result): Result {
     return work()
   } finally {
     progress.clear()
+  }
+}
+
+const TEST_PROGRESS_EVERY_MS = 10_000
+
+/** Prints the progress of a long test now and then. A test runner owns the terminal, so no line is redrawn. */
+export class TestProgress {
+  private readonly name: string
+  private lastMs = performance.now()
+
+  constructor(name: string) {
+    this.name = name
+  }
+
+  show(text: () => string): void {
+    if (performance.now() - this.lastMs < TEST_PROGRESS_EVERY_MS) return
+    this.lastMs = performance.now()
+    warn(`${this.name}: ${text()}`)
   }
 }

@@ -1,21 +1,31 @@
 /** Script-style tests for vitest, jest and node:test: `import { simulation } from 'petrel/testing'`. */
 import { liftVitestTimeout } from './test-runner.ts'
 
-export { defineSimulation, simulation, type RunOptions } from './simulation.ts'
+export type {
+  OperationOptions,
+  OperationOutcome,
+  OperationResponse,
+  OperationsSetup,
+} from '../../programs/operations/types.ts'
+export { checkOperations, defineOperations, defineSimulation, simulation, type RunOptions } from './simulation.ts'
 export { postgres, type PostgresOptions } from '../../programs/databases/postgres/postgres.ts'
 export { redis, type RedisOptions } from '../../programs/databases/redis/redis.ts'
 export type { Database, DatabaseOptions, RedisPersistence } from '../../programs/databases/types.ts'
+export type { SimulationSummary } from '../../explore/sweep/coverage.ts'
 export { SimulationFailure } from '../vitest/failure.ts'
 export type { QueryContext, RequestLabel, ServiceProvider } from '../../programs/script/service-provider.ts'
 export type {
   Duration,
   FaultGroup,
+  FaultOptions,
   ServiceHandle,
   ServiceOptions,
   ServiceRequest,
   Simulation,
   SimulationBody,
   SimulationSetup,
+  StepFilter,
+  StepSelector,
 } from '../../programs/script/types.ts'
 import { watchProjectFiles } from '../vitest/watch-mode.ts'
 

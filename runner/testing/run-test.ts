@@ -11,13 +11,24 @@ import { warn } from '../terminal/output.ts'
 import { styleFor } from '../terminal/style-for.ts'
 import { scenarioCode } from '../vitest/code.ts'
 import { type CallSite, failureMessage, SimulationFailure } from '../vitest/failure.ts'
-import { seedRange, type SimulationOptions } from '../vitest/options.ts'
-import { simulate } from '../vitest/simulate.ts'
+import { seedRange } from '../vitest/options.ts'
+import { type SearchOptions, simulate } from '../vitest/simulate.ts'
 import type { CurrentTest } from './test-runner.ts'
+import type { SweepSummary } from '../../explore/result.ts'
+import { fingerprintOf } from '../../explore/run/fingerprint.ts'
+import type { SimulationSummary } from '../../explore/sweep/coverage.ts'
+import { knownEntry } from '../../explore/sweep/known.ts'
+import { bodyHook } from '../../programs/script/test-machine.ts'
+import { coverageLines } from '../../reports/coverage.ts'
+import { plural } from '../../reports/text/words.ts'
+import { bodyHookFor, failIfUnawaited } from './runner-state.ts'
 
-interface Job {
+export interface Job {
   readonly scenario: Scenario
-  readonly options: SimulationOptions & { readonly regressions?: readonly string[] }
+  readonly options: SearchOptions & {
+    readonly regressions?: readonly string[]
+    readonly onSummary?: (summary: SimulationSummary) => unknown
+  }
   readonly site: CallSite
   readonly test: CurrentTest
 }
@@ -25,14 +36,22 @@ interface Job {
 let previous: Promise<unknown> = Promise.resolve()
 
 /** Concurrent tests take turns, because their runs share the clients of the test file and the database servers. */
-export async function runTest(job: Job): Promise<void> {
-  const turn = previous.then(() => run(job))
+export async function runTest(job: Job, search = sweep): Promise<void> {
+  const { state } = job.test
+  const turn = previous.then(() => {
+    bodyHook.current = state && bodyHookFor(state)
+    return run(job, search).finally(() => (bodyHook.current = undefined))
+  })
   previous = turn.catch(() => {})
-  await turn
+  const unawaited = new SimulationFailure(
+    'The test ended before its simulation had. Return or await the promise.',
+    job.site,
+  )
+  await (state === undefined ? turn : failIfUnawaited(state, unawaited, turn))
 }
 
-async function run(job: Job): Promise<void> {
-  const { scenario, options, site, test } = job
+async function run(job: Job, search: typeof sweep): Promise<void> {
+  const { scenario, options, site } = job
   const code = await scenarioCode(scenario, site.file)
   const requested = process.env['PETREL_REPLAY']
   if (requested) {
@@ -41,13 +60,42 @@ async function run(job: Job): Promise<void> {
     warn(`PETREL_REPLAY belongs to another test, so ${scenario.name} runs as usual.`)
   }
   for (const token of options.regressions ?? []) await replay(job, token, code)
-  const summary = await simulate(scenario, options, code, test.signal)
-  const [failure] = summary.failures
-  if (failure !== undefined)
-    await fail(job, storyOf(failure, { runs: summary.runs, wallMs: summary.wallMs, codeHash: code }))
-  const message = failureMessage(summary, seedRange(options).single, code, site)
-  if (message !== undefined) throw new SimulationFailure(message, site)
-  for (const warning of summary.warnings ?? []) warn(safe(`${scenario.name}: ${warning}`, styleFor({})))
+  await search(job, code)
+}
+
+async function sweep(job: Job, codeHash: string): Promise<void> {
+  const { scenario, options, test } = job
+  const summary = await simulate(scenario, options, codeHash, test.signal)
+  const { runs, wallMs, failures } = summary
+  if (failures.length === 0) return await conclude(job, summary, codeHash)
+  await passSummary(job, summary)
+  await fail(job, ...failures.map((failure) => storyOf(failure, { runs, wallMs, codeHash })))
+}
+
+/** For a test that has failed, whose report an assertion about the summary must not replace. */
+export async function passSummary({ options }: Job, { coverage }: SweepSummary): Promise<void> {
+  try {
+    if (coverage !== undefined) await options.onSummary?.(coverage)
+  } catch (error) {
+    warn(`onSummary threw ${String(error)}`)
+  }
+}
+
+/** Ends a test in which no run has failed. */
+export async function conclude(
+  { scenario, options, site }: Job,
+  summary: SweepSummary,
+  codeHash: string,
+): Promise<void> {
+  const { coverage, runs, warnings = [] } = summary
+  const style = styleFor({})
+  const lines = coverage === undefined ? [] : coverageLines(coverage, style)
+  if (coverage !== undefined) await options.onSummary?.(coverage)
+  const message = failureMessage(summary, seedRange(options).single, codeHash, site)
+  if (message !== undefined) throw new SimulationFailure([safe(message, style), ...lines].join('\n'), site)
+  if (coverage !== undefined && options.onSummary === undefined)
+    warn([safe(`${scenario.name} passed ${plural(runs, 'run')}`, style), ...lines].join('\n'))
+  for (const warning of warnings) warn(safe(`${scenario.name}: warning: ${warning}`, style))
 }
 
 async function replay(job: Job, token: string, codeHash: string): Promise<void> {
@@ -59,19 +107,30 @@ async function replay(job: Job, token: string, codeHash: string): Promise<void> 
   await scenario.prepare?.()
   const result = await outsidePromises(() => executeRun(scenario, plan, { trace: true }))
   const [violation] = result.violations
+  const fingerprint = violation && fingerprintOf(scenario.name, violation)
+  const isRegression = job.options.regressions?.includes(token) === true
+  if (isRegression && violation && knownEntry(scenario.known ?? [], { violation, fingerprint: fingerprint! })) return
   if (violation !== undefined)
-    await fail(job, { scenario: scenario.name, seed, token, violation, plan, result, codeHash })
+    await fail(job, { scenario: scenario.name, seed, token, violation, plan, result, codeHash, fingerprint })
   if (result.verdict !== 'ok')
     throw new SimulationFailure(`${scenario.name}: the verdict is unknown: ${result.reason}`, site)
   if (!metItsFaults(content, result))
     warn(
       `${scenario.name}: the replay passed, but some of its faults no longer apply. Run all seeds to confirm the fix.`,
     )
-  if (!job.options.regressions?.includes(token) && content.code === codeHash && hasVanished(content, result))
+  if (!isRegression && content.code === codeHash && hasVanished(content, result))
     warn(`${scenario.name} may not be deterministic: ${VANISHED}. ${VANISHED_ADVICE}`)
 }
 
-async function fail({ scenario, test, site }: Job, story: Story): Promise<never> {
+export async function fail({ scenario, test, site }: Job, ...stories: readonly Story[]): Promise<never> {
   const { reportFailure } = await import('../vitest/report.ts')
-  throw new SimulationFailure(await reportFailure(scenario, story, test.command), site)
+  const reports = stories.length > 1 ? [`${scenario.name} has ${stories.length} different failures.\n`] : []
+  for (const story of stories) {
+    const hint =
+      scenario.search?.isFinite === true
+        ? ''
+        : `\n  To search past this failure, add known: ['${story.fingerprint}'].\n`
+    reports.push((await reportFailure(scenario, story, test.command)) + hint)
+  }
+  throw new SimulationFailure(reports.join('\n'), site)
 }

@@ -1,32 +1,59 @@
 import { existsSync } from 'node:fs'
 import { basename, resolve } from 'node:path'
+import { isRegExp } from 'node:util/types'
 import { checkScenario, someProperties } from '../../explore/scenario/checked-scenario.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
+import type { SimulationSummary } from '../../explore/sweep/coverage.ts'
+import { OPERATIONS_FIELDS, operationsScenario } from '../../programs/operations/operations-scenario.ts'
+import type { OperationsSetup } from '../../programs/operations/types.ts'
 import { scriptScenario } from '../../programs/script/script-scenario.ts'
 import type { SimulationBody, SimulationSetup } from '../../programs/script/types.ts'
 import { aFunction, aRecord, aText, fits, listOf, mustPass, record, wholeFrom } from '../../sim/validation/checked.ts'
 import { type CallSite, callSite } from '../vitest/failure.ts'
+import { someRuns } from '../vitest/options.ts'
+import { sweepOperations } from './check-operations.ts'
 import { runTest } from './run-test.ts'
-import { currentTest } from './test-runner.ts'
+import { type CurrentTest, currentTest } from './test-runner.ts'
 
 /** Which runs a test makes. */
 export interface RunOptions {
-  /** The number of seeds to run. Default: 100. `PETREL_RUNS` overrides it. */
-  readonly runs?: number
+  /** The number of runs, or `'all'` to continue until every single fault has been tried. Default: 100. `PETREL_RUNS` overrides it. */
+  readonly runs?: number | 'all'
   /** The first seed. Default: 1. `PETREL_SEED` overrides it, and runs only that seed unless `PETREL_RUNS` is set. */
   readonly seed?: number
   /** Replay tokens of earlier failures, which run before the seeds. */
   readonly regressions?: readonly string[]
+  /** Failures that do not fail the test: a fingerprint, or part of the message or of the `file:line`. */
+  readonly known?: readonly (string | RegExp)[]
+  /** Keeps searching until it has found this many different failures, and reports them all. Default: 1. */
+  readonly maxFailures?: number
+  /** Receives what the runs exercised, which is otherwise printed after a pass. */
+  readonly onSummary?: (summary: SimulationSummary) => unknown
 }
 
 const MAX_NAME_LENGTH = 60
 
-const RUN_FIELDS = { runs: wholeFrom(1), seed: wholeFrom(0), regressions: listOf(aText) }
+const someKnown = listOf(
+  fits(
+    'a non-empty string or a regular expression',
+    (value) => isRegExp(value) || (typeof value === 'string' && value !== ''),
+  ),
+)
+const RUN_FIELDS = {
+  runs: someRuns,
+  seed: wholeFrom(0),
+  regressions: listOf(aText),
+  known: someKnown,
+  maxFailures: wholeFrom(1),
+  onSummary: aFunction,
+}
 const SETUP_FIELDS = {
+  known: someKnown,
   services: aRecord,
   properties: someProperties,
   timeLimit: fits('a duration', (value) => typeof value === 'number' || typeof value === 'string'),
 }
+const CHECK_FIELDS = { seed: RUN_FIELDS.seed, regressions: RUN_FIELDS.regressions, onSummary: aFunction }
 const RUN_OPTIONS = record({ optional: RUN_FIELDS })
 const TEST_OPTIONS = record({ optional: { name: aText, ...SETUP_FIELDS, ...RUN_FIELDS } })
 const DEFINITION = record({ required: { name: aText }, optional: SETUP_FIELDS })
@@ -51,14 +78,24 @@ export async function simulation(
     const [scenario, options] = [given as Scenario, (second ?? {}) as RunOptions]
     checkScenario(scenario)
     mustPass(RUN_OPTIONS, options, 'bad-option', 'the options of simulation')
-    return runTest({ scenario, options, site, test: currentTest(fileOf(site)) })
+    if (scenario.search?.isFinite === true) {
+      mustPass(record({ optional: CHECK_FIELDS }), options, 'bad-option', 'the options for a check of operations')
+      return runTest({ scenario, options, site, test: currentTest(fileOf(site)) }, sweepOperations)
+    }
+    const known = [...(scenario.known ?? []), ...(options.known ?? [])]
+    return runTest({
+      scenario: options.known ? { ...scenario, known } : scenario,
+      options,
+      site,
+      test: currentTest(fileOf(site)),
+    })
   }
   const options: SimulationSetup & RunOptions = given
   mustPass(TEST_OPTIONS, options, 'bad-option', 'the options of simulation')
   mustPass(aFunction, body, 'bad-option', 'the body of simulation')
   const test = currentTest(fileOf(site))
-  const name = options.name ?? (slug(test.title ?? '') || slug(basename(test.file).split('.')[0]!) || 'simulation')
-  return runTest({ scenario: scriptScenario(name, options, body as SimulationBody, fileOf(site)), options, site, test })
+  const scenario = scenarioOf(options.name ?? nameOf(test), options, body as SimulationBody, site)
+  return runTest({ scenario, options, site, test })
 }
 
 /**
@@ -68,7 +105,49 @@ export async function simulation(
 export function defineSimulation(setup: SimulationSetup & { readonly name: string }, body: SimulationBody): Scenario {
   mustPass(DEFINITION, setup, 'bad-option', 'the options of defineSimulation')
   mustPass(aFunction, body, 'bad-option', 'the body of defineSimulation')
-  return scriptScenario(setup.name, setup, body, fileOf(callSite(defineSimulation)))
+  return scenarioOf(setup.name, setup, body, callSite(defineSimulation))
+}
+
+/**
+ * Finds races and half-done writes without assertions. It learns the allowed outcomes by running the operations one at a
+ * time, and compares races and faults with them. Rejects with a report of all findings.
+ */
+export async function checkOperations<Context = undefined>(
+  options: OperationsSetup<Context> & Pick<RunOptions, 'seed' | 'regressions' | 'onSummary'>,
+): Promise<void> {
+  const site = callSite(checkOperations)
+  const { required, optional } = OPERATIONS_FIELDS
+  mustPass(
+    record({ required, optional: { name: aText, ...optional, ...CHECK_FIELDS } }),
+    options,
+    'bad-option',
+    'the options of checkOperations',
+  )
+  const test = currentTest(fileOf(site))
+  const scenario = operationsScenario(options.name ?? nameOf(test), options as OperationsSetup<unknown>, fileOf(site))
+  return runTest({ scenario, options, site, test }, sweepOperations)
+}
+
+/** Creates a scenario from the options of `checkOperations`, for `petrel.config.ts` or `simulation`. */
+export function defineOperations<Context = undefined>(
+  setup: OperationsSetup<Context> & { readonly name: string },
+): Scenario {
+  const { required, optional } = OPERATIONS_FIELDS
+  mustPass(
+    record({ required: { name: aText, ...required }, optional }),
+    setup,
+    'bad-option',
+    'the options of defineOperations',
+  )
+  return operationsScenario(setup.name, setup as OperationsSetup<unknown>, fileOf(callSite(defineOperations)))
+}
+
+function scenarioOf(name: string, setup: SimulationSetup, body: SimulationBody, site: CallSite): Scenario {
+  return scriptScenario(name, setup, (sim) => body(sim), fileOf(site), body)
+}
+
+function nameOf({ title = '', file }: CurrentTest): string {
+  return slug(title) || slug(basename(file).split('.')[0]!) || 'simulation'
 }
 
 function fileOf({ file }: CallSite): string {

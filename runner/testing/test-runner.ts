@@ -3,14 +3,19 @@ import { executionAsyncResource } from 'node:async_hooks'
 import { readFileSync } from 'node:fs'
 import { relative } from 'node:path'
 import { quoted } from '../../reports/text/quoted.ts'
+import type { ExpectState, RunnerState, VitestTask } from './runner-state.ts'
 
 interface VitestWorker {
   readonly config: { testTimeout: number }
   readonly filepath?: string
-  readonly current?: { type: string; name: string; concurrent?: boolean; context?: { signal?: AbortSignal } }
+  readonly current?: VitestTask & { type: string; name: string; concurrent?: boolean }
 }
 
-interface JestState {
+interface CircusState {
+  readonly currentlyRunningTest?: { readonly concurrent?: boolean; readonly errors: unknown[] } | null
+}
+
+interface JestState extends ExpectState {
   readonly testPath?: string
   readonly currentTestName?: string
   readonly currentConcurrentTestName?: () => string | undefined
@@ -23,6 +28,8 @@ export interface CurrentTest {
   /** Runs this test again, or its whole file if the title is unknown. */
   readonly command: string
   readonly signal?: AbortSignal | undefined
+  /** Missing if tests that run concurrently share it. */
+  readonly state?: RunnerState | undefined
 }
 
 const DEFAULT_TIMEOUT_MS = 5000
@@ -45,12 +52,16 @@ let sandbox: WeakRef<object> | undefined
 
 /** Jest calls this through the package's entry point, once for each test file, with the file's global scope. */
 export function enterJestSandbox(scope: Record<symbol, unknown>): void {
-  const key = Object.getOwnPropertySymbols(scope).find(({ description }) => description === 'JEST_STATE_SYMBOL')
+  const key = circusKey(scope)
   if (key === undefined) return
   sandbox = new WeakRef(scope)
   // This is where `jest.setTimeout` stores its value.
   if ((scope[key] as { testTimeout?: number }).testTimeout === DEFAULT_TIMEOUT_MS)
     scope[Symbol.for('TEST_TIMEOUT_SYMBOL')] ??= LIFTED_TIMEOUT_MS
+}
+
+function circusKey(scope: object): symbol | undefined {
+  return Object.getOwnPropertySymbols(scope).find(({ description }) => description === 'JEST_STATE_SYMBOL')
 }
 
 export function currentTest(callerFile: string): CurrentTest {
@@ -59,7 +70,15 @@ export function currentTest(callerFile: string): CurrentTest {
     const file = vitest.filepath ?? callerFile
     const test = vitest.current?.type === 'test' && !vitest.current.concurrent ? vitest.current : undefined
     const words = ['npx', 'vitest', 'run', shown(file), ...filter('-t', test?.name), ...configFlags('vitest')]
-    return { file, title: test?.name, command: shell(words), signal: test?.context?.signal }
+    const shared = Reflect.get(globalThis, Symbol.for('expect-global')) as { getState(): ExpectState } | undefined
+    const expect = [shared?.getState(), test?.context?._local === true ? test.context.expect?.getState() : undefined]
+    return {
+      file,
+      title: test?.name,
+      command: shell(words),
+      signal: test?.context?.signal,
+      state: test && { expect, task: test },
+    }
   }
   const scope = sandbox?.deref() ?? globalThis
   const jest = (Reflect.get(scope, Symbol.for('$$jest-matchers-object')) as { state?: JestState } | undefined)?.state
@@ -75,7 +94,9 @@ export function currentTest(callerFile: string): CurrentTest {
     ]
     const flags = [process.env['NODE_OPTIONS'], ...process.execArgv].join(' ')
     const prefix = flags.includes('--experimental-vm-modules') ? 'NODE_OPTIONS=--experimental-vm-modules ' : ''
-    return { file: jest.testPath, title, command: prefix + shell(words) }
+    const running = (Reflect.get(scope, circusKey(scope) ?? '') as CircusState | undefined)?.currentlyRunningTest
+    const state = running?.concurrent === false ? { expect: [jest], errors: running.errors } : undefined
+    return { file: jest.testPath, title, command: prefix + shell(words), state }
   }
   return nodeTest(process.env['NODE_TEST_CONTEXT'] === undefined ? callerFile : process.argv[1]!)
 }

@@ -1,7 +1,17 @@
 import type { FaultKind } from '../../sim/faults/faults.ts'
 import { someSettings } from '../../explore/scenario/checked-scenario.ts'
 import type { Settings } from '../../explore/scenario/scenario.ts'
-import { aFlag, aText, aTime, type Fields, listOf, mustPass, record, wholeFrom } from '../../sim/validation/checked.ts'
+import {
+  aFlag,
+  aText,
+  aTime,
+  type Check,
+  type Fields,
+  listOf,
+  mustPass,
+  record,
+  wholeFrom,
+} from '../../sim/validation/checked.ts'
 import { aKindOfFault } from '../../sim/faults/checked-faults.ts'
 import { parseCount, parseSeed } from '../terminal/arguments.ts'
 
@@ -49,6 +59,8 @@ const MOST_RUNS = 10_000_000
 export const TIMEOUT_MS = 60_000
 const TIMEOUT_MS_A_RUN = 200
 
+export const someRuns: Check = (value) => (value === 'all' ? undefined : wholeFrom(1)(value))
+
 const simulationFields: Fields = {
   runs: wholeFrom(1),
   seed: wholeFrom(0),
@@ -74,12 +86,20 @@ export function checkReplayOptions(options: ReplayTestOptions): void {
 }
 
 /** The seeds that options and environment ask for. Throws a UsageError where the environment is no number. */
-export function seedRange(options: SimulationOptions, environment: Environment = process.env): SeedRange {
+export function seedRange(
+  options: { readonly runs?: number | 'all'; readonly seed?: number },
+  environment: Environment = process.env,
+): SeedRange {
   const { PETREL_SEED: seedText, PETREL_RUNS: runsText } = environment
   const firstSeed = seedText ? parseSeed(seedText) : (options.seed ?? 1)
   const single = Boolean(seedText) && !runsText
-  const asked = runsText ? parseCount('PETREL_RUNS', 1, MOST_RUNS)(runsText) : (options.runs ?? DEFAULT_RUNS)
-  return { firstSeed, runs: single ? 1 : asked, single }
+  const asked =
+    runsText === 'all'
+      ? runsText
+      : runsText
+        ? parseCount('PETREL_RUNS', 1, MOST_RUNS)(runsText)
+        : (options.runs ?? DEFAULT_RUNS)
+  return { firstSeed, runs: single ? 1 : asked === 'all' ? Infinity : asked, single }
 }
 
 /** How long vitest shall wait for that many runs. */

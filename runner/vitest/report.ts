@@ -23,11 +23,15 @@ export async function reportFailure(scenario: Scenario, failure: Story, command:
 }
 
 /** Returns the path of the HTML report, or undefined if it could not be written. */
-export async function writePage(scenario: Scenario, story: Story): Promise<string | undefined> {
-  const path = pagePath(scenario.name, story.token)
+export function writePage(scenario: Scenario, story: Story): Promise<string | undefined> {
+  return writeHtml(scenario, story.token, () => [...failurePage(scenario, story)].join(''))
+}
+
+export async function writeHtml(scenario: Scenario, key: string, render: () => string): Promise<string | undefined> {
+  const path = pagePath(scenario.name, key)
   const folder = dirname(path)
   try {
-    const page = await outsidePromises(() => [...failurePage(scenario, story)].join(''))
+    const page = await outsidePromises(render)
     if (mkdirSync(folder, { recursive: true }) !== undefined) writeFileSync(join(folder, '.gitignore'), '*\n')
     writeFileSync(path, page)
     return path

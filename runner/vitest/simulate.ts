@@ -7,6 +7,8 @@ import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { shrinkFailure } from '../../explore/shrinking/shrink.ts'
 import {
   modeOf,
+  plansOf,
+  type SweepPart,
   SweepMerge,
   Tally,
   type RawFailure,
@@ -23,12 +25,22 @@ import { outsidePromises } from '../../programs/host/microtasks.ts'
 import { VANISHED_ADVICE } from '../../reports/divergence.ts'
 import { hasVanished } from '../../explore/run/corpus.ts'
 import { seedText } from '../../reports/text/words.ts'
+import { withoutKnown } from '../../explore/sweep/known.ts'
+import { directedSweep } from '../sweep/directed.ts'
+import { TestProgress } from '../terminal/progress.ts'
 
 /** The event loop gets its turn after this long, so that vitest's timeout, reporter and other tests are not held up. */
 const TURN_MS = 50
+const DEFAULT_RUNS = 100
+
+export interface SearchOptions extends Omit<SimulationOptions, 'runs'> {
+  readonly runs?: number | 'all'
+  readonly maxFailures?: number
+  readonly analyse?: boolean
+}
 
 /** Runs plans, and lets the event loop have its turn between them and within. */
-class Turns {
+export class Turns {
   private readonly signal: AbortSignal | undefined
   private endsAt = 0
 
@@ -36,7 +48,7 @@ class Turns {
     this.signal = signal
   }
 
-  async run(scenario: Scenario, plan: RunPlan, mode: RunMode): Promise<RunResult> {
+  async run(scenario: Scenario, plan: RunPlan, mode: RunMode, onTurn?: () => void): Promise<RunResult> {
     const run = runInTurns(scenario, plan, mode)
     for (;;) {
       const { done, value } = await this.take(() => {
@@ -44,6 +56,7 @@ class Turns {
         while (step.done !== true && performance.now() < this.endsAt) step = run.next()
         return step
       })
+      onTurn?.()
       if (done === true) return value
     }
   }
@@ -67,7 +80,7 @@ class Turns {
  */
 export async function simulate(
   scenario: Scenario,
-  options: SimulationOptions & { readonly analyse?: boolean },
+  options: SearchOptions,
   code: string,
   signal?: AbortSignal,
 ): Promise<SweepSummary> {
@@ -76,8 +89,9 @@ export async function simulate(
   const range = seedRange(options)
   const turns = new Turns(signal)
   await scenario.prepare?.()
-  await refuseDivergence(scenario, request, range.firstSeed, turns)
-  const totals = await sweepUntilFailure(scenario, request, range, turns)
+  if (scenario.search === undefined && options.runs === 'all')
+    throw new UsageError('bad-option', `runs: 'all' applies only to script tests. Give a number for ${scenario.name}.`)
+  const totals = await sweepUntilFailure(scenario, request, range, turns, options.maxFailures ?? 1)
   const failures = await turns.take(() =>
     totals.failures.map((failure) => shrunkFailure(scenario, request, failure, range, code, options.analyse)),
   )
@@ -85,7 +99,7 @@ export async function simulate(
   return { ...summary, failures, wallMs: performance.now() - startedAt }
 }
 
-function requestOf(scenario: Scenario, options: SimulationOptions): SweepRequest {
+function requestOf(scenario: Scenario, options: SearchOptions): SweepRequest {
   const { settings, bug, nemesis } = options
   const known = scenario.bugs?.map(({ id }) => id) ?? []
   if (bug !== undefined && !known.includes(bug)) {
@@ -98,13 +112,19 @@ function requestOf(scenario: Scenario, options: SimulationOptions): SweepRequest
 }
 
 /** A failure of code that does not repeat itself could never be replayed, so that is said first. */
-async function refuseDivergence(scenario: Scenario, request: SweepRequest, seed: number, turns: Turns): Promise<void> {
+async function refuseDivergence(
+  scenario: Scenario,
+  request: SweepRequest,
+  seed: number,
+  turns: Turns,
+  earlier?: RunResult,
+): Promise<void> {
   const plan = planRun(scenario, seed, request.settings, request)
-  const print = async (): Promise<RunPrint & Pick<RunResult, 'verdict'>> => {
-    const { traceHash, contents, verdict } = await turns.run(scenario, plan, { verify: true })
+  const print = async (result?: RunResult): Promise<RunPrint & Pick<RunResult, 'verdict'>> => {
+    const { traceHash, contents, verdict } = result ?? (await turns.run(scenario, plan, { verify: true }))
     return { seed, traceHash, contents: contents!, verdict }
   }
-  const [first, second] = [await print(), await print()]
+  const [first, second] = [await print(earlier), await print()]
   const isSameVerdict = first.verdict === second.verdict || scenario.scripted !== true
   const event = firstDifference(first, second) ?? (isSameVerdict ? undefined : first.contents.length)
   if (event === undefined) return
@@ -131,18 +151,49 @@ async function sweepUntilFailure(
   request: SweepRequest,
   range: SeedRange,
   turns: Turns,
+  maxFailures: number,
 ): Promise<SweepTotals> {
   const merge = new SweepMerge(scenario, request.settings)
-  for (let run = 0; run < range.runs; run++) {
-    const seed = range.firstSeed + run
-    const plan = planRun(scenario, seed, request.settings, request)
-    const tally = new Tally()
-    tally.add(await turns.run(scenario, plan, modeOf(request)), seed, plan)
-    const part = tally.part(seed)
+  const progress = new TestProgress(scenario.name)
+  const isExhaustive = range.runs === Infinity
+  const fingerprints = new Set<string>()
+  let checkFirstRun: (() => Promise<void>) | undefined
+  const run = async (planned: SweepRequest, seed: number): Promise<SweepPart> => {
+    const plan = planRun(scenario, seed, request.settings, planned)
+    const verify = scenario.search !== undefined && checkFirstRun === undefined
+    const result = await turns.run(scenario, plan, { ...modeOf(request), verify })
+    if (verify) checkFirstRun = () => refuseDivergence(scenario, planned, seed, turns, result)
+    return partOf(result, seed, plan)
+  }
+  const continues = (part: SweepPart | undefined): boolean => {
+    for (const { fingerprint } of part?.failures ?? []) fingerprints.add(fingerprint)
+    if (isExhaustive) progress.show(() => triedText(merge.totals()))
+    return fingerprints.size < maxFailures
+  }
+  if (scenario.search !== undefined) {
+    await directedSweep({ scenario, request, range: { ...range, isExhaustive }, parallel: 1, run, continues }, merge)
+    // Repeated last, the first run also shows state that only a later run has leaked.
+    await checkFirstRun?.()
+    return merge.totals()
+  }
+  await refuseDivergence(scenario, request, range.firstSeed, turns)
+  // PETREL_RUNS=all is meant for the script tests of a suite.
+  for (let index = 0; index < (isExhaustive ? DEFAULT_RUNS : range.runs); index++) {
+    const part = withoutKnown(await run(request, range.firstSeed + index), scenario.known)
     merge.add(part)
-    if (part.failures.length > 0) break
+    if (!continues(part)) break
   }
   return merge.totals()
+}
+
+export function partOf(result: RunResult, seed: number, plan: RunPlan): SweepPart {
+  const tally = new Tally()
+  tally.add(result, seed, plan)
+  return tally.part(seed)
+}
+
+function triedText({ runs, coverage }: SweepTotals): string {
+  return `${runs} runs${coverage ? `, ${coverage.faults.tried} of ${coverage.faults.possible} faults tried` : ''}`
 }
 
 function shrunkFailure(
@@ -154,11 +205,11 @@ function shrunkFailure(
   analyse = false,
 ): Failure {
   const { settings, nemesis } = request
-  const plan = planRun(scenario, failure.seed, settings, request)
+  const plan = plansOf(scenario, request, failure).next().value as RunPlan
   if (hasVanished({ scenario: scenario.name, fingerprint: failure.fingerprint }, executeRun(scenario, plan))) {
     const { property, summary } = failure.violation
     throw new Error(
-      `${scenario.name} is not deterministic: seed ${seedText(failure.seed)} violated "${property}" (${summary}), but not when it ran again. ${VANISHED_ADVICE}`,
+      `${scenario.name} is not deterministic: seed ${seedText(plan.seed)} violated "${property}" (${summary}), but not when it ran again. ${VANISHED_ADVICE}`,
     )
   }
   const smallest = shrinkFailure(scenario, plan, failure.fingerprint, { nemesis })
@@ -166,7 +217,7 @@ function shrunkFailure(
   const { traceHash, checkpoints } = shrunk.result
   const token = writeToken(scenario, {
     scenario: scenario.name,
-    seed: failure.seed,
+    seed: plan.seed,
     plan: shrunk.plan,
     code,
     traceHash,
@@ -176,5 +227,5 @@ function shrunkFailure(
   // What the run that is shown has violated: the sentence may name other values in the one that was found.
   const violation = shrunk.result.violations[0] ?? failure.violation
   const run = failure.seed - range.firstSeed + 1
-  return { ...failure, violation, scenario: scenario.name, run, settings, shrunk, token }
+  return { ...failure, seed: plan.seed, violation, scenario: scenario.name, run, settings, shrunk, token }
 }

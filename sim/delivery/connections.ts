@@ -177,7 +177,8 @@ export class Connections {
     if (flow.awaited === 0) this.schedule(flow)
   }
 
-  private schedule(flow: Flow): void {
+  /** Schedules the arrival of a flow's first segment. */
+  schedule(flow: Flow): void {
     const next = flow.segments[0]
     if (next !== undefined && flow.stalledSinceUs < 0) this.wake(flow, Math.max(next.atUs, this.host.nowUs), next.cause)
   }
@@ -367,6 +368,17 @@ export class Connections {
   /** Resets a node's connections to hosts that have lost power since. */
   resetHalfOpen(node: Endpoint): void {
     for (const { flows } of this.tableOf(node).sockets.values()) if (flows?.out.to.lostPower) this.break(flows.out)
+  }
+
+  /** Discards what is in flight, resets the server's end, and sends the client these bytes before the end of the stream. */
+  answerInstead(client: Socket, bytes: Uint8Array): void {
+    const { out, into } = client.flows!
+    for (const flow of [out, into]) this.empty(flow)
+    out.isEnded = true
+    into.isEnded = false
+    this.put(into, 'data', 0, bytes)
+    this.end(into, 'end', 0)
+    if (out.to.isOpen) this.fail(out.to, client.node, 'ECONNRESET', 0, 0)
   }
 
   break({ from, to }: Flow): void {

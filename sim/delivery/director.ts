@@ -14,7 +14,11 @@ export interface Director {
   admits(flow: Flow): boolean
   received(flow: Flow, bytes: Uint8Array): void
   /** Called within the handler that writes to the disk. */
-  wrote(node: Endpoint): void
+  wrote(node: Endpoint, path: string): void
+  /** Returns true if a process that has thrown should be restarted, instead of failing the run. */
+  restartsAfter?(node: Endpoint, error: unknown): boolean
+  /** Called once, when the run has ended. */
+  report?(): { readonly facts: Readonly<Record<string, number>>; readonly lesson: unknown }
   /** Called after every event, outside all handlers. */
   stepped(): void
 }

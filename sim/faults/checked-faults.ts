@@ -76,7 +76,7 @@ const SHAPES: { readonly [Kind in FaultKind]: Shape } = {
   'database-restart': atDatabase({ restartAfterMs: aTime }, { power: aFlag }),
   choice: {
     required: { node: aText, type: oneOf(CHOICE_TYPES), operation: aText, occurrence: aCount, value: aMoment },
-    optional: { racesWith: aText },
+    optional: { racesWith: aText, step: aText },
   },
   'lost-message': { required: { message } },
   'doubled-message': { required: { message, afterMs: aNumber } },

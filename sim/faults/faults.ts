@@ -155,6 +155,8 @@ export interface ChoiceFault {
   readonly occurrence: number
   readonly value: number
   readonly racesWith?: string
+  /** In a script test: the ids of the fault and its step. `operation` and `node` then only describe it. */
+  readonly step?: string
 }
 
 /** Identifies one message. Shrinking uses this to replace a probabilistic fault with its specific effects. */

@@ -17,6 +17,8 @@ export class IoCapture {
   readonly locators = new Map<string, () => SourceLine | undefined>()
   private readonly probes = new Map<string, ProcessProbe>()
   private readonly secrets = new Map<string, string>()
+  /** The line that made the call which is taking effect. */
+  lastSource: SourceLine | undefined
   private readonly records = new WeakMap<object, IoRecord>()
   private readonly recorder: TraceRecorder
 
@@ -57,6 +59,7 @@ export class IoCapture {
 
   performed(key: unknown): void {
     const record = this.records.get(key as object)
+    this.lastSource = record?.source
     if (record !== undefined) this.recorder.io(record)
   }
 

@@ -77,6 +77,8 @@ export class Kernels {
       case 'listen':
         // Services often bind to localhost by default, and a script test must reach them unchanged.
         connections.listen(node, call.port, director === undefined ? call.only : undefined)
+        if (director !== undefined && call.only === 'loopback')
+          node.notices.add(`${node.id} listens on localhost only. In production, other hosts could not reach it.`)
         break
       case 'stop-listening':
         connections.stopListening(node, call.port)

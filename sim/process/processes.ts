@@ -21,6 +21,7 @@ import { UsageError } from '../validation/usage-error.ts'
 import { userFrame } from './user-frame.ts'
 import type { IoCapture } from './io-capture.ts'
 import type { Crash } from '../machine/kernel.ts'
+import type { Director } from '../delivery/director.ts'
 
 /** The parameters of a restart. */
 export interface StartRequest {
@@ -34,6 +35,7 @@ export interface StartRequest {
 export interface ProcessHost extends ResumeHost {
   readonly queue: EventQueue
   readonly io: IoCapture | undefined
+  readonly director: Director | undefined
   eventsNow: number
   readonly options: { readonly superviseMs?: readonly [Millis, Millis]; readonly scheduling?: Scheduling | undefined }
   readonly handlers: { readonly handling: SimulatedNode | undefined }
@@ -237,7 +239,7 @@ export class Processes {
     // A usage error is a mistake in the test rather than a failure of this run.
     if (error instanceof UsageError) throw error
     const message = error instanceof Error ? `${error.name}: ${error.message}` : String(error)
-    if (!(error instanceof DiskError)) {
+    if (!(error instanceof DiskError) && this.host.director?.restartsAfter?.(node, error) !== true) {
       const property = error instanceof InvariantError ? 'invariant of the machine' : 'no machine throws'
       this.host.finding(property, message, node, userFrame(error), crash)
       node.ended = true

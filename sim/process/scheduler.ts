@@ -30,6 +30,11 @@ const USUAL_CALL_US = 100
 export class Scheduler {
   /** Set it to an empty list to record the choices of a run. */
   made: MadeChoice[] | undefined
+  /** While choices are recorded: the writes of a script test that could be lost. */
+  readonly losses: readonly [responses: ChoiceFault[], requests: ChoiceFault[]] = [[], []]
+  /** The faults that a script test planned by other means, and that never met their step. */
+  missed = 0
+  private readonly injectedSteps = new Set<string>()
   private readonly host: SchedulerHost
   private readonly listed = new Map<string, number>()
   private readonly occurrences = new Map<string, number>()
@@ -44,19 +49,22 @@ export class Scheduler {
     this.listed.set(`${node} ${type} ${operation} ${occurrence}`, value)
   }
 
-  /** The choices of type `fault` that the run has come to so far, whether or not it took them. */
-  faultsOffered(): readonly Pick<ChoiceFault, 'node' | 'operation' | 'occurrence'>[] {
-    return [...this.occurrences].flatMap(([name, length]) => {
-      const [, node = '', operation] = /^(\S+) fault (.*)$/s.exec(name) ?? []
-      return operation === undefined ? [] : Array.from({ length }, (_, occurrence) => ({ node, operation, occurrence }))
-    })
+  /** A script test has injected a fault at a step. */
+  injected(choice: ChoiceFault): void {
+    this.injectedSteps.add(`${choice.step} ${choice.occurrence}`)
+    this.made?.push({ choice, meanwhile: [] })
   }
 
   /** How many listed choices of type `fault` the run has not come to. */
   get faultsMissed(): number {
-    const isMissed = ({ node, type, operation, occurrence }: ChoiceFault): boolean =>
-      type === 'fault' && occurrence >= (this.occurrences.get(`${node} ${type} ${operation}`) ?? 0)
-    return (this.host.options.faults ?? []).filter((fault) => fault.kind === 'choice' && isMissed(fault)).length
+    const isMissed = ({ node, type, operation, occurrence, step }: ChoiceFault): boolean =>
+      step !== undefined
+        ? !this.injectedSteps.has(`${step} ${occurrence}`)
+        : type === 'fault' && occurrence >= (this.occurrences.get(`${node} ${type} ${operation}`) ?? 0)
+    return (
+      this.missed +
+      (this.host.options.faults ?? []).filter((fault) => fault.kind === 'choice' && isMissed(fault)).length
+    )
   }
 
   choicesOf(node: SimulatedNode): Choices {

@@ -76,3 +76,25 @@ test('--watch steps through a run of programs', () => {
   expect(status).toBe(0)
   expect(stdout).toMatch(/key step 2 of[^]*POST \/orders[^]*event 9 of[^]*api-1[^]*To see this run again/)
 })
+
+test('workers and shards make the same runs', () => {
+  const folder = paymentProject()
+  const run = (line: string) => JSON.parse(petrel(folder, `${line} --json --no-shrink`.split(' ')).stdout)
+  const { traceHash, coverage, failures } = run('run --runs 26 --seed 5 --jobs 1')
+  for (const shard of [1, 2]) run(`run --runs 26 --seed 5 --jobs 2 --shard ${shard}/2 --output-file ${shard}.json`)
+  expect(run('merge 1.json 2.json')).toMatchObject({ traceHash, coverage, failures: [{ token: failures[0].token }] })
+  expect(run(`run --seed ${failures[0].seed}`).failures[0].token).toBe(failures[0].token)
+})
+
+test('vitest fails a simulation that is not awaited, and keeps one snapshot for all runs', () => {
+  const folder = paymentProject({
+    'a.test.js': `import { expect, test } from 'vitest'
+      import { simulation } from 'petrel/testing'
+      test('snapshot', () => simulation({ runs: 3 }, () => expect(1).toMatchSnapshot()))
+      test('forgotten', () => { simulation({ runs: 3 }, () => {}) })`,
+  })
+  const { output } = shell(folder, 'node node_modules/vitest/vitest.mjs run')
+  expect(output).toMatch(/1 failed \| 1 passed/)
+  expect(output).toContain('Return or await the promise')
+  expect(readFileSync(join(folder, '__snapshots__/a.test.js.snap'), 'utf8').match(/exports/g)).toHaveLength(1)
+})

@@ -1,0 +1,40 @@
+import type { ChoiceFault } from '../../sim/faults/faults.ts'
+
+/** What a run of a script test does, apart from the faults that its plan lists. */
+export interface ScriptPlan {
+  /** Draw faults from the seed as the run goes. */
+  readonly random?: boolean
+  /** Report a lesson, on which later runs depend. */
+  readonly teaches?: boolean
+  /** `baseline` counts the possible faults, `single` tries one of them, and `locate` finds source lines. */
+  readonly role?: 'baseline' | 'single' | 'locate'
+  /** What `checkOperations` does in this run, as plain data. */
+  readonly experiment?: unknown
+  /** Results of other runs, which this one would otherwise repeat. Tokens leave them out. */
+  readonly cached?: unknown
+  /** How far the search is, for display. */
+  readonly progress?: string
+}
+
+/** A run that a search asks for. */
+export interface DirectedRun {
+  /** Decides the timing and the programs' randomness. */
+  readonly seed: number
+  readonly script: ScriptPlan
+  readonly faults?: readonly ChoiceFault[]
+  /** True once every single fault has been planned. */
+  readonly isOptional?: boolean
+}
+
+/** Counts by key. They are added up over all runs. */
+export type Facts = Readonly<Record<string, number>>
+
+/** Yields batches of runs, and receives the lesson of each run that teaches. It may end with facts of its own. */
+export type DirectedRuns = Generator<readonly DirectedRun[], Facts, readonly unknown[]>
+
+/** A search in which later runs depend on earlier ones. */
+export interface DirectedSearch {
+  readonly start: (firstSeed: number) => DirectedRuns
+  /** True if it ends by itself, and has no verdict before then. */
+  readonly isFinite?: boolean
+}

@@ -1,0 +1,164 @@
+import { counted } from '../../checks/judges/finding.ts'
+import type { Facts } from '../scenario/directed-search.ts'
+
+/** What the runs of a script test exercised. */
+export interface SimulationSummary {
+  readonly runs: number
+  /** Combinations of a step, a fault and a duration in a run without faults, and how many were tried on their own. */
+  readonly faults: { readonly tried: number; readonly possible: number }
+  /** Writes of services that never met a fault. `source` is `file:line`. */
+  readonly untestedWrites: readonly { step: string; source: string | undefined; isAfterWindow: boolean }[]
+  readonly statuses: readonly { from: string; to: string; status: number; count: number }[]
+  /** Processes that ended by themselves. */
+  readonly exits: readonly { service: string; reason: string; count: number }[]
+  /** Services that listened on a port and never received a request. */
+  readonly neverCalled: readonly string[]
+  /** How often each entry of `known` occurred. */
+  readonly known: Readonly<Record<string, number>>
+  /** Further remarks, such as differences from production. */
+  readonly notes: readonly string[]
+  /** Reasons to doubt the pass. */
+  readonly warnings: readonly string[]
+}
+
+/** `programs/script/evidence.ts` records most of these. Those about a window have its number as their first detail. */
+// oxfmt-ignore
+export type FactKind =
+  | 'possible' | 'tried' | 'faulted' | 'write' | 'late write' | 'source'
+  | 'status' | 'server' | 'called' | 'exit' | 'unprovoked exit' | 'timer'
+  | 'window' | 'target' | 'succeeded' | 'refused' | 'watched' | 'examined' | 'requests read'
+  | 'matched' | 'unmatched' | 'swallowed' | 'known' | 'notice' | 'warning' | 'unknown' | 'complete'
+  | 'trial' | 'finding'
+
+const SEPARATOR = '\u001f'
+const MAX_EXAMPLES = 3
+
+export function factKey(kind: FactKind, ...details: readonly (string | number)[]): string {
+  return [kind, ...details].join(SEPARATOR)
+}
+
+/** Draws conclusions from the facts of all runs. */
+export class Coverage {
+  private readonly facts: Facts
+  private readonly runs: number
+
+  constructor(facts: Facts, runs: number) {
+    this.facts = facts
+    this.runs = runs
+  }
+
+  count(kind: FactKind, ...details: readonly string[]): number {
+    return this.facts[factKey(kind, ...details)] ?? 0
+  }
+
+  /** Why the test proves nothing. */
+  gaps(): readonly string[] {
+    const known = this.list('known').reduce((sum, [entry]) => sum + this.count('known', entry), 0)
+    return [
+      ...this.list('unknown').map(([reason]) => reason),
+      ...(known >= this.runs && this.runs > 1 && this.count('complete') === 0
+        ? ['every run ended at a known failure.']
+        : []),
+      ...this.list('window')
+        .flatMap(([window]) => this.gapOf(window) ?? [])
+        .slice(0, MAX_EXAMPLES),
+      ...this.list('unmatched').flatMap(([call]) =>
+        this.count('matched', call) > 0 || this.runs === 1 ? [] : `${call} matched nothing in any run.`,
+      ),
+    ]
+  }
+
+  summary(): SimulationSummary {
+    const writes = new Set([...this.list('write'), ...this.list('late write')].map(([step]) => step))
+    return {
+      runs: this.runs,
+      faults: { tried: this.count('tried'), possible: this.count('possible') },
+      untestedWrites: [...writes]
+        .filter((step) => this.count('faulted', step) === 0)
+        .map((step) => ({
+          step,
+          source: this.list('source', step)[0]?.[0],
+          isAfterWindow: this.count('write', step) === 0,
+        })),
+      statuses: this.list('status').map(([from, to, status]) => {
+        return { from, to, status: Number(status), count: this.count('status', from, to, status) }
+      }),
+      exits: this.list('exit').map(([service, reason]) => ({
+        service,
+        reason,
+        count: this.count('exit', service, reason),
+      })),
+      neverCalled: this.list('server').flatMap(([service]) => (this.count('called', service) > 0 ? [] : service)),
+      known: Object.fromEntries(this.list('known').map(([entry]) => [entry, this.count('known', entry)])),
+      notes: this.list('notice').map(([notice]) => notice),
+      warnings: this.warnings(),
+    }
+  }
+
+  /** The remaining details of the facts that begin like this. */
+  list(kind: FactKind, ...details: readonly string[]): (readonly [string, string, string])[] {
+    const prefix = factKey(kind, ...details, '')
+    return Object.keys(this.facts)
+      .filter((key) => key.startsWith(prefix))
+      .map((key) => key.slice(prefix.length).split(SEPARATOR) as [string, string, string])
+  }
+
+  private nameOf(window: string): string {
+    return window === '1' && this.count('window', '2') === 0 ? 'withFaults' : `call ${window} of withFaults`
+  }
+
+  private refusalsOf(window: string): string | undefined {
+    const refusals = this.list('refused', window).map(([text]) => text)
+    if (refusals.length === 0 || this.count('succeeded', window) > 0) return undefined
+    return `request in ${this.nameOf(window)} ever succeeded, even without faults (${refusals.slice(0, MAX_EXAMPLES).join('; ')})`
+  }
+
+  private gapOf(window: string): string | undefined {
+    if (this.list('target', window).length === 0)
+      return (
+        `${this.nameOf(window)} had nothing to aim at: no request or file write reached a service that these faults can hit. ` +
+        'Check the host names and ports, and that its callback returns a promise for its requests.'
+      )
+    if (this.count('target', window, 'no file') > 0 && this.count('target', window, 'step') === 0)
+      return `${this.nameOf(window)} had nothing to aim at: it has only disk faults, and no service wrote a file.`
+    const refusals = this.refusalsOf(window)
+    const isIgnored =
+      this.count('watched', window) > 0 && this.count('examined', window) + this.count('requests read') === 0
+    if (refusals === undefined || !isIgnored) return undefined
+    return `no ${refusals}, and the test never examined the responses. Fix the requests, or assert their status if the refusal is intended.`
+  }
+
+  private doubtAbout(window: string): string | undefined {
+    if (this.gapOf(window) !== undefined) return undefined
+    const refusals = this.refusalsOf(window)
+    const isDeliberate =
+      this.list('refused', window).every(([text]) => / got 4(?!04)\d\d$/.test(text)) &&
+      this.count('examined', window) > 0
+    if (refusals !== undefined && !isDeliberate) return `No ${refusals}.`
+    if (this.count('target', window, 'step') > 0) return undefined
+    return `No request or file write met a fault in ${this.nameOf(window)}, which only slept.`
+  }
+
+  private warnings(): readonly string[] {
+    const groups = [
+      this.list('window').flatMap(([window]) => this.doubtAbout(window) ?? []),
+      this.list('swallowed').map(
+        ([error]) => `Promise.allSettled caught "${error}". Use sim.allSettled, which tolerates only network errors.`,
+      ),
+      this.list('unprovoked exit').map(
+        ([service]) =>
+          `${service} exited with an error ${counted(this.count('unprovoked exit', service), 'time')} without any fault.`,
+      ),
+      this.list('timer').map(
+        ([service, ms]) =>
+          `sim.settle() returned while ${service} had a timer of ${Number(ms) / 1000} s pending. If that is a retry, raise "quiet".`,
+      ),
+    ]
+    const unseen = this.list('known').filter(([entry]) => this.count('known', entry) === 0 && this.runs > 1)
+    return [
+      ...groups.flatMap((group) => group.slice(0, MAX_EXAMPLES)),
+      ...unseen.map(([entry]) => `The known failure "${entry}" did not occur. If it is fixed, remove it from "known".`),
+      ...this.list('warning').map(([warning]) => warning),
+    ]
+  }
+}

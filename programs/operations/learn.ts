@@ -1,0 +1,137 @@
+import { isWrite } from '../script/step.ts'
+import { Model, NO_MASKS, pathOf, randomPaths } from './model.ts'
+import { serialTrials } from './plan-trials.ts'
+import { overlaps, Profile } from './profile.ts'
+import { type Masks, type Preparation, type Spec, type Trial, type TrialResult, unique } from './trial.ts'
+import { type Canary, Inconclusive, type Planning, type Worlds } from './worlds.ts'
+
+/** What the serial runs have shown. */
+export interface Knowledge {
+  readonly profile: Profile
+  readonly preparation: Preparation
+  readonly random: readonly string[]
+  /** True if resetting the stores is as good as a new world. */
+  readonly isStateless: boolean
+}
+
+const AFTER_SETUP_MS = 2000
+const MAX_BODY_LENGTH = 200
+
+export function aloneTrial(...operations: string[]): Trial {
+  return { kind: 'serial', operations }
+}
+
+export function* learn(spec: Spec, worlds: Worlds): Planning<Knowledge> {
+  const names = Object.keys(spec.operations)
+  let preparation = { idleMs: AFTER_SETUP_MS }
+  let [idle] = yield* worlds.separately([aloneTrial()], preparation)
+  if (hasUnfinishedSetup(spec, idle!)) {
+    preparation = { idleMs: spec.settleMs }
+    ;[idle] = yield* worlds.separately([aloneTrial()], preparation)
+  }
+  const singles = yield* worlds.separately(
+    names.map((name) => aloneTrial(name)),
+    preparation,
+  )
+  const broken = singles.flatMap(({ calls: [call], crashes }) => {
+    const body = call!.body ? ` ${JSON.stringify(call!.body).slice(0, MAX_BODY_LENGTH)}` : ''
+    return call!.outcome === 'ok'
+      ? []
+      : `${call!.operation} fails on its own, without faults: ${crashes[0]?.text ?? call!.text + body}.`
+  })
+  if (broken.length > 0) throw new Inconclusive(`${broken.join(' ')} Each operation must succeed directly after setup.`)
+  const profile = new Profile(spec, worlds.start.tables, idle!, singles)
+  const twice = names.map((name) => serialTrials(profile, [name], true).at(-1)!)
+  const shifted = { ...preparation, isShifted: true }
+  if (canReset(worlds, profile)) {
+    // Both worlds have the same history, so they differ only by their seed even if the reset is unsound.
+    const trials = [...twice, ...names.map((name) => quickTrial(profile, name))]
+    const [one, other] = yield* worlds.run([
+      { ...preparation, trials },
+      { ...shifted, trials },
+    ])
+    const random = randomIn(one!.results, other!.results)
+    const canaries = one!.results.slice(twice.length)
+    if (canaries.length === names.length && canaries.every(canaryOf(profile, random).passes))
+      return { profile, preparation, random, isStateless: true }
+  }
+  const trials = [
+    ...singles.map(({ trial }) => trial),
+    ...names.map((name) => serialTrials(profile, [name], false).at(-1)!),
+  ]
+  const random = randomIn(yield* worlds.separately(trials, preparation), yield* worlds.separately(trials, shifted))
+  return { profile, preparation, random, isStateless: false }
+}
+
+export function canReset(worlds: Worlds, { singles }: Profile): boolean {
+  return worlds.start.canReset && singles.every(({ steps }) => steps.every(({ kind }) => kind !== 'file'))
+}
+
+/** Data that changes once and then rests is the background work of `setup`. */
+function hasUnfinishedSetup(spec: Spec, { changes, later }: TrialResult): boolean {
+  const model = new Model(spec, NO_MASKS)
+  const restless = new Set(model.allDifferences(later!.changes, changes).map(pathOf))
+  return model
+    .differences(changes, { ...changes, tables: {} })
+    .some((one) => one.table !== 'observe' && !restless.has(pathOf(one)))
+}
+
+export function randomIn(results: readonly TrialResult[], twins: readonly TrialResult[]): readonly string[] {
+  return unique(results.slice(0, twins.length).flatMap((result, index) => randomPaths(result, twins[index]!))).sort()
+}
+
+function quickTrial(profile: Profile, name: string): Trial {
+  return { ...aloneTrial(name), waitMs: profile.waitMs([name]) }
+}
+
+export function masksOf(profile: Profile, random: readonly string[], results: readonly TrialResult[]): Masks {
+  const { spec, singles, idle } = profile
+  const tables = unique(
+    [...singles, ...results].flatMap(({ changes, later }) =>
+      Object.keys({ ...changes.tables, ...later?.changes.tables }),
+    ),
+  )
+  const pairs = results.filter(({ trial }) => trial.kind === 'serial')
+  const masks = {
+    ...NO_MASKS,
+    random,
+    bookkeeping: profile.bookkeeping(new Model(spec, { ...NO_MASKS, random }), pairs, tables),
+  }
+  const model = new Model(spec, masks)
+  const essential = singles.flatMap(({ changes, trial }) => {
+    const effect = model.allDifferences(changes, idle.changes)
+    const isAllExcused = spec.operations[trial.operations[0]!]!.read !== true && effect.every(({ excuse }) => excuse)
+    return isAllExcused ? effect.flatMap(({ table, excuse }) => (excuse === 'expires' ? table : [])) : []
+  })
+  return { ...masks, essential: unique(essential) }
+}
+
+/** After a reset, an operation must have the same effect and response as in a new world, and take the same steps. */
+export function canaryOf(profile: Profile, random: readonly string[]): Canary {
+  const model = new Model(profile.spec, masksOf(profile, random, []))
+  const written = profile.names.flatMap((name) => profile.writes(name))
+  // A read that is skipped now means that its result is cached. That is harmless if no operation changes it.
+  const stepsOf = (result: TrialResult): string[] =>
+    profile
+      .ownSteps(result)
+      .filter(
+        (step) =>
+          step.kind === 'request' &&
+          step.atMs <= result.calls[0]!.durationMs + 100 &&
+          step.target.idleSizes === undefined,
+      )
+      .flatMap((step) => (isWrite(step) || overlaps(step.data, written) ? step.id : []))
+  return {
+    trialOf: (name) => quickTrial(profile, name),
+    passes: (result) => {
+      const first = profile.single(result.trial.operations[0]!)
+      const taken = new Set(result.steps.map(({ id }) => id))
+      return (
+        result.calls[0]!.outcome === 'ok' &&
+        model.responseOf(result.calls[0]!, result.changes) === model.responseOf(first.calls[0]!, first.changes) &&
+        model.differences(result.changes, first.changes).length === 0 &&
+        stepsOf(first).every((id) => taken.has(id))
+      )
+    },
+  }
+}

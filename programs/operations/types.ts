@@ -1,0 +1,51 @@
+import type { Duration, Simulation, SimulationSetup } from '../script/types.ts'
+
+/** `ok` promises that an operation has happened, `refused` that it has not, and `unknown` promises nothing. */
+export type OperationOutcome = 'ok' | 'refused' | 'unknown'
+
+/** What an operation returned. */
+export interface OperationResponse {
+  /** Undefined unless it returned a `Response`, a status, or an object with a `status` or `statusCode`. */
+  readonly status: number | undefined
+  /** The body, parsed if it is JSON, or else the returned value. */
+  // oxlint-disable-next-line typescript/no-explicit-any -- as with `response.json()`, it is usable without a cast
+  readonly body: any
+}
+
+/** One request that succeeds directly after `setup`. */
+export interface OperationOptions<Context> {
+  readonly run: (context: Context) => unknown
+  /** Clients repeat it until they get an answer, and it must take effect once. */
+  readonly retryable?: boolean
+  /** It need not change anything. Its response is compared instead. */
+  readonly read?: boolean
+}
+
+/**
+ * What `checkOperations` checks. An entry of `ignore`, `strict` or `atLeastOnce` is a service, a table or a Redis key,
+ * optionally as `service/name`. It covers everything that continues it with `.` or `:`, and `*` stands for any text.
+ */
+export interface OperationsSetup<Context> {
+  /** The name in reports and tokens. Default: derived from the name of the test. */
+  readonly name?: string
+  readonly services: NonNullable<SimulationSetup['services']>
+  /** Creates the data on which the operations work. It runs in each new world, without faults. */
+  readonly setup?: (sim: Simulation) => Context | Promise<Context>
+  readonly operations: Readonly<Record<string, ((context: Context) => unknown) | OperationOptions<Context>>>
+  /** Services that stand in for outside systems. The HTTP calls that they receive count as effects. */
+  readonly fakes?: readonly string[]
+  /** Returns further state to compare, such as the response to a request or the contents of a file. */
+  readonly observe?: (context: Context, sim: Simulation) => unknown
+  /** Data that is not compared, such as `'audit_log'` or `'jobs.attempts'`. */
+  readonly ignore?: readonly string[]
+  /** Data that must match even though it behaves like a cache or like bookkeeping. */
+  readonly strict?: readonly string[]
+  /** Tables, lists and fakes in which duplicates are harmless. */
+  readonly atLeastOnce?: readonly string[]
+  /** Classifies responses, for APIs that report errors with status 200. Return undefined to go by the status. */
+  readonly outcome?: (response: OperationResponse, operation: string) => OperationOutcome | undefined
+  /** Findings that do not fail the test, as the report names them. */
+  readonly known?: readonly (string | RegExp)[]
+  /** How long background workers get to finish or repair an operation. Default: 2 minutes of virtual time. */
+  readonly settle?: Duration
+}

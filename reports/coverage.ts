@@ -1,0 +1,33 @@
+import type { SimulationSummary } from '../explore/sweep/coverage.ts'
+import { COLUMNS, type Style } from './text/style.ts'
+import { safe, wrap } from './text/text.ts'
+import { count, plural } from './text/words.ts'
+
+const MAX_ROWS = 6
+
+/** What a script test exercised, without its warnings. */
+export function coverageLines(summary: SimulationSummary, style: Style): readonly string[] {
+  const { tried, possible } = summary.faults
+  const advice = tried < possible ? "; runs: 'all' tries the rest" : ''
+  const links = new Map<string, string[]>()
+  for (const { from, to, status, count: times } of summary.statuses)
+    links.set(`${from} -> ${to}`, [...(links.get(`${from} -> ${to}`) ?? []), `${status} (${count(times)})`])
+  const sections = {
+    tried: possible === 0 ? [] : [`${count(tried)} of ${plural(possible, 'single fault')}${advice}`],
+    'no fault at': summary.untestedWrites.map(
+      ({ step, source, isAfterWindow }) =>
+        `${step}${source === undefined ? '' : ` (${source})`}${isAfterWindow ? ', after withFaults had ended' : ''}`,
+    ),
+    responses: [...links].map(([link, statuses]) => `${link}: ${statuses.join(', ')}`),
+    exits: summary.exits.map(({ service, reason, count: times }) => `${service}: ${reason} (${count(times)})`),
+    'not called': summary.neverCalled.length === 0 ? [] : [summary.neverCalled.join(', ')],
+    known: Object.entries(summary.known).flatMap(([entry, runs]) => (runs === 0 ? [] : `${entry} (${count(runs)})`)),
+    note: summary.notes,
+  }
+  return Object.entries(sections).flatMap(([label, rows]) => {
+    const isLong = rows.length > MAX_ROWS + 1 && label !== 'note'
+    return (isLong ? [...rows.slice(0, MAX_ROWS), `and ${rows.length - MAX_ROWS} more`] : rows).flatMap((row, index) =>
+      wrap(safe(`  ${(index === 0 ? label : '').padEnd(12)}${row}`, style), COLUMNS, 16),
+    )
+  })
+}

@@ -1,0 +1,129 @@
+import { type Recipe, recipeOf } from '../../explore/guided/recipe.ts'
+import { planRun } from '../../explore/plan/plan-run.ts'
+import type { RunPlan } from '../../explore/result.ts'
+import type { DirectedRun } from '../../explore/scenario/directed-search.ts'
+import type { Scenario } from '../../explore/scenario/scenario.ts'
+import { factKey } from '../../explore/sweep/coverage.ts'
+import { withoutKnown } from '../../explore/sweep/known.ts'
+import { SweepMerge, type SweepPart, type SweepRequest, sweepSeeds } from '../../explore/sweep/sweep.ts'
+import { outsidePromises } from '../../programs/host/microtasks.ts'
+
+/** Which seeds to run. */
+export interface SweepRange {
+  readonly firstSeed: number
+  /** Infinity if only the time or `isExhaustive` limits it. */
+  readonly runs: number
+  /** In real time. */
+  readonly timeLimitMs?: number | undefined
+  /** For a shard: the first seed of the whole sweep. */
+  readonly wholeFirstSeed?: number | undefined
+  /** Stop once every single fault has been tried. */
+  readonly isExhaustive?: boolean | undefined
+}
+
+export interface DirectedJob {
+  readonly scenario: Scenario
+  readonly request: SweepRequest
+  readonly range: SweepRange
+  readonly parallel: number
+  /** Runs the recipe that the request has for this position. */
+  readonly run: (request: SweepRequest, position: number) => Promise<SweepPart>
+  /** Called after each run has been merged, in order. Returns false to stop. */
+  readonly continues: (part: SweepPart | undefined) => boolean
+}
+
+/**
+ * A planned run is not determined by a seed of its own. It is reported as `(index + 1) * 2^32 + first seed`, from which
+ * the search can plan it again. Smaller seeds are random runs.
+ */
+const SEEDS = 2 ** 32
+const MAX_INDEX = 2 ** 21 - 2
+
+/** Runs a scenario's own search, with the same result however many runs are in progress at once. */
+export async function directedSweep(job: DirectedJob, merge: SweepMerge): Promise<void> {
+  const { scenario, range } = job
+  const search = scenario.search!
+  const origin = range.wholeFirstSeed ?? range.firstSeed
+  const isSingle = range.runs === 1 && range.wholeFirstSeed === undefined && search.isFinite !== true
+  const from = isSingle ? Math.max(0, Math.floor(origin / SEEDS) - 1) : range.firstSeed - origin
+  const to = search.isFinite === true ? Infinity : from + range.runs
+  const execute = (run: DirectedRun, index: number): Promise<SweepPart> => {
+    const position = index < from ? index : range.firstSeed + index - from
+    return job.run({ ...job.request, recipes: { [position]: recipeFor(job, run, origin % SEEDS, index) } }, position)
+  }
+  const batches = search.start(origin % SEEDS)
+  let batch =
+    isSingle && origin < SEEDS
+      ? { done: false as const, value: [{ seed: origin, script: { random: true } }] }
+      : batches.next([])
+  for (let first = 0; batch.done !== true;) {
+    const runs: readonly DirectedRun[] = batch.value
+    const start = first
+    const wanted = runs.filter(
+      (run, at) => start + at < to && !(range.isExhaustive === true && run.isOptional === true),
+    )
+    const lessons: unknown[] = []
+    const isNeeded = (run: DirectedRun, at: number): boolean =>
+      start + at >= from || (run.script.teaches === true && start + runs.length < to)
+    const tasks = wanted.map((run, at) => async () => (isNeeded(run, at) ? await execute(run, start + at) : undefined))
+    const isComplete = await inOrder(tasks, job.parallel, (part) => {
+      const counted = start + lessons.length >= from ? withoutKnown(part!, scenario.known) : undefined
+      lessons.push(part?.lesson)
+      if (counted !== undefined) merge.add(counted)
+      return job.continues(counted)
+    })
+    if (!isComplete) return
+    first += runs.length
+    if (first >= to || wanted.length < runs.length) break
+    batch = batches.next(lessons)
+  }
+  if (batch.done === true) return merge.addFacts(batch.value)
+  const { verdict, coverage } = merge.totals()
+  if (verdict !== 'ok' || isSingle || !coverage?.untestedWrites.length) return
+  // Finding source lines is slow, so it takes a run of its own.
+  const { facts = {} } = await execute({ seed: origin % SEEDS, script: { role: 'locate' } }, from + 1)
+  merge.addFacts(Object.fromEntries(Object.entries(facts).filter(([key]) => key.startsWith(factKey('source', '')))))
+}
+
+/** The plan of a seed that a report has printed. */
+export async function planOfSeed(scenario: Scenario, seed: number, request: SweepRequest): Promise<RunPlan> {
+  let last = request
+  const run: DirectedJob['run'] = (planned, position) =>
+    outsidePromises(() => sweepSeeds(scenario, (last = planned), position, 1))
+  if (scenario.search !== undefined && scenario.search.isFinite !== true && seed >= SEEDS) {
+    const job = { scenario, request, range: { firstSeed: seed, runs: 1 }, parallel: 1, run, continues: () => true }
+    await directedSweep(job, new SweepMerge(scenario, request.settings))
+  }
+  return planRun(scenario, seed, request.settings, last)
+}
+
+function recipeFor({ scenario, request }: DirectedJob, run: DirectedRun, firstSeed: number, index: number): Recipe {
+  const random = recipeOf(planRun(scenario, run.seed % SEEDS, request.settings))
+  if (run.script.random === true || index > MAX_INDEX) return random
+  const seed = scenario.search!.isFinite === true ? firstSeed : (index + 1) * SEEDS + firstSeed
+  return {
+    ...random,
+    seed,
+    script: run.script,
+    faults: (run.faults ?? []).map((fault, at) => ({ id: at + 1, ...fault })),
+  }
+}
+
+/** Runs tasks in parallel and passes on their results in order. Returns false if `accept` has stopped it. */
+async function inOrder<Result>(
+  tasks: readonly (() => Promise<Result>)[],
+  parallel: number,
+  accept: (result: Result) => boolean,
+): Promise<boolean> {
+  const results = new Map<number, Result>()
+  const state = { started: 0, accepted: 0, isOpen: true }
+  const lane = async (): Promise<void> => {
+    while (state.isOpen && state.started < tasks.length) {
+      const index = state.started++
+      results.set(index, await tasks[index]!())
+      while (state.isOpen && results.has(state.accepted)) state.isOpen = accept(results.get(state.accepted++)!)
+    }
+  }
+  await Promise.all(Array.from({ length: parallel }, lane))
+  return state.isOpen
+}

@@ -1,0 +1,77 @@
+import { performance } from 'node:perf_hooks'
+import { planRun } from '../../explore/plan/plan-run.ts'
+import { thinCheckpoints, writeToken } from '../../explore/run/token.ts'
+import type { Scenario } from '../../explore/scenario/scenario.ts'
+import { Coverage } from '../../explore/sweep/coverage.ts'
+import { SweepMerge, type SweepPart, type SweepRequest } from '../../explore/sweep/sweep.ts'
+import { worstFirst } from '../../programs/operations/findings.ts'
+import type { Experiment } from '../../programs/operations/trial.ts'
+import type { Story } from '../../reports/failure/story.ts'
+import { quoted } from '../../reports/text/quoted.ts'
+import { plural } from '../../reports/text/words.ts'
+import { directedSweep } from '../sweep/directed.ts'
+import { TestProgress } from '../terminal/progress.ts'
+import { styleFor } from '../terminal/style-for.ts'
+import { SimulationFailure } from '../vitest/failure.ts'
+import { seedRange } from '../vitest/options.ts'
+import { partOf, Turns } from '../vitest/simulate.ts'
+import { conclude, fail, type Job, passSummary } from './run-test.ts'
+
+/** Runs a check of operations in a test, and reports all its findings together. */
+export async function sweepOperations(job: Job, codeHash: string): Promise<void> {
+  const { scenario, options, test, site } = job
+  const startedMs = performance.now()
+  const request = { settings: scenario.defaults }
+  const merge = new SweepMerge(scenario, request.settings)
+  const turns = new Turns(test.signal)
+  const progress = new TestProgress(scenario.name)
+  const stories = new Map<string, Story>()
+  const run = async (planned: SweepRequest, position: number): Promise<SweepPart> => {
+    const plan = planRun(scenario, position, request.settings, planned)
+    const trace = (plan.script!.experiment as Experiment).judge !== undefined
+    const first = await turns.run(scenario, plan, { trace }, () =>
+      progress.show(() => `${plan.script!.progress}, ${plural(stories.size, 'finding')} confirmed`),
+    )
+    const part = partOf(first, position, plan)
+    const [failure] = part.failures
+    if (failure === undefined || stories.has(failure.fingerprint)) return part
+    const result = trace ? first : await turns.run(scenario, plan, { trace: true })
+    const common = { scenario: scenario.name, seed: plan.seed, plan, fingerprint: failure.fingerprint }
+    const token = writeToken(scenario, {
+      ...common,
+      code: codeHash,
+      traceHash: result.traceHash,
+      checkpoints: thinCheckpoints(result.checkpoints),
+    })
+    const replay = `PETREL_REPLAY=${quoted(token)} ${test.command}`
+    stories.set(failure.fingerprint, {
+      ...common,
+      result,
+      violation: result.violations[0] ?? failure.violation,
+      token,
+      replay,
+      next: [],
+      codeHash,
+    })
+    return part
+  }
+  await scenario.prepare?.()
+  await directedSweep({ scenario, request, range: seedRange(options), parallel: 1, run, continues: () => true }, merge)
+  const summary = { ...merge.totals(), failures: [], wallMs: performance.now() - startedMs }
+  if (stories.size === 0) return await conclude(job, summary, codeHash)
+  const coverage = new Coverage(merge.part().facts ?? {}, summary.runs)
+  // The services or the setup have failed, so there is no grid to show.
+  if (coverage.count('complete') === 0) await fail(job, ...stories.values())
+  await passSummary(job, summary)
+  throw new SimulationFailure(await reportFindings(scenario, worstFirst([...stories.values()]), coverage), site)
+}
+
+async function reportFindings(scenario: Scenario, stories: readonly Story[], coverage: Coverage): Promise<string> {
+  const { writeHtml, writePage } = await import('../vitest/report.ts')
+  const { operationsPage, operationsText } = await import('../../reports/operations.ts')
+  const findings: Story[] = []
+  for (const story of stories) findings.push({ ...story, reportPath: await writePage(scenario, story) })
+  const report = { name: scenario.name, findings, coverage }
+  const reportPath = await writeHtml(scenario, `findings ${findings[0]!.token}`, () => operationsPage(report))
+  return operationsText({ ...report, reportPath }, { colour: 0, unicode: styleFor({}).unicode })
+}

@@ -1,0 +1,32 @@
+// Keeps its state in memory. Setting FIX removes the bugs.
+import { createServer } from 'node:http'
+import { setImmediate as tick } from 'node:timers/promises'
+
+const { FIX } = process.env
+const tickets = []
+let seats = 10
+
+const routes = {
+  '/state': () => ({ seats, tickets }),
+  '/book': async () => {
+    const left = seats
+    await tick()
+    await tick()
+    seats = (FIX ? seats : left) - 1
+    tickets.push({ code: Math.random().toString(36), at: new Date() })
+  },
+  '/pay': async () => {
+    const headers = FIX ? { 'idempotency-key': 'order' } : {}
+    await fetch('http://bank/charges', { method: 'POST', headers, body: '{"note":"<script>"}' })
+  },
+  '/notify': () => void fetch('http://bank/mail', { method: 'POST' }),
+  '/graphql': () => ({ code: 'SOLD_OUT' }),
+}
+
+createServer(async ({ url }, response) => {
+  try {
+    response.end(JSON.stringify((await routes[url]()) ?? {}))
+  } catch {
+    response.writeHead(500).end()
+  }
+}).listen(80)

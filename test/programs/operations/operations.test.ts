@@ -1,0 +1,76 @@
+import { existsSync, readFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { expect, test } from 'vitest'
+import { checkOperations, type SimulationSummary } from '../../../runner/testing/index.ts'
+import { reportOf, useTemporaryReports } from '../script/support.ts'
+
+const post = (path: string) => () => fetch(`http://api${path}`, { method: 'POST' })
+const operations = { book: post('/book'), pay: { run: post('/pay'), retryable: true } }
+
+async function check(options: Partial<Parameters<typeof checkOperations>[0]>, FIX = '') {
+  let summary!: SimulationSummary
+  await checkOperations({
+    services: { api: { run: './apps/tickets.mjs', env: { FIX } }, bank: { run: './apps/fake.mjs' } },
+    operations,
+    fakes: ['bank'],
+    observe: post('/state'),
+    onSummary: (given) => (summary = given),
+    ...options,
+  })
+  return summary
+}
+
+useTemporaryReports()
+
+test('one report has all findings, each with a token that fails until the bug is fixed', async () => {
+  const report = await reportOf(check({}))
+  expect(report).toMatch(/2 findings.*1\. repeated: pay.*tickets.mjs:\d+.*2\. race: book \|\| book/)
+  expect(report).toMatch(/observe.seats: .*now 9, serially 8/)
+
+  const path = /report (\S+\.html)/.exec(report)![1]!
+  const page = readFileSync(path, 'utf8')
+  expect(page).not.toContain('<script>')
+  expect(existsSync(join(dirname(path), /<td class="bad"><a href="([^"]+)"/.exec(page)![1]!))).toBe(true)
+
+  const regressions = [...report.matchAll(/PETREL_REPLAY=(\S+)/g)].map(([, token]) => token!)
+  expect(await reportOf(check({ regressions: regressions.slice(1) }))).toContain('VIOLATED race: book || book')
+  const { notes } = await check({ regressions }, 'yes')
+  expect(notes.join()).toContain('random values in observe.tickets.code')
+})
+
+test('known findings pass, and one that no longer occurs is pointed out', async () => {
+  const { warnings } = await check({
+    operations: { book: operations.book },
+    known: ['race: book || book', 'lost: pay'],
+  })
+  expect(warnings).toEqual([expect.stringContaining('"lost: pay" did not occur')])
+})
+
+test('atLeastOnce allows duplicates', async () => {
+  expect(await reportOf(check({ operations: { pay: operations.pay }, atLeastOnce: ['bank'] }))).toBe('it passed')
+})
+
+test('a crash is reported once, and the data is still judged', async () => {
+  expect(await reportOf(check({ operations: { notify: post('/notify') } }))).toMatch(
+    /2 findings.*lost: notify.*crash: api/,
+  )
+})
+
+test('a declared read need not change anything', async () => {
+  const both = { book: operations.book, list: { run: post('/state'), read: true } }
+  expect(await reportOf(check({ operations: both }, 'yes'))).toBe('it passed')
+})
+
+test.each<[RegExp, Parameters<typeof check>[0]]>([
+  [/unknown: a fails on its own.*500/, { operations: { a: post('/typo') } }],
+  [/unknown: a has no visible effect/, { operations: { a: post('/state') } }],
+  [
+    /unknown: a fails on its own.*SOLD_OUT/,
+    { operations: { a: post('/graphql') }, outcome: ({ body }) => (body.code ? 'refused' : 'ok') },
+  ],
+  [/VIOLATED.*no cart/, { setup: () => Promise.reject(new Error('no cart')) }],
+  [/did you mean bank/, { fakes: ['bnak'] }],
+  [/1 to 50 operations/, { operations: {} }],
+])('does not pass: %s', async (message, options) => {
+  expect(await reportOf(check(options))).toMatch(message)
+})

@@ -1,0 +1,134 @@
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { checkOperations, postgres, redis } from '../../../runner/testing/index.ts'
+import { petrel } from '../../cli/support/petrel.ts'
+import { POSTGRES_BINS, REDIS_BIN } from '../../support/databases.ts'
+import { sample } from '../../support/extended.ts'
+import { paymentProject } from '../script/project.ts'
+import { reportOf, useTemporaryReports } from '../script/support.ts'
+
+type Options = Omit<Parameters<typeof checkOperations>[0], 'services'>
+
+const post =
+  (path: string, port = 80) =>
+  () =>
+    fetch(`http://api:${port}${path}`, { method: 'POST' })
+const SCHEMA = `CREATE TABLE stock AS SELECT 100 AS n, 0 AS polls; CREATE TABLE payments (amount int);
+  CREATE TABLE orders (id serial PRIMARY KEY, code text, at timestamptz DEFAULT now(), shipped bool DEFAULT false);
+  CREATE TABLE trail (what text)`
+
+useTemporaryReports()
+
+describe.runIf(POSTGRES_BINS.length > 0 && REDIS_BIN)('with PostgreSQL and Redis', () => {
+  const database = (schema: string) => postgres({ schema, binaries: POSTGRES_BINS[0] })
+  const check = (BUG: string, options: Options, isLarge = false) => {
+    const run = './apps/orders.mjs'
+    const services = {
+      db: database(SCHEMA),
+      cache: redis({ binaries: REDIS_BIN }),
+      api: { run, env: { BUG }, replicas: isLarge ? 2 : 1 },
+      ...(isLarge && { worker: { run, env: { BUG, WORKER: '1' } } }),
+    }
+    return reportOf(checkOperations({ services, settle: '30s', ...options }))
+  }
+
+  test.each([
+    ['', /^it passed$/],
+    ['local lock', /1 finding.*race: order \|\| order.*on another replica.*stock.n: before 100, now 99, serially 98/],
+    ['worker', /1 finding.*repeated: order.*atLeastOnce: \['cache\/parcels'\]/],
+  ])('two replicas and a worker: %j', async (bug, expected) => {
+    expect(await check(bug, { operations: { order: post('/order') } }, true)).toMatch(expected)
+  })
+
+  test('state in memory does not hide a race', async () => {
+    expect(await check('', { operations: { pay: post('/pay') } })).toMatch(
+      /race: pay \|\| pay.*Each trial had a new world/,
+    )
+  })
+
+  test('a leaking pool is exhausted', async () => {
+    expect(await check('leak', { operations: { restock: post('/restock') } })).toContain('stuck: restock')
+  })
+
+  test('a key that loses its expiry is found', async () => {
+    expect(await check('', { operations: { login: post('/login') } })).toContain('tries.expires')
+  })
+
+  test('a doubtful table is reported once, with the entry that dismisses it', async () => {
+    const operations = { restock: post('/restock'), tip: post('/tip') }
+    expect(await check('trail', { operations })).toMatch(
+      /1 finding.*no operation reads it.*ignore: \['db\/trail'\].*common data: 0/,
+    )
+    expect(await check('trail', { operations, ignore: ['trail'] })).toBe('it passed')
+  })
+
+  const retryable = (path: string) => ({ run: post(path, 3000), retryable: true })
+  const examples: [name: string, finding: string, schema: string, Options, cache?: string][] = [
+    [
+      'write-skew',
+      'race: a || b',
+      "CREATE TABLE admins (name text PRIMARY KEY); INSERT INTO admins VALUES ('a'), ('b')",
+      { operations: { a: post('/admins/a/resign', 3000), b: post('/admins/b/resign', 3000) } },
+    ],
+    [
+      'lost-update',
+      'race: buy || buy',
+      "CREATE TABLE products AS SELECT 'lamp' AS id, 10 AS stock; CREATE TABLE sales (product text)",
+      { operations: { buy: post('/products/lamp/sales', 3000) } },
+    ],
+    [
+      'lost-commit',
+      'repeated: deposit',
+      "CREATE TABLE accounts AS SELECT 'a' AS id, 0 AS balance; CREATE TABLE deposits (key uuid PRIMARY KEY, amount int)",
+      { operations: { deposit: post('/accounts/a/deposits/5', 3000) } },
+    ],
+    [
+      'dual-write',
+      'lost: order',
+      'CREATE TABLE orders (id text PRIMARY KEY); CREATE TABLE outbox (id text)',
+      { operations: { order: retryable('/orders/o1') }, atLeastOnce: ['events/orders'] },
+      'events',
+    ],
+    [
+      'repeated-job',
+      'repeated: refund',
+      'CREATE TABLE wallet AS SELECT 0 AS balance; CREATE TABLE refunds (job text PRIMARY KEY)',
+      { operations: { refund: retryable('/orders/o1/refund') } },
+      'jobs',
+    ],
+  ]
+
+  test.for(sample(examples, 1))(
+    'the example %s has the finding %s, and its fix has none',
+    async ([name, finding, schema, options, cache]) => {
+      const stores = { db: database(schema), ...(cache && { [cache]: redis({ binaries: REDIS_BIN }) }) }
+      const report = (version: string) =>
+        reportOf(
+          checkOperations({
+            services: { ...stores, api: { run: `examples/databases/${name}/${version}.ts` } },
+            ...options,
+          }),
+        )
+      expect(await report('bug')).toContain(`1. ${finding}`)
+      expect(await report('fix')).toBe('it passed')
+    },
+  )
+})
+
+test('petrel run spreads the trials over workers, and petrel replay repeats a finding', () => {
+  const folder = paymentProject({
+    'petrel.config.ts': `import { defineOperations } from 'petrel/testing'
+      export default defineOperations({
+        name: 'payment',
+        services: { api: { run: './src/api.ts', env: { BANK: 'http://bank:3000' } }, bank: { run: './test/bank.ts' } },
+        operations: { pay: () => fetch('http://api:3000/orders/o1/pay', { method: 'POST' }) },
+        fakes: ['bank'],
+      })`,
+  })
+  const { status, stdout } = petrel(folder, ['run', '--jobs', '2', '--html', 'a.html'])
+  expect({ status, stdout }).toMatchObject({ status: 1, stdout: expect.stringContaining('1. repeated: pay') })
+  expect(existsSync(join(folder, 'a-1.html'))).toBe(true)
+  const replay = petrel(folder, ['replay', /petrel replay (\S+)/.exec(stdout)![1]!])
+  expect(replay).toMatchObject({ status: 1, stdout: expect.stringContaining('takes effect more than once') })
+})
