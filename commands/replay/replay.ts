@@ -59,12 +59,13 @@ export async function replayCommand(given: string, options: ReplayOptions): Prom
   if (ofSeed === undefined && isBranch(options))
     return (await import('./branch.ts')).branchCommand(given, isRecording, options)
   if (isRecording) return replayRecordingCommand(given, options)
-  const run =
-    ofSeed ??
-    (await openToken(given, options.config).catch((error: unknown) =>
-      options.watch === true ? savedPageInstead(given, error) : Promise.reject(error as Error),
-    ))
-  if (!('scenario' in run)) return (await import('../learn/watch.ts')).watchPage(run)
+  let run: TokenRun
+  try {
+    run = ofSeed ?? (await openToken(given, options.config))
+  } catch (error) {
+    if (options.watch !== true) throw error
+    return (await import('../learn/watch.ts')).watchPage(await savedPageInstead(given, error))
+  }
   const json = options.json === true || options.reporter === 'json'
   if (json || options.reporter === 'mermaid') sendConsoleToStderr()
   if (options.watch === true)

@@ -158,11 +158,12 @@ export class SourceLines {
   private originOf(frames: readonly NodeJS.CallSite[]): Origin {
     if (frames.length >= MAX_FRAMES) this.stop()
     const own: CodeSite[] = []
+    const awaiting: CodeSite[] = []
     let isBelow = false
     for (const frame of frames) {
       if (isBelow && !frame.isAsync()) continue
       const site = this.siteOf(frame)
-      if (site !== undefined) own.push(site)
+      if (site !== undefined) (frame.isAsync() ? awaiting : own).push(site)
       else isBelow ||= frame.getFunctionName() === 'runAs'
     }
     const { inherited } = this
@@ -170,13 +171,13 @@ export class SourceLines {
     // A function that has resumed appears once, at its present line.
     const present = new Set(own.map((site) => this.functions.get(site)))
     const earlier = inherited?.stack.filter((site) => !present.has(this.functions.get(site))) ?? []
-    const line = own.find((site) => !isPackageFrame(site))
+    for (const site of earlier) present.add(this.functions.get(site))
+    const stack = [...new Set(own), ...earlier, ...awaiting.filter((site) => !present.has(this.functions.get(site)))]
+    const line = stack.find((site) => !isPackageFrame(site))
     return {
       line: line ?? inherited?.line,
       isIndirect: line === undefined && inherited?.isIndirect === true,
-      stack: [...new Set(own), ...earlier]
-        .filter((site, index) => index < MAX_SITES || !isPackageFrame(site))
-        .slice(0, 2 * MAX_SITES),
+      stack: stack.filter((site, index) => index < MAX_SITES || !isPackageFrame(site)).slice(0, 2 * MAX_SITES),
       socketStack: inherited?.socketStack,
     }
   }

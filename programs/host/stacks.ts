@@ -1,6 +1,7 @@
 import { fileURLToPath } from 'node:url'
 import type { Place } from '../modules/place.ts'
 import { originalPosition } from '../modules/source-maps.ts'
+import { frameText, parseFrame } from '../../sim/process/stack.ts'
 
 const PETREL = fileURLToPath(new URL('../..', import.meta.url))
 const OWN = /^(?:sim|explore|programs|runner)[\\/]/
@@ -35,5 +36,8 @@ export function stacksOf(place: Place): StackOf {
 
 /** Replaces the simulated paths in a stack with host paths, for reports. */
 export function withRealPaths(stack: string, place: Place): string {
-  return stack.replaceAll(/(?<=^ +at (?:async |[^/\n]*\()?)\/.*(?=:\d+:\d+\)?$)/gm, (path) => place.real(path))
+  return stack.replaceAll(/^ +at .+/gm, (text) => {
+    const frame = parseFrame(text)
+    return frame === undefined ? text : `    at ${frameText({ ...frame, file: place.real(frame.file) })}`
+  })
 }

@@ -25,6 +25,8 @@ const VOLATILE =
   /\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b|\b(?=[a-z]*\d)[\da-z]{16,}\b|\d{10,}|\d\d:\d\d:[\d.]+|\b[\d.]+ ?m?s\b|\[secret-\d+\]/gi
 /** A step that both runs make, and one of them this much more often, is a poll. */
 const MIN_POLLS = 3
+/** A request that is this close to the end of the run lacks its answer only because the run ended. */
+const CUT_SHORT_US = 1_000_000
 
 /** The steps that are extra, missing or answered differently, compared with the other run. Their order is ignored. */
 export function changesOf(steps: readonly Step[], otherSteps: readonly Step[]): readonly Change[] {
@@ -49,8 +51,10 @@ export function changesOf(steps: readonly Step[], otherSteps: readonly Step[]): 
   const [ownCounts, otherCounts] = [own, other].map(
     (actions) => new Map(byShape(actions).map((group) => [group[0]!.shape, group.length])),
   )
+  const isCutShort = ({ isAwaited, atUs }: Step): boolean =>
+    isAwaited === true && Math.abs((steps.at(-1)?.atUs ?? 0) - atUs) < CUT_SHORT_US
   const changes = (kind: Change['kind'], actions: Iterable<Action>): readonly Change[] =>
-    byShape([...actions]).map(([action]) => ({
+    byShape([...actions].filter(({ step }) => step.isRoutine !== true && !isCutShort(step))).map(([action]) => ({
       kind,
       step: action!.step,
       counts: [ownCounts!.get(action!.shape) ?? 0, otherCounts!.get(action!.shape) ?? 0],
@@ -70,7 +74,7 @@ function byShape(actions: readonly Action[]): readonly (readonly Action[])[] {
 function actionsOf(steps: readonly Step[]): readonly Action[] {
   const responses = new Map(steps.filter(({ kind }) => kind === 'response').map((step) => [step.group, step]))
   return steps
-    .filter(({ kind, isRoutine, isLost }) => COMPARED.has(kind) && isRoutine !== true && isLost !== true)
+    .filter(({ kind, isLost }) => COMPARED.has(kind) && isLost !== true)
     .map((step) => {
       const { kind, node, to, title, preview = '', result, failure } = step
       const response = kind === 'request' ? responses.get(step.group) : undefined

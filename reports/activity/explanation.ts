@@ -31,13 +31,21 @@ export function explanationOf(activity: Activity, violation: Violation): readonl
     ({ kind }) => kind !== 'missing' || violation.property !== 'no machine throws',
   )
   return [
-    { name: 'CHANGED', about: 'compared with the same run without these faults', lines: changeLines(changes) },
+    {
+      name: 'CHANGED',
+      about: `compared with the same run without these faults, which ends at ${time(activity.baselineEndUs)}`,
+      lines: changeLines(changes),
+    },
     {
       name: 'WAITING',
       about: 'at the end of the run',
       lines: isStall(activity, violation) ? waitingLines(activity) : [],
     },
-    { name: 'CALLERS', about: 'of the steps that went wrong', lines: callerLines(activity.steps, changes) },
+    {
+      name: 'CALLERS',
+      about: 'of steps that failed, were repeated or are missing',
+      lines: callerLines(activity.steps, changes),
+    },
     {
       name: 'NOTES',
       about: 'on the simulated environment',
@@ -64,8 +72,9 @@ export function changeLines(changes: readonly Change[], maxOfKind = MAX_ENTRIES)
     firstFew(
       changes.filter((change) => change.kind === kind),
       ({ step, answers, counts: [own, other] }) => {
-        const head = `${(kind === 'changed' ? 'differs' : kind).padEnd(7)}  ${stepLine(step)}`
-        if (answers === undefined) return [own + other === 1 ? head : `${head} (${own} like it, instead of ${other})`]
+        const head = `${(kind === 'changed' ? 'differs' : kind).padEnd(7)}  ${stepLine({ ...step, lane: undefined })}`
+        if (answers === undefined)
+          return [own + other === 1 ? head : `${head} (${plural(own, 'such step')} instead of ${other})`]
         const same = [...answers[0]].findIndex((letter, index) => letter !== answers[1][index])
         const [got, usual] = answers.map((text) => short(same > 60 ? `...${text.slice(same - 20)}` : text))
         return [head, `           got ${got}`, `           not ${usual}`]
@@ -148,10 +157,13 @@ function callerLines(steps: readonly Step[], changes: readonly Change[]): readon
     groupsOf(all, ({ stack }) => keySites(stack!, MAX_ENTRIES).join()).map(([step]) => step!)
   const own = distinct(steps.filter((step) => troubled.has(step.group) && isOfPackage(step))).slice(0, MAX_STACKS)
   const [extra, missing] = ['extra', 'missing'].map(
-    (kind) => changes.find((change) => change.kind === kind && isOfPackage(change.step))?.step,
+    (kind) =>
+      changes.find(
+        (change) => change.kind === kind && isOfPackage(change.step) && (kind === 'missing' || change.counts[1] > 0),
+      )?.step,
   )
   return distinct([...own, extra ?? [], missing ?? []].flat()).flatMap((step) => [
-    `${step === missing ? 'missing' : time(step.atUs)}  ${clip(stepLine(step), 80, '...')}`,
+    `${step === missing ? 'missing' : time(step.atUs)}  ${clip(stepLine({ ...step, lane: undefined, source: undefined }), 80, '...')}`,
     ...keySites(step.stack!, MAX_SITES).map((site) => `  at ${site}`),
   ])
 }

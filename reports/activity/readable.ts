@@ -17,6 +17,7 @@ export interface Activity {
   readonly secrets: Secrets
   /** How the run differs from the one without faults. Empty if that is not known. */
   readonly changes: readonly Change[]
+  readonly baselineEndUs: number
 }
 
 const activities = new WeakMap<Trace, Activity | undefined>()
@@ -67,7 +68,13 @@ function decode(trace: Trace): Activity {
     const body = isTcp(event) ? (event.body as { error?: string } | undefined)?.error : event.body
     return { ...event, ...secrets.redactData({ label, reason, notes, body }), description }
   })
-  return { steps, secrets, changes, trace: { ...trace, events, secrets: undefined, baseline: undefined } }
+  return {
+    steps,
+    secrets,
+    changes,
+    baselineEndUs: trace.baseline?.events.at(-1)?.atUs ?? 0,
+    trace: { ...trace, events, secrets: undefined, baseline: undefined },
+  }
 }
 
 function redactedSteps(trace: Trace, secrets: Secrets): readonly Step[] {

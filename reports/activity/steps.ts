@@ -27,7 +27,9 @@ export function stepsOf({ events }: Trace, secrets: Secrets): readonly Step[] {
     const here = (): Position => ({ event: event.number, atUs: event.atUs, order: order++ })
     const add = (step: Unplaced | undefined) => step && steps.push({ ...here(), ...step })
     if (kind === 'invoke') inputs.set(event.operation, event.body)
-    if (kind === 'crash' || kind === 'exit') connections.stopped(node, kind, here())
+    // What was in flight when a crash ended the run was not lost; it had no time to arrive.
+    if ((kind === 'crash' && event.atUs < events.at(-1)!.atUs) || kind === 'exit')
+      connections.stopped(node, kind, here())
     if (kind === 'deliver' && isTcp(event)) connections.delivered(node, event.body as KernelEvent, here())
     else if (kind === 'start')
       add({ kind: 'process', node, title: started.has(node) ? 'restarts' : 'starts', isRoutine: !started.has(node) })

@@ -20,6 +20,10 @@ interface Client {
   held?: (() => void)[] | undefined
   isCommitting?: boolean
   losesReply?: boolean
+  /** Its last statement is a COMMIT that has no reply yet. */
+  awaitsCommit?: boolean
+  /** It has disconnected meanwhile. The server commits regardless, and the trace needs the outcome. */
+  isGone?: boolean
 }
 
 /** Connects a real server to the simulated network, and injects the faults that aim at statements. */
@@ -79,7 +83,7 @@ export class DatabaseNode {
     else if (event.kind === 'ended' || event.kind === 'failed')
       this.inOrder(event.socket, () => {
         this.forward()
-        this.disconnect(event.socket, false)
+        this.leave(event.socket)
       })
     this.forward()
     if (!this.isUp) ctx.exit('shut down')
@@ -111,6 +115,7 @@ export class DatabaseNode {
     const statements = client.conversation.request(bytes)
     for (const statement of statements) if (!this.admit(socket, client, statement)) return
     const text = statements.length === 0 ? undefined : statements.map((statement) => statement.text).join('; ')
+    if (text !== undefined) client.awaitsCommit = this.driver.needsTimers && /^(?:commit|end);?$/i.test(text)
     const { toServer, toClient } = client.gateway?.request(bytes) ?? { toServer: bytes }
     if (toClient !== undefined) this.ctx.kernel.write(socket, toClient)
     if (toServer !== undefined) this.inOrder(socket, () => this.session.write(socket, toServer, text))
@@ -145,9 +150,17 @@ export class DatabaseNode {
     else held.push(deliver)
   }
 
+  private leave(socket: number): void {
+    const client = this.clients.get(socket)
+    if (client?.awaitsCommit !== true) return this.disconnect(socket, false)
+    if (client.isGone !== true) this.ctx.kernel.close(socket, false)
+    client.isGone = true
+  }
+
   private disconnect(socket: number, abruptly: boolean): void {
+    const isGone = this.clients.get(socket)?.isGone === true
     if (!this.clients.delete(socket)) return
-    this.ctx.kernel.close(socket, abruptly)
+    if (!isGone) this.ctx.kernel.close(socket, abruptly)
     this.session.close(socket)
   }
 
@@ -189,7 +202,8 @@ export class DatabaseNode {
 
   private reply(socket: number, client: Client, bytes: Uint8Array): void {
     const { kernel } = this.ctx
-    if (client.losesReply === true) {
+    client.awaitsCommit = false
+    if (client.losesReply === true || client.isGone === true) {
       this.ctx.note('reply lost', { socket, bytes })
       this.disconnect(socket, true)
       return

@@ -7,6 +7,8 @@ import { executeRun, worldOf } from '../../../explore/run/run.ts'
 import { dhtKv } from '../../../scenarios/dht-kv.ts'
 import { raftKv } from '../../../scenarios/raft-kv.ts'
 import { messagesUnderWay } from '../../../sim/delivery/under-way.ts'
+import { defineScenario } from '../../../explore/scenario/define-scenario.ts'
+import type { AnyMachine } from '../../../sim/machine/machine.ts'
 
 /** Large enough to include crashes, pauses and partitions. */
 const SMALL = { nodes: 3, clients: 2, operations: 30, durationMs: 2000 }
@@ -99,4 +101,39 @@ describe.each([raftKv, dhtKv])('a playback of $name', (scenario) => {
     while (!playback.prepare(edge));
     expect(playback.isAtHand(edge + 1)).toBe(true)
   })
+})
+
+test('a jump in a long run with a large state looks at that state only near its target', () => {
+  let looks = 0
+  const log = Array.from({ length: 20_000 }, () => 0)
+  const scenario = defineScenario({
+    name: 'ticks',
+    about: 'A timer and a large state',
+    protocol: {},
+    defaults: { nodes: 1, clients: 1, operations: 1, durationMs: 19_000 },
+    server: (): AnyMachine => ({
+      start: (ctx) => {
+        ctx.setTimer('tick', 1)
+        return {
+          ticks: 0,
+          get log() {
+            looks++
+            return this.ticks > 12_000 ? log : []
+          },
+        }
+      },
+      onMessage: () => {},
+      onTimer: (state, ctx) => {
+        state.ticks++
+        ctx.setTimer('tick', 1)
+      },
+    }),
+    client: () => ({ start: () => ({}), onMessage: () => {} }),
+    operation: () => ({}),
+    properties: [],
+  })
+  const playback = new Playback(scenario, { ...planRun(scenario, 1, scenario.defaults), faults: [] })
+  looks = 0
+  expect(playback.at(playback.length).nodes[0]!.state).toMatchObject({ ticks: playback.length - 2 })
+  expect(looks).toBeLessThan(1000)
 })
