@@ -51,8 +51,11 @@ export function rankedRows(steps: readonly Step[], violation: Violation | undefi
   // A pause separates a burst of related steps from what merely happened next.
   const stride = (row: Row, neighbour: Row = row): number =>
     Number(row.kind !== 'log') + (Math.abs(row.atUs - neighbour.atUs) > PAUSE_US ? PAUSE_DISTANCE : 0)
-  for (const [index, row] of [...live.entries()].reverse())
-    row.rank = distance = anchors.has(row) ? 0 : distance + stride(row, live[index + 1])
+  let isTail = true
+  for (const [index, row] of [...live.entries()].reverse()) {
+    isTail &&= !anchors.has(row)
+    row.rank = distance = anchors.has(row) ? 0 : distance + stride(row, isTail ? row : live[index + 1])
+  }
   distance = Infinity
   for (const [index, row] of live.entries()) {
     // Consequences explain more than what came before.
