@@ -3,7 +3,7 @@ import type { Answer, ShownEvent } from '../../nodes/dht/messages/requests.ts'
 import type { Fetch } from '../../runtime/tls/node-fetch.ts'
 import { NotDone } from '../cluster/attempt.ts'
 import type { BackupEntry } from '../cluster/backup-file.ts'
-import { thereAt } from '../cluster/ring/ring-nodes.ts'
+import { membersAndLeaversAt } from '../cluster/ring/ring-nodes.ts'
 
 const CONCURRENT_READS = 16
 const RETRY_MS = 250
@@ -31,7 +31,7 @@ export async function* dhtEntries(ring: Ring, urls: readonly string[]): AsyncGen
  * key only moves to its primaries and stays there, so a second pass finds it.
  */
 async function listKeys(ring: Ring, urls: readonly string[]): Promise<Record<'members' | 'keys', readonly string[]>> {
-  const known = await Promise.all(urls.map((url) => thereAt(ring.fetch, url)))
+  const known = await Promise.all(urls.map((url) => membersAndLeaversAt(ring.fetch, url)))
   const members = [...new Set(known.flatMap((events) => events ?? []).map(({ uri }) => uri))]
   if (members.length === 0) throw new NotDone(`no member of a ring responds at ${urls.join(', ')}`)
   const before = await agreedMembership(ring, members)

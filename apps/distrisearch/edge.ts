@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { AuditLog } from './auth/audit-log.ts'
 import { TextExtractor } from './extraction/text-extractor.ts'
-import type { NodeEdge, NodeSurroundings } from '../cluster/system/system.ts'
+import type { NodeEdge, NodeEnvironment } from '../cluster/system/system.ts'
 import { Accounts } from './access/accounts.ts'
 import { Attempts } from './access/attempts.ts'
 import { Audit } from './access/audit.ts'
@@ -40,7 +40,7 @@ const HEADER_BYTES = 32 * 1024
  */
 export function searchEdge(
   { REQUEST_TIMEOUT }: SearchParameters,
-  { dataDirectory, folder, role, log, url, keyFile }: NodeSurroundings,
+  { dataDirectory, folder, role, log, url, keyFile }: NodeEnvironment,
 ): NodeEdge {
   const desk = new Desk()
   const extractor = new TextExtractor()

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import type { Schema } from '../../sim/machine/protocol.ts'
 import { utf8Length } from '../../sim/encoding/utf8.ts'
-import { MOST_BATCH, MOST_BODY_BYTES, MOST_NAME_BYTES } from './limits.ts'
+import { MAX_BATCH, MAX_BODY_BYTES, MAX_NAME_BYTES } from './limits.ts'
 import type { BrokerMessage, BrokerReply, BrokerRequest } from './messages.ts'
 
 /** The message types that are sent over the network. */
@@ -14,10 +14,10 @@ export type BrokerSchemas = {
 
 const count = z.int().nonnegative()
 const positive = z.int().min(1)
-const optionalName = z.string().refine((text) => utf8Length(text) <= MOST_NAME_BYTES, 'too long a name')
+const optionalName = z.string().refine((text) => utf8Length(text) <= MAX_NAME_BYTES, 'too long a name')
 const name = optionalName.min(1)
 const flag = z.boolean().optional()
-const list = <Item extends z.ZodType>(item: Item): z.ZodArray<Item> => z.array(item).max(MOST_BATCH)
+const list = <Item extends z.ZodType>(item: Item): z.ZodArray<Item> => z.array(item).max(MAX_BATCH)
 const numbers = list(positive)
 const code = z.union([z.literal(403), z.literal(404), z.literal(405), z.literal(406)])
 
@@ -44,7 +44,7 @@ const content = {
   exchange: optionalName,
   routingKey: optionalName,
   messageId: optionalName,
-  body: z.instanceof(Uint8Array).refine((body) => body.length <= MOST_BODY_BYTES, 'too long a body'),
+  body: z.instanceof(Uint8Array).refine((body) => body.length <= MAX_BODY_BYTES, 'too long a body'),
 }
 const published = z.strictObject({ ...content, transient: flag, mandatory: flag })
 const delivered = z.strictObject({

@@ -16,7 +16,7 @@ import { nextHop } from './lookup.ts'
 import { maintain } from './pairs/maintenance.ts'
 import type { ChordMessage } from './messages/messages.ts'
 import { beginJoin, isMember, reconciled } from './state/neighbours.ts'
-import { dealWithOutcomes } from './outcomes.ts'
+import { handleOutcomes } from './outcomes.ts'
 import { isNewer, makeDurable, onCompare, onFetch, onStore } from './pairs/pairs.ts'
 import { holders, isPlaced } from './pairs/placement.ts'
 import { onGet } from './pairs/reading.ts'
@@ -77,12 +77,12 @@ export function chordNode(
     onMessage: (state, ctx, from, message) => {
       const chord = handling(setup, state, ctx)
       onMessage(chord, from, message)
-      dealWithOutcomes(chord)
+      handleOutcomes(chord)
     },
     onTimer: (state, ctx, timer) => {
       const chord = handling(setup, state, ctx)
       onTimer(chord, timer)
-      dealWithOutcomes(chord)
+      handleOutcomes(chord)
     },
   }
 }

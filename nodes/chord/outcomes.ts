@@ -9,7 +9,7 @@ import { onPutPlaced, passOn } from './service.ts'
 import type { LookupPurpose, Outcome, Placement } from './state/state.ts'
 
 /** Dispatches the lookups and placements that finished during this event to the code that started them. */
-export function dealWithOutcomes(chord: Chord): void {
+export function handleOutcomes(chord: Chord): void {
   const { state } = chord
   for (let outcome = state.outcomes.shift(); outcome !== undefined; outcome = state.outcomes.shift()) {
     if (outcome.type === 'found') onFound(chord, outcome)

@@ -21,7 +21,7 @@ import { gossip, onGossipAck, onGossipSyn } from './membership/gossip.ts'
 import { handOver, mayDrop, onHandedOver } from './replicas/handover.ts'
 import { byLogicalClock, historyOf } from './state/history.ts'
 import { drawActor, drawIdentity } from './membership/identity.ts'
-import { beginJoin, beginLeave, buryGhosts, enroll, goOnLeaving, mayDepart } from './membership/join-and-leave.ts'
+import { beginJoin, beginLeave, buryGhosts, enroll, continueLeaving, mayDepart } from './membership/join-and-leave.ts'
 import { ghostsOf, introduceOthers, selfMember, setStanding } from './membership/membership.ts'
 import type { ClientRequest, DhtMessage } from './messages/messages.ts'
 import { beginAnew, onOperationTimer } from './requests/operations.ts'
@@ -215,7 +215,7 @@ function onTimer(dht: Dht, timer: DhtTimer): void {
       repeatSync(dht)
       handOver(dht)
       collect(dht)
-      goOnLeaving(dht)
+      continueLeaving(dht)
       compact(dht, dht.options.compactAfterBytes)
       removeUnused(dht)
       break

@@ -8,7 +8,7 @@ import type { Raft } from './state/raft.ts'
 import { confirmReads } from './replication/read-index.ts'
 import { backOff, sendAppendEntries } from './replication/replication.ts'
 import { becomeFollower } from './state/roles.ts'
-import { sendNextPiece } from './replication/snapshot-transfer.ts'
+import { sendNextChunk } from './replication/snapshot-transfer.ts'
 import type { Leadership, Progress } from './state/state.ts'
 
 /** Records that the leader's own log is durable up to `index`, which may commit entries. */
@@ -80,7 +80,7 @@ export function onInstallSnapshotReply(raft: Raft, from: NodeId, reply: InstallS
   const follower = progressOf(leadership, from)
   if (follower === undefined) return
   if (reply.round > follower.ackedRound) follower.ackedRound = reply.round
-  if (!reply.installed) sendNextPiece(raft, leadership, follower, reply)
+  if (!reply.installed) sendNextChunk(raft, leadership, follower, reply)
   else {
     if (follower.transfer?.snapshot.lastIndex === reply.lastIndex) follower.transfer = null
     onSuccess(raft, leadership, follower, reply.lastIndex)

@@ -5,8 +5,8 @@ import type { ClusterChange } from './messages/cluster-change.ts'
 import { newProgress } from './state/configuration.ts'
 import { lastIndex } from './state/log.ts'
 import type { Raft } from './state/raft.ts'
-import { answer, refuseAsBusy, refuseForGood } from './state/replies.ts'
-import { sendAnew } from './replication/replication.ts'
+import { answer, refuseAsBusy, refusePermanently } from './state/replies.ts'
+import { resendUnacknowledged } from './replication/replication.ts'
 import { becomeFollower } from './state/roles.ts'
 import type { Joining, Leadership, Progress, RaftContext, RaftState, Waiter } from './state/state.ts'
 import { sendTimeoutNow } from './election/leadership-transfer.ts'
@@ -49,7 +49,7 @@ export function addServer(
     const rounds = { round: 1, targetIndex: last, roundBeganMs: ctx.now, checkedRound: -1 }
     leadership.joining = { progress, address, waiter, ...rounds }
     if (ctx.buggify('raft: add a server that has not caught up')) admit(raft, leadership, leadership.joining)
-    else sendAnew(raft, leadership, progress)
+    else resendUnacknowledged(raft, leadership, progress)
   }
 }
 
@@ -59,7 +59,7 @@ export function removeServer(raft: Raft, leadership: Leadership, server: NodeId,
   const { joining, transfer } = leadership
   if (!servers.includes(server)) awaitConfiguration(raft, waiter)
   else if (servers.length <= raft.options.minServers) {
-    refuseForGood(ctx, waiter, `the cluster keeps at least ${raft.options.minServers} servers`)
+    refusePermanently(ctx, waiter, `the cluster keeps at least ${raft.options.minServers} servers`)
   } else if (joining !== null || transfer !== null || !raft.rules.mayChangeConfiguration(state, leadership)) {
     refuseAsBusy(ctx, waiter)
   } else {
@@ -119,7 +119,7 @@ function abandon(ctx: RaftContext, leadership: Leadership, joining: Joining, rea
   const { progress, waiter } = joining
   ctx.note('server does not join', { server: progress.id })
   leadership.joining = null
-  refuseForGood(ctx, waiter, `${progress.id} ${reason}`)
+  refusePermanently(ctx, waiter, `${progress.id} ${reason}`)
 }
 
 /** A leader that removes itself steps down as soon as the removal is committed (dissertation, section 4.2.2). */

@@ -49,7 +49,7 @@ import { onPreVote, onPreVoteReply, requestPreVotes, startPreVote } from './elec
 import { checkQuorum, hasQuorum, majority } from './state/quorum.ts'
 import { optionsOf, type Raft, type RaftOptions, type RaftSetup, type Rules } from './state/raft.ts'
 import { onRead, onReadIndex, onReadIndexReply, readIndex, readRound } from './replication/read-index.ts'
-import { refer, refuseForGood } from './state/replies.ts'
+import { refer, refusePermanently } from './state/replies.ts'
 import { broadcastAppendEntries, setNextIndex } from './replication/replication.ts'
 import { armElection } from './state/roles.ts'
 import { isAnswerFor, isRepeat, sessionClockMs } from './clients/sessions.ts'
@@ -274,7 +274,7 @@ function onClientRequest(raft: Raft, client: NodeId, message: ClientRequest): vo
   const { state, ctx } = raft
   const request = { client, session: message.session, serial: message.serial }
   const refusal = raft.stateMachine.refusal(message.command)
-  if (refusal !== undefined) refuseForGood(ctx, request, refusal)
+  if (refusal !== undefined) refusePermanently(ctx, request, refusal)
   else if (raft.stateMachine.readOnly(message.command)) onRead(raft, request, message.command)
   else if (state.leadership !== null) propose(raft, state.leadership, client, message)
   else refer(raft, request)

@@ -18,7 +18,7 @@ export interface Header {
 }
 
 export const WIRE_VERSION = 1
-export const MOST_NAME_BYTES = 64
+export const MAX_NAME_BYTES = 64
 
 const MAGIC_HIGH = 0x50
 const MAGIC_LOW = 0x54
@@ -31,8 +31,8 @@ const HAS_LABEL = 0x8000
 /** Builds an incarnation's header template. `seal` fills in the protocol hash and checksum. */
 export function headerOf(self: NodeId, incarnation: number, hasLabel = false): Uint8Array {
   const name = new TextEncoder().encode(self)
-  if (name.length === 0 || name.length > MOST_NAME_BYTES) {
-    throw new RangeError(`"${self}" is not a valid node name: it must be 1 to ${MOST_NAME_BYTES} bytes long`)
+  if (name.length === 0 || name.length > MAX_NAME_BYTES) {
+    throw new RangeError(`"${self}" is not a valid node name: it must be 1 to ${MAX_NAME_BYTES} bytes long`)
   }
   const bytes = new Uint8Array(FIXED_BYTES + name.length)
   const view = new DataView(bytes.buffer)

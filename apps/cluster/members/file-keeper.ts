@@ -1,7 +1,7 @@
 import type { System } from '../system/system.ts'
 import { ClientSession } from '../client-session.ts'
 import type { Layout } from '../layout.ts'
-import { placesHere, writeMembers } from './member-files.ts'
+import { knownAddresses, writeMembers } from './member-files.ts'
 
 /** Notes that may indicate a membership change. */
 const MEMBERSHIP_NOTES: ReadonlySet<string> = new Set([
@@ -55,7 +55,7 @@ export class FileKeeper {
 
   private async syncFiles(): Promise<void> {
     const { layout, system } = this
-    const servers = placesHere(layout, system)
+    const servers = knownAddresses(layout, system)
     const session = await ClientSession.open({ layout, system, client: 'files', servers, timeoutMs: TIMEOUT_MS })
     try {
       const members = await session.ask(system.client.members.look)

@@ -9,7 +9,7 @@ import { foundersOf, isSameSet } from '../setup/founders.ts'
 type AddressMap = Readonly<Record<NodeId, Address>>
 
 /** Collects server addresses from the local files and the cluster. The files take precedence. */
-export function placesHere(layout: Layout, system: System, addresses: Members['addresses'] = {}): AddressMap {
+export function knownAddresses(layout: Layout, system: System, addresses: Members['addresses'] = {}): AddressMap {
   const servers = configuredHere(layout, system)
   const own = servers.map(({ node, servers: all }) => [node, all[node]!] as const)
   const added = Object.entries(addresses).flatMap(([id, at]) => (at === null ? [] : [[id, at] as const]))
@@ -26,7 +26,7 @@ export function writeMembers(
   system: System,
   { servers, addresses }: Pick<Members, 'servers' | 'addresses'>,
 ): void {
-  const places = placesHere(layout, system, addresses)
+  const places = knownAddresses(layout, system, addresses)
   const members = Object.fromEntries(servers.flatMap((id) => (places[id] === undefined ? [] : [[id, places[id]]])))
   for (const file of configuredHere(layout, system)) writeServer(layout, memberFile(file, members), file)
   for (const file of clientsHere(layout, system)) {

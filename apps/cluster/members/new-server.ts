@@ -13,7 +13,7 @@ import { dataDirectoryOf, type Layout } from '../layout.ts'
 import { isFree } from '../setup/plan-addresses.ts'
 import { refuseMixedFamilies } from '../setup/set-up.ts'
 import { foundersHere, foundersOf, serversWithData, writeFounders } from '../setup/founders.ts'
-import { placesHere, writeServer } from './member-files.ts'
+import { knownAddresses, writeServer } from './member-files.ts'
 import { labelNewData } from '../setup/cluster-id.ts'
 
 /** Describes the server to add. */
@@ -39,7 +39,7 @@ export async function prepareServer(
 ): Promise<ServerConfiguration> {
   const files = configuredHere(layout, system)
   const known = files.find(({ node }) => node === requested.name)
-  const places = placesHere(layout, system, members.addresses)
+  const places = knownAddresses(layout, system, members.addresses)
   const founders = foundersHere(layout) ?? (files[0] === undefined ? members.servers : foundersOf(files[0]))
   const names = [...founders, ...Object.keys(places), ...Object.keys(members.addresses), ...serversWithData(layout)]
   const node = requested.name ?? nextName(members.servers, names)

@@ -40,7 +40,7 @@ export async function membersAt(fetchFrom: Fetch, url: string): Promise<readonly
 }
 
 /** Fetches the ADD events of the current members, including those that are still handing over their data. */
-export async function thereAt(fetchFrom: Fetch, url: string): Promise<readonly ShownEvent[] | undefined> {
+export async function membersAndLeaversAt(fetchFrom: Fetch, url: string): Promise<readonly ShownEvent[] | undefined> {
   if ((await membersAt(fetchFrom, url)) === undefined) return undefined
   const reply = await ask(fetchFrom, url, '/events')
   if (reply?.status !== 200) return undefined

@@ -6,7 +6,7 @@ import { attempt, NotDone } from '../attempt.ts'
 import type { OpenNodeConfiguration } from '../configuration.ts'
 import type { Layout } from '../layout.ts'
 import { nodesHere, removeNode, writeNode } from './node-files.ts'
-import { ask, membersAt, reasonIn, thereAt, operatorFetch } from './ring-nodes.ts'
+import { ask, membersAt, reasonIn, membersAndLeaversAt, operatorFetch } from './ring-nodes.ts'
 
 export interface RingOperatorOptions {
   readonly layout: Layout
@@ -175,7 +175,7 @@ export class RingOperator {
   }
 
   private fetchMembersAndLeavers(except?: string): Promise<readonly Named[]> {
-    return this.askFirst((url) => thereAt(this.fetch, url), except)
+    return this.askFirst((url) => membersAndLeaversAt(this.fetch, url), except)
   }
 
   /** Asks a node to leave the ring. Returns false if it does not respond. */

@@ -80,7 +80,7 @@ export const NODE_ROLES = ['hybrid', 'worker', 'gateway'] as const
 export type NodeRole = (typeof NODE_ROLES)[number]
 
 /** Per-node settings for the services that run beside the machine. */
-export interface NodeSurroundings {
+export interface NodeEnvironment {
   /** A folder to watch. */
   readonly folder?: string | undefined
   /** Where those services can store files. */
@@ -141,7 +141,7 @@ export interface OpenSystem<Parameters = any> extends DeployedSystem<Parameters>
   readonly scheme: NodeScheme
   readonly server: (input: OpenNodeInput<Parameters>) => AnyMachine
   /** Creates a node's HTTP API. */
-  readonly http: (parameters: Parameters, surroundings: NodeSurroundings) => NodeEdge
+  readonly http: (parameters: Parameters, surroundings: NodeEnvironment) => NodeEdge
   readonly electorate?: Electorate
   /** The path of the ring journal on the disk. A node that has it has run before. */
   readonly journalPath: string

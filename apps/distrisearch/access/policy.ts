@@ -11,7 +11,7 @@ export const policy = {
 } as const satisfies Policy
 
 /** The rights of the routes that check a password, and so are rate limited against guessing. */
-export const GUESSED_AT: ReadonlySet<Right> = new Set<Right>(['use:login', 'write:password'])
+export const PASSWORD_RIGHTS: ReadonlySet<Right> = new Set<Right>(['use:login', 'write:password'])
 
 /** The roles that an account can have. */
 export const ACCOUNT_ROLES = ['user', 'admin'] as const

@@ -1,6 +1,6 @@
 import { type Folder, isInAny } from '../../../nodes/distrisearch/files/folders.ts'
 import type { FileName } from '../../../nodes/distrisearch/files/version.ts'
-import { MOST_FOLDERS } from '../../../nodes/distrisearch/messages/schemas.ts'
+import { MAX_FOLDERS } from '../../../nodes/distrisearch/messages/schemas.ts'
 import type { Caller } from '../../../runtime/http/policy.ts'
 import type { Records } from './records.ts'
 import { spellingsOf } from '../files/lookup.ts'
@@ -27,7 +27,7 @@ export class PublicFolders {
         .slice(1)
         .map((spelling) => ({ node, path: spelling })),
     )
-    return [...all, ...others].slice(0, MOST_FOLDERS)
+    return [...all, ...others].slice(0, MAX_FOLDERS)
   }
 
   /** Whether the caller may read the file, or even learn that it exists. */
@@ -44,8 +44,8 @@ export class PublicFolders {
       problem =
         parent &&
         `the folder is inside the public folder ${parent.node}/${parent.path}; unpublish that one, or move the files`
-      if (isPublic && others.length >= MOST_FOLDERS)
-        problem = `at most ${MOST_FOLDERS} folders can be public; publish a common parent instead`
+      if (isPublic && others.length >= MAX_FOLDERS)
+        problem = `at most ${MAX_FOLDERS} folders can be public; publish a common parent instead`
       if (problem !== undefined) return undefined
       return isPublic ? [...others, folder] : others
     })

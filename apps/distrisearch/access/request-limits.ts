@@ -22,12 +22,12 @@ const UNCOUNTED: ReadonlySet<string> = new Set([
 
 /** Limits the request rate per user, and per address for guests. */
 export class RequestLimits {
-  private readonly ofGuests: SpreadLimit
-  private readonly ofUsers: SpreadLimit
+  private readonly ofGuests: DistributedLimit
+  private readonly ofUsers: DistributedLimit
 
   constructor(records: Records) {
-    this.ofGuests = new SpreadLimit(new SharedBuckets(records, 'requests/guests', FOR_GUESTS), FOR_GUESTS)
-    this.ofUsers = new SpreadLimit(new SharedBuckets(records, 'requests/users', FOR_USERS), FOR_USERS)
+    this.ofGuests = new DistributedLimit(new SharedBuckets(records, 'requests/guests', FOR_GUESTS), FOR_GUESTS)
+    this.ofUsers = new DistributedLimit(new SharedBuckets(records, 'requests/users', FOR_USERS), FOR_USERS)
   }
 
   /** Returns how long the caller must wait, or 0 if the request is allowed. Operators are never limited. */
@@ -55,7 +55,7 @@ interface Usage {
  * An approximate cluster-wide rate limit. A ring write per request would cost more than most requests do, so each node
  * counts locally and reports in batches, in the background.
  */
-export class SpreadLimit {
+export class DistributedLimit {
   private readonly shared: Pick<SharedBuckets, 'spend'>
   private readonly limit: RateLimit
   private readonly now: () => Millis

@@ -13,7 +13,7 @@ import { loginPurpose, OPERATOR, SESSION, isKeyRequest } from './operator.ts'
 import type { Attempts } from './attempts.ts'
 import type { Audit } from './audit.ts'
 import type { SearchMetrics } from '../metrics.ts'
-import { GUESSED_AT, policy } from './policy.ts'
+import { PASSWORD_RIGHTS, policy } from './policy.ts'
 import type { RequestLimits } from './request-limits.ts'
 import { Unavailable } from '../files/lookup.ts'
 import type { Records } from './records.ts'
@@ -102,7 +102,7 @@ export class Sessions implements PeerService {
       if (caller === undefined) return unauthorized('the login is invalid or has expired: log in again')
       this.audit.attribute(response, caller.id === '' ? caller.name : caller.id)
       if (caller !== GUEST && !isKeyRequest(claims!)) this.watch(request, response, claims!)
-      if (caller.may(right)) return GUESSED_AT.has(right) ? await this.limited(request, caller) : caller
+      if (caller.may(right)) return PASSWORD_RIGHTS.has(right) ? await this.limited(request, caller) : caller
       return caller === GUEST
         ? unauthorized('log in first')
         : refused(403, `${caller.name} does not have permission to do this`)

@@ -18,7 +18,11 @@ const CONCURRENCY = 4
  * The final reads: searches and downloads every file through each node. Only reports nodes that never answer. The
  * answers themselves are checked with the rest of the history.
  */
-export async function lookAtAll(scene: Scene, now: () => Millis, signal: AbortSignal): Promise<readonly Violation[]> {
+export async function readFromAllNodes(
+  scene: Scene,
+  now: () => Millis,
+  signal: AbortSignal,
+): Promise<readonly Violation[]> {
   const missing: Violation[] = []
   for (const url of scene.options.urls()) {
     const questions: ((person: Person) => Promise<End>)[] = [

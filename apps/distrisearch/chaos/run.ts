@@ -13,7 +13,7 @@ import { EXCUSED_MS, withLastLook } from '../../../runtime/chaos/last-look.ts'
 import { Lateness } from '../../../runtime/chaos/lateness.ts'
 import { ChaosRecorder } from '../../../runtime/chaos/recorder.ts'
 import type { ChaosRun } from '../../../runtime/chaos/run.ts'
-import { lookAtAll } from './in-the-end.ts'
+import { readFromAllNodes } from './in-the-end.ts'
 import { Guard } from './nodes/guard.ts'
 import { planTroubles } from './nodes/plan.ts'
 import { makeTroubles } from './nodes/troubles.ts'
@@ -121,7 +121,7 @@ async function runWorkload(request: HttpsRunRequest, { nodes, recorder, now, mad
       watch.untilEnough(beganMs),
     ])
     await unlessAborted(crowd.end(), signal)
-    return { missing: await lookAtAll(scene, now, signal), busy: watch.busy }
+    return { missing: await readFromAllNodes(scene, now, signal), busy: watch.busy }
   } catch (error) {
     if (!(error instanceof NotSettled || error instanceof NoAnswer)) throw error
     const missing = signal.aborted ? [] : [neverCame('nodes get over a trouble', error.message, now())]

@@ -7,7 +7,7 @@ import type {
   Taken,
   PipelineStatus,
 } from '../../../nodes/pipeline/gateway/messages.ts'
-import { MOST_BATCH_BYTES } from '../../../nodes/pipeline/gateway/protocol.ts'
+import { MAX_BATCH_BYTES } from '../../../nodes/pipeline/gateway/protocol.ts'
 import { type Entity, isRefused } from '../../../nodes/tables/entity.ts'
 import type { Tagged } from '../../../sim/machine/machine.ts'
 import type { PeerService } from '../../../runtime/host/services.ts'
@@ -184,7 +184,7 @@ function* encodedBatches(
 ): Generator<{ readonly bytes: Uint8Array; readonly size: number }, void> {
   if (rows.length === 0) return
   const bytes = encodeCells(rows)
-  if (bytes.length > MOST_BATCH_BYTES && rows.length > 1) {
+  if (bytes.length > MAX_BATCH_BYTES && rows.length > 1) {
     const middle = rows.length >> 1
     yield* encodedBatches(rows.slice(0, middle))
     yield* encodedBatches(rows.slice(middle))

@@ -1,6 +1,6 @@
 import { invariant } from '../../../sim/machine/machine.ts'
 import { utf8Length } from '../../../sim/encoding/utf8.ts'
-import { BATCH_BYTES, MOST_BATCH, MOST_BODY_BYTES, MOST_NAME_BYTES } from '../limits.ts'
+import { BATCH_BYTES, MAX_BATCH, MAX_BODY_BYTES, MAX_NAME_BYTES } from '../limits.ts'
 import type { Publish, Published } from '../messages.ts'
 
 /** Unconfirmed messages. After a reconnect, all of them are published again in order. */
@@ -50,11 +50,11 @@ export function post(outbox: Outbox, messages: readonly Published[]): void {
 function checkMessage({ exchange, routingKey, messageId, body }: Published): void {
   invariant(messageId !== '', 'a message to a broker needs a messageId of its own, by which it is confirmed')
   invariant(
-    body.length <= MOST_BODY_BYTES,
-    `message ${messageId} has ${body.length} bytes: ${MOST_BODY_BYTES} are allowed`,
+    body.length <= MAX_BODY_BYTES,
+    `message ${messageId} has ${body.length} bytes: ${MAX_BODY_BYTES} are allowed`,
   )
   for (const name of [exchange, routingKey, messageId])
-    invariant(utf8Length(name) <= MOST_NAME_BYTES, `'${name}' is too long a name: ${MOST_NAME_BYTES} bytes are allowed`)
+    invariant(utf8Length(name) <= MAX_NAME_BYTES, `'${name}' is too long a name: ${MAX_NAME_BYTES} bytes are allowed`)
 }
 
 /** Returns the next batch to send, or undefined if there is none, the window is full or the broker is blocking. */
@@ -64,7 +64,7 @@ export function nextBatch(outbox: Outbox, connection: number): Publish | undefin
   const messages: Published[] = []
   let bytes = 0
   for (const [id, message] of outbox.waiting) {
-    if (messages.length > 0 && (bytes + message.body.length > BATCH_BYTES || messages.length === MOST_BATCH)) break
+    if (messages.length > 0 && (bytes + message.body.length > BATCH_BYTES || messages.length === MAX_BATCH)) break
     outbox.waiting.delete(id)
     outbox.sent.set(outbox.nextNumber++, message)
     messages.push(message)

@@ -79,7 +79,7 @@ export function mayDepart({ state }: Dht): boolean {
 }
 
 /** Advances a leave: announces REMOVE after the handover, then stops once the others have seen it. */
-export function goOnLeaving(dht: Dht): void {
+export function continueLeaving(dht: Dht): void {
   const { state, ctx } = dht
   if (state.standing === 'leaving' && dht.rules.mayDepart(dht)) {
     author(dht, [['REMOVE', selfMember(dht)]])

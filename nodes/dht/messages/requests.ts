@@ -129,14 +129,14 @@ function bad(message: string): Answer {
 }
 
 /** Limits on a context's writers and counters. No genuine context reaches them. */
-export const MOST_CONTEXT_ENTRIES = 1_000
-export const MOST_COUNT = 0x1_0000_0000_0000
+export const MAX_CONTEXT_ENTRIES = 1_000
+export const MAX_COUNT = 0x1_0000_0000_0000
 const MAX_ACTOR_LENGTH = 128
 
 function isContext(value: unknown): value is Context {
   return (
     Array.isArray(value) &&
-    value.length <= MOST_CONTEXT_ENTRIES &&
+    value.length <= MAX_CONTEXT_ENTRIES &&
     value.every(
       (entry) =>
         Array.isArray(entry) &&
@@ -146,7 +146,7 @@ function isContext(value: unknown): value is Context {
         entry[0].length <= MAX_ACTOR_LENGTH &&
         Number.isSafeInteger(entry[1]) &&
         entry[1] > 0 &&
-        entry[1] <= MOST_COUNT,
+        entry[1] <= MAX_COUNT,
     )
   )
 }

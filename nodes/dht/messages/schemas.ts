@@ -2,7 +2,7 @@ import { z } from 'zod'
 import type { Schema } from '../../../sim/machine/protocol.ts'
 import { MOST_TOKENS } from './member.ts'
 import type { DhtMessage } from './messages.ts'
-import { MOST_CONTEXT_ENTRIES, MOST_COUNT } from './requests.ts'
+import { MAX_CONTEXT_ENTRIES, MAX_COUNT } from './requests.ts'
 
 /**
  * Schemas for messages from the network, so that a malformed message cannot corrupt a node's state. Key and value sizes
@@ -30,7 +30,7 @@ const actor = z.string().min(1).max(128)
 const counted = z
   .int()
   .min(1)
-  .max(2 * MOST_COUNT)
+  .max(2 * MAX_COUNT)
 
 const list = <Item extends z.ZodType>(item: Item): z.ZodArray<Item> => z.array(item).max(MAX_ENTRIES)
 const message = <Type extends string, Shape extends z.core.$ZodLooseShape>(type: Type, shape: Shape) =>
@@ -38,9 +38,9 @@ const message = <Type extends string, Shape extends z.core.$ZodLooseShape>(type:
 
 const member = z.strictObject({ id: nodeId, name, uri, tokens: z.array(position).min(1).max(MOST_TOKENS) })
 const event = z.strictObject({
-  clock: z.int().min(1).max(MOST_COUNT),
+  clock: z.int().min(1).max(MAX_COUNT),
   author: nodeId,
-  serial: z.int().min(1).max(MOST_COUNT),
+  serial: z.int().min(1).max(MAX_COUNT),
   timestampMs: z.number(),
   type: z.enum(['ADD', 'LEAVE', 'REMOVE']),
   member,
@@ -71,7 +71,7 @@ const merklePart = z.union([
   z.strictObject({ prefix: z.string().regex(/^[0-9a-f]{0,40}$/), entries: list(z.tuple([position, digest])) }),
 ])
 
-const context = z.array(z.tuple([actor, z.int().min(1).max(MOST_COUNT)])).max(MOST_CONTEXT_ENTRIES)
+const context = z.array(z.tuple([actor, z.int().min(1).max(MAX_COUNT)])).max(MAX_CONTEXT_ENTRIES)
 const keyRequests = [
   message('GET', { key: z.string() }),
   message('PUT', { key: z.string(), value, context: context.optional() }),

@@ -1,8 +1,8 @@
 import type { Dht } from '../state/dht.ts'
 import { homesOf } from './quorum.ts'
-import { findHere, giveUpReading, goOnReading } from './read.ts'
+import { findHere, giveUpReading, continueRead } from './read.ts'
 import type { ReadOperation, WriteOperation } from '../state/state.ts'
-import { giveUpWriting, goOnWriting } from './write.ts'
+import { giveUpWriting, continueWrite } from './write.ts'
 
 /** Retries a read or write, or fails it if its deadline has passed. */
 export function onOperationTimer(dht: Dht, id: number): void {
@@ -14,8 +14,8 @@ export function onOperationTimer(dht: Dht, id: number): void {
 }
 
 function resume(dht: Dht, operation: ReadOperation | WriteOperation): void {
-  if (operation.kind === 'write') goOnWriting(dht, operation)
-  else goOnReading(dht, operation)
+  if (operation.kind === 'write') continueWrite(dht, operation)
+  else continueRead(dht, operation)
 }
 
 function giveUp(dht: Dht, operation: ReadOperation | WriteOperation): void {

@@ -54,7 +54,7 @@ function eachOnce(homes: Homes, membersOf: (home: Home) => readonly Member[]): r
   return [...new Map(homes.flatMap(membersOf).map((member) => [member.id, member])).values()]
 }
 
-export function mayStandIn({ ownWrites, writeQuorum }: Quorums): boolean {
+export function mayBeFallback({ ownWrites, writeQuorum }: Quorums): boolean {
   return ownWrites < writeQuorum
 }
 

@@ -11,7 +11,7 @@ import type { Member } from '../messages/member.ts'
 import type { Found } from '../messages/messages.ts'
 import { makeDurable } from '../state/persistence.ts'
 import { armRetry, isInDoubt, isOverdue, endOperation } from '../state/patience.ts'
-import { everyHome, everyoneListed, homesOf, isRead, mayStandIn, seesEverything } from './quorum.ts'
+import { everyHome, everyoneListed, homesOf, isRead, mayBeFallback, seesEverything } from './quorum.ts'
 import { overlap } from '../messages/quorums.ts'
 import { type Answer, type ShownCopy, unavailable } from '../messages/requests.ts'
 import type { Asker, DhtState, ReadOperation } from '../state/state.ts'
@@ -38,7 +38,7 @@ export function beginRead(dht: Dht, asker: Asker, key: string, showsCopies = fal
   findHere(dht, operation)
   if (operation.homes.length > 1) state.tally.jointQuorums++
   state.operations.set(operation.id, operation)
-  goOnReading(dht, operation)
+  continueRead(dht, operation)
 }
 
 /** Adds the local copy to the replies, unless it is corrupt. */
@@ -47,7 +47,7 @@ export function findHere(dht: Dht, { position, found }: ReadOperation): void {
   if (siblings !== undefined) found.set(dht.state.identity.id, siblings)
 }
 
-export function goOnReading(dht: Dht, operation: ReadOperation): void {
+export function continueRead(dht: Dht, operation: ReadOperation): void {
   const { state, ctx } = dht
   if (operation.showsCopies) {
     continueCopiesQuery(dht, operation)
@@ -102,7 +102,7 @@ function readTargets(dht: Dht, operation: ReadOperation): readonly Member[] {
   const { state, ctx } = dht
   const { homes, found, beganMs } = operation
   const replicas = everyHome(homes)
-  if (!mayStandIn(state.quorums)) return replicas
+  if (!mayBeFallback(state.quorums)) return replicas
   const isLate = ctx.now - beganMs >= dht.options.retryMs
   const isOneMissing = replicas.some((home) => !found.has(home.id) && (isLate || isDoubtful(dht, home)))
   return isOneMissing ? everyoneListed(homes) : replicas
@@ -173,7 +173,7 @@ function askPrimariesAgain(dht: Dht, operation: ReadOperation): void {
   }
   findHere(dht, again)
   state.operations.set(again.id, again)
-  goOnReading(dht, again)
+  continueRead(dht, again)
 }
 
 /**

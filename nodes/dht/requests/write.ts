@@ -9,7 +9,7 @@ import type { KeptSiblings } from '../state/kept-value.ts'
 import { readItem } from '../state/long-values.ts'
 import { readValues } from '../state/value-file.ts'
 import { armRetry, isInDoubt, endOperation } from '../state/patience.ts'
-import { everyHome, everyoneListed, homesOf, isWritten, mayStandIn } from './quorum.ts'
+import { everyHome, everyoneListed, homesOf, isWritten, mayBeFallback } from './quorum.ts'
 import { unavailable } from '../messages/requests.ts'
 import type { Asker, DhtContext, WriteOperation } from '../state/state.ts'
 
@@ -37,7 +37,7 @@ export function coordinateWrite(dht: Dht, asker: Asker, key: string, inMemory: K
   }
   if (operation.homes.length > 1) state.tally.jointQuorums++
   state.operations.set(operation.id, operation)
-  goOnWriting(dht, operation, inMemory)
+  continueWrite(dht, operation, inMemory)
 }
 
 /**
@@ -45,7 +45,7 @@ export function coordinateWrite(dht: Dht, asker: Asker, key: string, inMemory: K
  *
  * @param inMemory The versions to send, if their values are still in memory.
  */
-export function goOnWriting(dht: Dht, operation: WriteOperation, inMemory: KeptSiblings = operation.siblings): void {
+export function continueWrite(dht: Dht, operation: WriteOperation, inMemory: KeptSiblings = operation.siblings): void {
   const { state, ctx } = dht
   const { id, homes, kept } = operation
   concludeWrite(dht, operation)
@@ -57,7 +57,7 @@ export function goOnWriting(dht: Dht, operation: WriteOperation, inMemory: KeptS
     for (const home of everyHome(homes)) {
       if (!kept.has(home.id) && !state.history.gone.has(home.id)) store(ctx, operation, item, home, null)
     }
-    if (mayStandIn(state.quorums)) storeOnFallbacks(dht, operation, item)
+    if (mayBeFallback(state.quorums)) storeOnFallbacks(dht, operation, item)
   }
   armRetry(ctx, operation)
 }

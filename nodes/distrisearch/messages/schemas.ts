@@ -19,7 +19,7 @@ export type SearchSchemas = {
 
 export const MOST_HITS = 1_000
 /** The maximum number of public folders. */
-export const MOST_FOLDERS = 1_000
+export const MAX_FOLDERS = 1_000
 const MAX_ARCS = 100_000
 const MAX_MEMBERS = 10_000
 
@@ -41,7 +41,7 @@ const search = z.strictObject({
   needsAllReplicas: z.boolean().optional(),
   within: z
     .array(z.strictObject({ ...fileName, path: z.string().max(4_096) }))
-    .max(MOST_FOLDERS)
+    .max(MAX_FOLDERS)
     .optional(),
   minimumBytes: z.number().optional(),
   maximumBytes: z.number().optional(),

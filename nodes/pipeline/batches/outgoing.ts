@@ -6,7 +6,7 @@ import { isPassing, keyOf, type Plan, queueOf, type Step } from '../declaration/
 import { neededBy } from '../stages/kept.ts'
 import { type Batch, encodeParcel, type End, nameOf, type Parcel } from './parcel.ts'
 import { transform } from '../stages/transform.ts'
-import { MOST_BODY_BYTES } from '../../broker/limits.ts'
+import { MAX_BODY_BYTES } from '../../broker/limits.ts'
 
 /**
  * Returns the messages that send a batch or an end marker to each downstream step. Every instance of a partitioned step
@@ -45,8 +45,8 @@ export function passed({ name, stage }: Step, parcel: Batch | End, table?: Reado
  * includes the epoch. Otherwise a stale batch could suppress the same batch of a session reopened in a new epoch.
  */
 export function publishedTo(queue: string, parcel: Parcel, body = encodeParcel(parcel)): Published {
-  if (body.length > MOST_BODY_BYTES)
-    throw new RangeError(`a batch of ${body.length} bytes exceeds the broker's limit of ${MOST_BODY_BYTES}`)
+  if (body.length > MAX_BODY_BYTES)
+    throw new RangeError(`a batch of ${body.length} bytes exceeds the broker's limit of ${MAX_BODY_BYTES}`)
   const name = parcel.kind === 'epoch' ? nameOf(parcel) : `${parcel.epoch} ${nameOf(parcel)}`
   return { exchange: '', routingKey: queue, messageId: `${queue} ${name}`, body }
 }

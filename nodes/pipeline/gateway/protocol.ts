@@ -8,7 +8,7 @@ type Type = SessionMessage['type']
 type Message<Name extends Type> = Extract<SessionMessage, { readonly type: Name }>
 
 /** The maximum encoded size of a batch. A stage's output for it must still fit in a broker message. */
-export const MOST_BATCH_BYTES = 2 * 1024 * 1024
+export const MAX_BATCH_BYTES = 2 * 1024 * 1024
 const HEADER = 100
 
 const session = z.string().regex(/^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/)
@@ -21,7 +21,7 @@ const schemas = {
   'session.batch': {
     source,
     batch: count,
-    rows: z.instanceof(Uint8Array).refine((rows) => rows.length <= MOST_BATCH_BYTES),
+    rows: z.instanceof(Uint8Array).refine((rows) => rows.length <= MAX_BATCH_BYTES),
   },
   'session.leave': { hasAnswers: z.boolean() },
   'session.opened': {},

@@ -65,7 +65,7 @@ function wasOpened(name: string, index: number): boolean {
 }
 
 /** Sorts sessions by last use. Snapshots from releases without session expiry are not in that order. */
-export function inOrderOfUse(sessions: RaftState['sessions']): RaftState['sessions'] {
+export function sortByLastUse(sessions: RaftState['sessions']): RaftState['sessions'] {
   return new Map([...sessions].sort(([, one], [, other]) => one.usedMs - other.usedMs))
 }
 

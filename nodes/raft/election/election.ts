@@ -5,7 +5,7 @@ import { lastIndex, lastTerm } from '../state/log.ts'
 import type { RequestVote, RequestVoteReply } from '../messages/messages.ts'
 import { persistThenSend, recordTerm } from '../storage/persistence.ts'
 import type { Raft } from '../state/raft.ts'
-import { armElection, becomeCandidate, becomeFollower, hearsLeader, standBack } from '../state/roles.ts'
+import { armElection, becomeCandidate, becomeFollower, hasLiveLeader, deferElection } from '../state/roles.ts'
 
 /** Starts an election in a new term (section 5.2). `isSuccessor` is set during a leadership transfer. */
 export function startElection(raft: Raft, isSuccessor: boolean): void {
@@ -50,7 +50,7 @@ export function requestVotes(raft: Raft): void {
 export function onRequestVote(raft: Raft, from: NodeId, message: RequestVote): void {
   const { state, ctx } = raft
   if (message.term > state.term) {
-    if (raft.options.checkQuorum && !message.leadershipTransfer && hearsLeader(raft)) return
+    if (raft.options.checkQuorum && !message.leadershipTransfer && hasLiveLeader(raft)) return
     becomeFollower(raft, message.term, null)
   }
   const granted =
@@ -59,7 +59,7 @@ export function onRequestVote(raft: Raft, from: NodeId, message: RequestVote): v
     raft.rules.isUpToDate(message.lastLogTerm, message.lastLogIndex, state.log)
   const reply: RequestVoteReply = { type: 'RequestVoteReply', term: state.term, granted }
   if (!granted) {
-    if (isSplit(raft, message) && !outranks(raft, from, message)) standBack(raft)
+    if (isSplit(raft, message) && !outranks(raft, from, message)) deferElection(raft)
     persistThenSend(raft, from, reply)
     return
   }

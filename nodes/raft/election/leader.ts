@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../sim/machine/machine.ts'
 import { append, ownEntry, stampNow } from '../replication/append.ts'
-import { followMembers } from '../state/configuration.ts'
+import { syncFollowers } from '../state/configuration.ts'
 import { lastIndex, lastStampMs } from '../state/log.ts'
 import type { ClientRequest, OpenSession } from '../messages/messages.ts'
 import type { Raft } from '../state/raft.ts'
@@ -38,7 +38,7 @@ export function becomeLeader(raft: Raft): void {
     reads: [],
   }
   state.leadership = leadership
-  followMembers(raft, leadership)
+  syncFollowers(raft, leadership)
   ctx.note('became leader', { term: state.term })
   armElection(raft)
   append(raft, leadership, ownEntry(state, leadership.beganStampMs, null))

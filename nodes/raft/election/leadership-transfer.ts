@@ -4,8 +4,8 @@ import { startElection } from './election.ts'
 import { lastIndex } from '../state/log.ts'
 import type { TimeoutNow } from '../messages/messages.ts'
 import type { Raft } from '../state/raft.ts'
-import { answer, refuseAsBusy, refuseForGood } from '../state/replies.ts'
-import { sendAnew } from '../replication/replication.ts'
+import { answer, refuseAsBusy, refusePermanently } from '../state/replies.ts'
+import { resendUnacknowledged } from '../replication/replication.ts'
 import type { Leadership, Progress, Waiter } from '../state/state.ts'
 
 /**
@@ -16,13 +16,13 @@ export function transferLeadership(raft: Raft, leadership: Leadership, target: N
   const { ctx } = raft
   const follower = leadership.followers.find(({ id }) => id === target)
   if (target === ctx.self) answer(ctx, waiter, { status: 'ok', answer: null })
-  else if (follower === undefined) refuseForGood(ctx, waiter, `${target} is not a member of the cluster`)
+  else if (follower === undefined) refusePermanently(ctx, waiter, `${target} is not a member of the cluster`)
   else if (leadership.transfer?.target === target) leadership.transfer.waiter = waiter
   else if (leadership.transfer !== null || leadership.joining !== null) refuseAsBusy(ctx, waiter)
   else {
     ctx.note('leadership transfer begins', { to: target })
     leadership.transfer = { target, waiter, beganMs: ctx.now }
-    if (!sendTimeoutNowIfCaughtUp(raft, leadership, follower)) sendAnew(raft, leadership, follower)
+    if (!sendTimeoutNowIfCaughtUp(raft, leadership, follower)) resendUnacknowledged(raft, leadership, follower)
   }
 }
 
@@ -45,7 +45,7 @@ export function checkTransfer(raft: Raft, leadership: Leadership): void {
   if (transfer === null || ctx.now - transfer.beganMs < raft.options.electionTimeoutMs[0]) return
   ctx.note('leadership transfer given up', { to: transfer.target })
   leadership.transfer = null
-  refuseForGood(ctx, transfer.waiter, `${transfer.target} did not take over in time`)
+  refusePermanently(ctx, transfer.waiter, `${transfer.target} did not take over in time`)
 }
 
 /** Starts an election immediately. The pre-vote is skipped because the leader requested the election. */

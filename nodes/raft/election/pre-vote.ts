@@ -5,7 +5,7 @@ import { startElection } from './election.ts'
 import { lastIndex, lastTerm } from '../state/log.ts'
 import type { PreVote, PreVoteReply } from '../messages/messages.ts'
 import type { Raft } from '../state/raft.ts'
-import { armElection, becomeFollower, hearsLeader } from '../state/roles.ts'
+import { armElection, becomeFollower, hasLiveLeader } from '../state/roles.ts'
 
 /**
  * Checks whether this server could win an election before starting one. Every election deposes the current leader, so a
@@ -46,7 +46,7 @@ export function onPreVote(raft: Raft, from: NodeId, message: PreVote): void {
   const { state, ctx } = raft
   const granted =
     message.term > state.term &&
-    !hearsLeader(raft) &&
+    !hasLiveLeader(raft) &&
     raft.rules.isUpToDate(message.lastLogTerm, message.lastLogIndex, state.log)
   if (!granted) state.preVotesRefused++
   const { addresses, servers } = state.configuration
@@ -54,7 +54,7 @@ export function onPreVote(raft: Raft, from: NodeId, message: PreVote): void {
   let reply: PreVoteReply = { type: 'PreVoteReply', term, granted }
   if (addresses !== undefined) reply = extended(reply, { addresses })
   // Older releases drop messages with a `leader` field. Members depend on the reply, so only non-members get it.
-  if (!servers.includes(from) && hearsLeader(raft)) reply = extended(reply, { leader: state.leaderId! })
+  if (!servers.includes(from) && hasLiveLeader(raft)) reply = extended(reply, { leader: state.leaderId! })
   ctx.send(from, reply)
 }
 

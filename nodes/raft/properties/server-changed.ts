@@ -5,7 +5,7 @@ import { isRecovering } from './durability-invariant.ts'
 import { answeredAhead } from './leader-rules.ts'
 import { serverState } from './server-state.ts'
 import type { RaftState } from '../state/state.ts'
-import { hasFooting, hasOffice, type Standing, standingOf } from './standing.ts'
+import { hasSameLogBase, hasSameElectionState, type Standing, standingOf } from './standing.ts'
 
 /** Bit flags for the parts of a server's state that an event changed. A restart or a snapshot sets all of them. */
 export const Changed = {
@@ -57,12 +57,12 @@ const serverChanged: Gate<Map<string, Observation>, boolean | number> = {
     // The server is down. Some properties check why it exited.
     if (state === undefined) return true
     const seen = observations.get(changed.id)
-    if (seen === undefined || !hasFooting(seen.standing, changed, state)) {
+    if (seen === undefined || !hasSameLogBase(seen.standing, changed, state)) {
       observations.set(changed.id, observe(standingOf(changed, state), state))
       return true
     }
     const aspects = updateObservation(seen, state) | (isRecovering(changed, state) ? Changed.recovery : 0)
-    if (hasOffice(seen.standing, state)) return aspects
+    if (hasSameElectionState(seen.standing, state)) return aspects
     seen.standing = standingOf(changed, state)
     return aspects | Changed.standing | (state.role === 'leader' ? LEADER_FLAGS : 0)
   },

@@ -13,12 +13,12 @@ export interface Standing {
 }
 
 /** Whether the role, term and vote are unchanged. */
-export function hasOffice(standing: Standing, state: RaftState): boolean {
+export function hasSameElectionState(standing: Standing, state: RaftState): boolean {
   return standing.term === state.term && standing.votedFor === state.votedFor && standing.role === state.role
 }
 
 /** Whether the incarnation, the snapshot and the start of the log are unchanged. */
-export function hasFooting(standing: Standing, { incarnation }: NodeView, state: RaftState): boolean {
+export function hasSameLogBase(standing: Standing, { incarnation }: NodeView, state: RaftState): boolean {
   return (
     standing.incarnation === incarnation &&
     standing.baseIndex === state.log.baseIndex &&

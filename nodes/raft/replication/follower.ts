@@ -5,7 +5,7 @@ import { firstIndexOfTermAt, holds, lastIndex, termAt } from '../state/log.ts'
 import type { AppendEntries, AppendEntriesReply } from '../messages/messages.ts'
 import { recordEntries, recordTruncation } from '../storage/persistence.ts'
 import type { Raft } from '../state/raft.ts'
-import { becomeFollower, heardLeader } from '../state/roles.ts'
+import { becomeFollower, recordLeaderContact } from '../state/roles.ts'
 import type { RaftState } from '../state/state.ts'
 
 /** Handles AppendEntries. The step numbers are those of the receiver implementation in figure 2. */
@@ -18,7 +18,7 @@ export function onAppendEntries(raft: Raft, from: NodeId, message: AppendEntries
   }
   // A candidate recognises the leader of its own term (section 5.2).
   if (message.term > state.term || state.role !== 'follower') becomeFollower(raft, message.term, from)
-  heardLeader(raft, from)
+  recordLeaderContact(raft, from)
   // 2. Reject if the log has no entry that matches prevLogIndex and prevLogTerm.
   if (!holds(state.log, message.prevLogIndex, message.prevLogTerm)) {
     raft.rules.acknowledge(raft, from, conflict(state, message))

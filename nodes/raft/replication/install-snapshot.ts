@@ -1,12 +1,12 @@
 import type { NodeId } from '../../../sim/machine/machine.ts'
 import { DecodeError } from '../../../sim/encoding/encoding.ts'
 import { FileDamaged } from '../../storage/atomic-file.ts'
-import { beginBehind, compactTo, holds, type Log } from '../state/log.ts'
+import { resetAfterSnapshot, compactTo, holds, type Log } from '../state/log.ts'
 import type { InstallSnapshot, InstallSnapshotReply } from '../messages/messages.ts'
 import { persistThenSend, saveSnapshot } from '../storage/persistence.ts'
 import type { Raft } from '../state/raft.ts'
 import { serveReads } from './reads.ts'
-import { allowForReading, becomeFollower, heardLeader } from '../state/roles.ts'
+import { extendTimeoutForSnapshot, becomeFollower, recordLeaderContact } from '../state/roles.ts'
 import { contentsOf, restore, type SnapshotContents } from '../storage/snapshot.ts'
 import type { IncomingSnapshot, RaftState } from '../state/state.ts'
 
@@ -19,7 +19,7 @@ export function onInstallSnapshot(raft: Raft, from: NodeId, message: InstallSnap
     return
   }
   if (message.term > state.term || state.role !== 'follower') becomeFollower(raft, message.term, from)
-  heardLeader(raft, from)
+  recordLeaderContact(raft, from)
   // Everything in the snapshot is already committed here, so there is nothing to install.
   if (message.lastIndex <= state.commitIndex) {
     persistThenSend(raft, from, reply(state, message, 0, true))
@@ -67,7 +67,7 @@ function install(raft: Raft, { lastIndex, lastTerm }: InstallSnapshot, incoming:
   const { log } = state
   const keeps = raft.rules.goesOnBehind(log, lastIndex, lastTerm)
   if (keeps) compactTo(log, lastIndex - raft.options.snapshotTrailingEntries)
-  else beginBehind(log, lastIndex, lastTerm, contents.stampMs)
+  else resetAfterSnapshot(log, lastIndex, lastTerm, contents.stampMs)
   // Cancel any local snapshot in progress. It is older and would overwrite this one.
   state.underWay = null
   const snapshot = { lastIndex, lastTerm, configuration: contents.configuration, bytes }
@@ -76,7 +76,7 @@ function install(raft: Raft, { lastIndex, lastTerm }: InstallSnapshot, incoming:
   // This server will never apply the covered entries, so it cannot reply to clients waiting for them.
   for (const index of state.waiting.keys()) if (index <= lastIndex) state.waiting.delete(index)
   saveSnapshot(raft, snapshot)
-  allowForReading(raft, bytes.length)
+  extendTimeoutForSnapshot(raft, bytes.length)
   ctx.note('snapshot installed', { lastIndex, keepsLog: keeps })
   if (state.reads.length > 0) serveReads(raft)
 }

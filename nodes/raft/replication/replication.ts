@@ -26,7 +26,7 @@ export function sendAppendEntries(raft: Raft, leadership: Leadership, follower: 
 }
 
 /** Resends a follower's unacknowledged entries, including those in flight, or a heartbeat if there are none. */
-export function sendAnew(raft: Raft, leadership: Leadership, follower: Progress): void {
+export function resendUnacknowledged(raft: Raft, leadership: Leadership, follower: Progress): void {
   becomeProbe(follower)
   replicateTo(raft, leadership, follower, true, undefined)
 }

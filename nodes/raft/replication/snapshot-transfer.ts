@@ -52,7 +52,7 @@ function sendChunk(raft: Raft, leadership: Leadership, follower: Progress, trans
  * Advances the transfer, ignoring stale replies to other chunks. If the follower reports fewer bytes than before, it
  * crashed or found them corrupt, and the transfer rewinds at the next heartbeat.
  */
-export function sendNextPiece(
+export function sendNextChunk(
   raft: Raft,
   leadership: Leadership,
   follower: Progress,

@@ -37,7 +37,7 @@ export function appendAndAdopt(raft: Raft, entry: Entry): void {
   if (servers === null) return
   adopt(raft, configurationOf(lastIndex(state.log), servers, entry))
   ctx.note('configuration appended', { index: state.configuration.index, servers })
-  if (state.leadership !== null) followMembers(raft, state.leadership)
+  if (state.leadership !== null) syncFollowers(raft, state.leadership)
 }
 
 /** Removes the entry at the index and all that follow, and goes back to the configuration before them. */
@@ -50,7 +50,7 @@ export function truncateAndRollBack(raft: Raft, index: number): void {
 }
 
 /** Updates the leader's `followers` and `isMember` to match the current configuration. */
-export function followMembers({ state, ctx }: Raft, leadership: Leadership): void {
+export function syncFollowers({ state, ctx }: Raft, leadership: Leadership): void {
   const { servers } = state.configuration
   const known = new Map([...leadership.followers, ...joinerOf(leadership)].map((follower) => [follower.id, follower]))
   if (leadership.joining !== null && servers.includes(leadership.joining.progress.id)) leadership.joining = null

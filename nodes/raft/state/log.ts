@@ -79,7 +79,7 @@ export function compactTo(log: Log, index: number): void {
 }
 
 /** Discards all entries and restarts the log after a snapshot with this last index, term and timestamp. */
-export function beginBehind(log: Log, index: number, term: number, stampMs: number): void {
+export function resetAfterSnapshot(log: Log, index: number, term: number, stampMs: number): void {
   log.entries.length = 0
   log.baseIndex = index
   log.baseTerm = term

@@ -50,6 +50,6 @@ export function refuseAsBusy(ctx: RaftContext, { client, session, serial }: Requ
   ctx.send(client, { type: 'ClientReply', session, serial, status: 'busy' })
 }
 
-export function refuseForGood(ctx: RaftContext, { client, session, serial }: RequestName, reason: string): void {
+export function refusePermanently(ctx: RaftContext, { client, session, serial }: RequestName, reason: string): void {
   ctx.send(client, { type: 'ClientReply', session, serial, status: 'refused', reason })
 }

@@ -43,7 +43,7 @@ export function becomeCandidate(raft: Raft, isSuccessor: boolean): void {
 }
 
 /** Records a message from the current leader and resets the election timer. */
-export function heardLeader(raft: Raft, leader: NodeId): void {
+export function recordLeaderContact(raft: Raft, leader: NodeId): void {
   const { state, ctx } = raft
   state.leaderId = leader
   state.leaderHeardMs = ctx.now
@@ -54,7 +54,7 @@ export function heardLeader(raft: Raft, leader: NodeId): void {
  * Whether this server is the leader or has heard from it within the minimum election timeout. If so, the leader is
  * alive and another server's timeout is no reason to replace it.
  */
-export function hearsLeader(raft: Raft): boolean {
+export function hasLiveLeader(raft: Raft): boolean {
   const { state, ctx } = raft
   if (state.leadership !== null) return true
   return state.leaderId !== null && ctx.now - state.leaderHeardMs < raft.options.electionTimeoutMs[0]
@@ -65,7 +65,7 @@ export const LARGE_BYTES = 1 << 20
 const BYTES_PER_MS = 10_000
 
 /** Extends the election timeout by the time needed to decode a large snapshot, when no heartbeats are handled. */
-export function allowForReading(raft: Raft, bytes: number): void {
+export function extendTimeoutForSnapshot(raft: Raft, bytes: number): void {
   const { ctx } = raft
   if (bytes < LARGE_BYTES) return
   const [minMs, maxMs] = raft.options.electionTimeoutMs
@@ -84,7 +84,7 @@ export function armElection(raft: Raft): void {
  * alone resolves splits slowly if a sync takes a large part of the timeout range. A fixed timeout is left unchanged,
  * because scripted elections depend on it.
  */
-export function standBack(raft: Raft): void {
+export function deferElection(raft: Raft): void {
   const [minMs, maxMs] = raft.options.electionTimeoutMs
   if (minMs < maxMs) raft.ctx.setTimer('election', [maxMs, 2 * maxMs - minMs])
 }

@@ -58,7 +58,7 @@ export interface Snapshot {
 }
 
 /** A snapshot being written to temporary files, one slice per event. */
-export interface SnapshotUnderWay extends Omit<Snapshot, 'bytes'> {
+export interface SnapshotInProgress extends Omit<Snapshot, 'bytes'> {
   readonly image: SlicedImage<any>
   /** The replacement journal. Null until the snapshot itself is written. */
   journal: JournalCopy | null
@@ -209,7 +209,7 @@ export interface RaftState<Data extends object = any> {
   data: Data
   /** The latest complete snapshot. Its rename may not be durable yet. */
   snapshot: Snapshot | null
-  underWay: SnapshotUnderWay | null
+  underWay: SnapshotInProgress | null
   /** The snapshot being received from the leader, if any. */
   incoming: IncomingSnapshot | null
 }

@@ -5,8 +5,8 @@ import { compactTo, lastIndex as lastIndexOf } from '../state/log.ts'
 import { JOURNAL_PATH, recordTerm, reopen } from './persistence.ts'
 import type { Raft } from '../state/raft.ts'
 import { LARGE_BYTES } from '../state/roles.ts'
-import { cutSnapshot, SNAPSHOT_PATH } from './snapshot.ts'
-import type { RaftState, SnapshotUnderWay } from '../state/state.ts'
+import { beginSnapshot, SNAPSHOT_PATH } from './snapshot.ts'
+import type { RaftState, SnapshotInProgress } from '../state/state.ts'
 
 /** The maximum number of snapshot intervals to skip under load. Without a limit, the log could grow forever. */
 const MAX_POSTPONED = 30
@@ -28,7 +28,7 @@ export function takeSnapshotWhenDue(raft: Raft): void {
   if (shouldPostpone(state, before, every)) return
   const lastBytes = state.snapshot?.bytes.length ?? 0
   if (lastBytes >= LARGE_BYTES && state.journal.length < lastBytes) return
-  state.underWay = cutSnapshot(raft, lastIndex)
+  state.underWay = beginSnapshot(raft, lastIndex)
   writeSlice(raft, state.underWay)
 }
 
@@ -47,7 +47,7 @@ function shouldPostpone({ log, commitIndex, lastApplied }: RaftState, before: nu
  * Writes one slice of a snapshot; a small snapshot needs only one. The next slice starts after the sync, so other work
  * waits for at most one slice. The old snapshot and journal stay intact until the last slice.
  */
-export function writeSlice(raft: Raft, underWay: SnapshotUnderWay): void {
+export function writeSlice(raft: Raft, underWay: SnapshotInProgress): void {
   const { state, ctx } = raft
   recordTerm(state, ctx.disk)
   if (writeImageSlice(raft, underWay) && copyLogSlice(raft, underWay)) {
@@ -59,7 +59,7 @@ export function writeSlice(raft: Raft, underWay: SnapshotUnderWay): void {
 }
 
 /** Encodes or writes the next slice. Returns true once the whole snapshot is written. */
-function writeImageSlice({ options, ctx }: Raft, { image, journal }: SnapshotUnderWay): boolean {
+function writeImageSlice({ options, ctx }: Raft, { image, journal }: SnapshotInProgress): boolean {
   const { disk } = ctx
   if (journal !== null) return true
   if (image.bytes === null && !encodeSlice(image, options.snapshotSliceBytes)) return false
@@ -70,14 +70,14 @@ function writeImageSlice({ options, ctx }: Raft, { image, journal }: SnapshotUnd
   return image.joinedBytes === image.bytes!.length
 }
 
-function copyLogSlice(raft: Raft, underWay: SnapshotUnderWay): boolean {
+function copyLogSlice(raft: Raft, underWay: SnapshotInProgress): boolean {
   const { state } = raft
   const { snapshotTrailingEntries, snapshotSliceBytes } = raft.options
   underWay.journal ??= beginJournalCopy(state, underWay.lastIndex - snapshotTrailingEntries, snapshotSliceBytes)
   return copySlice(raft, underWay.journal)
 }
 
-function publish(raft: Raft, { lastIndex, lastTerm, configuration, image, journal }: SnapshotUnderWay): void {
+function publish(raft: Raft, { lastIndex, lastTerm, configuration, image, journal }: SnapshotInProgress): void {
   const { state, ctx } = raft
   const { disk } = ctx
   const bytes = image.bytes!

@@ -13,7 +13,7 @@ import {
   syncJournal,
 } from '../../storage/journal.ts'
 import type { AppendEntriesReply, Entry, InstallSnapshotReply, RequestVoteReply } from '../messages/messages.ts'
-import { appendEntry, beginBehind, emptyLog, holds, lastIndex, type Log, truncateFrom } from '../state/log.ts'
+import { appendEntry, resetAfterSnapshot, emptyLog, holds, lastIndex, type Log, truncateFrom } from '../state/log.ts'
 import type { Raft, Rules } from '../state/raft.ts'
 import { contentsOf, SNAPSHOT_PATH, type SnapshotContents } from './snapshot.ts'
 import type { RaftState, Snapshot } from '../state/state.ts'
@@ -209,7 +209,7 @@ function withSnapshot(disk: Disk, replayed: Replayed): Recovered | string {
   if (contents === null) return { term, votedFor, log, journal, snapshot: null, contents, outdated: false }
   const { lastIndex: last, lastTerm, stampMs } = contents
   const outdated = !holds(log, last, lastTerm)
-  if (outdated) beginBehind(log, last, lastTerm, stampMs)
+  if (outdated) resetAfterSnapshot(log, last, lastTerm, stampMs)
   const snapshot = { lastIndex: last, lastTerm, configuration: contents.configuration, bytes: bytes! }
   return { term, votedFor, log, journal, snapshot, contents, outdated }
 }
@@ -236,7 +236,7 @@ function replay(journal: Journal, records: readonly PlainData[][], id: NodeId): 
       case 'server':
         break
       case 'begins':
-        beginBehind(log, record[1] as number, record[2] as number, record[3] as number)
+        resetAfterSnapshot(log, record[1] as number, record[2] as number, record[3] as number)
         break
       case 'term':
         term = record[1] as number

@@ -4,8 +4,8 @@ import { beginImage } from '../../storage/sliced-image.ts'
 import { configurationAt } from '../state/configuration.ts'
 import { entryAt, lastIndex as lastIndexOf, termAt } from '../state/log.ts'
 import type { Raft } from '../state/raft.ts'
-import { inOrderOfUse } from '../clients/sessions.ts'
-import type { Configuration, Session, Snapshot, SnapshotUnderWay } from '../state/state.ts'
+import { sortByLastUse } from '../clients/sessions.ts'
+import type { Configuration, Session, Snapshot, SnapshotInProgress } from '../state/state.ts'
 
 export const SNAPSHOT_PATH = 'raft/snapshot'
 
@@ -31,7 +31,7 @@ export function contentsOf(bytes: Uint8Array): SnapshotContents {
  * Starts a snapshot at `lastIndex`, which must be the last applied entry. It captures the current keys and values, so
  * more entries can be applied while it is written.
  */
-export function cutSnapshot(raft: Raft, lastIndex: number): SnapshotUnderWay {
+export function beginSnapshot(raft: Raft, lastIndex: number): SnapshotInProgress {
   const { state } = raft
   const { log } = state
   const lastTerm = termAt(log, lastIndex)
@@ -53,7 +53,7 @@ export function restore(raft: Raft, snapshot: Snapshot, { sessions, data }: Snap
   const { state } = raft
   const { lastIndex } = snapshot
   state.snapshot = snapshot
-  state.sessions = raft.options.unopenedSessions ? inOrderOfUse(sessions) : sessions
+  state.sessions = raft.options.unopenedSessions ? sortByLastUse(sessions) : sessions
   state.data = raft.rules.restoredData(state.data, data)
   state.commitIndex = lastIndex
   state.lastApplied = lastIndex

@@ -1,7 +1,7 @@
 import { isIP } from 'node:net'
 import type { Address } from '../../../sim/machine/machine.ts'
 import { formatAddress } from './address-book.ts'
-import { MOST_NAME_BYTES } from '../header.ts'
+import { MAX_NAME_BYTES } from '../header.ts'
 
 /** A node's URL scheme. With `https`, traffic between nodes also uses TLS. */
 export type NodeScheme = 'http' | 'https'
@@ -18,8 +18,8 @@ export function parseNodeUrl(text: string, scheme: NodeScheme = 'http'): string 
     throw new TypeError(`"${text}" is not a valid node URL. Use the form ${scheme}://127.0.0.1:8080`)
   }
   const written = nodeUrl(addressIn(url), scheme)
-  if (written.length > MOST_NAME_BYTES) {
-    throw new TypeError(`"${text}" is too long: a node URL can have at most ${MOST_NAME_BYTES} characters`)
+  if (written.length > MAX_NAME_BYTES) {
+    throw new TypeError(`"${text}" is too long: a node URL can have at most ${MAX_NAME_BYTES} characters`)
   }
   return written
 }

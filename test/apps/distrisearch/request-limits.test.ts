@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { spendTokens, type TokenBucket } from '../../../apps/distrisearch/auth/token-bucket.ts'
-import { SpreadLimit } from '../../../apps/distrisearch/access/request-limits.ts'
+import { DistributedLimit } from '../../../apps/distrisearch/access/request-limits.ts'
 
 const LIMIT = { aMinute: 100 }
 
@@ -15,7 +15,9 @@ function nodesWith(spend?: () => Promise<number>) {
       return waitMs
     },
   }
-  const nodes = [1, 2, 3].map(() => new SpreadLimit(spend === undefined ? shared : { spend }, LIMIT, () => clock.nowMs))
+  const nodes = [1, 2, 3].map(
+    () => new DistributedLimit(spend === undefined ? shared : { spend }, LIMIT, () => clock.nowMs),
+  )
   /** Sends requests round-robin and returns how many were served. */
   const served = async (name: string, requests: number) => {
     let count = 0

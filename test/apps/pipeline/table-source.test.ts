@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { menuItems } from '../../../nodes/coffee-shop/rows.ts'
 import { decodeCells } from '../../../nodes/pipeline/batches/cells.ts'
 import type { SendBatch } from '../../../nodes/pipeline/gateway/messages.ts'
-import { MOST_BATCH_BYTES } from '../../../nodes/pipeline/gateway/protocol.ts'
+import { MAX_BATCH_BYTES } from '../../../nodes/pipeline/gateway/protocol.ts'
 import { AnswerFiles } from '../../../apps/pipeline/client/answer-files.ts'
 import { TableSource } from '../../../apps/pipeline/client/table-source.ts'
 
@@ -36,6 +36,6 @@ test('splits rows over several batches to respect the size limit', async () => {
     source.receive({ type: 'session.opened' })
   })
   expect(batches.map(({ batch }) => batch)).toEqual(batches.map((_, place) => place))
-  expect(Math.max(...batches.map(({ rows: { length } }) => length))).toBeLessThanOrEqual(MOST_BATCH_BYTES)
+  expect(Math.max(...batches.map(({ rows: { length } }) => length))).toBeLessThanOrEqual(MAX_BATCH_BYTES)
   expect(batches.flatMap((batch) => decodeCells(batch.rows, 2))).toEqual(rows)
 })

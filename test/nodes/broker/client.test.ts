@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { brokerClient, type BrokerClientState, type BrokerClientTimer } from '../../../nodes/broker/client/client.ts'
 import type { BrokerEvent } from '../../../nodes/broker/client/events.ts'
-import { MOST_BODY_BYTES } from '../../../nodes/broker/limits.ts'
+import { MAX_BODY_BYTES } from '../../../nodes/broker/limits.ts'
 import type { BrokerMessage, BrokerRequest } from '../../../nodes/broker/messages.ts'
 import { brokerProtocol } from '../../../nodes/broker/protocol.ts'
 import type { Context, Machine } from '../../../sim/machine/machine.ts'
@@ -164,7 +164,7 @@ describe('the broker client', () => {
     const world = worldOf(() => undefined)
     world.run(10)
     const { broker } = world.state<WorkerState>('w1')!
-    const message = { ...messageOf('long'), body: new Uint8Array(MOST_BODY_BYTES + 1) }
+    const message = { ...messageOf('long'), body: new Uint8Array(MAX_BODY_BYTES + 1) }
     expect(() => client.publish(broker, {} as never, [message])).toThrow(/message long has 8388609 bytes/)
   })
 })

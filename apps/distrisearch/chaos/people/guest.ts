@@ -1,6 +1,6 @@
 import { download } from './file-work.ts'
 import type { Person } from './person.ts'
-import { askBeyondRight, FOR_ADMINISTRATORS, FOR_READERS, FOR_USERS, searchAsGuest } from './trespass.ts'
+import { askUnauthorized, FOR_ADMINISTRATORS, FOR_READERS, FOR_USERS, searchAsGuest } from './trespass.ts'
 
 const DOWNLOADS = 0.3
 const SEARCHES = 0.15
@@ -21,6 +21,9 @@ export async function actAsGuest(person: Person): Promise<void> {
   else if (closed.length > 0) {
     const attempt = random.pick(random.pick([FOR_READERS, FOR_USERS, FOR_ADMINISTRATORS]))
     const login = random.chance(WITH_LOGIN) ? random.pick(scene.invalidLogins) : undefined
-    await askBeyondRight(person, login?.who ?? 'a guest', login?.token, attempt, { file: random.pick(closed), isStill })
+    await askUnauthorized(person, login?.who ?? 'a guest', login?.token, attempt, {
+      file: random.pick(closed),
+      isStill,
+    })
   }
 }

@@ -82,7 +82,7 @@ interface Circumstances {
 }
 
 /** Sends a request that this token does not authorize, and records the status. */
-export function askBeyondRight(
+export function askUnauthorized(
   person: Person,
   who: string,
   token: string | undefined,

@@ -3,7 +3,7 @@ import { makeAccount, newPassword } from './accounts.ts'
 import { download, remove, search, upload } from './file-work.ts'
 import type { Account, Person } from './person.ts'
 import type { InvalidLogin, SharedFolder } from './scene.ts'
-import { askBeyondRight, FOR_ADMINISTRATORS } from './trespass.ts'
+import { askUnauthorized, FOR_ADMINISTRATORS } from './trespass.ts'
 
 /** The number of files that a user works on at a time. */
 const FILES = 6
@@ -51,7 +51,7 @@ export class User {
     if (roll < CHANGES || scene.files.size === 0) await this.changeFile()
     else if (roll < CHANGES + SEARCHES) await search(person)
     else if (roll < CHANGES + SEARCHES + FORBIDDEN_REQUESTS) {
-      await askBeyondRight(person, `${person.who}, a user,`, person.token, random.pick(FOR_ADMINISTRATORS))
+      await askUnauthorized(person, `${person.who}, a user,`, person.token, random.pick(FOR_ADMINISTRATORS))
     } else await download(person, random.pick([...scene.files]))
   }
 
