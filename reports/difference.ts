@@ -16,7 +16,7 @@ import { changeLines } from './activity/explanation.ts'
 import { sectionLines } from './activity/terminal.ts'
 
 /** The number of entries shown per section. The rest are only counted. */
-const MOST_ENTRIES = 12
+const MAX_ENTRIES = 12
 
 /**
  * Formats the differences between two runs, starting with their first divergence. `-` marks the first run and `+` the
@@ -90,13 +90,13 @@ function eventLine(event: TraceEvent | undefined, trace: Trace | undefined, styl
 }
 
 function section(name: string, lines: readonly string[], aside: string, style: Style): readonly string[] {
-  const rest = lines.length - MOST_ENTRIES
+  const rest = lines.length - MAX_ENTRIES
   return [
     heading(
       `  ${name.padEnd(8)} ${lines.length === 0 ? `no difference${aside === '' ? '' : `, ${aside}`}` : aside}`.trimEnd(),
       style,
     ),
-    ...lines.slice(0, MOST_ENTRIES).map((line) => clip(safe(`  ${line}`, style), COLUMNS, glyphsOf(style).ellipsis)),
+    ...lines.slice(0, MAX_ENTRIES).map((line) => clip(safe(`  ${line}`, style), COLUMNS, glyphsOf(style).ellipsis)),
     ...(rest > 0 ? [`    and ${plural(rest, 'more line')}`] : []),
   ]
 }

@@ -10,10 +10,10 @@ import { readableViolation } from './failure/readable-story.ts'
 import { coverageLines } from './coverage.ts'
 
 /**
- * What a sweep did and found: how much was simulated, what went wrong on purpose, what was seen, and the verdict.
- * At most 100 columns wide, except for a token on a line of its own. Ends with a line break.
+ * The text summary of a sweep: its size, injected faults, coverage and verdict. At most 100 columns wide, except for a
+ * token on its own line. Ends with a line break.
  *
- * @param exitCode what the command ends with, where that is not what the verdict alone says.
+ * @param exitCode the command's exit code, if the verdict does not determine it.
  */
 export function sweepSummary(summary: SweepSummary, style: Style, exitCode = EXIT_CODES[summary.verdict]): string {
   return [
@@ -35,7 +35,7 @@ export function sweepSummary(summary: SweepSummary, style: Style, exitCode = EXI
     .join('\n')
 }
 
-/** What each verdict is as the exit code of a command. */
+/** The exit code for each verdict. */
 const EXIT_CODES: Readonly<Record<SweepSummary['verdict'], number>> = { ok: 0, violated: 1, unknown: 2 }
 
 const WORDS = { ok: 'PASS', violated: 'FAIL', unknown: 'UNKNOWN' } as const
@@ -104,15 +104,15 @@ function sometimesLines({ sometimes, neverSeen, runs }: SweepSummary, style: Sty
   return lines.map((line) => heading(line, style))
 }
 
-const MOST_FAILURES = 20
+const MAX_FAILURES = 20
 
 function failureLines({ failures, runs, unknown }: SweepSummary, style: Style): readonly string[] {
   const failing = failures.reduce((sum, failure) => sum + failure.count, 0)
   const lines: string[] = []
   if (failures.length > 0) {
     lines.push(`  failures    ${plural(failures.length, 'kind')} in ${count(failing)} of ${plural(runs, 'run')}`)
-    for (const failure of failures.slice(0, MOST_FAILURES)) lines.push(...failureEntry(failure, style))
-    if (failures.length > MOST_FAILURES) lines.push(`    and ${plural(failures.length - MOST_FAILURES, 'more kind')}`)
+    for (const failure of failures.slice(0, MAX_FAILURES)) lines.push(...failureEntry(failure, style))
+    if (failures.length > MAX_FAILURES) lines.push(`    and ${plural(failures.length - MAX_FAILURES, 'more kind')}`)
   }
   if (unknown > 0) lines.push(`  unknown     ${plural(unknown, 'run')} ended without a verdict`)
   return lines.map((line) => heading(line, style))

@@ -358,11 +358,11 @@ export class World implements ContextHost {
   send(node: SimulatedNode, to: NodeId, message: Tagged): void {
     this.mustHandle(node)
     const target = this.byId.get(to)
-    if (target === undefined) this.sendToNobody(node, to)
+    if (target === undefined) this.sendToUnknownNode(node, to)
     else this.outputs.emit(OutputKind.send, target.index, message)
   }
 
-  private sendToNobody(node: SimulatedNode, to: NodeId): void {
+  private sendToUnknownNode(node: SimulatedNode, to: NodeId): void {
     this.unknownNodes.set(to, (this.unknownNodes.get(to) ?? 0) + 1)
     this.note(node, 'no such node', to)
   }

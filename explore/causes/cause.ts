@@ -13,24 +13,23 @@ import { executeRun } from '../run/run.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 
 /**
- * What a failure came from, in words that stay the same from seed to seed. The property it breaks says what is wrong,
- * not why: two leaders in a term may come of a forgotten vote or of a wrong majority. What tells them apart is how hard
- * the world must be for it, and how the wrong answer was made.
+ * Classifies the cause of a failure in a way that is stable across seeds. The violated property is not enough: two
+ * leaders in one term can result from a forgotten vote or from a wrong quorum size. Causes are distinguished by the
+ * class of fault that they need, and by how the wrong response was produced.
  */
 
-/** How hard the world must be, the mildest first: each includes those before it. */
+/** Fault classes in order of severity. Each includes the earlier ones. */
 export const ADVERSITIES = ['none', 'network', 'clock', 'crash', 'power loss', 'disk'] as const
 
 export type Adversity = (typeof ADVERSITIES)[number]
 
-/** Runs that a milder world gets to show the failure in. */
+/** The number of runs in which a milder fault class may reproduce the failure. */
 const ATTEMPTS = 32
-/** In the first of them everything is at the time it was. */
-const AS_IT_WAS = 12
+/** How many of those runs keep the original fault times. */
+const ATTEMPTS_WITHOUT_JITTER = 12
 const SPREAD_MS = 200
 const NOISE = 0.04
 
-/** Which adversity a fault is. */
 export function adversityOf(fault: Fault): Adversity {
   switch (fault.kind) {
     case 'spawn':
@@ -64,9 +63,9 @@ export function adversityOf(fault: Fault): Adversity {
 }
 
 /**
- * The cause of a shrunk failure. Shrinking leaves faults that happen to do: a power loss where a kill would do as well,
- * a kill where being cut off would. So milder worlds are tried, with other luck, and the mildest counts that shows the
- * failure still; some hundred runs of a small plan at most.
+ * Finds the cause of a shrunk failure. Shrinking may leave a fault that is more severe than necessary, such as a power
+ * loss where a kill would do. This retries with milder faults and new randomness, and reports the mildest class that
+ * still fails. It takes at most 160 runs.
  */
 export function causeOf(
   scenario: Scenario,
@@ -76,9 +75,9 @@ export function causeOf(
   const violation = result.violations[0]
   const all = new Set(plan.faults.map(adversityOf))
   const present = Math.max(0, ...[...all].map((adversity) => ADVERSITIES.indexOf(adversity)))
-  // Where no clock is wrong, a world in which clocks may be is the one before it.
+  // Without clock faults in the plan, `clock` is the same as `network`.
   const others = ADVERSITIES.slice(0, present).filter((adversity) => adversity !== 'clock' || all.has('clock'))
-  const milder = others.find((adversity) => showsIn(scenario, plan, adversity, fingerprint))
+  const milder = others.find((adversity) => reproducesWith(scenario, plan, adversity, fingerprint))
   return {
     adversity: milder ?? ADVERSITIES[present]!,
     answeredBy: violation === undefined || result.trace === undefined ? undefined : answeredBy(result.trace, violation),
@@ -86,18 +85,18 @@ export function causeOf(
 }
 
 /**
- * What tells a failure from others once its cause is known: 8 hex digits. Whether a bug needs the network to fail at
- * all, and which messages servers exchange, differs from seed to seed, so neither counts.
+ * A fingerprint (8 hex digits) that includes the cause. It ignores whether network faults were needed and which message
+ * types servers exchanged, because both vary between seeds for the same bug.
  */
 export function refinedFingerprint(fingerprint: string, { adversity, answeredBy: types }: Cause): string {
   const asked = types === undefined ? 'no answer' : types.length === 0 ? 'alone' : 'asked'
   return hex(mixText(mixText(mixText(0, fingerprint), adversity === 'none' ? 'network' : adversity), asked))
 }
 
-function showsIn(scenario: Scenario, plan: RunPlan, adversity: Adversity, fingerprint: string): boolean {
+function reproducesWith(scenario: Scenario, plan: RunPlan, adversity: Adversity, fingerprint: string): boolean {
   const random = independentStream(plan.seed, 'cause', adversity)
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-    const milder = milderPlan(scenario, plan, adversity, attempt < AS_IT_WAS ? undefined : random)
+    const milder = milderPlan(scenario, plan, adversity, attempt < ATTEMPTS_WITHOUT_JITTER ? undefined : random)
     const luck = attempt === 0 ? plan.luck : luckOfFuture(plan, attempt)
     const [first] = executeRun(scenario, { ...milder, luck }).violations
     if (first !== undefined && hasFingerprint(scenario.name, first, fingerprint)) return true
@@ -106,19 +105,18 @@ function showsIn(scenario: Scenario, plan: RunPlan, adversity: Adversity, finger
 }
 
 /**
- * The plan in a milder world: a power loss is a kill, a crash cuts the node off. What took the place of a crash does
- * not come at quite the right time by itself, so times vary where a stream to draw from is given; then the network
- * loses and doubles messages as well, unless the world shall have nothing wrong with it.
+ * Weakens a plan: a power loss becomes a kill, and a crash becomes a partition. The replacement may need different
+ * timing, so `random` jitters it. It also adds loss and duplication, unless the class is `none`.
  */
 function milderPlan(scenario: Scenario, plan: RunPlan, adversity: Adversity, random: Random | undefined): RunPlan {
-  const most = ADVERSITIES.indexOf(adversity)
+  const maxSeverity = ADVERSITIES.indexOf(adversity)
   const { seed, settings, operations, network } = plan
   const ids = topologyOf(scenario, seed, settings, operations).nodes.map(({ id }) => id)
   const faults = plan.faults.flatMap((fault): readonly Fault[] => {
-    if (ADVERSITIES.indexOf(adversityOf(fault)) <= most) return [fault]
+    if (ADVERSITIES.indexOf(adversityOf(fault)) <= maxSeverity) return [fault]
     if (!isCrash(fault) || adversity === 'none') return []
-    const own = most >= ADVERSITIES.indexOf('crash') ? withoutPower(fault) : cutOff(fault, ids, plan.calmAtMs)
-    return [random === undefined ? own : atAboutTheTime(own, random)]
+    const own = maxSeverity >= ADVERSITIES.indexOf('crash') ? withoutPower(fault) : cutOff(fault, ids, plan.calmAtMs)
+    return [random === undefined ? own : withJitter(own, random)]
   })
   const noisy = random !== undefined && adversity !== 'none' && random.chance(0.5)
   return {
@@ -129,7 +127,7 @@ function milderPlan(scenario: Scenario, plan: RunPlan, adversity: Adversity, ran
   }
 }
 
-function atAboutTheTime(fault: Fault, random: Random): Fault {
+function withJitter(fault: Fault, random: Random): Fault {
   const atMs = Math.max(0, Math.round(fault.atMs + SPREAD_MS * (random.float() - 0.5)))
   return 'forMs' in fault
     ? { ...fault, atMs, forMs: Math.round(fault.forMs * random.pick([1, 2, 4])) }
@@ -142,7 +140,7 @@ function isCrash(fault: Fault): fault is Crash {
   return fault.kind === 'kill' || fault.kind === 'power-loss' || fault.kind.startsWith('crash-')
 }
 
-/** A crash at which the page cache stays, and the disk. */
+/** The same crash without any loss of disk contents or page cache. */
 function withoutPower(fault: Crash): Fault {
   const { disk: _disk, ...kept } = fault
   return kept.kind === 'power-loss' || kept.kind === 'kill' ? { ...kept, kind: 'kill' } : { ...kept, power: false }
@@ -162,9 +160,9 @@ function cutOff(fault: Crash, ids: readonly string[], calmAtMs: number): Fault {
 }
 
 /**
- * The types of messages that others said to each other between a question and its wrong answer, from cause to cause,
- * sorted: a server that answers out of what it holds is told from one that asks others first. Undefined where no
- * operation is wrong.
+ * The sorted types of the messages between other nodes on the causal path from a request to its wrong response. This
+ * distinguishes a server that answers locally from one that consults its peers. Undefined if the violation names no
+ * successful operation.
  */
 function answeredBy(trace: Trace, { operations }: Violation): readonly string[] | undefined {
   const ends = trace.events.filter(

@@ -8,58 +8,58 @@ import type { Scenario } from '../scenario/scenario.ts'
 export type { Fork, Intervention } from '../../sim/delivery/forks.ts'
 
 /**
- * The futures of a run: the world is deterministic, so a run forks by being run again with something else from one
- * event on. Many futures share what comes before that event: it is run once, and rewound to.
+ * A future is an alternative continuation of a run. Because runs are deterministic, a run is forked by repeating it
+ * with a change at one event. The prefix that many futures share is run once and restored from a savepoint.
  */
 
 /** How a future ended, compared with the failure that was forked. */
 export type FutureOutcome = 'same failure' | 'other failure' | 'passes' | 'unknown'
 
-/** A run that left the original at an event. */
+/** A run that diverges from the original at some event. */
 export interface Future {
   readonly plan: RunPlan
   readonly result: RunResult
   readonly outcome: FutureOutcome
-  /** Of its own first violation, where it fails. */
+  /** The fingerprint of its first violation, if it fails. */
   readonly fingerprint?: string | undefined
 }
 
-/** Futures with the same end: the first of them stands for all. */
+/** Futures with the same outcome, represented by the first of them. */
 export interface FutureGroup extends Future {
   readonly count: number
 }
 
 /**
- * What new luck from one event on gives. Its share of failures says how much is decided by then: 100 % means that the
- * failure is only waiting to show.
+ * The outcomes of rerunning from one event with new randomness. If all fail, the failure was probably inevitable by
+ * then.
  */
 export interface Reroll {
   readonly atEvent: number
   readonly futures: number
   /** How many fail in the same way. */
   readonly failing: number
-  /** Commonest first, the same failure before all others. */
+  /** The original failure first, then by descending count. */
   readonly groups: readonly FutureGroup[]
 }
 
-/** Luck of futures is drawn far from that of other uses of a run's key. */
+/** An offset that keeps these draws apart from other uses of the run's random key. */
 const FUTURES = 5000
 
 /**
- * The plan that leaves another at an event: what it did there or later is gone, as its events no longer mean anything,
- * and it runs over the scenario's whole length, since with other luck things may take longer.
+ * Adds a fork to a plan. Existing forks at or after that event are dropped, because their event numbers no longer
+ * apply. The full duration is restored, because the failure may now take longer to appear.
  */
 export function forkPlan(plan: RunPlan, fork: Fork): RunPlan {
   const before = (plan.forks ?? []).filter(({ atEvent }) => atEvent < fork.atEvent)
   return { ...plan, endMs: plan.settings.durationMs, forks: [...before, fork] }
 }
 
-/** The luck of a run's nth future: the same from whichever event it begins, so that shares can be compared. */
+/** The random seed of the nth future. It does not depend on the fork point, so failure rates are comparable. */
 export function luckOfFuture({ luck }: RunPlan, index: number): number {
   return draw(seedKey(luck), FUTURES + index)
 }
 
-/** Runs a fork to its end. `fingerprint`: of the failure that is looked for; undefined where the original passes. */
+/** Runs a fork to its end. `fingerprint` identifies the original failure, and is undefined if the original passes. */
 export function runFork(
   scenario: Scenario,
   plan: RunPlan,
@@ -94,10 +94,10 @@ export interface RerollRequest {
   readonly options: RerollOptions
 }
 
-/** Fewer events than these are run again sooner than a world is put back. */
+/** Replaying fewer events than this is faster than restoring a savepoint. */
 const WORTH_REWINDING = 1_000
 
-/** Runs so many futures with new luck from an event on. */
+/** Runs the given number of futures, each with new randomness from `atEvent` onwards. */
 export function reroll(
   scenario: Scenario,
   plan: RunPlan,
@@ -106,33 +106,34 @@ export function reroll(
   fingerprint: string | undefined,
   options: RerollOptions = {},
 ): Reroll {
-  const asked = { scenario, plan, atEvent, futures, fingerprint, options }
+  const request = { scenario, plan, atEvent, futures, fingerprint, options }
   const rewinds = atEvent >= WORTH_REWINDING && scenario.hiddenState !== true
-  const groups = (rewinds ? rewoundFutures(asked) : undefined) ?? replayedFutures(asked)
+  const groups = (rewinds ? rewoundFutures(request) : undefined) ?? replayedFutures(request)
   const isSame = ({ outcome }: Future): number => (outcome === 'same failure' ? 1 : 0)
   const sorted = groups.sort((a, b) => isSame(b) - isSame(a) || b.count - a.count)
   const failing = sorted.find(({ outcome }) => outcome === 'same failure')?.count ?? 0
   return { atEvent, futures, failing, groups: sorted }
 }
 
-/** Each future from the start of the run. */
-export function replayedFutures(asked: RerollRequest): FutureGroup[] {
+/** Runs each future from the start. */
+export function replayedFutures(request: RerollRequest): FutureGroup[] {
   const groups = new Map<string, FutureGroup>()
-  for (let index = 0; index < asked.futures; index++) {
-    const future = replayed(asked, index)
+  for (let index = 0; index < request.futures; index++) {
+    const future = replayed(request, index)
     const known = groups.get(endOf(future))
     groups.set(endOf(future), { ...(known ?? future), count: (known?.count ?? 0) + 1 })
-    asked.options.onProgress?.(index + 1)
+    request.options.onProgress?.(index + 1)
   }
   return [...groups.values()]
 }
 
 /**
- * Each future from a savepoint. Code may keep something where no savepoint sees it, so the first of each group is also run
- * from the start; undefined where that goes another way. The very first is rewound to last, when most would have piled up.
+ * Runs each future from a savepoint. Code may have state that savepoints miss, so the first future of each group is
+ * also replayed from the start, and a mismatch returns undefined. Futures run in reverse order, so that the verified
+ * ones are exposed to the most leaked state.
  */
-export function rewoundFutures(asked: RerollRequest): FutureGroup[] | undefined {
-  const { scenario, plan, atEvent, futures, fingerprint, options } = asked
+export function rewoundFutures(request: RerollRequest): FutureGroup[] | undefined {
+  const { scenario, plan, atEvent, futures, fingerprint, options } = request
   const fork = { atEvent, kind: 'new-luck' as const, luck: 0 }
   const runRest = rewindable(scenario, forkPlan(plan, fork), atEvent - 1, options)
   if (runRest === undefined) return undefined
@@ -147,14 +148,14 @@ export function rewoundFutures(asked: RerollRequest): FutureGroup[] | undefined 
   }
   const groups: FutureGroup[] = []
   for (const [end, { index, traceHash, count }] of [...ends].sort(([, a], [, b]) => a.index - b.index)) {
-    const future = replayed(asked, index)
+    const future = replayed(request, index)
     if (future.result.traceHash !== traceHash || endOf(future) !== end) return undefined
     groups.push({ ...future, count })
   }
   return groups
 }
 
-/** What was frozen since can't be put back. Any other error comes again in a run from the start. */
+/** Restoring throws for objects frozen since the savepoint. Any other error recurs in the replay from the start. */
 function unlessThrown(run: () => RunResult): RunResult | undefined {
   try {
     return run()

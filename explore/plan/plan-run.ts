@@ -46,7 +46,7 @@ export function planRun(scenario: Scenario, seed: number, settings: Settings, ch
     return planOf(scenario, recipe, settings)
   }
   const corpus = choice.strategy === 'guided' ? (choice.corpus ?? []) : []
-  const guided = guidedRecipe(seed, corpus, calmAt(scenario, settings))
+  const guided = guidedRecipe(seed, corpus, recoveryStart(scenario, settings))
   const plan = planOf(scenario, guided ?? freshRecipe(scenario, seed, settings, choice), settings)
   const isDefault = (choice.strategy ?? 'default') === 'default'
   return isDefault ? withFewerRestarts(plan, programsOf(scenario, seed, settings)) : plan
@@ -59,13 +59,13 @@ export function planOf(scenario: Scenario, recipe: Recipe, settings: Settings): 
     ...recipe,
     settings,
     operations: planOperations(scenario, recipe.seed, settings),
-    calmAtMs: calmAt(scenario, settings),
+    calmAtMs: recoveryStart(scenario, settings),
     endMs: settings.durationMs,
   })
   return Object.assign(plan, scenario.adjustPlan?.(plan, plan.seed))
 }
 
-function calmAt(scenario: Scenario, settings: Settings): number {
+function recoveryStart(scenario: Scenario, settings: Settings): number {
   return Math.round(settings.durationMs * scenario.calmAt)
 }
 
@@ -84,7 +84,7 @@ function freshRecipe(scenario: Scenario, seed: number, settings: Settings, choic
     databases: databasesOf(scenario, seed, settings),
     menu,
     changeMembers,
-    calmAtMs: calmAt(scenario, settings),
+    calmAtMs: recoveryStart(scenario, settings),
     nemesis: choice.nemesis,
   }
   const { faults, anyOrder } = drawFaults(seed, subject, choice.strategy)

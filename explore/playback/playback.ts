@@ -24,7 +24,7 @@ export interface PlaybackOptions {
   /** Lets several playbacks share one memory limit. */
   readonly cache?: SegmentCache
   readonly eventsPerSegment?: number
-  /** Each message goes through its codec. */
+  /** Encodes and decodes every message. */
   readonly wire?: boolean
 }
 
@@ -102,7 +102,7 @@ export class Playback {
     }
   }
 
-  /** An event by its number; undefined where the run has none. */
+  /** An event by its number; undefined if the run has none. */
   event(number: number): TraceEvent | undefined {
     return number < 1 || number > this.length ? undefined : this.segmentAt(number).event(number)
   }

@@ -2,31 +2,31 @@ import type { RunResult } from '../result.ts'
 import { hasFingerprint } from './fingerprint.ts'
 import type { TokenContent } from './token.ts'
 
-/** A run worth keeping: one line of the file that people commit. */
+/** A saved run: one line of the corpus file that users commit. */
 export interface CorpusEntry {
   readonly token: string
   readonly scenario: string
-  /** Why it is kept, for people. */
+  /** A human-readable reason for keeping it. */
   readonly why: string
-  /** 7 hex digits of the code that it was added with. */
+  /** The code hash when it was added, as 7 hex digits. */
   readonly code: string
   readonly expect: 'passes' | 'fails'
-  /** Of the failure that is expected. */
+  /** The fingerprint of the expected failure. */
   readonly fingerprint?: string | undefined
-  /** More events than this are a failure: a run that passes may still do far too much. */
+  /** An event limit, which catches runs that pass but do far too much work. */
   readonly mostEvents?: number | undefined
 }
 
 /**
- * What became of a kept run.
+ * The outcome of replaying a corpus entry.
  *
- * - `as expected`: it passes, or fails as it did when it was added.
- * - `fixed`: it was added as a failure, met the same faults, and passes now.
- * - `fails`: it violates something that it should not.
- * - `too long`: it passes with more events than it may have.
+ * - `as expected`: it passes or fails as it did when it was added.
+ * - `fixed`: it was added as a failure, and now passes under the same faults.
+ * - `fails`: it has an unexpected violation.
+ * - `too long`: it passes, but exceeds its event limit.
  * - `unknown`: a checker gave no verdict.
- * - `diverged`: its code changed, and its plan no longer means the same: nothing can be said of the failure.
- * - `not deterministic`: its code is the same, and it is another run.
+ * - `diverged`: the code changed so that the plan no longer applies, and the pass proves nothing.
+ * - `not deterministic`: the run differs although the code is unchanged.
  */
 export type CorpusOutcome =
   | 'as expected'
@@ -37,7 +37,7 @@ export type CorpusOutcome =
   | 'diverged'
   | 'not deterministic'
 
-/** Judges a kept run that was run again. */
+/** Classifies the replay of a corpus entry. */
 export function corpusOutcome(
   entry: CorpusEntry,
   content: TokenContent,
@@ -62,7 +62,7 @@ export function hasVanished(
   return fingerprint !== undefined && !violations.some((one) => hasFingerprint(scenario, one, fingerprint))
 }
 
-/** Each message that a fault names was sent again, and each operation came to an end. */
+/** Whether the plan still applies: every targeted fault found its target, and every operation was invoked. */
 export function metItsFaults({ plan }: TokenContent, { faults, operations, missedFaults = 0 }: RunResult): boolean {
   const named = new Map<string, number>()
   for (const { kind } of plan.faults) if (kind.endsWith('-message')) named.set(kind, (named.get(kind) ?? 0) + 1)

@@ -24,7 +24,7 @@ import { maskedViolation } from './masked.ts'
 
 export type { RunObserver, RunMode } from './mode.ts'
 
-/** How often the calm is asked whether what must come has come. */
+/** The interval at which liveness properties are checked during the recovery phase. */
 const EVENTUALLY_EVERY_MS = 100
 const SUPERVISE_MS = [30, 150] as const
 
@@ -75,36 +75,37 @@ function buildWorld(
 /** Runs a plan and checks its properties. The run stops at the first invariant violation. */
 export function executeRun(scenario: Scenario, plan: RunPlan, mode: RunMode = {}): RunResult {
   const run = new Run(scenario, plan, mode)
-  // Without an end to its turn it never gives way.
+  // With no limit on events per turn, the generator finishes without yielding.
   run.turns().next()
   return run.result()
 }
 
-/** How many events there are at most between two turns; the slowest handlers take some milliseconds. */
-const EVENTS_A_TURN = 200
+/** The maximum number of events between yields. The slowest handlers take a few milliseconds. */
+const EVENTS_PER_TURN = 200
 
-/** The same run, which gives way now and then: for whoever shares a thread with others. */
+/** Like `executeRun`, but yields periodically so that other work can share the thread. */
 export function* runInTurns(scenario: Scenario, plan: RunPlan, mode: RunMode = {}): Generator<void, RunResult> {
-  const run = new Run(scenario, plan, mode, EVENTS_A_TURN)
+  const run = new Run(scenario, plan, mode, EVENTS_PER_TURN)
   yield* run.turns()
   return run.result()
 }
 
-/** The same under the eyes of someone, with its trace. */
+/** Like `runInTurns`, with an observer and tracing. */
 export function* runInTurnsFor(
   observer: RunObserver,
   scenario: Scenario,
   plan: RunPlan,
   mode: RunMode = {},
 ): Generator<void, RunResult> {
-  const run = new Run(scenario, plan, { ...mode, trace: true }, EVENTS_A_TURN, observer)
+  const run = new Run(scenario, plan, { ...mode, trace: true }, EVENTS_PER_TURN, observer)
   yield* run.turns()
   return run.result()
 }
 
 /**
- * Runs a plan until so many events have happened, and gives what runs the rest of it, each time from there. A result holds
- * until the next is asked for. Undefined where the run ends before, or has ordinary programs, which can't be rewound.
+ * Runs the first `events` events and returns a function that runs the rest from that point on each call. A result is
+ * valid until the next call. Returns undefined if the run ends earlier or has Node.js programs, which cannot be
+ * rewound.
  */
 export function rewindable(
   scenario: Scenario,
@@ -119,7 +120,7 @@ class Run {
   private readonly scenario: Scenario
   private readonly plan: RunPlan
   private readonly mode: RunMode
-  private eventsATurn: number
+  private eventsPerTurn: number
   private readonly observer: RunObserver | undefined
   private readonly properties: readonly Property[]
   private readonly world: World
@@ -128,9 +129,9 @@ class Run {
   private readonly watch: Watch
   private readonly features: Features | undefined
   private readonly violations: Violation[] = []
-  /** What the calm is yet to bring, and when that was last looked at. */
+  /** The pending liveness properties, and when they were last checked. */
   private awaited: Awaited | undefined
-  private lookedMs: number | undefined
+  private lastPolledMs: number | undefined
   private clientVisible: Violation | undefined
   private unknown: string | undefined
   private readonly exits = new ProgramExits()
@@ -138,11 +139,11 @@ class Run {
   private recovery: RunResult | undefined
   private metrics: RunResult['metrics']
 
-  constructor(scenario: Scenario, plan: RunPlan, mode: RunMode, eventsATurn = Infinity, observer?: RunObserver) {
+  constructor(scenario: Scenario, plan: RunPlan, mode: RunMode, eventsPerTurn = Infinity, observer?: RunObserver) {
     this.scenario = scenario
     this.plan = plan
     this.mode = mode
-    this.eventsATurn = eventsATurn
+    this.eventsPerTurn = eventsPerTurn
     this.observer = observer
     this.properties = scenario.properties(plan.settings)
     const features = mode.features === true ? new Features(scenario.abstraction) : undefined
@@ -169,7 +170,7 @@ class Run {
       world.kernels.dispose()
       return undefined
     }
-    this.eventsATurn = Infinity
+    this.eventsPerTurn = Infinity
     const savepoint = new Savepoint(this, [
       this.scenario,
       plan,
@@ -185,12 +186,12 @@ class Run {
     }
   }
 
-  /** Goes through the run from where it stands, and yields between turns. */
+  /** Continues the run from its current position, yielding between turns. */
   *turns(): Generator<void, void> {
     const { world, plan, observer } = this
-    const goesOn = this.mode.keepGoing === true
+    const keepsGoing = this.mode.keepGoing === true
     const isOver = (): boolean =>
-      this.isOverLimit() || (!goesOn && (this.violations.length > 0 || world.findings.length > 0))
+      this.isOverLimit() || (!keepsGoing && (this.violations.length > 0 || world.findings.length > 0))
     const steppedTo = (): boolean => {
       observer!.stepped()
       return isOver()
@@ -204,7 +205,7 @@ class Run {
     // The final checks would blame the system for what it had no time to finish.
     if (this.isOverLimit()) return
     // A liveness violation leaves the history complete, and a wrong response in it matters more.
-    if (this.violations.length === 0 || goesOn || open !== undefined) this.judgeHistory(recovered)
+    if (this.violations.length === 0 || keepsGoing || open !== undefined) this.checkHistory(recovered)
   }
 
   private isOverLimit(): boolean {
@@ -213,7 +214,7 @@ class Run {
     return this.unknown !== undefined
   }
 
-  /** What the world itself has seen go wrong, such as a node that threw. */
+  /** Collects the violations that the simulator itself detected, such as uncaught errors. */
   private takeFindings(): void {
     for (const { property, summary, node, atMs, atEvent, thrownAt, crash } of this.world.findings) {
       this.violations.push({
@@ -231,12 +232,12 @@ class Run {
   }
 
   private *advance(untilMs: number, stopped: () => boolean): Generator<void, void> {
-    if (this.eventsATurn === Infinity) {
+    if (this.eventsPerTurn === Infinity) {
       this.world.run(untilMs, stopped)
       return
     }
     for (;;) {
-      let left = this.eventsATurn
+      let left = this.eventsPerTurn
       this.world.run(untilMs, () => stopped() || --left === 0)
       if (left > 0) return
       yield
@@ -250,14 +251,14 @@ class Run {
     return stopped() || plan.endMs < plan.settings.durationMs ? undefined : open
   }
 
-  /** Goes through the calm, and gives what it has not brought. */
+  /** Runs the recovery phase and returns the liveness properties that remain unsatisfied. */
   private *lookAgainAndAgain(stopped: () => boolean): Generator<void, readonly Open[]> {
     const { world, plan } = this
     this.awaited ??= new Awaited(this.ofKind('eventually'))
-    this.lookedMs ??= world.nowMs
-    while (this.lookedMs < plan.endMs && !stopped()) {
-      yield* this.advance(Math.min(plan.endMs, this.lookedMs + EVENTUALLY_EVERY_MS), stopped)
-      this.lookedMs = world.nowMs
+    this.lastPolledMs ??= world.nowMs
+    while (this.lastPolledMs < plan.endMs && !stopped()) {
+      yield* this.advance(Math.min(plan.endMs, this.lastPolledMs + EVENTUALLY_EVERY_MS), stopped)
+      this.lastPolledMs = world.nowMs
       const isEnd = world.nowMs >= Math.floor(plan.settings.durationMs)
       for (const thrown of this.awaited.look(this.view, this.history, isEnd)) this.violate(thrown, [])
     }
@@ -272,7 +273,7 @@ class Run {
     const { scenario, plan } = this
     const endMs = recoveryDeadlineMs(scenario, plan)
     const mode = { wire: this.mode.wire === true, trace: this.mode.trace === true && this.observer === undefined }
-    const longer = new Run(scenario, { ...plan, endMs }, mode, this.eventsATurn)
+    const longer = new Run(scenario, { ...plan, endMs }, mode, this.eventsPerTurn)
     const hasEnded = (): boolean => longer.isOverLimit() || longer.awaited?.open.length === 0
     yield* longer.advance(plan.calmAtMs, hasEnded)
     const stuck = yield* longer.lookAgainAndAgain(hasEnded)
@@ -311,7 +312,7 @@ class Run {
     if (property.clientVisible === true) this.clientVisible ??= violation
   }
 
-  private judgeHistory(recovered: Run | undefined): void {
+  private checkHistory(recovered: Run | undefined): void {
     this.metrics = this.scenario.metrics?.((recovered ?? this).history, (recovered ?? this).view, this.plan.settings)
     for (const [index, property] of this.ofKind('history').entries()) {
       const verdict = recovered === undefined ? this.verdictOf(property) : this.verdictAfterRecovery(recovered, index)
@@ -344,7 +345,7 @@ class Run {
     }
   }
 
-  /** What is said of the run as a whole was certain at its last event. */
+  /** Assigns a violation of the run as a whole to its last event. */
   private placed(violation: Violation): Violation {
     const certainLater = violation.atEvent === undefined && violation.atMs >= this.world.nowMs
     return certainLater ? { ...violation, atEvent: this.world.hash.events } : violation
@@ -363,8 +364,8 @@ class Run {
   private observe(node: SimulatedNode): void {
     this.observer?.handled(node)
     if (this.violations.length > 0) return
-    const breach = this.watch.look(node)
-    if (breach !== undefined) this.violate(breach, [node.id])
+    const failed = this.watch.look(node)
+    if (failed !== undefined) this.violate(failed, [node.id])
   }
 
   private violate({ property, wrong, thrownAt }: Wrong, nodes: readonly NodeId[]): void {
@@ -438,7 +439,7 @@ class Run {
     }
   }
 
-  /** What is yet to come up, or comes up in other runs, is no mistake. */
+  /** Omits nodes that are spawned later or exist in other runs, since sending to those is not a mistake. */
   private unknownNodes(): RunResult['unknownNodes'] {
     const { unknownNodes } = this.world
     if (unknownNodes.size === 0) return undefined
@@ -449,7 +450,7 @@ class Run {
   }
 }
 
-/** How often nodes were started that are ordinary programs. */
+/** The total number of starts of Node.js programs. */
 function programStarts({ nodes }: World): number {
   let starts = 0
   for (const { machine, incarnation } of nodes) if (machine?.onKernel !== undefined) starts += incarnation

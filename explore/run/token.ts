@@ -70,7 +70,7 @@ interface Payload {
   readonly w?: true
   /** The databases. */
   readonly b?: string
-  /** The scheduling is fixed, apart from the choices among the faults. */
+  /** Set if scheduling is fixed, except for the choices listed among the faults. */
   readonly x?: true
   /** The plan of a script test. */
   readonly t?: RunPlan['script']

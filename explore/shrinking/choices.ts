@@ -73,7 +73,7 @@ function schedulerAfter(scenario: Scenario, plan: RunPlan): Scheduler {
   return scheduler
 }
 
-/** Of the operations that overtook a delayed one: preferably one on the same path, and one that reads or changes it. */
+/** Picks the operation that a delayed one raced with, preferring one that reads or changes the same path. */
 function rivalOf({ choice, meanwhile }: MadeChoice): { readonly racesWith?: string } {
   const own = pathsIn(choice.operation)
   const scoreOf = (operation: string): number => {

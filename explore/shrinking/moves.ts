@@ -7,21 +7,21 @@ import type { PlannedOperation, Scenario } from '../scenario/scenario.ts'
 import { coveringFault } from './covering.ts'
 import { type NodeGroups, nodeGroupsOf, renameInOperations, renameNodes } from '../plan/nodes.ts'
 import { databasesOf } from '../plan/programs.ts'
-import type { Offer } from './offer.ts'
+import type { AllowedFaults } from './offer.ts'
 import { endOf, isTimed, retimed, toMicros } from './retime.ts'
 import { isChance } from './weight.ts'
 
 /** The information available to a shrinking move. */
-export interface Ground {
+export interface MoveContext {
   readonly scenario: Scenario
-  readonly offer: Offer
+  readonly offer: AllowedFaults
   /** The result of the plan that the move starts from. */
   readonly result: RunResult
   readonly random: Random
 }
 
 /** Transforms a plan, or returns undefined if it does not apply. */
-type Move = (plan: RunPlan, context: Ground) => RunPlan | undefined
+type Move = (plan: RunPlan, context: MoveContext) => RunPlan | undefined
 
 const MIN_SERVERS = 3
 /** Runs longer than this are worth shortening, because every attempt replays them. */
@@ -251,7 +251,7 @@ const SMALLER: readonly Move[] = [
 const PERTURBATIONS: readonly Move[] = [earlier, earlier, closer, closer, jitter, jitter, elsewhere, gather, gather]
 
 /** Proposes a smaller plan, or returns undefined if the chosen move does not apply. */
-export function smallerPlan(plan: RunPlan, context: Ground): RunPlan | undefined {
+export function smallerPlan(plan: RunPlan, context: MoveContext): RunPlan | undefined {
   const { random } = context
   let next = random.pick(SMALLER)(plan, context)
   if (next === undefined) return undefined
@@ -260,7 +260,7 @@ export function smallerPlan(plan: RunPlan, context: Ground): RunPlan | undefined
   return perturb(next, context)
 }
 
-function perturb(plan: RunPlan, context: Ground): RunPlan {
+function perturb(plan: RunPlan, context: MoveContext): RunPlan {
   let next = plan
   for (let steps = context.random.integer(0, 2); steps > 0; steps--)
     next = context.random.pick(PERTURBATIONS)(next, context) ?? next
@@ -275,7 +275,7 @@ export function fewOf(
   whole: RunPlan,
   violation: Violation,
   limit: { readonly faults: number; readonly operations: number },
-  context: Ground,
+  context: MoveContext,
 ): RunPlan {
   const { random } = context
   const plan = random.chance(0.5) ? (fewerServers(whole, context) ?? whole) : whole

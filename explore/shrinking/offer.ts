@@ -12,7 +12,7 @@ import { plainPlan } from './plain-plan.ts'
  * Restricts shrinking to faults that the sweep could have generated. For example, a pause longer than a lease is
  * designed for could cause the same violation, and reporting that would hide the real bug.
  */
-export class Offer {
+export class AllowedFaults {
   readonly kinds: ReadonlySet<FaultKind>
   private readonly scenario: Scenario
   private readonly nemesis: PlanSubject['nemesis']

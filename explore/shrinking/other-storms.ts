@@ -3,7 +3,7 @@ import type { Millis, Random } from '../../sim/machine/machine.ts'
 import type { RunPlan } from '../result.ts'
 import { chooserOf, planOperations } from '../scenario/topology.ts'
 import { drawFaults } from '../strategies/fault-plan.ts'
-import { fewerServers, type Ground } from './moves.ts'
+import { fewerServers, type MoveContext } from './moves.ts'
 import { toMicros } from './retime.ts'
 
 /**
@@ -27,11 +27,11 @@ const FROM_A_NEAR_MISS = 0.7
 /** Generates small fault plans that may reproduce a failure. */
 export class Storms {
   private readonly drawn: RunPlan
-  private readonly ground: Ground
+  private readonly ground: MoveContext
   private readonly nearMisses: RunPlan[] = []
   private isWide = false
 
-  constructor(drawn: RunPlan, ground: Ground) {
+  constructor(drawn: RunPlan, ground: MoveContext) {
     this.drawn = drawn
     this.ground = ground
   }
@@ -60,13 +60,13 @@ export class Storms {
 }
 
 /** Keeps the seed's `choose` values, because the topology depends on them. */
-function withOtherWorkload(plan: RunPlan, { scenario, random }: Ground): RunPlan {
+function withOtherWorkload(plan: RunPlan, { scenario, random }: MoveContext): RunPlan {
   const seed = random.integer(1, 0x7fffffff)
   return { ...plan, operations: planOperations(scenario, seed, plan.settings, chooserOf(plan.seed)) }
 }
 
 /** The original plan with at most `maxFaults` faults, either its own or newly generated. */
-function otherStorm(drawn: RunPlan, maxFaults: number, ground: Ground): RunPlan {
+function otherStorm(drawn: RunPlan, maxFaults: number, ground: MoveContext): RunPlan {
   const { offer, result, random } = ground
   const plan = random.chance(0.6) ? (fewerServers(drawn, ground) ?? drawn) : drawn
   const failedMs = result.violations[0]!.atMs

@@ -11,7 +11,7 @@ import { executeRun } from '../run/run.ts'
 import { operationCount, type RunPlan, type RunResult, type Shrunk } from '../result.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { minimize } from './minimize.ts'
-import { earlier, fewOf, type Ground, lastOf, namedOperations, smallerPlan } from './moves.ts'
+import { earlier, fewOf, type MoveContext, lastOf, namedOperations, smallerPlan } from './moves.ts'
 import { Storms } from './other-storms.ts'
 import { dropFaultsFirst, tradeFaults } from './program-steps.ts'
 import { toMicros } from './retime.ts'
@@ -20,47 +20,47 @@ import { Smallest, withoutRest } from './smallest.ts'
 import { coarseWeight, isChance, planWeight } from './weight.ts'
 
 export interface ShrinkOptions {
-  /** Runs it may take, most of them of plans that are small by then: 6,000 unless said, and more while many faults are left. */
+  /** The maximum number of replays, most of which are short. Default: 6,000, and more while many faults remain. */
   readonly maxReplays?: number
-  /** The kinds of faults that the sweep was asked for, in the place of the scenario's. */
+  /** The fault kinds that the sweep used instead of the scenario's. */
   readonly nemesis?: readonly FaultKind[] | undefined
   readonly onProgress?: (replays: number) => void
 }
 
 const MAX_REPLAYS = 6000
-/** In events and worlds: about as much as 400 runs of five servers for ten virtual seconds, for each of two steps. */
+/** The budget of each of the two phases, in events. It is about 400 runs of five servers for ten virtual seconds. */
 const MAX_COST = 2_000_000
-/** The search ends when it has found nothing smaller for this long, times what is left: much is worth more patience. */
-const PATIENCE_COST = 300_000
-const PATIENCE_REPLAYS = 600
-/** How many plans that are as small as the smallest the search goes on from beside it. */
+/** The search stops after this much work without progress, multiplied by the remaining size of the plan. */
+const STALL_COST = 300_000
+const STALL_REPLAYS = 600
+/** How many equally small plans are kept as alternative starting points. */
 const OTHER_BASES = 6
-/** How often the search begins anew from a few of all faults: mostly, as long as runs of what is left are long. */
-const ANEW = 0.3
-const ANEW_FROM_MUCH = 0.8
+/** The probability of resampling from the original plan. It is higher while the smallest run is still long. */
+const RESAMPLE_CHANCE = 0.3
+const RESAMPLE_CHANCE_IF_LARGE = 0.8
 const MANY_EVENTS = 800
 const FEW_FAULTS = 3
 const FEW_OPERATIONS = 6
-/** Other luck needs a little more time to come to the same point. */
+/** Extra run time, because the failure may come later with new randomness. */
 const MORE_MS = [100, 500, 1500] as const
-/** How often a candidate keeps the luck that the smallest has. */
-const KEEP_LUCK = 0.25
-/** How much before the violation is tried by itself. */
+/** The probability that a candidate keeps its random seed. */
+const KEEP_SEED_CHANCE = 0.25
+/** The lengths of the windows before the violation that are tried on their own. */
 const LAST_MS = [800, 1600, 3200] as const
-const LUCKS_PER_FAULT = 12
-const OTHER_LUCKS = 20
-/** The same two for a failure of Node.js programs that is already small. */
-const QUICK_LUCKS_PER_FAULT = 2
-const QUICK_OTHER_LUCKS = 5
-/** Of the seeds that show a failure, so many are shrunk at most. */
-const MOST_SEEDS = 3
-/** It begins again from another storm once for each of these, while more faults than that are left. */
+const SEEDS_PER_FAULT = 12
+const OTHER_SEEDS = 20
+/** The same two limits, for a failure of Node.js programs that is already small. */
+const QUICK_SEEDS_PER_FAULT = 2
+const QUICK_OTHER_SEEDS = 5
+/** The maximum number of seeds to shrink for one failure. */
+const MAX_SEEDS = 3
+/** Each entry allows one restart from a new fault plan, if more than that many faults remain. */
 const RESTARTS_ABOVE_FAULTS = [3, 3, 3, 6, 6, 6, 6] as const
 
 /**
- * Makes a failure small: faults, operations, nodes, length and luck together, keeping its fingerprint. First it takes
- * away what the very run does not need (delta debugging), then it searches among smaller plans: with fewer of
- * everything, closer together, one fault in the place of several, and other luck.
+ * Shrinks a failure's faults, operations, nodes and length while keeping its fingerprint. Delta debugging first removes
+ * what this run does not need. A random search then tries smaller plans, with compressed timing, merged faults and new
+ * randomness.
  */
 export function shrinkFailure(
   scenario: Scenario,
@@ -72,9 +72,8 @@ export function shrinkFailure(
 }
 
 /**
- * Makes a failure small that several seeds of a sweep show: shrinks one after the other, the shortest runs first,
- * until one ends with a few faults and operations, and gives the smallest. Seeds that do not show it (under another `wire`, say) are passed over;
- * undefined where none does.
+ * Shrinks several plans with the same failure, shortest run first, until one is small, and returns the smallest. Plans
+ * that do not reproduce it (for example without `wire`) are skipped. Returns undefined if none does.
  */
 export function shrinkAmong(
   scenario: Scenario,
@@ -89,7 +88,7 @@ export function shrinkAmong(
     return first !== undefined && hasFingerprint(scenario.name, first, fingerprint) ? [{ plan, events }] : []
   })
   let smallest: Shrunk | undefined
-  for (const { plan } of failing.sort((a, b) => a.events - b.events).slice(0, MOST_SEEDS)) {
+  for (const { plan } of failing.sort((a, b) => a.events - b.events).slice(0, MAX_SEEDS)) {
     const shrunk = shrinkFailure(scenario, plan, fingerprint, options)
     if (smallest === undefined || sizeOf(shrunk) < sizeOf(smallest)) smallest = shrunk
     if (isSmall(smallest)) break
@@ -105,7 +104,7 @@ function sizeOf({ plan, result }: Shrunk): number {
   return 2 * plan.faults.length + operationCount(result)
 }
 
-/** A failing plan to look for smaller ones from. */
+/** A failing plan from which the search derives candidates. */
 interface Base {
   readonly plan: RunPlan
   readonly result: RunResult
@@ -119,7 +118,7 @@ class Shrinker {
   private violation: Violation
   private readonly smallest: Smallest
   private readonly random: Random
-  private lucks = 0
+  private seedsDrawn = 0
 
   constructor(scenario: Scenario, plan: RunPlan, fingerprint: string, options: ShrinkOptions) {
     this.scenario = scenario
@@ -152,9 +151,9 @@ class Shrinker {
     const { smallest } = this
     if (this.original !== smallest.plan) smallest.acceptSimpler(this.original)
     this.reduce()
-    const storms = new Storms(this.drawn.plan, this.groundOf(this.drawn.result))
-    for (const mostFaults of RESTARTS_ABOVE_FAULTS) {
-      if (smallest.plan.faults.length <= mostFaults) break
+    const storms = new Storms(this.drawn.plan, this.contextOf(this.drawn.result))
+    for (const maxFaults of RESTARTS_ABOVE_FAULTS) {
+      if (smallest.plan.faults.length <= maxFaults) break
       this.restart(storms)
       storms.widen()
     }
@@ -171,22 +170,22 @@ class Shrinker {
     return this.smallest.hasPrograms && isSmall(this.smallest)
   }
 
-  private get lucksPerFault(): number {
-    return this.isQuick ? QUICK_LUCKS_PER_FAULT : LUCKS_PER_FAULT
+  private get seedsPerFault(): number {
+    return this.isQuick ? QUICK_SEEDS_PER_FAULT : SEEDS_PER_FAULT
   }
 
   private reduce(): void {
     const { smallest } = this
     const trade = (): void => {
-      if (this.isQuick) tradeFaults(smallest, this.original, (plan) => this.withOtherLuck(plan))
+      if (this.isQuick) tradeFaults(smallest, this.original, (plan) => this.reseeded(plan))
     }
     if (smallest.hasPrograms) {
       dropFaultsFirst(smallest, MAX_COST / 2)
-      this.takeAway()
+      this.deltaDebug()
       trade()
     }
     if (!this.isQuick) this.onlyTheLast()
-    this.takeAway()
+    this.deltaDebug()
     this.bringForward()
     this.search()
     trade()
@@ -194,7 +193,7 @@ class Shrinker {
     this.settle()
   }
 
-  /** Looks for the same failure in a small storm and reduces that; where there is none, goes on with what it has. */
+  /** Searches for the same failure under a new small fault plan and shrinks that. Keeps the better result. */
   private restart(storms: Storms): void {
     const { smallest } = this
     const { plan, result } = smallest
@@ -221,20 +220,20 @@ class Shrinker {
     }
   }
 
-  /** Only what happened shortly before the violation, from the start: where that does with other luck, all is easier. */
+  /** Tries running only the last part before the violation, with new randomness. Success speeds up all later steps. */
   private onlyTheLast(): void {
     const { smallest } = this
     for (const lastMs of LAST_MS) {
       const plan = lastOf(this.original, this.violation.atMs - lastMs)
       if (plan === undefined) continue
-      for (let count = 0; count < LUCKS_PER_FAULT; count++) {
-        if (smallest.accept(this.withOtherLuck(plan))) return
+      for (let count = 0; count < SEEDS_PER_FAULT; count++) {
+        if (smallest.accept(this.reseeded(plan))) return
       }
     }
   }
 
-  /** Takes away what this very run does not need, with the luck it has. */
-  private takeAway(): void {
+  /** Removes unnecessary faults and operations without changing the random seed. */
+  private deltaDebug(): void {
     const { smallest } = this
     const untilCost = (smallest.cost + smallest.budget.maxCost) / 2
     const enough = (): boolean => smallest.cost > untilCost
@@ -247,7 +246,7 @@ class Shrinker {
     })
     smallest.accept({ ...smallest.plan, network: quiet })
     smallest.accept({ ...smallest.plan, operations: smallest.plan.operations.filter(({ id }) => named.has(id)) })
-    // Large parts of both first, as the runs become shorter by it.
+    // Remove large chunks of both first, which makes the later replays shorter.
     for (const share of [1 / 8, 0]) {
       const { faults, operations } = smallest.plan
       minimize(
@@ -263,36 +262,37 @@ class Shrinker {
     }
   }
 
-  /** Lets the first fault or operation come soon after the start: shorter runs are read, and tried, faster. */
+  /** Moves the first fault or operation close to the start. Shorter runs are easier to read and faster to replay. */
   private bringForward(): void {
     const { smallest } = this
-    for (let count = 0; count < this.lucksPerFault; count++) {
-      const plan = earlier(smallest.plan, this.groundOf(smallest.result))
+    for (let count = 0; count < this.seedsPerFault; count++) {
+      const plan = earlier(smallest.plan, this.contextOf(smallest.result))
       if (plan === undefined) return
-      smallest.accept(this.withOtherLuck(plan))
+      smallest.accept(this.reseeded(plan))
     }
   }
 
   /**
-   * Looks among smaller plans for one that fails in the same way, until it finds none for a while. It goes on from the smallest and from others as small, as some of them fail with more lucks.
+   * Tries random smaller plans until progress stalls. It also starts from other plans of the same size, because some of
+   * them fail under more seeds.
    */
   private search(): void {
     const { smallest } = this
     const untilCost = smallest.cost + MAX_COST
     let since = { cost: smallest.cost, replays: smallest.replays, weight: this.weight }
-    const tired = (): boolean =>
-      smallest.cost - since.cost > PATIENCE_COST * this.left ||
-      smallest.replays - since.replays > (this.isQuick ? this.left : PATIENCE_REPLAYS) * this.left
+    const hasStalled = (): boolean =>
+      smallest.cost - since.cost > STALL_COST * this.left ||
+      smallest.replays - since.replays > (this.isQuick ? this.left : STALL_REPLAYS) * this.left
     let others: readonly Base[] = []
-    // Steps that do not apply cost nothing, so they are counted as well.
+    // Limit the steps too, because inapplicable moves consume no budget.
     for (
       let step = 0;
-      step < 4 * MAX_REPLAYS && !smallest.spent && smallest.cost < untilCost && !tired() && !this.isLeast;
+      step < 4 * MAX_REPLAYS && !smallest.spent && smallest.cost < untilCost && !hasStalled() && !this.isMinimal;
       step++
     ) {
       const candidate = this.candidate(others)
       if (candidate === undefined || planWeight(candidate) >= smallest.weight) continue
-      const plan = this.withOtherLuck(candidate)
+      const plan = this.reseeded(candidate)
       const result = smallest.tryOut(plan)
       if (result === undefined) continue
       others = this.asSmall([...others, { plan: withoutRest(plan, result), result }])
@@ -308,8 +308,8 @@ class Shrinker {
     const { smallest, random } = this
     const { plan, result } =
       others.length > 0 && random.chance(0.5) ? random.pick(others) : { plan: smallest.plan, result: smallest.result }
-    const ground = this.groundOf(result)
-    const anew = result.events > MANY_EVENTS ? ANEW_FROM_MUCH : ANEW
+    const ground = this.contextOf(result)
+    const anew = result.events > MANY_EVENTS ? RESAMPLE_CHANCE_IF_LARGE : RESAMPLE_CHANCE
     if (plan.faults.length < 2 || !random.chance(anew)) return smallerPlan(plan, ground)
     const most = {
       faults: Math.min(FEW_FAULTS, Math.max(0, plan.faults.length - 1)),
@@ -320,7 +320,7 @@ class Shrinker {
       : fewOf(plan, result.violations[0]!, most, ground)
   }
 
-  private groundOf(result: RunResult): Ground {
+  private contextOf(result: RunResult): MoveContext {
     return { scenario: this.scenario, offer: this.smallest.offer, result, random: this.random }
   }
 
@@ -328,20 +328,20 @@ class Shrinker {
     return coarseWeight(this.smallest.plan, this.smallest.result)
   }
 
-  /** How much there is that may still be taken away, one more than nothing. */
+  /** A measure of how much could still be removed. It is at least 1. */
   private get left(): number {
     const { plan, result } = this.smallest
     return 1 + plan.faults.length + operationCount(result) / 2
   }
 
-  private withOtherLuck(plan: RunPlan): RunPlan {
-    if (this.random.chance(KEEP_LUCK)) return plan
+  private reseeded(plan: RunPlan): RunPlan {
+    if (this.random.chance(KEEP_SEED_CHANCE)) return plan
     const endMs = plan.endMs >= plan.settings.durationMs ? plan.endMs : toMicros(plan.endMs + this.random.pick(MORE_MS))
     return { ...plan, forks: undefined, luck: this.luck(), endMs }
   }
 
-  /** Nothing can be taken away any more. */
-  private get isLeast(): boolean {
+  /** Whether nothing more can be removed. */
+  private get isMinimal(): boolean {
     const { plan, result } = this.smallest
     // Delta debugging has already tried every single removal.
     if (this.isQuick && plan.faults.length <= 1 && operationCount(result) <= 3 && plan.settings.nodes <= 3) return true
@@ -349,17 +349,17 @@ class Shrinker {
     return plan.faults.length === 0 && operationCount(result) === 0 && isSmallCluster
   }
 
-  /** The last touches: without one thing each and with other luck, with rounder and shorter values, without chance. */
+  /** Final passes: retries each fault's removal with new seeds, simplifies values and replaces probabilistic faults. */
   private settle(): void {
     const { smallest } = this
     for (const fault of smallest.plan.faults) {
       const faults = smallest.plan.faults.filter((other) => other !== fault)
-      for (let count = 0; count < this.lucksPerFault; count++) {
-        if (smallest.accept(this.withOtherLuck({ ...smallest.plan, faults }))) break
+      for (let count = 0; count < this.seedsPerFault; count++) {
+        if (smallest.accept(this.reseeded({ ...smallest.plan, faults }))) break
       }
     }
     this.simplerValues()
-    this.writeDownChance()
+    this.pinMessageFaults()
   }
 
   /** Rounder numbers and shorter faults. */
@@ -376,18 +376,18 @@ class Shrinker {
   }
 
   /**
-   * Puts what chance did to single messages in the place of the chance, where few of them matter. Also that of the network
-   * itself, which no report lists: a failure that needs a lost message would seem to need no fault.
+   * Replaces probabilistic faults with their effects on individual messages, if few of those matter. This includes
+   * background loss, which reports do not list: a failure that needs a lost message would seem to need no fault.
    */
-  private writeDownChance(): void {
+  private pinMessageFaults(): void {
     const { plan } = this.smallest
     const { network } = plan
     const isNoisy = network.loss > 0 || network.duplication > 0
-    if (isNoisy && this.writeDownOn({ ...network, loss: 0, duplication: 0 })) return
-    if (plan.faults.some(isChance)) this.writeDownOn(network)
+    if (isNoisy && this.pinMessageFaultsOn({ ...network, loss: 0, duplication: 0 })) return
+    if (plan.faults.some(isChance)) this.pinMessageFaultsOn(network)
   }
 
-  private writeDownOn(network: RunPlan['network']): boolean {
+  private pinMessageFaultsOn(network: RunPlan['network']): boolean {
     const { scenario, smallest } = this
     const { plan } = smallest
     const recorded = executeRun(scenario, plan, { recordFates: true }).messageFaults ?? []
@@ -398,13 +398,13 @@ class Shrinker {
   }
 
   private luck(): number {
-    return draw(seedKey(this.original.seed), 1000 + this.lucks++)
+    return draw(seedKey(this.original.seed), 1000 + this.seedsDrawn++)
   }
 
-  /** How many runs with other luck pass without each fault that is left. */
+  /** For each remaining fault, counts how many runs with different seeds avoid the failure without it. */
   private required(): Shrunk['required'] {
     const { plan } = this.smallest
-    const runs = this.isQuick ? QUICK_OTHER_LUCKS : OTHER_LUCKS
+    const runs = this.isQuick ? QUICK_OTHER_SEEDS : OTHER_SEEDS
     return plan.faults.map((fault) => {
       const without = { ...plan, faults: plan.faults.filter((other) => other !== fault) }
       let pass = 0

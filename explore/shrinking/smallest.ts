@@ -5,34 +5,34 @@ import { executeRun } from '../run/run.ts'
 import type { RunPlan, RunResult } from '../result.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { isSurvivable } from './claims.ts'
-import { Offer } from './offer.ts'
+import { AllowedFaults } from './offer.ts'
 import { plainPlan } from './plain-plan.ts'
 import { coarseWeight, weightOf } from './weight.ts'
 
-/** What looking for a smaller plan may cost. */
+/** Limits on the work that shrinking may do. */
 export interface ShrinkBudget {
   readonly maxReplays: number
-  /** Each run costs its events and what a world costs to build: shrunk runs are short, so most replays are cheap. */
+  /** A run costs its number of events plus a setup cost, so the short replays of shrunk plans are cheap. */
   readonly maxCost: number
 }
 
 /** What building a world costs, in events. */
 const COST_OF_A_WORLD = 80
-/** And loading the modules of an ordinary program: from a few hundred to ten thousand. */
+/** The cost of loading a Node.js program, which in practice ranges from a few hundred to ten thousand events. */
 const COST_OF_A_PROGRAM = 1_500
 
-/** The smallest plan by now that shows the failure, and what it took to find it. */
+/** The smallest failing plan so far, and the budget spent on finding it. */
 export class Smallest {
   plan: RunPlan
   result: RunResult
   replays = 0
   cost = 0
-  readonly offer: Offer
+  readonly offer: AllowedFaults
   private readonly scenario: Scenario
   private readonly fingerprint: string
   budget: ShrinkBudget
   private readonly onReplay: ((replays: number) => void) | undefined
-  /** False where the plan itself goes beyond what the system claims: then its parts may as well. */
+  /** Whether candidates must be survivable. False if the original plan is not. */
   private readonly guarded: boolean
   /** Plans of programs that did not show the failure. Delta debugging proposes many of them again. */
   private readonly misses: RunPlan[] = []
@@ -54,7 +54,7 @@ export class Smallest {
     this.result = executeRun(scenario, plan, { recordFates: true })
     if (!this.shows(this.result))
       throw new Error(`the run does not reproduce the failure ${fingerprint}, so there is nothing to shrink`)
-    this.offer = new Offer(scenario, plan, this.result, nemesis)
+    this.offer = new AllowedFaults(scenario, plan, this.result, nemesis)
   }
 
   get weight(): number {
@@ -69,20 +69,20 @@ export class Smallest {
     return this.replays >= this.budget.maxReplays || this.cost >= this.budget.maxCost
   }
 
-  /** Runs a plan; it is the smallest from then on where it shows the same failure and weighs less. */
+  /** Runs a plan and adopts it if it has the same failure and a lower weight. */
   accept(plan: RunPlan): boolean {
     const { weight } = this
     return this.tryOut(plan) !== undefined && this.weight < weight
   }
 
-  /** The same, and gives the run wherever it shows the failure. */
+  /** Like `accept`, but returns the result whenever the failure is reproduced. */
   tryOut(plan: RunPlan): RunResult | undefined {
     const result = this.showing(plan)
     if (result !== undefined && weightOf(plan, result) < this.weight) this.adopt(plan, result)
     return result
   }
 
-  /** For a plan that is simpler in ways that have no weight: it must only not weigh more, but for its length. */
+  /** For simplifications that the weight does not measure: adopts a failing plan unless its coarse weight is higher. */
   acceptSimpler(plan: RunPlan): boolean {
     const result = this.showing(plan)
     if (result === undefined || coarseWeight(plan, result) > coarseWeight(this.plan, this.result)) return false
@@ -90,7 +90,7 @@ export class Smallest {
     return true
   }
 
-  /** Whether the run shows the failure first of all. */
+  /** Whether the run's first violation is the failure being shrunk. */
   shows(result: RunResult): boolean {
     const first = result.violations[0]
     return first !== undefined && hasFingerprint(this.scenario.name, first, this.fingerprint)
@@ -107,8 +107,8 @@ export class Smallest {
   }
 
   /**
-   * Goes on from this plan, whatever it weighs, where it shows the failure with its faults in the places to which they came.
-   * A near miss breaks the same property in another way.
+   * Adopts a plan regardless of its weight, if it still reproduces the failure with its triggers resolved. A near miss
+   * violates the same property in a different way.
    */
   restartFrom(aimed: RunPlan): 'restarted' | 'near miss' | 'miss' {
     const first = this.run(aimed)
@@ -152,11 +152,11 @@ function isAlmost(plan: RunPlan, shorter: RunPlan): boolean {
   return entriesOf(shorter) === entriesOf(plan) && shorter.endMs > 0.95 * plan.endMs
 }
 
-/** The plan up to the violation: what comes after it hardly ever matters, unless it is that something never came. */
+/** Cuts the plan off at the violation. What follows rarely matters, except for liveness. */
 export function withoutRest(plan: RunPlan, result: RunResult): RunPlan {
   const endMs = Math.min(plan.endMs, Math.ceil(result.violations[0]!.atMs) + 1)
-  const asked = new Set(result.history.map(({ id }) => id))
-  const operations = plan.operations.filter(({ id }) => asked.has(id))
+  const invoked = new Set(result.history.map(({ id }) => id))
+  const operations = plan.operations.filter(({ id }) => invoked.has(id))
   const faults = plan.faults.filter(({ atMs, when }) => when !== undefined || atMs <= endMs)
   const nothing =
     endMs === plan.endMs && operations.length === plan.operations.length && faults.length === plan.faults.length

@@ -47,7 +47,7 @@ export function verdictWithoutViolations(
     ...(coverage?.summary().warnings ?? []),
     ...onlyEver(evidence, 'unsuccessful', 'succeeded').slice(0, MAX_LISTED).map(neverSucceeded),
     ...crashLoops(evidence),
-    ...listed(evidence, 'error without faults', (one) => `Although no fault was injected, ${errorSentence(one)}`),
+    ...listed(evidence, 'error without faults', (one) => `Although no fault was injected, ${describeError(one)}`),
   ]
   return warnings.length === 0 ? { verdict: 'ok' } : { verdict: 'ok', warnings }
 }
@@ -96,7 +96,7 @@ function neverSucceeded(failed: Observation): string {
 /** Finds the types of operation that often had the bad outcome and never the good one. */
 function onlyEver(evidence: Evidence, bad: ObservationKind, good: ObservationKind): readonly Observation[] {
   const fine = new Set(ofKind(evidence, good).map(({ key }) => key))
-  // So many values are data rather than types, and some of them were not kept.
+  // Some values were dropped because there were too many, which suggests that they are data rather than types.
   if (fine.size >= MAX_KEYS) return []
   return ofKind(evidence, bad).filter(
     ({ key, count, runs }) => !fine.has(key) && (count >= MIN_ATTEMPTS || runs >= Math.max(MIN_RUNS, evidence.runs)),
@@ -109,7 +109,7 @@ function likelyCauses(evidence: Evidence): readonly string[] {
     ...(names.length === 0 ? [] : [`Messages were sent to nodes that do not exist: ${names.join(', ')}.`]),
     ...crashLoops(evidence),
     ...listed(evidence, 'exit', (one) => `${one.key} exited in ${exitDetails(one)}`),
-    ...listed(evidence, 'client error', errorSentence),
+    ...listed(evidence, 'client error', describeError),
   ]
 }
 
@@ -121,7 +121,7 @@ function exitDetails(exit: Observation): string {
   return `${counted(exit.runs, 'run')}: ${exit.example} ${seedOf(exit)}.`
 }
 
-function errorSentence(error: Observation): string {
+function describeError(error: Observation): string {
   return `${counted(error.count, 'operation')} ended with "${error.example}" ${seedOf(error)}.`
 }
 

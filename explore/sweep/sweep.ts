@@ -105,7 +105,7 @@ export function* plansOf(
   }
 }
 
-/** Adds up runs, and parts, in seed order; keeps no more than totals. */
+/** Accumulates runs and partial results in seed order, keeping only totals. */
 export class Tally {
   private runs = 0
   private events = 0
@@ -309,7 +309,7 @@ function medianOf(okCounts: SweepPart['okCounts'], runs: number): number {
   return 0
 }
 
-const MOST_SEEDS = 12
+const MAX_SEEDS = 12
 
 function addFailure(failures: Map<string, RawFailure>, failure: RawFailure): void {
   const before = failures.get(failure.fingerprint)
@@ -320,10 +320,10 @@ function addFailure(failures: Map<string, RawFailure>, failure: RawFailure): voi
       : {
           ...before,
           count: before.count + failure.count,
-          seeds: [...before.seeds, ...failure.seeds].slice(0, MOST_SEEDS),
+          seeds: [...before.seeds, ...failure.seeds].slice(0, MAX_SEEDS),
           ...(before.recipes === undefined || failure.recipes === undefined
             ? {}
-            : { recipes: [...before.recipes, ...failure.recipes].slice(0, MOST_SEEDS) }),
+            : { recipes: [...before.recipes, ...failure.recipes].slice(0, MAX_SEEDS) }),
         },
   )
 }

@@ -2,24 +2,21 @@ import type { Place } from '../modules/place.ts'
 import { withRealPaths } from './stacks.ts'
 import { isPackageFrame, parseStack, positionOf } from '../../sim/process/stack.ts'
 
-/** What a program has asked of the world. */
+/** A call from a program to the simulator. */
 interface Call {
   readonly node: string
-  /** The line of the program, where one can be found. */
+  /** The source location of the call, if known. */
   readonly place: string | undefined
   readonly what: string
 }
 
-/** Of the run under way, where they are wanted. */
+/** The calls of the current run. Undefined unless they are being recorded. */
 let calls: Call[] | undefined
 
-/** So much of a call is shown. */
-const MOST_TEXT = 100
+/** The maximum number of characters shown for a call. */
+const MAX_TEXT = 100
 
-/**
- * Does a run twice, and tells in words which call of a program was the first to be another one the second time. Undefined
- * where there is none.
- */
+/** Executes a run twice and describes the first call that differs. Returns undefined if none does. */
 export function firstDifferentCall(run: () => unknown): string | undefined {
   const [first, second] = [callsOf(run), callsOf(run)]
   const index = first.findIndex(({ node, what }, at) => node !== second[at]?.node || what !== second[at].what)
@@ -28,8 +25,8 @@ export function firstDifferentCall(run: () => unknown): string | undefined {
   const then = second[index]
   const where = call.place === undefined ? '' : ` at ${call.place}`
   const other =
-    then === undefined ? 'nothing' : then.node === call.node ? short(call.what, then.what) : `a call of ${then.node}`
-  return `the first call that differed is that of ${call.node}${where}: ${short(then?.what ?? '', call.what)}, then ${other}`
+    then === undefined ? 'nothing' : then.node === call.node ? excerpt(call.what, then.what) : `a call of ${then.node}`
+  return `the first call that differed is that of ${call.node}${where}: ${excerpt(then?.what ?? '', call.what)}, then ${other}`
 }
 
 function callsOf(run: () => unknown): readonly Call[] {
@@ -43,16 +40,16 @@ function callsOf(run: () => unknown): readonly Call[] {
   return made
 }
 
-/** The second text, from a little before the place where the two part. */
-function short(one: string, text: string): string {
+/** Returns an excerpt of `text` that starts shortly before its first difference from `one`. */
+function excerpt(one: string, text: string): string {
   let same = 0
   while (same < text.length && text[same] === one[same]) same++
-  const from = same < (MOST_TEXT * 3) / 4 ? 0 : same - MOST_TEXT / 4
-  const part = text.slice(from, from + MOST_TEXT)
+  const from = same < (MAX_TEXT * 3) / 4 ? 0 : same - MAX_TEXT / 4
+  const part = text.slice(from, from + MAX_TEXT)
   return `${from > 0 ? '…' : ''}${part}${from + part.length < text.length ? '…' : ''}`
 }
 
-/** The context of a program, whose calls are recorded where somebody wants them. */
+/** Wraps a program's context to record its calls, if recording is on. */
 export function recorded<Context extends { readonly self: string }>(context: Context, place: Place): Context {
   return calls === undefined ? context : record(context, '', context.self, place)
 }
@@ -67,7 +64,7 @@ function record<Target extends object>(target: Target, path: string, node: strin
       if (PARTS.has(full)) known.set(name, record(value as object, `${full}.`, node, place))
       else if (typeof value === 'function')
         known.set(name, (...items: unknown[]) => {
-          calls?.push({ node, place: lineOf(place), what: `${full}(${items.map(written).join(', ')})` })
+          calls?.push({ node, place: lineOf(place), what: `${full}(${items.map(formatArgument).join(', ')})` })
           return Reflect.apply(value, target, items) as unknown
         })
       else return value
@@ -76,15 +73,15 @@ function record<Target extends object>(target: Target, path: string, node: strin
   })
 }
 
-/** What has calls of its own. */
+/** Members of the context whose methods are recorded too. */
 const PARTS = new Set(['disk', 'history', 'kernel'])
 
-function written(item: unknown): string {
+function formatArgument(item: unknown): string {
   if (item instanceof Uint8Array) return JSON.stringify(Buffer.from(item).toString('latin1'))
   return item instanceof Error ? String(item) : JSON.stringify(item)
 }
 
-/** Where the program is: in its own code, or else in that of its packages. */
+/** The current source location, preferring the program's own code to that of its packages. */
 function lineOf(place: Place): string | undefined {
   const { stackTraceLimit } = Error
   Error.stackTraceLimit = 100

@@ -19,10 +19,10 @@ import { type Family, subjectOf } from './family.ts'
 import { parseStack } from '../../sim/process/stack.ts'
 import { crashOf, examine, stackLines, type Uncaught, verbatim } from './thrown.ts'
 
-/** The context of a machine as the simulated world gives it, with the kernel that programs live on. */
+/** A machine's context, extended with the simulated kernel. */
 export type ProgramContext = ClientContext<Tagged, TimerName> & { readonly kernel: Kernel }
 
-/** What a program itself needs of its `process`. */
+/** The members of `process` that `Program` uses. */
 export type ProgramProcess = EventEmitter & {
   exitCode?: number | string | null | undefined
   pid: number
@@ -30,7 +30,7 @@ export type ProgramProcess = EventEmitter & {
   cwd(): string
   umask(): number
   emitWarning(...items: never[]): void
-  /** Packages put functions of their own in its place, to hear of the end. */
+  /** Packages patch this to detect the exit. */
   reallyExit(code?: number | string | null): void
 }
 
@@ -38,37 +38,37 @@ export type Ending =
   | { readonly code: number; readonly signal?: string | undefined }
   | { readonly error: unknown; readonly uncaught?: Uncaught }
 
-/** Thrown where a program asks for anything after its end: it unwinds what is left of it. */
+/** Thrown to unwind the stack of a program that has ended. */
 class Ended extends Error {}
 
-/** So much may a program do before it waits: rounds of loops, and steps of promises, which count for more. */
-const MOST_STEPS = 50_000_000
+/** The limit on work without yielding, in loop iterations. Ticks and awaits have a higher weight. */
+const MAX_STEPS = 50_000_000
 
 /**
- * One incarnation of an ordinary program, from its start to its end. Its code runs only in {@link enter}, once for each
- * event, and with it all that follows without waiting: ticks and promises.
+ * One simulated process of a Node.js program, from start to exit. Its code runs only inside {@link enter}, which
+ * handles one event and then drains ticks and microtasks.
  */
 export class Program implements Running {
   readonly spec: ProgramSpec
   readonly place: Place
   readonly stackOf: StackOf
-  /** The object that the program knows as `process`: it hears of errors that nobody caught, and of the end. */
+  /** The program's `process` object, on which uncaught errors and the exit are emitted. */
   process!: ProgramProcess
-  /** Calls back after so long, unless what it returns is called before. */
+  /** Calls back after `ms`. Returns a function that cancels the call. */
   wake!: (callback: () => void, ms: number) => () => void
-  /** Takes what it writes on its standard output, where that is for others to read and not for the trace alone. */
+  /** Receives standard output when it carries a protocol, such as Maelstrom's, rather than log lines. */
   onOutput: ((text: string) => void) | undefined
-  /** Takes datagrams, once the program has asked for any. */
+  /** Receives messages from the network. Set once the program can handle them. */
   onDatagram: ((from: NodeId, message: Tagged) => void) | undefined
-  /** Where its code is not in a realm of its own: puts its globals in place for as long as it runs. */
+  /** For an inline program, installs its globals while `work` runs. */
   within: (work: () => void) => void = (work) => work()
   /** True if an uncaught error is ending it, as it would in Node. */
   hasCrashed = false
-  /** With which code it ends by itself: not 0 while its main module still awaits something. */
+  /** The exit code if the event loop runs empty. Non-zero while the main module's top-level `await` is pending. */
   idleExitCode: number | undefined
-  /** Hears of errors that nobody caught, in place of the listeners of `process`. */
+  /** If set, receives uncaught errors instead of the `uncaughtException` listeners. */
   onUncaught: ((error: unknown) => void) | undefined
-  /** How much there is that may still call back: timers, sockets, files. A program ends when nothing is left. */
+  /** The number of timers, sockets and requests that keep the program alive. It exits when this reaches zero. */
   references = 0
   cwd: string
   umask = 0o22
@@ -107,10 +107,10 @@ export class Program implements Running {
   private ending: Ending | undefined
   /** The uncaught error that is ending it, which an `exit` listener must not replace. */
   private fatal: Ending | undefined
-  /** `exit` has been told. */
+  /** Whether `exit` has been emitted. */
   private isExiting = false
-  private hasSaidSo = false
-  /** Who catches everything is at work: what is thrown there nobody catches. */
+  private hasReportedEnding = false
+  /** Whether an uncaught-exception handler is running. An error thrown there is fatal. */
   private isCatching = false
 
   constructor(spec: ProgramSpec, context: ProgramContext, family: Family) {
@@ -136,7 +136,7 @@ export class Program implements Running {
     this.sources = clock && new SourceLines(this.place, this.stackOf, isInline, clock)
   }
 
-  /** All that a program can ask of the world; nothing any more once it has ended. */
+  /** The program's interface to the simulator. Throws once the program has ended. */
   get ctx(): ProgramContext {
     if (this.ending !== undefined) throw new Ended('the program has ended')
     return this.context
@@ -154,14 +154,14 @@ export class Program implements Running {
     return this.context.random.named('library').integer(0, limit - 1)
   }
 
-  /** A number that this program has not used. */
+  /** Returns an id that is unique within this process. */
   nextNumber(): number {
     return ++this.family.lastNumber
   }
 
-  // ── Its turn ─────────────────────────────────────────────────────────────────────────────────────────────────
+  // ── Execution ────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** Runs code of the program until it waits. */
+  /** Runs `work` as this program, followed by its ticks and microtasks. */
   enter(work: () => void): void {
     this.steps = 0
     runAs(this, () =>
@@ -177,19 +177,19 @@ export class Program implements Running {
       ),
     )
     this.sources?.resolve()
-    this.sayEnding()
+    this.reportEnding()
   }
 
   /** Runs a child within the turn of its parent, where promises cannot settle. `work` must end it. */
   enterNested(work: () => void): void {
     runAs(this, () => this.call(work, undefined, []))
-    this.sayEnding()
+    this.reportEnding()
   }
 
   /** Runs `work`, in which every step after the first `steps` throws `error`. */
   withBudget<Result>(steps: number, error: Error, work: () => Result): Result {
     const outer = this.budget
-    const until = this.steps + Math.min(steps, (MOST_STEPS - this.steps) / 2)
+    const until = this.steps + Math.min(steps, (MAX_STEPS - this.steps) / 2)
     if (outer === undefined || until < outer.until) this.budget = { until, error }
     try {
       const result = work()
@@ -218,32 +218,32 @@ export class Program implements Running {
     return this.ending === undefined && this.references === 0
   }
 
-  /** As Node ends when nothing is left to wait for, unless someone finds more to do. */
+  /** Emits `beforeExit` on an empty event loop, and exits unless a listener schedules more work. */
   private finish(): void {
     this.call(() => this.process.emit('beforeExit', Number(this.process.exitCode ?? 0)), undefined, [])
     this.drain()
     if (this.isIdle) this.call(() => this.exit(this.process.exitCode ?? this.idleExitCode), undefined, [])
   }
 
-  /** Whatever could go on without an end passes here: loops, promises, ticks. Who catches the error ends all the same. */
+  /** Counts loop iterations, awaits and ticks. Exceeding the limit ends the program even if it catches the error. */
   step(weight: number): void {
     this.steps += weight
     if (this.budget !== undefined && this.steps > this.budget.until) throw this.budget.error
-    if (this.steps <= MOST_STEPS) return
+    if (this.steps <= MAX_STEPS) return
     this.stop(
       'a loop goes on for ever, without waiting for anything. ' +
         'While a program runs its clock stands still, so a loop must not wait for the time.',
     )
   }
 
-  /** Gives what a regular expression finds in a text. */
+  /** Runs a regular expression match, and fails the program on catastrophic backtracking. */
   search(expression: RegExp, text: string, find: () => unknown): unknown {
     const found = withinTime(text.length, find)
     if (found !== undefined) return found.value
     return this.stop(`the regular expression ${String(expression)} goes back and forth for ever in ${inspect(text)}`)
   }
 
-  /** It would hold up the world: a mistake of its own that it can't catch. */
+  /** Fails a program that would hang the simulator, and unwinds its stack. */
   private stop(message: string): never {
     const error = new Error(message)
     this.fail(error)
@@ -279,14 +279,14 @@ export class Program implements Running {
     this.process.emitWarning(...(items as never[]))
   }
 
-  /** Ends after so long, on the clock of its node. */
+  /** Resolves after `ms` on the node's clock. */
   async sleep(ms: number): Promise<void> {
     await new Promise<void>((resolve) => void this.wake(resolve, ms))
   }
 
-  // ── Hearing from the kernel ──────────────────────────────────────────────────────────────────────────────────
+  // ── Kernel events ────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** What to do with events of a sync, a socket or a port: `socket 3`, `port 80`. */
+  /** Sets or removes the listener for a sync, socket or port. `subject` is a key such as `socket 3` or `port 80`. */
   listen(subject: string, listener: ((event: KernelEvent) => void) | undefined): void {
     if (listener === undefined) this.listeners.delete(subject)
     else {
@@ -322,9 +322,9 @@ export class Program implements Running {
     else if (event.kind === 'accepted') this.ctx.kernel.close(event.socket, true)
   }
 
-  // ── Its end ──────────────────────────────────────────────────────────────────────────────────────────────────
+  // ── Termination ──────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** As `process.exit`: it does not return. */
+  /** Implements `process.exit`. */
   exit(code: number | string | null | undefined = this.process.exitCode): never {
     if (this.ending === undefined) {
       this.process.exitCode = code
@@ -337,13 +337,13 @@ export class Program implements Running {
     throw new Ended('the program has ended')
   }
 
-  /** As by a signal: no code of the program hears of it. */
+  /** Ends the program like a fatal signal, without running its listeners. */
   die(code: number, signal?: string): never {
     this.ending ??= this.fatal ?? { code, signal }
     throw new Ended('the program has ended')
   }
 
-  /** Ends it by a mistake of its own that it can't catch. */
+  /** Ends the program with an error that it cannot catch. */
   fail(error: Error): void {
     this.hasFailed ||= this.ending === undefined
     this.ending ??= { error }
@@ -417,17 +417,17 @@ export class Program implements Running {
     return /ECONNREFUSED|AggregateError/.test(name + message) ? this.connectionHint : undefined
   }
 
-  private sayEnding(): void {
+  private reportEnding(): void {
     const { ending } = this
-    if (ending === undefined || this.hasSaidSo) return
-    this.hasSaidSo = true
+    if (ending === undefined || this.hasReportedEnding) return
+    this.hasReportedEnding = true
     // An uncaught error fails the run in any process. That of a thread is its parent's to handle.
-    const isExpected = 'code' in ending || isOfTheDisk(ending.error) || (this.isThread && !this.hasFailed)
+    const isExpected = 'code' in ending || isDiskError(ending.error) || (this.isThread && !this.hasFailed)
     if (this.onEnd !== undefined && isExpected) this.onEnd(ending)
     else if ('code' in ending) {
       if (ending.code === 0) this.context.exit('exit code 0')
       else this.context.kernel.fail({ reason: `exit code ${ending.code}` })
-    } else if (isOfTheDisk(ending.error)) {
+    } else if (isDiskError(ending.error)) {
       this.context.kernel.fail({ reason: `exit code 1: ${String((ending.error as Error).message)}` })
     } else {
       const error = asError(ending.error, this.place)
@@ -440,7 +440,7 @@ export class Program implements Running {
     }
   }
 
-  /** It is dead: nothing of it may run any more, and nothing of it be kept. */
+  /** Stops all further callbacks and releases the program's resources. */
   dispose(): void {
     this.markDead()
     this.listeners.clear()
@@ -449,12 +449,12 @@ export class Program implements Running {
 
   markDead(): void {
     this.ending ??= { code: 137 }
-    this.hasSaidSo = true
+    this.hasReportedEnding = true
   }
 }
 
-/** Faults of its disk may end a program, and a supervisor starts it again: that is no mistake of the program. */
-function isOfTheDisk(error: unknown): boolean {
+/** Whether a disk fault caused the error. Crashing on one is not a bug: a supervisor restarts the program. */
+function isDiskError(error: unknown): boolean {
   for (let cause = error, depth = 0; depth < 5 && typeof cause === 'object' && cause !== null; depth++) {
     const { code, message } = cause as { readonly code?: unknown; readonly message?: unknown }
     if (code === 'EIO' || code === 'ENOSPC') return true
@@ -470,7 +470,10 @@ function wrappedError(error: object): unknown {
   return 'actual' in error ? undefined : Object.values(error).find(isNativeError)
 }
 
-/** An error of the program's own realm is none of ours; and old packages make errors that only inherit from one. */
+/**
+ * Converts a thrown value to an `Error` of Petrel's realm. Handles errors from the program's realm, and objects from
+ * old packages that only inherit from `Error`.
+ */
 function asError(thrown: unknown, place: Place): Error {
   if (thrown instanceof Error) {
     Reflect.set(thrown, 'stack', withRealPaths(thrown.stack ?? '', place))

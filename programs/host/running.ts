@@ -11,7 +11,7 @@ import { swapSettings } from './settings.ts'
 import { beginTurn, endTurn } from './stop-gate.ts'
 import { rememberSource, resumeSource } from './source-lines.ts'
 
-/** A tick takes so many times as long as a round of a loop. */
+/** The cost of a tick, in loop iterations. */
 const TICK_STEPS = 20
 
 /** Fake timers may replace `Date` and `Intl` before the first run. */
@@ -48,17 +48,17 @@ export function runAs(program: Running, work: () => void): void {
 
 const { nextTick: realNextTick, emit: realEmit, cwd: realCwd } = process
 
-/** Node's library calls these on behalf of whoever uses it: for ticks, rejected promises and relative paths. */
+/** Replacements for members of the real `process` that Node's library calls on behalf of a program. */
 const WHILE_RUNNING = {
   cwd: (): string => running?.cwd ?? realCwd(),
   nextTick(callback: (...items: unknown[]) => void, ...items: unknown[]): void {
     const program = running
     if (program === undefined) return realNextTick(callback, ...items)
     mustBeFunction(callback)
-    // Node itself asks for ticks as well, also on behalf of a program that has just ended.
+    // Node's library also schedules ticks, even for a program that has just ended.
     if (!program.hasEnded) program.step(TICK_STEPS)
     rememberSource(items)
-    // Nothing may be thrown out of a tick: Node would lose count of its async hooks.
+    // An exception must not escape a tick: it would corrupt Node's async hook stack.
     return realNextTick(() => {
       resumeSource(items)
       program.call(callback, undefined, items)
@@ -78,16 +78,19 @@ function install(): void {
   isInstalled = true
   guardSockets()
   streamBlobsAtOnce()
-  knowTheirErrors()
-  drawBoundaries()
-  dateEvents()
+  acceptCrossRealmErrors()
+  seedFormBoundaries()
+  simulateEventTimestamps()
   forwardWarnings()
   localize(HOST as typeof globalThis)
   adoptResultsOfSharedClasses()
 }
 
-/** Before version 24 Node also encodes what only looks like a form, and asks anew each time for what draws the boundary. */
-function drawBoundaries(): void {
+/**
+ * Before version 24, Node also encodes objects that merely resemble `FormData`. It looks up `crypto.randomInt` for each
+ * boundary, so patching that function makes them deterministic.
+ */
+function seedFormBoundaries(): void {
   const { randomInt } = crypto
   crypto.randomInt = ((...items: readonly [unknown, unknown]): unknown => {
     const isBelow = items.length === 2 && items[0] === 0 && Number.isSafeInteger(items[1]) && Number(items[1]) > 0
@@ -97,8 +100,8 @@ function drawBoundaries(): void {
   }) as typeof randomInt
 }
 
-/** Node's events and streams ask whether something is an error: those of a program's own realm are as well. */
-function knowTheirErrors(): void {
+/** Makes `instanceof Error` in Node's events and streams accept errors from a program's realm. */
+function acceptCrossRealmErrors(): void {
   const isInstance = Function.prototype[Symbol.hasInstance]
   Object.defineProperty(Error, Symbol.hasInstance, {
     configurable: true,
@@ -110,8 +113,8 @@ function knowTheirErrors(): void {
   })
 }
 
-/** Node tells in each event when it was made, by the real clock. */
-function dateEvents(): void {
+/** Makes `Event.timeStamp` use the simulated clock instead of the real one. */
+function simulateEventTimestamps(): void {
   const real = Object.getOwnPropertyDescriptor(Event.prototype, 'timeStamp')!
   const known = new WeakMap<Event, number>()
   const get = function (this: Event): number {
@@ -123,7 +126,7 @@ function dateEvents(): void {
   Object.defineProperty(Event.prototype, 'timeStamp', { ...real, get })
 }
 
-/** Newer versions of Node stream a blob by real immediates, which never come in a run. */
+/** Newer versions of Node stream a blob with real immediates, which never fire during a run. */
 function streamBlobsAtOnce(): void {
   const { stream } = Blob.prototype
   Blob.prototype.stream = function streamOf(this: Blob): ReturnType<typeof stream> {

@@ -37,7 +37,7 @@ interface Translation extends Partial<Transpiled> {
   readonly hasTopLevelAwait?: boolean
 }
 
-/** What the function around a module is given. */
+/** The parameters of the module wrapper function. */
 const PARAMETERS = `exports, require, module, __filename, __dirname, jitiImport, ${LINKER}, petrelStep`
 const USING = /(?:^|[;{(])\s*(?:await )?using [\w$]+\s*(?:=|of\b)/m
 

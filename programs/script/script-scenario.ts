@@ -13,7 +13,7 @@ import type { SimulationSetup } from './types.ts'
 /** A script ends its own run, so the planned end must never come first. */
 const NEVER_MS = 4e12
 
-/** By the test's node. */
+/** The state of each run, keyed by the node on which its test body runs. */
 const runs = new WeakMap<object, ScriptRun>()
 
 function runOf(view: ClusterView): ScriptRun {

@@ -17,8 +17,8 @@ import { readableViolation } from '../failure/readable-story.ts'
 import { redactorOf } from '../activity/readable.ts'
 
 /**
- * What `--json` prints: one document a command, of schema 1. Within a schema fields are only ever added. Seeds are
- * text in the form commands take, since not every reader of JSON keeps 53 bits; times are in milliseconds.
+ * The output of `--json`: one document per command. Within a schema version, fields are only ever added. Seeds are
+ * strings, because not every JSON parser keeps 53 bits. Times are in milliseconds.
  */
 interface Document {
   readonly schema: 1
@@ -28,28 +28,28 @@ interface Document {
 export interface FailureEntry {
   readonly scenario: string
   readonly seed: string
-  /** The first that failed like this, where the run of another seed is shown. */
+  /** The first failing seed, if a different seed's run is reported. */
   readonly firstSeed?: string
   readonly property: string
   /** Present if the property is a rule of this implementation rather than a safety property. */
   readonly implementationRule?: true
   readonly shape: string
   readonly summary: string
-  /** The event of the run at which it was certain, and the nodes it is about; absent where they are not known. */
+  /** The event at which the violation was detected and the nodes involved, if known. */
   readonly atEvent?: number
   readonly atNodes?: readonly string[]
   readonly fingerprint: string
-  /** Runs that failed like this. */
+  /** The number of runs with this failure. */
   readonly count: number
   readonly token: string
-  /** What the shrunk run has left; absent where it was not shrunk. */
+  /** The size of the shrunk run. Absent without shrinking. */
   readonly faults?: number
   readonly operations?: number
   readonly nodes?: number
   readonly events?: number
-  /** When it was decided; absent where it was not shrunk. */
+  /** The failure probability over time, if it was measured. */
   readonly bakedIn?: BakedIn
-  /** What it came from, as far as that can be told; absent where it was not shrunk. */
+  /** The likely cause, if it was analysed. */
   readonly cause?: NonNullable<Shrunk['cause']>
 }
 
@@ -68,13 +68,13 @@ interface SweepFields {
   readonly wallMs: number
   readonly traceHash: string
   readonly operations: SweepSummary['operations']
-  /** Percentiles of the operations that ended ok; absent where none did. */
+  /** Latency percentiles of successful operations. Absent if there were none. */
   readonly latencyMs?: SweepSummary['latencyMs']
   readonly metrics?: SweepSummary['metrics']
   readonly failures: readonly FailureEntry[]
   readonly sometimes: { readonly [name: string]: number }
   readonly neverSeen: readonly string[]
-  /** How many messages were said to each name that no node has; absent where there were none. */
+  /** The number of messages sent to each unknown node name, if any. */
   readonly unknownNodes?: { readonly [node: string]: number } | undefined
   readonly unknown: number
   readonly faults: { readonly [kind: string]: number }
@@ -82,7 +82,7 @@ interface SweepFields {
 
 export type RunDocument = Document & { readonly command: 'run' } & (
     | SweepFields
-    /** Where several scenarios ran: sums, and each by itself. */
+    /** For several scenarios: the totals and each scenario's result. */
     | (Pick<SweepFields, 'verdict' | 'runs' | 'events' | 'virtualMs' | 'wallMs' | 'failures'> & {
         readonly scenarios: readonly SweepFields[]
       })
@@ -107,7 +107,7 @@ export function runDocument(summaries: readonly SweepSummary[]): RunDocument {
   }
 }
 
-/** Violated beats unknown, unknown beats ok. */
+/** Returns the worst verdict: `violated`, then `unknown`, then `ok`. */
 export function worstVerdict(verdicts: readonly VerdictName[]): VerdictName {
   if (verdicts.includes('violated')) return 'violated'
   return verdicts.includes('unknown') ? 'unknown' : 'ok'
@@ -115,7 +115,7 @@ export function worstVerdict(verdicts: readonly VerdictName[]): VerdictName {
 
 function sweepFields(summary: SweepSummary): SweepFields {
   const { firstSeed, failures, diverged: _diverged, reason: _reason, ...rest } = summary
-  // What does not repeat itself held nothing; a violation stays one.
+  // A non-deterministic sweep cannot pass, but its violations still count.
   const isNoAnswer = isDiverged(summary) && summary.verdict === 'ok'
   const verdict = isNoAnswer ? 'unknown' : summary.verdict
   const reason = isNoAnswer ? divergenceSentence(summary) : summary.reason
@@ -165,7 +165,10 @@ function sizes({ plan, result }: Shrunk): {
   }
 }
 
-/** `reproduced`: the violation is still there; `gone`: it is not; `diverged`: the run left the recorded one before it could tell. */
+/**
+ * `reproduced`: the violation occurred again. `gone`: it did not. `diverged`: the run differed from the recording, so
+ * the result is inconclusive.
+ */
 export type ReplayOutcome = 'reproduced' | 'gone' | 'diverged'
 
 export interface ReplayInput {
@@ -174,11 +177,11 @@ export interface ReplayInput {
   readonly outcome: ReplayOutcome
   readonly result: RunResult
   readonly wallMs: number
-  /** The code is not what the token was made with. */
+  /** Whether the code has changed since the token was created. */
   readonly otherCode: boolean
 }
 
-/** The violations stand as `failures`, so that a reader of `run` reads this too. */
+/** Violations are listed as `failures`, for compatibility with the `run` document. */
 export function replayDocument({ scenario, token, outcome, result, wallMs, otherCode }: ReplayInput) {
   const seed = seedText(result.seed)
   return {
@@ -233,7 +236,7 @@ export function shrinkDocument(failure: Failure, shrunk: Shrunk, wallMs: number)
   } as const
 }
 
-/** `share` and its confidence, 95 %, are those of futures that fail as the original does. */
+/** `share` and its 95% confidence interval refer to the reruns that fail like the original. */
 export function exploreDocument({ scenario, seed, event, original, intervention, reroll, branch }: Exploration) {
   return {
     schema: 1,
@@ -280,17 +283,17 @@ export function listDocument(scenarios: readonly Scenario[]) {
   } as const
 }
 
-/** A figure of the benchmark: `ratio` is to a bare loop in the same run. */
+/** A benchmark result. `ratio` compares it with a bare loop measured in the same run. */
 export interface Figure {
   readonly name: string
   readonly value: number
   readonly unit: string
   readonly ratio?: number
-  /** Where it stands in a chart. */
+  /** Its position in a chart. */
   readonly plotted?: Plotted
 }
 
-/** `range`: the least and the most of the draws whose middle the figure is. */
+/** `range` is the minimum and maximum of the samples behind the value. */
 export interface Plotted {
   readonly chart: string
   readonly series: string

@@ -16,10 +16,10 @@ const STYLE: Style = { colour: 1, unicode: true }
  * Virtual time is too fast to watch, so each frame's duration is multiplied by this and clamped to the bounds below.
  */
 const SLOWER = 20
-const LEAST_SECONDS = 0.25
-const MOST_SECONDS = 1.5
+const MIN_SECONDS = 0.25
+const MAX_SECONDS = 1.5
 /** Limits the recording of a passing run, which has no causal slice to select events. */
-const MOST_EVENTS = 500
+const MAX_EVENTS = 500
 /** Time to read the explanation in the last frame. */
 const LAST_SECONDS = 8
 
@@ -33,8 +33,8 @@ const END = '\x1b[?7h\x1b[?25h'
 export function asciicast(run: ExportedRun): Exported {
   const { trace, story } = run
   const remark =
-    story === undefined && activityOf(trace) === undefined && trace.events.length > MOST_EVENTS
-      ? `The run has ${count(trace.events.length)} events. Only the first ${MOST_EVENTS} are shown.`
+    story === undefined && activityOf(trace) === undefined && trace.events.length > MAX_EVENTS
+      ? `The run has ${count(trace.events.length)} events. Only the first ${MAX_EVENTS} are shown.`
       : undefined
   return { text: recording(run), remark }
 }
@@ -53,13 +53,13 @@ function* recording(run: ExportedRun): Generator<string> {
     ? scenes(run, title)
     : stepScenes(run, activity, title)) {
     const passed = ((atMs - (lastMs ?? atMs)) / 1e3) * SLOWER
-    if (lastMs !== undefined) seconds += Math.min(MOST_SECONDS, Math.max(LEAST_SECONDS, passed))
+    if (lastMs !== undefined) seconds += Math.min(MAX_SECONDS, Math.max(MIN_SECONDS, passed))
     lastMs = atMs
     if (marker !== undefined) yield event('m', marker)
     yield event('o', changes(before, lines))
     before = lines
   }
-  seconds += run.story === undefined ? MOST_SECONDS : LAST_SECONDS
+  seconds += run.story === undefined ? MAX_SECONDS : LAST_SECONDS
   yield event('o', END)
 }
 
@@ -123,7 +123,7 @@ function* scenes(run: ExportedRun, title: string): Generator<Scene> {
 }
 
 function eventsToShow({ story, trace }: ExportedRun): readonly number[] {
-  if (story === undefined) return trace.events.slice(0, MOST_EVENTS).map(({ number }) => number)
+  if (story === undefined) return trace.events.slice(0, MAX_EVENTS).map(({ number }) => number)
   const led = sliceOf(trace, story.violation).rows.flatMap((row) => row.events.map(({ number }) => number))
   return [...new Set(led)].sort((a, b) => a - b)
 }

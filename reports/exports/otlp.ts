@@ -45,10 +45,10 @@ interface Span extends Link {
  * original.
  */
 export function otlpTraces(run: ExportedRun): Exported {
-  return { text: pieces(run) }
+  return { text: chunks(run) }
 }
 
-function* pieces(run: ExportedRun): Generator<string> {
+function* chunks(run: ExportedRun): Generator<string> {
   const spans = new Map<NodeId, Span[]>()
   const add = (node: NodeId, span: Span): void => {
     const own = spans.get(node)
@@ -161,7 +161,7 @@ function spanOf(run: ExportedRun, event: TraceEvent, operation: number, around: 
   }
 }
 
-/** The span of the nearest message in the past that belongs to the operation, or that of the operation itself. */
+/** Returns the span of the operation's nearest causally preceding message, or else the operation's own span. */
 function parentOf(
   cause: TraceEvent | undefined,
   operation: number,

@@ -9,19 +9,19 @@ import type { Style } from '../text/style.ts'
 import { clip, printable, safe, wrap } from '../text/text.ts'
 import { moment, plural } from '../text/words.ts'
 
-const MOST_OPERATIONS = 12
+const MAX_OPERATIONS = 12
 const MAX_VALUE_LENGTH = 100
 
 function short(text: string): string {
   return clip(text, MAX_VALUE_LENGTH, '..')
 }
 
-/** The operations in conflict, a line each, then the steps of the contradiction; nodes where it is about states. */
+/** Lists the conflicting operations or the nodes involved, followed by the explanation. */
 export function conflictLines(story: Story, style: Style): readonly string[] {
   const { violation } = story
   const ids = violation.operations
   const rows = operationsInConflict(story).map((parts) => parts.map((part) => safe(part, style)))
-  const more = ids.length > MOST_OPERATIONS ? [`    and ${plural(ids.length - MOST_OPERATIONS, 'more operation')}`] : []
+  const more = ids.length > MAX_OPERATIONS ? [`    and ${plural(ids.length - MAX_OPERATIONS, 'more operation')}`] : []
   const nodes =
     violation.nodes === undefined || violation.nodes.every((node) => node === 'test')
       ? []
@@ -38,11 +38,10 @@ export function conflictLines(story: Story, style: Style): readonly string[] {
 }
 
 /**
- * Each in four parts: name and process, what was asked and answered; when; at which events; who served it. They hold
- * whatever users call things.
+ * Four columns per operation: its description, times, event numbers and serving node. They contain unescaped user text.
  */
 export function operationsInConflict({ violation, result }: Story): readonly (readonly string[])[] {
-  return violation.operations.slice(0, MOST_OPERATIONS).flatMap((id, index) => {
+  return violation.operations.slice(0, MAX_OPERATIONS).flatMap((id, index) => {
     const operation = result?.history.find((candidate) => candidate.id === id)
     return operation === undefined ? [] : [operationParts(`T${index + 1}`, operation, result?.trace)]
   })
@@ -62,7 +61,7 @@ function operationParts(name: string, operation: Operation, trace: Trace | undef
   ]
 }
 
-/** Each part in a column of its own where all fit; wrapped where they don't. */
+/** Aligns the cells in columns if they fit, and wraps them otherwise. */
 function aligned(rows: readonly (readonly string[])[]): readonly string[] {
   const widths = [0, 1, 2].map((column) => Math.max(0, ...rows.map((row) => row[column]?.length ?? 0)))
   const wide = rows.map((row) =>
@@ -72,7 +71,7 @@ function aligned(rows: readonly (readonly string[])[]): readonly string[] {
   return rows.flatMap((row) => wrap(`    ${row.filter(Boolean).join('  ')}`, COLUMNS, 8))
 }
 
-/** The node whose answer ended the operation, and what it was when it answered. */
+/** The node that answered the operation, and its role at that time. */
 function servedWords(trace: Trace, operation: Operation): string {
   if (operation.outcome !== 'ok') return ''
   const graph = causalGraph(trace)

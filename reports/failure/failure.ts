@@ -121,7 +121,7 @@ function comparisonLines({ violation: { expected, actual } }: Story, style: Styl
     text.split('\n').flatMap((line) => wrap(safe(line, style), COLUMNS - 14)),
   )
   const difference = [...left!, undefined].findIndex((line, index) => line !== right![index])
-  // Of long values, show the part where they begin to differ.
+  // For long values, show the part where they begin to differ.
   const from = difference < MAX_VALUE_LINES ? 0 : difference - 2
   const block = (title: string, lines: readonly string[], paint: (text: string) => string): readonly string[] =>
     [

@@ -8,19 +8,19 @@ import type { Style } from '../text/style.ts'
 import { leftAndRight, safe, wrap } from '../text/text.ts'
 import { count, moment, plural } from '../text/words.ts'
 
-const MOST_FAULTS = 20
+const MAX_FAULTS = 20
 
-/** The faults that are left, a sentence each, and what taking one away does. Empty where the plan is not known. */
+/** Lists the remaining faults and the effect of removing each. Empty if the plan is unknown. */
 export function faultSection(story: Story, style: Style): readonly string[] {
   const { plan } = story
   if (plan === undefined) return []
   const faults = [...plan.faults].sort((a, b) => a.atMs - b.atMs || a.id - b.id)
-  const more = faults.length > MOST_FAULTS ? [`    and ${plural(faults.length - MOST_FAULTS, 'more fault')}`] : []
+  const more = faults.length > MAX_FAULTS ? [`    and ${plural(faults.length - MAX_FAULTS, 'more fault')}`] : []
   const [first = '', ...others] = headLines(story)
   return [
     heading(first, style),
     ...others,
-    ...faults.slice(0, MOST_FAULTS).flatMap((fault) => faultLines(fault, story, style)),
+    ...faults.slice(0, MAX_FAULTS).flatMap((fault) => faultLines(fault, story, style)),
     ...more,
     ...(plan.forks ?? []).flatMap((fork) => wrap(`    forked ${forkWords(fork)}`, COLUMNS, 11)),
   ]
@@ -61,8 +61,8 @@ function faultLines(fault: Fault, story: Story, style: Style): readonly string[]
     required === undefined
       ? ''
       : `${required.pass > 0 ? 'required: ' : ''}without it ${required.pass}/${required.of} pass`
-  const sentence = safe(faultWords(fault, glyphsOf(style).arrow), style)
-  const line = `    ${fault.when?.occurrence === undefined ? '' : '+'}${moment(fault.atMs)}  ${sentence}`
+  const description = safe(faultWords(fault, glyphsOf(style).arrow), style)
+  const line = `    ${fault.when?.occurrence === undefined ? '' : '+'}${moment(fault.atMs)}  ${description}`
   if (proof === '') return wrap(line, COLUMNS, 11)
   if (line.length + 6 + proof.length <= COLUMNS) return [`${line}      ${proof}`]
   return [...wrap(line, COLUMNS, 11), `           ${proof}`]

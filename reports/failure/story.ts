@@ -5,7 +5,7 @@ import type { Violation } from '../../checks/verdict.ts'
 export interface Story {
   readonly token: string
   readonly violation: Violation
-  /** The run that is shown: the shrunk one where there is one. */
+  /** The run that is shown: the shrunk one if there is one. */
   readonly plan?: RunPlan | undefined
   readonly result?: RunResult | undefined
   readonly shrunk?: Shrunk | undefined

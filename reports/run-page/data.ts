@@ -59,7 +59,7 @@ export interface PageExport {
   readonly name: string
   readonly file: string
   readonly reader: string
-  /** Undefined where it would make the page too large. */
+  /** Undefined if it would make the page too large. */
   readonly text?: string | undefined
   readonly remark?: string | undefined
 }
@@ -90,7 +90,7 @@ export interface RunPageData {
   readonly nodes: readonly string[]
   /** The scenario role of each node, such as `server` or `client`. */
   readonly parts: readonly string[]
-  /** Nodes that are columns of the diagram at first. */
+  /** The nodes that the diagram shows initially. */
   readonly shown: readonly number[]
   readonly story: readonly StoryRow[]
   readonly bands: readonly Band[]
@@ -132,13 +132,13 @@ export interface PackedRun {
 const LONGEST_BODY = 5000
 const MAX_ITEMS = 300
 /** Limits the total text, so that a browser can still open the page. */
-const MOST_CHARACTERS = 100_000_000
+const MAX_CHARACTERS = 100_000_000
 /** In a longer run, only the payloads leading up to the failure are included. */
-const MOST_BODIES = 200_000
-const MOST_STATE_CHANGES = 2_000_000
-const MOST_COLUMNS = 12
+const MAX_BODIES = 200_000
+const MAX_STATE_CHANGES = 2_000_000
+const MAX_COLUMNS = 12
 
-/** All that the page of a run shows. */
+/** Collects the data for a run's HTML report. */
 export function runPageData(
   run: ExportedRun,
   insight: Insight,
@@ -152,7 +152,7 @@ export function runPageData(
   for (const node of [...(slice?.nodes ?? []), ...trace.nodes]) nodes.of(node)
   const texts = new Texts()
   const end = Math.min(story?.violation.atEvent ?? trace.events.length, trace.events.length)
-  const bodiesFrom = Math.max(0, end - MOST_BODIES)
+  const bodiesFrom = Math.max(0, end - MAX_BODIES)
   const events = eventColumns(run, nodes, texts, bodiesFrom)
   const { columns, parts, isWhole } = stateColumns(captured, nodes.names, texts, redactorOf(trace))
   const decoded = activityOf(trace)
@@ -183,7 +183,7 @@ export function runPageData(
     kinds: TRACE_KINDS,
     nodes: nodes.names,
     parts,
-    shown: (slice?.nodes ?? trace.nodes).slice(0, MOST_COLUMNS).map((node) => nodes.of(node)),
+    shown: (slice?.nodes ?? trace.nodes).slice(0, MAX_COLUMNS).map((node) => nodes.of(node)),
     story: (slice?.rows ?? []).map((row) => ({
       events: row.events.map(({ number }) => number),
       words: rowWords(row, telling),
@@ -359,7 +359,7 @@ function stateColumns(
     let known: { readonly [field: string]: PlainData } = {}
     const shown = new Map<string, number>()
     for (const event of segment.changesOf(node)) {
-      if (columns.stateNode.length > MOST_STATE_CHANGES) return { columns, parts, isWhole: false }
+      if (columns.stateNode.length > MAX_STATE_CHANGES) return { columns, parts, isWhole: false }
       const frame = segment.nodeAt(node, event)
       if (frame === undefined) continue
       parts[number] = frame.role
@@ -407,7 +407,7 @@ class Texts {
     if (this.isFull && text.length > 100) return -1
     const number = this.numbering.of(text)
     if (number === before) this.characters += text.length
-    if (this.characters > MOST_CHARACTERS) this.isFull = true
+    if (this.characters > MAX_CHARACTERS) this.isFull = true
     return number
   }
 }

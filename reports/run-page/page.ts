@@ -9,7 +9,7 @@ import { isTcp } from '../activity/connections.ts'
 import { activityOf } from '../activity/readable.ts'
 
 /** Above these sizes, the page offers the export command instead of embedding the file. */
-const MOST_EVENTS = 5000
+const MAX_EVENTS = 5000
 const LONGEST_EXPORT = 500_000
 
 /** Capturing node states is the slowest step, so a long run captures only this many events before the failure. */
@@ -38,7 +38,7 @@ export function pageOf(original: ExportedRun, insight: Insight): Iterable<string
 }
 
 function exportsOf(run: ExportedRun): readonly PageExport[] {
-  const isShort = run.trace.events.length <= MOST_EVENTS
+  const isShort = run.trace.events.length <= MAX_EVENTS
   return Object.entries(EXPORTS).map(([name, { ending, reader, write }]) => {
     const exported = isShort ? write(run) : undefined
     const text = [...(exported?.text ?? [])].join('')

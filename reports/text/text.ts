@@ -1,8 +1,8 @@
 import type { Style } from './style.ts'
 
 /**
- * Text in columns. Names and values come from anywhere, so all of them pass through {@link safe} first: after that
- * every character is one column wide, and nothing in it can move the cursor, change a colour or reverse the line.
+ * Text layout for terminals. Untrusted text must first pass through {@link safe}, after which every character is one
+ * column wide and none can move the cursor, change colours or reverse the text direction.
  */
 
 /** Latin, Greek and Cyrillic letters, box drawing and the few signs the reports use are one column wide everywhere. */
@@ -11,7 +11,7 @@ const NARROW =
 const ESCAPED_UNICODE = new RegExp(`(?!${NARROW.source})[\\s\\S]`, 'gu')
 const ESCAPED_ASCII = /[^ -~]/gu
 
-/** The text with every character that is not one plain column written as an escape. */
+/** Escapes every character that is not printable and one column wide. */
 export function safe(text: string, style: Style): string {
   return text.replace(style.unicode ? ESCAPED_UNICODE : ESCAPED_ASCII, escape)
 }
@@ -29,16 +29,13 @@ function escape(character: string): string {
   return code < 0x100 ? `\\x${code.toString(16).padStart(2, '0')}` : `\\u{${code.toString(16)}}`
 }
 
-/** At most `width` columns, the cut marked. */
+/** Truncates text to `width` columns, with an ellipsis. */
 export function clip(text: string, width: number, ellipsis: string): string {
   if (text.length <= width) return text
   return width <= 0 ? '' : text.slice(0, width - 1) + ellipsis
 }
 
-/**
- * Names in so many columns, in their order. Where some that are cut look the same, as their beginnings are, each shows
- * what comes after the part that they share.
- */
+/** Truncates names to a width. Names that would become identical show the part after their common prefix instead. */
 export function clipNames(names: readonly string[], width: number, ellipsis: string): readonly string[] {
   const clipped = names.map((name) => clip(name, width, ellipsis))
   return names.map((name, index) => {
@@ -71,7 +68,7 @@ export function wrap(text: string, width: number, indent = 0): readonly string[]
   return lines.map((line, index) => (index === 0 ? line : ' '.repeat(indent) + line))
 }
 
-/** Both on one line with the second at the right edge; on two lines where they don't fit. */
+/** Both on one line with the second at the right edge; on two lines if they don't fit. */
 export function leftAndRight(left: string, right: string, width: number): readonly string[] {
   if (right === '') return [left]
   const gap = width - left.length - right.length

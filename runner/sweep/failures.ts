@@ -13,11 +13,11 @@ import { outsidePromises } from '../../programs/host/microtasks.ts'
 import { hasVanished } from '../../explore/run/corpus.ts'
 import { withBaseline } from '../../explore/causes/baseline.ts'
 
-/** A failure with the run that shows it best: the shrunk one where there is one. */
+/** A failure with the run that shows it best: the shrunk one if there is one. */
 export interface TracedFailure {
   readonly failure: Failure
   readonly plan: RunPlan
-  /** With its trace. */
+  /** The result, including its trace. */
   readonly result: RunResult
 }
 
@@ -37,14 +37,14 @@ export interface FailureJob {
 }
 
 /** Shrinking takes seconds per failure, so any beyond this number are reported unshrunk. */
-const MOST_SHRUNK = 8
+const MAX_SHRUNK = 8
 
 /** Shrinks each kind of failure, several at a time, and gives each its token. */
 export async function describeFailures(
   job: FailureJob,
   found: readonly RawFailure[],
 ): Promise<readonly TracedFailure[]> {
-  const wanted = job.shrink && job.scenario.search?.isFinite !== true ? Math.min(found.length, MOST_SHRUNK) : 0
+  const wanted = job.shrink && job.scenario.search?.isFinite !== true ? Math.min(found.length, MAX_SHRUNK) : 0
   const runner = job.openRunner(wanted)
   let done = 0
   try {

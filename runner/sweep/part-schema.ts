@@ -6,32 +6,35 @@ import type { SweepRequest, SweepPart } from '../../explore/sweep/sweep.ts'
 import { OBSERVATION_KINDS } from '../../explore/sweep/observations.ts'
 
 /**
- * What comes back from other processes, checked before it is merged: from files of shards, and over a queue. Fields that
- * are not named here pass: settings, strategies and violations may bring their own.
+ * Schemas for results from shard files and fleet queues, which are validated before merging. Unknown fields are
+ * allowed, because settings, strategies and violations may add their own.
  */
 
 const LONGEST_NAME = 200
-const LONGEST_SENTENCE = 20_000
-const MOST_ITEMS = 100_000
+const MAX_MESSAGE_LENGTH = 20_000
+const MAX_ITEMS = 100_000
 
 const seed = z.int().min(0)
 const count = z.int().min(0)
 const name = z.string().max(LONGEST_NAME)
-const sentence = z.string().max(LONGEST_SENTENCE)
+const sentence = z.string().max(MAX_MESSAGE_LENGTH)
 const counts = z.record(name, count)
 
 export const violationSchema = z.looseObject({
   property: sentence,
   shape: sentence,
   summary: sentence,
-  because: z.array(sentence).max(MOST_ITEMS),
-  operations: z.array(z.int()).max(MOST_ITEMS),
+  because: z.array(sentence).max(MAX_ITEMS),
+  operations: z.array(z.int()).max(MAX_ITEMS),
   atMs: z.number(),
   atEvent: count.optional(),
-  nodes: z.array(name).max(MOST_ITEMS).optional(),
+  nodes: z.array(name).max(MAX_ITEMS).optional(),
 })
 
-/** What a guided search sends along; the faults are its own code's, and carried out by nothing but a simulation. */
+/**
+ * A plan from guided search. Faults are validated only loosely: the same code generated them, and they are only
+ * simulated.
+ */
 const recipeSchema = z.looseObject({
   seed,
   luck: z.int(),
@@ -39,7 +42,7 @@ const recipeSchema = z.looseObject({
   syncMs: z.tuple([z.number(), z.number()]),
   faults: z
     .array(z.looseObject({ id: z.int(), kind: z.enum([...NEMESIS_KINDS, 'choice']), atMs: z.number() }))
-    .max(MOST_ITEMS),
+    .max(MAX_ITEMS),
 }) as unknown as z.ZodType<Recipe>
 
 export const rawFailureSchema = z.looseObject({
@@ -60,27 +63,27 @@ export const sweepPartSchema: z.ZodType<SweepPart> = z.looseObject({
   virtualMs: z.number().min(0),
   traceHash: z.string().regex(/^[0-9a-f]{16}$/),
   operations: z.looseObject({ ok: count, fail: count, info: count }),
-  okCounts: z.array(z.tuple([count, count])).max(MOST_ITEMS),
+  okCounts: z.array(z.tuple([count, count])).max(MAX_ITEMS),
   latencyCounts: z
     .array(z.tuple([count, count]))
-    .max(MOST_ITEMS)
+    .max(MAX_ITEMS)
     .optional(),
   faults: counts,
   sometimes: counts,
   metrics: z.record(name, z.object({ min: z.number(), max: z.number() })).optional(),
-  failures: z.array(rawFailureSchema).max(MOST_ITEMS),
+  failures: z.array(rawFailureSchema).max(MAX_ITEMS),
   unknown: count,
   unknownReason: sentence.optional(),
   observations: z
     .array(z.object({ kind: z.enum(OBSERVATION_KINDS), key: sentence, example: sentence, seed, count, runs: count }))
-    .max(MOST_ITEMS)
+    .max(MAX_ITEMS)
     .optional(),
   facts: z.record(z.string(), count).optional(),
   unknownNodes: counts.optional(),
-  diverged: z.array(z.looseObject({ seed, event: count, handler: sentence })).max(MOST_ITEMS),
+  diverged: z.array(z.looseObject({ seed, event: count, handler: sentence })).max(MAX_ITEMS),
   shown: z
-    .array(z.object({ recipe: recipeSchema, features: z.array(z.int()).max(MOST_ITEMS) }))
-    .max(MOST_ITEMS)
+    .array(z.object({ recipe: recipeSchema, features: z.array(z.int()).max(MAX_ITEMS) }))
+    .max(MAX_ITEMS)
     .optional(),
 })
 

@@ -14,32 +14,35 @@ export interface SweepJob {
   readonly request: SweepRequest
   readonly range: SweepRange
   readonly openRunner: OpenRunner
-  /** Ends it early; what was found so far counts. */
+  /** Stops early and keeps the partial results. */
   readonly signal: AbortSignal
   /** Called as parts come in. */
   readonly onProgress: (totals: () => SweepTotals, text?: string) => void
 }
 
-/** A task takes about this long, so that a time limit and an interruption are met, and shall not be mostly overhead. */
+/**
+ * The target duration of a task: short enough to honour time limits and interruptions, and long enough to hide
+ * overhead.
+ */
 const TASK_MS = 200
 /** Under verification each task starts a worker, whose first runs are slow. */
 const VERIFIED_TASK_MS = 8000
 const FIRST_VERIFIED_TASK_RUNS = 8
-const MOST_RUNS_A_TASK = 256
-/** Once the time is up, what is under way may end within so long; a run that takes longer is given up. */
+const MAX_RUNS_PER_TASK = 256
+/** The grace period after the time limit. Runs that take longer are abandoned. */
 const TO_END_MS = 5000
-/** A worker takes about as long to start as these. */
-const LEAST_RUNS_A_WORKER = 8
-/** From so many runs on, two more cost next to nothing. */
-const LEAST_RUNS_TO_LOOK_AGAIN = 100
+/** Starting a worker takes about as long as this many runs. */
+const MIN_RUNS_PER_WORKER = 8
+/** From this many runs upwards, two more for a determinism check cost almost nothing. */
+const MIN_RUNS_TO_RECHECK = 100
 
 /**
- * Runs seeds on as many cores as asked and merges what comes, in the order of seeds: neither the number of workers
- * nor the size of a task changes the outcome. Under a time limit the clock decides how many runs there are.
+ * Runs seeds in parallel and merges the results in seed order, so that the outcome does not depend on the number of
+ * workers or the task size. With a time limit, the number of runs depends on real time.
  */
 export async function sweep(job: SweepJob): Promise<SweepMerge> {
   const runner = job.openRunner(
-    Math.ceil((job.scenario.search?.isFinite === true ? Infinity : job.range.runs) / LEAST_RUNS_A_WORKER),
+    Math.ceil((job.scenario.search?.isFinite === true ? Infinity : job.range.runs) / MIN_RUNS_PER_WORKER),
   )
   try {
     return await new SweepDriver(job, runner).drive()
@@ -52,10 +55,10 @@ class SweepDriver {
   private readonly job: SweepJob
   private readonly runner: Runner
   private readonly merge: SweepMerge
-  /** Parts that came before their turn, by first seed, with the seed that follows them. */
+  /** Parts that arrived out of order, indexed by first seed. */
   private readonly early = new Map<number, { readonly part: SweepPart; readonly nextSeed: number }>()
   private readonly knowledge = new Knowledge()
-  /** What the runs of this epoch showed, in seed order. */
+  /** The coverage of this epoch's runs, in seed order. */
   private readonly shown: Shown[] = []
   private readonly endSeed: number
   private epochEndSeed = 0
@@ -63,9 +66,9 @@ class SweepDriver {
   private taskRuns = 1
   private nextSeed: number
   private mergedSeed: number
-  /** Aborted by the first failure, where that shall be the last. */
+  /** Aborted at the first failure if `bail` is set. */
   private readonly bailed = new AbortController()
-  /** Aborted when the time is long up, and something still goes on. */
+  /** Aborted when the grace period after the time limit expires. */
   private readonly late = new AbortController()
 
   constructor(job: SweepJob, runner: Runner) {
@@ -162,14 +165,14 @@ class SweepDriver {
     this.job.onProgress(() => this.merge.totals())
   }
 
-  /** Whether a sweep repeats itself is cheap to know of one run among many. */
-  private looksAgainAt(seed: number): boolean {
+  /** A large sweep repeats its first seed as a cheap determinism check. */
+  private shouldRecheck(seed: number): boolean {
     const { range, scenario } = this.job
-    return scenario.search?.isFinite !== true && seed === range.firstSeed && range.runs >= LEAST_RUNS_TO_LOOK_AGAIN
+    return scenario.search?.isFinite !== true && seed === range.firstSeed && range.runs >= MIN_RUNS_TO_RECHECK
   }
 
-  /** Only where the traces of two runs differ are their contents hashed, which takes as long as many runs. */
-  private async lookAgain(seed: number): Promise<readonly DivergedSeed[]> {
+  /** Compares trace hashes first, because full verification costs as much as many runs. */
+  private async recheck(seed: number): Promise<readonly DivergedSeed[]> {
     const shared = { scenario: this.job.scenario.name, order: this.job.request }
     const input = { firstSeed: seed, count: 1 }
     const traceHash = async (): Promise<string> =>
@@ -188,14 +191,15 @@ class SweepDriver {
     const shared = { scenario: scenario.name, order: request, input }
     if (request.verify === true) return this.runner.verify({ kind: 'print', ...shared })
     const part = await this.runner.run({ kind: 'sweep', ...shared })
-    return this.looksAgainAt(input.firstSeed) ? { ...part, diverged: await this.lookAgain(input.firstSeed) } : part
+    return this.shouldRecheck(input.firstSeed) ? { ...part, diverged: await this.recheck(input.firstSeed) } : part
   }
 
   private chooseTaskRuns(msPerRun: number): void {
     if (this.runner.taskRuns !== undefined) return
     const wanted = Math.round((this.job.request.verify === true ? VERIFIED_TASK_MS : TASK_MS) / msPerRun)
-    // Twice as many at most: the first runs of a worker are slow, and the last tasks shall keep all workers busy.
+    // Grow by at most a factor of two, since a worker's first runs are slow. Shrink near the end to keep all workers
+    // busy.
     const share = Math.ceil((this.endSeed - this.nextSeed) / (this.runner.parallel * 2))
-    this.taskRuns = Math.max(1, Math.min(wanted, this.taskRuns * 2, share, MOST_RUNS_A_TASK))
+    this.taskRuns = Math.max(1, Math.min(wanted, this.taskRuns * 2, share, MAX_RUNS_PER_TASK))
   }
 }

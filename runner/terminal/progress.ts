@@ -2,10 +2,10 @@ import { styleFor } from './style-for.ts'
 import type { Style } from '../../reports/text/style.ts'
 import { warn } from './output.ts'
 
-/** At most so often the line is drawn anew. */
+/** The minimum interval between redraws. */
 const EVERY_MS = 100
 
-/** One line on a terminal's standard error that is drawn over again and again; nothing where there is no terminal. */
+/** A status line on standard error that is redrawn in place. It is shown only on a terminal. */
 export class ProgressLine {
   private readonly shown = process.stderr.isTTY
   private readonly style = styleFor(process.stderr)
@@ -23,7 +23,7 @@ export class ProgressLine {
   }
 }
 
-/** Does something that takes seconds, and says meanwhile what it is. */
+/** Shows a status message while slow synchronous work runs. */
 export function saying<Result>(words: string, work: () => Result): Result {
   const progress = new ProgressLine()
   progress.draw(() => words)

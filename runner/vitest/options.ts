@@ -47,17 +47,17 @@ export interface ReplayTestOptions extends Pick<SimulationTestOptions, 'expectFa
 export interface SeedRange {
   readonly firstSeed: number
   readonly runs: number
-  /** One seed that a person asked for: what only a sweep can tell is then not asked. */
+  /** Whether the user selected one seed. Checks that need a whole sweep are then skipped. */
   readonly single: boolean
 }
 
 type Environment = { readonly [name: string]: string | undefined }
 
 const DEFAULT_RUNS = 100
-const MOST_RUNS = 10_000_000
-/** A run takes a few milliseconds, a large one some hundred; shrinking takes some thousand, most of them short. */
+const MAX_RUNS = 10_000_000
+/** A run takes from a few to a few hundred milliseconds. Shrinking takes thousands of mostly short runs. */
 export const TIMEOUT_MS = 60_000
-const TIMEOUT_MS_A_RUN = 200
+const TIMEOUT_MS_PER_RUN = 200
 
 export const someRuns: Check = (value) => (value === 'all' ? undefined : wholeFrom(1)(value))
 
@@ -72,7 +72,7 @@ const simulationOptions = record({ optional: simulationFields })
 const testOptions = record({ optional: { ...simulationFields, expectFail: aFlag, timeoutMs: aTime } })
 const replayOptions = record({ optional: { config: aText, expectFail: aFlag, timeoutMs: aTime } })
 
-/** Refuses options that would have no effect, or none that was meant. */
+/** Throws for unknown or invalid options. */
 export function checkOptions(options: SimulationOptions): void {
   mustPass(simulationOptions, options, 'bad-option', 'the options of simulate')
 }
@@ -85,7 +85,7 @@ export function checkReplayOptions(options: ReplayTestOptions): void {
   mustPass(replayOptions, options, 'bad-option', 'the options of replayTest')
 }
 
-/** The seeds that options and environment ask for. Throws a UsageError where the environment is no number. */
+/** The seed range from the options and environment. Throws a UsageError for an invalid environment variable. */
 export function seedRange(
   options: { readonly runs?: number | 'all'; readonly seed?: number },
   environment: Environment = process.env,
@@ -93,19 +93,19 @@ export function seedRange(
   const { PETREL_SEED: seedText, PETREL_RUNS: runsText } = environment
   const firstSeed = seedText ? parseSeed(seedText) : (options.seed ?? 1)
   const single = Boolean(seedText) && !runsText
-  const asked =
+  const requested =
     runsText === 'all'
       ? runsText
       : runsText
-        ? parseCount('PETREL_RUNS', 1, MOST_RUNS)(runsText)
+        ? parseCount('PETREL_RUNS', 1, MAX_RUNS)(runsText)
         : (options.runs ?? DEFAULT_RUNS)
-  return { firstSeed, runs: single ? 1 : asked === 'all' ? Infinity : asked, single }
+  return { firstSeed, runs: single ? 1 : requested === 'all' ? Infinity : requested, single }
 }
 
-/** How long vitest shall wait for that many runs. */
+/** The test timeout for this number of runs. */
 export function timeoutMsFor({ runs }: SeedRange): number {
   // A longer delay overflows Node's timers and fires at once.
-  return Math.min(TIMEOUT_MS + runs * TIMEOUT_MS_A_RUN, 0x7fffffff)
+  return Math.min(TIMEOUT_MS + runs * TIMEOUT_MS_PER_RUN, 0x7fffffff)
 }
 
 /** A change to the scenario or to Petrel can move the first failing seed without making the bug harder to find. */

@@ -29,7 +29,7 @@ import { withoutKnown } from '../../explore/sweep/known.ts'
 import { directedSweep } from '../sweep/directed.ts'
 import { TestProgress } from '../terminal/progress.ts'
 
-/** The event loop gets its turn after this long, so that vitest's timeout, reporter and other tests are not held up. */
+/** Yield to the event loop this often, so that vitest's timeout, reporter and other tests can run. */
 const TURN_MS = 50
 const DEFAULT_RUNS = 100
 
@@ -39,7 +39,7 @@ export interface SearchOptions extends Omit<SimulationOptions, 'runs'> {
   readonly analyse?: boolean
 }
 
-/** Runs plans, and lets the event loop have its turn between them and within. */
+/** Runs plans, yielding to the event loop between and during them. */
 export class Turns {
   private readonly signal: AbortSignal | undefined
   private endsAt = 0
@@ -61,7 +61,7 @@ export class Turns {
     }
   }
 
-  /** The event loop has its turn first. Once vitest has given the test up, nobody waits for the rest. */
+  /** Yields to the event loop and then does the work. Throws if vitest has aborted the test. */
   async take<Result>(work: () => Result): Promise<Result> {
     return await outsidePromises(() => {
       this.signal?.throwIfAborted()
@@ -72,11 +72,10 @@ export class Turns {
 }
 
 /**
- * Runs a scenario seed by seed until one fails, and shrinks that failure. A scenario that is not deterministic, which
- * the first run shows by a second one, throws.
+ * Runs seeds until one fails, and shrinks that failure. The first seed is run twice, and a difference throws.
  *
- * @param code 7 hex digits of the code under test, for the token
- * @param signal ends it early, where the test has ended
+ * @param code the code hash, for the token
+ * @param signal stops the sweep when the test is aborted
  */
 export async function simulate(
   scenario: Scenario,
@@ -111,7 +110,7 @@ function requestOf(scenario: Scenario, options: SearchOptions): SweepRequest {
   return { settings: { ...scenario.defaults, ...settings, ...(bug === undefined ? {} : { bug }) }, nemesis }
 }
 
-/** A failure of code that does not repeat itself could never be replayed, so that is said first. */
+/** Checks determinism first, because a failure of non-deterministic code could not be replayed. */
 async function refuseDivergence(
   scenario: Scenario,
   request: SweepRequest,
@@ -224,7 +223,7 @@ function shrunkFailure(
     checkpoints: thinCheckpoints(checkpoints),
     fingerprint: failure.fingerprint,
   })
-  // What the run that is shown has violated: the sentence may name other values in the one that was found.
+  // Use the shrunk run's violation, since the original's message may mention different values.
   const violation = shrunk.result.violations[0] ?? failure.violation
   const run = failure.seed - range.firstSeed + 1
   return { ...failure, seed: plan.seed, violation, scenario: scenario.name, run, settings, shrunk, token }

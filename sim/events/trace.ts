@@ -85,7 +85,7 @@ export interface TraceEvent {
   readonly node?: NodeId | undefined
   /** The sender of a message; the peer of a connection. */
   readonly peer?: NodeId | undefined
-  /** The type of the message or the key of the timer; the kind of the fault. */
+  /** The message type, timer key or fault kind, depending on the event. */
   readonly label: string
   /** The number of the event that sent the message, set the timer or started the sync. 0 if there is none. */
   readonly cause: number
@@ -93,7 +93,7 @@ export interface TraceEvent {
   readonly body?: unknown
   /** The reason for a drop or a crash, or the outcome of an operation. */
   readonly reason?: string | undefined
-  /** The id of the plan's fault that did it, for `fault`, `heal`, `drop`, `crash`. */
+  /** For `fault`, `heal`, `drop` and `crash` events, the id of the planned fault that caused them. */
   readonly fault?: number | undefined
   /** The number of the operation, for `invoke` and `return`. */
   readonly operation?: number | undefined

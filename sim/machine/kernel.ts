@@ -18,7 +18,10 @@ export interface Kernel {
    * program later receives a `synced` event with this request number.
    */
   syncFile(request: number, path?: string, openFile?: object): void
-  /** The same for a caller that blocks: its clock advances, and it handles no event meanwhile. False if the sync fails. */
+  /**
+   * The blocking form of `syncFile`: the caller's clock advances, and it handles no events meanwhile. Returns false on
+   * failure.
+   */
   syncFileBlocking(path: string, openFile?: object): boolean
   /** Whether a DNS query would be answered now, answered with a failure, or get no answer. */
   nameServer(): 'up' | 'failing' | 'unreachable'

@@ -9,23 +9,23 @@ import { reachableFrom, Untouched } from './untouched.ts'
 import { translateCallSites } from './call-sites.ts'
 import { rememberAwaiters } from '../call-sites.ts'
 
-/** What the language itself would tell of this computer, as the program is to see it. */
+/** The simulated clock, randomness and limits that a realm's built-ins use. */
 export interface Clockwork {
   /** Milliseconds since the epoch. */
   wallClock(): number
-  /** From 0 up to 1. */
+  /** Returns a number in [0, 1). */
   random(): number
   queueMicrotask(callback: () => void): void
   /** `import()` in code that is not a module. */
   importModule(specifier: unknown): unknown
   readonly stackOf: StackOf
-  /** The program has done so much more without waiting. */
+  /** Counts work done without yielding, to detect infinite loops. */
   step(weight: number): void
-  /** Gives what a regular expression finds in a text, unless that takes for ever. */
+  /** Runs a regular expression match under a time limit. */
   search(expression: RegExp, text: string, find: () => unknown): unknown
 }
 
-/** Parts of the platform that know no time, no luck and no socket: the program shares them with us. */
+/** Globals that use no clock, randomness or sockets. Programs share them with the host. */
 const PLATFORM = [
   'AbortController',
   'Blob',
@@ -74,7 +74,7 @@ const PLATFORM = [
   'btoa',
 ]
 
-/** Node's own library makes and takes these: they must be the same everywhere. */
+/** Binary types are passed to and from Node's library, so all realms must use the same classes. */
 const BYTES = [
   'ArrayBuffer',
   'SharedArrayBuffer',
@@ -93,8 +93,8 @@ const BYTES = [
 ]
 
 /**
- * Puts the simulated clock and luck into a realm. It is code of that realm, so that errors, dates and promises there
- * are its own.
+ * Installs the simulated clock and randomness. It runs inside the realm, so that the errors, dates and promises that it
+ * creates belong to that realm.
  */
 const SETUP = new Script(
   `(function (clockwork, host, mayBeEndless, dateArguments, rememberAwaiters) {
@@ -218,10 +218,10 @@ type SetUp = (
   mayBeEndless: (pattern: string) => boolean,
   inZone: typeof dateArguments,
   captured: typeof rememberAwaiters,
-) => Language
+) => Intrinsics
 
-/** What is left of a program that has ended asks for nothing. */
-const NOBODY: Clockwork = {
+/** No-op hooks for a realm whose program has ended. */
+const INACTIVE: Clockwork = {
   wallClock: () => 0,
   random: () => 0,
   queueMicrotask: () => {},
@@ -234,22 +234,34 @@ const NOBODY: Clockwork = {
 type Globals = Readonly<Record<string, unknown>>
 
 /**
- * Parts of the language to which nothing else leads. Most programs need few of them: whoever has not asked for one can't
- * have changed it.
+ * Built-ins that are reachable only through their global name. A program that never reads the global cannot have
+ * changed them, so they need no check when the realm is reused.
  */
-const APART = ['Atomics', 'Date', 'Intl', 'JSON', 'Map', 'Math', 'Proxy', 'Set', 'WeakMap', 'WeakSet', 'WebAssembly']
+const LAZILY_TRACKED = [
+  'Atomics',
+  'Date',
+  'Intl',
+  'JSON',
+  'Map',
+  'Math',
+  'Proxy',
+  'Set',
+  'WeakMap',
+  'WeakSet',
+  'WebAssembly',
+]
 
-/** What the language has in a realm. */
-interface Language {
-  /** What only syntax leads to, such as the iterator of a list. */
+/** Intrinsics that the setup script collects from a realm. */
+interface Intrinsics {
+  /** Objects that have no global name, such as the prototype of array iterators. */
   readonly hidden: readonly object[]
-  /** A function as the language makes them, which nobody else knows. */
+  /** An unmodified function that programs cannot reach, used as a reference for hidden classes. */
   readonly pattern: object
 }
 
 /**
- * The global scope of one program: what it leaves there neither we nor other programs see. The next incarnation gets the
- * same where that can't be told from a new one.
+ * The global scope of one program, isolated from Petrel and from other programs. It is reused for the next process if
+ * it can be restored to its initial state.
  */
 export class Realm {
   readonly context: Context
@@ -257,14 +269,16 @@ export class Realm {
   private readonly scope: object
   private readonly clockwork: Clockwork
   private readonly language = new Untouched()
-  /** The same for those parts of the language that a program has asked for. */
+  /** Snapshots of the lazily tracked built-ins that a program has accessed. */
   private readonly asked: Untouched[] = []
-  /** What the global scope holds of its own. */
+  /** The realm's initial globals. */
   private readonly names: Map<PropertyKey, unknown>
-  /** What it holds of the program: were that put there anew for each, code that uses it would be compiled anew. */
+  /**
+   * Accessors for the current program's globals. Redefining them for each process would deoptimize code that uses them.
+   */
   private readonly given: ReadonlyMap<PropertyKey, PropertyDescriptor>
   private globals: Globals
-  private readonly apart = new Map<PropertyKey, () => unknown>()
+  private readonly lazyGetters = new Map<PropertyKey, () => unknown>()
   private readonly reflect: PropertyDescriptorMap
   private readonly values = new WeakMap<Script, unknown>()
   private readonly resetFormatter: () => void
@@ -274,7 +288,7 @@ export class Realm {
     this.globals = globals
     this.context = createContext(constants.DONT_CONTEXTIFY as unknown as Context)
     this.scope = runInContext('globalThis', this.context) as object
-    this.given = new Map(Object.keys(globals).map((name) => [name, this.lend(name)]))
+    this.given = new Map(Object.keys(globals).map((name) => [name, this.defineAccessor(name)]))
     const host = globalThis as Globals
     const shared = [...PLATFORM, ...BYTES].filter((name) => host[name] !== undefined)
     for (const name of shared) put(this.scope, name, host[name])
@@ -286,11 +300,11 @@ export class Realm {
     const own = Reflect.ownKeys(this.scope).filter((name) => !this.given.has(name))
     this.names = new Map(own.map((name) => [name, Reflect.get(this.scope, name) as unknown]))
     const formatter = Object.getOwnPropertyDescriptor(this.names.get('Error'), 'prepareStackTrace')!
-    const lent = [...this.given.values(), formatter].flatMap(({ get, set }) => [get, set])
-    const found = new Set<unknown>([this.scope, ...shared.map((name) => host[name]), ...lent])
-    const common = own.filter((name) => !APART.includes(name as string)).map((name) => this.names.get(name))
+    const accessor = [...this.given.values(), formatter].flatMap(({ get, set }) => [get, set])
+    const found = new Set<unknown>([this.scope, ...shared.map((name) => host[name]), ...accessor])
+    const common = own.filter((name) => !LAZILY_TRACKED.includes(name as string)).map((name) => this.names.get(name))
     for (const object of reachableFrom([...common, ...hidden], found)) this.language.add(object, pattern)
-    for (const name of APART) if (this.names.has(name)) this.setApart(name, pattern, new Set(found))
+    for (const name of LAZILY_TRACKED) if (this.names.has(name)) this.trackLazily(name, pattern, new Set(found))
     this.reflect = Object.getOwnPropertyDescriptors(this.names.get('Reflect'))
     this.renew()
   }
@@ -303,8 +317,8 @@ export class Realm {
     return Reflect.set(this.scope, 'Reflect', value)
   }
 
-  /** Looked after from the first time that somebody asks for it. */
-  private setApart(name: string, pattern: object, found: Set<unknown>): void {
+  /** Tracks changes to a built-in from the first access to its global. */
+  private trackLazily(name: string, pattern: object, found: Set<unknown>): void {
     const { scope, asked } = this
     const value = this.names.get(name)
     const parts = new Untouched()
@@ -318,16 +332,16 @@ export class Realm {
       return value
     }
     Object.defineProperty(scope, name, { get, set: ask, enumerable: false, configurable: true })
-    this.apart.set(name, get)
+    this.lazyGetters.set(name, get)
   }
 
-  /** For the next incarnation. */
+  /** Prepares the realm for the next process. */
   begin(clockwork: Clockwork, globals: Globals): void {
     Object.assign(this.clockwork, clockwork)
     this.globals = globals
   }
 
-  private lend(name: string): PropertyDescriptor {
+  private defineAccessor(name: string): PropertyDescriptor {
     const { scope } = this
     const get = (): unknown => this.globals[name]
     const set = (value: unknown): void => put(scope, name, value)
@@ -338,8 +352,8 @@ export class Realm {
 
   /** The original prototype of one of the language's classes. */
   prototypeOf(name: string): object {
-    // Reading the global marks a class that is set apart as used.
-    if (this.apart.has(name)) Reflect.get(this.scope, name)
+    // Reading the global marks a lazily tracked class as used.
+    if (this.lazyGetters.has(name)) Reflect.get(this.scope, name)
     return (this.names.get(name) as { readonly prototype: object }).prototype
   }
 
@@ -372,22 +386,22 @@ export class Realm {
     return value
   }
 
-  /** Its program is dead. False where that has left something that can't be undone. */
+  /** Resets the realm after its program has ended. Returns false if a change cannot be undone. */
   end(): boolean {
-    Object.assign(this.clockwork, NOBODY)
+    Object.assign(this.clockwork, INACTIVE)
     this.globals = {}
     this.resetFormatter()
     if (!this.isReusable) return false
     let known = 0
     for (const name of Reflect.ownKeys(this.scope)) {
-      const lent = this.given.get(name)
+      const accessor = this.given.get(name)
       const { value, get } = Reflect.getOwnPropertyDescriptor(this.scope, name)!
-      if (lent !== undefined) {
-        if (get !== lent.get && !Reflect.defineProperty(this.scope, name, lent)) return false
+      if (accessor !== undefined) {
+        if (get !== accessor.get && !Reflect.defineProperty(this.scope, name, accessor)) return false
       } else if (!this.names.has(name)) {
         if (!Reflect.deleteProperty(this.scope, name)) return false
         continue
-      } else if (get === undefined ? !Object.is(value, this.names.get(name)) : get !== this.apart.get(name))
+      } else if (get === undefined ? !Object.is(value, this.names.get(name)) : get !== this.lazyGetters.get(name))
         return false
       known++
     }

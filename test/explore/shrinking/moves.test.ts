@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { planRun } from '../../../explore/plan/plan-run.ts'
 import type { RunPlan } from '../../../explore/result.ts'
-import { fewerServers, type Ground } from '../../../explore/shrinking/moves.ts'
+import { fewerServers, type MoveContext } from '../../../explore/shrinking/moves.ts'
 import { raftKv } from '../../../scenarios/raft-kv.ts'
 import { independentStream } from '../../../sim/random/random.ts'
 
@@ -15,7 +15,10 @@ test('removing servers renames a joining server and keeps it on its side of a pa
     ],
   }
   for (let seed = 1; seed <= 10; seed++) {
-    const { settings, faults } = fewerServers(plan, { scenario: raftKv, random: independentStream(seed) } as Ground)!
+    const { settings, faults } = fewerServers(plan, {
+      scenario: raftKv,
+      random: independentStream(seed),
+    } as MoveContext)!
     expect(faults.at(-1)).toMatchObject({ groups: [['c1'], servers.slice(0, settings.nodes + 1)] })
   }
 })
