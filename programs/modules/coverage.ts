@@ -1,3 +1,6 @@
+/** The hidden files. V8 ignores the `lineOffset` of a script that has a `sourceURL`. */
+export const hiddenFromCoverage = new Set<string>()
+
 /**
  * A comment that hides a compiled module from V8 coverage, while coverage is being collected. The tools select scripts by
  * their file URL and would apply the offsets of Petrel's instrumented code to their own, which marks the wrong lines.
@@ -7,5 +10,6 @@ export function coverageOptOut(file: string): string {
     | { config?: { coverage?: { enabled?: boolean } } }
     | undefined
   const isCollecting = vitest?.config?.coverage?.enabled === true || Boolean(process.env['NODE_V8_COVERAGE'])
+  if (isCollecting) hiddenFromCoverage.add(file)
   return isCollecting ? `\n//# sourceURL=simulated:${encodeURI(file).replaceAll("'", '%27')}` : ''
 }

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { SourceMap, type SourceMapPayload, type SourceMapping } from 'node:module'
 import { fileURLToPath, pathToFileURL } from 'node:url'
+import { hiddenFromCoverage } from './coverage.ts'
 
 /** Lines and columns start at 1. */
 export interface Position {
@@ -27,7 +28,7 @@ export function registerSourceMap(file: string, map: Mappings): string {
 /** Translates a position in running code, as a stack frame gives it, to the position in the source. */
 export function originalPosition(file: string, line: number, column: number): Position {
   const map = maps.get(file)
-  if (map === undefined) return { file, line, column }
+  if (map === undefined) return { file, line: line - Number(hiddenFromCoverage.has(file)), column }
   const parsed = map instanceof SourceMap ? map : new SourceMap(map as SourceMapPayload)
   maps.set(file, parsed)
   const at = (offset: number): Partial<SourceMapping> => parsed.findEntry(line - 1, offset)

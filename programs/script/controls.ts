@@ -16,6 +16,7 @@ import { DRAIN_MS, serviceHandle, type Track } from './service-handle.ts'
 import { TEST_NODE } from './service-plan.ts'
 import { aSelector, isWrite } from './step.ts'
 import type { Duration, FaultGroup, FaultOptions, Simulation } from './types.ts'
+import { stalled } from './failures.ts'
 
 const DEFAULT_FAULTS: readonly FaultGroup[] = ['network', 'crash', 'deploy', 'pause']
 /** A check that asserts returns undefined too, so only its code shows that it looked for something in vain. */
@@ -184,6 +185,7 @@ export class Controls {
     const timeoutMs = toMs(options.timeout ?? '60s')
     const deadlineUs = run.world.nowUs + Math.round(1000 * timeoutMs)
     run.extendTimeLimit(timeoutMs)
+    const call = new Error('called')
     for (let waitMs = FIRST_RETRY_MS; ; waitMs *= 2) {
       try {
         const result = await check()
@@ -198,7 +200,7 @@ export class Controls {
         if (method === 'waitFor' ? result : result !== false) return result
         throw new Error(`sim.${method}: the check still returned ${inspect(result)} after ${timeoutMs} ms`)
       } catch (error) {
-        if (run.world.nowUs >= deadlineUs) throw error
+        if (run.world.nowUs >= deadlineUs) throw stalled(error, call)
       }
       const longestMs = Math.max(1, timeoutMs / RETRIES_AT_LONGEST_INTERVAL)
       await run.sleep(Math.min(waitMs, longestMs, (deadlineUs - run.world.nowUs) / 1000))

@@ -73,7 +73,8 @@ function isEquality({ operator, message = '' }: Thrown): boolean {
   return !isOther && (/^(?:deep|strict)\w*Equal$/.test(String(operator)) || / to match object /.test(message))
 }
 
-export function unfinishedFailure(elapsedMs: number, pending: readonly string[]): ScriptFailure {
+/** `isActive`: the body has a timer or an open socket. */
+export function unfinishedFailure(elapsedMs: number, pending: readonly string[], isActive: boolean): ScriptFailure {
   return {
     property: BODY_PROPERTY,
     shape: 'never finishes',
@@ -81,7 +82,9 @@ export function unfinishedFailure(elapsedMs: number, pending: readonly string[])
     summary: `the body did not finish within ${Math.round(elapsedMs / 1000)} s of virtual time`,
     because: [
       ...(pending.length === 0 ? [] : [`It is still in ${pending.join(', ')}.`]),
-      'If the body needs longer, raise "timeLimit".',
+      isActive || pending.length > 0
+        ? 'If the body needs longer, raise "timeLimit".'
+        : 'Nothing can wake the body: no timer or request keeps it running. Look for promises that wait for each other.',
       'A promise from outside the simulation, such as import(), never settles here: await it before simulation().',
     ],
   }

@@ -72,7 +72,11 @@ async function runBody({ spec, body, timeLimitMs }: Script, run: ScriptRun, prog
   let endedUs = Infinity
   void run
     .until(() => (endedUs === Infinity ? beganUs + Math.round(timeLimitMs * 1000) + run.extraUs : Infinity))
-    .then(() => run.fail(unfinishedFailure((world.nowUs - beganUs) / 1000, pending())))
+    .then(() =>
+      run.fail(
+        unfinishedFailure((world.nowUs - beganUs) / 1000, pending(), program.references > 1 || controls.sleeping > 0),
+      ),
+    )
   try {
     await (bodyHook.current ?? ((work) => work()))(() => body(controls.sim, run))
     controls.reportTimers?.()

@@ -7,7 +7,7 @@ import { VANISHED, VANISHED_ADVICE } from '../../reports/divergence.ts'
 import { type Story, storyOf } from '../../reports/failure/story.ts'
 import { safe } from '../../reports/text/text.ts'
 import { recordedFrom } from '../project/token-file.ts'
-import { warn } from '../terminal/output.ts'
+import { print, warn } from '../terminal/output.ts'
 import { styleFor } from '../terminal/style-for.ts'
 import { scenarioCode } from '../vitest/code.ts'
 import { type CallSite, failureMessage, SimulationFailure } from '../vitest/failure.ts'
@@ -112,6 +112,9 @@ async function replay(job: Job, token: string, codeHash: string): Promise<void> 
   if (isRegression && violation && knownEntry(scenario.known ?? [], { violation, fingerprint: fingerprint! })) return
   if (violation !== undefined)
     await fail(job, { scenario: scenario.name, seed, token, violation, plan, result, codeHash, fingerprint })
+  if (process.env['PETREL_REPLAY'])
+    for (const line of (await import('../../reports/activity/terminal.ts')).outputLines(result.trace, styleFor({})))
+      print(line)
   if (result.verdict !== 'ok')
     throw new SimulationFailure(`${scenario.name}: the verdict is unknown: ${result.reason}`, site)
   if (!metItsFaults(content, result))

@@ -134,6 +134,6 @@ test('a jump in a long run with a large state looks at that state only near its 
   })
   const playback = new Playback(scenario, { ...planRun(scenario, 1, scenario.defaults), faults: [] })
   looks = 0
-  expect(playback.at(playback.length).nodes[0]!.state).toMatchObject({ ticks: playback.length - 2 })
+  expect(playback.at(playback.length).nodes[0]!.state).toMatchObject({ ticks: 19_000 })
   expect(looks).toBeLessThan(1000)
 })

@@ -48,7 +48,7 @@ test('services are left out of V8 coverage, and warn of a deprecation once for a
   })
   const { status, stderr } = node(folder, { NODE_V8_COVERAGE: 'coverage' })
   expect(status).toBe(0)
-  expect(stderr.split('old is old').length).toBeLessThanOrEqual(2)
+  expect(stderr.split('old is old').length).toBe(2)
   const coverage = readdirSync(join(folder, 'coverage')).map((name) =>
     readFileSync(join(folder, 'coverage', name), 'utf8'),
   )
