@@ -1,8 +1,10 @@
+import { amqpDecoder } from '../../sim/protocols/amqp/frames.ts'
 import type { Decoded, Decoder, Side } from '../../sim/protocols/decoder.ts'
 import { httpDecoder } from '../../sim/protocols/http.ts'
 import { http2Decoder } from '../../sim/protocols/http2.ts'
 import { postgresDecoder } from '../../sim/protocols/postgres.ts'
 import { redisDecoder } from '../../sim/protocols/redis.ts'
+import { amqpExchanges } from './amqp.ts'
 import { type Chunk, type Connection, reaching } from './connections.ts'
 import { type Exchange, type Part, payloadOf } from './exchange.ts'
 import { httpExchanges } from './http.ts'
@@ -16,6 +18,7 @@ type Protocol = (connection: Connection, chunks: readonly Chunk[], secrets: Secr
 
 /** Tried in order. A protocol is recognized by its bytes, because any port may be used. */
 const PROTOCOLS: readonly Protocol[] = [
+  protocol(amqpDecoder, amqpExchanges),
   protocol(postgresDecoder, postgresExchanges),
   protocol(redisDecoder, redisExchanges),
   protocol(http2Decoder, http2Exchanges, 'either'),

@@ -9,6 +9,7 @@ export type {
 } from '../../programs/operations/types.ts'
 export { checkOperations, defineOperations, defineSimulation, simulation, type RunOptions } from './simulation.ts'
 export { postgres, type PostgresOptions } from '../../programs/databases/postgres/postgres.ts'
+export { rabbitmq, type QueuedMessage, type RabbitmqOptions } from '../../programs/rabbitmq/rabbitmq.ts'
 export { redis, type RedisOptions } from '../../programs/databases/redis/redis.ts'
 export type { Database, DatabaseOptions, RedisPersistence } from '../../programs/databases/types.ts'
 export type { SimulationSummary } from '../../explore/sweep/coverage.ts'
