@@ -50,6 +50,7 @@ import { threadStreamOf } from './thread-stream.ts'
 import { zlibOf } from './compression/zlib.ts'
 import type { AddonHost } from './addons/adapter.ts'
 import { ADAPTERS } from './addons/adapters.ts'
+import { nodeSqliteOf } from './addons/sqlite/drivers.ts'
 import { posixPathOf, posixUrlOf } from '../modules/file-urls.ts'
 import { moduleOf } from './module.ts'
 import { http2Of } from './http2/http2.ts'
@@ -155,6 +156,7 @@ export class Builtins {
       console: () => this.console,
       timers: () => simulated('timers', timersModule, { ...clocks, promises }),
       assert: assertOf,
+      sqlite: () => nodeSqliteOf(this.host),
       async_hooks: () => asyncHooksOf(program),
       buffer: () => copyOf(nodeRequire('node:buffer') as object, { File: this.globals['File'] }),
       diagnostics_channel: () => diagnosticsChannelOf(program),

@@ -1,0 +1,24 @@
+# Checks that need packages or a version of Node that `npm test` does not have. They use the packed package.
+
+project() { # project FOLDER NODE_VERSION NPM_ARGUMENT…: installs and enters a copy. The caller declares `local PATH`.
+  local source=$1 version=$2
+  shift 2
+  pack && from_conda "node-$version" "nodejs=$version" || return
+  PATH=$work/node-$version/bin:$PATH
+  cd "$(mktemp -d "$work/project-XXXXXX")"
+  cp -r "$root/$source/." .
+  step "install $source on Node $version" 900 npm install --silent --prefer-offline --prefix . "$tarball" "$@"
+}
+
+sqlite() { # sqlite NODE_VERSION NPM_ARGUMENT…
+  local PATH=$PATH
+  project .ci/sqlite "$@" || return 0
+  step "SQLite on Node $1" 900 node check.mjs || true
+  step 'SQLite repeats in parallel workers' 300 npx --no -- petrel run random --runs 20 --jobs 2 --verify || true
+}
+
+aws_examples() {
+  local PATH=$PATH
+  project examples/aws 24 --ignore-scripts || return 0
+  step 'S3 and SQS examples' 900 npm test || true
+}

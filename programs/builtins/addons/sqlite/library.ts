@@ -1,0 +1,53 @@
+import { createRequire } from 'node:module'
+import { join } from 'node:path'
+import process from 'node:process'
+import { running, setRunning } from '../../../host/current.ts'
+import { refusal } from '../../../host/errors.ts'
+import { compiledFile } from '../../../modules/native-cache.ts'
+import type { SqliteFiles } from './files.ts'
+
+interface Library {
+  readonly path: string
+  /** While `work` runs, SQLite calls `handler` instead of the operating system. */
+  readonly simulate: <Result>(handler: SqliteFiles['handle'], work: () => Result) => Result
+}
+
+let library: Library | undefined
+
+/** Compiles and loads native/vfs.c, once. */
+export function vfsLibrary(): Library {
+  if (process.platform !== 'linux')
+    throw refusal(
+      'native SQLite on a host other than Linux',
+      'Run these tests in a Linux container, or use node-sqlite3-wasm.',
+    )
+  return (library ??= outsideProgram(() => {
+    const folder = join(
+      createRequire(import.meta.url).resolve('petrel/package.json'),
+      '../programs/builtins/addons/sqlite/native',
+    )
+    const path = compiledFile('sqlite-vfs', folder, ['-shared', '-fPIC', 'vfs.c', '-ldl', '-lpthread'])
+    return { path, simulate: loadAddon(path) as Library['simulate'] }
+  }))
+}
+
+/** Unlike `require`, this creates an instance whose state the test's own use of the addon does not share. */
+export function loadAddon(path: string): unknown {
+  const module = { exports: {} }
+  process.dlopen(module, path)
+  return module.exports
+}
+
+/** For work on the host that happens in the first run only, and so must leave no mark on that run. */
+export function outsideProgram<Result>(work: () => Result): Result {
+  const program = running
+  setRunning(undefined)
+  try {
+    return work()
+  } catch (error) {
+    program?.unsupported(error as Error)
+    throw error
+  } finally {
+    setRunning(program)
+  }
+}
