@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os'
 import { defineConfig } from 'vitest/config'
+import { BaseSequencer, type TestSpecification } from 'vitest/node'
 import { useBuild } from './test/support/use-build.ts'
 
 /** Real sockets, clusters, services and browsers. These depend on the wall clock, so nothing runs beside them. */
@@ -36,6 +37,16 @@ const SLOW = [
 /** Left to `.ci/extended`. */
 const EXTENDED = ['test/**/*.extended.test.ts']
 
+const LONGEST = /\/test\/(?:docs\/docs|(?:released|examples)\/[\w-]+)\.test\.ts$/
+
+/** In a fresh clone vitest starts the largest files first, which would leave one core idle during these at the end. */
+class LongestFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const sorted = await super.sort(files)
+    return sorted.sort((a, b) => Number(LONGEST.test(b.moduleId)) - Number(LONGEST.test(a.moduleId)))
+  }
+}
+
 /** Tiers run one after another, in the order of `groupOrder`. See CONTRIBUTING.md. */
 function tier(name: string, groupOrder: number, options: object) {
   return {
@@ -57,6 +68,7 @@ function tier(name: string, groupOrder: number, options: object) {
 export default defineConfig({
   test: {
     maxWorkers: availableParallelism(),
+    sequence: { sequencer: LongestFirst },
     globalSetup: ['test/build.ts'],
     projects: [
       tier('unit', 1, { include: ['test/**/*.test.ts'], exclude: [...SLOW, ...SYSTEM, ...EXTENDED], isolate: false }),

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { temporaryFolder } from '../support/temp-folder.ts'
 import { endedBy, petrel } from './support/petrel.ts'
+import { EXTENDED } from '../support/extended.ts'
 
 const SHORT = ['chaos', 'raft-kv', '--nodes', '3', '--clients', '2', '--operations', '40', '--duration', '2s'] as const
 
@@ -20,32 +21,36 @@ test('chaos runs a plan against real processes, keeps the history, and leaves no
   expect(checked).toMatchObject({ status: 0, stderr: '' })
 }, 60_000)
 
-test('chaos runs dht-kv as real processes and lists the properties that it cannot check', () => {
-  const words = ['--nodes', '4', '--clients', '3', '--operations', '60', '--duration', '3s', '--seed', '2', '--json']
-  const { stdout } = petrel(temporaryFolder(), ['chaos', 'dht-kv', ...words])
-  const document = JSON.parse(stdout)
-  expect(document).toMatchObject({ command: 'chaos', scenario: 'dht-kv', runs: 1, failures: [] })
-  expect(document).toMatchObject({ verdict: 'ok' })
-  expect(document.operations.ok).toBeGreaterThan(0)
-  // Invariants that must hold after every event can be checked only in simulation.
-  expect(document.notJudged).toEqual([
-    'no two writes have one dot',
-    'no request goes round for ever',
-    'a node forgets no membership event',
-    'the same events are applied in the same order',
-    'what a node has told others outlives its crash',
-    'a ring that a node has come to is in force there',
-    'a node has fetched what it says it has',
-    'a copy is dropped only once its owners have it',
-    'a member says that it has left only once it holds nothing',
-    'a ring is settled only once every member has come to it',
-    'a deletion is forgotten only once nobody has what it deleted',
-    'a write is acknowledged only with a quorum in each ring in force',
-    'an owner holds what others count on',
-    'dead members are suspected and live members are trusted',
-    'a member is suspected exactly when it is silent or disconnected',
-  ])
-}, 90_000)
+test.runIf(EXTENDED)(
+  'chaos runs dht-kv as real processes and lists the properties that it cannot check',
+  () => {
+    const words = ['--nodes', '4', '--clients', '3', '--operations', '60', '--duration', '3s', '--seed', '2', '--json']
+    const { stdout } = petrel(temporaryFolder(), ['chaos', 'dht-kv', ...words])
+    const document = JSON.parse(stdout)
+    expect(document).toMatchObject({ command: 'chaos', scenario: 'dht-kv', runs: 1, failures: [] })
+    expect(document).toMatchObject({ verdict: 'ok' })
+    expect(document.operations.ok).toBeGreaterThan(0)
+    // Invariants that must hold after every event can be checked only in simulation.
+    expect(document.notJudged).toEqual([
+      'no two writes have one dot',
+      'no request goes round for ever',
+      'a node forgets no membership event',
+      'the same events are applied in the same order',
+      'what a node has told others outlives its crash',
+      'a ring that a node has come to is in force there',
+      'a node has fetched what it says it has',
+      'a copy is dropped only once its owners have it',
+      'a member says that it has left only once it holds nothing',
+      'a ring is settled only once every member has come to it',
+      'a deletion is forgotten only once nobody has what it deleted',
+      'a write is acknowledged only with a quorum in each ring in force',
+      'an owner holds what others count on',
+      'dead members are suspected and live members are trusted',
+      'a member is suspected exactly when it is silent or disconnected',
+    ])
+  },
+  90_000,
+)
 
 // Processes are found through /proc.
 describe.runIf(process.platform === 'linux')('stopping chaos', () => {

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { temporaryFolder } from '../support/temp-folder.ts'
 import { interrupted, petrel, petrelJson } from './support/petrel.ts'
+import { EXTENDED } from '../support/extended.ts'
 
 /**
  * A project whose scenario violates an invariant at a known rate, and visibly to clients in a fraction of those runs.
@@ -50,7 +51,7 @@ interface Reported {
 const GAMES = ['mutants', '--system', 'games'] as const
 
 describe('planted bugs of a scenario in petrel.config', () => {
-  test('are found in about the statistically expected number of runs', () => {
+  test.runIf(EXTENDED)('are found in about the statistically expected number of runs', () => {
     const folder = diceFolder()
     const { status, stdout } = petrel(folder, [...GAMES, '--bugs', 'D1', '--jobs', '1'])
     expect(stdout).toMatch(/^PASS mutants/)
@@ -89,7 +90,7 @@ describe('planted bugs of a scenario in petrel.config', () => {
     ])
   })
 
-  test('take the same number of runs on any number of cores', () => {
+  test.runIf(EXTENDED)('take the same number of runs on any number of cores', () => {
     const folder = diceFolder()
     const few = [...GAMES, '--bugs', 'D1,C1', '--searches', '5', '--budget', '60'] as const
     const [alone, shared] = ['1', '3'].map((jobs) => petrelJson(folder, [...few, '--jobs', jobs]))
@@ -97,13 +98,13 @@ describe('planted bugs of a scenario in petrel.config', () => {
     expect(alone.bugs[0]).toMatchObject({ searches: 5, done: 5, budget: 60 })
   })
 
-  test('take a different number of runs with another first seed', () => {
+  test.runIf(EXTENDED)('take a different number of runs with another first seed', () => {
     const folder = diceFolder()
     const [one, other] = ['1', '2000'].map((seed) => petrelJson(folder, [...GAMES, '--bugs', 'D1', '--seed', seed]))
     expect(other.runs).not.toBe(one.runs)
   })
 
-  test('take fewer runs with the internal oracle, which ends searches sooner', () => {
+  test.runIf(EXTENDED)('take fewer runs with the internal oracle, which ends searches sooner', () => {
     const folder = diceFolder()
     const [both, internal] = ['both', 'internal'].map((oracle) =>
       petrelJson(folder, [...GAMES, '--bugs', 'D1', '--no-baseline', '--oracle', oracle]),
@@ -152,7 +153,7 @@ test('an interrupted measurement resumes and gives the same result as an uninter
   expect(readFileSync(join(folder, 'state.jsonl'), 'utf8')).toBe(lines)
 })
 
-test('results from different code are shown if complete, but never extended', () => {
+test.runIf(EXTENDED)('results from different code are shown if complete, but never extended', () => {
   const folder = diceFolder()
   const args = [...GAMES, '--bugs', 'D1', '--state', 'state.jsonl'] as const
   petrel(folder, args)
@@ -169,7 +170,7 @@ test('results from different code are shown if complete, but never extended', ()
   expect(readFileSync(join(folder, 'state.jsonl'), 'utf8')).toBe(kept)
 })
 
-test("every search finds Raft's wrong quorum size (R14) as a client-visible violation", () => {
+test.runIf(EXTENDED)("every search finds Raft's wrong quorum size (R14) as a client-visible violation", () => {
   const document = petrelJson(temporaryFolder(), ['mutants', '--system', 'raft', '--bugs', 'R14', '--searches', '3'])
   expect(document).toMatchObject({ verdict: 'ok', bugs: [{ id: 'R14', system: 'raft', found: 3 }] })
   expect(document.bugs[0].clientVisible.found).toBe(3)

@@ -3,6 +3,7 @@ import { editMachine, freshProject, randomProject, sharedProject } from './suppo
 import { COMMAND, petrel, petrelJson } from './support/petrel.ts'
 import { writeFiles } from '../support/temp-folder.ts'
 import { spawnSync } from '../support/child-process.ts'
+import { EXTENDED } from '../support/extended.ts'
 
 const NO_SYNC = 'if (!options.skipsSync) syncJournal(state.journal, ctx.disk)'
 
@@ -14,12 +15,12 @@ test('a scenario name instead of a token shows the trace of a seed, even if it p
   expect(status).toBe(0)
 })
 
-test('--nemesis none also disables background packet loss', () => {
+test.runIf(EXTENDED)('--nemesis none also disables background packet loss', () => {
   const { stdout } = petrel(sharedProject(), ['run', 'register', '--runs', '20', '--nemesis', 'none'])
   expect(stdout).toMatch(/^ +loss +· /m)
 })
 
-test('the printed replay command works in a shell for any scenario name', { timeout: 120_000 }, () => {
+test.runIf(EXTENDED)('the printed replay command works in a shell for any scenario name', { timeout: 120_000 }, () => {
   const folder = freshProject()
   editMachine(folder, "name: 'register'", `name: "bob's own.store"`)
   const { stdout } = petrel(folder, ['run', '--bug', 'skips-sync', '--bail', '--no-shrink'])
@@ -127,7 +128,7 @@ test('a saved run locates a divergence at its exact event and handler', () => {
   expect(status).toBe(0)
 })
 
-test('the token of a passing run replays with exit code 0', () => {
+test.runIf(EXTENDED)('the token of a passing run replays with exit code 0', () => {
   const folder = freshProject()
   const { token } = petrelJson(folder, ['run', '--seed', '7'])
   expect(petrel(folder, ['replay', token])).toMatchObject({

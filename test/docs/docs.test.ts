@@ -6,10 +6,11 @@ import { projectFiles } from '../tidy/source.ts'
 import { blocksOf, commandsOf, infoFindings } from './blocks.ts'
 import { notPrinted } from './prints.ts'
 import { compileFindings, createWorkspace, runFindings } from './workspace.ts'
+import { EXTENDED } from '../support/extended.ts'
 
 /** Checks the code blocks of a page and returns all problems. */
-function check(markdown: string): readonly string[] {
-  const blocks = blocksOf(markdown)
+function check(markdown: string, runsCommands = true): readonly string[] {
+  const blocks = blocksOf(markdown).filter(({ language }) => runsCommands || language === 'ts' || language === 'diff')
   if (blocks.length === 0) return []
   const workspace = createWorkspace(blocks)
   onTestFinished(workspace.remove)
@@ -24,7 +25,9 @@ describe('the code in the documentation does what it says', () => {
   // The generated pages hold declarations, not examples. generated.test.ts compares them with the build.
   const pages = projectFiles(['README.md', 'docs'], /\.md$/).filter((path) => !path.startsWith('docs/generated/'))
   test.each(pages)('%s', { timeout: 600_000 }, (path) => {
-    expect(check(readFileSync(join(ROOT, path), 'utf8'))).toEqual([])
+    // The commands on these pages sweep the bundled systems, which have tests of their own.
+    const runsCommands = EXTENDED || !path.startsWith('docs/systems/')
+    expect(check(readFileSync(join(ROOT, path), 'utf8'), runsCommands)).toEqual([])
   })
 })
 

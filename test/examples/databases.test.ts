@@ -6,6 +6,7 @@ import { spawnSync } from '../support/child-process.ts'
 import { ROOT } from '../support/compiler.ts'
 import { POSTGRES_BINS, REDIS_BIN } from '../support/databases.ts'
 import { temporaryFolder } from '../support/temp-folder.ts'
+import { sized } from '../support/extended.ts'
 
 const SYMPTOMS = {
   'dual-write': /expected \[\] to include 'o1'/,
@@ -45,6 +46,8 @@ describe.skipIf(POSTGRES_BINS.length === 0 || REDIS_BIN === '')('the database ex
   })
 
   test('each fix passes', () => {
-    expect(runExamples('fix', 15)).toEqual(Object.fromEntries(Object.keys(SYMPTOMS).map((name) => [name, 'passed'])))
+    expect(runExamples('fix', sized(5, 15))).toEqual(
+      Object.fromEntries(Object.keys(SYMPTOMS).map((name) => [name, 'passed'])),
+    )
   })
 })

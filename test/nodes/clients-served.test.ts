@@ -8,6 +8,7 @@ import { dhtKv } from '../../scenarios/dht-kv.ts'
 import { raftKv } from '../../scenarios/raft-kv.ts'
 import type { Fault } from '../../sim/faults/faults.ts'
 import { firstViolation, mishearing } from './support/altered.ts'
+import { sample } from '../support/extended.ts'
 
 const SERVED = 'clients are served in the calm'
 
@@ -30,13 +31,13 @@ function whereAllDie(scenario: Scenario, seed: number, afterMs: number) {
 }
 
 describe('the property that clients are served during recovery', { timeout: 60_000 }, () => {
-  test.each(serving)('is violated in $name when only the clients survive the fault phase', (scenario) => {
+  test.each(sample(serving, 3))('is violated in $name when only the clients survive the fault phase', (scenario) => {
     const isViolated = (seed: number) => whereAllDie(scenario, seed, -1) !== undefined
     // Chord is checked only in the last tenth of a run, during which a waiting client may start no operation.
     expect((scenario.name === 'chord' ? [1, 2, 3, 4, 5] : [1]).some(isViolated)).toBe(true)
   })
 
-  test.each(['raft-kv', 'dht-kv', 'distrisearch', 'broker'])(
+  test.each(sample(['raft-kv', 'dht-kv', 'distrisearch', 'broker'], 1))(
     'is violated in %s when the service recovers and then stops',
     (name) => {
       const scenario = serving.find((one) => one.name === name)!

@@ -3,8 +3,9 @@ import { planRun } from '../../explore/plan/plan-run.ts'
 import { executeRun } from '../../explore/run/run.ts'
 import { dhtKv } from '../../scenarios/dht-kv.ts'
 import { calmRun } from './support/calm-run.ts'
+import { sample, sized } from '../support/extended.ts'
 
-const SEEDS = Array.from({ length: 15 }, (_, seed) => seed + 1)
+const SEEDS = Array.from({ length: sized(4, 15) }, (_, seed) => seed + 1)
 
 describe('dht-kv', () => {
   test(
@@ -49,6 +50,6 @@ describe('dht-kv', () => {
   })
 
   test('completes over 85% of operations when nodes join and leave without faults', () => {
-    for (const seed of [1, 2, 3, 4]) expect(calmRun(dhtKv, seed)).toBeGreaterThan(0.85)
+    for (const seed of sample([1, 2, 3, 4], 1)) expect(calmRun(dhtKv, seed)).toBeGreaterThan(0.85)
   })
 })

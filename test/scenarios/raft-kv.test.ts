@@ -3,9 +3,10 @@ import { executeRun } from '../../explore/run/run.ts'
 import { planRun } from '../../explore/plan/plan-run.ts'
 import { raftKv } from '../../scenarios/raft-kv.ts'
 import { calmRun } from './support/calm-run.ts'
+import { sized } from '../support/extended.ts'
 
 // With only a few dozen runs, the median would vary by about 20 operations.
-const SEEDS = Array.from({ length: 300 }, (_, seed) => seed + 1)
+const SEEDS = Array.from({ length: sized(40, 300) }, (_, seed) => seed + 1)
 
 describe('raft-kv', () => {
   test('satisfies its properties under faults, and most operations succeed', () => {
@@ -16,7 +17,7 @@ describe('raft-kv', () => {
         .map(({ seed, violations, reason }) => ({ seed, violations, reason })),
     ).toEqual([])
     const ok = results.map(({ operations }) => operations.ok).sort((one, other) => one - other)
-    expect(ok[ok.length >> 1]).toBeGreaterThanOrEqual(250)
+    expect(ok[ok.length >> 1]).toBeGreaterThanOrEqual(sized(230, 250))
     const seen = new Set(results.flatMap(({ sometimes }) => Object.keys(sometimes)))
     for (const name of [
       'leader changed',
@@ -29,7 +30,7 @@ describe('raft-kv', () => {
   })
 
   test('completes over 95% of operations without faults, across network and client configurations', () => {
-    for (const seed of SEEDS.slice(0, 12)) expect(calmRun(raftKv, seed)).toBeGreaterThan(0.95)
+    for (const seed of SEEDS.slice(0, sized(3, 12))) expect(calmRun(raftKv, seed)).toBeGreaterThan(0.95)
   })
 
   test('works with 1, 3 and 7 servers', () => {

@@ -9,6 +9,7 @@ import { temporaryFolder } from '../../support/temp-folder.ts'
 import { reservePorts } from '../../support/ports.ts'
 import { until } from '../../runtime/host/support/hosted.ts'
 import { processesIn, running } from './support/running.ts'
+import { EXTENDED } from '../../support/extended.ts'
 
 /** The shell commands in a section of the manual, without their comments. */
 function commandsUnder(heading: string): readonly string[] {
@@ -46,7 +47,7 @@ test('the quick start for the replicated store works as documented', async () =>
   await cluster.says(/^n\d +was killed \(SIGKILL\); starts again$/m)
 })
 
-test('the DHT ring example works as documented', { timeout: 120_000 }, async () => {
+test.runIf(EXTENDED)('the DHT ring example works as documented', { timeout: 120_000 }, async () => {
   const [up, join, ...requests] = commandsUnder('## A DHT ring')
   const folder = temporaryFolder()
   const cluster = running(up!.split(' '), folder)

@@ -4,6 +4,7 @@ import { describe, expect, test, vi } from 'vitest'
 import { type Outcome, petrel } from '../../cli/support/petrel.ts'
 import { until } from '../../runtime/host/support/hosted.ts'
 import { processesIn, type Running, running, setUpFolder } from './support/running.ts'
+import { EXTENDED } from '../../support/extended.ts'
 
 const up = (folder: string): Running => running(['up', 'raft-kv', '--directory', folder])
 
@@ -47,7 +48,7 @@ describe('membership of a running cluster', () => {
     expect(gone).toMatchObject({ status: 64, stderr: expect.stringContaining('n1 was removed from the cluster') })
   })
 
-  test('a server that has lost its disk can be replaced under a new name', async () => {
+  test.runIf(EXTENDED)('a server that has lost its disk can be replaced under a new name', async () => {
     const folder = await setUpFolder()
     const client = clientOf(folder)
     const before = up(folder)
@@ -74,7 +75,7 @@ describe('membership of a running cluster', () => {
     expect(client('add', 'bird')).toMatchObject({ status: 69, stderr: expect.stringContaining('add KEY VALUE') })
   })
 
-  test('a restarted server with outdated files learns of a new member and updates them', async () => {
+  test.runIf(EXTENDED)('a restarted server with outdated files learns of a new member and updates them', async () => {
     const folder = await setUpFolder()
     const elsewhere = `${folder}-elsewhere`
     cpSync(folder, elsewhere, { recursive: true })

@@ -11,6 +11,7 @@ import { fetchOnce } from '../../support/fetch-once.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { until } from '../../runtime/host/support/hosted.ts'
 import { isAlive, processesIn, running } from './support/running.ts'
+import { EXTENDED } from '../../support/extended.ts'
 
 interface Shown {
   readonly nodeId: string
@@ -121,7 +122,7 @@ describe('petrel up dht-kv', { timeout: 120_000 }, () => {
     expect(await up.closed).toBe(0)
   })
 
-  test('records nodes that replay without divergence', async () => {
+  test.runIf(EXTENDED)('records nodes that replay without divergence', async () => {
     const folder = join(temporaryFolder(), 'ring')
     const [base] = await reservePorts(1)
     const record = join(folder, 'recording')

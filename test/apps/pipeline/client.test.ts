@@ -17,6 +17,7 @@ import { petrel } from '../../cli/support/petrel.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { processesIn, running, type Running } from '../cluster/support/running.ts'
 import { until } from '../../runtime/host/support/hosted.ts'
+import { EXTENDED } from '../../support/extended.ts'
 
 const CLIENT = ['client', 'coffee-shop', '--data', 'sales', '--results', 'answers', '--top', '2']
 
@@ -74,7 +75,7 @@ test('a killed client resumes its session even if its files were replaced by cop
   expect(text).not.toContain('Starting a new session')
 })
 
-test('a client starts a new session when a row changes but the file size and time do not', async () => {
+test.runIf(EXTENDED)('a client starts a new session when a row changes but the file size and time do not', async () => {
   await killedClient('SIGKILL')
   const [file] = readdirSync(join(folder, 'sales/stores'))
   const path = join(folder, 'sales/stores', file!)
@@ -92,7 +93,7 @@ test('Ctrl-C ends the session and removes its output', async () => {
   expect(foldersOfSessions()).toEqual([])
 })
 
-test('an unreadable file ends the session and frees its slot immediately', async () => {
+test.runIf(EXTENDED)('an unreadable file ends the session and frees its slot immediately', async () => {
   const [file] = readdirSync(join(folder, 'sales/transaction_items')).slice(-1)
   const path = join(folder, 'sales/transaction_items', file!)
   const whole = readFileSync(path, 'utf8')

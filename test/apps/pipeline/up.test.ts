@@ -13,6 +13,7 @@ import { hasRabbitMq, RABBITMQ_URL } from '../../conformance/broker/rabbitmq.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { isAlive, processesIn, running } from '../cluster/support/running.ts'
 import { until } from '../../runtime/host/support/hosted.ts'
+import { EXTENDED } from '../../support/extended.ts'
 
 /** The text of each result file in a folder. */
 function answersIn(folder: string): readonly string[] {
@@ -64,30 +65,36 @@ test('a client gets the same results as petrel compute when a worker and the cli
   expect(other).toMatchObject({ status: 64, stderr: expect.stringContaining('is set up with 2 workers, not 3') })
 }, 60_000)
 
-test('a second copy of a worker permanently replaces the first, and the client gets its results', async () => {
-  const folder = temporaryFolder()
-  petrel(folder, ['data', 'coffee-shop', '--transactions', '3000', '--out', 'sales'])
-  petrel(folder, ['compute', 'coffee-shop', '--data', 'sales', '--results', 'plain'])
-  const [port] = await reservePorts(1)
-  const up = ['up', 'coffee-shop', '--base-port', String(port), '--workers', '1', '--monitors', '0']
-  const shop = running(up, folder)
-  await until(
-    () => processesIn(shop.text()).size === 3,
-    () => shop.text(),
-    60_000,
-  )
-  const client = running(['client', 'coffee-shop', '--data', 'sales', '--results', 'answers'], folder)
-  await until(() => sessionsIn(join(folder, 'answers')).length > 0)
-  // Copy the configuration but not the data, as if on another host.
-  cpSync(join(folder, 'petrel-data/coffee-shop/configuration'), join(folder, 'elsewhere/configuration'), {
-    recursive: true,
-  })
-  const copy = running(['node', 'coffee-shop', 'worker-1', '--directory', 'elsewhere'], folder)
-  await shop.says(/^worker-1 +.*it was replaced by another process .*\nworker-1 +ended \(exit code 69\); stays down$/m)
-  expect([await client.closed, client.text()]).toEqual([0, expect.stringContaining('query_4.csv')])
-  expect(answersIn(sessionsIn(join(folder, 'answers'))[0]!)).toEqual(answersIn(join(folder, 'plain')))
-  expect(isAlive(copy.pid)).toBe(true)
-}, 120_000)
+test.runIf(EXTENDED)(
+  'a second copy of a worker permanently replaces the first, and the client gets its results',
+  async () => {
+    const folder = temporaryFolder()
+    petrel(folder, ['data', 'coffee-shop', '--transactions', '3000', '--out', 'sales'])
+    petrel(folder, ['compute', 'coffee-shop', '--data', 'sales', '--results', 'plain'])
+    const [port] = await reservePorts(1)
+    const up = ['up', 'coffee-shop', '--base-port', String(port), '--workers', '1', '--monitors', '0']
+    const shop = running(up, folder)
+    await until(
+      () => processesIn(shop.text()).size === 3,
+      () => shop.text(),
+      60_000,
+    )
+    const client = running(['client', 'coffee-shop', '--data', 'sales', '--results', 'answers'], folder)
+    await until(() => sessionsIn(join(folder, 'answers')).length > 0)
+    // Copy the configuration but not the data, as if on another host.
+    cpSync(join(folder, 'petrel-data/coffee-shop/configuration'), join(folder, 'elsewhere/configuration'), {
+      recursive: true,
+    })
+    const copy = running(['node', 'coffee-shop', 'worker-1', '--directory', 'elsewhere'], folder)
+    await shop.says(
+      /^worker-1 +.*it was replaced by another process .*\nworker-1 +ended \(exit code 69\); stays down$/m,
+    )
+    expect([await client.closed, client.text()]).toEqual([0, expect.stringContaining('query_4.csv')])
+    expect(answersIn(sessionsIn(join(folder, 'answers'))[0]!)).toEqual(answersIn(join(folder, 'plain')))
+    expect(isAlive(copy.pid)).toBe(true)
+  },
+  120_000,
+)
 
 test.runIf(hasRabbitMq)('RabbitMQ can replace the built-in broker', async () => {
   const folder = temporaryFolder()

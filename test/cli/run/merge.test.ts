@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { editMachine, sharedProject } from '../support/projects.ts'
 import { petrel, petrelJson } from '../support/petrel.ts'
+import { EXTENDED } from '../../support/extended.ts'
 
 const SWEEP = ['run', '--bug', 'skips-sync', '--runs', '40', '--jobs', '1'] as const
 const FILES = ['1.json', '2.json', '3.json'] as const
@@ -34,7 +35,7 @@ describe('the shards of a sweep', { timeout: 120_000 }, () => {
     expect(one.failures.length).toBeGreaterThan(0)
   })
 
-  test('give the same report and exit code as a single process', () => {
+  test.runIf(EXTENDED)('give the same report and exit code as a single process', () => {
     const withoutTimes = (text: string): string => text.replaceAll(/(?:in|wall) [\d.]+ m?s.*| +(?=seed)/g, '')
     const one = petrel(folder, SWEEP)
     const merged = petrel(folder, ['merge', ...FILES])
@@ -43,7 +44,7 @@ describe('the shards of a sweep', { timeout: 120_000 }, () => {
     expect(petrel(folder, ['merge', ...FILES, '--expect-fail', '--no-shrink']).status).toBe(0)
   })
 
-  test('stop at the same seed as a single process under --bail', () => {
+  test.runIf(EXTENDED)('stop at the same seed as a single process under --bail', () => {
     for (const part of [1, 2, 3]) runShard(part, '--bail')
     const { wallMs: _one, ...one } = petrelJson(folder, [...SWEEP, '--bail', '--no-shrink'])
     const files = FILES.map((file) => `bail${file}`)

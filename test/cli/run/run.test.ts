@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { editMachine, freshProject, randomProject, sharedProject } from '../support/projects.ts'
 import { interrupted, petrel, petrelJson } from '../support/petrel.ts'
+import { EXTENDED } from '../../support/extended.ts'
 
 describe('a project with one scenario', () => {
   const folder = sharedProject()
@@ -38,14 +39,14 @@ describe('a project with one scenario', () => {
     expect(alone.failures.length).toBeGreaterThan(0)
   })
 
-  test('stops at the first failing seed with --bail, for any number of workers', () => {
+  test.runIf(EXTENDED)('stops at the first failing seed with --bail, for any number of workers', () => {
     const [one, two] = ['1', '2'].map((jobs) => petrelJson(folder, [...bug, '--bail', '--jobs', jobs]))
     expect(one.failures).toHaveLength(1)
     expect(Number(one.failures[0].seed)).toBe(one.runs)
     expect(two.traceHash).toBe(one.traceHash)
   })
 
-  test('shards divide the seeds among them without a gap', () => {
+  test.runIf(EXTENDED)('shards divide the seeds among them without a gap', () => {
     const parts = [1, 2, 3].map((part) =>
       petrelJson(folder, ['run', '--runs', '20', '--shard', `${part}/3`, '--jobs', '1']),
     )
@@ -56,7 +57,7 @@ describe('a project with one scenario', () => {
     ])
   })
 
-  test('accepts decimal seeds, hexadecimal seeds and the first 13 digits of a git hash', () => {
+  test.runIf(EXTENDED)('accepts decimal seeds, hexadecimal seeds and the first 13 digits of a git hash', () => {
     const first = (seed: string): string => petrelJson(folder, ['run', '--seed', seed]).firstSeed
     const sha256 = 'deadbeefcafe'.padEnd(64, '1')
     expect(['1234567', '0x1234567', 'deadbeefcafe123456', sha256].map(first)).toEqual([

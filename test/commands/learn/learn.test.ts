@@ -12,6 +12,7 @@ import { catalogueOf } from '../../../runner/project/lessons.ts'
 import { fillTerminal, type Input, type Output } from '../../../runner/terminal/full-screen.ts'
 import { lessons } from '../../../scenarios/lessons/index.ts'
 import { sharedFolder } from '../../support/temp-folder.ts'
+import { sample, sized } from '../../support/extended.ts'
 
 const SIZES = [
   { columns: 80, rows: 24 },
@@ -70,35 +71,36 @@ function expectAllStateOn(screen: string, { session }: Viewer, { nodeWords }: Le
 }
 
 describe.each([...lessons])('lesson %i', (_, lesson) => {
-  test.each(SIZES.flatMap((size) => STYLES.map((style) => ({ ...size, ...style }))))(
-    'auto-plays to the end at $columns x $rows in $name',
-    async ({ columns, rows, colour, unicode }) => {
-      const viewer = viewerOf(lesson)
-      const player = new AutoPlay(viewer)
-      const terminal = new Terminal({ columns, rows })
-      const seen = new Set<string>()
-      while (!viewer.teaching!.isOver) {
-        player.tick()
-        if (viewer.isOnTheWay) continue
-        const told = viewer.teaching!.story.join()
-        if (seen.has(told)) continue
-        seen.add(told)
-        const drawn = viewer.draw({ columns, rows }, { colour, unicode })
-        expect(drawn).toHaveLength(rows)
-        terminal.write(`\x1b[H${drawn.join('\r\n')}`)
-        const lines = await terminal.lines()
-        // The end of every paragraph must be visible, so nothing was truncated.
-        const shown = lines.join(' ').replace(/\s+/g, ' ')
-        for (const paragraph of viewer.teaching!.story)
-          expect(shown).toContain(paragraph.split(' ').slice(-2).join(' '))
-        expectAllStateOn(shown, viewer, lesson)
-        if (!unicode) expect(lines.join('')).toMatch(/^[ -~]*$/)
-      }
-      // The last run that the lesson started passes, so that a task is not solved from the start.
-      expect([...viewer.session.branches].reverse().find(({ from }) => !from)!.playback.result.verdict).toBe('ok')
-      expect(viewer.session.branches[0]!.playback.result.verdict).toBe('violated')
-    },
-  )
+  test.each(
+    sample(
+      SIZES.flatMap((size) => STYLES.map((style) => ({ ...size, ...style }))),
+      1,
+    ),
+  )('auto-plays to the end at $columns x $rows in $name', async ({ columns, rows, colour, unicode }) => {
+    const viewer = viewerOf(lesson)
+    const player = new AutoPlay(viewer)
+    const terminal = new Terminal({ columns, rows })
+    const seen = new Set<string>()
+    while (!viewer.teaching!.isOver) {
+      player.tick()
+      if (viewer.isOnTheWay) continue
+      const told = viewer.teaching!.story.join()
+      if (seen.has(told)) continue
+      seen.add(told)
+      const drawn = viewer.draw({ columns, rows }, { colour, unicode })
+      expect(drawn).toHaveLength(rows)
+      terminal.write(`\x1b[H${drawn.join('\r\n')}`)
+      const lines = await terminal.lines()
+      // The end of every paragraph must be visible, so nothing was truncated.
+      const shown = lines.join(' ').replace(/\s+/g, ' ')
+      for (const paragraph of viewer.teaching!.story) expect(shown).toContain(paragraph.split(' ').slice(-2).join(' '))
+      expectAllStateOn(shown, viewer, lesson)
+      if (!unicode) expect(lines.join('')).toMatch(/^[ -~]*$/)
+    }
+    // The last run that the lesson started passes, so that a task is not solved from the start.
+    expect([...viewer.session.branches].reverse().find(({ from }) => !from)!.playback.result.verdict).toBe('ok')
+    expect(viewer.session.branches[0]!.playback.result.verdict).toBe('violated')
+  })
 
   test('marks exactly those changes as helpful that fix the run', () => {
     for (const step of lesson.steps) {
@@ -370,7 +372,7 @@ test('the viewer survives random keys at any window size', () => {
       expect(viewer.draw(window, { ...STYLES[style]!, colour: 0 })).toHaveLength(window.rows)
     },
   )
-  fc.assert(property, { seed: 1, numRuns: 25 })
+  fc.assert(property, { seed: 1, numRuns: sized(8, 25) })
 })
 
 describe('the terminal is restored', () => {

@@ -6,6 +6,7 @@ import { executeRun, rewindable } from '../../../explore/run/run.ts'
 import type { Scenario } from '../../../explore/scenario/scenario.ts'
 import { shippedScenarios } from '../../../runner/project/shipped-scenarios.ts'
 import { raftKv } from '../../../scenarios/raft-kv.ts'
+import { sample } from '../../support/extended.ts'
 
 function requestFor(scenario: Scenario, atEvent: number, futures: number, bug?: string) {
   const plan = planRun(scenario, 3, { ...scenario.defaults, ...(bug && { bug }) })
@@ -14,7 +15,7 @@ function requestFor(scenario: Scenario, atEvent: number, futures: number, bug?: 
 
 describe('rewinding a run', () => {
   test.each([0.05, 0.5, 0.95])('to %d of its length gives the same results as replaying from the start', (share) => {
-    for (const seed of [1, 2, 3]) {
+    for (const seed of sample([1, 2, 3], 1)) {
       const plan = planRun(raftKv, seed, raftKv.defaults)
       const fork = { atEvent: Math.round(share * executeRun(raftKv, plan).events), kind: 'new-luck' as const, luck: 0 }
       const runRest = rewindable(raftKv, forkPlan(plan, fork), fork.atEvent - 1, {})!
@@ -22,7 +23,7 @@ describe('rewinding a run', () => {
     }
   })
 
-  test.each(shippedScenarios)('works for $name unless it declares hidden state', async ({ load }) => {
+  test.each(sample(shippedScenarios, 3))('works for $name unless it declares hidden state', async ({ load }) => {
     const scenario = await load()
     expect(scenario.hiddenState === true || rewoundFutures(requestFor(scenario, 500, 2)) !== undefined).toBe(true)
   })

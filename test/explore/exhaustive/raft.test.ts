@@ -6,6 +6,7 @@ import type { SmallSystem } from '../../../explore/exhaustive/world.ts'
 import { serverState } from '../../../nodes/raft/properties/server-state.ts'
 import { raftKv } from '../../../scenarios/raft-kv.ts'
 import { countElectionStates } from './systems/election-by-hand.ts'
+import { EXTENDED } from '../../support/extended.ts'
 
 function raft(nodes: number, bug?: string, operations = 0): SmallSystem {
   const settings = { nodes, clients: 1, operations, durationMs: 1_000 }
@@ -33,10 +34,14 @@ describe('model checking Raft elections', () => {
     expect(exploreAll(raft(2), ELECTIONS)).toMatchObject({ verdict: 'ok', explored: 'all' })
   })
 
-  test('three servers of which one crashes elect at most one leader in the first term', { timeout: 120_000 }, () => {
-    const bounds = { ...ELECTIONS, kills: 1, within: inFirstTerm, partialOrder: true, depth: 8 }
-    expect(exploreAll(raft(3), bounds)).toMatchObject({ verdict: 'ok', explored: 'depth' })
-  })
+  test.runIf(EXTENDED)(
+    'three servers of which one crashes elect at most one leader in the first term',
+    { timeout: 120_000 },
+    () => {
+      const bounds = { ...ELECTIONS, kills: 1, within: inFirstTerm, partialOrder: true, depth: 8 }
+      expect(exploreAll(raft(3), bounds)).toMatchObject({ verdict: 'ok', explored: 'depth' })
+    },
+  )
 
   test.each([2, 3])('R14: if half of %i servers count as a majority, four steps elect two leaders', (nodes) => {
     const { violation, path } = exploreAll(raft(nodes, 'R14'), ELECTIONS)
@@ -54,7 +59,7 @@ describe('model checking Raft elections', () => {
     expect({ property: violation?.property, depth }).toEqual({ property: 'election safety', depth: 8 })
   })
 
-  test(
+  test.runIf(EXTENDED)(
     'R01: a server that loses its vote in a power loss votes twice and elects two leaders',
     { timeout: 120_000 },
     () => {
@@ -69,7 +74,7 @@ describe('model checking Raft elections', () => {
     },
   )
 
-  test(
+  test.runIf(EXTENDED)(
     'R02: a candidate that wins before its own vote is written forgets it and votes again',
     { timeout: 120_000 },
     () => {
@@ -87,7 +92,7 @@ describe('model checking Raft elections', () => {
     },
   )
 
-  test('R04: a candidate that counts a duplicated vote twice is caught', { timeout: 120_000 }, () => {
+  test.runIf(EXTENDED)('R04: a candidate that counts a duplicated vote twice is caught', { timeout: 120_000 }, () => {
     // Limit the search to states in which n1 and n2 are the candidates, n3 votes for n1 and n4 for n2.
     const votes = new Map([
       ['n1', 'n1'],
@@ -112,7 +117,7 @@ describe('model checking Raft client operations', () => {
     expect(exploreAll(raft(1, undefined, 2), bounds)).toMatchObject({ verdict: 'ok', explored: 'all', neverSeen: [] })
   })
 
-  test('two servers and a client are safe under every message order up to depth 6', () => {
+  test.runIf(EXTENDED)('two servers and a client are safe under every message order up to depth 6', () => {
     const bounds = { timeouts: 1, timers: ['election', 'next'], depth: 6 }
     expect(exploreAll(raft(2, undefined, 1), bounds)).toMatchObject({ verdict: 'ok', explored: 'depth' })
   })

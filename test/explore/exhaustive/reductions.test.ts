@@ -8,6 +8,7 @@ import { abd } from './systems/abd.ts'
 import { keeper } from './systems/keeper.ts'
 import { registerSystem, singleCopy } from './systems/register.ts'
 import { twoPhaseCommit } from './systems/two-phase-commit.ts'
+import { EXTENDED, sample } from '../../support/extended.ts'
 
 const elections = (nodes: number, bug?: string): SmallSystem => {
   const settings = { nodes, clients: 1, operations: 0, durationMs: 1_000 }
@@ -39,14 +40,14 @@ describe('partial-order reduction visits every state in fewer steps', () => {
     ['a server that syncs', () => keeper('after the sync'), { timeouts: 2, powerLosses: 1, syncs: 'pending' }],
   ]
 
-  test.each(worlds)('%s', (_name, system, bounds) => {
+  test.each(sample(worlds, 3))('%s', (_name, system, bounds) => {
     const { steps, ...all } = exploreAll(system(), bounds)
     const { steps: fewer, ...reduced } = exploreAll(system(), { ...bounds, partialOrder: true })
     expect(reduced).toEqual(all)
     expect(fewer).toBeLessThanOrEqual(steps)
   })
 
-  test('saves at least a third of the steps under high concurrency', () => {
+  test.runIf(EXTENDED)('saves at least a third of the steps under high concurrency', () => {
     const bounds = { ...ELECTIONS, depth: 7 }
     const { steps } = exploreAll(elections(3), bounds)
     expect(exploreAll(elections(3), { ...bounds, partialOrder: true }).steps).toBeLessThan((steps * 2) / 3)
@@ -72,7 +73,7 @@ describe('symmetry reduction merges states that differ only in node names', () =
     expect(result).toMatchObject({ verdict: 'ok', explored: 'all', states: classesOfTwoPhaseCommit(count) })
   })
 
-  test('elections among three servers have four to six times fewer states at the same depth', () => {
+  test.runIf(EXTENDED)('elections among three servers have four to six times fewer states at the same depth', () => {
     const bounds = { ...ELECTIONS, depth: 6 }
     const all = exploreAll(elections(3), bounds)
     const classes = exploreAll(elections(3), { ...bounds, symmetry: true })

@@ -6,6 +6,7 @@ import { executeRun } from '../../../explore/run/run.ts'
 import { readToken, thinCheckpoints, writeToken } from '../../../explore/run/token.ts'
 import { shrinkFailure } from '../../../explore/shrinking/shrink.ts'
 import { raftKv } from '../../../scenarios/raft-kv.ts'
+import { EXTENDED } from '../../support/extended.ts'
 
 /**
  * Runs this hard to shrink are rare. They are stored as tokens, so that changes to plan generation do not lose them.
@@ -23,7 +24,7 @@ test('replaces six interdependent faults with a smaller plan that has the same f
   expect(fingerprintOf(raftKv.name, executeRun(raftKv, shrunk).violations[0]!)).toBe(fingerprint)
 })
 
-test(
+test.runIf(EXTENDED)(
   'reproduces a rare violation with another workload and stores that workload in the token',
   { timeout: 400_000 },
   () => {

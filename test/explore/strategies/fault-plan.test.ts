@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { drawFaults, type PlanSubject } from '../../../explore/strategies/fault-plan.ts'
 import { STRATEGY_NAMES, type StrategyName } from '../../../explore/strategies/names.ts'
 import { FAULT_KINDS, type Fault, FILE_RENAMED, NOTED } from '../../../sim/faults/faults.ts'
+import { sized } from '../../support/extended.ts'
 
 const SERVERS = ['n1', 'n2', 'n3', 'n4', 'n5']
 const subject: PlanSubject = {
@@ -55,7 +56,7 @@ describe('a drawn plan', () => {
   })
 
   test('stays within a very short fault phase', () => {
-    for (const seed of SEEDS.slice(0, 500)) {
+    for (const seed of SEEDS.slice(0, sized(150, 500))) {
       for (const { atMs } of drawSwarm(seed, { ...subject, calmAtMs: 50 })) expect(atMs).toBeLessThanOrEqual(50)
     }
   })
@@ -148,7 +149,7 @@ describe('a drawn plan', () => {
   })
 
   test('works for one server and no client', () => {
-    for (const seed of SEEDS.slice(0, 500)) {
+    for (const seed of SEEDS.slice(0, sized(150, 500))) {
       const plan = drawSwarm(seed, { nodes: [{ id: 'n1', role: 'server' }], menu: {}, calmAtMs: 1000 })
       expect(plan.filter((fault) => fault.forGood === true)).toEqual([])
     }

@@ -4,6 +4,7 @@ import { expect, test } from 'vitest'
 import { openTest } from '../../../commands/maelstrom/maelstrom-test.ts'
 import { executeRun, outsidePromises, planRun, type RunResult } from '../../../index.ts'
 import { builtCommandLine } from '../../cli/support/in-process.ts'
+import { sized } from '../../support/extended.ts'
 
 type Challenge = Record<'name' | 'options' | 'correct' | 'wrong' | 'reason', string>
 
@@ -27,10 +28,16 @@ async function run(challenge: Challenge, solution: string): Promise<RunResult> {
   return await outsidePromises(() => executeRun(scenario, planRun(scenario, 1, scenario.defaults, { nemesis: [] })))
 }
 
-test.each(challenges)('challenge $name passes a correct solution and fails a wrong one', async (challenge) => {
-  const passed = await run(challenge, challenge.correct)
-  expect(passed).toMatchObject({ verdict: 'ok', violations: [] })
-  expect(Object.keys(passed.faults).length > 0).toBe(challenge.options.includes('partition'))
-  const { property, shape, summary } = (await run(challenge, challenge.wrong)).violations[0]!
-  expect(`${property}: ${shape}: ${summary}`).toMatch(new RegExp(challenge.reason))
-})
+/** The parts of a challenge share a workload. */
+const lastParts = [...new Map(challenges.map((one) => [one.name[0], one])).values()]
+
+test.each(sized(lastParts, challenges))(
+  'challenge $name passes a correct solution and fails a wrong one',
+  async (challenge) => {
+    const passed = await run(challenge, challenge.correct)
+    expect(passed).toMatchObject({ verdict: 'ok', violations: [] })
+    expect(Object.keys(passed.faults).length > 0).toBe(challenge.options.includes('partition'))
+    const { property, shape, summary } = (await run(challenge, challenge.wrong)).violations[0]!
+    expect(`${property}: ${shape}: ${summary}`).toMatch(new RegExp(challenge.reason))
+  },
+)

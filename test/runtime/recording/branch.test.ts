@@ -17,6 +17,7 @@ import { chord } from '../../../scenarios/chord.ts'
 import { raftKv } from '../../../scenarios/raft-kv.ts'
 import { sharedFolder } from '../../support/temp-folder.ts'
 import { recordedCluster } from './support/raft-cluster.ts'
+import { sized } from '../../support/extended.ts'
 
 const SEEDS = 20
 const shared = sharedFolder()
@@ -46,7 +47,7 @@ function sweep({ scenario, settings }: RecordingBranch, runs = SEEDS): SweepPart
 }
 
 describe('branching a recording of five Raft servers with one restart', () => {
-  test.each([0, 0.1, 0.35, 0.5, 0.65, 0.9, 1])(
+  test.each(sized([0.5], [0, 0.1, 0.35, 0.5, 0.65, 0.9, 1]))(
     'satisfies all properties when branched at %f of the recording',
     (share) => {
       const from = branch({ at: { event: Math.max(1, Math.round(share * events)) } })

@@ -3,13 +3,14 @@ import { planRun } from '../../../explore/plan/plan-run.ts'
 import { executeRun } from '../../../explore/run/run.ts'
 import { distriSearch, distriSearchRecovery } from '../../../scenarios/distrisearch.ts'
 import { calmRun } from '../support/calm-run.ts'
+import { EXTENDED, sample } from '../../support/extended.ts'
 
 const run = (seed: number, settings: object = {}) =>
   executeRun(distriSearch, planRun(distriSearch, seed, { ...distriSearch.defaults, ...settings }))
 
 describe('distrisearch', () => {
   test('finds and keeps every acknowledged file while nodes join, leave and fail', { timeout: 120_000 }, () => {
-    const results = [1, 2, 3, 4, 5, 6].map((seed) => run(seed))
+    const results = sample([1, 2, 3, 4, 5, 6], 2).map((seed) => run(seed))
     expect(
       results.flatMap(({ seed, violations, reason }) => (violations.length > 0 ? [{ seed, violations, reason }] : [])),
     ).toEqual([])
@@ -22,7 +23,7 @@ describe('distrisearch', () => {
   })
 })
 
-test('distrisearch-recovery fails if nodes do not catch up, and passes if they do', () => {
+test.runIf(EXTENDED)('distrisearch-recovery fails if nodes do not catch up, and passes if they do', () => {
   const violationsOf = (scenario: typeof distriSearch, seed: number) =>
     executeRun(scenario, planRun(scenario, seed, scenario.defaults)).violations
   const broken = { ...distriSearchRecovery, topology: distriSearch.topology }

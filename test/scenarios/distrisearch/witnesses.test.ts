@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { planRun } from '../../../explore/plan/plan-run.ts'
 import { executeRun } from '../../../explore/run/run.ts'
 import { distriSearch } from '../../../scenarios/distrisearch.ts'
+import { sample } from '../../support/extended.ts'
 
 /** For each planted bug: a seed that exposes it, and the violated property. Without the bug, the same seed passes. */
 const WITNESSES = [
@@ -14,7 +15,7 @@ const WITNESSES = [
 ] as const
 
 describe('planted bugs of DistriSearch', () => {
-  for (const [bug, seed, property] of WITNESSES) {
+  for (const [bug, seed, property] of sample(WITNESSES, 1)) {
     test(`${bug} violates "${property}"`, { timeout: 120_000 }, () => {
       const run = (settings: object) =>
         executeRun(

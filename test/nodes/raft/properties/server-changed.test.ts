@@ -4,6 +4,7 @@ import { planRun } from '../../../../explore/plan/plan-run.ts'
 import { executeRun } from '../../../../explore/run/run.ts'
 import type { Scenario } from '../../../../explore/scenario/scenario.ts'
 import { raftKv } from '../../../../scenarios/raft-kv.ts'
+import { sample, sized } from '../../../support/extended.ts'
 
 /** The same properties without gates, so that each is evaluated after every event. */
 const ungated: Scenario = {
@@ -22,10 +23,11 @@ function findings(scenario: Scenario, seed: number, bug?: string) {
 }
 
 test('gated Raft properties give the same results as ungated ones', () => {
-  for (let seed = 1; seed <= 15; seed++) expect(findings(raftKv, seed)).toEqual(findings(ungated, seed))
+  for (let seed = 1; seed <= sized(3, 15); seed++) expect(findings(raftKv, seed)).toEqual(findings(ungated, seed))
 })
 
 test('gated Raft properties detect planted bugs at the same event as ungated ones', { timeout: 120_000 }, () => {
-  for (const { id } of raftKv.bugs ?? [])
-    for (let seed = 1; seed <= 5; seed++) expect(findings(raftKv, seed, id)).toEqual(findings(ungated, seed, id))
+  for (const { id } of sample(raftKv.bugs ?? [], 14))
+    for (let seed = 1; seed <= sized(1, 5); seed++)
+      expect(findings(raftKv, seed, id)).toEqual(findings(ungated, seed, id))
 })
