@@ -1,5 +1,6 @@
 import { NEMESIS_KINDS, type FaultKind } from '../../sim/faults/faults.ts'
 import { UsageError } from '../../explore/usage-error.ts'
+import { durationMs } from '../../sim/validation/duration.ts'
 import { unknownName } from './suggest.ts'
 
 /** Parsers for command-line values. Each throws a UsageError that shows a valid value. */
@@ -36,23 +37,15 @@ function seedOf(text: string): number {
   )
 }
 
-const UNITS_MS: ReadonlyMap<string, number> = new Map([
-  ['ms', 1],
-  ['s', 1000],
-  ['m', 60_000],
-  ['h', 3_600_000],
-])
-
 /** `500ms`, `60s`, `5m`, `1h`, `2.5s`, as milliseconds. */
 export function parseDuration(option: string, mostMs: number): (text: string) => number {
   return (text) => {
-    const [, amount, unit] = /^(\d+(?:\.\d+)?)(ms|s|m|h)$/.exec(text.trim()) ?? []
-    if (amount === undefined)
+    const ms = durationMs(text)
+    if (Number.isNaN(ms))
       throw new UsageError(
         'bad-duration',
         `${option} ${text}: expected a duration with its unit, such as 500ms, 60s or 5m.`,
       )
-    const ms = Number(amount) * UNITS_MS.get(unit!)!
     if (ms >= 1 && ms <= mostMs) return ms
     throw new UsageError('out-of-range', `${option} ${text}: expected a duration from 1ms to ${mostMs / 3_600_000}h.`)
   }

@@ -1,6 +1,7 @@
 import { UsageError } from '../../../explore/usage-error.ts'
 import type { Millis } from '../../../sim/machine/machine.ts'
 import { parseDuration } from '../../../runner/terminal/arguments.ts'
+import { durationMs } from '../../../sim/validation/duration.ts'
 import type { Survey } from './survey.ts'
 
 /** Where to branch from a recording: after an event, at a time, or at its end. */
@@ -19,7 +20,7 @@ export function parseBranchPoint(text: string): BranchPoint {
   const word = text.trim()
   if (word === 'end') return 'end'
   if (/^\d+$/.test(word)) return { event: Number(word) }
-  if (/^[\d.]+(ms|s|m|h)$/.test(word)) return { afterMs: parseDuration('--branch', MAX_MS)(word) }
+  if (durationMs(word) >= 0) return { afterMs: parseDuration('--branch', MAX_MS)(word) }
   const wallClock = /^\d{4}-\d\d-\d\dT/.test(word) ? Date.parse(word) : Number.NaN
   if (Number.isFinite(wallClock)) return { wallClock }
   throw new UsageError(
