@@ -3,7 +3,7 @@
  * previous output and a successful one leaves no stale files.
  */
 import { execFileSync } from 'node:child_process'
-import { renameSync, rmSync } from 'node:fs'
+import { cpSync, renameSync, rmSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -23,6 +23,9 @@ async function build() {
     execFileSync(process.execPath, [compiler, ...options], { stdio: 'inherit' })
     const { bundle } = await import('./bundle.mjs')
     await bundle(fresh)
+    // Users need only this data folder, which includes its license, and not the PDF library around it.
+    const cmaps = join(dirname(createRequire(import.meta.url).resolve('pdf.js-extract')), 'cmaps')
+    cpSync(cmaps, join(fresh, 'vendor', 'cmaps'), { recursive: true })
     rmSync(dist, { recursive: true, force: true })
     renameSync(fresh, dist)
   } catch (error) {

@@ -3,8 +3,8 @@ import { createRequire } from 'node:module'
 import { dirname } from 'node:path'
 import { Unreadable, MAX_TEXT_BYTES } from '../extracted-text.ts'
 
-/** Adobe's character maps, which most CJK fonts need. unpdf has none, and pdfjs-dist would add a native canvas library. */
-const CMAPS = `${dirname(createRequire(import.meta.url).resolve('pdf.js-extract'))}/cmaps/`
+/** Adobe's character maps, which most CJK fonts need and unpdf lacks. The build copies them here. */
+const CMAPS = `${dirname(createRequire(import.meta.url).resolve('petrel/package.json'))}/dist/vendor/cmaps/`
 
 type Document = Awaited<ReturnType<typeof getDocumentProxy>>
 
