@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { parseSync } from 'oxc-parser'
+import { EVERYDAY } from './everyday.ts'
 
 interface Declaration {
   readonly file: string
@@ -33,7 +34,11 @@ export function apiReference(entry: string, documented: Map<object, string>, pag
   const supporting = [...mentioned].filter((type) => !documented.has(type)).map((type) => section(type.name, type))
   const heading =
     supporting.length === 0 ? [] : ['## Supporting types\n\nThis entry point does not export these names.']
-  return ['## Exports', ...sections, ...heading, ...supporting].join('\n\n')
+  const everyday = EVERYDAY[page]
+  if (everyday === undefined) return ['## Exports', ...sections, ...heading, ...supporting].join('\n\n')
+  const where = (isEveryday: boolean) =>
+    sections.filter((_, index) => everyday.test(exported[index]![0]) === isEveryday)
+  return ['## Everyday API', ...where(true), '## Advanced API', ...where(false), ...heading, ...supporting].join('\n\n')
 }
 
 /** The internal state of the bundled machines is of no use to a caller, but their options are. */
