@@ -10,7 +10,7 @@ import { join, posix, relative, resolve, sep } from 'node:path'
 import { parseSync } from 'oxc-parser'
 import { build } from 'rolldown'
 
-const BUNDLED = /^(?:index\.js|(?:sim|checks|explore|nodes|scenarios|programs)\/)/
+const BUNDLED = /^(?:(?:index|core)\.js|(?:sim|checks|explore|nodes|scenarios|programs)\/)/
 /** Every run needs most of these two. The other areas are merged folder by folder. */
 const MERGED_WHOLE = new Set(['sim', 'checks'])
 /** These keep a file of their own: `user-frame.ts` recognises them by name in stack traces. */

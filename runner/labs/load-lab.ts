@@ -1,11 +1,12 @@
 import { existsSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import * as core from '../../core.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { UsageError } from '../../explore/usage-error.ts'
 import { aCount, aFunction, aText, fits, listOf, mustPass, record, wholeFrom } from '../../sim/validation/checked.ts'
 import type { PetrelConfig } from '../project/config.ts'
-import { loadUserModule } from '../project/load-user-code.ts'
+import { importUserModule } from '../project/user-module.ts'
 import { unknownName } from '../terminal/suggest.ts'
 import type { Lab, LabConfigOptions, LabStage, Submission } from './lab.ts'
 import { loadSubmission } from './submission.ts'
@@ -29,7 +30,7 @@ export function labFolder(given: string, from = '.'): string {
 
 export async function loadLab(given: string, from?: string): Promise<Lab> {
   const file = join(labFolder(given, from), 'lab.ts')
-  const { exported } = await loadUserModule(file)
+  const { exported } = await importUserModule(file, { ...core, labConfig: loadLabConfig })
   mustPass(aLab, exported, 'bad-lab', file)
   const names = (exported as Lab).stages.map(({ name }) => name)
   if (names.length === 0 || new Set(names).size < names.length)

@@ -3,7 +3,7 @@ import { dirname, join, resolve } from 'node:path'
 import { z } from 'zod'
 import type { CorpusEntry } from '../../explore/run/corpus.ts'
 import { UsageError } from '../../explore/usage-error.ts'
-import { findConfig } from './load-user-code.ts'
+import { findConfig } from './find-config.ts'
 import { readText } from './read-text.ts'
 
 /** The project's saved runs, with one JSON line each so that additions are easy to merge. */

@@ -1,16 +1,11 @@
-import { existsSync } from 'node:fs'
-import { dirname, join, resolve } from 'node:path'
+import { resolve } from 'node:path'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { checkScenario } from '../../explore/scenario/checked-scenario.ts'
 import type { Lesson } from '../../explore/session/lesson.ts'
 import { UsageError } from '../../explore/usage-error.ts'
 import { aRecord, listOf, mustPass, record } from '../../sim/validation/checked.ts'
 import type { PetrelConfig } from './config.ts'
-import { describeLoadFailure } from './load-failure.ts'
-import { userFiles } from './user-files.ts'
-
-/** Configuration file names, in order of precedence. */
-const CONFIG_NAMES = ['petrel.config.ts', 'petrel.config.js', 'petrel.config.mjs']
+import { importUserModule, type UserModule } from './user-module.ts'
 
 /** A user's configuration, and where it came from. */
 export interface UserCode {
@@ -19,14 +14,6 @@ export interface UserCode {
   readonly config: PetrelConfig
   /** The configuration file and the user files that it imports, sorted. The code hash covers these. */
   readonly files: readonly string[]
-}
-
-/** The nearest configuration file in a folder or above it. */
-export function findConfig(folder: string): string | undefined {
-  for (let here = resolve(folder); ; here = dirname(here)) {
-    const found = CONFIG_NAMES.map((name) => join(here, name)).find((path) => existsSync(path))
-    if (found !== undefined || here === dirname(here)) return found
-  }
 }
 
 /**
@@ -39,30 +26,9 @@ export async function loadUserCode(path: string): Promise<UserCode> {
   return { path: absolute, config: asConfig(absolute, exported), files }
 }
 
-/** Loads a user's module. Returns its default export and the source files that it includes. */
-export async function loadUserModule(
-  path: string,
-): Promise<{ readonly exported: unknown; readonly files: readonly string[] }> {
-  const absolute = resolve(path)
-  if (!existsSync(absolute)) throw new UsageError('no-such-file', `There is no file ${absolute}.`)
-  const files = userFiles(absolute)
-  return { exported: await importDefault(absolute, files), files }
-}
-
-async function importDefault(path: string, files: readonly string[]): Promise<unknown> {
-  const { createJiti } = await import('jiti')
-  // The user's `import … from 'petrel'` must be this very copy: a second one would have error classes of its own.
-  const virtualModules = {
-    petrel: await import('../../index.ts'),
-    'petrel/checks': await import('../../checks/index.ts'),
-    'petrel/testing': await import('../testing/index.ts'),
-  }
-  try {
-    const loaded = await createJiti(path, { virtualModules }).import<{ readonly default?: unknown }>(path)
-    return loaded.default
-  } catch (error) {
-    throw new UsageError('user-code', describeLoadFailure(path, files, error), { cause: error })
-  }
+/** Loads a user's module, which can import all of Petrel. */
+export async function loadUserModule(path: string): Promise<UserModule> {
+  return importUserModule(path, await import('../../index.ts'))
 }
 
 const configuration = record({ required: { scenarios: listOf(aRecord) } })

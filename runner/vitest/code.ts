@@ -3,7 +3,7 @@ import { dirname } from 'node:path'
 import { describeDatabases } from '../../explore/plan/programs.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { codeHash } from '../project/code-hash.ts'
-import { findConfig } from '../project/load-user-code.ts'
+import { findConfig } from '../project/find-config.ts'
 import { shippedScenarios as shipped } from '../project/shipped-scenarios.ts'
 import { filesOf, userFiles } from '../project/user-files.ts'
 

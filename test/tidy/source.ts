@@ -44,6 +44,7 @@ const SOURCE_PLACES = [
   'cli.ts',
   'main.ts',
   'index.ts',
+  'core.ts',
   'bin',
   'build.mjs',
   'bundle.mjs',

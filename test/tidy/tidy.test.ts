@@ -37,6 +37,11 @@ describe('the project is tidy', () => {
     expect(lazyImportCycles(library.filter(({ path }) => /^(?:commands|bench)\//.test(path)))).toEqual([])
   })
 
+  test('nothing that an entry point loads on demand imports it back', () => {
+    const entryPoint = /(?:^| )(?:index|core|runner\/testing\/index)\.ts/
+    expect(lazyImportCycles(library).filter((cycle) => entryPoint.test(cycle))).toEqual([])
+  })
+
   test('there are no import cycles between sibling folders', () => {
     expect(roomCycles(library)).toEqual([])
   })

@@ -1,0 +1,32 @@
+import { existsSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { UsageError } from '../../explore/usage-error.ts'
+import { describeLoadFailure } from './load-failure.ts'
+import { userFiles } from './user-files.ts'
+
+export interface UserModule {
+  /** Its default export. */
+  readonly exported: unknown
+  /** The source files that it includes. */
+  readonly files: readonly string[]
+}
+
+/** Loads a user's module, in which `import … from 'petrel'` gives `petrel`. */
+export async function importUserModule(given: string, petrel: object): Promise<UserModule> {
+  const path = resolve(given)
+  if (!existsSync(path)) throw new UsageError('no-such-file', `There is no file ${path}.`)
+  const files = userFiles(path)
+  const { createJiti } = await import('jiti')
+  // The user must get this very copy of Petrel: a second one would have error classes of its own.
+  const virtualModules = {
+    petrel,
+    'petrel/checks': await import('../../checks/index.ts'),
+    'petrel/testing': await import('../testing/index.ts'),
+  }
+  try {
+    const loaded = await createJiti(path, { virtualModules }).import<{ readonly default?: unknown }>(path)
+    return { exported: loaded.default, files }
+  } catch (error) {
+    throw new UsageError('user-code', describeLoadFailure(path, files, error), { cause: error })
+  }
+}
