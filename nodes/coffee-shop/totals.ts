@@ -2,7 +2,7 @@ import { preferredLabel } from './answers.ts'
 import { exactSum, halfYearOf, monthOf } from './queries.ts'
 import type { CatalogueEntry, Transaction, TransactionItem } from './rows.ts'
 
-/** A sum or a count for the id of a product, a store or a user, within a month, a half-year or a store. */
+/** A sum or count for one `id` (a product, store or user) in one `group` (a month, half-year or store). */
 export interface Total {
   readonly group: string | number
   readonly id: number

@@ -47,7 +47,7 @@ export interface MaelstromClientOptions {
   readonly node: NodeId
   readonly dialogue: Dialogue
   readonly timeoutMs: Millis
-  /** Without it, the client starts at once and runs only its own operations. */
+  /** Connects the client to a coordinator. Without one, it starts at once and runs only its own operations. */
   readonly coordination?: Coordination
 }
 

@@ -17,7 +17,7 @@ import { makePrivateFolder } from '../../../runtime/disk/make-folder.ts'
 const POLL_MS = 5_000
 const PASS_EVERY_MS = 600_000
 const STORE_TIMEOUT_MS = 60_000
-/** Per file, until the node restarts. */
+/** The maximum number of reindexing attempts per file. The count resets when the node restarts. */
 const MAX_RETRIES = 3
 const TRANSIENT: ReadonlySet<Problem | undefined> = new Set(['timeout', 'interrupted', 'unreadable'] as const)
 

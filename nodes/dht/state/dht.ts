@@ -45,7 +45,7 @@ export interface DhtOptions extends Quorums {
   readonly compactAfterBytes: number
   /** The minimum lifetime of a tombstone. It should exceed the longest message delay or node outage. */
   readonly collectAfterMs: Millis
-  /** For this many collected tombstones the clock stays in memory, to reject late writes. */
+  /** The maximum number of collected tombstones whose clocks are kept in memory, to reject late writes. */
   readonly maxCollectedKeys: number
   /** Fail a read instead of returning a value that an acknowledged write may have replaced. */
   readonly completesReads: boolean

@@ -67,7 +67,7 @@ export function allRevived(maxRevivals: number): EventuallyProperty<Streaks> {
   return eventuallyStable('every node is up again', (view, down) => notRevived(view, down, maxRevivals))
 }
 
-/** The highest monitor that runs leads, and all others follow it. */
+/** Eventually the highest-ranked running monitor is the leader, and all others follow it. */
 export const oneLeader: EventuallyProperty<Streaks> = eventuallyStable('one monitor leads', notLed)
 
 /** Variants that need only one successful check, for stepping through a run. */
