@@ -26,7 +26,7 @@ export function simulatedStage(): Stage {
           return { id, role: 'node', machine, protocol: handlers.protocol ?? words }
         }),
       })
-      // All start at time 0.
+      // Starts all nodes at time 0.
       world.run(0)
     },
     pause: () => world.inject({ kind: 'pause', node: paused!, forMs: Infinity }),

@@ -183,8 +183,8 @@ describe('petrel node dht-kv', () => {
     [{ replicas: 2, parameters: 'params.json' }, /^--replicas cannot be combined/],
     [{ parameters: '/nowhere/params.json' }, /params\.json is missing/],
     [{ bug: 'D99' }, /D99/],
-  ])('refuses %j', (words, sentence) => {
-    expect(() => nodeByItself(dhtKvSystem, words)).toThrow(sentence)
+  ])('refuses %j', (words, expectedError) => {
+    expect(() => nodeByItself(dhtKvSystem, words)).toThrow(expectedError)
   })
 
   test('rejects inconsistent parameters and derives addresses from its options', () => {

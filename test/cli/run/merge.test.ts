@@ -97,9 +97,9 @@ describe('the shards of a sweep', { timeout: 120_000 }, () => {
     ],
     ['a file is not JSON', () => ['petrel.config.ts'], /petrel\.config\.ts is not JSON/],
     ['a file does not exist', () => ['none.json'], /none\.json can't be read/],
-  ] as const)('are rejected when %s', (_why, files, sentence) => {
+  ] as const)('are rejected when %s', (_why, files, expectedError) => {
     const { status, stdout, stderr } = petrel(folder, ['merge', ...files()])
-    expect(stderr).toMatch(sentence)
+    expect(stderr).toMatch(expectedError)
     expect({ status, stdout }).toEqual({ status: 64, stdout: '' })
   })
 

@@ -105,12 +105,12 @@ describe('branching a recording of five Raft servers with one restart', () => {
       const { places, withoutSend } = consistentCut(survey, count)
       expect(withoutSend).toBe(0)
       for (const [self, log] of survey.logs) {
-        const said = new Set(
+        const sentKeys = new Set(
           log.sent.filter(({ place }) => place < places.get(self)!).map(({ peer, key }) => `${peer} ${key}`),
         )
         for (const [other, { heard }] of survey.logs) {
-          const heardOfIt = heard.filter(({ peer, place }) => peer === self && place < places.get(other)!)
-          expect(heardOfIt.filter(({ key }) => !said.has(`${other} ${key}`))).toEqual([])
+          const received = heard.filter(({ peer, place }) => peer === self && place < places.get(other)!)
+          expect(received.filter(({ key }) => !sentKeys.has(`${other} ${key}`))).toEqual([])
         }
       }
     }
@@ -190,8 +190,8 @@ describe('a branch is rejected', () => {
       { settings: { nodes: 3 } },
       /^n4 is in the recording, but raft-kv with 3 servers has only n1/,
     ],
-  ] as const)('%s', (_what, options, sentence) => {
-    expect(() => branch(options)).toThrow(sentence)
+  ] as const)('%s', (_what, options, expectedError) => {
+    expect(() => branch(options)).toThrow(expectedError)
   })
 
   test('if the replay diverges before the branch point, but not if it diverges later', () => {
