@@ -47,7 +47,7 @@ describe('words', () => {
     ['home', ['code', 'mac', 'menu', 'plan']],
     ['?!', []],
     ['  ', ['code', 'mac', 'menu', 'plan']],
-  ])('%s finds %j', (words, ids) => {
+  ])('the query %s finds %j', (words, ids) => {
     expect(idsFor(index, words).sort()).toEqual(ids)
   })
 

@@ -16,7 +16,7 @@ describe('cell parsing', () => {
     expect(textOf(cell)).toBe('')
   })
 
-  test.each(['0', 'NULLS', ' ', 'N'])('“%s” is a value', (cell) => {
+  test.each(['0', 'NULLS', ' ', 'N'])('“%s” is not treated as missing', (cell) => {
     expect(isMissing(cell)).toBe(false)
   })
 
