@@ -5,13 +5,14 @@ import { UsageError } from '../explore/usage-error.ts'
 import { readText } from '../runner/project/read-text.ts'
 import { ExitCode } from '../runner/terminal/exit-code.ts'
 import { print, printJson } from '../runner/terminal/output.ts'
+import { devContainerScaffold } from './init-dev-container.ts'
 import { CONFIG, MODULE_FOLDER, PACKAGE, SYSTEM, TEST } from './init-templates.ts'
 import { type PackageFile, type Scaffold, serviceScaffold } from './init-service.ts'
 
 /** Adds a starter test and its supporting files to a project. Existing files are never overwritten. */
 export async function initCommand(
   folder: string,
-  options: { readonly json?: boolean; readonly service?: string | true },
+  options: { readonly json?: boolean; readonly service?: string | true; readonly devContainer?: boolean },
 ): Promise<number> {
   const root = resolve(folder)
   if (!existsSync(root) || !statSync(root).isDirectory()) {
@@ -21,8 +22,9 @@ export async function initCommand(
     )
   }
   const project = readPackage(root)
+  const starter = options.devContainer === true ? devContainerScaffold : exampleScaffold
   const scaffold =
-    options.service === undefined ? exampleScaffold(project) : serviceScaffold(root, project ?? {}, options.service)
+    options.service === undefined ? starter(project) : serviceScaffold(root, project ?? {}, options.service)
   const written: string[] = []
   const kept: string[] = []
   for (const [path, text] of scaffold.files) (write(join(root, path), text) ? written : kept).push(path)
