@@ -52,9 +52,13 @@ databases() {
   command -v cc >/dev/null && [ -e /usr/include/stdio.h ] || missing+=(gcc libc6-dev)
   command -v redis-server >/dev/null || missing+=(redis-server)
   compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || missing+=(postgresql)
+  [ -x /usr/sbin/mariadbd ] || missing+=(mariadb-server-core)
   [ "${#missing[@]}" -eq 0 ] || from_debian "${missing[@]}" || true
   local debian=(/usr/lib/postgresql/*/bin/initdb)
   export PETREL_TEST_POSTGRES_BINS=${PETREL_TEST_POSTGRES_BINS:-${debian[0]%/initdb}}
+  [ -n "${PETREL_TEST_MONGODB_BIN:-}" ] || from_conda mongodb mongodb=8.3 || true
+  export PETREL_TEST_MONGODB_BIN=${PETREL_TEST_MONGODB_BIN:-$work/mongodb/bin}
+  export PETREL_TEST_MYSQL_BINS=${PETREL_TEST_MYSQL_BINS:-/usr/sbin}
   export PETREL_TEST_REDIS_BIN=${PETREL_TEST_REDIS_BIN:-$(dirname "$(command -v redis-server)")}
 }
 

@@ -4,5 +4,14 @@ import { runInThisContext } from 'node:vm'
 // Jest would load a copy of Petrel inside its sandbox. See load.cjs.
 const isSandboxed = runInThisContext('globalThis') !== globalThis
 
-export const { checkOperations, defineOperations, defineSimulation, postgres, redis, simulation, SimulationFailure } =
-  isSandboxed ? createRequire(import.meta.url)('./testing.cjs') : await import('../../dist/runner/testing/index.js')
+export const {
+  checkOperations,
+  defineOperations,
+  defineSimulation,
+  mongodb,
+  mysql,
+  postgres,
+  redis,
+  simulation,
+  SimulationFailure,
+} = isSandboxed ? createRequire(import.meta.url)('./testing.cjs') : await import('../../dist/runner/testing/index.js')

@@ -5,6 +5,7 @@ import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { QueryContext, ServiceProvider } from '../script/service-provider.ts'
 import { cleanUpAtExit } from './engine/directories.ts'
 import type { Driver } from './engine/driver.ts'
+import { compiled } from './engine/installation.ts'
 import { type DatabaseContext, DatabaseNode, machineOver } from './engine/node.ts'
 import { leaseServer, RUN_START } from './engine/pool.ts'
 import { type Query, Session, valueOf } from './engine/session.ts'
@@ -86,7 +87,24 @@ export function databaseOf<Result>(
     node.afterQuery()
     return resultOf(started, source)
   }
-  return { faults, machine, ...protocol, query: query as Database<Result>['query'] }
+  return {
+    faults,
+    machine,
+    isAvailable: () => isAvailable(driver),
+    ...protocol,
+    query: query as Database<Result>['query'],
+  }
+}
+
+function isAvailable(driver: Driver): boolean {
+  try {
+    driver.describe()
+    compiled(driver.isThreaded === true ? 'threaded' : 'preload')
+    return true
+  } catch (error) {
+    if (error instanceof UsageError && error.code === 'unavailable') return false
+    throw error
+  }
 }
 
 function firstStart(driver: Driver, ctx: DatabaseContext): DatabaseNode {
@@ -94,6 +112,15 @@ function firstStart(driver: Driver, ctx: DatabaseContext): DatabaseNode {
     throw new UsageError(
       'no-kernel',
       `${ctx.self} is a database, which this mode does not support. Run it with petrel run or simulation().`,
+    )
+  const hosts = ctx.kernel.hosts()
+  if (
+    driver.peers !== undefined &&
+    !(driver.peers.includes(ctx.self) && driver.peers.every((peer) => hosts.includes(peer)))
+  )
+    throw new UsageError(
+      'bad-option',
+      `The replicaSet of ${ctx.self} must list the service names of all members, including its own, but is ${driver.peers.join(', ')}.`,
     )
   const perform = leaseServer(driver, ctx.self)
   const seed = ctx.random.integer(0, 2 ** 31 - 1)

@@ -3,11 +3,11 @@ import type { AnyMachine } from '../../sim/machine/machine.ts'
 import type { FileUrl, NodeProgramOptions } from '../program-options.ts'
 import type { QueryContext, ServiceProvider } from '../script/service-provider.ts'
 
-/** The options that `postgres()` and `redis()` share. */
+/** The options that all databases share. */
 export interface DatabaseOptions {
-  /** The directory of the server's programs. Default: `PETREL_POSTGRES_BIN` or `PETREL_REDIS_BIN`, or else the installed server. */
+  /** The directory of the server's programs. Default: `PETREL_POSTGRES_BIN`, `PETREL_MYSQL_BIN`, `PETREL_MONGODB_BIN` or `PETREL_REDIS_BIN`, or else the installed server. */
   readonly binaries?: string | undefined
-  /** Server configuration, with the names of `postgresql.conf` or `redis.conf`. */
+  /** Server configuration, with the names of `postgresql.conf`, `my.cnf`, `redis.conf` or mongod's `--setParameter`. */
   readonly settings?: Readonly<Record<string, string | number | boolean>> | undefined
   /** Set to false so that the server is never restarted or paused. Its connections can still fail. */
   readonly faults?: boolean | undefined
@@ -32,6 +32,8 @@ export interface SetUpOptions {
 
 /** A real database server, for `services` in `simulation()` or `defineScenario()`. */
 export interface Database<Result = unknown> extends ServiceProvider {
+  /** Whether this host has the operating system, compiler and server that it needs. For `test.skipIf`. */
+  isAvailable(): boolean
   /** Creates the machine of a node, for a hand-written topology. */
   readonly machine: () => AnyMachine
   /**

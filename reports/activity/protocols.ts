@@ -2,6 +2,8 @@ import { amqpDecoder } from '../../sim/protocols/amqp/frames.ts'
 import type { Decoded, Decoder, Side } from '../../sim/protocols/decoder.ts'
 import { httpDecoder } from '../../sim/protocols/http.ts'
 import { http2Decoder } from '../../sim/protocols/http2.ts'
+import { mongodbDecoder } from '../../sim/protocols/mongodb.ts'
+import { mysqlDecoder } from '../../sim/protocols/mysql.ts'
 import { postgresDecoder } from '../../sim/protocols/postgres.ts'
 import { redisDecoder } from '../../sim/protocols/redis.ts'
 import { amqpExchanges } from './amqp.ts'
@@ -9,6 +11,8 @@ import { type Chunk, type Connection, reaching } from './connections.ts'
 import { type Exchange, type Part, payloadOf } from './exchange.ts'
 import { httpExchanges } from './http.ts'
 import { http2Exchanges } from './http2.ts'
+import { mongodbExchanges } from './mongodb.ts'
+import { mysqlExchanges } from './mysql.ts'
 import { postgresExchanges } from './postgres.ts'
 import { redisExchanges } from './redis.ts'
 import type { Secrets } from './secrets.ts'
@@ -20,6 +24,8 @@ type Protocol = (connection: Connection, chunks: readonly Chunk[], secrets: Secr
 const PROTOCOLS: readonly Protocol[] = [
   protocol(amqpDecoder, amqpExchanges),
   protocol(postgresDecoder, postgresExchanges),
+  protocol(mysqlDecoder, mysqlExchanges, 'server'),
+  protocol(mongodbDecoder, mongodbExchanges),
   protocol(redisDecoder, redisExchanges),
   protocol(http2Decoder, http2Exchanges, 'either'),
   protocol(httpDecoder, httpExchanges),

@@ -8,10 +8,12 @@ export type {
   OperationsSetup,
 } from '../../programs/operations/types.ts'
 export { checkOperations, defineOperations, defineSimulation, simulation, type RunOptions } from './simulation.ts'
+export { mongodb, type MongodbOptions } from '../../programs/databases/mongodb/mongodb.ts'
+export { mysql, type MysqlOptions } from '../../programs/databases/mysql/mysql.ts'
 export { postgres, type PostgresOptions } from '../../programs/databases/postgres/postgres.ts'
 export { rabbitmq, type QueuedMessage, type RabbitmqOptions } from '../../programs/rabbitmq/rabbitmq.ts'
 export { redis, type RedisOptions } from '../../programs/databases/redis/redis.ts'
-export type { Database, DatabaseOptions, RedisPersistence } from '../../programs/databases/types.ts'
+export type { Database, DatabaseOptions, RedisPersistence, SetUpOptions } from '../../programs/databases/types.ts'
 export type { SimulationSummary } from '../../explore/sweep/coverage.ts'
 export { SimulationFailure } from '../vitest/failure.ts'
 export type { QueryContext, RequestLabel, ServiceProvider } from '../../programs/script/service-provider.ts'

@@ -8,3 +8,11 @@ export const POSTGRES_BINS = optIn('PETREL_TEST_POSTGRES_BINS')
 
 /** The directory of `redis-server`, or an empty string if its tests are skipped. */
 export const REDIS_BIN = optIn('PETREL_TEST_REDIS_BIN')
+
+/** The `binaries` of each MySQL or MariaDB version to test. */
+export const MYSQL_BINS = optIn('PETREL_TEST_MYSQL_BINS')
+  .split(delimiter)
+  .filter((path) => path !== '')
+
+/** The directory of `mongod`, or an empty string if its tests are skipped. */
+export const MONGODB_BIN = optIn('PETREL_TEST_MONGODB_BIN')

@@ -3,14 +3,21 @@ import type { Request, Response, Supervisor, Time } from './supervisor.ts'
 
 export type Shutdown = 'graceful' | 'kill' | 'power-loss'
 
+export interface Recovery {
+  /** Describes what did not survive. */
+  readonly loss?: string | undefined
+  /** How long the next start takes. */
+  readonly recoveryMs?: number
+}
+
 /** One real server, which serves one run after another. */
 export interface Server {
   readonly supervisor: Supervisor
   /** Returns to the state that every run starts from. */
   reset(seed: number, time: Time): void
   send(request: Request): Response
-  /** Ends all sessions. `loss` describes what did not survive. */
-  restart(how: Shutdown, time: Time): Response & { readonly loss?: string | undefined }
+  /** Ends all sessions. */
+  restart(how: Shutdown, time: Time): Response & Recovery
 }
 
 /** A statement or command, as faults see it. */
@@ -56,7 +63,11 @@ export interface Driver {
   /** Equal for drivers whose servers are interchangeable. */
   readonly key: string
   readonly port: number
-  readonly socketName: string
+  readonly socketName?: string
+  /** It runs under native/threaded. */
+  readonly isThreaded?: boolean
+  /** The hosts that it may connect to. */
+  readonly peers?: readonly string[] | undefined
   /** Omitted if the server reports it for each connection. */
   readonly keepAlive?: KeepAliveProbes & { readonly idleMs: number }
   /** A statement that does what crash recovery would, for a server that is not really restarted. */
@@ -64,7 +75,7 @@ export interface Driver {
   readonly maxStatementCpuMs: number
   /** Whether the server's timers matter even if no connection needs them. */
   readonly needsTimers: boolean
-  readonly lockTypes: readonly string[]
+  readonly lockTypes?: readonly string[]
   /** The server's version and a hash of its configuration. */
   describe(): string
   /** `name` is the host name that a migration connects to. */
@@ -73,5 +84,8 @@ export interface Driver {
   gateway?(): Gateway | undefined
   codec(isReadOnly: boolean): QueryCodec
   /** Asks for the server's clock and for random values. */
-  probe(query: (text: string) => unknown): { readonly wallSeconds: number; readonly random: string }
+  probe(query: (text: string, parameters?: readonly unknown[]) => unknown): {
+    readonly wallSeconds: number
+    readonly random: string
+  }
 }

@@ -1,11 +1,25 @@
 import fs from 'node:fs'
+import { deserialize, serialize } from 'node:v8'
 import { giveToServer } from './directories.ts'
+import { cachedFile, type Installation } from './installation.ts'
 
 /** The contents of a directory. On disk, a modification time of 0 marks a file that still has these contents. */
 export type Tree = Map<string, Tree | Uint8Array>
 
 /** PostgreSQL maps these files into memory, and writing to memory does not reliably update the modification time. */
 const MAPPED = '/pg_dynshmem'
+
+const cachedTrees = new Map<string, Tree>()
+
+/** The empty data directory of a server, which takes seconds to create. */
+export function cachedTree(installation: Installation, options: unknown, create: () => Tree): Tree {
+  const { size, mtimeMs } = fs.statSync(installation.server)
+  const path = cachedFile('cluster', [installation, size, mtimeMs, options], (to) =>
+    fs.writeFileSync(to, serialize(create())),
+  )
+  if (!cachedTrees.has(path)) cachedTrees.set(path, deserialize(fs.readFileSync(path)) as Tree)
+  return cachedTrees.get(path)!
+}
 
 /** Reads a directory. Unchanged files are taken from `known`. */
 export function readTree(directory: string, known?: Tree): Tree {

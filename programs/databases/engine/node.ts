@@ -2,14 +2,16 @@ import type { Ending } from '../../../sim/delivery/streams.ts'
 import type { KernelEvent, SignalEvent } from '../../../sim/machine/kernel.ts'
 import type { AnyMachine, Context, NodeId } from '../../../sim/machine/machine.ts'
 import type { ProcessKernel } from '../../../sim/process/process-kernel.ts'
-import type { Conversation, Driver, Gateway, Statement } from './driver.ts'
+import type { Conversation, Driver, Gateway, Recovery, Statement } from './driver.ts'
 import type { Session } from './session.ts'
 import type { ServerEvent, Time } from './supervisor.ts'
 
 /** As in native/shared.h. */
 const MAX_HOSTS = 2 ** 15
 const SERVER_TIMER = 'server timer'
-type Timer = typeof SERVER_TIMER | { readonly type: 'slow statement'; readonly socket: number }
+const RECOVERED = 'recovered'
+const FIRST_OWN_PORT = 32_768
+type Timer = typeof SERVER_TIMER | typeof RECOVERED | { readonly type: 'slow statement'; readonly socket: number }
 export type DatabaseContext = Context<never, Timer> & { readonly kernel: ProcessKernel }
 
 interface Client {
@@ -18,6 +20,8 @@ interface Client {
   readonly gateway?: Gateway | undefined
   /** What has arrived behind a slow statement. */
   held?: (() => void)[] | undefined
+  /** What the server has sent on a connection of its own that is not established yet. */
+  early?: ServerEvent[] | undefined
   isCommitting?: boolean
   losesReply?: boolean
   /** Its last statement is a COMMIT that has no reply yet. */
@@ -25,6 +29,9 @@ interface Client {
   /** It has disconnected meanwhile. The server commits regardless, and the trace needs the outcome. */
   isGone?: boolean
 }
+
+/** On a connection that the server has opened, the other server follows the protocol. */
+const OUTGOING: Conversation = { request: () => [], reply: (bytes) => bytes, isHolding: false, needsTimers: true }
 
 /** Connects a real server to the simulated network, and injects the faults that aim at statements. */
 export class DatabaseNode {
@@ -37,7 +44,7 @@ export class DatabaseNode {
   private armedUs = -1
   private isUp = false
   private needsTimers = false
-  private loss: string | undefined
+  private recovery: Recovery = {}
 
   constructor(driver: Driver, session: Session) {
     this.driver = driver
@@ -56,13 +63,18 @@ export class DatabaseNode {
     this.isUp = true
     this.needsTimers = this.driver.needsTimers
     this.armedUs = -1
-    if (this.loss !== undefined) ctx.note(this.loss)
-    ctx.kernel.listen(this.driver.port)
+    const { loss, recoveryMs } = this.recovery
+    if (loss !== undefined) ctx.note(loss)
+    // A member of a replica set has work to do before any client connects.
+    if (this.driver.peers !== undefined) this.session.tick()
+    if (recoveryMs === undefined) ctx.kernel.listen(this.driver.port)
+    else ctx.setTimer(RECOVERED, recoveryMs)
     this.forward()
   }
 
   onTimer(timer: Timer): void {
-    if (timer === SERVER_TIMER) {
+    if (timer === RECOVERED) this.ctx.kernel.listen(this.driver.port)
+    else if (timer === SERVER_TIMER) {
       this.armedUs = -1
       this.session.tick()
     } else {
@@ -76,10 +88,14 @@ export class DatabaseNode {
   onKernel(event: KernelEvent | SignalEvent): void {
     const { ctx, session } = this
     if (event.kind === 'signal') {
-      this.loss = session.restart('graceful')
+      this.recovery = session.restart('graceful')
       this.isUp = false
     } else if (event.kind === 'accepted') this.accept(event.socket, event.from)
-    else if (event.kind === 'data') this.receive(event.socket, event.bytes)
+    else if (event.kind === 'connected') {
+      const client = this.clients.get(event.socket)
+      session.events.unshift(...(client?.early ?? []))
+      if (client !== undefined) client.early = undefined
+    } else if (event.kind === 'data') this.receive(event.socket, event.bytes)
     else if (event.kind === 'ended' || event.kind === 'failed')
       this.inOrder(event.socket, () => {
         this.forward()
@@ -90,15 +106,15 @@ export class DatabaseNode {
   }
 
   crash(ending: Ending): void {
-    if (this.isUp) this.loss = this.session.restart(ending === 'without power' ? 'power-loss' : 'kill')
+    if (this.isUp) this.recovery = this.session.restart(ending === 'without power' ? 'power-loss' : 'kill')
     this.isUp = false
     this.clients.clear()
   }
 
   /** A query from outside the node's handlers may have woken clients or set a timer. */
   afterQuery(): void {
-    if (this.isUp && (this.session.events.length > 0 || this.nextWakeUs() !== this.armedUs))
-      this.ctx.kernel.wake(SERVER_TIMER)
+    if (!this.isUp) this.session.hurry()
+    else if (this.session.events.length > 0 || this.nextWakeUs() !== this.armedUs) this.ctx.kernel.wake(SERVER_TIMER)
   }
 
   private accept(socket: number, node: NodeId): void {
@@ -107,6 +123,13 @@ export class DatabaseNode {
     if (driver.keepAlive !== undefined) ctx.kernel.keepAlive(socket, driver.keepAlive.idleMs, driver.keepAlive)
     const hosts = ctx.kernel.hosts()
     this.session.open(socket, (hosts.indexOf(ctx.self) + 1) * MAX_HOSTS + hosts.indexOf(node) + 1)
+  }
+
+  private connect(socket: number, node: NodeId, port: number): void {
+    const { kernel } = this.ctx
+    if (this.driver.peers?.includes(node) !== true) return this.session.close(socket)
+    this.clients.set(socket, { node, conversation: OUTGOING, early: [] })
+    kernel.connect(socket, node, port, FIRST_OWN_PORT + (socket % FIRST_OWN_PORT))
   }
 
   private receive(socket: number, bytes: Uint8Array): void {
@@ -181,10 +204,13 @@ export class DatabaseNode {
     return -1
   }
 
-  private forwardEvent({ kind, connection: socket, bytes, value }: ServerEvent): void {
+  private forwardEvent(event: ServerEvent): void {
+    const { kind, connection: socket, bytes, value } = event
+    if (kind === 'connect') return this.connect(socket, bytes.toString(), value)
     const client = this.clients.get(socket)
     if (client === undefined) return
-    if (kind === 'closed') this.disconnect(socket, false)
+    if (client.early !== undefined && kind === 'data') client.early.push(event)
+    else if (kind === 'closed') this.disconnect(socket, false)
     else if (kind === 'data')
       this.reply(socket, client, client.conversation.reply(client.gateway?.reply?.(bytes) ?? bytes))
     else if (kind === 'keep-alive') {
@@ -196,7 +222,7 @@ export class DatabaseNode {
       })
     } else {
       const blockedBy = integersOf(bytes).filter((blocker) => blocker < 0)
-      this.ctx.note('lock wait', { socket, blockedBy, lock: this.driver.lockTypes[value] })
+      this.ctx.note('lock wait', { socket, blockedBy, lock: this.driver.lockTypes?.[value] })
     }
   }
 

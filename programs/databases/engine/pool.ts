@@ -68,7 +68,7 @@ function discard(entry: Entry): void {
 
 function createServer(driver: Driver, name: string): Server {
   const description = driver.describe()
-  const supervisor = new Supervisor()
+  const supervisor = new Supervisor(driver.isThreaded)
   try {
     const server = driver.createServer(supervisor, name)
     const [first, again, other] = [1, 1, 2].map((seed) => {
@@ -78,7 +78,7 @@ function createServer(driver: Driver, name: string): Server {
         (step) => step(server),
         () => RUN_START,
       )
-      return driver.probe((text) => session.queryNow(text))
+      return driver.probe((text, parameters) => session.queryNow(text, parameters))
     })
     const isOnTime = first!.wallSeconds === EPOCH_MS / 1000
     if (isOnTime && first!.random === again!.random && first!.random !== other!.random) return server

@@ -1,4 +1,4 @@
-import type { Driver, Outcome, QueryCodec, Server, Shutdown } from './driver.ts'
+import type { Driver, Outcome, QueryCodec, Recovery, Server, Shutdown } from './driver.ts'
 import { unavailable } from './installation.ts'
 import type { Request, Response, ServerEvent, Time } from './supervisor.ts'
 
@@ -15,8 +15,9 @@ export type Perform = <Result>(step: (server: Server) => Result) => Result
 
 // Clients' connections have negative numbers.
 const TEST = 1
-const PROPERTIES = 2
+export const PROPERTIES = 2
 const RECOVERY = 3
+const MAX_HURRY_MS = 200
 const SIGKILL = 9
 const MAX_SHOWN_LENGTH = 300
 
@@ -51,7 +52,7 @@ export class Session {
       kind: 'open',
       connection,
       value: hosts,
-      bytes: Buffer.from(this.driver.socketName),
+      bytes: Buffer.from(this.driver.socketName ?? ''),
       isObserving: connection > 0,
     })
   }
@@ -61,7 +62,7 @@ export class Session {
     if (statement !== undefined) this.lastStatements.set(connection, statement)
     const earlier = this.unsent.get(connection)
     this.unsent.set(connection, earlier === undefined ? bytes : Buffer.concat([earlier, bytes]))
-    this.flush()
+    this.flush(connection)
   }
 
   /** Makes the connection's next statement take this long. */
@@ -72,7 +73,7 @@ export class Session {
   close(connection: number): void {
     this.forget(connection)
     this.send({ kind: 'close', connection })
-    this.flush()
+    this.flush(connection)
   }
 
   tick(): void {
@@ -80,9 +81,9 @@ export class Session {
     this.flush()
   }
 
-  /** Returns a description of the data that was lost, if any. */
-  restart(how: Shutdown): string | undefined {
-    if (this.failure !== undefined) return undefined
+  restart(how: Shutdown): Recovery {
+    if (this.failure !== undefined) return {}
+    this.hurry()
     const time = this.now()
     const response = this.perform((server) => server.restart(how, time))
     this.receive(response)
@@ -90,7 +91,16 @@ export class Session {
       this.query(this.driver.afterCrash, [], RECOVERY)
       this.close(RECOVERY)
     }
-    return response.loss
+    return response
+  }
+
+  /** A threaded server needs time for any query. Where no timer will fire, its clock runs a little ahead instead. */
+  hurry(connection = TEST): void {
+    if (this.driver.isThreaded !== true) return
+    for (let ms = 0; ms < MAX_HURRY_MS && this.observers.get(connection)?.pending[0] !== undefined; ms++) {
+      this.send({ kind: 'tick', connection, value: 1000 })
+      this.flush(connection)
+    }
   }
 
   /** Starts a query of the test. It has no outcome yet if it waits, for example for a lock. */
@@ -111,8 +121,9 @@ export class Session {
 
   /** Runs a query of a property, during which time stands still. */
   queryNow(text: string, parameters: readonly unknown[] = []): unknown {
-    const { outcome } = this.query(text, parameters, PROPERTIES)
-    if (outcome !== undefined) return valueOf(outcome)
+    const query = this.query(text, parameters, PROPERTIES)
+    this.hurry(PROPERTIES)
+    if (query.outcome !== undefined) return valueOf(query.outcome)
     this.close(PROPERTIES)
     throw new Error(`A property cannot wait, but its query is blocked by a lock or sleeps: ${shortened(text)}`)
   }
@@ -122,10 +133,11 @@ export class Session {
   }
 
   /** Input that did not fit into a socket is offered again whenever the server has made progress. */
-  private flush(): void {
+  private flush(cause?: number): void {
     for (let hasProgressed = true; hasProgressed;) {
       hasProgressed = false
       for (const [connection, bytes] of this.unsent) {
+        if (cause === PROPERTIES && connection !== cause) continue
         const { written } = this.send({ kind: 'write', connection, bytes })
         hasProgressed ||= written > 0
         if (written === bytes.length) this.unsent.delete(connection)

@@ -2,9 +2,9 @@ import { execFileSync, spawn } from 'node:child_process'
 import fs from 'node:fs'
 import { join } from 'node:path'
 import { createDirectory, giveToServer, REQUEST_BYTES, REQUESTS, serverUid } from './directories.ts'
-import { nativeHelpers, unavailable } from './installation.ts'
+import { compiled, unavailable } from './installation.ts'
 
-// Both lists are in the order of the enums in native/supervisor.c.
+// Both lists are in the order of the enums in native/shared.h.
 const REQUEST_KINDS = [
   'quit',
   'run',
@@ -18,8 +18,19 @@ const REQUEST_KINDS = [
   'stall',
   'end-sessions',
   'tick',
+  'start-threaded',
 ] as const
-const REPLY_KINDS = ['done', 'data', 'closed', 'blocked', 'exited', 'endless', 'failed', 'keep-alive'] as const
+const REPLY_KINDS = [
+  'done',
+  'data',
+  'closed',
+  'blocked',
+  'exited',
+  'endless',
+  'failed',
+  'keep-alive',
+  'connect',
+] as const
 const REPLY_BYTES = 32
 const MAX_SETUP_CPU_MS = 120_000
 const NO_BYTES = Buffer.alloc(0)
@@ -36,7 +47,7 @@ export interface Time {
 export interface Request {
   readonly kind: (typeof REQUEST_KINDS)[number]
   readonly connection?: number
-  /** The seed of `start` and `restore`, the two hosts of `open`, or the microseconds of `stall`. */
+  /** The seed of `start` and `restore`, the two hosts of `open`, or the microseconds of `stall` or that a `tick` skips. */
   readonly value?: number | undefined
   readonly bytes?: Uint8Array | undefined
   readonly time?: Time
@@ -47,7 +58,7 @@ export interface Request {
 export interface ServerEvent {
   readonly kind: (typeof REPLY_KINDS)[number]
   readonly connection: number
-  /** The lock type of `blocked`, or the signal of `exited`. */
+  /** The lock type of `blocked`, the port of `connect`, or the signal of `exited`. */
   readonly value: number
   /** For `blocked`, the blocking connections, and for `keep-alive` its four settings, as 32-bit integers. */
   readonly bytes: Buffer
@@ -73,8 +84,8 @@ export class Supervisor {
   private readonly headBytes = new Uint8Array(REQUEST_BYTES)
   private readonly head = new Float64Array(this.headBytes.buffer)
 
-  constructor() {
-    const { supervisor, library } = nativeHelpers()
+  constructor(isThreaded = false) {
+    const [supervisor, library] = [compiled('supervisor'), compiled(isThreaded ? 'threaded' : 'preload')]
     const root = createDirectory()
     this.directory = join(root, 'server')
     fs.mkdirSync(this.directory, 0o700)
@@ -135,13 +146,16 @@ export class Supervisor {
   /** Runs a program to its end, or starts the server in place of the previous one. */
   launch(command: readonly string[], request: Request): void {
     const { events } = this.send({ ...request, bytes: Buffer.from(`${command.join('\0')}\0`) })
-    if (events.length === 0) return
+    if (events.length > 0) throw this.startFailure(command[0]!)
+  }
+
+  startFailure(program: string): Error {
     const log = this.log()
     const advice =
       process.geteuid!() === 0 && log.includes('Permission denied')
         ? 'Under root it runs as the user nobody, so install it where every user can read it.'
         : 'Check its settings, and that it is dynamically linked with glibc.'
-    throw unavailable(`${command[0]} failed to start. ${advice}\n${log}`)
+    return unavailable(`${program} failed to start. ${advice}\n${log}`)
   }
 
   /** The last lines that the server printed. */

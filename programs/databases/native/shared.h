@@ -18,6 +18,15 @@ enum { FIRST_PID = 5000000, FIRST_OBSERVER_PID = 9000000, MAX_PROCESSES = 1024, 
 enum { NETWORK = 10 << 24, MAX_HOSTS = 1 << 15 };
 #define NEVER INT64_MAX
 
+// A request or reply is followed by `length` bytes. Keep these in step with engine/supervisor.ts.
+enum { QUIT, RUN, START, KILL, FREEZE, RESTORE, OPEN, WRITE, CLOSE, STALL, END_SESSIONS, TICK, START_THREADED, COPY };
+enum { DONE, DATA, CLOSED, BLOCKED, EXITED, ENDLESS, FAILED, KEEP_ALIVE, CONNECT };
+struct request { double kind, connection, value, wall_us, monotonic_us, max_cpu_ms, is_observing, length; };
+struct reply { double kind, connection, value, length; };
+
+// Limits of a threaded server.
+enum { CHUNK_BYTES = 1 << 16, STACK_BYTES = 8 << 20 };
+
 struct lock_wait {
   int type; // PostgreSQL's LockTagType
   int count;

@@ -14,10 +14,12 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/personality.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/uio.h>
 #include <sys/un.h>
 #include <sys/wait.h>
 #include <time.h>
@@ -25,11 +27,7 @@
 
 #include "shared.h"
 
-// A request or reply is followed by `length` bytes. Keep these in step with engine/supervisor.ts.
-enum { QUIT, RUN, START, KILL, FREEZE, RESTORE, OPEN, WRITE, CLOSE, STALL, END_SESSIONS, TICK };
-enum { DONE, DATA, CLOSED, BLOCKED, EXITED, ENDLESS, FAILED, KEEP_ALIVE };
-static struct { double kind, connection, value, wall_us, monotonic_us, max_cpu_ms, is_observing, length; } request;
-struct reply { double kind, connection, value, length; };
+static struct request request;
 
 enum { POLL_MS = 50, MAX_IDLE_MS = 60000, MAX_OUTPUT_BYTES = 256 << 20 };
 
@@ -46,6 +44,7 @@ static int connection_count;
 // What the current request has used.
 static int64_t used_cpu_ms, output_bytes;
 static bool is_stuck;
+static bool is_threaded;
 
 #define EACH_PROCESS(name) \
   for (struct process *name = world->processes; name < world->processes + world->slots; name++) \
@@ -131,15 +130,16 @@ static void give_up(int slot) {
 }
 
 // The limit is on CPU time, so a busy host does not turn a slow statement into a finding.
-static void await_end_of_turn(int slot) {
+static bool await_reply(int control, pid_t pid) {
   int64_t before_ms = -1, idle_ms = 0;
-  while (!is_readable(controls[slot], POLL_MS)) {
-    int64_t now_ms = cpu_ms_of(world->processes[slot].real_pid);
+  while (!is_readable(control, POLL_MS)) {
+    int64_t now_ms = cpu_ms_of(pid);
     if (before_ms >= 0 && now_ms > before_ms) used_cpu_ms += now_ms - before_ms;
     idle_ms = now_ms == before_ms ? idle_ms + POLL_MS : 0;
     before_ms = now_ms;
-    if (used_cpu_ms > request.max_cpu_ms || idle_ms > MAX_IDLE_MS) return give_up(slot);
+    if (used_cpu_ms > request.max_cpu_ms || idle_ms > MAX_IDLE_MS) return false;
   }
+  return true;
 }
 
 static bool has_server_exited(void) {
@@ -170,7 +170,7 @@ static void give_turn(int slot) {
   process->is_runnable = false;
   bool is_alive = !process->is_frozen || write(frozen_controls[slot], "", 1) == 1;
   is_alive = is_alive && await_connection(slot) && write(controls[slot], "", 1) == 1;
-  if (is_alive) await_end_of_turn(slot);
+  if (is_alive && !await_reply(controls[slot], process->real_pid)) give_up(slot);
   if (is_stuck) return;
   if (!is_alive || read(controls[slot], &byte, 1) != 1) {
     process->has_exited = true;
@@ -236,11 +236,28 @@ static void disconnect(void) {
 
 static void kill_server(void) {
   if (server > 0) kill(-server, SIGKILL);
+  // A copy of a threaded server that has yet to connect exits when it cannot.
+  if (is_threaded) close(listener);
   while (wait(NULL) > 0) continue;
   server = 0;
 }
 
-// `command` is the program and its arguments, each followed by a zero byte.
+// mongod's behaviour depends on its addresses. Some containers forbid this call.
+static bool fix_addresses(void) { return personality(ADDR_NO_RANDOMIZE) >= 0; }
+
+static void prepare_threaded_server(void) {
+  struct rlimit files;
+  getrlimit(RLIMIT_NOFILE, &files);
+  setrlimit(RLIMIT_NOFILE, &(struct rlimit){files.rlim_max, files.rlim_max});
+  setrlimit(RLIMIT_STACK, &(struct rlimit){STACK_BYTES, STACK_BYTES});
+  fix_addresses();
+  umask(077);
+  // Only an installation has input.
+  dup2(open(DIRECTORY "/input", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
+  if (chdir(DIRECTORY "/data")) _exit(127);
+}
+
+// `command` is the program and its arguments, each followed by a zero byte. For a threaded server, HOSTNAME=… is first.
 static void spawn(char *command, size_t length, bool is_preloaded) {
   server = checked(fork(), "fork");
   setpgid(server, server);
@@ -252,9 +269,14 @@ static void spawn(char *command, size_t length, bool is_preloaded) {
   dup2(open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
   dup2(open(DIRECTORY "/../log", O_WRONLY | O_CREAT | O_TRUNC | O_APPEND | O_CLOEXEC, 0600), STDOUT_FILENO);
   dup2(STDOUT_FILENO, STDERR_FILENO);
+  char *threaded_environment[] = {command, "TZ=UTC0", "LD_BIND_NOW=1", "GLIBC_TUNABLES=glibc.pthread.rseq=0", "LD_PRELOAD=" LIBRARY, NULL};
+  if (is_threaded) {
+    prepare_threaded_server();
+    command = *++arguments;
+  }
   if (server_uid == geteuid() || !(setgroups(0, NULL) || setgid(server_uid) || setuid(server_uid))) {
     prctl(PR_SET_PDEATHSIG, SIGKILL);
-    execve(command, arguments, environment);
+    execve(command, arguments, is_threaded ? threaded_environment : environment);
   }
   perror(command);
   _exit(127);
@@ -382,12 +404,89 @@ static size_t handle(int kind, char *bytes, size_t length) {
   return 0;
 }
 
+// ── Threaded servers ──
+
+// A threaded server schedules itself, so requests are only relayed. A run uses a copy of the snapshot until the server
+// restarts. A property queries a copy of the running server, which therefore cannot tell that it was observed.
+static struct instance { pid_t pid; int control; } snapshot, running, observer;
+
+// Returns the signal that had already ended it, or 0.
+static int end_instance(struct instance *instance) {
+  int status = 0;
+  if (instance->pid) {
+    kill(instance->pid, SIGKILL);
+    waitpid(instance->pid, &status, 0);
+    close(instance->control);
+  }
+  *instance = (struct instance){0};
+  return WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status) > 128 ? WEXITSTATUS(status) - 128 : 0;
+}
+
+static struct instance await_instance(void) {
+  for (int idle_ms = 0; !is_readable(listener, POLL_MS); idle_ms += POLL_MS) {
+    siginfo_t info = {0};
+    if (waitid(P_ALL, 0, &info, WEXITED | WNOHANG | WNOWAIT) || info.si_pid || idle_ms > MAX_IDLE_MS) return (struct instance){0};
+  }
+  struct ucred peer;
+  int control = checked(accept4(listener, NULL, NULL, SOCK_CLOEXEC), "accept");
+  checked(getsockopt(control, SOL_SOCKET, SO_PEERCRED, &peer, &(socklen_t){sizeof peer}), "getsockopt");
+  server = 0;
+  return (struct instance){peer.pid, control};
+}
+
+static struct instance copy_of(struct instance original) {
+  struct request copy = {.kind = COPY, .is_observing = request.is_observing, .max_cpu_ms = request.max_cpu_ms};
+  return original.pid && write(original.control, &copy, sizeof copy) > 0 ? await_instance() : (struct instance){0};
+}
+
+static bool receive(int fd, void *bytes, ssize_t count) { return count == 0 || recv(fd, bytes, count, MSG_WAITALL) == count; }
+
+static void relay(struct instance *instance, char *bytes) {
+  static char buffer[CHUNK_BYTES];
+  struct iovec parts[] = {{&request, sizeof request}, {bytes, request.length}};
+  int failure = EXITED;
+  for (bool is_alive = instance->pid && writev(instance->control, parts, 2) > 0; is_alive;) {
+    struct reply head;
+    if (output_bytes > MAX_OUTPUT_BYTES || !await_reply(instance->control, instance->pid)) {
+      failure = ENDLESS;
+      break;
+    }
+    if (!receive(instance->control, &head, sizeof head) || !(head.length >= 0 && head.length <= CHUNK_BYTES)) break;
+    if (!receive(instance->control, buffer, head.length)) break;
+    reply(head.kind, head.connection, head.value, buffer, head.length);
+    output_bytes += head.length;
+    if (head.kind == DONE) return;
+  }
+  reply(failure, request.connection, end_instance(instance), NULL, 0);
+  reply(DONE, 0, -1, NULL, 0);
+}
+
+static void handle_threaded(int kind, char *bytes) {
+  if (!request.is_observing) end_instance(&observer);
+  else if (!observer.pid) observer = copy_of(running);
+  if (kind == KILL || kind == RESTORE || kind == START_THREADED) end_instance(&running);
+  if (kind == KILL) return reply(DONE, 0, -1, NULL, 0);
+  if (kind == RESTORE) running = copy_of(snapshot);
+  if (kind == START_THREADED) {
+    spawn(bytes, request.length, true);
+    running = await_instance();
+    request.length = 0;
+  }
+  relay(request.is_observing ? &observer : &running, bytes);
+  if (kind == FREEZE) snapshot = running, running = (struct instance){0};
+}
+
+// ── Main ──
+
 static int remove_entry(const char *path, const struct stat *status, int type, struct FTW *position) {
   remove(path);
   return 0;
 }
 
 static void clean_up(void) {
+  end_instance(&observer);
+  end_instance(&running);
+  end_instance(&snapshot);
   kill_server();
   nftw(directory, remove_entry, 16, FTW_DEPTH | FTW_PHYS);
 }
@@ -421,6 +520,7 @@ static void set_up(void) {
 int main(int count, char **arguments) {
   // Node.js cannot create named pipes.
   if (count == 4 && strcmp(arguments[1], "--pipes") == 0) return mkfifo(arguments[2], 0600) || mkfifo(arguments[3], 0600);
+  if (count == 2 && strcmp(arguments[1], "--fix-addresses") == 0) return !fix_addresses();
   if (count != 3) return 64;
   directory = arguments[1];
   server_uid = atol(arguments[2]);
@@ -432,9 +532,13 @@ int main(int count, char **arguments) {
     if (!bytes || fread(bytes, 1, length, stdin) != length) break;
     used_cpu_ms = output_bytes = 0;
     world->is_observing = request.is_observing;
-    size_t written = handle(request.kind, bytes, length);
-    int64_t wake_us = next_wake_us();
-    reply(DONE, written, wake_us == NEVER ? -1 : wake_us, NULL, 0);
+    is_threaded |= request.kind == START_THREADED;
+    if (is_threaded) handle_threaded(request.kind, bytes);
+    else {
+      size_t written = handle(request.kind, bytes, length);
+      int64_t wake_us = next_wake_us();
+      reply(DONE, written, wake_us == NEVER ? -1 : wake_us, NULL, 0);
+    }
     fflush(stdout);
     free(bytes);
   }

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { fits, mustPass, record } from '../../../sim/validation/checked.ts'
 import { DATABASE_OPTIONS, databaseOf, DEFAULT_MAX_STATEMENT_CPU_MS, rejectReservedSettings } from '../database.ts'
 import type { Driver } from '../engine/driver.ts'
-import { digestOf, findInstallation, type Installation, type Product } from '../engine/installation.ts'
+import { digestOf, findInstallation, type Installation, packageCommands, type Product } from '../engine/installation.ts'
 import { migrationInputs, migrationOf, SQL_OPTIONS, sqlTexts } from '../engine/migration.ts'
 import type { Database, DatabaseOptions, SetUpOptions } from '../types.ts'
 import { postgresCodec } from './codec.ts'
@@ -24,10 +24,12 @@ export interface PostgresOptions extends DatabaseOptions, SetUpOptions {
 
 const PRODUCT: Product = {
   name: 'PostgreSQL',
-  programs: ['postgres', 'initdb'],
+  servers: ['postgres'],
+  tools: ['initdb'],
+  testedVersions: ['15', '18'],
   variable: 'PETREL_POSTGRES_BIN',
   minVersion: 15,
-  packages: { apt: 'postgresql', dnf: 'postgresql-server' },
+  installCommands: packageCommands('postgresql', 'postgresql-server'),
   usualDirectories: () => [
     ...versionsIn('/usr/lib/postgresql', ''),
     ...versionsIn('/usr', 'pgsql-'),

@@ -1,12 +1,11 @@
 import fs from 'node:fs'
 import { join } from 'node:path'
-import { deserialize, serialize } from 'node:v8'
 import type { Server } from '../engine/driver.ts'
-import { cachedFile, type Installation } from '../engine/installation.ts'
+import type { Installation } from '../engine/installation.ts'
 import type { Account } from '../engine/migration.ts'
 import { SETUP_START } from '../engine/pool.ts'
 import { SERVER_DIRECTORY, type Supervisor } from '../engine/supervisor.ts'
-import { readTree, restoreTree, type Tree } from '../engine/files.ts'
+import { cachedTree, readTree, restoreTree, type Tree } from '../engine/files.ts'
 
 type Settings = Readonly<Record<string, string | number | boolean>>
 
@@ -67,8 +66,6 @@ export const AFTER_CRASH = `SET session_replication_role = replica; DO $$ DECLAR
   END LOOP;
 END $$`
 
-const emptyClusters = new Map<string, Tree>()
-
 /** Languages come from ICU, because few hosts have the C library's locales installed. */
 function localeOptions(locale: string): readonly string[] {
   if (/^(?:C|POSIX)$/i.test(locale)) return []
@@ -85,17 +82,14 @@ function accessRules({ user, password }: Account): Uint8Array {
 
 function emptyCluster(supervisor: Supervisor, installation: Installation, locale: string): Tree {
   const options = [...INITDB_OPTIONS, ...localeOptions(locale)]
-  const { size, mtimeMs } = fs.statSync(join(installation.directory, 'postgres'))
-  const path = cachedFile('cluster', [installation, size, mtimeMs, options], (to) => {
+  return cachedTree(installation, options, () => {
     supervisor.launch([join(installation.directory, 'initdb'), '-D', DATA, ...options], { kind: 'run' })
     const tree = readTree(join(supervisor.directory, 'data'))
     // These statistics have the host's time.
     tree.set('pg_stat', new Map())
     fs.rmSync(join(supervisor.directory, 'data'), { recursive: true })
-    fs.writeFileSync(to, serialize(tree))
+    return tree
   })
-  if (!emptyClusters.has(path)) emptyClusters.set(path, deserialize(fs.readFileSync(path)) as Tree)
-  return emptyClusters.get(path)!
 }
 
 /** Starts a server, lets `setUp` fill it, and takes the snapshot of processes, memory and files that runs start from. */

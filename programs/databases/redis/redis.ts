@@ -1,9 +1,8 @@
-import { join } from 'node:path'
 import { mustPass, oneOf, record } from '../../../sim/validation/checked.ts'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { DATABASE_OPTIONS, databaseOf, DEFAULT_MAX_STATEMENT_CPU_MS, rejectReservedSettings } from '../database.ts'
 import type { Driver } from '../engine/driver.ts'
-import { digestOf, findInstallation, type Installation, type Product } from '../engine/installation.ts'
+import { digestOf, findInstallation, type Installation, packageCommands, type Product } from '../engine/installation.ts'
 import type { Database, DatabaseOptions, RedisPersistence } from '../types.ts'
 import { describeRedisRequest, redisCodec, RedisConversation } from './commands.ts'
 import { FIXED_SETTINGS, RedisServer, SOCKET_NAME } from './server.ts'
@@ -18,10 +17,11 @@ export interface RedisOptions extends DatabaseOptions {
 
 const PRODUCT: Product = {
   name: 'Redis',
-  programs: ['redis-server'],
+  servers: ['redis-server'],
+  testedVersions: ['7'],
   variable: 'PETREL_REDIS_BIN',
   minVersion: 7,
-  packages: { apt: 'redis-server', dnf: 'redis' },
+  installCommands: packageCommands('redis-server', 'redis'),
   usualDirectories: () => [],
 }
 
@@ -59,10 +59,8 @@ export function redis(options: RedisOptions = {}): Database {
     keepAlive: { idleMs: 1000 * idleSeconds, intervalMs: 1000 * (Math.floor(idleSeconds / 3) || 1), count: 3 },
     maxStatementCpuMs,
     needsTimers: Boolean(settings['save']) || 'timeout' in settings,
-    lockTypes: [],
     describe: () => `Redis ${installation().version}, settings ${digest.slice(0, 7)}`,
-    createServer: (supervisor) =>
-      new RedisServer(supervisor, join(installation().directory, 'redis-server'), persistence, settings),
+    createServer: (supervisor) => new RedisServer(supervisor, installation().server, persistence, settings),
     conversation: () => new RedisConversation(),
     codec: () => redisCodec(settings['requirepass']),
     probe: (query) => ({
