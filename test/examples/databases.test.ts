@@ -4,9 +4,9 @@ import { describe, expect, test } from 'vitest'
 import type { JsonTestResults } from 'vitest/node'
 import { spawnSync } from '../support/child-process.ts'
 import { ROOT } from '../support/compiler.ts'
-import { POSTGRES_BINS, REDIS_BIN } from '../support/databases.ts'
+import { MONGODB_BIN, POSTGRES_BINS, REDIS_BIN } from '../support/databases.ts'
 import { temporaryFolder } from '../support/temp-folder.ts'
-import { sized } from '../support/extended.ts'
+import { EXTENDED, sized } from '../support/extended.ts'
 
 const SYMPTOMS = {
   'dual-write': /expected \[\] to include 'o1'/,
@@ -17,16 +17,24 @@ const SYMPTOMS = {
 }
 
 /** Runs the examples as their README says, and returns the status or the failure message of each. */
-function runExamples(version: 'bug' | 'fix', runs: number): Record<string, string> {
+function runExamples(version: 'bug' | 'fix', runs: number, names = Object.keys(SYMPTOMS)): Record<string, string> {
   const folder = temporaryFolder()
   const output = join(folder, 'results.json')
   const { VITEST: _inside, ...inherited } = process.env
-  const servers = { PETREL_POSTGRES_BIN: POSTGRES_BINS[0], PETREL_REDIS_BIN: REDIS_BIN }
+  const servers = {
+    PETREL_POSTGRES_BIN: POSTGRES_BINS[0],
+    PETREL_REDIS_BIN: REDIS_BIN,
+    PETREL_MONGODB_BIN: MONGODB_BIN,
+  }
   const options = ['--maxWorkers=1', '--no-isolate', '--reporter=json', `--outputFile=${output}`]
-  spawnSync(process.execPath, [join(ROOT, 'node_modules/vitest/vitest.mjs'), 'run', '-t', version, ...options], {
-    cwd: join(ROOT, 'examples/databases'),
-    env: { ...inherited, ...servers, PETREL_RUNS: `${runs}`, PETREL_REPORT_DIR: folder },
-  })
+  spawnSync(
+    process.execPath,
+    [join(ROOT, 'node_modules/vitest/vitest.mjs'), 'run', ...names, '-t', version, ...options],
+    {
+      cwd: join(ROOT, 'examples/databases'),
+      env: { ...inherited, ...servers, PETREL_RUNS: `${runs}`, PETREL_REPORT_DIR: folder },
+    },
+  )
   const { testResults } = JSON.parse(readFileSync(output, 'utf8')) as JsonTestResults
   return Object.fromEntries(
     testResults.map(({ name, message, assertionResults }) => {
@@ -43,6 +51,11 @@ describe.skipIf(POSTGRES_BINS.length === 0 || REDIS_BIN === '')('the database ex
   test('each bug is found within 100 runs', () => {
     const results = runExamples('bug', 100)
     for (const [name, symptom] of Object.entries(SYMPTOMS)) expect(results[name]).toMatch(symptom)
+  })
+
+  test.runIf(EXTENDED && MONGODB_BIN !== '')('a failover loses a write unless a majority has acknowledged it', () => {
+    expect(runExamples('bug', 3, ['lost-failover'])['lost-failover']).toContain("{ _id: 'o2' }")
+    expect(runExamples('fix', 3, ['lost-failover'])).toEqual({ 'lost-failover': 'passed' })
   })
 
   test('each fix passes', () => {

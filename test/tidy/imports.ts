@@ -43,7 +43,7 @@ interface Permission {
 /** Who may import whom. A place that is not listed may import everything. */
 const PERMISSIONS: Readonly<Record<string, Permission>> = {
   'sim/machine/machine.ts': { project: [], packages: [] },
-  sim: { project: ['sim'], packages: ['seedrandom'] },
+  sim: { project: ['sim'], packages: ['bson', 'seedrandom'] },
   checks: { project: ['checks'], packages: [] },
   explore: { project: ['sim', 'checks', 'explore'], packages: ['fast-check', 'fflate', 'seedrandom'] },
   nodes: {
@@ -53,11 +53,11 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
   scenarios: { project: ['sim', 'checks', 'explore', 'nodes', 'scenarios'], packages: [] },
   reports: {
     project: ['reports', 'sim', 'checks', 'explore'],
-    packages: ['@noble/hashes/legacy.js', '@noble/hashes/utils.js', 'chalk', 'fflate'],
+    packages: ['@noble/hashes/legacy.js', '@noble/hashes/utils.js', 'bson', 'chalk', 'fflate'],
   },
   programs: {
     project: ['programs', 'nodes/broker', 'scenarios', 'explore', 'checks', 'sim'],
-    packages: ['@ts-morph/common', 'acorn', 'dotenv', 'get-tsconfig', 'ignore', 'jiti'],
+    packages: ['@ts-morph/common', 'acorn', 'bson', 'dotenv', 'get-tsconfig', 'ignore', 'jiti', 'sql-escaper'],
     node: true,
   },
   runner: {
@@ -127,6 +127,7 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
       'express',
       'fauxqs',
       'ioredis',
+      'mongodb',
       'pg',
     ],
     node: true,
