@@ -51,8 +51,7 @@ export class Storms {
   }
 
   /**
-   * Starts varying the workload and retrying near misses. How a property fails depends on the clients' requests at that
-   * time, and some variants are rare.
+   * Widens the search to vary the workload and retry near misses, because some failures need a rare mix of requests.
    */
   widen(): void {
     this.isWide = true

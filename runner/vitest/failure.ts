@@ -36,7 +36,7 @@ export function callSite(callee: (...args: never[]) => unknown): CallSite {
   return { frames, file: file && normalize(file) }
 }
 
-/** What went wrong in a sweep, in full; undefined where nothing did. */
+/** The error message for a sweep, or undefined if it passed. */
 export function failureMessage(
   summary: SweepSummary,
   single: boolean,

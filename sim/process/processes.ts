@@ -84,7 +84,7 @@ export class Processes {
   /** Handles a `start` event, unless the node has started since it was queued. A first start has no request. */
   startIfDue(node: SimulatedNode, incarnation: number, request: unknown): void {
     if (node.up || node.ended || node.lost || node.incarnation !== incarnation) return
-    // Its host is not known before its first start, and may be one that is stalled.
+    // A node's host is unknown until its first start, so wait while any shared host is stalled by a blocking sync.
     const stalled = incarnation === 0 ? this.host.nodes.find(stallsSharedHost) : undefined
     if (stalled !== undefined) {
       this.host.queue.pushStart(stalled.busyUntilUs, node, this.host.hash.events, request)

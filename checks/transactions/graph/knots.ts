@@ -81,7 +81,7 @@ function withinKnots(graph: Graph, component: Int32Array, vertices: readonly num
   return builder.build()
 }
 
-/** True if the process did something later that is in the same component. */
+/** Whether a later transaction of the same process is in the same component. */
 function isFollowed({ offsets, targets, kinds }: Graph, component: Int32Array, vertex: number): boolean {
   for (let edge = offsets[vertex]!; edge < offsets[vertex + 1]!; edge++) {
     if (kinds[edge] === PROCESS && component[targets[edge]!] === component[vertex]) return true

@@ -95,7 +95,7 @@ export class OutputExecutor {
   }
 }
 
-/** A node's next incarnation, before its first handler. */
+/** Returns a node's state after a restart, before its `start` handler has run. */
 export function nextIncarnation(cell: Cell, machine: AnyMachine): Cell {
   const timers: readonly ArmedTimer[] = []
   return { ...cell, up: true, incarnation: cell.incarnation + 1, machine, timers, backlog: [], drawn: 0 }

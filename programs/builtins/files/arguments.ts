@@ -69,7 +69,7 @@ export function checkedLength(length: unknown = 0): number {
   return Math.max(0, checkedInteger(length, 'len', Number.MIN_SAFE_INTEGER))
 }
 
-/** An options object in which these fields are booleans, if present. */
+/** Validates that `options` is an object and that each of `flags` is a boolean, if present. */
 export function checkedOptions<Options extends object>(
   options: Options,
   ...flags: (keyof Options & string)[]
