@@ -169,18 +169,51 @@ export function labScenario({ nodes, action, properties, ...definition }: LabSce
       operation: () => null,
       properties: [boundedTraffic, ...properties],
     }),
-    workload: (client, count, random) =>
-      Array.from({ length: count }, (_, index) => {
-        const finalKey = KEYS[count - 1 - index]
-        const key = finalKey ?? random.pick(['x', 'x', ...KEYS])
-        const chosen = action!(random, client, key)
-        const value = `${String.fromCharCode(97 + client)}${index + 1}.`
-        return {
-          atMs: Math.floor(Math.min(1, (index + random.float()) / (count - KEYS.length)) * FAULT_PHASE_MS),
-          input: chosen === 'get' ? { action: chosen, key } : { action: chosen, key, value },
-        }
-      }),
+    workload: (client, count, random) => workload(action!, client, count, random),
   }
+}
+
+type Action = NonNullable<LabScenario['action']>
+
+function workload(
+  action: Action,
+  client: number,
+  count: number,
+  random: Random,
+  keys = ['x', 'x', ...KEYS],
+): Pick<PlannedOperation, 'atMs' | 'input'>[] {
+  return Array.from({ length: count }, (_, index) => {
+    const finalKey = KEYS[count - 1 - index]
+    const key = finalKey ?? random.pick(keys)
+    const chosen = action(random, client, key)
+    const value = `${String.fromCharCode(97 + client)}${index + 1}.`
+    return {
+      atMs: Math.floor(Math.min(1, (index + random.float()) / (count - KEYS.length)) * FAULT_PHASE_MS),
+      input: chosen === 'get' ? { action: chosen, key } : { action: chosen, key, value },
+    }
+  })
+}
+
+/** Gives each client of a plan `count` new operations. */
+export function withWorkload(plan: RunPlan, random: Random, count: number, action: Action, keys?: string[]): RunPlan {
+  const operations = CLIENTS.flatMap((_, client) =>
+    workload(action, client, count, random, keys).map((operation, index) => ({
+      ...operation,
+      id: client + CLIENTS.length * index,
+      client,
+    })),
+  )
+  return { ...plan, settings: { ...plan.settings, operations: operations.length }, operations }
+}
+
+/**
+ * A long run, which overflows any small bound on a log or a duplicate table. Only the first and last operations use the
+ * key `z`, so that its value depends on the oldest records.
+ */
+export function withLongWorkload(plan: RunPlan, random: Random, count: number, action: Action): RunPlan {
+  const long = withWorkload(plan, random, count, action, ['x', 'y'])
+  const [first, ...rest] = long.operations
+  return { ...long, operations: [{ ...first!, input: { action: 'append', key: 'z', value: 'a1.' } }, ...rest] }
 }
 
 /** Gives a plan these faults, and the network and disk that the handouts promise. */
@@ -202,3 +235,11 @@ export function times(random: Random, minGapMs: number, maxGapMs: number): numbe
 }
 
 export const THROUGHOUT = { atMs: 0, forMs: FAULT_PHASE_MS }
+
+/** A few requests arrive very late, but too few to slow a long run down. */
+export function lateRequests(withinMs: number): ScriptedFault[] {
+  return [
+    { kind: 'duplication', ...THROUGHOUT, from: CLIENTS, probability: 0.2 },
+    { kind: 'reordering', ...THROUGHOUT, from: CLIENTS, probability: 0.03, withinMs },
+  ]
+}

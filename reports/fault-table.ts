@@ -1,14 +1,15 @@
 import { FAULT_EFFECTS } from '../sim/faults/faults.ts'
 import { COLUMNS, colours, glyphsOf, heading } from './text/style.ts'
 import type { Style } from './text/style.ts'
-import { clip, safe } from './text/text.ts'
+import { clip, safe, wrap } from './text/text.ts'
 import { count, plural, shortCount } from './text/words.ts'
 
 const EFFECTS: readonly string[] = Object.values(FAULT_EFFECTS).flat()
 const COUNT_WIDTH = 7
+const INDENT = ' '.repeat(14)
 const GAP = '  '
 
-/** A table of fault counts with one column per category, including kinds that never occurred. */
+/** A table of fault counts with one column per category, or a list if most kinds never occurred. */
 export function faultTable(faults: { readonly [kind: string]: number }, style: Style): readonly string[] {
   const total = Object.values(faults).reduce((sum, times) => sum + times, 0)
   const seen = Object.keys(faults).filter((kind) => faults[kind]! > 0)
@@ -19,6 +20,13 @@ export function faultTable(faults: { readonly [kind: string]: number }, style: S
     columns.map((cells) => cells[row] ?? ' '.repeat(cells[0]?.length ?? 0)).join(GAP),
   )
   const head = `  faults      ${count(total)} took effect, of ${seen.length} of ${plural(listed.size, 'kind')}`
+  if (2 * seen.length < listed.size) {
+    const list = safe(seen.map((kind) => `${kind} ${shortCount(faults[kind]!)}`).join(', '), style)
+    return [
+      heading(head, style),
+      ...(list === '' ? [] : wrap(list, COLUMNS - INDENT.length).map((line) => INDENT + line)),
+    ]
+  }
   return [
     heading(head, style),
     ...lines.map((line, row) => paint(`  ${line}`.trimEnd(), row, style)),

@@ -15,12 +15,14 @@ import { dhtInvariants } from '../nodes/dht/properties/invariants.ts'
 import { clientsServed, noGhosts, replicasEqual, ringsAgree, ringSettles } from '../nodes/dht/properties/liveness.ts'
 import { dhtMoments } from '../nodes/dht/properties/moments.ts'
 import { dhtProtocol } from '../nodes/dht/messages/protocol.ts'
-import { nothingLost, readsAreTrue, seesWrites } from '../nodes/dht/properties/sees-writes.ts'
+import { nothingLost, readsAreTrue, seesWrites, finalReadsAreComplete } from '../nodes/dht/properties/sees-writes.ts'
 import { dhtSightings } from '../nodes/dht/properties/sightings.ts'
 import type { Random } from '../sim/machine/machine.ts'
 import { describeBugs } from '../nodes/planted-bug.ts'
 import { suspicionProperties } from '../nodes/dht/properties/suspicion.ts'
+import { choicesFor, FINAL_READS_AFTER_MS, withHandoverRaces } from './plans/handover-races.ts'
 
+const DEFAULTS = { nodes: 6, clients: 3, operations: 240, durationMs: 16_000 }
 const CALM_AT = 0.45
 const SUSPECT_AFTER_MS = 1_000
 const KEYS = ['apple', 'birch', 'cedar', 'daisy', 'elder', 'ferns', 'grass', 'hazel']
@@ -95,7 +97,9 @@ function wish(random: Random, writeShare: number, keys: readonly string[], value
   return random.chance(DELETES) ? { action: 'delete', key, isBlind } : { action: 'put', key, value, isBlind }
 }
 
-function topology({ settings, operations, choose, timeoutFactor = 1 }: ScenarioInput): Topology {
+function topology(input: ScenarioInput): Topology {
+  const { settings, operations, timeoutFactor = 1 } = input
+  const choose = choicesFor(input)
   const servers = Array.from({ length: settings.nodes }, (_, place) => `n${place + 1}`)
   const tokens = choose('tokens', [1, 2, 3])
   const options: Partial<DhtOptions> = {
@@ -176,13 +180,17 @@ function lateOperations(firstId: number, index: number): readonly DhtOperation[]
 export const dhtKv: Scenario = {
   name: 'dht-kv',
   about: 'Dynamo-style key-value store: no acknowledged write is lost while nodes join and leave',
-  defaults: { nodes: 6, clients: 3, operations: 240, durationMs: 16_000 },
+  defaults: DEFAULTS,
   network: { latencyMs: [1, 10], loss: 0.01, duplication: 0.01 },
   calmAt: CALM_AT,
   system: 'dht',
   bugs: describeBugs(dhtBugs),
   workload,
   topology,
+  adjustPlan: (plan, seed) =>
+    Object.entries(DEFAULTS).every(([name, size]) => plan.settings[name as keyof Settings] === size)
+      ? withHandoverRaces(plan, seed)
+      : plan,
   faults: {
     quorumRole: 'server',
     emptyDiskRoles: ['server', 'client'],
@@ -195,6 +203,7 @@ export const dhtKv: Scenario = {
     seesWrites,
     readsAreTrue,
     nothingLost,
+    finalReadsAreComplete(durationMs * CALM_AT + FINAL_READS_AFTER_MS),
     ...suspicionProperties(SUSPECT_AFTER_MS),
     ringsAgree,
     noGhosts,

@@ -21,7 +21,12 @@ import { PIECE_BYTES, type SearchInput, type SearchOperation } from '../nodes/di
 import { distriSearchProtocol } from '../nodes/distrisearch/messages/protocol.ts'
 import { heedsLatest } from '../nodes/distrisearch/properties/heeds-latest.ts'
 import { indexFollows } from '../nodes/distrisearch/properties/index-follows.ts'
-import { downloadsAreWhole, filesAreKept, searchesAreTrue } from '../nodes/distrisearch/properties/sees-files.ts'
+import {
+  downloadsAreWhole,
+  filesAreKept,
+  searchesAreTrue,
+  finalSearchesAreComplete,
+} from '../nodes/distrisearch/properties/sees-files.ts'
 import { searchSightings } from '../nodes/distrisearch/properties/sightings.ts'
 import type { SearchNodeState } from '../nodes/distrisearch/state/state.ts'
 import { raftInvariants } from '../nodes/raft/properties/invariants.ts'
@@ -34,6 +39,8 @@ import { suspicionProperties } from '../nodes/dht/properties/suspicion.ts'
 import { statusProperties } from '../nodes/distrisearch/properties/statuses.ts'
 import { breakersFollowAnswers } from '../nodes/distrisearch/properties/breakers.ts'
 import { catchesUpFirst, catchUpEnds } from '../nodes/distrisearch/properties/catches-up.ts'
+import { recoveryBugs } from '../nodes/distrisearch/bugs/recovery.ts'
+import { SETTLED_AFTER_MS, withRecoverySearches } from './plans/recovery-searches.ts'
 
 const CALM_AT = 0.36
 const RETRY_AFTER_MS = [40, 120]
@@ -238,7 +245,7 @@ export const distriSearch: Scenario = {
       calmAtMs: durationMs * CALM_AT,
       settlesWithinMs: 1_500,
       answersWithinMs: 1_500,
-      isAsked: (input) => !('node' in (input as SearchInput)),
+      isAsked: (input) => !('node' in (input as SearchInput)) && !('isFinal' in (input as SearchInput)),
       word: 'requests',
     }),
     ...searchSightings,
@@ -254,12 +261,14 @@ export const distriSearchRecovery: Scenario = {
   ...distriSearch,
   name: 'distrisearch-recovery',
   about: 'Replicated file store whose nodes catch up after a restart before they answer searches',
-  bugs: [],
+  bugs: describeBugs(recoveryBugs),
+  adjustPlan: withRecoverySearches,
   topology: (input) => topology(input, { catchesUp: true, phiThreshold: 8 }),
   properties: (settings) => [
     // The status checks assume a fixed timeout.
     ...distriSearch.properties(settings).filter((property) => !STATUS_PROPERTIES.includes(property)),
     catchesUpFirst,
     catchUpEnds,
+    finalSearchesAreComplete(settings.durationMs * CALM_AT + SETTLED_AFTER_MS),
   ],
 }

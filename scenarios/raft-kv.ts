@@ -37,6 +37,7 @@ import { raftSightings } from '../nodes/raft/properties/sightings.ts'
 import type { Dictionary } from '../nodes/dictionary/dictionary.ts'
 import { raftKvGoingOn } from './raft-kv-going-on.ts'
 import { type BugOption, describeBugs } from '../nodes/planted-bug.ts'
+import { sessionOrder } from '../nodes/raft/properties/session-order.ts'
 
 const CALM_AT = 0.65
 const KEYS = ['x', 'y', 'z', 'u', 'v']
@@ -268,6 +269,7 @@ export const raftKv: Scenario = {
   properties: ({ durationMs }) => [
     ...raftInvariants,
     linearizable(dictionaryModel, { concerns: (input) => !isClusterChange(input as object) }),
+    sessionOrder,
     leaderKnown,
     leaderCommits,
     followersCatchUp,

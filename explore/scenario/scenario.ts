@@ -195,6 +195,7 @@ export interface GoingOn {
 /** The fields of a `RunPlan` that a scenario can adjust. */
 export interface AdjustablePlan {
   readonly settings: Settings
+  readonly operations?: readonly PlannedOperation[]
   readonly network: NetworkOptions
   readonly faults: readonly Fault[]
   readonly calmAtMs: Millis

@@ -8,10 +8,14 @@ import {
   THROUGHOUT,
   times,
   withFaults,
+  lateRequests,
+  withLongWorkload,
 } from '../harness.ts'
 import type { LabScenario, ScriptedFault } from '../harness.ts'
 
 type Faults = (random: Random) => ScriptedFault[]
+
+const LONG_RUN_EVERY = 50
 
 const anyAction: LabScenario['action'] = (random) => random.pick(['get', 'put', 'append', 'append', 'append'])
 /** With one writer per key and no appends, executing a request twice is harmless. */
@@ -52,11 +56,14 @@ function stage(name: string, points: number, runs: number, faults: readonly Faul
           driveClient(operations, (done) => submission.machine('createClient', { server: 'n1', done })),
         properties: serviceProperties(),
       }),
-    plan: (plan, random) =>
-      withFaults(
-        plan,
-        faults.flatMap((draw) => draw(random)),
-      ),
+    plan: (plan, random) => {
+      const drawn = faults.flatMap((draw) => draw(random))
+      if (!faults.includes(reordering) || plan.seed % LONG_RUN_EVERY !== 0) return withFaults(plan, drawn)
+      return withFaults(withLongWorkload(plan, random, 400, action!), [
+        ...lateRequests(2_500),
+        ...drawn.filter((fault) => 'node' in fault),
+      ])
+    },
   }
 }
 

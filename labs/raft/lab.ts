@@ -12,15 +12,26 @@ import {
 import { partitions, shortTerms, slowNetwork, staleLeaders, unreliableNetwork, voterCrashes } from './faults.ts'
 import { observeServer, raftClient } from './nodes.ts'
 import { electionLiveness, electionSafety, reachesMajority } from './properties.ts'
+import {
+  longRunWithBlackouts,
+  longRunWithLateRequests,
+  readBeforeFirstCommit,
+  reelectedLeader,
+  type Script,
+  frozenLeader,
+} from './scripts.ts'
+import { electionRules, watchElectionRules } from './election-rules.ts'
 
 interface RaftStage extends Pick<LabStage, 'name' | 'points' | 'runs'> {
   readonly faults: Faults
   /** What clients do. The election stages have no clients. */
   readonly actions?: readonly Operation['action'][]
   readonly exactlyOnce?: boolean
+  /** Replaces every n-th run. */
+  readonly scripted?: readonly [every: number, script: Script]
 }
 
-function stage({ faults, actions, exactlyOnce = false, ...scoring }: RaftStage): LabStage {
+function stage({ faults, actions, exactlyOnce = false, scripted, ...scoring }: RaftStage): LabStage {
   return {
     ...scoring,
     scenario: (submission) => ({
@@ -28,14 +39,21 @@ function stage({ faults, actions, exactlyOnce = false, ...scoring }: RaftStage):
         about: `Raft lab: ${scoring.name}`,
         nodes: 5,
         action: actions && ((random) => random.pick(actions)),
-        server: ({ servers }) => observeServer(submission.machine('createServer', { servers })),
+        server: ({ servers }) => {
+          const server = observeServer(submission.machine('createServer', { servers }))
+          return actions ? server : watchElectionRules(server)
+        },
         client: (setup) => raftClient(setup, exactlyOnce),
-        properties: [electionSafety, ...(actions ? serviceProperties(reachesMajority) : electionLiveness)],
+        properties: [
+          electionSafety,
+          ...(actions ? serviceProperties(reachesMajority) : [electionRules, ...electionLiveness]),
+        ],
       }),
       // The handout promises three or five servers, so shrinking must not try other sizes.
       nodesAreGiven: true,
     }),
     plan: (plan, random) => {
+      if (scripted !== undefined && plan.seed % scripted[0] === 0) return scripted[1](plan, random)
       const servers = ['n1', 'n2', 'n3', 'n4', 'n5'].slice(0, random.pick([3, 3, 5]))
       return withFaults({ ...plan, settings: { ...plan.settings, nodes: servers.length } }, faults(random, servers))
     },
@@ -67,6 +85,7 @@ const lab: Lab = {
       name: 'log-repair',
       points: 20,
       runs: 800,
+      scripted: [8, reelectedLeader],
       actions: ['append'],
       faults: oneOf([anyPartitions, anyNetwork]),
     }),
@@ -74,6 +93,7 @@ const lab: Lab = {
       name: 'persistence',
       points: 15,
       runs: 450,
+      scripted: [75, longRunWithBlackouts],
       actions: ['append'],
       faults: oneOf([crashes, anyNetwork], [blackouts], [voterCrashes, shortTerms, slowNetwork]),
     }),
@@ -83,12 +103,14 @@ const lab: Lab = {
       runs: 150,
       actions: ['append'],
       exactlyOnce: true,
+      scripted: [25, longRunWithLateRequests],
       faults: oneOf([anyPartitions, unreliableNetwork]),
     }),
     stage({
       name: 'reads',
       points: 15,
       runs: 450,
+      scripted: [4, (plan, random) => random.pick([readBeforeFirstCommit, frozenLeader])(plan, random)],
       actions: ['append', 'get'],
       faults: oneOf([staleLeaders, anyNetwork], [anyPartitions, anyNetwork]),
     }),

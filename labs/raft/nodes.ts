@@ -90,6 +90,7 @@ export function raftClient({ operations, servers }: ClientSetup, exactlyOnce: bo
         state.operation = undefined
         ctx.cancelTimer('request timeout')
         ctx.cancelTimer('redirect')
+        ctx.note(`${operation.action} completed`)
         done(exactlyOnce ? value : withoutRepeats(value, operation))
       } else if (type === 'not-leader' && from === state.server) {
         // Hints may be stale and form a cycle, so some are ignored.

@@ -22,7 +22,8 @@ export interface DhtOperation {
   readonly id: number
   /** The earliest start time, relative to the start of the workload. */
   readonly atMs: Millis
-  readonly input: Wish
+  /** `via` sends the first attempt to this node instead of a random one. */
+  readonly input: Wish & { readonly via?: NodeId }
 }
 
 export interface DhtClientConfiguration {
@@ -150,6 +151,7 @@ function sendRequest(client: DhtClientConfiguration, state: ClientState, ctx: Ct
 function serverFor({ servers }: DhtClientConfiguration, state: ClientState, ctx: Ctx, operation: DhtOperation): NodeId {
   const { id, input } = operation
   if (input.action === 'join' || input.action === 'leave') return input.node
+  if (input.via !== undefined && state.attempts === 0) return input.via
   const avoided =
     input.action === 'remove' || input.action === 'add' ? input.node : state.attempts > 0 ? state.server : ''
   const others = servers.filter((server) => server !== avoided)

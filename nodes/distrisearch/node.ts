@@ -16,7 +16,7 @@ import type { SearchMessage } from './messages/messages.ts'
 import { onSubscribe, publish } from './roster/events.ts'
 import { onHolding } from './roster/holdings.ts'
 import { onRegistryAnswer, onRoster, recoverRoster, tendRoster } from './roster/roster.ts'
-import { beginSearch, onLookedUp, onLostPeer, onSearchTimer, onSeen } from './search/gather.ts'
+import { beginSearch, onLookedUp, onLostPeer, onSearchTimer, onSeen, isCoveredByAnswers } from './search/gather.ts'
 import { coverOf } from './search/choose-members.ts'
 import { onLook } from './search/look.ts'
 import { indexChanges } from './state/indexing.ts'
@@ -25,7 +25,7 @@ import type { SearchContext, SearchNodeMessage, SearchNodeState, SearchNodeTimer
 import { onMarked, onUsage, tendUploads } from './storing/unfinished.ts'
 import { beginRequest, forget, onAdmitted, onCopies, onRead, onWritten } from './storing/requests.ts'
 import type { Rules as StorageRules } from '../dht/state/dht.ts'
-import { tendCatchUp, onCatchUpAnswer } from './search/catch-up.ts'
+import { tendCatchUp, onCatchUpAnswer, isUpToDate, wasSkipped } from './search/catch-up.ts'
 import { recordArrivals } from './roster/status.ts'
 
 /** Smaller values stay in the journal, because a file takes at least one disk block. */
@@ -45,6 +45,9 @@ const correctRules: SearchRules = {
   indexes: () => true,
   isStale: (token, heeded) => token < heeded,
   keepsToken: true,
+  isUpToDate,
+  wasSkipped,
+  isComplete: isCoveredByAnswers,
   holdAll: (dht, { sections }, members) => sections.every(({ homes }) => coverOf(dht, true)(homes, members)),
 }
 

@@ -23,3 +23,15 @@ export function lastingMistake(
   for (const mistake of current) if (!known.has(mistake)) known.set(mistake, nowMs)
   return current.find((mistake) => nowMs - known.get(mistake)! > maxMs)
 }
+
+/** Whether the simulator has left no lasting damage: every server is up and reachable, and none lost synced data. */
+export function isFullyHealed(view: ClusterView): boolean {
+  const servers = view.nodes.filter(({ role }) => role === 'server')
+  return (
+    view.truth !== undefined &&
+    servers.every(
+      ({ id, up, diskHarmed }) =>
+        up && diskHarmed !== true && view.nodes.every((other) => other.id === id || areConnected(view, id, other.id)),
+    )
+  )
+}

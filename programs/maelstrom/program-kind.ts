@@ -36,7 +36,9 @@ export function otherRuntimeError(file: string, error: unknown): UsageError | un
   const message = String((error as Partial<Error> | null)?.message)
   const [, global, specifier] =
     /^(Deno|Bun) is not defined|^Cannot find \w+ '((?:jsr|npm|https|bun):[^']*|bun)'/.exec(message) ?? []
-  const used = global ?? specifier
+  // An ES module's import of a URL is looked up as a file.
+  const url = /^ENOENT\b.*\/(https?:)\/+([^']*)/.exec(message)?.slice(1).join('//')
+  const used = global ?? specifier ?? url
   if (used === undefined) return undefined
   return unsupported(file, `written for ${/^bun/i.test(used) ? 'Bun' : 'Deno'} (it uses ${JSON.stringify(used)})`)
 }

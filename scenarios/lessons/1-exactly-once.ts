@@ -63,7 +63,7 @@ export const lesson: Lesson = {
     durationMs: 1_500,
   }),
   nodeWords,
-  propertyLabels: { linearizable: 'linearizability', 'a leader is known to a majority': 'leader election' },
+  propertyLabels: { linearizable: 'linearizability' },
   steps: [
     {
       until: ({ kind }) => kind === 'invoke',

@@ -4,6 +4,8 @@ import type { MaelstromSettings } from './workloads/workload.ts'
 /** What each node adds to the limit. */
 const MESSAGES_PER_MS = 1
 const MESSAGES_PER_OPERATION = 100
+/** How far ahead of the clock nodes may spend. An early loop would otherwise use up the whole run's limit first. */
+const ADVANCE_MS = 5_000
 /** The largest published challenge. Beyond it the limit grows quadratically, as all-to-all gossip does. */
 const LARGE_CLUSTER = 25
 
@@ -26,7 +28,8 @@ export class MessageLimit {
   exceeded(nowMs: Millis): string | undefined {
     const { nodes, operations, durationMs } = this.settings
     // Slow final reads can extend a run beyond its duration.
-    const perNode = MESSAGES_PER_MS * Math.max(durationMs, nowMs) + MESSAGES_PER_OPERATION * operations
+    const perNode =
+      MESSAGES_PER_MS * Math.max(Math.min(durationMs, nowMs + ADVANCE_MS), nowMs) + MESSAGES_PER_OPERATION * operations
     const limit = Math.ceil(perNode * nodes * Math.max(1, nodes / LARGE_CLUSTER))
     if (this.total <= limit) return undefined
     const [type, count] = [...this.byType].reduce((most, entry) => (entry[1] > most[1] ? entry : most))

@@ -36,6 +36,7 @@ test.each([
   [['test', '--bin', 'other.wasm'], 'not built for GOOS=js'],
   [['test', '--bin', 'deno.js'], 'written for Deno'],
   [['test', '--bin', 'jsr.mjs'], 'written for Deno'],
+  [['test', '--bin', 'url.js'], 'written for Deno'],
   [['test', '--bin', 'bun.js'], 'written for Bun'],
 ])('petrel maelstrom %j says what is wrong', async (given, words) => {
   const folder = temporaryFolder({
@@ -46,6 +47,7 @@ test.each([
     'other.wasm': '\0asm\u0001\0\0\0',
     'deno.js': 'Deno.stdin.readable',
     'jsr.mjs': 'import "jsr:@std/streams"',
+    'url.js': 'import "https://example.invalid/lines.ts"',
     'bun.js': 'Bun.stdin.stream()',
   })
   const { status, stderr } = await petrelInProcess(folder, ['maelstrom', ...given, '--jobs', '1', '--no-shrink'])

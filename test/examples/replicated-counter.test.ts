@@ -75,7 +75,7 @@ describe('the replicated counter', { timeout: 120_000 }, () => {
     const token = /v2\.replicated-counter\.[0-9a-f]+\.[\w-]+/.exec(output)![0]
     const replay = run(folder, PETREL, ['replay', token])
     expect(replay.output).toContain('no acknowledged add is lost')
-    expect(replay.output).not.toContain('other code')
+    expect(replay.output).not.toContain('the code has changed')
     expect(replay.exit).toBe(1)
 
     expect(output).toMatch(/report +petrel-reports.\S+\.html/)

@@ -8,8 +8,17 @@ import { type DhtConfiguration, dhtNode } from '../node.ts'
 
 export type { DhtBug } from './bug.ts'
 
+const unconfirmedReads: DhtBug = {
+  id: 'no-read-confirmation',
+  about: 'A read trusts fallbacks that handed the value over after the primaries had answered',
+  violates: 'an answer holds every acknowledged write',
+  rarity: 'rare',
+  rules: {},
+  options: { confirmsReads: false },
+}
+
 /** The planted DHT bugs, sorted by id. */
-export const dhtBugs: readonly DhtBug[] = [...literatureBugs, ...publishedHoles].sort((one, other) =>
+export const dhtBugs: readonly DhtBug[] = [...literatureBugs, ...publishedHoles, unconfirmedReads].sort((one, other) =>
   one.id < other.id ? -1 : 1,
 )
 

@@ -29,15 +29,7 @@ export function foundedDisks(
   ring: number,
   { keys, replicas, ringFrom }: Contents = { keys: [], replicas: 0 },
 ): ReadonlyMap<NodeId, ReadonlyMap<string, Uint8Array>> {
-  const members = uris.map((uri): Member => {
-    const digest = (word: string): string => sha1OfText(`${uri} ${word} ${ring}`)
-    return {
-      id: uuidFrom(digest('id')),
-      name: `Founder ${uri}`,
-      uri,
-      tokens: Array.from({ length: tokens }, (_, token) => digest(`token ${token}`)),
-    }
-  })
+  const members = foundingMembers(uris, tokens, ring)
   const items = keys.map((key) => ({ key, siblings: write(NOTHING, new Map(), FOUNDER, 'any') }))
   return settledDisks(members, items, { replicas, ringFrom })
 }
@@ -70,4 +62,17 @@ export function settledDisks(
 function uuidFrom(digits: string): string {
   const groups = [digits.slice(0, 8), digits.slice(8, 12), `4${digits.slice(13, 16)}`, `8${digits.slice(17, 20)}`]
   return [...groups, digits.slice(20, 32)].join('-')
+}
+
+/** The members of the ring that `foundedDisks` creates. */
+export function foundingMembers(uris: readonly NodeId[], tokens: number, ring: number): readonly Member[] {
+  return uris.map((uri): Member => {
+    const digest = (word: string): string => sha1OfText(`${uri} ${word} ${ring}`)
+    return {
+      id: uuidFrom(digest('id')),
+      name: `Founder ${uri}`,
+      uri,
+      tokens: Array.from({ length: tokens }, (_, token) => digest(`token ${token}`)),
+    }
+  })
 }

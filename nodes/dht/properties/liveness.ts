@@ -1,19 +1,16 @@
 import { type ClusterView, eventually, type EventuallyProperty } from '../../../checks/property.ts'
 import { clientsServedIn } from '../../clients-served.ts'
 import { ownersAt } from '../../ring/ring.ts'
-import { isEqual, isTombstone, merge } from '../../versions/siblings.ts'
 import type { DhtInput } from '../client.ts'
-import { ringsToAsk } from '../requests/quorum.ts'
 import { positionOf } from '../state/items.ts'
-import { siblingsAt } from '../state/contents.ts'
 import type { KeptSiblings } from '../state/kept-value.ts'
 import { dhtState } from './dht-state.ts'
 import { digestOf, lacksSomething } from '../state/history.ts'
 import { othersOf } from '../membership/membership.ts'
-import { isSettled } from '../membership/settle.ts'
 import type { DhtState } from '../state/state.ts'
-import { areConnected } from '../../failure-detection/ground-truth.ts'
+import { areConnected, isFullyHealed } from '../../failure-detection/ground-truth.ts'
 import { isRunning } from './suspicion.ts'
+import { includes } from './versions.ts'
 
 interface Present {
   readonly id: string
@@ -34,7 +31,7 @@ function present(view: ClusterView): readonly Present[] {
 function isCutOff(view: ClusterView, node: string, state: DhtState): boolean {
   const others = othersOf(state)
   // A node with no events never reached a seed. One with events but no peers is a ring of one.
-  if (others.length === 0) return state.history.events.length === 0
+  if (others.length === 0) return state.history.events.length === 0 && !isFullyHealed(view)
   return !others.some((other) => isRunning(view, other) && areConnected(view, node, other.uri))
 }
 
@@ -103,7 +100,8 @@ export const ringSettles: EventuallyProperty = eventually(
     for (const { id, state } of nodes) {
       if (othersOf(state).some((other) => !members.has(other.id))) continue
       if (state.standing !== 'member') return `${id} is still ${state.standing}`
-      if (!isSettled(state)) return `${id} has ${state.inForce.length} rings in force`
+      if (state.inForce.length !== 1 || state.inForce[0]!.view !== state.history.view)
+        return `${id} has ${state.inForce.length} rings in force`
     }
     return undefined
   },
@@ -142,10 +140,8 @@ export const replicasEqual: EventuallyProperty = eventually(
  */
 function knowsAll(state: DhtState, position: string, siblings: KeptSiblings, isStray: boolean): boolean {
   const item = state.items.get(position)
-  if (item === undefined && isTombstone(siblings)) return true
-  if (item?.isLost === true) return false
-  const known = siblingsAt(state, position)
-  return isEqual(isStray ? merge(known, siblings) : siblings, known)
+  if (item === undefined) return siblings.versions.every(({ value }) => value === null)
+  return item.isLost !== true && includes(item.siblings, siblings) && (isStray || includes(siblings, item.siblings))
 }
 
 /** The time allowed for the ring to settle after the faults end, and then for each request. */
@@ -171,7 +167,7 @@ function hasQuorum({ action, key }: KeyInput, view: ClusterView): boolean {
   const there = new Set(nodes.map(({ state }) => state.identity.id))
   return nodes.every(({ state }) => {
     const { replicas, readQuorum, writeQuorum } = state.quorums
-    return ringsToAsk(state).every(({ ring }) => {
+    return [...state.inForce, state.history].every(({ ring }) => {
       const owners = ownersAt(ring, positionOf(key), replicas)
       const needed = Math.min(owners.length, action === 'get' ? readQuorum : writeQuorum)
       return owners.filter((id) => there.has(id)).length >= needed

@@ -1,9 +1,10 @@
 import { hasAnswer, type History, type Operation } from '../../../checks/history.ts'
 import { afterwards, type Breach, type ClusterView, type HistoryProperty, inHistory } from '../../../checks/property.ts'
-import { merge, NOTHING, valuesOf } from '../../versions/siblings.ts'
 import type { KeptSiblings } from '../state/kept-value.ts'
 import type { DhtInput } from '../client.ts'
 import { dhtState } from './dht-state.ts'
+import { isFullyHealed } from '../../failure-detection/ground-truth.ts'
+import { hasReplaced } from './versions.ts'
 
 /**
  * Client guarantees of a store that keeps concurrent writes as siblings. Each put writes a unique value and records the
@@ -73,7 +74,8 @@ export const seesWrites: HistoryProperty = inHistory('an answer holds every ackn
     const { writes, gets } = keyHistory
     for (const get of gets) {
       const { values, isComplete } = get.output!
-      if (!isComplete) continue
+      // A 404 claims completeness whatever its flag says.
+      if (!isComplete && values.length > 0) continue
       const shown = new Set(values)
       const missed = writes.find(
         (write) =>
@@ -130,7 +132,11 @@ function resurrected(key: string, writer: Write, writes: readonly Write[], get: 
 export const nothingLost: HistoryProperty = afterwards('no acknowledged write is lost', (history, view) => {
   const kept = keptByKey(view)
   for (const [key, keyHistory] of byKey(history)) {
-    const values = new Set(valuesOf(kept.get(key) ?? NOTHING).filter((value) => typeof value === 'string'))
+    const copies = kept.get(key) ?? []
+    const current = copies
+      .flatMap(({ versions }) => versions)
+      .filter((version) => !copies.some((copy) => hasReplaced(copy, version)))
+    const values = new Set(current.map(({ value }) => value).filter((value) => typeof value === 'string'))
     const lost = keyHistory.writes.find(
       (write) =>
         write.outcome === 'ok' && write.input.action === 'put' && !isAccountedFor(keyHistory, write, values, Infinity),
@@ -144,12 +150,25 @@ export const nothingLost: HistoryProperty = afterwards('no acknowledged write is
   return undefined
 })
 
-function keptByKey(view: ClusterView): ReadonlyMap<string, KeptSiblings> {
-  const kept = new Map<string, KeptSiblings>()
+function keptByKey(view: ClusterView): ReadonlyMap<string, readonly KeptSiblings[]> {
+  const kept = new Map<string, readonly KeptSiblings[]>()
   for (const node of view.nodes) {
     for (const { key, siblings } of dhtState(node)?.items.values() ?? []) {
-      kept.set(key, merge(kept.get(key) ?? NOTHING, siblings))
+      kept.set(key, [...(kept.get(key) ?? []), siblings])
     }
   }
   return kept
+}
+
+/** The checks above skip incomplete answers, so a healed ring must not keep giving them. */
+export function finalReadsAreComplete(fromMs: number): HistoryProperty {
+  const property = afterwards('after the faults, reads are complete', (history, view) => {
+    const read = (history as readonly Get[]).find(
+      ({ input, invokedAtMs, outcome, output }) =>
+        'isFinal' in input && invokedAtMs >= fromMs && (outcome === 'fail' || output?.isComplete === false),
+    )
+    if (read === undefined || !isFullyHealed(view)) return undefined
+    return { summary: 'T1 got no complete answer, although every node was up and reachable', operations: [read.id] }
+  })
+  return { ...property, clientVisible: true }
 }

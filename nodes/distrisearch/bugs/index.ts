@@ -3,6 +3,7 @@ import type { SearchBug } from './bug.ts'
 import { checkpointBugs } from './checkpoints.ts'
 import { type BugOption, findBug } from '../../planted-bug.ts'
 import { searchNode, type SearchNodeConfiguration } from '../node.ts'
+import { recoveryBugs } from './recovery.ts'
 
 /**
  * Flaws in DistriSearch's original design, fencing bugs, and the DHT's file bugs, whose rules are applied to the
@@ -53,7 +54,7 @@ export function searchNodeWithBug({
 }: SearchNodeConfiguration & BugOption): ReturnType<typeof searchNode> {
   return searchNode(
     configuration,
-    findBug([...searchBugs, ...checkpointBugs], bug)?.rules,
+    findBug([...searchBugs, ...checkpointBugs, ...recoveryBugs], bug)?.rules,
     findBug(fileBugs, bug)?.rules,
   )
 }

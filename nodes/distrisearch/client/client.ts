@@ -182,7 +182,13 @@ type FileInput = Exclude<SearchInput, { readonly node: NodeId }>
 
 function requestFor({ step, upload: own, file, pieces }: ClientState, id: number, input: FileInput): FileRequest {
   if (input.action === 'search') {
-    return { type: 'SEARCH', words: COMMON_WORD, limit: MOST_HITS, isThorough: input.isThorough }
+    return {
+      type: 'SEARCH',
+      words: COMMON_WORD,
+      limit: MOST_HITS,
+      isThorough: input.isThorough,
+      ...(input.isStrong === true && { needsAllReplicas: true }),
+    }
   }
   const name = nameOf(input.file)
   if (input.action === 'download') {
@@ -205,7 +211,7 @@ function onResponse(
 ): void {
   const { current, step } = state
   if (current === null || Math.floor(id / ATTEMPTS) !== current.id * STEPS + step) return
-  if (answer.status === 503) {
+  if (answer.status === 503 || ('isFinal' in current.input && answer.isWhole !== true)) {
     state.isOpen = answer.mayTakeEffect === true
     ctx.setTimer('retry', client.pauseMs ?? PAUSE_MS)
     return

@@ -6,7 +6,8 @@ import { type FileContent, type FileName, sha256Of } from '../files/version.ts'
 export type SearchInput =
   | { readonly action: 'upload' | 'delete'; readonly file: string; readonly isNumbered: boolean }
   | { readonly action: 'download'; readonly file: string }
-  | { readonly action: 'search'; readonly isThorough: boolean }
+  /** A final search runs long after the faults, and is repeated until its answer is complete. */
+  | { readonly action: 'search'; readonly isThorough: boolean; readonly isStrong?: boolean; readonly isFinal?: boolean }
   /** Tells a node to join or leave the ring. */
   | { readonly action: 'join' | 'leave'; readonly node: NodeId }
 

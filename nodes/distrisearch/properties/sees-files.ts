@@ -6,6 +6,7 @@ import { nameOf, operationOf, type SearchInput } from '../client/operations.ts'
 import { pieceKey } from '../files/piece.ts'
 import { fileKey, type FileVersion, isFileKey, isLater, latestOf } from '../files/version.ts'
 import { searchState } from './search-state.ts'
+import { isFullyHealed } from '../../failure-detection/ground-truth.ts'
 
 /**
  * Client guarantees. Each file has one sequential writer, so at any time it must reflect the last acknowledged write or
@@ -71,6 +72,12 @@ export const searchesAreTrue: HistoryProperty = inHistory('a search finds the fi
     const found = search.output as Found
     const uploads = new Map(found.files)
     if (uploads.size < found.files.length) return { summary: 'T1 was shown a file twice', operations: [search.id] }
+    // Even a partial or stale answer shows only what was uploaded.
+    const invented = found.files.find(
+      ([file, upload]) => !files.get(file)?.some((write) => write.id === upload && write.input.action === 'upload'),
+    )
+    if (invented !== undefined)
+      return { summary: `T1 was shown a version of ${invented[0]} that nobody uploaded`, operations: [search.id] }
     if (!found.isWhole || !search.input.isThorough) continue
     for (const [file, writes] of files) {
       const violation = violationOf(file, writes, search, uploads.get(file) ?? null)
@@ -163,4 +170,32 @@ function keptIn(view: ClusterView): Kept {
     }
   }
   return { latest, keys }
+}
+
+/** How long anti-entropy may take to bring a write to the last replica. */
+const MAX_STALENESS_MS = 5_000
+
+/** Once the cluster has healed, a node can no longer excuse an answer by calling it incomplete or eventual. */
+export function finalSearchesAreComplete(fromMs: number): HistoryProperty {
+  const property = afterwards('after the faults, searches are complete and correct at every level', (history, view) => {
+    if (!isFullyHealed(view)) return undefined
+    const files = writesByFile(history)
+    for (const search of history as History<SearchInput>) {
+      if (!('isFinal' in search.input) || search.invokedAtMs < fromMs) continue
+      if (search.outcome === 'fail')
+        return {
+          summary: 'T1 got no complete answer, although every node was up and reachable',
+          operations: [search.id],
+        }
+      if (!hasAnswer(search)) continue
+      const uploads = new Map((search.output as Found).files)
+      const invokedAtMs = search.invokedAtMs - (search.input.isThorough ? 0 : MAX_STALENESS_MS)
+      for (const [file, writes] of files) {
+        const violation = violationOf(file, writes, { ...search, invokedAtMs }, uploads.get(file) ?? null)
+        if (violation !== undefined) return violation
+      }
+    }
+    return undefined
+  })
+  return { ...property, clientVisible: true }
 }

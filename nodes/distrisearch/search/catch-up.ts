@@ -20,7 +20,7 @@ import { coverOf } from './choose-members.ts'
 export function isUpToDate(node: SearchNode, arcs: readonly Arc[]): boolean {
   const { catchUp } = node.state
   if (catchUp === undefined) return true
-  return (catchUp.isDone && !wasAway(node) && !wasSkipped(node.state, arcs)) || areEnough(node, [])
+  return (catchUp.isDone && !wasAway(node) && !node.rules.wasSkipped(node.state, arcs)) || areEnough(node, [])
 }
 
 /** Replicas offer only what a node stores in the newest ring, so it cannot answer for an arc that it is handing over. */

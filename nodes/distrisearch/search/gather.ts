@@ -135,7 +135,7 @@ function isAwaited(node: SearchNode, gathering: Gathering): boolean {
   return gathering.parts.some(({ outcome }) => outcome === 'awaited') && !isCoveredByAnswers(node, gathering)
 }
 
-function isCoveredByAnswers({ dht }: SearchNode, { parts, sections, search }: Gathering): boolean {
+export function isCoveredByAnswers({ dht }: SearchNode, { parts, sections, search }: Gathering): boolean {
   const answered = sections.map(() => new Set<string>())
   for (const { member, sections: places, outcome } of parts) {
     if (outcome === 'answered') for (const place of places) answered[place]!.add(member.id)
@@ -148,7 +148,7 @@ function conclude(node: SearchNode, gathering: Gathering): void {
   const { ctx } = node
   const { id, search, found } = gathering
   ctx.cancelTimer({ type: 'search', id })
-  gathering.isWhole = isCoveredByAnswers(node, gathering)
+  gathering.isWhole = node.rules.isComplete(node, gathering)
   if (!gathering.isWhole) for (const part of gathering.parts) merge(gathering, part, part.fallback ?? [])
   const hits = best(gathering)
   const doubtful = search.isThorough === true ? hits.filter((hit) => !isCertain(node, gathering, hit)) : []

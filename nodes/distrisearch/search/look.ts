@@ -12,7 +12,7 @@ import type { IndexedVersion } from '../state/state.ts'
 import { isWithin } from './sections.ts'
 import { readItem } from '../../dht/state/long-values.ts'
 import { valuesOf, NOTHING } from '../../versions/siblings.ts'
-import { hasHandedOver, isUpToDate } from './catch-up.ts'
+import { hasHandedOver } from './catch-up.ts'
 
 /** Handles another node's sub-request. If the views differ, starts a gossip exchange instead of replying. */
 export function onLook(node: SearchNode, from: NodeId, { id, part, view, to, arcs, search }: Look): void {
@@ -37,7 +37,7 @@ export function onLook(node: SearchNode, from: NodeId, { id, part, view, to, arc
 export function knowsAll(node: SearchNode, arcs: readonly Arc[], { uploads, isThorough }: Search): boolean {
   if (hasHandedOver(node.state, arcs)) return false
   // A thorough search asks a quorum, which tolerates a replica that is behind.
-  if (isThorough !== true && !isUpToDate(node, arcs)) return false
+  if (isThorough !== true && !node.rules.isUpToDate(node, arcs)) return false
   return isIndexed(node) && !(uploads !== undefined && hasLostFile(node))
 }
 

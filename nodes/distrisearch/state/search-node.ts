@@ -3,7 +3,8 @@ import type { Millis } from '../../../sim/machine/machine.ts'
 import type { Dht, DhtSetup } from '../../dht/state/dht.ts'
 import type { DhtRequest } from '../../dht/messages/requests.ts'
 import type { FileVersion } from '../files/version.ts'
-import type { CheckpointPart, SearchContext, SearchNodeState, SearchParts, Task } from './state.ts'
+import type { CheckpointPart, SearchContext, SearchNodeState, SearchParts, Task, Gathering } from './state.ts'
+import type { Arc } from '../messages/messages.ts'
 
 /** The decisions that the system's guarantees depend on. A planted bug replaces one of them. */
 export interface SearchRules {
@@ -19,6 +20,12 @@ export interface SearchRules {
   readonly isStale: (token: number, heeded: number) => boolean
   /** Whether the accepted token is persisted. */
   readonly keepsToken: boolean
+  /** Whether this replica alone may answer a search of these arcs. */
+  readonly isUpToDate: (node: SearchNode, arcs: readonly Arc[]) => boolean
+  /** Whether the last catch-up left out any of these arcs. */
+  readonly wasSkipped: (state: SearchNodeState, arcs: readonly Arc[]) => boolean
+  /** Whether a search's answer is marked complete. */
+  readonly isComplete: (node: SearchNode, gathering: Gathering) => boolean
   /** Whether these members together hold all of a checkpoint. */
   readonly holdAll: (
     dht: Dht,

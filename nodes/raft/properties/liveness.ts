@@ -4,6 +4,7 @@ import { isClusterChange } from '../messages/cluster-change.ts'
 import type { Command, StateMachine } from '../messages/state-machine.ts'
 import { serverState } from './server-state.ts'
 import type { RaftState } from '../state/state.ts'
+import { areConnected } from '../../failure-detection/ground-truth.ts'
 
 /** There is a leader, and a majority of its configuration recognizes it. */
 export const leaderKnown: EventuallyProperty = eventually('a leader is known to a majority', (view) => {
@@ -42,7 +43,7 @@ export const leaderCommits: EventuallyProperty = eventually('a leader commits in
 })
 
 /**
- * Each responsive follower reaches the commit index that the leader had when the follower was first checked. The goal
+ * Each reachable follower reaches the commit index that the leader had when the follower was first checked. The goal
  * is fixed because, while clients keep writing, some follower is always an entry behind.
  */
 export const followersCatchUp: EventuallyProperty<Map<string, number>> = eventually(
@@ -58,7 +59,10 @@ export const followersCatchUp: EventuallyProperty<Map<string, number>> = eventua
     let missing: string | undefined
     for (const { id, ackedRound } of followers) {
       const state = serverOf(view, id)
-      if (state === undefined || round - ackedRound > MAX_MISSED_ROUNDS) continue
+      // The simulator decides who is reachable, so that a leader cannot excuse a follower by ignoring it.
+      const isReachable =
+        view.truth === undefined ? round - ackedRound <= MAX_MISSED_ROUNDS : areConnected(view, leader.leaderId!, id)
+      if (state === undefined || !isReachable) continue
       const goal = goals.get(id) ?? leader.commitIndex
       goals.set(id, goal)
       if (state.commitIndex < goal)

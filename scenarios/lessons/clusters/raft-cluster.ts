@@ -16,6 +16,8 @@ import { formatServer } from '../../../nodes/raft/storage/persistence.ts'
 import { type LessonRun, names, oneRun } from './one-run.ts'
 import { raftServerWithBug } from '../../../nodes/raft/bugs/index.ts'
 import type { BugOption } from '../../../nodes/planted-bug.ts'
+import { ForwardingContext } from '../../../nodes/forwarding-context.ts'
+import type { AnyMachine, PlainData, Millis } from '../../../sim/machine/machine.ts'
 
 type ServerOptions = Omit<Partial<RaftServerConfiguration<Map<string, string>> & BugOption>, 'servers' | 'stateMachine'>
 type ClientOptions = Omit<Partial<RaftClientConfiguration>, 'servers' | 'stateMachine' | 'operations'>
@@ -54,6 +56,7 @@ const schemas = raftSchemas(dictionaryCommandSchema, dictionaryAnswerSchema)
 export function raftCluster(cluster: RaftCluster): { readonly scenario: Scenario; readonly plan: RunPlan } {
   const { variants, clientOptions } = cluster
   const servers = names('n', cluster.servers)
+  const isReplicated = servers.length > 1
   const [first] = Object.keys(variants)
   const topology = ({ settings, operations }: ScenarioInput): Topology => ({
     protocol: raftProtocol('datagram', schemas, table),
@@ -61,7 +64,10 @@ export function raftCluster(cluster: RaftCluster): { readonly scenario: Scenario
       ...servers.map((id) => ({
         id,
         role: 'server',
-        machine: () => raftServerWithBug({ servers, stateMachine: table, ...variants[settings.bug ?? first!]!(id) }),
+        machine: () => {
+          const server = raftServerWithBug({ servers, stateMachine: table, ...variants[settings.bug ?? first!]!(id) })
+          return isReplicated ? server : asPlainServer(server)
+        },
         disk: formatServer(id),
       })),
       ...names('c', settings.clients).map((id, place) => ({
@@ -77,6 +83,30 @@ export function raftCluster(cluster: RaftCluster): { readonly scenario: Scenario
       })),
     ],
   })
-  const properties = (): readonly Property[] => [linearizable(tableModel), leaderKnown, ...(cluster.properties ?? [])]
+  const properties = (): readonly Property[] => [
+    linearizable(tableModel),
+    ...(isReplicated ? [leaderKnown] : []),
+    ...(cluster.properties ?? []),
+  ]
   return oneRun(cluster, first!, { topology, properties })
+}
+
+class PlainServerContext<Message> extends ForwardingContext<Message, string> {
+  override setTimer(timer: string, after: Millis | readonly [Millis, Millis]): void {
+    super.setTimer(timer === 'election' ? 'upkeep' : timer, after)
+  }
+
+  override note(event: string, detail?: PlainData): void {
+    if (event.startsWith('session')) super.note(event, detail)
+  }
+}
+
+/** A single server stands for any server, in a lesson that comes before Raft is taught. */
+function asPlainServer(server: ReturnType<typeof raftServerWithBug>): AnyMachine {
+  return {
+    start: (ctx) => server.start(new PlainServerContext(ctx)),
+    onMessage: (state, ctx, from, message) => server.onMessage(state, new PlainServerContext(ctx), from, message),
+    onTimer: (state, ctx, timer) =>
+      server.onTimer(state, new PlainServerContext(ctx), timer === 'upkeep' ? 'election' : timer),
+  }
 }

@@ -183,7 +183,7 @@ test('one Enter too many at the end of a lesson changes nothing', () => {
 })
 
 test('a past fault is drawn with the roles that nodes had at that time', () => {
-  expect(drawn(viewerAt(1, 'n1 has executed'))).toMatch(/0\.140 +L1 .* loss/)
+  expect(drawn(viewerAt(5, 'Term 2 has a leader'))).toMatch(/\d\.\d{3} +L1 +F1 +F1 .* partition/)
 })
 
 test('the lesson list wraps between words in a narrow terminal', () => {
@@ -414,4 +414,9 @@ describe('the terminal is restored', () => {
     expect((await terminal.lines())[0]).toBe('$ petrel learn 3')
     expect(terminal.isRaw).toBe(false)
   })
+})
+
+test('the lesson on RPC shows nothing of Raft', () => {
+  for (const text of ['n1 is a key-value server', 'What does the retry do?'])
+    expect(drawn(viewerAt(1, text))).not.toMatch(/candidate|leader|election/)
 })

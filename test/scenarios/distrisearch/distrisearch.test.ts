@@ -3,7 +3,7 @@ import { planRun } from '../../../explore/plan/plan-run.ts'
 import { executeRun } from '../../../explore/run/run.ts'
 import { distriSearch, distriSearchRecovery } from '../../../scenarios/distrisearch.ts'
 import { calmRun } from '../support/calm-run.ts'
-import { EXTENDED, sample } from '../../support/extended.ts'
+import { sample } from '../../support/extended.ts'
 
 const run = (seed: number, settings: object = {}) =>
   executeRun(distriSearch, planRun(distriSearch, seed, { ...distriSearch.defaults, ...settings }))
@@ -23,16 +23,22 @@ describe('distrisearch', () => {
   })
 })
 
-test.runIf(EXTENDED)('distrisearch-recovery fails if nodes do not catch up, and passes if they do', () => {
-  const violationsOf = (scenario: typeof distriSearch, seed: number) =>
-    executeRun(scenario, planRun(scenario, seed, scenario.defaults)).violations
-  const broken = { ...distriSearchRecovery, topology: distriSearch.topology }
-  const seed = [1, 2, 3, 4, 5, 6, 7, 8].find((tried) => violationsOf(broken, tried).length > 0)!
-  expect(violationsOf(broken, seed)).toMatchObject([{ property: expect.stringContaining('catches up before') }])
-  expect(violationsOf(distriSearchRecovery, seed)).toEqual([])
+test.each([
+  ['answers-before-catch-up', 11, 'acknowledged before it started'],
+  ['always-skipped', 1, 'no complete answer'],
+  ['never-complete', 1, 'no complete answer'],
+])('distrisearch-recovery finds %s in the answers', (bug, seed, summary) => {
+  const plan = planRun(distriSearchRecovery, seed, { ...distriSearchRecovery.defaults, bug })
+  expect(executeRun(distriSearchRecovery, plan).violations).toMatchObject([
+    { summary: expect.stringContaining(summary) },
+  ])
 })
 
 test('a founding member that loses power during its first start still catches up', () => {
-  const plan = planRun(distriSearchRecovery, 0x7a1302, distriSearchRecovery.defaults)
+  const plan = planRun(
+    { ...distriSearchRecovery, adjustPlan: (drawn) => drawn },
+    0x7a1302,
+    distriSearchRecovery.defaults,
+  )
   expect(executeRun(distriSearchRecovery, plan).violations).toEqual([])
 })

@@ -12,7 +12,7 @@ const FORMATS: readonly (readonly [types: RegExp, read: (parts: Parts) => readon
     (parts) =>
       [
         ...required(parts(/^word\/document\d*\.xml$/)),
-        ...parts(/^word\/(?:header|footer|footnotes|endnotes|comments)\d*\.xml$/),
+        ...parts(/^word\/(?:header|footer|footnotes|endnotes|comments|charts\/chart|diagrams\/data)\d*\.xml$/),
       ].map(officeText),
   ],
   [
@@ -105,13 +105,19 @@ function walk(xml: string, { open, text, close }: Visitor): void {
   ).end(xml)
 }
 
+/** A chart stores the names of its series and categories as values, like its numbers. */
+function isChartLabel(parents: readonly string[]): boolean {
+  return parents.at(-1) === 'v' && !parents.slice(-3).some((name) => name === 'numCache' || name === 'numLit')
+}
+
 function officeText(xml: string): string {
   let all = ''
   walk(xml, {
     open: (name, attributes) =>
       (all += name === 'sheet' ? `${attributes['name'] ?? ''}\n` : (CHARACTERS.get(name) ?? '')),
-    text: (text, parents) => (all += parents.at(-1) === 't' || parents.at(-1) === 'text' ? text : ''),
-    close: (name) => (all += name === 'p' || name === 'text' ? '\n' : ''),
+    text: (text, parents) =>
+      (all += parents.at(-1) === 't' || parents.at(-1) === 'text' || isChartLabel(parents) ? text : ''),
+    close: (name) => (all += name === 'p' || name === 'text' || name === 'v' ? '\n' : ''),
   })
   return all
 }
@@ -135,7 +141,7 @@ function workbookText(parts: Parts): readonly string[] {
   }
   for (const xml of [...parts(/^xl\/sharedStrings\.xml$/i), ...required(parts(/^xl\/worksheets\/[^/]+\.xml$/))])
     walk(xml, visitor)
-  return [cells, ...parts(/^xl\/(?:workbook|comments[\w/]*|drawings\/[^/]+)\.xml$/).map(officeText)]
+  return [cells, ...parts(/^xl\/(?:workbook|comments[\w/]*|drawings\/[^/]+|charts\/chart\d*)\.xml$/).map(officeText)]
 }
 
 function openDocumentText(parts: Parts): readonly string[] {

@@ -7,6 +7,7 @@ const DECLARATION = /<(?:meta\b[^<>]*\bcharset|\?xml\b[^<>]*\bencoding)\s*=\s*["
 const SAMPLE_BYTES = 16_384
 /** On chardet's scale of 0 to 100. Below it, the user is told that the encoding was guessed. */
 const CONFIDENT = 80
+const UNSURE = 25
 
 /**
  * Text in Unicode, in the encoding that it declares, in one that can be detected, or else in Windows-1252. Where UTF-8
@@ -55,11 +56,21 @@ async function detected(bytes: Buffer, sample: Buffer): Promise<ExtractedText | 
   // Statistics mislead on short Western text, which has single accented letters; other scripts have long runs of them.
   const isNonLatin = /[\x80-\xff]{4}|(?:[\x81-\x9f].){4}/.test(sample.toString('latin1'))
   if (!isNonLatin && sample.length < 200) return undefined
-  const [best] = (await import('chardet')).analyse(sample)
-  if (best === undefined || (!isNonLatin && best.confidence < 25)) return undefined
+  const matches = (await import('chardet')).analyse(sample)
+  // Western text has no such runs, so a multi-byte encoding that fits is the better guess.
+  const isUnlikely =
+    isNonLatin &&
+    /^(?:ISO-8859-[129]|windows-125[024])$/.test(matches[0]?.name ?? '') &&
+    matches[0]!.confidence < UNSURE
+  const best = (isUnlikely ? matches.find(({ name }) => fitsMultiByte(name, sample)) : undefined) ?? matches[0]
+  if (best === undefined || (!isNonLatin && best.confidence < UNSURE)) return undefined
   const { name, confidence } = best
   if (!isNonLatin && /^(?:UTF|ISO-8859-1$|windows-1252)/.test(name)) return undefined
   const text = decodeAs(name, bytes)
   if (text === undefined) return undefined
   return confidence >= CONFIDENT ? { text } : { text, problem: 'encoding', detail: `read as ${name}` }
+}
+
+function fitsMultiByte(name: string, sample: Buffer): boolean {
+  return /^(?:Shift_JIS|EUC-|GB18030|Big5)/.test(name) && decodeAs(name, sample)?.includes('\ufffd') === false
 }

@@ -157,8 +157,10 @@ test.each<[string, string | Uint8Array, string]>([
       'ppt/slides/slide10.xml': '<a:t>ten</a:t>',
       'ppt/slides/slide2.xml': '<a:t>two</a:t>',
       'ppt/notesSlides/notesSlide1.xml': '<a:t>note</a:t>',
+      'ppt/charts/chart1.xml':
+        '<c:strCache><c:pt><c:v>Turnover</c:v></c:pt></c:strCache><c:numCache><c:pt><c:v>7</c:v></c:pt></c:numCache>',
     }),
-    'two ten note',
+    'two ten Turnover note',
   ],
   [
     'a.odt',
@@ -207,4 +209,10 @@ test('malformed RTF does not lose the text before it', async () => {
     }),
     { seed: 1, numRuns: 60 },
   )
+})
+
+test('a short Shift_JIS table is not mistaken for Western text', async () => {
+  const table =
+    '8fa495692c909497ca2c91718cc90d0a8994954d2c3132302c89a1956c0d0a92e88b4b2c34352c905f8ccb0d0a9595939b2c3330302c8e4496790d0a'
+  expect((await textOf('stock.csv', Buffer.from(table, 'hex'))).text).toContain('横浜')
 })
