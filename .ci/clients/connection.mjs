@@ -1,4 +1,6 @@
 export const POSTGRES_URL = 'postgres://postgres@db/postgres'
+export const MYSQL_URL = 'mysql://root@db/test'
+export const MONGODB_URL = 'mongodb://db/test'
 export const REDIS_URL = 'redis://db'
 
 export const log = (error) => process.stderr.write(`${error.message}\n`)

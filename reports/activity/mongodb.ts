@@ -14,7 +14,7 @@ const BOOKKEEPING =
 function jsonText(value: unknown): string {
   const readable = (_: string, item: Document | null): unknown =>
     item?.['_bsontype'] === 'Long' && typeof item['toBigInt'] === 'function' ? String(item) : item
-  return JSON.stringify(value, readable).slice(0, MAX_PAYLOAD_BYTES)
+  return JSON.stringify(value ?? null, readable).slice(0, MAX_PAYLOAD_BYTES)
 }
 
 function fieldsText(fields: readonly [string, unknown][]): string {

@@ -171,6 +171,7 @@ class Parser {
   /** A client may leave out the types if they have not changed. */
   private parameters(fields: MysqlFields, count: number, known: Pick<Prepared, 'types'>): readonly MysqlValue[] {
     if (count === 0) return []
+    if (count > 8 * fields.rest.length) throw new RangeError('invalid number of parameters')
     const nulls = fields.bytes(Math.ceil(count / 8))
     if (fields.integer(1) === 1)
       known.types = Array.from({ length: count }, () => ({

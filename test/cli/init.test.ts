@@ -57,3 +57,15 @@ test('--service says what to edit and ignore, and leaves a place for the schema'
   )
   expect(readFileSync(join(folder, 'test/simulation.test.mjs'), 'utf8')).toContain('db: postgres({ schema: [/* SQL')
 })
+
+test.each([
+  ['pg', false],
+  ['mongoose', true],
+])('a dev container for %s has MongoDB: %s', (name, hasMongodb) => {
+  const folder = temporaryFolder({ 'package.json': JSON.stringify({ dependencies: { [name]: '*' } }) })
+  expect(petrel(folder, ['init', '--dev-container']).status).toBe(0)
+  const read = (file: string): string => readFileSync(join(folder, '.devcontainer', file), 'utf8')
+  const { build, runArgs } = JSON.parse(read('devcontainer.json'))
+  expect(read(build.dockerfile).includes('PETREL_MONGODB_BIN')).toBe(hasMongodb)
+  expect(runArgs.includes('--security-opt=seccomp=unconfined')).toBe(hasMongodb)
+})

@@ -1,7 +1,16 @@
 import { describe, expect, test } from 'vitest'
-import { mongodb, mysql, simulation, type SimulationBody } from '../../../runner/testing/index.ts'
+import { always, executeRun, outsidePromises, planRun } from '../../../index.ts'
+import {
+  checkOperations,
+  defineSimulation,
+  mongodb,
+  mysql,
+  simulation,
+  type SimulationBody,
+} from '../../../runner/testing/index.ts'
 import { MONGODB_BIN, MYSQL_BINS } from '../../support/databases.ts'
-import { sized } from '../../support/extended.ts'
+import { EXTENDED, sized } from '../../support/extended.ts'
+import { reportOf, useTemporaryReports } from '../script/support.ts'
 
 const run = new URL('support/bank.mjs', import.meta.url)
 const common = { database: 'bank', user: 'teller', password: 'example', migrate: { run, arguments: ['once'] } }
@@ -40,6 +49,8 @@ function deposit(): Promise<boolean> {
   )
 }
 
+useTemporaryReports()
+
 describe.skipIf(SERVERS.length === 0)('a bank', { timeout: 600_000 }, () => {
   describe.each(SERVERS)('on the server in $binaries', ({ db, scheme, read, staleRead, lostReply }) => {
     const services = (BUG: string) => ({
@@ -60,8 +71,35 @@ describe.skipIf(SERVERS.length === 0)('a bank', { timeout: 600_000 }, () => {
       await expect(simulation({ services: services('lost-update') }, deposits(2))).rejects.toThrow(staleRead)
     })
 
-    test('the report of a repeated deposit shows the lost reply', async () => {
+    test.runIf(EXTENDED)('the report of a repeated deposit shows the lost reply', async () => {
       await expect(simulation({ services: services('lost-commit') }, deposits(1))).rejects.toThrow(lostReply)
+    })
+
+    test.runIf(EXTENDED).each([
+      ['lost-update', /race: deposit/],
+      ['lost-commit', /repeated: deposit/],
+      ['none', /^it passed$/],
+    ])('checkOperations with the bug %s', async (bug, expected) => {
+      const operations = { deposit: () => fetch('http://api:3000/deposits', { method: 'POST' }) }
+      const report = await reportOf(checkOperations({ services: services(bug), operations }))
+      expect(report).toMatch(expected)
+    })
+
+    test('the queries of a property do not change the run', async () => {
+      const plain = defineSimulation({ name: 'bank', services: services('none') }, deposit)
+      const seen = new Set<number>()
+      const property = always('reads', (view) => {
+        if (view.nowMs > 0) seen.add(db.query<{ balance: number }[]>(view, read)[0]!.balance)
+        return undefined
+      })
+      const [first, second] = await outsidePromises(() =>
+        [plain, { ...plain, properties: () => [property] }].map((scenario) =>
+          executeRun(scenario, planRun(scenario, 1, scenario.defaults), { verify: true }),
+        ),
+      )
+      expect(second!.violations).toEqual([])
+      expect([...seen]).toEqual([100, 105])
+      expect(second!.contents).toEqual(first!.contents)
     })
 
     test('the fix passes', async () => {

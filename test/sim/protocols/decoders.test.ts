@@ -1,16 +1,29 @@
+import { serialize } from 'bson'
 import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Decoder, Side } from '../../../sim/protocols/decoder.ts'
 import { httpDecoder } from '../../../sim/protocols/http.ts'
+import { mongodbDecoder } from '../../../sim/protocols/mongodb.ts'
+import { mysqlDecoder } from '../../../sim/protocols/mysql.ts'
 import { postgresDecoder } from '../../../sim/protocols/postgres.ts'
 import { redisDecoder } from '../../../sim/protocols/redis.ts'
 import { httpExchanges } from '../../../reports/activity/http.ts'
+import { mongodbExchanges } from '../../../reports/activity/mongodb.ts'
+import { mysqlExchanges } from '../../../reports/activity/mysql.ts'
 import { postgresExchanges } from '../../../reports/activity/postgres.ts'
 import { redisExchanges } from '../../../reports/activity/redis.ts'
 import { Secrets } from '../../../reports/activity/secrets.ts'
 
 const bytes = (text: string) => new Uint8Array(Buffer.from(text, 'latin1'))
 const pg = (type: string, body = '') => `${type}\0\0\0${String.fromCharCode(body.length + 4)}${body}`
+const int32 = (value: number) => String.fromCharCode(value & 255, value >> 8, 0, 0)
+const my = (first: number, ...bodies: string[]) =>
+  bodies.map((body, at) => String.fromCharCode(body.length, 0, 0, first + at) + body).join('')
+const MY_COLUMN = '\x03def\0\0\0\x01n\0\x0c\x3f\0\x0b\0\0\0\x03\0\0\0\0\0'
+const MY_EOF = '\xfe\0\0\x02\0'
+const bson = (document: object) => Buffer.from(serialize(document)).toString('latin1')
+const mongo = (id: number, to: number, sections: string) =>
+  `${[21 + sections.length, id, to, 2013, 0].map(int32).join('')}\0${sections}`
 
 /** In each conversation the client and the server take turns. */
 const PROTOCOLS = [
@@ -55,6 +68,49 @@ const PROTOCOLS = [
         pg('Z', 'I'),
     ],
     expected: ['connect ready', 'SELECT $1 [7] {n: 7}', 'COMMIT ERROR 40001: retry'],
+  },
+  {
+    name: 'MySQL',
+    decoder: mysqlDecoder,
+    exchanges: mysqlExchanges,
+    turns: [
+      '',
+      my(0, `\x0a8.4.0\0${'\0'.repeat(13)}\xff\xff${'\0'.repeat(16)}`),
+      my(1, `\0\x02${'\0'.repeat(30)}root\0\0`),
+      my(2, '\x01\x03', '\0\0\0\x02\0\0\0'),
+      my(0, '\x16SELECT ?'),
+      my(1, '\0\x01\0\0\0\x01\0\x01\0\0\0\0', MY_COLUMN, MY_EOF, MY_COLUMN, MY_EOF),
+      my(0, '\x17\x01\0\0\0\0\x01\0\0\0\0\x01\x02\0\xf9\xff') + my(0, '\x03SELECT n') + my(0, '\x03COMMIT'),
+      my(1, '\x01', MY_COLUMN, MY_EOF, '\0\0\xf9\xff\xff\xff', MY_EOF) +
+        my(1, '\x01', MY_COLUMN, MY_EOF, '\xfb', '\x017', MY_EOF) +
+        my(1, '\xff\xbd\x04#40001retry'),
+    ],
+    expected: [
+      'connect OK',
+      'prepare SELECT ? OK',
+      'SELECT ? [-7] {n: -7}',
+      'SELECT n 2 rows {n: null}, {n: 7}',
+      'COMMIT ERROR 1213: retry',
+    ],
+  },
+  {
+    name: 'MongoDB',
+    decoder: mongodbDecoder,
+    exchanges: mongodbExchanges,
+    turns: [
+      mongo(
+        1,
+        0,
+        `${bson({ insert: 't', autocommit: false, $db: 'test' })}\x01${int32(26)}documents\0${bson({ n: 7 })}`,
+      ),
+      mongo(8, 1, bson({ ok: 1, writeErrors: [{ code: 11_000, errmsg: 'duplicate' }] })),
+      mongo(2, 0, bson({ find: 't', filter: { n: 7 } })),
+      mongo(9, 2, bson({ ok: 1, cursor: { firstBatch: [{ n: 7 }] } })),
+    ],
+    expected: [
+      'insert t (in a transaction) {"documents":[{"n":7}]} ERROR 11000: duplicate',
+      'find t {"filter":{"n":7}} {"n":7}',
+    ],
   },
   {
     name: 'Redis',
