@@ -1,4 +1,4 @@
-import type { PackageFile, Scaffold } from './init-service.ts'
+import type { PackageFile, Scaffold } from './service/scaffold.ts'
 
 const DOCKERFILE = `FROM node:24-bookworm
 

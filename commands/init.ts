@@ -1,13 +1,15 @@
 import { fileURLToPath } from 'node:url'
 import { existsSync, mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
+import { stripVTControlCharacters } from 'node:util'
 import { UsageError } from '../explore/usage-error.ts'
-import { readText } from '../runner/project/read-text.ts'
 import { ExitCode } from '../runner/terminal/exit-code.ts'
 import { print, printJson } from '../runner/terminal/output.ts'
 import { devContainerScaffold } from './init-dev-container.ts'
 import { CONFIG, MODULE_FOLDER, PACKAGE, SYSTEM, TEST } from './init-templates.ts'
-import { type PackageFile, type Scaffold, serviceScaffold } from './init-service.ts'
+import { type PackageFile, readPackage } from './service/package-file.ts'
+import { type Scaffold, serviceScaffold } from './service/scaffold.ts'
+import type { Trial } from './service/trial.ts'
 
 /** Adds a starter test and its supporting files to a project. Existing files are never overwritten. */
 export async function initCommand(
@@ -24,7 +26,7 @@ export async function initCommand(
   const project = readPackage(root)
   const starter = options.devContainer === true ? devContainerScaffold : exampleScaffold
   const scaffold =
-    options.service === undefined ? starter(project) : serviceScaffold(root, project ?? {}, options.service)
+    options.service === undefined ? starter(project) : await serviceScaffold(root, project ?? {}, options.service)
   const written: string[] = []
   const kept: string[] = []
   for (const [path, text] of scaffold.files) (write(join(root, path), text) ? written : kept).push(path)
@@ -35,7 +37,10 @@ export async function initCommand(
   ]
   const inside = relative(process.cwd(), root)
   const next = inside === '' ? commands : [`cd ${inside}`, ...commands]
-  if (options.json === true) printJson({ schema: 1, command: 'init', written, kept, next })
+  const { trial } = scaffold
+  if (options.json !== true && trial) print(trialText(trial))
+  const found = trial && { obstacles: trial.obstacles, notes: [...trial.notes] }
+  if (options.json === true) printJson({ schema: 1, command: 'init', written, kept, next, ...found })
   else print(words(written, kept, next))
   if (options.json !== true && options.service === undefined && project?.scripts?.['start'] !== undefined)
     print('To test your own service, run: npx petrel init --service')
@@ -46,17 +51,18 @@ export async function initCommand(
   return ExitCode.pass
 }
 
-function readPackage(root: string): PackageFile | undefined {
-  const path = join(root, 'package.json')
-  if (!existsSync(path)) return undefined
-  try {
-    return JSON.parse(readText(path)) as PackageFile
-  } catch (error) {
-    throw new UsageError(
-      'bad-package',
-      `${path} is not valid JSON (${(error as Error).message}). Fix it and run petrel init again.`,
-    )
-  }
+function trialText({ obstacles, notes, port, status }: Trial): string {
+  const item = (text: string): string =>
+    `  - ${stripVTControlCharacters(text)
+      .replaceAll(/[^\P{Cc}\n]/gu, ' ')
+      .replaceAll('\n', '\n    ')}`
+  return [
+    ...(obstacles.length === 0
+      ? [`The service starts in simulation, and answers GET / on port ${port} with status ${status}.`]
+      : ['The test cannot pass yet. Still in the way:', ...obstacles.map(item)]),
+    ...(notes.size === 0 ? [] : ['Notes:', ...[...notes].map(item)]),
+    '',
+  ].join('\n')
 }
 
 function exampleScaffold(project: PackageFile | undefined): Scaffold {

@@ -162,7 +162,7 @@ function missing(option: string, what: string): UsageError {
 }
 
 /** Uses dotenv's parser, because `util.parseEnv` differs between versions of Node. */
-function readEnvFile(path: string): Record<string, string> {
+export function readEnvFile(path: string): Record<string, string> {
   const dotenv = createRequire(import.meta.url)('dotenv') as { parse: typeof parse }
   return dotenv.parse(decodeText(readFileSync(path)))
 }

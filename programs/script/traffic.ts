@@ -8,6 +8,9 @@ import type { World } from '../../sim/world.ts'
 import type { RequestLabel, ServiceProvider } from './service-provider.ts'
 import type { Services } from './services.ts'
 import type { ServiceRequest } from './types.ts'
+import { PREFACE } from '../../sim/protocols/http2.ts'
+import { http2Steps } from '../../sim/protocols/http2-steps.ts'
+import { type Http2Requests, http2Requests } from './http2-requests.ts'
 
 /** A request as it was sent. */
 export interface Call extends StepRequest {
@@ -46,6 +49,7 @@ export interface Link {
 
 interface Connection extends Link {
   reader: StepReader | undefined
+  http2?: Http2Requests
   last: Message | undefined
   lastSentUs: number
   /** The nth status answers the nth request. It may be sent before that request is complete. */
@@ -66,6 +70,10 @@ function readerFor(connection: Connection, provider: ServiceProvider | undefined
   if (provider === undefined && requestLine(bytes) !== undefined) {
     connection.decoder = httpDecoder()
     return httpSteps()
+  }
+  if (Buffer.from(bytes.subarray(0, PREFACE.length)).toString() === PREFACE) {
+    connection.http2 = http2Requests(connection.statuses)
+    return http2Steps()
   }
   return {
     request: (request) => {
@@ -99,7 +107,7 @@ export class Traffic {
     const { bytes } = segment
     const connection = this.connectionOf(flow)
     const isResponse = flow.from.id < 0
-    if (isResponse && connection.decoder !== undefined) this.undecoded.push([connection, 'server', bytes])
+    if (isResponse && (connection.decoder ?? connection.http2)) this.undecoded.push([connection, 'server', bytes])
     if (!isResponse) connection.reader ??= readerFor(connection, this.services.planOf(flow.to.node)?.provider, bytes)
     const isSameInstant = connection.last?.flow === flow && connection.lastSentUs === this.world.nowUs
     const message = isSameInstant ? connection.last! : this.begin(connection, flow, segment)
@@ -128,7 +136,7 @@ export class Traffic {
   received(flow: Flow, bytes: Uint8Array): void {
     const connection = this.connectionOf(flow)
     this.lastInputEvent.set(flow.to.node.id, this.world.hash.events + 1)
-    if (flow.to.id < 0 && connection.decoder !== undefined) this.undecoded.push([connection, 'client', bytes])
+    if (flow.to.id < 0 && (connection.decoder ?? connection.http2)) this.undecoded.push([connection, 'client', bytes])
   }
 
   /** Resets the connections of a client that are between two HTTP requests. */
@@ -139,8 +147,10 @@ export class Traffic {
   }
 
   requests(): readonly ServiceRequest[] {
-    for (const [connection, side, bytes] of this.undecoded.splice(0))
-      for (const message of connection.decoder!.push(side, bytes)) {
+    for (const [connection, side, bytes] of this.undecoded.splice(0)) {
+      for (const [request, stream] of connection.http2?.(side, bytes) ?? [])
+        this.decoded.push([{ from: connection.client, to: connection.server, ...request }, connection, stream])
+      for (const message of connection.decoder?.push(side, bytes) ?? []) {
         if (message.type === 'response') connection.statuses.push(message.status)
         if (message.type !== 'request') continue
         const { method, path } = message
@@ -148,6 +158,7 @@ export class Traffic {
         const { client: from, server: to } = connection
         this.decoded.push([{ from, to, method, path, headers, body }, connection, connection.requests++])
       }
+    }
     return this.decoded.map(([request, { statuses }, index]) => ({ ...request, status: statuses[index] }))
   }
 

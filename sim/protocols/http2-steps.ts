@@ -4,6 +4,8 @@ import { httpStep } from './http-steps.ts'
 import { FrameType, http2Decoder } from './http2.ts'
 import { shortKey, type StepReader, type StepRequest, type StepResponse } from './steps.ts'
 
+const CONTROL: StepRequest = { label: 'an HTTP/2 control frame', key: 'HTTP/2 control', effect: 'routine' }
+
 /** Names HTTP/2 requests and gRPC calls. Every further message of a streaming call is a step too. */
 export function http2Steps(): StepReader {
   const decoder = http2Decoder()
@@ -21,6 +23,7 @@ export function http2Steps(): StepReader {
   return {
     request: (bytes) =>
       decoder.push('client', bytes).flatMap(({ type, stream, headers, payload }) => {
+        if (type > FrameType.headers) return { ...CONTROL }
         const known = streams.get(stream)
         if (type === FrameType.data && known?.isGrpc && endsMessage(payload) && known.client++ > 0)
           return streamed(known.request)
@@ -32,7 +35,7 @@ export function http2Steps(): StepReader {
     response: (bytes) =>
       decoder.push('server', bytes).flatMap(({ type, stream, headers, payload }): StepResponse[] => {
         const known = streams.get(stream)
-        if (known === undefined) return []
+        if (known === undefined || type > FrameType.reset) return [{ request: { ...CONTROL } }]
         const { request, isGrpc } = known
         if (type === FrameType.data && isGrpc && endsMessage(payload) && known.server++ > 0)
           return [{ request: streamed(request) }]

@@ -7,6 +7,8 @@ import type { NodeProgramOptions } from '../../programs/program-options.ts'
 import { spawn } from '../support/child-process.ts'
 import { outcomes } from './support/outcomes.ts'
 import { output, project, runIn } from './support/programs.ts'
+import fc from 'fast-check'
+import { shellWords } from '../../programs/builtins/children/commands.ts'
 
 /** Runs the first file. Returns what it printed, followed by the findings. */
 async function start(files: Record<string, string>, options: NodeProgramOptions = {}) {
@@ -204,4 +206,12 @@ test("programs have Node's globals and the exports of its modules", async () => 
   // These would use the host's clock or disk. `mainModule` exists, but is not enumerable.
   const omitted = /^(?:Temporal|Storage|localStorage|sessionStorage|process.mainModule)$/
   expect(real.filter((name) => !own.has(name) && !omitted.test(name))).toEqual([])
+})
+
+test('quoted words of a shell command keep their text', () => {
+  fc.assert(
+    fc.property(fc.array(fc.string()), (words) => {
+      expect(shellWords(words.map((word) => `'${word.replaceAll("'", "'\\''")}'`).join(' '))).toEqual(words)
+    }),
+  )
 })

@@ -55,6 +55,7 @@ test('a realm whose changes can be undone is reused for the next start', () => {
     wallClock: () => 0,
     random: () => 0,
     queueMicrotask() {},
+    importModule() {},
     stackOf: String,
     step() {},
     search: () => null,

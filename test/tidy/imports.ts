@@ -105,7 +105,7 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
       'sim',
       'index.ts',
     ],
-    packages: ['chalk', 'commander', 'zod'],
+    packages: ['chalk', 'commander', 'yaml', 'zod'],
     node: true,
   },
   labs: { project: ['labs'], packages: ['petrel'] },

@@ -33,7 +33,8 @@ const helper = new HelperThread(`(() => {
     for (const module of modules) for (const child of module.children) modules.add(child)
     const word = name.split('/').at(-1)
     const isAddon = ({ id }) => id.endsWith('.node') && id.split('node_modules').at(-1).includes(word)
-    return [...modules].findLast(isAddon).exports
+    // An ES module has no children.
+    return [...Object.values(local.cache), ...modules].findLast(isAddon).exports
   }
   const map = (value, change) => change(value) ?? (Array.isArray(value) ? value.map((item) => map(item, change))
     : value?.constructor !== Object ? value

@@ -22,7 +22,7 @@ export function connectIpc(target: EventEmitter, port: SimulatedPort, isAdvanced
     self.connected = false
     port.close()
   }
-  const channel = { ref: () => port.ref(), unref: () => port.unref() }
+  const channel: unknown = { ref: () => port.ref(), unref: () => port.unref() }
   const self = Object.assign(target, { connected: true, send, disconnect, channel })
   // Messages wait for the first listener.
   const unheard: unknown[] = []

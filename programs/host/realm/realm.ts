@@ -195,6 +195,15 @@ const SETUP = new Script(
     })
   }
   globalThis.global = globalThis
+  // graceful-fs and undici define permanent global symbols, after which every start would need a new realm.
+  const { defineProperty: define } = Object
+  const scope = globalThis
+  Object.defineProperty = {
+    defineProperty(target, key, descriptor) {
+      const isGlobalSymbol = target === scope && typeof key === 'symbol'
+      return define(target, key, isGlobalSymbol ? { ...descriptor, configurable: true } : descriptor)
+    },
+  }.defineProperty
   // Before version 24 Node adds these to its main realm only.
   for (const name of ['dispose', 'asyncDispose'])
     if (Symbol[name] === undefined) Object.defineProperty(Symbol, name, { value: host.Symbol[name] })
@@ -373,7 +382,7 @@ export class Realm {
     const scope = runInContext('this', context) as typeof globalThis
     localize(scope)
     simulateBackgroundWork(scope)
-    ;(SETUP.runInContext(context) as SetUp)(this.clockwork, globalThis, mayBeEndless, dateArguments)
+    ;(SETUP.runInContext(context) as SetUp)(this.clockwork, globalThis, mayBeEndless, dateArguments, rememberAwaiters)
     for (const name of ['global', 'queueMicrotask']) Reflect.deleteProperty(scope, name)
     reset(prototype)
     for (const key of Reflect.ownKeys(own)) Reflect.defineProperty(object, key, Reflect.get(own, key))

@@ -61,7 +61,7 @@ test('init finds the source of the service and writes a test that passes', () =>
       "import { createServer } from 'node:http'\ncreateServer((_, response) => response.end()).listen(8123)",
   })
   const { next } = petrelJson(folder, ['init', '--service'])
-  expect(shell(folder, next.at(-1))).toMatchObject({ status: 0, output: expect.stringContaining('pass 1') })
+  expect(shell(folder, next.at(-1))).toMatchObject({ status: 0, output: expect.stringContaining('pass 2') })
   expect(petrel(folder, ['init', '--service', 'missing.ts']).status).toBe(64)
 })
 

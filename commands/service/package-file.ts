@@ -1,0 +1,74 @@
+import { existsSync, readdirSync, realpathSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { parse } from 'yaml'
+import { UsageError } from '../../explore/usage-error.ts'
+import { isInPackage } from '../../programs/modules/resolve-file.ts'
+import { readText } from '../../runner/project/read-text.ts'
+
+/** The fields of package.json that `petrel init` reads. */
+export interface PackageFile {
+  readonly type?: string
+  readonly workspaces?: readonly string[] | { readonly packages?: readonly string[] }
+  readonly main?: string
+  readonly scripts?: Readonly<Record<string, string>>
+  readonly dependencies?: Readonly<Record<string, string>>
+  readonly devDependencies?: Readonly<Record<string, string>>
+  readonly jest?: { readonly rootDir?: string; readonly testRegex?: unknown }
+}
+
+export function readPackage(root: string): PackageFile | undefined {
+  const path = join(root, 'package.json')
+  if (!existsSync(path)) return undefined
+  try {
+    return JSON.parse(readText(path)) as PackageFile
+  } catch (error) {
+    throw new UsageError(
+      'bad-package',
+      `${path} is not valid JSON (${(error as Error).message}). Fix it and run petrel init again.`,
+    )
+  }
+}
+
+export function readYaml(path: string): unknown {
+  try {
+    return parse(readText(path), { merge: true, logLevel: 'error' }) ?? {}
+  } catch (error) {
+    const reason = (error as Error).message.split('\n')[0]
+    throw new UsageError('bad-package', `${path} is not valid YAML (${reason}). Fix it and run petrel init again.`)
+  }
+}
+
+/** Looks for a path in the node_modules directories from `folder` upwards. */
+export function installed(folder: string, name: string): string | undefined {
+  const path = join(folder, 'node_modules', name)
+  if (existsSync(path)) return path
+  return folder === dirname(folder) ? undefined : installed(dirname(folder), name)
+}
+
+/** The dependencies of a package, including those of the workspace packages that it uses. */
+export function dependenciesOf(root: string): ReadonlySet<string> {
+  const names = new Set<string>()
+  const folders = new Set([root])
+  for (const folder of folders)
+    for (const name of Object.keys(readPackage(folder)?.dependencies ?? {})) {
+      names.add(name)
+      const path = installed(folder, name)
+      if (path !== undefined && !isInPackage(realpathSync(path))) folders.add(realpathSync(path))
+    }
+  return names
+}
+
+/** The packages of a workspace that have a start script. */
+export function startablePackages(root: string): readonly string[] {
+  const pnpm = join(root, 'pnpm-workspace.yaml')
+  const listed =
+    (existsSync(pnpm) ? (readYaml(pnpm) as PackageFile['workspaces']) : readPackage(root)?.workspaces) ?? []
+  return ('length' in listed ? listed : (listed.packages ?? []))
+    .flatMap((pattern) => {
+      const folder = join(root, pattern.replace(/\*.*/, ''))
+      return pattern.includes('*') && existsSync(folder)
+        ? readdirSync(folder).map((name) => join(folder, name))
+        : folder
+    })
+    .filter((folder) => readPackage(folder)?.scripts?.['start'] !== undefined)
+}

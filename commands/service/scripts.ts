@@ -1,0 +1,110 @@
+import { existsSync, readFileSync } from 'node:fs'
+import { basename, join, resolve } from 'node:path'
+import { shellWords } from '../../programs/builtins/children/commands.ts'
+import { preloadsIn } from '../../programs/builtins/children/launch.ts'
+import { resolveFile } from '../../programs/modules/resolve-file.ts'
+import { installed, readPackage } from './package-file.ts'
+
+/** A Node.js program that a script of package.json runs. Paths are absolute. */
+export interface Command {
+  readonly file: string
+  readonly arguments?: readonly string[]
+  readonly preload?: readonly string[]
+  readonly envFiles?: readonly string[]
+  readonly env?: Readonly<Record<string, string>>
+}
+
+const USUAL_ENTRIES = ['src/main', 'src/server', 'server', 'src/index', 'index', 'src/app', 'app']
+const MIGRATION_SCRIPT = /^(?:db:)?migrat(?:e|ions?)(?::(?:up|run|latest|deploy))?$|^bootstrap$/
+/** Commands that run the file among their arguments. */
+const RUNNER = /^(?:node|nodemon|tsx|ts-node(?:-dev|-esm)?|tsnd|babel-node|vite-node|pm2(?:-runtime)?)$/
+const WRAPPER = /^(?:cross-env|env|exec|npx|dotenvx?|env-cmd|npm|pnpm|yarn|run|--)$/
+/** Build tools, and commands that only start others. */
+const TOOL =
+  /^(?:nest|tsc|turbo|nx|lerna|concurrently|npm-run-all|run-[ps]|rimraf|vite|webpack|tsup|esbuild|pino-pretty|prisma)$/
+const FLAG_WITH_VALUE = /^(?:-[rwePC]|--(?:require|import|loader|config|project|tsconfig|env-file|ignore|ext))$/
+
+/** The command that starts a package's service, or that runs the given file. */
+export function startCommand(root: string, given?: string): Command | undefined {
+  const scripted = ['start', 'start:prod', 'dev', 'start:dev', 'serve'].flatMap((name) =>
+    commandsOf(root, name).slice(-1),
+  )
+  if (given !== undefined) return scripted.find(({ file }) => file === given) ?? { file: given }
+  const files = [readPackage(root)?.main ?? [], ...USUAL_ENTRIES].flat().flatMap((path) => sourceOf(root, path) ?? [])
+  const file = files.find((path) => /\b(?:listen|serve)\(/.test(readFileSync(path, 'utf8'))) ?? files[0]
+  return scripted[0] ?? (file === undefined ? undefined : { file })
+}
+
+export function migrationCommand(root: string): Command | undefined {
+  const named = Object.keys(readPackage(root)?.scripts ?? {}).filter((name) => MIGRATION_SCRIPT.test(name))
+  const before = [...commandsOf(root, 'prestart'), ...commandsOf(root, 'start').slice(0, -1)]
+  return (
+    named.flatMap((name) => commandsOf(root, name).slice(-1))[0] ??
+    before.find((command) => /migrat|bootstrap/.test(`${basename(command.file)} ${command.arguments}`))
+  )
+}
+
+function commandsOf(
+  root: string,
+  script: string,
+  callers: readonly string[] = [],
+  more: readonly string[] = [],
+): readonly Command[] {
+  const { scripts = {} } = readPackage(root) ?? {}
+  if (typeof scripts[script] !== 'string' || callers.includes(script)) return []
+  const segments: string[][] = [[]]
+  for (const word of [...shellWords(scripts[script]), ...more])
+    if (/^[;&|<>]+$/.test(word)) segments.push([])
+    else segments.at(-1)!.push(word)
+  return segments.flatMap((words) => {
+    const isEnvFile = (_word: string, at: number): boolean => /^-[ef]$/.test(words[at - 1] ?? '')
+    const prefix = words.slice(
+      0,
+      words.findIndex((word, at) => !WRAPPER.test(word) && !/^-|^\w+=/.test(word) && !isEnvFile(word, at)),
+    )
+    const [name = '', ...rest] = words.slice(prefix.length).filter((word) => word !== '--')
+    const env = Object.fromEntries(
+      prefix.filter((word) => /^\w+=[^$]*$/.test(word)).map((word) => word.split(/=(.*)/s)),
+    )
+    const isScript = prefix.some((word) => /^(?:p?npm|yarn)$/.test(word)) && name in scripts
+    return (isScript ? commandsOf(root, name, [...callers, script], rest) : commandOf(root, name, rest)).map(
+      (command) =>
+        Object.assign(command, {
+          env: { ...env, ...command.env },
+          envFiles: [...prefix.filter(isEnvFile), ...(command.envFiles ?? [])]
+            .map((path) => resolve(root, path))
+            .filter((path) => existsSync(path)),
+        }),
+    )
+  })
+}
+
+function commandOf(root: string, name: string, items: readonly string[]): readonly Command[] {
+  if (!RUNNER.test(basename(name))) {
+    const file = TOOL.test(name) || name === '' ? undefined : installed(root, join('.bin', basename(name)))
+    return file === undefined ? [] : [{ file, arguments: items.map((item) => item.replace(/^\$\{?PORT.*/, '3000')) }]
+  }
+  const words = items.flatMap((item) => /^(--[\w-]+)=(.*)/.exec(item)?.slice(1) ?? item)
+  const isWatched = (at: number): boolean => name === 'nodemon' && items[at - 1] === '--watch'
+  const at = items.findIndex(
+    (item, index) => !FLAG_WITH_VALUE.test(items[index - 1] ?? '') && !isWatched(index) && sourceOf(root, item),
+  )
+  if (at < 0) return []
+  const envFiles = words.filter((_word, index) => words[index - 1]?.startsWith('--env-file'))
+  return [
+    {
+      file: sourceOf(root, items[at]!)!,
+      arguments: items.slice(at + 1),
+      preload: preloadsIn(items.slice(0, at)),
+      envFiles,
+    },
+  ]
+}
+
+/** Sources come before build output, which may be stale. */
+function sourceOf(root: string, given: string): string | undefined {
+  const path = given === '.' ? (readPackage(root)?.main ?? 'index') : given
+  return [path.replace(/^(?:\.\/)?(?:dist|build|lib|out)\/(?:src\/)?/, 'src/'), path]
+    .map((one) => resolveFile(resolve(root, one)))
+    .find((file) => file !== undefined && !file.endsWith('.json'))
+}
