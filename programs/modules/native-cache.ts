@@ -6,9 +6,19 @@ import { join, resolve } from 'node:path'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import { Place } from './place.ts'
 
+const COMPILER_OPTIONS = ['-std=gnu11', '-O1', '-U_FORTIFY_SOURCE', '-Wall', '-Wextra', '-Wno-unused-parameter']
+
 /** The host lacks something. The command line exits with 69. */
 export function unavailable(message: string): UsageError {
   return new UsageError('unavailable', message)
+}
+
+export function installAdvice(commands: readonly string[]): string {
+  return `Install it with "${commands.join('" or "')}"`
+}
+
+export function packageCommands(apt: string, dnf: string): readonly string[] {
+  return [`sudo apt-get install ${apt}`, `sudo dnf install ${dnf}`]
 }
 
 export function digestOf(value: unknown): string {
@@ -50,13 +60,17 @@ export function cachedFile(name: string, key: unknown, create: (path: string) =>
 
 /** Compiles C sources in the folder `cwd`, once, and returns the path of the result. */
 export function compiledFile(name: string, cwd: string, inputs: readonly string[]): string {
-  const sources = fs.readdirSync(cwd).map((file) => fs.readFileSync(join(cwd, file), 'utf8'))
+  const sources = fs
+    .readdirSync(cwd, { recursive: true, encoding: 'utf8' })
+    .filter((path) => path.endsWith('.h') || inputs.includes(path))
+    .sort()
+    .map((path) => fs.readFileSync(join(cwd, path), 'utf8'))
   // A project directory may be shared between a host and a container with another C library.
   const system = fs.existsSync('/etc/os-release') ? fs.readFileSync('/etc/os-release', 'utf8') : ''
-  return cachedFile(name, [sources, system], (path) => {
-    const options = ['-std=gnu11', '-O1', '-U_FORTIFY_SOURCE', '-o', path, ...inputs]
-    const { error, status, stderr } = spawnSync('cc', options, { cwd, encoding: 'utf8' })
-    const advice = 'Install it with "sudo apt-get install gcc libc6-dev" or "sudo dnf install gcc".'
+  const options = [...COMPILER_OPTIONS, ...(process.env['PETREL_TEST_CFLAGS']?.match(/\S+/g) ?? []), ...inputs]
+  return cachedFile(name, [sources, system, options], (path) => {
+    const { error, status, stderr } = spawnSync('cc', ['-o', path, ...options], { cwd, encoding: 'utf8' })
+    const advice = `${installAdvice(packageCommands('gcc libc6-dev', 'gcc'))}.`
     if (error !== undefined)
       throw unavailable(`Simulating a database needs a C compiler, but cc was not found. ${advice}`)
     if (status !== 0)

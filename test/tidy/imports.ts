@@ -144,6 +144,8 @@ interface Import {
   readonly dynamic: boolean
 }
 
+const importsBySource = new WeakMap<Source, readonly Import[]>()
+
 const IMPORTING = new Set([
   'ImportDeclaration',
   'ExportAllDeclaration',
@@ -155,7 +157,10 @@ const IMPORTING = new Set([
 
 /** All that a file imports: values, types, re-exports, `import()` of both kinds, `require`. */
 export function importsOf(source: Source): readonly Import[] {
+  const known = importsBySource.get(source)
+  if (known !== undefined) return known
   const found: Import[] = []
+  importsBySource.set(source, found)
   walk(source.program, (node) => {
     const requested = IMPORTING.has(node.type) ? (node['source'] ?? node['expression']) : requiredBy(node)
     if (requested === undefined || requested === null) return

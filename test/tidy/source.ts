@@ -88,10 +88,10 @@ export function walk(
   field = '',
 ): void {
   visit(node, parent, field)
-  for (const [name, value] of Object.entries(node)) {
-    for (const child of Array.isArray(value) ? value : [value]) {
-      if (isNode(child)) walk(child, visit, node, name)
-    }
+  for (const name in node) {
+    const value = node[name]
+    if (isNode(value)) walk(value, visit, node, name)
+    else if (Array.isArray(value)) for (const child of value) if (isNode(child)) walk(child, visit, node, name)
   }
 }
 
