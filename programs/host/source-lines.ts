@@ -47,7 +47,7 @@ export class SourceLines {
   private readonly place: Place
   private readonly stackOf: StackOf
   private readonly mapStack: StackOf
-  private readonly clock: { readonly nowUs: number }
+  private readonly clock: { readonly nowUs: number; readonly io?: { readonly followsPromises: boolean } | undefined }
   private readonly origins = new WeakMap<object, Origin>()
   /** By file and offset. Undefined for Petrel's own frames. */
   private readonly sites = new Map<string, Map<number, CodeSite | undefined>>()
@@ -70,7 +70,7 @@ export class SourceLines {
 
   /** Handles one event. Unlike `async_hooks`, V8's hooks leave no mark on promises that a program could print. */
   static track(lines: SourceLines | undefined, work: () => void): void {
-    if (lines === undefined) return work()
+    if (lines === undefined || lines.clock.io?.followsPromises === false) return work()
     // This hook outlasts the budget of stacks, or an await that has resumed would be reported as pending.
     const stopResuming = promiseHooks.onBefore((promise) => {
       lines.pending.delete(promise)

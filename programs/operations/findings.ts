@@ -21,6 +21,7 @@ export interface Group {
 }
 
 const DOUBTFUL = 'Possibly harmless: '
+const LONG_ID = /(?<=")([\da-z]{6})(?=[\w-]*\d)[\da-z-]{12,}([\da-z]{3})(?=")/gi
 const MAX_DIFFERENCES = 8
 const MAX_VALUE_LENGTH = 150
 const MAX_IGNORE_ENTRIES = 3
@@ -85,23 +86,35 @@ export function worstFirst<
   return [...findings].sort((a, b) => rankOf(a) - rankOf(b))
 }
 
-export function failureOf(spec: Spec, anomaly: Anomaly, related: Related | undefined): ScriptFailure {
-  const { id, sentence, result, serial, differences, retry } = anomaly
+/** `mask` hides secrets, which it would no longer recognise once they are shortened. */
+export function failureOf(
+  spec: Spec,
+  anomaly: Anomaly,
+  related: Related | undefined,
+  mask: (text: string) => string,
+): ScriptFailure {
+  const { id, sentence, result, serial, differences, retry, remains } = anomaly
   const own = unique(differences.map(pathOf))
   const { ids = [id], paths = own, trials = 1, doubt } = related ?? {}
   const quoted = (entries: readonly string[]): string =>
     `[${entries.map((entry) => `'${entry.replaceAll(/['\\]/g, '\\$&')}'`).join(', ')}]`
   const names = (list: readonly string[]): string[] => list.map((path) => shown(spec, path))
-  const lines = differences.map((difference) => differenceText(spec, difference))
+  const lines = differences.map((difference) => differenceText(spec, difference, mask))
   const counted = unique(lines).map((line) => {
     const times = lines.filter((other) => other === line).length
     return times === 1 ? line : `${line} (${times} times)`
   })
   const others = names(paths.filter((path) => !own.includes(path)))
   const ignore = names(paths.filter((path) => !paths.some((table) => path.startsWith(`${table}.`))))
+  const table = differences[0]?.table ?? ''
+  const isOneTable =
+    /^(?!response\/).*\//.test(table) &&
+    ignore.length <= MAX_IGNORE_ENTRIES &&
+    paths.every((path) => path === table || path.startsWith(`${table}.`))
   const because = [
     `When: ${circumstances(result)}${result.hit?.source === undefined ? '' : ` (${result.hit.source})`}`,
     `Responses: ${callsText(result.calls)}${serial ? `. Nearest serial run: ${callsText(serial.calls)}` : ''}`,
+    remains !== undefined && `Already changed: ${names(remains).join(', ')}`,
     ...counted.slice(0, MAX_DIFFERENCES),
     counted.length > MAX_DIFFERENCES && `and ${counted.length - MAX_DIFFERENCES} more differences`,
     retry,
@@ -111,8 +124,7 @@ export function failureOf(spec: Spec, anomaly: Anomaly, related: Related | undef
       own.length === 1 &&
       differences.every(({ isDuplicate }) => isDuplicate) &&
       `If duplicates are harmless: atLeastOnce: ${quoted(names(own))}`,
-    (doubt !== undefined ||
-      (ignore.length > 0 && ignore.length <= MAX_IGNORE_ENTRIES && paths.every((path) => path.includes('/')))) &&
+    (doubt !== undefined || isOneTable) &&
       `${doubt === undefined ? '' : `${DOUBTFUL}${doubt}. `}If this is bookkeeping: ignore: ${quoted(ignore)}`,
     `To accept it for now: known: ${quoted(ids)}`,
   ]
@@ -146,12 +158,13 @@ function callsText(calls: readonly CallResult[]): string {
   return (texts.length > 2 ? unique(texts) : texts).join(', ') || 'none'
 }
 
-function differenceText(spec: Spec, difference: Difference): string {
+function differenceText(spec: Spec, difference: Difference, mask: (text: string) => string): string {
   const { table, column, row, before, now, serial } = difference
   const brief = (json = 'absent'): string => {
-    const text = json
-      .replaceAll(/"[^"]*":(?:null|"<time>"),?/g, '')
+    const text = mask(json)
+      .replaceAll(/"[^"]*":(?:null|"<time>"),?/g, (field) => (column === undefined ? '' : field))
       .replaceAll(',}', '}')
+      .replaceAll(LONG_ID, '$1…$2')
       .replaceAll(/"(<[^"]*>)"/g, '$1')
       .replaceAll(/(,?)"(\w+)":/g, (_, comma: string, name: string) => `${comma && ', '}${name}: `)
     return text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH)}…` : text

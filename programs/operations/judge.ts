@@ -1,5 +1,5 @@
 import { HANG_MS } from './call.ts'
-import type { Difference, Model } from './model.ts'
+import { type Difference, type Model, pathOf } from './model.ts'
 import { type CallResult, type Changes, minus, type Spec, type TrialResult, unique } from './trial.ts'
 
 /** The kinds of finding, worst first. */
@@ -15,6 +15,8 @@ export interface Anomaly {
   /** The nearest serial run, and how the trial differs from it. */
   readonly serial?: TrialResult | undefined
   readonly differences: readonly Difference[]
+  /** The tables that a failed operation has changed. */
+  readonly remains?: readonly string[] | undefined
   /** What calling the operation again did. */
   readonly retry?: string | undefined
 }
@@ -59,12 +61,21 @@ export class Judge {
   private matches(changes: Changes, candidates: readonly TrialResult[]): readonly Match[] {
     const matches = candidates
       .map((serial) => {
-        const all = this.model.allDifferences(changes, serial.changes)
+        const all = this.model.allDifferences(changes, serial.changes).map((one) => this.withBefore(one, changes))
         return { serial, all, differences: all.filter(({ excuse }) => excuse === undefined) }
       })
       .sort((a, b) => a.differences.length - b.differences.length || a.all.length - b.all.length)
     if (matches[0]?.differences.length === 0) for (const difference of matches[0].all) this.excused.push(difference)
     return matches
+  }
+
+  /** `observe` is not called before a trial, so its earlier value is that of the trial without operations. */
+  private withBefore(difference: Difference, changes: Changes): Difference {
+    if (difference.table !== 'observe') return difference
+    const change = this.model
+      .allDifferences(changes, this.serial()[0]!.changes)
+      .find((one) => pathOf(one) === pathOf(difference))
+    return { ...difference, before: change === undefined ? difference.now : change.serial }
   }
 
   private equals(changes: Changes, candidates: readonly TrialResult[]): boolean {
@@ -148,7 +159,8 @@ export class Judge {
       : isAcknowledged
         ? anomaly(result, 'lost', `${subject} is acknowledged, but its effect is missing or wrong`, match)
         : anomaly(result, 'half done', `${subject} fails, but part of its effect remains`, match)
-    return { ...found, retry }
+    const changed = this.model.differences(changes, this.serial()[0]!.changes).map(({ table }) => table)
+    return { ...found, retry, remains: found.check === 'half done' ? unique(changed) : undefined }
   }
 
   /** Why the service no longer works. */

@@ -186,7 +186,10 @@ function failIfAnomalous(
     .anomaliesOf(result)
     .filter((one) => !knownEntryOf(spec, one))
   const anomaly = anomalies.find(({ id }) => id === finding) ?? anomalies[0]
-  if (anomaly !== undefined) run.fail(failureOf(spec, anomaly, anomaly.id === finding ? related : undefined))
+  if (anomaly !== undefined)
+    run.fail(
+      failureOf(spec, anomaly, anomaly.id === finding ? related : undefined, (text) => run.world.secrets.mask(text)),
+    )
   else if (hasMissed(result)) run.world.scheduler.missed++
   return anomaly?.id === finding
 }

@@ -57,6 +57,7 @@ export class TrialRun {
     const { kind, operations } = trial
     run.extendTimeLimit(8 * spec.settleMs + (LEAK_REPEATS + 2 * LATER_ATTEMPTS) * HANG_MS)
     run.onCrash = (node, error) => this.crashed(node, error)
+    run.followPromises()
     let connections = 0
     run.services.replicaForTest = () => (trial.isSpread === true ? connections++ : 0)
     await this.disconnect()

@@ -163,8 +163,7 @@ class Round {
       if (entry !== undefined) this.add('known', String(entry))
       if (entry !== undefined || findings.has(anomaly))
         this.add('finding', ...cellOf(anomaly.result), findings.get(anomaly) ?? '')
-      else if (!confirmedIds.has(anomaly.id))
-        this.add('warning', `"${anomaly.id}" was seen, but not again in a new world with the full wait.`)
+      else if (!confirmedIds.has(anomaly.id)) this.describeUnconfirmed(anomaly)
     }
     const races = tried.filter(({ trial }) => trial.kind === 'race')
     const skipped =
@@ -185,6 +184,15 @@ class Round {
         )
     }
     this.add('complete')
+  }
+
+  private describeUnconfirmed({ id, check, result }: Anomaly): void {
+    const { profile } = this
+    const mayRepair =
+      profile.idle.steps.length > 0 || result.trial.operations.some((name) => profile.backgroundMs(name) > 0)
+    const text = `"${id}" was seen, but not again in a new world with the full wait.`
+    if (check !== 'race' || mayRepair) this.add('warning', text)
+    else this.add('unknown', `${text} Try another seed, or accept it with known: ['${id}'].`)
   }
 
   private describeMasks(): void {

@@ -110,6 +110,7 @@ export class Controls {
     const window = new FaultWindow(run, run.evidence.opened(), faults, options)
     this.mark(`withFaults(${faults.join(', ')})`)
     run.windows.add(window)
+    run.followPromises()
     try {
       return await work()
     } finally {

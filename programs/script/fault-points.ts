@@ -169,18 +169,16 @@ export class FaultPoints {
     ]
   }
 
-  /** The time left on the earliest timer that the client set while it prepared this request. */
+  /** The time left on the timer that the client set last before this request. Earlier ones may belong to other work. */
   private timeoutMs({ message }: Step): number | undefined {
     if (message === undefined) return undefined
     const { world } = this.run
     const [first, last] = message.call.events
-    let earliestMs = MAX_STALL_MS
-    for (const { timer, deadlineUs, cause } of world.node(message.link.client).timers.values()) {
-      const leftMs = (deadlineUs - world.nowUs) / 1000
-      if (typeof timer !== 'string' && cause >= first && cause <= last && leftMs > MIN_TIMEOUT_MS)
-        earliestMs = Math.min(earliestMs, leftMs)
-    }
-    return earliestMs < MAX_STALL_MS ? earliestMs : undefined
+    const timers = [...world.node(message.link.client).timers.values()]
+      .filter(({ timer, cause }) => typeof timer !== 'string' && cause >= first && cause <= last)
+      .map(({ cause, deadlineUs }) => ({ cause, leftMs: (deadlineUs - world.nowUs) / 1000 }))
+      .filter(({ leftMs }) => leftMs > MIN_TIMEOUT_MS && leftMs < MAX_STALL_MS)
+    return timers.sort((a, b) => b.cause - a.cause || a.leftMs - b.leftMs)[0]?.leftMs
   }
 }
 

@@ -93,6 +93,7 @@ export class ScriptRun implements Director {
     this.traffic = new Traffic(world, this.services)
     this.traffic.needsLegacyLabels = script === undefined
     this.script = script
+    if (world.io !== undefined) world.io.followsPromises = script?.role !== 'locate' && script?.cached === undefined
     this.points = script?.teaches === true ? new FaultPoints(this) : undefined
     for (const fault of world.options.faults ?? [])
       if (fault.kind === 'choice' && fault.step !== undefined)
@@ -171,6 +172,11 @@ export class ScriptRun implements Director {
     if (script?.role === 'baseline')
       evidence.facts[factKey('possible')] = points!.reduce((sum, { faults }) => sum + faults.length, 0)
     return { facts: evidence.facts, lesson: this.lesson ?? (points && { points, hasMissed }) }
+  }
+
+  /** The part of the run that reports are about begins now. */
+  followPromises(): void {
+    if (this.world.io !== undefined) this.world.io.followsPromises = true
   }
 
   /** Throws if the selector names an unknown service. */

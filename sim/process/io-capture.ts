@@ -17,6 +17,8 @@ export class IoCapture {
   readonly locators = new Map<string, () => SourceLine | undefined>()
   private readonly probes = new Map<string, ProcessProbe>()
   private readonly secrets = new Map<string, string>()
+  /** Following promises is slow and has a budget, so a run that cares about a later part turns it off until then. */
+  followsPromises = true
   /** The line that made the call which is taking effect. */
   lastSource: SourceLine | undefined
   private readonly records = new WeakMap<object, IoRecord>()

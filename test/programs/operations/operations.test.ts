@@ -25,7 +25,7 @@ useTemporaryReports()
 test('one report has all findings, each with a token that fails until the bug is fixed', async () => {
   const report = await reportOf(check({}))
   expect(report).toMatch(/2 findings.*1\. repeated: pay.*tickets.mjs:\d+.*2\. race: book \|\| book/)
-  expect(report).toMatch(/observe.seats: .*now 9, serially 8/)
+  expect(report).toMatch(/observe.seats: before 10, now 9, serially 8/)
 
   const path = /report (\S+\.html)/.exec(report)![1]!
   const page = readFileSync(path, 'utf8')
