@@ -6,7 +6,7 @@ import type { VerdictName, Violation } from '../checks/verdict.ts'
 import type { NetworkOptions, PlannedOperation, Settings } from './scenario/scenario.ts'
 import type { Scheduling } from '../sim/machine/choices.ts'
 import type { Facts, ScriptPlan } from './scenario/directed-search.ts'
-import type { SimulationSummary } from './sweep/coverage.ts'
+import type { SimulationSummary } from './coverage.ts'
 
 /** Everything that determines a run, as plain data. The same plan and code always produce the same run. */
 export interface RunPlan {

@@ -1,4 +1,4 @@
-import type { SimulationSummary } from '../explore/sweep/coverage.ts'
+import type { SimulationSummary } from '../explore/coverage.ts'
 import { COLUMNS, type Style } from './text/style.ts'
 import { safe, wrap } from './text/text.ts'
 import { count, plural } from './text/words.ts'

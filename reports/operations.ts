@@ -1,4 +1,4 @@
-import type { Coverage } from '../explore/sweep/coverage.ts'
+import type { Coverage } from '../explore/coverage.ts'
 import { htmlFile } from './charts/html-file.ts'
 import { escapeMarkup } from './charts/markup.ts'
 import { coverageLines } from './coverage.ts'

@@ -1,4 +1,4 @@
-import { Coverage } from '../../explore/sweep/coverage.ts'
+import { Coverage } from '../../explore/coverage.ts'
 import { worstFirst } from '../../programs/operations/findings.ts'
 import { storyOf } from '../../reports/failure/story.ts'
 import type { OperationsReport } from '../../reports/operations.ts'

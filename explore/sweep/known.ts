@@ -1,4 +1,4 @@
-import { factKey } from './coverage.ts'
+import { factKey } from '../coverage.ts'
 import type { RawFailure, SweepPart } from './sweep.ts'
 
 /** Returns the entry that is the failure's fingerprint, or that occurs in its message or source position. */

@@ -2,7 +2,7 @@ import { counted } from '../../checks/judges/finding.ts'
 import type { SweepSummary } from '../result.ts'
 import type { Scenario, Settings } from '../scenario/scenario.ts'
 import { MAX_KEYS, type Observation, type ObservationKind } from './observations.ts'
-import type { Coverage } from './coverage.ts'
+import type { Coverage } from '../coverage.ts'
 
 /** The totals that decide the verdict of a sweep without violations. */
 export interface Evidence extends Pick<SweepSummary, 'firstSeed' | 'runs' | 'unknown' | 'unknownNodes'> {

@@ -12,7 +12,7 @@ import { type Checkpoints, thinCheckpoints } from '../run/token.ts'
 import { type Observation, observationsOf, ObservationTally } from './observations.ts'
 import { verdictWithoutViolations } from './sweep-verdict.ts'
 import type { Facts } from '../scenario/directed-search.ts'
-import { Coverage } from './coverage.ts'
+import { Coverage } from '../coverage.ts'
 
 /** The options of a sweep, as plain data that can be sent to a worker. */
 export interface SweepRequest extends PlanChoice {

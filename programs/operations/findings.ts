@@ -1,4 +1,4 @@
-import type { ScriptFailure } from '../script/script-run.ts'
+import type { ScriptFailure } from '../script/failures.ts'
 import { type Anomaly, CHECKS } from './judge.ts'
 import { type Difference, pathOf } from './model.ts'
 import type { Profile } from './profile.ts'

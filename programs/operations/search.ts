@@ -1,6 +1,6 @@
 /** Learns from serial runs, tries races and faults, and confirms what it finds. See docs/internals/search.md. */
 import type { DirectedRuns } from '../../explore/scenario/directed-search.ts'
-import { type FactKind, factKey } from '../../explore/sweep/coverage.ts'
+import { type FactKind, factKey } from '../../explore/coverage.ts'
 import { groupsOf, knownEntryOf, type Related, shown } from './findings.ts'
 import { type Anomaly, Judge } from './judge.ts'
 import { aloneTrial, canaryOf, canReset, type Knowledge, learn, masksOf } from './learn.ts'

@@ -1,4 +1,4 @@
-import type { Fault, FaultNow } from '../../sim/faults/faults.ts'
+import type { ChoiceFault, Fault, FaultNow } from '../../sim/faults/faults.ts'
 import type { NodeId } from '../../sim/machine/machine.ts'
 import { onHostOf, type SimulatedNode } from '../../sim/node/node.ts'
 import type { World } from '../../sim/world.ts'
@@ -20,6 +20,13 @@ export interface Candidate {
   /** True if it takes effect only once the message has arrived. */
   readonly isAfterArrival?: boolean
   readonly inject: (ms: number) => void
+}
+
+/** The parts of a run that faults need. */
+export interface RunParts {
+  readonly world: World
+  readonly services: Services
+  readonly injector: Injector
 }
 
 interface NodeFault extends Pick<Candidate, 'id' | 'weight'> {
@@ -112,7 +119,7 @@ export class Candidates {
   private readonly services: Services
   private readonly injector: Injector
 
-  constructor(run: { world: World; services: Services; injector: Injector }, groups: readonly FaultGroup[]) {
+  constructor(run: RunParts, groups: readonly FaultGroup[]) {
     this.world = run.world
     this.services = run.services
     this.injector = run.injector
@@ -238,4 +245,16 @@ const MAX_PROBABILITY = 0.6
 export function faultProbability(weight: number, weightSoFar: number, ofRun: number): number {
   const { rate, offset } = INTENSITIES[Math.floor(ofRun * INTENSITIES.length)]!
   return Math.min(MAX_PROBABILITY, (weight * rate) / (weightSoFar + offset))
+}
+
+export type Choice = readonly [Candidate, ms: number]
+
+export function choiceOf(step: Step, occurrence: number, [candidate, value]: Choice, atMs: number): ChoiceFault {
+  const names = { operation: candidate.description, step: `${candidate.id} ${step.id}` }
+  return { kind: 'choice', type: 'fault', node: step.node.id, ...names, occurrence, value, atMs }
+}
+
+export function pickWeighted<Item extends { readonly weight: number }>(items: readonly Item[], unit: number): Item {
+  let rest = unit * items.reduce((sum, { weight }) => sum + weight, 0)
+  return items.find(({ weight }) => (rest -= weight) < 0) ?? items.at(-1)!
 }

@@ -115,7 +115,7 @@ export class Controls {
       return await work()
     } finally {
       run.windows.delete(window)
-      run.evidence.closed(window)
+      run.evidence.closed(window.number, window.candidates.groups, window.targets)
       await this.recover(window.candidates.begun)
       this.mark('end of withFaults')
     }

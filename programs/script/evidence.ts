@@ -1,7 +1,6 @@
-import { type FactKind, factKey } from '../../explore/sweep/coverage.ts'
+import { type FactKind, factKey } from '../../explore/coverage.ts'
 import { processOf } from '../machine.ts'
-import type { FaultWindow } from './fault-window.ts'
-import type { ScriptRun } from './script-run.ts'
+import type { RunParts } from './candidates.ts'
 import { TEST_NODE } from './service-plan.ts'
 import { isWrite, type Step, stepName } from './step.ts'
 
@@ -9,7 +8,7 @@ const MAX_REASON_LENGTH = 160
 /** Longer timers are schedules rather than retries. */
 const MAX_RETRY_MS = 900_000
 
-/** Records what one run exercised. `explore/sweep/coverage.ts` draws conclusions from all runs together. */
+/** Records what one run exercised. `explore/coverage.ts` draws conclusions from all runs together. */
 export class Evidence {
   readonly facts: Record<string, number> = {}
   /** The faults that windows have injected. */
@@ -17,13 +16,14 @@ export class Evidence {
   /** The windows that have been opened. */
   windows = 0
   hasManualFaults = false
-  private readonly run: ScriptRun
+  private readonly run: RunParts
+  private readonly openWindows = new Set<number>()
   private firstWindowUs = Infinity
   /** Background work from before the first window is not the result of the requests in a window. */
   private readonly earlierWrites = new Set<string>()
   private readonly sources = new Map<string, NonNullable<Step['source']>>()
 
-  constructor(run: ScriptRun) {
+  constructor(run: RunParts) {
     this.run = run
   }
 
@@ -33,7 +33,7 @@ export class Evidence {
   }
 
   addForWindows(kind: FactKind, ...details: readonly (string | number)[]): void {
-    for (const { number } of this.run.windows) this.add(kind, number, ...details)
+    for (const number of this.openWindows) this.add(kind, number, ...details)
   }
 
   injected(step: string): void {
@@ -59,7 +59,7 @@ export class Evidence {
     if (kind === 'response' || from === TEST_NODE || !isWrite(step.request) || this.faults > 0) return
     const name = stepName(step)
     if (this.windows === 0) this.earlierWrites.add(name)
-    else if (this.run.windows.size > 0) this.add('write', name)
+    else if (this.openWindows.size > 0) this.add('write', name)
     else if (!this.earlierWrites.has(name)) this.add('late write', name)
     if (source !== undefined && this.windows > 0) this.sources.set(name, source)
   }
@@ -67,10 +67,12 @@ export class Evidence {
   /** Returns the number of the new window. */
   opened(): number {
     this.firstWindowUs = Math.min(this.firstWindowUs, this.run.world.nowUs)
-    return ++this.windows
+    this.openWindows.add(++this.windows)
+    return this.windows
   }
 
-  closed({ number, targets, candidates: { groups } }: FaultWindow): void {
+  closed(number: number, groups: ReadonlySet<string>, targets: Iterable<Step['kind']>): void {
+    this.openWindows.delete(number)
     if (groups.size === 0) return
     if (this.faults === 0) this.add('window', number)
     // A disk fault can start at any message, but it matters only to a service that uses its disk.
@@ -98,8 +100,8 @@ export class Evidence {
     }
   }
 
-  finish(): void {
-    const { world, services, traps } = this.run
+  finish(unmatchedCalls: readonly string[]): void {
+    const { world, services } = this.run
     for (const [name, { file, line }] of this.sources) this.add('source', name, `${file}:${line}`)
     const isUnprovoked = this.faults === 0 && !this.hasManualFaults
     for (const { node, reason } of world.processes.stops) {
@@ -111,6 +113,6 @@ export class Evidence {
       if (node.exitReason !== undefined && plan.ready !== 'exit') this.add('exit', plan.name, node.exitReason)
     }
     for (const node of world.nodes) for (const notice of node.notices) this.add('notice', notice)
-    if (this.faults === 0) for (const { call } of traps) this.add('unmatched', call)
+    if (this.faults === 0) for (const call of unmatchedCalls) this.add('unmatched', call)
   }
 }

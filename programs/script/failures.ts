@@ -4,11 +4,13 @@ import { framesUnderTest } from '../../sim/process/user-frame.ts'
 import { messageOf } from '../client-errors.ts'
 import { withRealPaths } from '../host/stacks.ts'
 import type { Place } from '../modules/place.ts'
-import type { ScriptFailure } from './script-run.ts'
+import type { Violation } from '../../checks/verdict.ts'
 import { mapTestStack } from './source-maps.ts'
 import { positionOf, type StackFrame } from '../../sim/process/stack.ts'
 import { placeOf, shownPath } from '../host/source-files.ts'
 import { causeLines, examine, stackLines, userFrames, verbatim, withoutValues } from '../host/thrown.ts'
+
+export type ScriptFailure = Omit<Violation, 'atMs' | 'atEvent' | 'operations'>
 
 export const BODY_PROPERTY = 'the test body'
 

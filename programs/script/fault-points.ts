@@ -1,9 +1,8 @@
 import type { ChoiceFault } from '../../sim/faults/faults.ts'
 import type { StepRequest } from '../../sim/protocols/steps.ts'
 import { draw, mixText } from '../../sim/random/mix.ts'
-import { type Candidate, STALLS_MS } from './candidates.ts'
-import { choiceOf } from './fault-window.ts'
-import type { ScriptRun } from './script-run.ts'
+import { type Candidate, choiceOf, type RunParts, STALLS_MS } from './candidates.ts'
+import type { Evidence } from './evidence.ts'
 import { isWrite, type Step, stepName } from './step.ts'
 
 /** A fault that the search can plan. `kind` is its id, followed by the class of its duration if it is a stall. */
@@ -83,7 +82,8 @@ interface Series {
 
 /** Collects the fault points of a run, from which the search learns. */
 export class FaultPoints {
-  private readonly run: ScriptRun
+  private readonly run: RunParts
+  private readonly evidence: Evidence
   private readonly points: (readonly [Omit<FaultPoint, 'isPoll'>, Series, isNovel: boolean])[] = []
   private readonly series = new Map<string, Series>()
   private readonly ranks = new Map<string, number>()
@@ -91,7 +91,8 @@ export class FaultPoints {
   /** The latest lifetime that each service has given to a key, which may be a lock. */
   private readonly leasesMs = new Map<string, number>()
 
-  constructor(run: ScriptRun) {
+  constructor(run: RunParts, evidence: Evidence) {
+    this.evidence = evidence
     this.run = run
   }
 
@@ -105,7 +106,7 @@ export class FaultPoints {
 
   add(step: Step, occurrence: number, window: number, candidates: () => readonly Candidate[]): void {
     const { id, kind, from, to, request, message } = step
-    const { evidence, services } = this.run
+    const { evidence } = this
     if (request.expiresMs !== undefined) this.leasesMs.set(from, request.expiresMs)
     // After a fault, a step may be a retry or part of a restart.
     const key = `${window} ${evidence.faults} ${id}`
@@ -123,7 +124,7 @@ export class FaultPoints {
     series.points++
     const rank = this.ranks.get(id) ?? 0
     this.ranks.set(id, rank + 1)
-    const isToStore = services.replicas.some(({ plan }) => plan.name === to && plan.provider !== undefined)
+    const isToStore = this.run.services.replicas.some(({ plan }) => plan.name === to && plan.provider !== undefined)
     const faults = this.faultsAt(step, occurrence, isToStore, candidates())
     const { effect, tables } = request
     const point = { id, kind, from, to, effect, tables, name: stepName(step), occurrence, rank, isToStore, faults }

@@ -2,9 +2,8 @@
 import type { DirectedRun, DirectedRuns } from '../../explore/scenario/directed-search.ts'
 import type { ChoiceFault } from '../../sim/faults/faults.ts'
 import { draw, mixText, UNIT } from '../../sim/random/mix.ts'
-import { drawDurationMs, STALLS_MS } from './candidates.ts'
+import { drawDurationMs, pickWeighted, STALLS_MS } from './candidates.ts'
 import type { FaultPoint, PossibleFault } from './fault-points.ts'
-import { pickWeighted } from './fault-window.ts'
 import { TEST_NODE } from './service-plan.ts'
 import { isWrite } from './step.ts'
 

@@ -1,25 +1,35 @@
+import type { ScriptPlan } from '../../explore/scenario/directed-search.ts'
 import type { ChoiceFault } from '../../sim/faults/faults.ts'
 import { draw, mix, mixText, UNIT } from '../../sim/random/mix.ts'
-import { type Candidate, Candidates, drawDurationMs, faultProbability } from './candidates.ts'
-import type { Interception, ScriptRun } from './script-run.ts'
+import {
+  type Candidate,
+  Candidates,
+  type Choice,
+  choiceOf,
+  drawDurationMs,
+  faultProbability,
+  pickWeighted,
+  type RunParts,
+} from './candidates.ts'
+import type { Evidence } from './evidence.ts'
+import type { FaultPoints } from './fault-points.ts'
 import { isWrite, type Step, stepName } from './step.ts'
-import type { FaultGroup, FaultOptions } from './types.ts'
+import type { FaultGroup, FaultOptions, StepSelector } from './types.ts'
 import { chooseAsInVersion3 } from './version-3-faults.ts'
 
 const RANDOM_WEIGHTS = { routine: 0.2, read: 0.5, write: 1.5, commit: 2.5 }
 /** A window that begins with a sleep may have no other step. */
 const FIRST_SLEEP_WEIGHT = 4
 
-type Choice = readonly [Candidate, ms: number]
+/** Injects a fault at a step. Returns true if the message arrives now all the same. */
+export type Interception = () => boolean
 
-export function choiceOf(step: Step, occurrence: number, [candidate, value]: Choice, atMs: number): ChoiceFault {
-  const names = { operation: candidate.description, step: `${candidate.id} ${step.id}` }
-  return { kind: 'choice', type: 'fault', node: step.node.id, ...names, occurrence, value, atMs }
-}
-
-export function pickWeighted<Item extends { readonly weight: number }>(items: readonly Item[], unit: number): Item {
-  let rest = unit * items.reduce((sum, { weight }) => sum + weight, 0)
-  return items.find(({ weight }) => (rest -= weight) < 0) ?? items.at(-1)!
+interface WindowHost extends RunParts {
+  readonly script: ScriptPlan | undefined
+  readonly planned: ReadonlyMap<string, ChoiceFault>
+  readonly evidence: Evidence
+  readonly points: FaultPoints | undefined
+  matcherOf(selector: StepSelector): (step: Step) => boolean
 }
 
 /** One call of `withFaults`. It injects the faults that the plan lists, or random ones. */
@@ -29,14 +39,14 @@ export class FaultWindow {
   readonly candidates: Candidates
   /** The kinds of step at which a fault was possible. */
   readonly targets = new Set<Step['kind']>()
-  private readonly run: ScriptRun
+  private readonly run: WindowHost
   private readonly only: readonly ((step: Step) => boolean)[] | undefined
   private readonly except: readonly ((step: Step) => boolean)[]
   private weightSoFar = 0
   private faultsLeft: number
 
   constructor(
-    run: ScriptRun,
+    run: WindowHost,
     number: number,
     groups: readonly FaultGroup[],
     { maxFaults, only, except }: FaultOptions,

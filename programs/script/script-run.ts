@@ -1,6 +1,6 @@
 import type { Violation } from '../../checks/verdict.ts'
 import type { ScriptPlan } from '../../explore/scenario/directed-search.ts'
-import { factKey } from '../../explore/sweep/coverage.ts'
+import { factKey } from '../../explore/coverage.ts'
 import type { Flow, Segment } from '../../sim/delivery/connection.ts'
 import type { Director } from '../../sim/delivery/director.ts'
 import type { ChoiceFault } from '../../sim/faults/faults.ts'
@@ -10,8 +10,9 @@ import type { SimulatedNode } from '../../sim/node/node.ts'
 import type { World } from '../../sim/world.ts'
 import { processOf } from '../machine.ts'
 import { Evidence } from './evidence.ts'
+import type { ScriptFailure } from './failures.ts'
 import { FaultPoints } from './fault-points.ts'
-import type { FaultWindow } from './fault-window.ts'
+import type { FaultWindow, Interception } from './fault-window.ts'
 import { Injector } from './injector.ts'
 import { type ServicePlan, TEST_NODE } from './service-plan.ts'
 import { type Replica, Services } from './services.ts'
@@ -27,8 +28,6 @@ const READY_WITHIN_US = 120_000_000
 const MAX_EXTENSIONS = 1000
 const MAX_LISTED_STEPS = 10_000
 
-export type ScriptFailure = Omit<Violation, 'atMs' | 'atEvent' | 'operations'>
-
 interface Waiter {
   /** When the wait is over, as far as is known now. Asked after every event. */
   readonly dueUs: () => number
@@ -42,9 +41,6 @@ export interface Trap {
   readonly matches: (step: Step) => boolean
   readonly spring: (step: Step) => void
 }
-
-/** Injects a fault at a step. Returns true if the message arrives now all the same. */
-export type Interception = () => boolean
 
 /** The simulator's side of one run of a script test. */
 export class ScriptRun implements Director {
@@ -94,7 +90,7 @@ export class ScriptRun implements Director {
     this.traffic.needsLegacyLabels = script === undefined
     this.script = script
     if (world.io !== undefined) world.io.followsPromises = script?.role !== 'locate' && script?.cached === undefined
-    this.points = script?.teaches === true ? new FaultPoints(this) : undefined
+    this.points = script?.teaches === true ? new FaultPoints(this, this.evidence) : undefined
     for (const fault of world.options.faults ?? [])
       if (fault.kind === 'choice' && fault.step !== undefined)
         this.planned.set(fault.step.replace(/^\S+/, String(fault.occurrence)), fault)
@@ -167,7 +163,7 @@ export class ScriptRun implements Director {
     const { evidence, script } = this
     const points = this.points?.list()
     const hasMissed = this.world.scheduler.faultsMissed > 0
-    evidence.finish()
+    evidence.finish([...this.traps].map(({ call }) => call))
     if (script?.role === 'single' && !hasMissed) evidence.add('tried')
     if (script?.role === 'baseline')
       evidence.facts[factKey('possible')] = points!.reduce((sum, { faults }) => sum + faults.length, 0)

@@ -14,7 +14,7 @@ export { postgres, type PostgresOptions } from '../../programs/databases/postgre
 export { rabbitmq, type QueuedMessage, type RabbitmqOptions } from '../../programs/rabbitmq/rabbitmq.ts'
 export { redis, type RedisOptions } from '../../programs/databases/redis/redis.ts'
 export type { Database, DatabaseOptions, RedisPersistence, SetUpOptions } from '../../programs/databases/types.ts'
-export type { SimulationSummary } from '../../explore/sweep/coverage.ts'
+export type { SimulationSummary } from '../../explore/coverage.ts'
 export { SimulationFailure } from '../vitest/failure.ts'
 export type { QueryContext, RequestLabel, ServiceProvider } from '../../programs/script/service-provider.ts'
 export type {

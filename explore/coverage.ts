@@ -1,5 +1,5 @@
-import { counted } from '../../checks/judges/finding.ts'
-import type { Facts } from '../scenario/directed-search.ts'
+import { counted } from '../checks/judges/finding.ts'
+import type { Facts } from './scenario/directed-search.ts'
 
 /** What the runs of a script test exercised. */
 export interface SimulationSummary {
