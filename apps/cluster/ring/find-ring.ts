@@ -5,7 +5,6 @@ import { setTimeout } from 'node:timers/promises'
 import type { ShownEvent } from '../../../nodes/dht/messages/requests.ts'
 import { replaceDurably } from '../../../runtime/disk/durable.ts'
 import { makePrivateFolder } from '../../../runtime/disk/make-folder.ts'
-import { diskFolderOf } from '../../../runtime/host/data/disk-image.ts'
 import type { HostOptions } from '../../../runtime/host/host-machine.ts'
 import type { Log } from '../../../runtime/log/log.ts'
 import { addressOfUrl } from '../../../runtime/net/addresses/node-url.ts'
@@ -17,9 +16,8 @@ import { UsageError } from '../../../sim/validation/usage-error.ts'
 import type { OpenSystem } from '../system/system.ts'
 import { ask, operatorFetch } from './ring-nodes.ts'
 import { MEMBER } from '../../../runtime/tls/node-certificates.ts'
+import { FOUNDER_FILE, hasRun } from '../first-start.ts'
 
-/** Setup puts this empty file in the first node's data directory. It allows the node to create the ring, once. */
-export const FOUNDER_FILE = 'creates-ring'
 const SEEDS_FILE = 'seeds'
 /** Members redial a lost peer at least once a second. */
 const LISTEN_MS = 2_500
@@ -49,10 +47,6 @@ export function rememberedSeeds(dataDirectory: string): readonly string[] {
         .split(/\s+/)
         .filter((url) => addressOfUrl(url) !== undefined)
     : []
-}
-
-export function hasRun({ journalPath }: OpenSystem, dataDirectory: string): boolean {
-  return existsSync(join(diskFolderOf(dataDirectory), journalPath))
 }
 
 /**

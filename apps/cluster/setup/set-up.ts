@@ -18,7 +18,7 @@ import { createClusterKey } from '../../../runtime/tls/key-file.ts'
 import { usesTls, withTlsScheme } from '../tls.ts'
 import { rawParameters, isSetUp } from '../configuration.ts'
 import { chooseClusterId, drawClusterId, labelNewData } from './cluster-id.ts'
-import { FOUNDER_FILE, hasRun } from '../ring/find-ring.ts'
+import { FOUNDER_FILE, hasRun } from '../first-start.ts'
 
 export interface SetUpOptions {
   readonly addresses: Addresses

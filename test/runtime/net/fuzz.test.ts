@@ -85,7 +85,7 @@ describe('arbitrary network input', () => {
     seal(whole, header, types.hash)
     const { hash: protocolHash } = types
     const incarnation = 1_700_000_000_123
-    expect(unseal(whole)).toEqual({ from: 'n1', protocolHash, incarnation, end: header.length })
+    expect(unseal(whole)).toEqual({ from: 'n1', protocolHash, incarnation, hasLabel: false, end: header.length })
     const reasons = new Set<string>()
     fc.assert(
       fc.property(fc.nat(whole.length), fc.nat(whole.length * 8 - 1), (keep, flip) => {
