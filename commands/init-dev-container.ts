@@ -1,4 +1,5 @@
-import type { PackageFile, Scaffold } from './service/scaffold.ts'
+import type { PackageFile } from './service/package-file.ts'
+import type { Scaffold } from './service/scaffold.ts'
 
 const DOCKERFILE = `FROM node:24-bookworm
 
