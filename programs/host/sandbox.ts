@@ -1,5 +1,6 @@
 import { type Clockwork, Realm } from './realm/realm.ts'
 import { Untouched } from './realm/untouched.ts'
+import { reclaimMemory } from './realm/reclaim.ts'
 
 /** The size of the pool of idle sandboxes. Nearly all runs have fewer nodes than this. */
 const MAX_IDLE = 100
@@ -27,6 +28,7 @@ export class Sandbox {
 
   /** Returns an idle sandbox that has run the same program, or a new one. */
   static for(file: string): Sandbox {
+    reclaimMemory()
     const place = idle.findIndex((sandbox) => sandbox.file === file)
     return place < 0 ? new Sandbox(file) : idle.splice(place, 1)[0]!
   }
