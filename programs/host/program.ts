@@ -317,6 +317,7 @@ export class Program implements Running {
   }
 
   heard(event: KernelEvent): void {
+    if (event.kind === 'accepted') this.sources?.renew()
     const listener = this.listeners.get(subjectOf(event))
     if (listener !== undefined) listener(event)
     else if (event.kind === 'accepted') this.ctx.kernel.close(event.socket, true)

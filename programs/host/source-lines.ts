@@ -9,6 +9,7 @@ import type { StackOf } from './stacks.ts'
 /** Bounds the time spent on a program that creates millions of promises. */
 const MAX_STACKS_PER_EVENT = 2000
 const MAX_STACKS_PER_PROCESS = 20_000
+const MAX_RENEWALS = 4
 const MAX_SITES = 20
 const CONTEXT_LINES = 2
 const MAX_LINE_LENGTH = 300
@@ -58,6 +59,8 @@ export class SourceLines {
   private inherited: Origin | undefined
   private stacksLeft = 0
   private stacksTaken = 0
+  private renewals = 0
+  private unfollowed: PendingAwait | undefined
   private stopHooks: Function | undefined
 
   /** `isInline`: the test runner compiled the code, so only its stack formatter knows the source maps. */
@@ -83,7 +86,7 @@ export class SourceLines {
         init: (promise, parent) => active?.remember(promise, false, parent !== undefined),
         settled: (promise) => void lines.pending.delete(promise),
       })
-    }
+    } else lines.unfollowed ??= { stack: [], count: 0, sinceUs: lines.clock.nowUs }
     try {
       work()
     } finally {
@@ -102,6 +105,11 @@ export class SourceLines {
     this.origins.set(key, isSocket ? { line, isIndirect: true, stack: [], socketStack: stack } : origin)
     if (isContinuation && active === this && this.isAwait(frames))
       this.pending.set(key, { stack, sinceUs: this.clock.nowUs })
+  }
+
+  /** Call this when a client connects, so that a long start-up does not leave its requests without stacks. */
+  renew(): void {
+    if (this.stacksTaken > MAX_STACKS_PER_PROCESS / 2 && this.renewals++ < MAX_RENEWALS) this.stacksTaken = 0
   }
 
   resume(key: object): void {
@@ -139,7 +147,9 @@ export class SourceLines {
       const known = awaits.get(positions.join()) ?? { ...one, count: 0 }
       awaits.set(positions.join(), { ...known, count: known.count + 1 })
     }
-    return [...awaits.values()].filter(({ stack: [site] }) => !isPackageFrame(site!) || !callers.has(position(site!)))
+    return [...awaits.values()]
+      .filter(({ stack: [site] }) => !isPackageFrame(site!) || !callers.has(position(site!)))
+      .concat(this.unfollowed ?? [])
   }
 
   /**

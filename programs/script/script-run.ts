@@ -137,7 +137,7 @@ export class ScriptRun implements Director {
     this.hasWritten = true
     const node = this.world.node(id)
     const line = this.script?.role === 'locate' ? this.world.io?.locators.get(id)?.() : undefined
-    this.reached(fileStep(this.services.nameOf(node), node, path, line))?.()
+    this.reached(fileStep(this.services.nameOf(node), node, this.world.secrets.mask(path), line))?.()
   }
 
   /** The body begins to sleep, which is a step of every service. */

@@ -62,8 +62,17 @@ export function changesOf(steps: readonly Step[], otherSteps: readonly Step[]): 
     }))
   const isPoll = ({ counts: [here, there] }: Change): number =>
     Number(Math.min(here, there) > 0 && Math.abs(here - there) >= MIN_POLLS)
+  const bodyBegan = otherSteps.find(({ kind }) => kind === 'phase')?.order ?? 0
+  const afterStart = new Set(other.filter(({ step }) => step.order > bodyBegan).map(({ shape }) => shape))
+  const restarted = new Set(steps.filter(({ title }) => title === 'restarts').map(({ node }) => node))
+  // A service that restarts repeats its start-up, and a longer run polls more often. Neither explains anything.
+  for (const action of extra)
+    if (restarted.has(action.step.node) && otherCounts!.has(action.shape) && !afterStart.has(action.shape))
+      extra.delete(action)
+  const isLate = ({ kind, step }: Change): boolean =>
+    kind === 'extra' && (step.node === 'test' || step.atUs > (otherSteps.at(-1)?.atUs ?? 0))
   return [...changes('changed', changed.keys()), ...changes('extra', extra), ...changes('missing', missing)]
-    .filter((change) => !(isPoll(change) && change.kind === 'extra' && change.step.node === 'test'))
+    .filter((change) => !(isPoll(change) && isLate(change)))
     .sort((a, b) => isPoll(a) - isPoll(b))
 }
 

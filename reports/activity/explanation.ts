@@ -18,7 +18,7 @@ export interface Section {
 
 const MAX_ENTRIES = 4
 const MAX_STACKS = 3
-const MAX_SITES = 8
+const MAX_SITES = 10
 const LAST_OUTPUT_LINES = 3
 const MAX_TEXT_LENGTH = 150
 /** A request that a live server has not answered for this long is stuck. */
@@ -111,6 +111,9 @@ function waitingLines({ steps, trace }: Activity): readonly string[] {
     const output = own.filter(({ kind, preview = '' }) => kind === 'log' && !/^at |^[}\]],?$/.test(preview))
     const lines = [
       ...awaitLines(process),
+      ...process.awaits
+        .filter(({ stack }) => stack.length === 0)
+        .map(({ sinceUs }) => `made too many promises to follow all awaits after ${time(sinceUs)}`),
       ...firstFew(
         unanswered.filter(({ to }) => to === process.node),
         (step) => [`has not answered ${stepLine(step)}, received at ${time(step.atUs)}`],
@@ -136,7 +139,8 @@ function waitingLines({ steps, trace }: Activity): readonly string[] {
   })
 }
 
-function awaitLines({ awaits }: ProcessAtEnd): readonly string[] {
+function awaitLines(process: ProcessAtEnd): readonly string[] {
+  const awaits = process.awaits.filter(({ stack }) => stack.length > 0)
   const callerSites = new Set(awaits.flatMap(({ stack }) => keySites(stack, MAX_ENTRIES).slice(1)))
   const innermost = awaits.filter(({ stack }) => !callerSites.has(siteText(stack[0]!)))
   return groupsOf(innermost.length > 0 ? innermost : awaits, ({ stack }) => isPackageFrame(stack[0]!)).flatMap(
@@ -168,7 +172,7 @@ function callerLines(steps: readonly Step[], changes: readonly Change[]): readon
   ])
 }
 
-/** Shortens a stack by dropping frames that follow one of the same file, and the internals of the innermost package. */
+/** Shortens a stack by dropping frames between two of the same file, and the internals of the innermost package. */
 function keySites(stack: readonly CodeSite[], max: number): readonly string[] {
   const packageOf = ({ file }: CodeSite): string | undefined => /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file)?.[1]
   const sites = groupsOf(stack, ({ file, line }) => `${file}:${line}`).map(([site]) => site!)
@@ -177,7 +181,10 @@ function keySites(stack: readonly CodeSite[], max: number): readonly string[] {
   const cost = (site: CodeSite, index: number): number =>
     index === 0 || !isPackageFrame(site)
       ? 0
-      : 1 + 2 * Number(isWrapped && packageOf(site) === driver) + Number(site.file === sites[index - 1]!.file)
+      : 1 +
+        2 * Number(isWrapped && packageOf(site) === driver) +
+        Number(site.file === sites[index - 1]!.file && site.file === sites[index + 1]?.file) +
+        Number(site.name === '' && site.file === sites[index + 1]?.file) / 2
   return sites
     .map((site, index) => ({ site, index, cost: cost(site, index) }))
     .sort((a, b) => a.cost - b.cost)

@@ -90,22 +90,37 @@ export function rankedRows(steps: readonly Step[], violation: Violation | undefi
 
 /**
  * The first problems and the first differences from the run without faults explain the later ones, so they come before
- * rows that are merely close. A problem in a transaction needs its start and its end.
+ * rows that are merely close. A problem in a transaction needs its start, its writes and its end.
  */
 function promote(rows: readonly Row[]): void {
   const troubled = rows.filter((row) => row.kind === 'fault' || hasProblem(row))
   const first = groupsOf(troubled, ({ problem, title }) => (problem ?? title).replaceAll(/[\d.]+/g, ''))
     .flatMap((alike) => alike.slice(0, 2))
     .slice(0, MAX_PROMOTED)
-  const boundaries = first.flatMap(({ lane, order, inTransaction }) => {
-    if (inTransaction !== true) return []
-    const own = rows.filter((row) => row.lane === lane && row.inTransaction !== undefined)
-    const starts = own.filter((row, index) => row.order <= order && own[index - 1]?.inTransaction !== true)
-    return [starts.slice(-1), own.find((row) => row.order > order && row.inTransaction === false) ?? []].flat()
+  const context = first.flatMap((row) => {
+    const transaction = transactionOf(row, rows)
+    return [...transaction.slice(0, 1), ...transaction.filter(isWrite).slice(0, 2), ...transaction.slice(-1)]
   })
+  // The same write elsewhere is probably the retry.
+  const writes = new Set(context.filter(isWrite).map(({ title }) => title))
+  const retries = rows.filter((row) => writes.has(row.title) && row.order > first[0]!.order).slice(0, MIN_REPEATS)
   const changed = rows.filter(({ change }) => change !== undefined).slice(0, MAX_PROMOTED)
-  for (const row of [...first, ...boundaries]) row.rank = Math.min(row.rank, -0.5)
-  for (const row of changed) row.rank = Math.min(row.rank, 0)
+  for (const row of [...first, ...context]) row.rank = Math.min(row.rank, -0.5)
+  for (const row of [...changed, ...retries]) row.rank = Math.min(row.rank, 0)
+}
+
+/** The statements of the transaction that a row is part of or ends. */
+function transactionOf({ lane, order }: Row, rows: readonly Row[]): readonly Row[] {
+  const transaction: Row[] = []
+  for (const row of rows) {
+    if (lane === undefined || row.lane !== lane || row.inTransaction === undefined) continue
+    if (transaction.length === 0 && row.order > order) break
+    transaction.push(row)
+    if (row.inTransaction) continue
+    if (row.order >= order) break
+    transaction.length = 0
+  }
+  return transaction
 }
 
 /** At most `maxRows` of the best-ranked rows. Later rows win a tie. */
@@ -181,7 +196,7 @@ function troubledRows(rows: readonly Row[], groups: readonly (readonly Row[])[])
     groups
       .filter((group) => group.some(hasProblem))
       .flat()
-      .filter(({ kind, title }) => kind !== 'response' && !/^(?:BEGIN|START|MULTI)\b/i.test(title))
+      .filter(({ kind, title }) => kind !== 'response' && !/^(?:BEGIN|START|MULTI|COMMIT|ROLLBACK|EXEC)\b/i.test(title))
       .map(attempt),
   )
   return rows.filter((row) => row.kind === 'fault' || hasProblem(row) || failed.has(attempt(row)))

@@ -66,7 +66,7 @@ export interface ProcessProbe {
 
 /** An `await` that has not resumed. */
 export interface PendingAwait {
-  /** Its position and its callers, innermost first. */
+  /** Its position and its callers, innermost first. Empty for the awaits that were too many to follow. */
   readonly stack: readonly CodeSite[]
   /** How many calls are waiting here, and since when the first of them. */
   readonly count: number
