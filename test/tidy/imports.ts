@@ -111,6 +111,28 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
   labs: { project: ['labs'], packages: ['petrel'] },
   // Loads the affected or the fixed version of a package from its own package.json.
   'examples/known-bugs/service.cjs': { project: [], packages: ['ioredis', '(put together at run time)'], node: true },
+  'examples/known-bugs/current': {
+    project: ['examples/known-bugs/current'],
+    packages: [
+      '@dbos-inc/dbos-sdk',
+      '@socket.io/redis-streams-adapter',
+      'aedes',
+      'bee-queue',
+      'drizzle-orm',
+      'graphile-worker',
+      'ioredis',
+      'knex',
+      'mqtt',
+      'pg',
+      'sequelize',
+      'socket.io',
+      'socket.io-client',
+      'drizzle-orm/node-postgres',
+      'petrel',
+      'petrel/testing',
+    ],
+    node: true,
+  },
   examples: {
     project: ['examples'],
     packages: [
