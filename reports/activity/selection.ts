@@ -67,9 +67,17 @@ export function rankedRows(steps: readonly Step[], violation: Violation | undefi
   const statements = live.filter((row) => row.kind === 'statement' && !anchors.has(row))
   for (const alike of groupsOf(statements, (row) => `${row.source?.file}:${row.source?.line} ${background.has(row)}`))
     if (alike.length > MIN_REPEATS) for (const row of alike) row.rank = 3 * row.rank + alike.length
+  const keepAlives = new Set(
+    groupsOf(
+      live.filter(({ kind }) => kind === 'message'),
+      (row) => `${row.node} ${row.to} ${row.title} ${row.preview}`,
+    )
+      .filter((alike) => alike.length >= MIN_BACKGROUND_REPEATS || alike[0]!.repeats !== undefined)
+      .flat(),
+  )
   demote(
     live,
-    (row) => row.kind === 'message' && row.repeats !== undefined && !anchors.has(row),
+    (row) => keepAlives.has(row) && !anchors.has(row),
     ({ kind }) => kind !== 'log',
   )
   // A heartbeat is also a write, so it ranks between the other writes and the polls.
@@ -199,7 +207,14 @@ function troubledRows(rows: readonly Row[], groups: readonly (readonly Row[])[])
       .filter(({ kind, title }) => kind !== 'response' && !/^(?:BEGIN|START|MULTI|COMMIT|ROLLBACK|EXEC)\b/i.test(title))
       .map(attempt),
   )
-  return rows.filter((row) => row.kind === 'fault' || hasProblem(row) || failed.has(attempt(row)))
+  const attempts = groupsOf(
+    rows.filter((row) => failed.has(attempt(row))),
+    attempt,
+  ).flatMap((alike) => {
+    const failure = Math.max(0, alike.findIndex(hasProblem))
+    return alike.slice(Math.max(0, failure - 1), failure + MIN_REPEATS)
+  })
+  return [...rows.filter((row) => row.kind === 'fault' || hasProblem(row)), ...attempts]
 }
 
 /** Keeps only the first of the polls and heartbeats that had the same outcome, apart from timestamps and durations. */

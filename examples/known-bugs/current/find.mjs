@@ -22,7 +22,7 @@ const BUGS = {
   'graphile-idle': [graphile, /never taken/, CRASH],
   'knex-commit': [tx.knex, /half a transaction/],
   'knex-lock': [migrate, /never migrates/],
-  'sequelize-crash': [tx.sequelize, /'error' event on Client/],
+  'sequelize-crash': [tx.sequelize, /'error' event on Client/, 'the test body'],
   'streams-loss': [sio.cold, /an event was lost/, 'was repeated'],
   'streams-repeat': [sio.warm, /an event was repeated/, 'was lost'],
 }
@@ -30,7 +30,7 @@ const BUGS = {
 for (const name of process.argv.length > 2 ? process.argv.slice(2) : Object.keys(BUGS)) {
   if (!Object.hasOwn(BUGS, name)) throw new Error(`Unknown bug ${name}. Choose from: ${Object.keys(BUGS).join(', ')}`)
   const [scenario, symptom, ...known] = BUGS[name]
-  const error = await simulation(scenario, { runs: 300, known }).catch((thrown) => thrown)
+  const error = await simulation(scenario, { runs: 500, known }).catch((thrown) => thrown)
   const isFound = error instanceof SimulationFailure && symptom.test(error.message)
   console.log(`${name}: ${isFound ? 'found' : 'NOT FOUND'}\n${error?.message ?? ''}`)
   if (!isFound) process.exitCode = 1
