@@ -1,13 +1,13 @@
 import { posix } from 'node:path'
 import { finding, folderOf, walk, type Source, type SyntaxNode } from './source.ts'
 
-/** What every machine may use: the words of the vocabulary, and pure helpers on bytes and numbers. */
-const VOCABULARY = ['sim/machine', 'sim/encoding']
+/** Available to every machine: the machine API, and pure helpers for bytes and numbers. */
+const MACHINE_API = ['sim/machine', 'sim/encoding']
 
-/** Data about runs and faults, which both worlds share. */
-const SHARED_DATA = [...VOCABULARY, 'sim/faults/faults.ts', 'sim/events/trace.ts']
+/** Trace and fault data shared by the simulator and the real runtime. */
+const SHARED_DATA = [...MACHINE_API, 'sim/faults/faults.ts', 'sim/events/trace.ts']
 
-/** How luck is drawn, faults are aimed, links are limited and files grow: in both worlds. */
+/** Logic shared by the simulator and the real runtime: randomness, fault triggers, link limits and file growth. */
 const SHARED_RULES = [
   'sim/random/random.ts',
   'sim/faults/delay.ts',
@@ -17,7 +17,7 @@ const SHARED_RULES = [
   'sim/node/file.ts',
 ]
 
-/** What code that runs on real sockets and disks may use: everything below it except the simulator itself. */
+/** Available to code that uses real sockets and disks: all lower layers except the simulator itself. */
 const REAL_WORLD = [
   'runtime',
   'runner',
@@ -40,14 +40,14 @@ interface Permission {
   readonly node?: boolean
 }
 
-/** Who may import whom. A place that is not listed may import everything. */
+/** The allowed imports per folder or file. Anything not listed is unrestricted. */
 const PERMISSIONS: Readonly<Record<string, Permission>> = {
   'sim/machine/machine.ts': { project: [], packages: [] },
   sim: { project: ['sim'], packages: ['bson', 'seedrandom'] },
   checks: { project: ['checks'], packages: [] },
   explore: { project: ['sim', 'checks', 'explore'], packages: ['fast-check', 'fflate', 'seedrandom'] },
   nodes: {
-    project: ['nodes', 'checks', ...VOCABULARY],
+    project: ['nodes', 'checks', ...MACHINE_API],
     packages: ['@noble/hashes/legacy.js', '@noble/hashes/sha2.js', '@noble/hashes/utils.js', 'zod'],
   },
   scenarios: { project: ['sim', 'checks', 'explore', 'nodes', 'scenarios'], packages: [] },
@@ -157,9 +157,9 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
 }
 
 interface Import {
-  /** As it is written. */
+  /** As written in the source. */
   readonly specifier: string
-  /** The project's file it means; undefined for packages. */
+  /** The project file that it resolves to, or undefined for a package. */
   readonly target: string | undefined
   readonly offset: number
   /** True for `import()`, which loads its module on demand. */
@@ -177,7 +177,7 @@ const IMPORTING = new Set([
   'TSExternalModuleReference',
 ])
 
-/** All that a file imports: values, types, re-exports, `import()` of both kinds, `require`. */
+/** Lists a file's imports, including types, re-exports, `import()` expressions and types, and `require`. */
 export function importsOf(source: Source): readonly Import[] {
   const known = importsBySource.get(source)
   if (known !== undefined) return known
@@ -215,7 +215,7 @@ function isPermitted({ specifier, target }: Import, permission: Permission): boo
   return permission.packages.includes(specifier)
 }
 
-/** Each cycle of static imports once, from its first file by name. */
+/** Lists each static import cycle once, starting at its alphabetically first file. */
 export function importCycles(sources: readonly Source[]): readonly string[] {
   return cyclesOf(new Map(sources.map((source) => [source.path, staticTargets(source)])))
 }
@@ -226,20 +226,20 @@ export function lazyImportCycles(sources: readonly Source[]): readonly string[] 
   return cyclesOf(new Map(sources.map((source) => [source.path, targets(source)])))
 }
 
-/** Each cycle of rooms that import each other, once: what lies side by side in a folder goes one way. */
+/** Lists each import cycle between sibling folders or files once. Dependencies between siblings must be one-way. */
 export function roomCycles(sources: readonly Source[]): readonly string[] {
   const graph = new Map<string, string[]>()
   for (const source of sources) {
     for (const target of staticTargets(source)) {
-      const [from, to] = whereTheyPart(source.path, target)
+      const [from, to] = divergingPrefixes(source.path, target)
       if (from !== to) graph.set(from, [...(graph.get(from) ?? []), to])
     }
   }
   return cyclesOf(graph)
 }
 
-/** Of `sim/node/disk.ts` and `sim/faults/faults.ts`: `sim/node` and `sim/faults`. */
-function whereTheyPart(a: string, b: string): readonly [string, string] {
+/** For `sim/node/disk.ts` and `sim/faults/faults.ts`, returns `sim/node` and `sim/faults`. */
+function divergingPrefixes(a: string, b: string): readonly [string, string] {
   const [left, right] = [a.split('/'), b.split('/')]
   const shared = left.findIndex((name, depth) => name !== right[depth])
   return [left.slice(0, shared + 1).join('/'), right.slice(0, shared + 1).join('/')]
