@@ -122,6 +122,8 @@ function firstStart(driver: Driver, ctx: DatabaseContext): DatabaseNode {
       'bad-option',
       `The replicaSet of ${ctx.self} must list the service names of all members, including its own, but is ${driver.peers.join(', ')}.`,
     )
+  // This finds the installation, which a query in the test's body could not do.
+  driver.describe()
   const perform = leaseServer(driver, ctx.self)
   const seed = ctx.random.integer(0, 2 ** 31 - 1)
   perform((server) => server.reset(seed, RUN_START))

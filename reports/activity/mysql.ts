@@ -86,5 +86,5 @@ function rowTexts(result: MysqlResult, isBinary: boolean): readonly string[] {
 function cellText(value: MysqlValue, { name, type }: MysqlColumn): string {
   if (value === null || typeof value === 'string') return `${name}: ${value}`
   const text = payloadText(value)
-  return `${name}: ${type in INTEGER_BYTES || UNQUOTED_TYPES.has(type) ? text : JSON.stringify(text)}`
+  return `${name}: ${INTEGER_BYTES.has(type) || UNQUOTED_TYPES.has(type) ? text : JSON.stringify(text)}`
 }

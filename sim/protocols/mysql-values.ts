@@ -17,13 +17,20 @@ export const MYSQL_TYPES = {
   float: 4,
   double: 5,
   null: 6,
-  bigint: 8,
   time: 11,
   bit: 16,
   json: 245,
   decimal: 246,
 } as const
-export const INTEGER_BYTES: Readonly<Record<number, number>> = { 1: 1, 2: 2, 3: 4, 8: 8, 9: 4, 13: 2 }
+/** The size of each integer type. */
+export const INTEGER_BYTES: ReadonlyMap<number, number> = new Map([
+  [1, 1],
+  [2, 2],
+  [3, 4],
+  [8, 8],
+  [9, 4],
+  [13, 2],
+])
 export const DATE_TYPES: readonly number[] = [7, 10, 12]
 const NULL_VALUE = 0xfb
 const BINARY_CHARSET = 63
@@ -72,12 +79,12 @@ export class MysqlFields {
   private binaryValue({ type, isUnsigned }: MysqlColumn): MysqlValue {
     if (type === MYSQL_TYPES.null) return null
     if (type === MYSQL_TYPES.time || DATE_TYPES.includes(type)) return timeText(new MysqlFields(this.value()), type)
-    const size = type === MYSQL_TYPES.float ? 4 : type === MYSQL_TYPES.double ? 8 : INTEGER_BYTES[type]
+    const size = type === MYSQL_TYPES.float ? 4 : type === MYSQL_TYPES.double ? 8 : INTEGER_BYTES.get(type)
     if (size === undefined) return this.value()
     const padded = new Uint8Array(8)
     padded.set(this.bytes(size))
     const view = new DataView(padded.buffer)
-    if (!(type in INTEGER_BYTES)) return String(size === 4 ? view.getFloat32(0, true) : view.getFloat64(0, true))
+    if (!INTEGER_BYTES.has(type)) return String(size === 4 ? view.getFloat32(0, true) : view.getFloat64(0, true))
     return String(isUnsigned ? view.getBigUint64(0, true) : BigInt.asIntN(8 * size, view.getBigUint64(0, true)))
   }
 }

@@ -23,20 +23,20 @@ export const ERROR = 0xff
 const LOCAL_FILE = 0xfb
 const EOF = 0xfe
 const STATUS = { inTransaction: 1, autocommit: 2, moreResults: 8 } as const
-const COMMANDS: Readonly<Record<number, string>> = {
-  1: 'quit',
-  2: 'use',
-  3: 'query',
-  9: 'statistics',
-  14: 'ping',
-  17: 'connect',
-  22: 'prepare',
-  23: 'execute',
-  24: 'long data',
-  25: 'close statement',
-  31: 'reset connection',
-  250: 'execute batch',
-}
+const COMMANDS = new Map([
+  [1, 'quit'],
+  [2, 'use'],
+  [3, 'query'],
+  [9, 'statistics'],
+  [14, 'ping'],
+  [17, 'connect'],
+  [22, 'prepare'],
+  [23, 'execute'],
+  [24, 'long data'],
+  [25, 'close statement'],
+  [31, 'reset connection'],
+  [250, 'execute batch'],
+])
 const UNANSWERED = new Set(['quit', 'long data', 'close statement'])
 /** MariaDB's id for the statement that was prepared last. */
 const LAST_STATEMENT = 0xffffffff
@@ -117,7 +117,7 @@ class Parser {
     }
     // Authentication data, or the contents of a local file.
     if (sequence !== 0) return undefined
-    const name = COMMANDS[fields.integer(1)] ?? 'command'
+    const name = COMMANDS.get(fields.integer(1)) ?? 'command'
     if (name === 'query') {
       const [count = 0] = this.has('queryAttributes') ? [fields.length(), fields.length()] : []
       this.parameters(fields, count, { types: [] })

@@ -10,7 +10,8 @@ test.skipIf(!db.isAvailable()).each(['bug', 'fix'])('%s: a confirmed order survi
     const primaryAmong = (names: string[]): Promise<string> =>
       sim.eventually(
         async () => {
-          for (const name of names) if ((await sim.service(name).query('hello')).isWritablePrimary) return name
+          for (const name of names)
+            if ((await sim.service(name).query<{ isWritablePrimary: boolean }>('hello')).isWritablePrimary) return name
           throw new Error('There is no primary.')
         },
         { timeout: '1m' },

@@ -45,7 +45,7 @@ function loginPacket(plugin: string): Buffer {
 function converted(bytes: Buffer, { type, isBinary, isJson }: MysqlColumn): unknown {
   const text = bytes.toString()
   if (isJson === true) return JSON.parse(text)
-  if (type in INTEGER_BYTES) return Number.isSafeInteger(Number(text)) ? Number(text) : text
+  if (INTEGER_BYTES.has(type)) return Number.isSafeInteger(Number(text)) ? Number(text) : text
   if (type === MYSQL_TYPES.float || type === MYSQL_TYPES.double) return Number(text)
   if (!DATE_TYPES.includes(type))
     return isBinary === true && (type >= FIRST_STRING_TYPE || type === MYSQL_TYPES.bit) ? bytes : text

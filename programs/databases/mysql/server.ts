@@ -62,7 +62,7 @@ const MYSQL_SETTINGS: Settings = {
   caching_sha2_password_auto_generate_rsa_keys: 0,
   innodb_redo_log_capacity: '8M',
   innodb_log_writer_threads: 0,
-  // Starting a thread takes MySQL several milliseconds here.
+  // Only one thread runs at a time anyway.
   innodb_read_io_threads: 1,
   innodb_write_io_threads: 1,
   innodb_purge_threads: 1,

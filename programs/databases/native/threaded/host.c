@@ -22,9 +22,9 @@ int64_t deadline_of(const struct timespec *time, bool is_absolute, long clock) {
   return time->tv_sec * SECOND + time->tv_nsec + (is_absolute ? -offset_of(clock) : now);
 }
 
-// Each reading takes a moment, so that loops that calibrate a clock end.
+// Each reading takes a moment, so that loops that calibrate a clock end. With round steps, MySQL's would take 20 s.
 int clock_gettime(clockid_t clock, struct timespec *result) {
-  int64_t time = (now += 200) + offset_of(clock);
+  int64_t time = (now += 211) + offset_of(clock);
   *result = (struct timespec){time / SECOND, time % SECOND};
   return 0;
 }
@@ -35,7 +35,7 @@ int clock_getres(clockid_t clock, struct timespec *result) {
 }
 
 int gettimeofday(struct timeval *result, void *zone) {
-  int64_t time = (now += MICROSECOND) + wall_offset;
+  int64_t time = (now += 1013) + wall_offset;
   *result = (struct timeval){time / SECOND, time % SECOND / MICROSECOND};
   return 0;
 }
@@ -123,7 +123,7 @@ long host_call(struct call call) {
   case SYS_getrusage: return memset(b, 0, sizeof(struct rusage)), 0;
   case SYS_times:
     if (a) memset(a, 0, sizeof(struct tms));
-    return (now += 100 * MICROSECOND) / (10 * MILLISECOND);
+    return (now += 101 * MICROSECOND) / (10 * MILLISECOND);
   case SYS_sched_getaffinity: return *(long *)call.c = 1, sizeof(long);
   case SYS_getpriority: return 20;
   case SYS_getpid: return FIRST_PID;

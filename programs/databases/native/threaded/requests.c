@@ -87,7 +87,8 @@ void serve(void) {
     }
     long written = handle(request.kind, bytes);
     // Background threads wake hundreds of times a second. The longer the server is idle, the later they may.
-    int64_t next = next_deadline(MIN((now - last_activity) / 4, max_slack()));
+    int64_t idle = now - last_activity, slack = MAX(MIN(idle, 100 * MILLISECOND), idle / 4);
+    int64_t next = next_deadline(MIN(slack, max_slack()));
     reply(DONE, written, next == NEVER ? -1 : next / MICROSECOND + 1, NULL, 0);
   }
 }

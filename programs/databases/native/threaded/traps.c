@@ -3,11 +3,13 @@
 #include "threaded.h"
 
 #include <asm/prctl.h>
+#include <cpuid.h>
 #include <execinfo.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <stddef.h>
 #include <sys/auxv.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/time.h>
 
@@ -36,11 +38,15 @@ void set_tls(void *tls) {
   else KERNEL(arch_prctl, ARCH_SET_FS, tls);
 }
 
+#define TRAPPING_PAUSE "\xf4\x90" // HLT, NOP
+#define SPIN_TIME (100 * MICROSECOND)
+
 // The registers of the last interruption behind a PAUSE instruction.
 static greg_t spinning[REG_RIP + 1];
 
 // MySQL waits for a new thread in a loop without system calls. A thread that is twice found there with the same
-// registers is making no progress, so it does not matter when it is interrupted.
+// registers is making no progress, so it does not matter when it is interrupted. Its PAUSE is replaced by an
+// instruction that traps, so that the next wait costs no CPU time.
 static void on_cpu_timer(int signal, siginfo_t *info, void *context) {
   greg_t *r = ((ucontext_t *)context)->uc_mcontext.gregs;
   charge_cpu(CPU_TIMER_MS);
@@ -48,7 +54,8 @@ static void on_cpu_timer(int signal, siginfo_t *info, void *context) {
   if (memcmp(spinning, r, sizeof spinning)) memcpy(spinning, r, sizeof spinning);
   else {
     spinning[REG_RIP] = 0;
-    work_for(100 * MICROSECOND);
+    if (KERNEL(mprotect, r[REG_RIP] & -4096, 4096, PROT_READ | PROT_WRITE | PROT_EXEC)) work_for(SPIN_TIME);
+    else memcpy(POINTER(r[REG_RIP] - 2), TRAPPING_PAUSE, 2);
   }
 }
 
@@ -75,9 +82,28 @@ static void crash(void) {
   KERNEL(exit_group, 128 + SIGSEGV);
 }
 
-// Emulates RDTSC and RDTSCP. Any other fault is a crash.
+// Hides the number of the core, hardware randomness, and transactional memory, whose aborts MariaDB would act on.
+static void identify_processor(greg_t *r) {
+  enum { HLE_AND_RTM = 1 << 4 | 1 << 11 };
+  unsigned leaf = r[REG_RAX], a, b, c, d;
+  KERNEL(arch_prctl, ARCH_SET_CPUID, 1);
+  __asm__ volatile("cpuid" : "=a"(a), "=b"(b), "=c"(c), "=d"(d) : "a"(leaf), "c"((unsigned)r[REG_RCX]) : "memory");
+  KERNEL(arch_prctl, ARCH_SET_CPUID, 0);
+  r[REG_RAX] = a;
+  r[REG_RBX] = leaf == 1 ? b & 0xffffff : leaf == 7 ? b & ~(HLE_AND_RTM | bit_RDSEED) : b;
+  r[REG_RCX] = leaf == 1 ? c & ~bit_RDRND : c;
+  r[REG_RDX] = d;
+  r[REG_RIP] += 2;
+}
+
+// Emulates CPUID, PAUSE, RDTSC and RDTSCP. Any other fault is a crash.
 static void on_fault(int signal, siginfo_t *info, void *context) {
   greg_t *r = ((ucontext_t *)context)->uc_mcontext.gregs;
+  if (!memcmp(POINTER(r[REG_RIP]), TRAPPING_PAUSE, 2)) {
+    r[REG_RIP] += 2;
+    return work_for(SPIN_TIME);
+  }
+  if (!memcmp(POINTER(r[REG_RIP]), "\x0f\xa2", 2)) return identify_processor(r);
   bool is_rdtscp = !memcmp(POINTER(r[REG_RIP]), "\x0f\x01\xf9", 3);
   if (!is_rdtscp && memcmp(POINTER(r[REG_RIP]), "\x0f\x31", 2)) crash();
   if (is_rdtscp) r[REG_RCX] = 0;
@@ -115,5 +141,7 @@ __attribute__((constructor)) static void start(void) {
     KERNEL(write, STDERR_FILENO, message, sizeof message - 1);
     KERNEL(exit_group, 2);
   }
+  // Not every processor can trap CPUID, but those with transactional memory can.
+  KERNEL(arch_prctl, ARCH_SET_CPUID, 0);
   start_threads(serve);
 }
