@@ -173,7 +173,7 @@ export interface ServiceHandle {
   /** Starts a stopped service and waits until it is ready. */
   start(): Promise<void>
   // oxlint-disable typescript/no-explicit-any -- as in pg, rows are usable without a cast
-  /** Queries a database service: SQL for PostgreSQL, a command for Redis. */
+  /** Queries a database service: SQL for PostgreSQL and MySQL, a command for MongoDB and Redis. */
   query<Result = any[]>(statement: string, parameters?: readonly unknown[]): Promise<Result>
 }
 

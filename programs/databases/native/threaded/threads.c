@@ -155,6 +155,7 @@ static long await_signal(siginfo_t *info, int64_t deadline) {
       next = MIN(next, timer->deadline);
       if (timer->deadline > now) continue;
       timer->deadline = NEVER;
+      info->si_code = SI_TIMER;
       info->si_value = timer->event.sigev_value;
       return info->si_signo = timer->event.sigev_signo;
     }
