@@ -7,7 +7,7 @@ import { mustBeFunction } from './host/arguments.ts'
 import { isolateInlineClient } from './host/inline-client.ts'
 import { mustBeOutsidePromises } from './host/microtasks.ts'
 import { amongOurs, dateBy } from './host/own-globals.ts'
-import { Program, type ProgramContext } from './host/program.ts'
+import { type Member, Program, type ProgramContext } from './host/program.ts'
 import type { ProgramSpec } from './host/program-spec.ts'
 import { adopt } from './host/realm/adopt.ts'
 import type { Clockwork, Realm } from './host/realm/realm.ts'
@@ -18,7 +18,7 @@ import type { SimulatedDisk } from '../sim/node/disk.ts'
 import { notSimulated } from './host/errors.ts'
 import { saveCodeCache } from './modules/code-cache.ts'
 import { originalCallSite } from './host/realm/call-sites.ts'
-import { Family, type Member } from './host/family.ts'
+import { Family } from './host/family.ts'
 
 /** Node's exit code for an unsettled top-level `await`. */
 const UNSETTLED = 13
@@ -33,7 +33,7 @@ export type Main = (load: () => Promise<unknown>, program: Program) => unknown
 
 /** Wraps a Node.js program as a simulated machine. Each start gets a clean realm and reloads all modules. */
 export function machineOf(spec: ProgramSpec, main: Main = (load) => load()): AnyMachine {
-  let family: Family | undefined
+  let family: Family<Program> | undefined
   const machine: AnyMachine = {
     mount: spec.mount ?? { profile: {} },
     start: (ctx: ProgramContext): ProgramState => {
@@ -43,7 +43,7 @@ export function machineOf(spec: ProgramSpec, main: Main = (load) => load()): Any
           `${spec.file} is a Node.js program, which this mode does not support. Run it with petrel run or simulationTest().`,
         )
       mustBeOutsidePromises()
-      family = new Family((own, index) =>
+      family = new Family<Program>((own, index) =>
         index === 0
           ? memberOf(own, ctx, family!, main)
           : memberOf(own, childContext(ctx, index), family!, (load) => load()),
@@ -88,7 +88,7 @@ function childContext(ctx: ProgramContext, index: number): ProgramContext {
   return new Proxy(ctx, { get: (target, key) => (key === 'random' ? random : (Reflect.get(target, key) as unknown)) })
 }
 
-function memberOf(spec: ProgramSpec, ctx: ProgramContext, family: Family, main: Main): Member {
+function memberOf(spec: ProgramSpec, ctx: ProgramContext, family: Family<Program>, main: Main): Member {
   const program = new Program(spec, ctx, family)
   const { place } = program
   const sandbox = Sandbox.for(spec.file)

@@ -1,13 +1,35 @@
-import type { KernelEvent } from '../../sim/machine/kernel.ts'
+import type { Kernel, KernelEvent } from '../../sim/machine/kernel.ts'
 import type { Loader } from '../modules/loader.ts'
-import type { Ending, Program } from './program.ts'
 import type { ProgramSpec } from './program-spec.ts'
-import type { ProgramTimers } from './timers.ts'
+
+export type Ending =
+  | { readonly code: number; readonly signal?: string | undefined }
+  | { readonly error: unknown; readonly uncaught?: Uncaught }
+
+/** What a family needs of a program. */
+interface Relative {
+  readonly ctx: { readonly kernel: Kernel }
+  readonly hasEnded: boolean
+  readonly isThread: boolean
+  parent: Relative | undefined
+  onEnd: ((ending: Ending) => void) | undefined
+  wake(callback: () => void, ms: number): unknown
+  listensTo(subject: string): boolean
+  markDead(): void
+  releaseSockets(): void
+}
+
+interface EventLoop {
+  isArmed(timer: { readonly id: number }): boolean
+  fire(timer: { readonly id: number }): void
+  poll(handle: () => void): void
+  setImmediate(callback: () => void): unknown
+}
 
 /** A process or a worker thread, with its own realm, modules and event loop. */
-export interface Member {
+export interface MemberOf<Program> {
   readonly program: Program
-  readonly timers: ProgramTimers
+  readonly timers: EventLoop
   readonly loader: Loader
   builtin(name: string): unknown
   /** Runs the main module. Call it in the member's turn. */
@@ -20,20 +42,20 @@ const CHANCE_OF_DELAY = 0.4
 const MAX_DELAY_MS = 3
 
 /** A node's main program and everything that it starts. As in a container, all of them end when the main program does. */
-export class Family {
-  readonly members: Member[] = []
+export class Family<Program extends Relative> {
+  readonly members: MemberOf<Program>[] = []
   /** The TCP ports on which any member listens. */
   readonly ports = new Set<number>()
   /** Timers and sockets are numbered across the node. */
   lastNumber = 0
   lastThreadId = 0
-  private readonly create: (spec: ProgramSpec, index: number) => Member
+  private readonly create: (spec: ProgramSpec, index: number) => MemberOf<Program>
   private readonly inboxes = new WeakMap<Program, Map<Program, (() => void)[]>>()
   private disposed: readonly Program[] | undefined
   private started = 0
   private accepted = 0
 
-  constructor(create: Family['create']) {
+  constructor(create: Family<Program>['create']) {
     this.create = create
   }
 
@@ -43,14 +65,14 @@ export class Family {
   }
 
   /** Adds a member that has not run yet. */
-  add(spec: ProgramSpec): Member {
+  add(spec: ProgramSpec): MemberOf<Program> {
     const member = this.create(spec, this.started++)
     this.members.push(member)
     return member
   }
 
   /** Adds a child. `onEnd` is called outside any turn, so it must reach the parent through {@link post}. */
-  addChild(parent: Program, spec: ProgramSpec, onEnd: (ending: Ending) => void): Member {
+  addChild(parent: Program, spec: ProgramSpec, onEnd: (ending: Ending) => void): MemberOf<Program> {
     const member = this.add(spec)
     member.program.parent = parent
     member.program.onEnd = (ending) => {
@@ -78,12 +100,12 @@ export class Family {
     }, delayMs + extraMs)
   }
 
-  listenersOf(subject: string): readonly Member[] {
+  listenersOf(subject: string): readonly MemberOf<Program>[] {
     return this.members.filter(({ program }) => program.listensTo(subject))
   }
 
   /** Cluster workers that share a port take connections in turn. */
-  receiverOf(event: KernelEvent): Member {
+  receiverOf(event: KernelEvent): MemberOf<Program> {
     const listeners = this.members.length === 1 ? this.members : this.listenersOf(subjectOf(event))
     return listeners[listeners.length > 1 ? this.accepted++ % listeners.length : 0] ?? this.members[0]!
   }
@@ -95,7 +117,7 @@ export class Family {
     for (const member of this.members.splice(0)) member.dispose()
   }
 
-  private remove(member: Member): void {
+  private remove(member: MemberOf<Program>): void {
     this.members.splice(this.members.indexOf(member), 1)
     member.program.markDead()
     for (const thread of this.members.filter(({ program }) => program.parent === member.program && program.isThread))

@@ -15,7 +15,7 @@ import { defaultSettings } from './settings.ts'
 import { withinTime } from './searches.ts'
 import { type StackOf, stacksOf, withRealPaths } from './stacks.ts'
 import { rememberSource, resumeSource, SourceLines } from './source-lines.ts'
-import { type Family, subjectOf } from './family.ts'
+import { type Ending, type Family, type MemberOf, subjectOf } from './family.ts'
 import { parseStack } from '../../sim/process/stack.ts'
 import { crashOf, examine, stackLines, type Uncaught, verbatim } from './thrown.ts'
 
@@ -34,9 +34,7 @@ export type ProgramProcess = EventEmitter & {
   reallyExit(code?: number | string | null): void
 }
 
-export type Ending =
-  | { readonly code: number; readonly signal?: string | undefined }
-  | { readonly error: unknown; readonly uncaught?: Uncaught }
+export type Member = MemberOf<Program>
 
 /** Thrown to unwind the stack of a program that has ended. */
 class Ended extends Error {}
@@ -81,7 +79,7 @@ export class Program implements Running {
   isLoadingPackage: () => boolean = () => false
   /** Undo what it has registered with Node's shared modules. */
   readonly cleanups: (() => void)[] = []
-  readonly family: Family
+  readonly family: Family<Program>
   /** Set for a child process or a worker thread, whose end does not stop the node. */
   parent: Program | undefined
   onEnd: ((ending: Ending) => void) | undefined
@@ -113,7 +111,7 @@ export class Program implements Running {
   /** Whether an uncaught-exception handler is running. An error thrown there is fatal. */
   private isCatching = false
 
-  constructor(spec: ProgramSpec, context: ProgramContext, family: Family) {
+  constructor(spec: ProgramSpec, context: ProgramContext, family: Family<Program>) {
     this.family = family
     this.spec = spec
     this.isLegacy = context.kernel.choices.isLegacy

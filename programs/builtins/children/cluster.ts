@@ -1,6 +1,6 @@
 import type { ClusterSettings } from 'node:cluster'
 import { EventEmitter } from 'node:events'
-import type { Member } from '../../host/family.ts'
+import type { Member } from '../../host/program.ts'
 import { adopt } from '../../host/realm/adopt.ts'
 import type { Network, SocketAddress } from '../sockets/network.ts'
 import { LISTENING } from '../sockets/server.ts'

@@ -1,8 +1,8 @@
 import { posix } from 'node:path'
 import { Readable, Writable } from 'node:stream'
 import { refusal } from '../../host/errors.ts'
-import type { Member } from '../../host/family.ts'
-import type { Ending, Program } from '../../host/program.ts'
+import type { Ending } from '../../host/family.ts'
+import type { Member, Program } from '../../host/program.ts'
 import { posixPathOf } from '../../modules/file-urls.ts'
 import type { StandardInput } from '../process/standard-streams.ts'
 
