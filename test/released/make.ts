@@ -10,9 +10,11 @@ import { documentsOf } from './support/documents.ts'
 import { interfaceOf } from './support/interface.ts'
 import { makeDhtKv, makeRaftKv, makeRecording } from './support/make-clusters.ts'
 import { makeHistories, makePrograms, makeSweeps, makeTokens, readTokens } from './support/make-files.ts'
+import { makeLab } from './support/make-lab.ts'
 import { makePipeline } from './support/make-pipelines.ts'
 import { makeProject } from './support/make-project.ts'
 import { makeSearch } from './support/make-search.ts'
+import { makeServices } from './support/make-services.ts'
 import { buildAt } from './support/petrel.ts'
 
 const [, , root, name] = process.argv
@@ -35,6 +37,8 @@ keep('tokens.json', await readTokens(build, folder))
 keep('interface.json', await interfaceOf(build))
 keep('documents.json', await documentsOf(build, folder))
 makeProject(build, folder)
+makeServices(build, folder)
+makeLab(build, folder)
 await makePipeline(build, folder, 'coffee-shop', '--transactions 800')
 await makePipeline(build, folder, 'bike-rides', '--trips 2500')
 await makeSearch(build, folder)

@@ -64,9 +64,10 @@ export function makeSweeps(build: Build, folder: string): void {
 export function makeHistories(build: Build, folder: string): void {
   mkdirSync(join(folder, 'histories'))
   for (const scenario of ['raft-kv', 'dht-kv']) {
-    const words = ['chaos', scenario, '--duration', '2s', '--clients', '4', '--operations', '80', '--seed', '3']
+    const words = ['chaos', scenario, '--duration', '15s', '--clients', '4', '--operations', '80', '--seed', '3']
     const { status, stderr } = build.run(folder, [...words, '--directory', 'chaos'])
-    if (status !== 0) throw new Error(stderr)
+    // A busy host makes the verdict unknown, but the history is still valid.
+    if (status !== 0 && status !== 2) throw new Error(stderr)
     copyFileSync(join(folder, 'chaos', 'history-0x3.jsonl'), join(folder, 'histories', `${scenario}.jsonl`))
     rmSync(join(folder, 'chaos'), { recursive: true })
   }
@@ -77,7 +78,8 @@ export function makePrograms(build: Build, folder: string): void {
   mkdirSync(join(folder, 'programs'))
   const names = readdirSync(join(build.root, 'docs'), { recursive: true, encoding: 'utf8' })
   const pages = ['README.md', ...names.filter((name) => name.endsWith('.md')).map((name) => `docs/${name}`)]
-  for (const page of pages) {
+  // The generated reference holds declarations, not programs.
+  for (const page of pages.filter((path) => !path.startsWith('docs/generated/'))) {
     const blocks = blocksOf(readFileSync(join(build.root, page), 'utf8')).filter(
       ({ language }) => language === 'ts' || language === 'diff',
     )
