@@ -17,7 +17,7 @@ const SYSTEM = [
   'test/programs/conformance/*.test.ts',
   'test/runner/fleet/fleet*.test.ts',
   'test/runtime/{broker,host,http,supervisor,tls}/*.test.ts',
-  'test/runtime/chaos/{lost-writes,rabbitmq/borrowed-broker,rabbitmq/relay}.test.ts',
+  'test/runtime/chaos/{rabbitmq/borrowed-broker,rabbitmq/relay}.test.ts',
   'test/runtime/net/{hostile,streams}.test.ts',
   'test/runtime/recording/!(cut).test.ts',
 ]

@@ -13,7 +13,6 @@ import type { ChaosRun } from '../../../runtime/chaos/run.ts'
 import { raftKv } from '../../../scenarios/raft-kv.ts'
 import { ROOT } from '../../support/compiler.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
-import { EXTENDED } from '../../support/extended.ts'
 
 /** This seed gives a lossless network, fast disks, and clients that contact the leader and have long timeouts. */
 const SEED = 2_636
@@ -97,7 +96,7 @@ test('the chosen seed gives a lossless network and fast disks', () => {
   expect(planRun(raftKv, SEED, SETTINGS)).toMatchObject({ network: { loss: 0 }, syncMs: [0.2, 2] })
 })
 
-test.runIf(EXTENDED)(
+test(
   'R15: a client observes a lost write when servers that acknowledge before syncing are killed',
   { timeout: 90_000 },
   async () => {
@@ -108,13 +107,9 @@ test.runIf(EXTENDED)(
   },
 )
 
-test.runIf(EXTENDED)(
-  'servers that sync before acknowledging lose nothing under the same plan',
-  async () => {
-    const { operations, violations, made, madeInstead } = await run()
-    expect([made.get('slow-sync'), madeInstead.get('power-loss')]).toEqual([2, 3])
-    expect(operations.ok).toBeGreaterThan(0)
-    expect(violations).toEqual([])
-  },
-  90_000,
-)
+test('servers that sync before acknowledging lose nothing under the same plan', async () => {
+  const { operations, violations, made, madeInstead } = await run()
+  expect([made.get('slow-sync'), madeInstead.get('power-loss')]).toEqual([2, 3])
+  expect(operations.ok).toBeGreaterThan(0)
+  expect(violations).toEqual([])
+}, 90_000)
