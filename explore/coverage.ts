@@ -26,7 +26,7 @@ export interface SimulationSummary {
 export type FactKind =
   | 'possible' | 'tried' | 'faulted' | 'write' | 'late write' | 'source'
   | 'status' | 'server' | 'called' | 'exit' | 'unprovoked exit' | 'timer'
-  | 'window' | 'target' | 'succeeded' | 'refused' | 'watched' | 'examined' | 'requests read'
+  | 'window' | 'target' | 'succeeded' | 'refused' | 'watched' | 'examined' | 'status read' | 'requests read'
   | 'matched' | 'unmatched' | 'swallowed' | 'known' | 'notice' | 'warning' | 'unknown' | 'complete'
   | 'trial' | 'finding'
 
@@ -72,7 +72,7 @@ export class Coverage {
     const writes = new Set([...this.list('write'), ...this.list('late write')].map(([step]) => step))
     return {
       runs: this.runs,
-      faults: { tried: this.count('tried'), possible: this.count('possible') },
+      faults: { tried: this.count('tried'), possible: Number(this.list('possible')[0]?.[0] ?? 0) },
       untestedWrites: [...writes]
         .filter((step) => this.count('faulted', step) === 0)
         .map((step) => ({
@@ -133,7 +133,7 @@ export class Coverage {
     const refusals = this.refusalsOf(window)
     const isDeliberate =
       this.list('refused', window).every(([text]) => / got 4(?!04)\d\d$/.test(text)) &&
-      this.count('examined', window) > 0
+      this.count('status read', window) > 0
     if (refusals !== undefined && !isDeliberate) return `No ${refusals}.`
     if (this.count('target', window, 'step') > 0) return undefined
     return `No request or file write met a fault in ${this.nameOf(window)}, which only slept.`

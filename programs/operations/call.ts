@@ -16,7 +16,6 @@ function isStatus(value: unknown): value is number {
 
 /** Understands fetch, axios, got, supertest and plain values. */
 export async function responseOf(result: unknown): Promise<OperationResponse> {
-  if (isStatus(result)) return { status: result, body: null }
   const { status: given, statusCode, body, data, text, bodyUsed } = Object(result) as Record<string, unknown>
   const status = [given, statusCode].find(isStatus)
   if (status === undefined) return { status, body: toJson(result) }
@@ -57,7 +56,12 @@ export async function callOperation(
   const beganMs = run.world.nowMs
   const send = async (): Promise<OperationResponse | string> => {
     try {
-      return await responseOf(await spec.operations[operation]!.run(context))
+      const result = await spec.operations[operation]!.run(context)
+      const { sentMs, receivedMs, status } = run.traffic.testHttp
+      const response = await responseOf(result)
+      if (response.status !== undefined || sentMs < beganMs) return response
+      // The operation has hidden the status, or even a network error.
+      return receivedMs > beganMs ? { ...response, status } : 'no response'
     } catch (error) {
       const { response } = Object(error) as { response?: { status?: unknown; statusCode?: unknown } }
       if (isStatus(response?.status ?? response?.statusCode)) return await responseOf(response)
@@ -76,8 +80,17 @@ export async function callOperation(
     return { ...common, outcome: 'unknown', text: response ?? 'no response', hangs: response === undefined }
   const usual = defaultOutcome(response)
   const { status = 200 } = response
-  // A classifier that is written for the API's own bodies would take a gateway's error page for a success.
-  const outcome = status >= 500 ? usual : ((await spec.outcome?.(response, operation)) ?? usual)
+  let outcome = usual
+  try {
+    // A classifier is written for the API's usual bodies. It may take an error page for a success, or fail to read it.
+    if (status < 500) outcome = (await spec.outcome?.(response, operation)) ?? usual
+  } catch (error) {
+    if (usual === 'ok') throw error
+    run.evidence.add(
+      'warning',
+      `"outcome" threw "${messageOf(error).slice(0, MAX_MESSAGE_LENGTH)}" for an error response of ${operation}.`,
+    )
+  }
   mustPass(anOutcome, outcome, 'bad-option', 'the result of "outcome"')
   const text =
     response.status === undefined ? outcome : `${status}${status < 400 && outcome !== 'ok' ? ` (${outcome})` : ''}`

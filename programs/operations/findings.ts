@@ -125,7 +125,7 @@ export function failureOf(
       differences.every(({ isDuplicate }) => isDuplicate) &&
       `If duplicates are harmless: atLeastOnce: ${quoted(names(own))}`,
     (doubt !== undefined || isOneTable) &&
-      `${doubt === undefined ? '' : `${DOUBTFUL}${doubt}. `}If this is bookkeeping: ignore: ${quoted(ignore)}`,
+      `${doubt === undefined ? '' : `${DOUBTFUL}${doubt}. `}If this does not matter: ignore: ${quoted(ignore)}`,
     `To accept it for now: known: ${quoted(ids)}`,
   ]
   return {
@@ -170,7 +170,8 @@ function differenceText(spec: Spec, difference: Difference, mask: (text: string)
     return text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH)}…` : text
   }
   const name = shown(spec, pathOf(difference))
-  const noun = spec.fakes.includes(table) ? 'call' : 'row'
-  if (column === undefined) return `${name}: ${now === undefined ? 'missing' : 'extra'} ${noun} ${brief(now ?? serial)}`
+  const noun = spec.fakes.includes(table.split('/')[0]!) ? 'call' : 'row'
+  if (column === undefined)
+    return `${name}: ${now === undefined ? 'missing' : 'extra'} ${noun} ${brief(now ?? serial)}`.replace(/ \{\}$/, '')
   return `${name}${row ? ` (${brief(row)})` : ''}: ${before === undefined ? '' : `before ${brief(before)}, `}now ${brief(now)}, serially ${brief(serial)}`
 }

@@ -21,6 +21,9 @@ export interface Anomaly {
   readonly retry?: string | undefined
 }
 
+/** A read may be turned away while a write is in progress. */
+const BUSY = /^(?:409|423|429|503)$/
+
 interface Match {
   readonly serial: TrialResult
   readonly differences: readonly Difference[]
@@ -101,34 +104,48 @@ export class Judge {
     const nearest = this.matches(changes, orders)[0]!
     if (nearest.differences.length > 0 || matches.length > 0)
       return anomaly(result, 'race', `${both} end like no serial order`, matches[0] ?? nearest)
-    const isDeletion = (name: string): boolean => {
-      const effect = this.model.differences(this.serial(name)[0]!.changes, this.serial()[0]!.changes)
-      const rows = effect.filter(({ column }) => column === undefined)
-      return rows.length > 0 && rows.every(({ now }) => now === undefined)
-    }
     const sentence = `${both} both succeed, although serially one is refused`
     // Each caller wanted the rows gone, and they are.
-    if (!isDeletion(a) || !isDeletion(b)) return anomaly(result, 'race', sentence, nearest)
+    if (!this.isDeletion(a) || !this.isDeletion(b)) return anomaly(result, 'race', sentence, nearest)
     this.remarks.add(`Both calls of a deletion can succeed\t${subjectOf(result)}`)
     return undefined
+  }
+
+  private isDeletion(name: string): boolean {
+    const effect = this.model.differences(this.serial(name)[0]!.changes, this.serial()[0]!.changes)
+    const rows = effect.filter(({ column }) => column === undefined)
+    return rows.length > 0 && rows.every(({ now }) => now === undefined)
   }
 
   private responses(result: TrialResult, matches: readonly Match[]): Anomaly | undefined {
     const orders = matches.flatMap(({ serial, differences }) => (differences.length === 0 ? serial : []))
     const bodies = ({ calls, changes }: TrialResult, name: string): string[] =>
-      calls.flatMap((call) =>
-        call.outcome === 'ok' && call.operation === name ? this.model.responseOf(call, changes) : [],
-      )
+      calls.flatMap((call) => {
+        if (call.operation !== name) return []
+        if (call.outcome === 'ok') return `${call.text} ${this.model.responseOf(call, changes)}`
+        return this.spec.operations[name]!.read === true && !BUSY.test(call.text) ? call.text : []
+      })
     for (const name of unique(result.trial.operations)) {
-      const unexplained = orders.map((order) => minus(bodies(result, name), bodies(order, name))[0])
+      const own = bodies(result, name)
+      const unexplained = orders.map((order) => minus(own, bodies(order, name))[0])
       if (unexplained.includes(undefined)) continue
-      if (this.spec.operations[name]!.read !== true) {
+      const { read, retryable } = this.spec.operations[name]!
+      // It is harmless if both show the final state, but not if each is told that it came first.
+      const hasTwoWinners = own.length === 2 && own.every((body) => body === bodies(orders[0]!, name)[0])
+      if (read !== true && (!hasTwoWinners || retryable === true || this.isDeletion(name))) {
         this.remarks.add(`The data is right, but a response body matches no serial order\t${subjectOf(result)}`)
         continue
       }
-      const serial = unique(orders.flatMap((order) => bodies(order, name))).join(' or ')
+      const serial = unique(
+        this.references.flatMap((order) =>
+          minus(order.trial.operations, result.trial.operations).length === 0 ? bodies(order, name) : [],
+        ),
+      ).join(hasTwoWinners ? ', then ' : ' or ')
+      const sentence = hasTwoWinners
+        ? `Two concurrent calls of ${name} both get the response of the first`
+        : `${name} returns something that it returns in no serial order`
       const differences = [{ table: `response/${name}`, column: '', now: unexplained[0], serial }]
-      return anomaly(result, 'race', `${name} returns something that it returns in no serial order`, {
+      return anomaly(result, 'race', sentence, {
         serial: orders[0]!,
         differences,
       })
@@ -164,13 +181,17 @@ export class Judge {
   }
 
   /** Why the service no longer works. */
-  private stuck({ calls, later, changes, holdsLock, trial }: TrialResult, isDataRight: boolean): string | undefined {
+  private stuck(
+    { calls, later, changes, holdsLock, trial, outage }: TrialResult,
+    isDataRight: boolean,
+  ): string | undefined {
     const name = trial.operations[0]!
+    if (outage !== undefined) return `A service does not come back: ${outage.replace(/\.$/, '')}`
     const hung = [...calls, later?.call].find((call) => call?.hangs)
     if (hung !== undefined) return `${hung.operation} gets no response within ${HANG_MS / 1000} s`
     if (holdsLock && !this.references.some((serial) => serial.holdsLock))
       return 'A transaction or lock stays open after the calls have ended'
-    if (later?.call === undefined || !isDataRight) return undefined
+    if (later?.call === undefined || !isDataRight || trial.kind === 'race') return undefined
     const { outcome, text } = later.call
     const [once, twice] = [this.serial(name), this.serial(name, name)]
     const isUndone = this.equals(changes, this.serial()) && !this.equals(changes, once)
@@ -181,7 +202,9 @@ export class Judge {
       (isIntact || (trial.kind === 'leak' && twice.every((serial) => serial.calls[1]!.outcome === 'ok')))
     )
       return `${name} keeps failing after the fault has ended (${text})`
-    if (trial.kind === 'leak' || text === '429') return undefined
+    // A rate limit counts failed calls too.
+    const isLimited = text === '429' && (calls.length > 1 || twice.some((serial) => serial.calls[1]!.text === text))
+    if (isLimited || (trial.kind === 'leak' && !isUndone)) return undefined
     const isRepeatable = outcome === 'ok' && !this.equals(changes, twice)
     if ((isUndone || isRepeatable) && !this.equals(later.changes, isUndone ? once : twice))
       return `After the fault has ended, another call of ${name} (${text}) does not have its usual effect`

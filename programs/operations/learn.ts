@@ -15,18 +15,20 @@ export interface Knowledge {
 }
 
 const AFTER_SETUP_MS = 2000
+const WAITS_PER_TRIAL = 6
 const MAX_BODY_LENGTH = 200
 
 export function aloneTrial(...operations: string[]): Trial {
   return { kind: 'serial', operations }
 }
 
-export function* learn(spec: Spec, worlds: Worlds): Planning<Knowledge> {
+export function* learn(given: Spec, worlds: Worlds, settleMs?: number): Planning<Knowledge> {
+  const spec = { ...given, settleMs: settleMs ?? given.settleMs }
   const names = Object.keys(spec.operations)
-  let preparation = { idleMs: AFTER_SETUP_MS }
+  let preparation = { idleMs: AFTER_SETUP_MS, settleMs }
   let [idle] = yield* worlds.separately([aloneTrial()], preparation)
   if (hasUnfinishedSetup(spec, idle!)) {
-    preparation = { idleMs: spec.settleMs }
+    preparation = { idleMs: spec.settleMs, settleMs }
     ;[idle] = yield* worlds.separately([aloneTrial()], preparation)
   }
   const singles = yield* worlds.separately(
@@ -39,7 +41,15 @@ export function* learn(spec: Spec, worlds: Worlds): Planning<Knowledge> {
       ? []
       : `${call!.operation} fails on its own, without faults: ${crashes[0]?.text ?? call!.text + body}.`
   })
-  if (broken.length > 0) throw new Inconclusive(`${broken.join(' ')} Each operation must succeed directly after setup.`)
+  const waited =
+    preparation.idleMs === AFTER_SETUP_MS
+      ? ''
+      : ' The data kept changing after setup, so it was left to settle first. If it expires, shorten "settle".'
+  if (broken.length > 0)
+    throw new Inconclusive(`${broken.join(' ')} Each operation must succeed directly after setup.${waited}`)
+  const lifetimeMs = shortestLifetimeMs(spec, idle!, singles)
+  if (settleMs === undefined && lifetimeMs < WAITS_PER_TRIAL * spec.settleMs)
+    return yield* learn(given, worlds, Math.ceil(lifetimeMs / WAITS_PER_TRIAL))
   const profile = new Profile(spec, worlds.start.tables, idle!, singles)
   const twice = names.map((name) => serialTrials(profile, [name], true).at(-1)!)
   const shifted = { ...preparation, isShifted: true }
@@ -61,6 +71,19 @@ export function* learn(spec: Spec, worlds: Worlds): Planning<Knowledge> {
   ]
   const random = randomIn(yield* worlds.separately(trials, preparation), yield* worlds.separately(trials, shifted))
   return { profile, preparation, random, isStateless: false }
+}
+
+/** Of the keys that are compared although they expire: those that are `strict`, or all that an operation changes. */
+function shortestLifetimeMs(spec: Spec, idle: TrialResult, singles: readonly TrialResult[]): number {
+  const model = new Model(spec, NO_MASKS)
+  const lifetimesMs = singles.flatMap(({ trial, steps, changes }) => {
+    const hasNothingElse =
+      spec.operations[trial.operations[0]!]!.read !== true && model.differences(changes, idle.changes).length === 0
+    return steps.flatMap(({ to, tables, expiresMs }) =>
+      expiresMs && (hasNothingElse || model.isStrict(`${to}/${tables?.[0]}`)) ? expiresMs : [],
+    )
+  })
+  return Math.min(...unique(lifetimesMs))
 }
 
 export function canReset(worlds: Worlds, { singles }: Profile): boolean {
@@ -92,10 +115,17 @@ export function masksOf(profile: Profile, random: readonly string[], results: re
     ),
   )
   const pairs = results.filter(({ trial }) => trial.kind === 'serial')
+  const varying = { ...NO_MASKS, random: unique([...random, ...profile.idCounters().flatMap(({ paths }) => paths)]) }
+  // If the same rows keep being added, only those need to be left out, rather than their whole table.
+  const idleRows = unique(
+    new Model(spec, varying)
+      .differences(idle.later!.changes, idle.changes)
+      .flatMap(({ table, now, isDuplicate }) => (isDuplicate === true ? `${table} ${now}` : [])),
+  )
   const masks = {
-    ...NO_MASKS,
-    random,
-    bookkeeping: profile.bookkeeping(new Model(spec, { ...NO_MASKS, random }), pairs, tables),
+    ...varying,
+    idleRows,
+    bookkeeping: profile.bookkeeping(new Model(spec, { ...varying, idleRows }), pairs, tables),
   }
   const model = new Model(spec, masks)
   const essential = singles.flatMap(({ changes, trial }) => {

@@ -27,7 +27,7 @@ export interface Difference {
   readonly excuse?: string | undefined
 }
 
-export const NO_MASKS: Masks = { random: [], bookkeeping: {}, essential: [] }
+export const NO_MASKS: Masks = { random: [], bookkeeping: {}, idleRows: [], essential: [] }
 const NO_CHANGES: TableChanges = { key: [], removed: [], added: [] }
 /** Bounds the quadratic search for the most similar row. */
 const MAX_PAIRING_CANDIDATES = 50
@@ -92,16 +92,17 @@ export class Model {
     const effect: Record<string, TableChanges> = {}
     for (const [table, raw] of Object.entries(changes.tables)) {
       if (this.isIgnored(table)) continue
-      // An entry may name a Redis key itself, rather than its pattern.
-      const nameOf = (row: StoredRow): string =>
-        raw.canExpire === true ? `${table.split('/')[0]}/${String(row['key'])}` : table
       const masked = (rows: readonly StoredRow[]): StoredRow[] =>
-        rows.filter((row) => !this.isIgnored(nameOf(row))).map((row) => mapLeaves(row, table, mask) as StoredRow)
-      const [was, is] = [masked(raw.removed), masked(raw.added)]
-      const all = minus(is, was)
-      const isSet = this.allowsDuplicates(table) || (all.length > 0 && this.allowsDuplicates(nameOf(all[0]!)))
-      const added = isSet ? [...new Map(all.map((row) => [JSON.stringify(row), row])).values()] : all
-      effect[table] = { ...raw, removed: minus(was, is), added }
+        rows
+          .filter((row) => !this.isIgnored(rowPath(table, raw, row)))
+          .map((row) => mapLeaves(row, table, mask) as StoredRow)
+      const isRepeatable = (row: StoredRow): boolean =>
+        this.allowsDuplicates(table) || this.allowsDuplicates(rowPath(table, raw, row))
+      const distinct = new Map(raw.added.map((row, index) => [isRepeatable(row) ? JSON.stringify(row) : index, row]))
+      const [was, is] = [masked(raw.removed), masked([...distinct.values()])]
+      const isIdle = (row: StoredRow): boolean =>
+        !this.isStrict(table) && this.masks.idleRows.includes(`${table} ${JSON.stringify(row)}`)
+      effect[table] = { ...raw, removed: minus(was, is), added: minus(is, was).filter((row) => !isIdle(row)) }
     }
     this.effects.set(changes, effect)
     return effect
@@ -121,19 +122,22 @@ export class Model {
   }
 
   private compare(table: string, here: TableChanges, there: TableChanges): readonly Difference[] {
-    const { key, canExpire } = here === NO_CHANGES ? there : here
+    const shape = here === NO_CHANGES ? there : here
+    const { key, canExpire } = shape
     const extra = [...minus(here.added, there.added), ...minus(there.removed, here.removed)]
     const missing = [...minus(there.added, here.added), ...minus(here.removed, there.removed)]
     const excuseFor = (path: string, ...rows: StoredRow[]): string | undefined => {
-      if (this.isStrict(path) || this.masks.essential.includes(table)) return undefined
+      if (this.isStrict(path) || this.isStrict(rowPath(table, shape, rows[0]!)) || this.masks.essential.includes(table))
+        return undefined
       const expires = canExpire === true && rows.every((row) => row['expires'] === true)
       return this.masks.bookkeeping[path] ?? this.masks.bookkeeping[table] ?? (expires ? 'expires' : undefined)
     }
     const originals = [...here.removed, ...there.removed]
     const serialRows = new Set(there.added.map((row) => JSON.stringify(row)))
     const differences = extra.flatMap((row): Difference[] => {
-      const partner = closest(row, missing, key)
       const now = JSON.stringify(row)
+      if (serialRows.has(now) && [table, rowPath(table, shape, row)].some(this.allowsDuplicates)) return []
+      const partner = closest(row, missing, key)
       if (partner === undefined)
         return [{ table, now, serial: undefined, isDuplicate: serialRows.has(now), excuse: excuseFor(table, row) }]
       missing.splice(missing.indexOf(partner), 1)
@@ -149,6 +153,11 @@ export class Model {
       ...missing.map((row) => ({ table, now: undefined, serial: JSON.stringify(row), excuse: excuseFor(table, row) })),
     ]
   }
+}
+
+/** An entry of an option may name a Redis key itself, rather than its pattern. */
+function rowPath(table: string, { canExpire }: TableChanges, row: StoredRow): string {
+  return canExpire === true ? `${table.split('/')[0]}/${String(row['key'])}` : table
 }
 
 /** Nested objects become columns such as `value.attempts`. */

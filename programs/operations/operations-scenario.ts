@@ -108,7 +108,7 @@ function withReferences(scenario: Scenario, experiment: Experiment): ScriptPlan 
   const judge = experiment.judge!
   const runAll = (isShifted: boolean): TrialResult[] =>
     judge.references.map((trial) => {
-      const script = { experiment: { idleMs: experiment.idleMs, isShifted, trials: [trial] } }
+      const script = { experiment: { ...experiment, judge: undefined, isShifted, trials: [trial] } }
       const { lesson, violations } = executeRun(scenario, {
         ...planRun(scenario, judge.seed + Number(isShifted), scenario.defaults),
         script,
@@ -127,12 +127,13 @@ function withReferences(scenario: Scenario, experiment: Experiment): ScriptPlan 
   return { experiment: { ...experiment, judge: { ...judge, masks } }, cached: { references } }
 }
 
-async function runExperiment(spec: Spec, sim: Simulation, run: ScriptRun): Promise<void> {
+async function runExperiment(given: Spec, sim: Simulation, run: ScriptRun): Promise<void> {
   const experiment = (run.script?.experiment ?? {
     idleMs: 0,
-    trials: [aloneTrial(...Object.keys(spec.operations))],
+    trials: [aloneTrial(...Object.keys(given.operations))],
   }) as Experiment
-  const { trials, idleMs, isShifted = false, judge } = experiment
+  const { trials, idleMs, isShifted = false, judge, settleMs = given.settleMs } = experiment
+  const spec = { ...given, settleMs }
   mustPass(
     listOf(oneOf(Object.keys(spec.operations))),
     trials.flatMap(({ operations }) => operations),
@@ -149,18 +150,16 @@ async function runExperiment(spec: Spec, sim: Simulation, run: ScriptRun): Promi
   for (const trial of trials) {
     if (results.length > 0) {
       // A reset can deadlock with a background job. The remaining trials then get another world.
-      if (
-        !(await stores.reset().then(
-          () => true,
-          () => false,
-        ))
-      )
-        break
+      const [reset] = await Promise.allSettled([stores.reset()])
+      if (reset.status === 'rejected') break
       await sim.sleep(idleMs)
     }
     const result = await new TrialRun({ run, sim, spec, stores, context }, trial).execute()
     results.push(result)
-    const isStuck = result.holdsLock || [...result.calls, result.later?.call].some((call) => call?.hangs)
+    const isStuck =
+      result.holdsLock ||
+      result.outage !== undefined ||
+      [...result.calls, result.later?.call].some((call) => call?.hangs)
     if (isStuck || run.world.nowMs > MAX_WORLD_MS) break
   }
   const isConfirmed = judge !== undefined && failIfAnomalous(spec, run, judge, results[0]!)

@@ -1,10 +1,11 @@
+import { TEST_NODE } from '../script/service-plan.ts'
 import { isWrite } from '../script/step.ts'
 import type { ServiceOptions } from '../script/types.ts'
 import { overlaps, type OwnStep, type Profile } from './profile.ts'
 import { type Trial, unique } from './trial.ts'
 
-/** A step in a loop is tried at its first occurrences only. */
-const MAX_OCCURRENCES = 3
+/** A step in a loop is tried at its first occurrences and its last one. */
+const MAX_OCCURRENCES = 4
 /** Up to this many steps in all, reads are held and lost too. */
 const FEW_STEPS = 40
 const HOLD_MARGIN_MS = 100
@@ -93,18 +94,20 @@ function holdsOf(
   }
   // The last response may still change something in memory.
   if (!isStateless && previous !== undefined) holds.push(previous)
-  return unique(holds).filter(({ target }) => target.occurrence < MAX_OCCURRENCES)
+  return unique(holds).filter(isTried)
+}
+
+function isTried({ target, isLast }: OwnStep): boolean {
+  return target.occurrence < MAX_OCCURRENCES || (isLast && target.idleSizes === undefined)
 }
 
 function faultTrials(profile: Profile, name: string, isSmall: boolean, isSpread: boolean): readonly Trial[] {
   const { spec, idle } = profile
-  const steps = profile
-    .stepsOf(name)
-    .filter(({ from, target }) => !spec.fakes.includes(from) && target.occurrence < MAX_OCCURRENCES)
+  const steps = profile.stepsOf(name).filter((step) => !spec.fakes.includes(step.from) && isTried(step))
   // A background job may repair the damage, or cause it, at any time.
   const waitMs =
     idle.steps.length > 0 ? undefined : Math.min(spec.settleMs, Math.max(RECOVERY_MS, profile.waitMs([name])))
-  const at = (kind: Trial['kind'], targets: readonly (OwnStep | undefined)[]): Trial[] =>
+  const at = (kind: Trial['kind'], targets: readonly (Pick<OwnStep, 'target'> | undefined)[]): Trial[] =>
     unique(targets).flatMap((step) =>
       step ? { kind, operations: [name], target: step.target, waitMs, isSpread: isSpread && kind !== 'leak' } : [],
     )
@@ -112,6 +115,15 @@ function faultTrials(profile: Profile, name: string, isSmall: boolean, isSpread:
   const calls = requests.filter(({ to }) => 'run' in (spec.services[to] ?? {}))
   const committed = steps.filter(({ kind, effect }) => kind !== 'request' && effect === 'commit')
   const begin = requests.find(({ key }) => /^(?:begin|start)\b/i.test(key))
+  // Work that follows the response may exist only in memory until then.
+  const {
+    steps: all,
+    calls: [call],
+  } = profile.single(name)
+  const acknowledgements = all
+    .filter(({ kind, from, to }) => kind === 'response' && from === TEST_NODE && spec.services[to]?.faults !== false)
+    .filter(({ to }) => steps.some((step) => step.from === to && isWrite(step) && step.atMs > call!.durationMs))
+    .map(({ id }) => ({ target: { step: id, occurrence: 0 } }))
   const retry: Trial = { kind: 'retry', operations: [name, name], waitMs, isSpread }
   return [
     ...(spec.operations[name]!.retryable === true
@@ -127,6 +139,7 @@ function faultTrials(profile: Profile, name: string, isSmall: boolean, isSpread:
       'kill',
       committed.filter(({ from }) => spec.services[from]?.faults !== false),
     ),
+    ...at('kill', acknowledgements.slice(-1)),
     ...at('leak', [begin, requests.find(isWrite) ?? requests[0], calls[0]]),
   ]
 }

@@ -2,10 +2,12 @@ import { TEST_NODE } from '../script/service-plan.ts'
 import { isWrite } from '../script/step.ts'
 import { type Difference, type Model, pathOf } from './model.ts'
 import { type SeenStep, type Spec, type Target, type TrialResult, unique } from './trial.ts'
+import { mapLeaves } from './values.ts'
 
 /** A step of an operation, or of the background work that it causes. */
 export interface OwnStep extends SeenStep {
   readonly target: Target
+  readonly isLast: boolean
   /** `service/table`, or `service/` if it may touch anything there. */
   readonly data: readonly string[]
 }
@@ -58,7 +60,7 @@ export class Profile {
   /** Leaves out what the system also does when it is idle. */
   ownSteps({ steps, calls }: TrialResult): readonly OwnStep[] {
     const counts = new Map<string, number>()
-    return steps.flatMap((step) => {
+    const own = steps.flatMap((step) => {
       const { id, from, to, tables, sizeBytes } = step
       const sizes = this.idleSizes.get(id) ?? []
       const isPoll = sizes.length >= MIN_POLLS
@@ -70,6 +72,7 @@ export class Profile {
       const data = named?.every((table) => this.tables.has(table)) ? named : [`${to}/`]
       return { ...step, data, target: { step: id, occurrence, ...(isPoll && { idleSizes: unique(sizes) }) } }
     })
+    return own.map((step) => ({ ...step, isLast: step.target.occurrence + 1 === counts.get(step.id) }))
   }
 
   /** How long the writes of an operation continue after its response. */
@@ -104,11 +107,37 @@ export class Profile {
     return unique([...this.writes(name), ...this.stepsOf(name).flatMap(({ data }) => data)])
   }
 
+  /** Redis counters whose value names a new key, with the paths of that key which contain it. Such ids may have gaps. */
+  idCounters(): readonly { readonly counter: string; readonly paths: readonly string[] }[] {
+    return this.singles.flatMap(({ steps, changes: { tables } }) =>
+      steps.flatMap(({ kind, key, to }, index) => {
+        const counter = `${to}/${key.slice('INCR '.length)}`
+        const id =
+          kind === 'response' && /^INCR (?=.*(?:id|seq|next))[^*]+$/i.test(key)
+            ? tables[counter]?.added[0]?.['value']
+            : undefined
+        const paths = Object.entries(tables).flatMap(([table, { added, removed }]) => {
+          const isUsedAfter = steps.findIndex((step) => `${step.to}/${step.key.split(' ')[1]}` === table) > index
+          if (id === undefined || removed.length > 0 || !isUsedAfter) return []
+          const found: string[] = []
+          mapLeaves(
+            added,
+            table,
+            (leaf, path) =>
+              /(?:\.key|\.value|id)$/i.test(path) && String(leaf).split(/[:_-]/).at(-1) === id && found.push(path),
+          )
+          return found
+        })
+        return paths.some((path) => path.endsWith('.key')) ? { counter, paths } : []
+      }),
+    )
+  }
+
   /** Why a table may be bookkeeping, although that is not certain. */
   doubtAbout(table: string): string | undefined {
     const mentions = ({ to, tables }: SeenStep): boolean =>
       tables?.some((name) => shortName(`${to}/${name}`) === shortName(table)) === true
-    if (!table.includes('/') || table.startsWith('response/')) return undefined
+    if (!table.includes('/') || ['response', ...this.spec.fakes].includes(table.split('/')[0]!)) return undefined
     if (this.idle.steps.some(mentions)) return 'is polled in the background'
     const isRead = this.names.some((name) =>
       this.stepsOf(name).some((step) => step.effect === 'read' && mentions(step)),
@@ -133,6 +162,7 @@ export class Profile {
           model.differences(changes, this.single(calls[0].operation).changes).filter(isUnread),
           'changes even with refused calls',
         )
+    for (const { counter } of this.idCounters()) reasons[counter] = 'issues ids'
     // A job queue in Redis blocks on one key of its namespace, and changes the others only in scripts.
     const namespaces = this.idle.steps.flatMap(({ to, key }) => {
       const prefix = /^B\w+ (\S+:\S+:)[^:]+$/.exec(key)?.[1]

@@ -37,18 +37,18 @@ const MAX_MESSAGE_LENGTH = 200
 export class TrialRun {
   private readonly bench: Bench
   private readonly trial: Trial
-  private readonly beganMs: number
+  private beganMs = 0
   private readonly steps: SeenStep[] = []
   private readonly crashes: TrialResult['crashes'][number][] = []
   /** The occurrences of the target that are still to pass. Negative once it has been hit. */
   private countdown: number
   private hit: Step | undefined
+  private outage: string | undefined
   private release: (() => void) | undefined
 
   constructor(bench: Bench, trial: Trial) {
     this.bench = bench
     this.trial = trial
-    this.beganMs = bench.run.world.nowMs
     this.countdown = trial.target?.occurrence ?? 0
   }
 
@@ -59,16 +59,26 @@ export class TrialRun {
     run.extendTimeLimit(8 * spec.settleMs + (LEAK_REPEATS + 2 * LATER_ATTEMPTS) * HANG_MS)
     run.onCrash = (node, error) => this.crashed(node, error)
     run.followPromises()
-    let connections = 0
-    run.services.replicaForTest = () => (trial.isSpread === true ? connections++ : 0)
+    const turns = new Map<string, number>()
+    run.services.chooseReplica = (service) =>
+      trial.isSpread === true ? turns.set(service, (turns.get(service) ?? -1) + 1).get(service)! : 0
     await this.disconnect()
+    this.beganMs = run.world.nowMs
     run.watcher = (step) => this.at(step)
     const calls = await this.act()
     await this.settle()
     const { changes, holdsLock } = await this.read(calls)
     this.countdown = -1
     let later: TrialResult['later']
-    if (operations.length === 0 || (trial.target !== undefined && kind !== 'race')) {
+    // The loser of a race has taken a path that no serial run may have taken.
+    const loser = kind === 'race' ? calls.find(({ outcome, hangs }) => outcome !== 'ok' && hangs !== true) : undefined
+    if (loser !== undefined) {
+      later = { call: await this.call(loser.operation), changes }
+      await this.settle()
+    } else if (
+      this.outage === undefined &&
+      (operations.length === 0 || (trial.target !== undefined && kind !== 'race'))
+    ) {
       const call = operations.length === 0 ? undefined : await this.callAgain()
       await this.settle()
       later = { call, changes: (await this.read([])).changes }
@@ -85,6 +95,7 @@ export class TrialRun {
       steps,
       crashes,
       holdsLock,
+      outage: this.outage,
       hit: step === undefined ? undefined : { step, source },
     }
   }
@@ -151,7 +162,7 @@ export class TrialRun {
     const { run } = this.bench
     const { kind, target, operations } = this.trial
     const sizeBytes = step.message?.sizeBytes ?? 0
-    const { key, effect, tables } = step.request
+    const { key, effect, tables, expiresMs } = step.request
     if (effect === 'routine') return undefined
     if (
       kind === 'serial' &&
@@ -171,6 +182,7 @@ export class TrialRun {
         key,
         effect,
         tables: tables && all,
+        expiresMs,
         sizeBytes,
         atMs: run.world.nowMs - this.beganMs,
       })
@@ -182,8 +194,8 @@ export class TrialRun {
     if (!isTarget || this.countdown-- !== 0) return undefined
     return () => {
       this.hit = step
-      const id =
-        { stall: 'delay', kill: step.kind === 'file' ? 'kill:process' : 'kill:receiver' }[kind as string] ?? 'lose'
+      const victim = step.kind === 'file' ? 'process' : step.from === TEST_NODE ? 'sender' : 'receiver'
+      const id = kind === 'kill' ? `kill:${victim}` : kind === 'stall' ? 'delay' : 'lose'
       if (kind === 'race') this.release = run.hold(step)
       else {
         const fault = new Candidates(run, ['network', 'kill']).at(step).find((candidate) => candidate.id === id)
@@ -198,10 +210,11 @@ export class TrialRun {
     const service = this.bench.run.services.nameOf(node)
     const message = messageOf(error).split('\n')[0]!.slice(0, MAX_MESSAGE_LENGTH)
     const frame = userFrame(error)?.replace(`${processOf(node.machine)!.program.place.root}/`, '')
-    const place = `${service}: ${withoutNames(message)
+    const shape = withoutNames(message)
       .replaceAll(/'[^']*'|"[^"]*"/g, '·')
       .slice(0, 60)
-      .trim()}`
+      .trim()
+    const place = frame === undefined ? `${service}: ${shape}` : `${service} at ${frame.replace(/:\d+$/, '')}`
     this.crashes.push({
       place,
       text: `${service} crashes with an uncaught error: ${message}${frame ? ` (${frame})` : ''}`,
@@ -212,7 +225,7 @@ export class TrialRun {
   private async disconnect(): Promise<void> {
     const { run } = this.bench
     if (run.aliases.length === 0) return
-    await run.act(() => run.traffic.closeIdleHttp(TEST_NODE))
+    await run.act(() => run.traffic.closeIdleHttp())
     await run.sleep(DRAIN_MS)
   }
 
@@ -228,7 +241,8 @@ export class TrialRun {
       ) === true
     if (kind !== 'serial' && kind !== 'race' && run.services.replicas.some(({ node }) => mayRetry(node)))
       await run.sleep(Math.max(0, spec.settleMs - waitMs))
-    await run.ready(() => run.services.replicas.filter(({ node }) => !node.lost))
+    const [late] = await run.untilReady(() => run.services.replicas.filter(({ node }) => !node.lost))
+    this.outage ??= late && run.services.explain(late)[0]
   }
 
   private read(calls: readonly CallResult[]): ReturnType<Stores['changes']> {

@@ -1,4 +1,5 @@
 /** Learns from serial runs, tries races and faults, and confirms what it finds. See docs/internals/search.md. */
+import { counted } from '../../checks/judges/finding.ts'
 import type { DirectedRuns } from '../../explore/scenario/directed-search.ts'
 import { type FactKind, factKey } from '../../explore/coverage.ts'
 import { groupsOf, knownEntryOf, type Related, shown } from './findings.ts'
@@ -29,7 +30,7 @@ export function* searchOperations(spec: Spec, seed: number): DirectedRuns {
     const canary = canaryOf(profile, random)
     requireEffects(knowledge)
     worlds.phase = 'trying races and faults'
-    const expired = { idleMs: Math.max(CACHE_EXPIRY_MS, preparation.idleMs) }
+    const expired = { ...preparation, idleMs: Math.max(CACHE_EXPIRY_MS, preparation.idleMs) }
     if (!isStateless && canReset(worlds, profile) && worlds.start.setupEvents > MANY_SETUP_EVENTS) {
       // This shortcut may find a bug sooner, but only new worlds can give a pass.
       const trials = [...profile.names, ...profile.names].map(canary.trialOf)
@@ -114,7 +115,7 @@ class Round {
       const groups = groupsOf(profile, open)
       const experiments = groups.map(({ anomalies: [first] }) => {
         const { trial } = first!.result
-        const judge = { finding: first!.id, seed: worlds.seed, references: this.referencesOf(trial), masks }
+        const judge = { finding: first!.id, seed: worlds.seed, references: this.referencesOf(first!), masks }
         return { ...preparation, trials: [{ ...trial, waitMs: undefined }], judge }
       })
       const references = [
@@ -139,8 +140,12 @@ class Round {
     return findings.size > 0
   }
 
-  private referencesOf({ operations }: Trial): readonly Trial[] {
+  private referencesOf({ check, result }: Anomaly): readonly Trial[] {
+    const { operations } = result.trial
+    // The call after a fault comes late, when a second call may do something else than at once.
+    const late = { ...aloneTrial(operations[0]!, operations[0]!), gapMs: this.profile.spec.settleMs }
     return [
+      ...(check === 'stuck' && operations.length === 1 ? [late] : []),
       aloneTrial(),
       ...unique(operations).map((name) => aloneTrial(name)),
       ...serialTrials(this.profile, operations, false),
@@ -172,7 +177,7 @@ class Round {
     const missed = tried.filter(hasMissed)
     this.add(
       'notice',
-      `Checked ${races.length} races and ${tried.length - races.length} faults. Steps not reached: ${missed.length}. Pairs skipped for lack of common data: ${skipped}.`,
+      `Checked ${counted(races.length, 'race')} and ${counted(tried.length - races.length, 'fault')}, with up to ${spec.settleMs / 1000} s to settle. Steps not reached: ${missed.length}. Pairs skipped for lack of common data: ${skipped}.`,
     )
     for (const name of names) {
       const aimed = tried.filter(({ trial }) => trial.operations[0] === name && trial.target !== undefined)
@@ -186,10 +191,11 @@ class Round {
     this.add('complete')
   }
 
-  private describeUnconfirmed({ id, check, result }: Anomaly): void {
+  private describeUnconfirmed({ id, check, result, differences }: Anomaly): void {
     const { profile } = this
     const mayRepair =
-      profile.idle.steps.length > 0 || result.trial.operations.some((name) => profile.backgroundMs(name) > 0)
+      differences.some(({ table }) => profile.doubtAbout(table)?.startsWith('is polled')) ||
+      result.trial.operations.some((name) => profile.backgroundMs(name) > 0)
     const text = `"${id}" was seen, but not again in a new world with the full wait.`
     if (check !== 'race' || mayRepair) this.add('warning', text)
     else this.add('unknown', `${text} Try another seed, or accept it with known: ['${id}'].`)
@@ -203,6 +209,8 @@ class Round {
       'notice',
       `Masked: times of day, new ids${random.length === 0 ? '' : `, and random values in ${list(random)}`}.`,
     )
+    const idleTables = this.masks.idleRows.map((row) => row.slice(0, row.indexOf(' {')))
+    if (idleTables.length > 0) this.add('notice', `Left out: the rows that an idle system adds to ${list(idleTables)}.`)
     if (spec.ignore.length > 0) this.add('notice', `Ignored: ${spec.ignore.join(', ')}.`)
     const excuses = [
       ...Object.entries(this.masks.bookkeeping),

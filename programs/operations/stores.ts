@@ -1,3 +1,4 @@
+import { httpStep } from '../../sim/protocols/http-steps.ts'
 import { mixText } from '../../sim/random/mix.ts'
 import type { ScriptRun } from '../script/script-run.ts'
 import { queryContext } from '../script/service-handle.ts'
@@ -74,8 +75,12 @@ export class Stores {
     for (const fake of this.spec.fakes) {
       const nodes = new Set(this.run.services.named(fake).map(({ node }) => node.id))
       const requests = this.run.traffic.requests().slice(this.requestsBefore)
-      const added = effectsOf(requests.filter(({ to }) => nodes.has(to)))
-      if (added.length > 0) tables[fake] = { key: ['request'], removed: [], added }
+      for (const [route, row] of effectsOf(requests.filter(({ to }) => nodes.has(to))))
+        tables[`${fake}/${route}`] = {
+          key: [],
+          removed: [],
+          added: [...(tables[`${fake}/${route}`]?.added ?? []), row],
+        }
     }
     Object.assign(tables, await more())
     const oldValues = [...valuesIn([tables, responses])].filter((value) => this.oldValues.has(value))
@@ -95,8 +100,8 @@ export class Stores {
 }
 
 /** Reads and refused calls have no effect. Calls with one idempotency key have one, as do equal PUT or DELETE calls. */
-function effectsOf(requests: readonly ServiceRequest[]): readonly StoredRow[] {
-  const effects = new Map<string | number, StoredRow>()
+function effectsOf(requests: readonly ServiceRequest[]): readonly (readonly [route: string, StoredRow])[] {
+  const effects = new Map<string | number, readonly [string, StoredRow]>()
   for (const [index, { method, path, headers, body: text, status = 200 }] of requests.entries()) {
     if (/^(?:GET|HEAD|OPTIONS)$/.test(method) || (status >= 400 && status < 500)) continue
     const [route, search] = path.split(/\?(.*)/s)
@@ -108,8 +113,12 @@ function effectsOf(requests: readonly ServiceRequest[]): readonly StoredRow[] {
       (/^(?:PUT|DELETE)$/.test(method) ? text : undefined)
     const identity = key === undefined ? index : `${method} ${path} ${String(key)}`
     const query = search === undefined ? {} : { query: Object.fromEntries(new URLSearchParams(search)) }
+    const step = httpStep(method, path)
     if (!effects.has(identity))
-      effects.set(identity, { request: `${method} ${route}`, ...query, ...(text !== '' && { body }) })
+      effects.set(identity, [
+        step.key,
+        { ...(step.key !== step.label && { path: route }), ...query, ...(text !== '' && { body }) },
+      ])
   }
   return [...effects.values()]
 }

@@ -46,6 +46,8 @@ export interface Masks {
   readonly random: readonly string[]
   /** The tables and columns whose differences are only warnings, each with the reason. */
   readonly bookkeeping: Readonly<Record<string, string>>
+  /** The masked rows that an idle system keeps adding, each after its table and a space. */
+  readonly idleRows: readonly string[]
   /** Tables that are compared although they expire, because an operation changes nothing else. */
   readonly essential: readonly string[]
 }
@@ -54,6 +56,8 @@ export interface Masks {
 export interface Preparation {
   /** Idle time after `setup`, and after each reset of the stores. */
   readonly idleMs: number
+  /** Replaces `settle`, if the data would expire within that. */
+  readonly settleMs?: number | undefined
   /** Shifts the clock and the generated ids, to reveal the data that depends on them. */
   readonly isShifted?: boolean
 }
@@ -98,7 +102,7 @@ export interface Changes {
 }
 
 export interface SeenStep
-  extends Pick<Step, 'id' | 'kind' | 'from' | 'to'>, Pick<StepRequest, 'key' | 'effect' | 'tables'> {
+  extends Pick<Step, 'id' | 'kind' | 'from' | 'to'>, Pick<StepRequest, 'key' | 'effect' | 'tables' | 'expiresMs'> {
   readonly sizeBytes: number
   /** Since the trial began. */
   readonly atMs: number
@@ -116,6 +120,8 @@ export interface TrialResult {
   readonly hit?: { readonly step: string; readonly source?: string | undefined } | undefined
   readonly crashes: readonly { readonly place: string; readonly text: string }[]
   readonly holdsLock: boolean
+  /** Why a service has not come back. */
+  readonly outage?: string | undefined
 }
 
 /** What a run reports. It may have stopped before its last trial. */

@@ -5,7 +5,7 @@ export type OperationOutcome = 'ok' | 'refused' | 'unknown'
 
 /** What an operation returned. */
 export interface OperationResponse {
-  /** Undefined unless it returned a `Response`, a status, or an object with a `status` or `statusCode`. */
+  /** The `status` or `statusCode` of the result, or else that of the last HTTP response that it received. */
   readonly status: number | undefined
   /** The body, parsed if it is JSON, or else the returned value. */
   // oxlint-disable-next-line typescript/no-explicit-any -- as with `response.json()`, it is usable without a cast

@@ -1,3 +1,4 @@
+import type { FactKind } from '../../explore/coverage.ts'
 import { bugBehind, messageOf } from '../client-errors.ts'
 import type { ScriptRun } from './script-run.ts'
 
@@ -11,7 +12,7 @@ export function watchFetch(run: ScriptRun, scope: typeof globalThis): void {
   scope.fetch = function fetch(...items) {
     const windows = [...run.windows]
     if (windows.length === 0 || evidence.faults > 0) return send(...items)
-    const add = (kind: 'watched' | 'examined' | 'refused', ...details: string[]): void =>
+    const add = (kind: FactKind, ...details: string[]): void =>
       windows.forEach(({ number }) => evidence.add(kind, number, ...details))
     const answered = (response: Response): Response => {
       if (response.status < 400) return response
@@ -20,6 +21,7 @@ export function watchFetch(run: ScriptRun, scope: typeof globalThis): void {
         const own = Object.getOwnPropertyDescriptor(response, name)
         const get = (): unknown => {
           add('examined')
+          if (name === 'status' || name === 'ok') add('status read')
           return Reflect.get(Object.getPrototypeOf(response) as object, name, response)
         }
         const set = (value: unknown): void => void Object.defineProperty(response, name, { value, writable: true })

@@ -68,6 +68,7 @@ const MAX_STALL_MS = 60_000
 const LONG_STALL_MS = 40_000
 const STALL_WITHOUT_TIMEOUT_MS = 3000
 const MAX_REPEATED_WRITES = 3
+const MAX_DIFFERENT_WRITES = 8
 const MAX_SIZES = { read: 3, write: 6 }
 const MIN_POLLS = 6
 const MAX_HASHED_BYTES = 4096
@@ -113,11 +114,19 @@ export class FaultPoints {
     const series = this.series.get(key) ?? { count: 0, points: 0, sizes: new Set(), hashes: new Set() }
     this.series.set(key, series)
     series.count++
-    if (series.hashes.size < 2) series.hashes.add(message ? contentHash(message.call.bytes) : series.count)
+    const contents = series.hashes.size
+    if (contents <= MAX_DIFFERENT_WRITES) series.hashes.add(message ? contentHash(message.call.bytes) : series.count)
     const writes = isWrite(request)
     const size = writes || (kind === 'response' && request.effect === 'read') ? (message?.sizeBytes ?? 0) : 0
     const isNovel = !series.sizes.has(size) && series.points < MAX_SIZES[writes ? 'write' : 'read']
-    if (!isNovel && !((writes || kind === 'sleep') && series.count <= MAX_REPEATED_WRITES)) return
+    const isDifferent = series.hashes.size > contents
+    if (writes && isDifferent && contents === MAX_DIFFERENT_WRITES && kind !== 'response' && evidence.faults === 0)
+      evidence.add(
+        'notice',
+        `Only random runs reach ${stepName(step)} after its first ${MAX_DIFFERENT_WRITES} occurrences.`,
+      )
+    const isEarly = series.count <= MAX_REPEATED_WRITES || (isDifferent && contents < MAX_DIFFERENT_WRITES)
+    if (!isNovel && !((writes || kind === 'sleep') && isEarly)) return
     if (this.points.length >= MAX_POINTS)
       return evidence.add('warning', `Only the first ${MAX_POINTS} steps are enumerated. Split the test.`)
     series.sizes.add(size)

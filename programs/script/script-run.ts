@@ -1,6 +1,5 @@
 import type { Violation } from '../../checks/verdict.ts'
 import type { ScriptPlan } from '../../explore/scenario/directed-search.ts'
-import { factKey } from '../../explore/coverage.ts'
 import type { Flow, Segment } from '../../sim/delivery/connection.ts'
 import type { Director } from '../../sim/delivery/director.ts'
 import type { ChoiceFault } from '../../sim/faults/faults.ts'
@@ -166,7 +165,10 @@ export class ScriptRun implements Director {
     evidence.finish([...this.traps].map(({ call }) => call))
     if (script?.role === 'single' && !hasMissed) evidence.add('tried')
     if (script?.role === 'baseline')
-      evidence.facts[factKey('possible')] = points!.reduce((sum, { faults }) => sum + faults.length, 0)
+      evidence.add(
+        'possible',
+        points!.reduce((sum, { faults }) => sum + faults.length, 0),
+      )
     return { facts: evidence.facts, lesson: this.lesson ?? (points && { points, hasMissed }) }
   }
 
@@ -267,19 +269,26 @@ export class ScriptRun implements Director {
     return this.sleep(0)
   }
 
-  /** Waits for replicas to be ready. If they never are, the run fails and the promise stays pending. */
-  async ready(replicas: () => readonly Replica[]): Promise<void> {
+  /** Waits for replicas to be ready, and returns those that never are. */
+  async untilReady(replicas: () => readonly Replica[]): Promise<readonly Replica[]> {
     const { world, services } = this
     const deadlineUs = world.nowUs + READY_WITHIN_US
     const late = (): readonly Replica[] => replicas().filter((replica) => !services.isReady(replica))
     await this.until(() => (late().length === 0 ? 0 : deadlineUs))
-    const nodes = late().map(({ node }) => node.id)
+    return late()
+  }
+
+  /** If they never are ready, the run fails and the promise stays pending. */
+  async ready(replicas: () => readonly Replica[]): Promise<void> {
+    const { services } = this
+    const late = await this.untilReady(replicas)
+    const nodes = late.map(({ node }) => node.id)
     if (nodes.length === 0) return
     this.fail({
       property: 'services become ready',
       shape: 'not ready',
       summary: `${nodes.join(', ')} did not become ready`,
-      because: late().flatMap((replica) => services.explain(replica)),
+      because: late.flatMap((replica) => services.explain(replica)),
       nodes,
     })
     await new Promise(() => {})

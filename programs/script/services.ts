@@ -5,7 +5,7 @@ import type { SimulatedNode } from '../../sim/node/node.ts'
 import { draw, mixText } from '../../sim/random/mix.ts'
 import { mustPass, oneOf } from '../../sim/validation/checked.ts'
 import type { World } from '../../sim/world.ts'
-import { type ServicePlan, TEST_NODE } from './service-plan.ts'
+import type { ServicePlan } from './service-plan.ts'
 import { lastOutput } from './failures.ts'
 
 /** A program that runs for this long without listening is taken for a worker. */
@@ -31,8 +31,8 @@ export interface Replica {
 /** The services of one run: start order, readiness and load balancing. */
 export class Services {
   readonly replicas: readonly Replica[]
-  /** Chooses the replica for each connection of the body, instead of the seed. */
-  replicaForTest: (() => number) | undefined
+  /** Chooses the replica for each connection to a service, instead of the seed. */
+  chooseReplica: ((service: string) => number) | undefined
   private readonly world: World
   private readonly waiting: Set<Replica>
   private readonly routed = new Map<string, number>()
@@ -67,7 +67,8 @@ export class Services {
     const all = this.named(host).map(({ node }) => node)
     const listening = all.filter((node) => this.world.kernels.connections.isListening(node, port))
     const pool = [listening.filter(({ deploy }) => deploy === undefined), listening].find(({ length }) => length) ?? all
-    if (from.id === TEST_NODE && this.replicaForTest !== undefined) return pool[this.replicaForTest() % pool.length]!.id
+    if (this.chooseReplica !== undefined && this.planOf(all[0]!)!.provider === undefined)
+      return pool[this.chooseReplica(host) % pool.length]!.id
     const key = `${from.id} ${host}`
     const count = this.routed.get(key) ?? 0
     this.routed.set(key, count + 1)

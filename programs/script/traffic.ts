@@ -5,6 +5,7 @@ import { httpDecoder } from '../../sim/protocols/http.ts'
 import { httpSteps } from '../../sim/protocols/http-steps.ts'
 import { STEP_EFFECTS, type StepReader, type StepRequest, withoutIds } from '../../sim/protocols/steps.ts'
 import type { World } from '../../sim/world.ts'
+import { TEST_NODE } from './service-plan.ts'
 import type { RequestLabel, ServiceProvider } from './service-provider.ts'
 import type { Services } from './services.ts'
 import type { ServiceRequest } from './types.ts'
@@ -52,6 +53,7 @@ interface Connection extends Link {
   http2?: Http2Requests
   last: Message | undefined
   lastSentUs: number
+  lastStatus?: number | undefined
   /** The nth status answers the nth request. It may be sent before that request is complete. */
   readonly statuses: number[]
   requests: number
@@ -87,6 +89,8 @@ function readerFor(connection: Connection, provider: ServiceProvider | undefined
 export class Traffic {
   /** Older tests and tokens name requests by these labels, which cost a second look at each request. */
   needsLegacyLabels = false
+  /** When the body last sent an HTTP request, and the response that it last received data of. */
+  readonly testHttp: { sentMs: number; receivedMs: number; status?: number } = { sentMs: -1, receivedMs: -1 }
   private readonly world: World
   private readonly services: Services
   /** By the socket that connected. */
@@ -115,6 +119,8 @@ export class Traffic {
       const isFirst = message.calls.push(call) === 1
       if (isFirst || STEP_EFFECTS.indexOf(call.effect) > STEP_EFFECTS.indexOf(message.call.effect)) message.call = call
     }
+    if (flow.from.node.id === TEST_NODE && connection.decoder && requestLine(bytes))
+      this.testHttp.sentMs = this.world.nowMs
     message.sizeBytes += bytes.length
     if (!isResponse)
       for (const request of connection.reader!.request(bytes)) add(this.callOf(request, connection, segment))
@@ -123,6 +129,7 @@ export class Traffic {
       for (const { request, status } of connection.reader.response(bytes)) {
         add(this.calls.get(request) ?? this.callOf(request, connection, segment))
         message.status ??= status
+        connection.lastStatus = status
       }
   }
 
@@ -136,13 +143,15 @@ export class Traffic {
   received(flow: Flow, bytes: Uint8Array): void {
     const connection = this.connectionOf(flow)
     this.lastInputEvent.set(flow.to.node.id, this.world.hash.events + 1)
+    if (flow.to.node.id === TEST_NODE && connection.lastStatus !== undefined)
+      Object.assign(this.testHttp, { receivedMs: this.world.nowMs, status: connection.lastStatus })
     if (flow.to.id < 0 && (connection.decoder ?? connection.http2)) this.undecoded.push([connection, 'client', bytes])
   }
 
-  /** Resets the connections of a client that are between two HTTP requests. */
-  closeIdleHttp(client: NodeId): void {
-    for (const [{ isOpen, flows }, { last, client: owner }] of this.connections)
-      if (isOpen && owner === client && last?.status !== undefined && last.status !== 101)
+  /** Resets the connections to replicas that are between two HTTP requests. */
+  closeIdleHttp(): void {
+    for (const [{ isOpen, flows }, { last, server, to, decoder }] of this.connections)
+      if (isOpen && server !== to && decoder !== undefined && last?.status !== undefined && last.status !== 101)
         this.world.kernels.connections.break(flows!.out)
   }
 

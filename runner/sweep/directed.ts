@@ -1,9 +1,9 @@
 import { type Recipe, recipeOf } from '../../explore/guided/recipe.ts'
 import { planRun } from '../../explore/plan/plan-run.ts'
 import type { RunPlan } from '../../explore/result.ts'
-import type { DirectedRun } from '../../explore/scenario/directed-search.ts'
+import type { DirectedRun, Facts } from '../../explore/scenario/directed-search.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
-import { factKey } from '../../explore/coverage.ts'
+import { type FactKind, factKey } from '../../explore/coverage.ts'
 import { withoutKnown } from '../../explore/sweep/known.ts'
 import { SweepMerge, type SweepPart, type SweepRequest, sweepSeeds } from '../../explore/sweep/sweep.ts'
 import { outsidePromises } from '../../programs/host/microtasks.ts'
@@ -70,6 +70,7 @@ export async function directedSweep(job: DirectedJob, merge: SweepMerge): Promis
       const counted = start + lessons.length >= from ? withoutKnown(part!, scenario.known) : undefined
       lessons.push(part?.lesson)
       if (counted !== undefined) merge.add(counted)
+      else merge.addFacts(factsOf(part, 'possible'))
       return job.continues(counted)
     })
     if (!isComplete) return
@@ -81,8 +82,11 @@ export async function directedSweep(job: DirectedJob, merge: SweepMerge): Promis
   const { verdict, coverage } = merge.totals()
   if (verdict !== 'ok' || isSingle || !coverage?.untestedWrites.length) return
   // Finding source lines is slow, so it takes a run of its own.
-  const { facts = {} } = await execute({ seed: origin % SEEDS, script: { role: 'locate' } }, from + 1)
-  merge.addFacts(Object.fromEntries(Object.entries(facts).filter(([key]) => key.startsWith(factKey('source', '')))))
+  merge.addFacts(factsOf(await execute({ seed: origin % SEEDS, script: { role: 'locate' } }, from + 1), 'source'))
+}
+
+function factsOf(part: SweepPart | undefined, kind: FactKind): Facts {
+  return Object.fromEntries(Object.entries(part?.facts ?? {}).filter(([key]) => key.startsWith(factKey(kind, ''))))
 }
 
 /** The plan of a seed that a report has printed. */

@@ -45,11 +45,14 @@ export interface StepReader {
 const MAX_KEY_LENGTH = 100
 /** Anything with a digit or an escape, an email address, or a long word with many capitals. */
 const VALUE = /^(?!v\d{1,2}$).*[\d%@]|^(?=.{10})(?:[^A-Z]*[A-Z]){2}[A-Z].*[a-z]|^(?=.*[a-z])(?:[^A-Z]*[A-Z]){6}/
+const WORD = /^(?![a-f]+[-_.]|.*@)[a-z]{3,}[-_.]/
 
 /** Replaces the parts of a path or key that look like ids. */
 export function withoutIds(name: string, placeholder = '*'): string {
+  // In a key or a file name, a word before the id says what it is.
+  const replace = (part: string): string => (placeholder === '*' ? (WORD.exec(part)?.[0] ?? '') : '') + placeholder
   return shortKey(
-    name.slice(0, 10 * MAX_KEY_LENGTH).replace(/[^/:]+/g, (part) => (VALUE.test(part) ? placeholder : part)),
+    name.slice(0, 10 * MAX_KEY_LENGTH).replace(/[^/:]+/g, (part) => (VALUE.test(part) ? replace(part) : part)),
   )
 }
 

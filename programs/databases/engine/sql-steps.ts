@@ -8,6 +8,7 @@ const WRITE =
 const CALL =
   /^(?:call|do|execute)\b|^select (?:\* from )?(?!(?:count|sum|max|min|avg|now|exists|coalesce|distinct|version|current_\w+|\w*json\w*)\()[\w.]+\(/i
 const TABLE = /\b(?:from|join|into|(?<!for |key |do )update|table|truncate) (?:only )?(?:\w+\.)?(\w+)/gi
+const LIST_OF_TABLES = /\b(?:from|update) [\w.]+(?: (?:as )?\w+)? ?,|\busing \w/i
 const MAX_EXAMINED_LENGTH = 65_536
 const MAX_CACHED = 2000
 
@@ -34,7 +35,10 @@ function parse(sql: string): ParsedSql {
   return {
     label: sql.replaceAll(/\s+/g, ' ').trim(),
     key: shortKey(key),
-    tables: isCall ? undefined : [...new Set(Array.from(text.matchAll(TABLE), ([, name]) => name!.toLowerCase()))],
+    tables:
+      isCall || LIST_OF_TABLES.test(text)
+        ? undefined
+        : [...new Set(Array.from(text.matchAll(TABLE), ([, name]) => name!.toLowerCase()))],
     writes: isCall || WRITE.test(text),
     boundary: boundaryOf(text),
   }
@@ -67,7 +71,9 @@ export function sqlSteps(): (sql: string) => StepRequest {
       label: 'COMMIT',
       key,
       effect: 'commit',
-      tables: [...new Set(written.flatMap(({ tables }) => tables ?? []))],
+      tables: written.every(({ tables }) => tables)
+        ? [...new Set(written.flatMap(({ tables }) => tables!))]
+        : undefined,
     }
   }
 }

@@ -56,6 +56,15 @@ test('a crash is reported once, and the data is still judged', async () => {
   )
 })
 
+test('a helper that hides the status does not turn a failure into an acknowledgement', async () => {
+  const pay = () =>
+    post('/quote')().then(
+      () => null,
+      () => null,
+    )
+  expect(await reportOf(check({ operations: { pay }, ignore: ['bank/POST /quotes'] }))).toBe('it passed')
+})
+
 test('a declared read need not change anything', async () => {
   const both = { book: operations.book, list: { run: post('/state'), read: true } }
   expect(await reportOf(check({ operations: both }, 'yes'))).toBe('it passed')
@@ -69,6 +78,8 @@ test.each<[RegExp, Parameters<typeof check>[0]]>([
     { operations: { a: post('/graphql') }, outcome: ({ body }) => (body.code ? 'refused' : 'ok') },
   ],
   [/VIOLATED.*no cart/, { setup: () => Promise.reject(new Error('no cart')) }],
+  [/lost: a.*killed at the response to test/, { operations: { a: post('/queue') } }],
+  [/both get the response of the first/, { operations: { a: post('/claim') } }],
   [/did you mean bank/, { fakes: ['bnak'] }],
   [/1 to 50 operations/, { operations: {} }],
 ])('does not pass: %s', async (message, options) => {

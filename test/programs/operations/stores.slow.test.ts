@@ -55,6 +55,10 @@ describe.runIf(POSTGRES_BINS.length > 0 && REDIS_BIN)('with PostgreSQL and Redis
     expect(await check('', { operations: { login: post('/login') } })).toContain('tries.expires')
   })
 
+  test('ids from a Redis counter may have gaps', async () => {
+    expect(await check('', { operations: { note: post('/note') } })).toBe('it passed')
+  })
+
   test('a doubtful table is reported once, with the entry that dismisses it', async () => {
     const operations = { restock: post('/restock'), tip: post('/tip') }
     expect(await check('trail', { operations })).toMatch(

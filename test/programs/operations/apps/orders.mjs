@@ -44,8 +44,9 @@ const routes = {
     if (BUG === 'trail') await rows("INSERT INTO trail VALUES ('tip')").catch(ignore)
   },
   '/login': async () => {
-    if ((await cache.incr('tries')) === 1) await cache.expire('tries', 3600)
+    if ((await cache.incr('tries')) === 1) await cache.expire('tries', 60)
   },
+  '/note': async () => void (await cache.hset(`note:${await cache.incr('next_id')}`, 'text', 'hello')),
 }
 
 async function ship() {

@@ -5,6 +5,7 @@ import { setImmediate as tick } from 'node:timers/promises'
 const { FIX } = process.env
 const tickets = []
 let seats = 10
+const deliver = () => fetch('http://bank/mail', { method: 'PUT' }).catch(deliver)
 
 const routes = {
   '/state': () => ({ seats, tickets }),
@@ -20,6 +21,15 @@ const routes = {
     await fetch('http://bank/charges', { method: 'POST', headers, body: '{"note":"<script>"}' })
   },
   '/notify': () => void fetch('http://bank/mail', { method: 'POST' }),
+  '/queue': () => void setTimeout(deliver, 100),
+  '/claim': async () => {
+    const won = seats > 0
+    await tick()
+    await tick()
+    seats = 0
+    return { won }
+  },
+  '/quote': () => fetch('http://bank/quotes', { method: 'POST' }).then(routes['/pay']),
   '/graphql': () => ({ code: 'SOLD_OUT' }),
 }
 
