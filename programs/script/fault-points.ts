@@ -38,7 +38,7 @@ const environment = (role: string): Weights =>
 const WEIGHTS: Readonly<Record<Step['kind'], Weights>> = {
   request: {
     lose: 0.85, 'delay under': 0.7, 'delay over': 0.5, 'delay long': 0.5, 'partition over': 0.2, 'slow under': 0.25,
-    'orphan under': 0.4, 'http-503': 0.7, 'http-429': 0.6, 'http-500': 0.4,
+    'delay twice': 0.9, 'orphan under': 0.4, 'http-503': 0.7, 'http-429': 0.6, 'http-500': 0.4,
     'kill:sender': 0.2, 'power-loss:sender': 0.2, 'deploy:sender': 0.45, 'pause:sender long': 0.35,
     'kill:receiver': 0.3, 'power-loss:receiver': 0.3, 'deploy:receiver': 0.45, 'pause:receiver under': 0.35,
     ...environment('receiver'),
@@ -175,6 +175,10 @@ export class FaultPoints {
     return [
       ['under', timeoutMs === undefined ? STALL_WITHOUT_TIMEOUT_MS : Math.round(0.8 * timeoutMs)],
       ...[...beyondMs].map((ms) => ['over', ms] as const),
+      // When a write in a transaction times out, the rollback queues behind it and can time out too.
+      ...(timeoutMs !== undefined && step.request.effect === 'write'
+        ? [['twice', overMs(2 * timeoutMs)] as const]
+        : []),
       ['long', LONG_STALL_MS],
     ]
   }

@@ -120,7 +120,7 @@ class FaultSearch {
       pickWeighted(this.all, this.random()),
     )
     const faults = picked.map(({ faults: [fault], traits: [, kind] }) =>
-      / (?:under|over|long)$/.test(kind) ? { ...fault!, value: drawDurationMs(STALLS_MS, this.random) } : fault!,
+      / (?:under|over|twice|long)$/.test(kind) ? { ...fault!, value: drawDurationMs(STALLS_MS, this.random) } : fault!,
     )
     return { ...picked[0]!, faults, seed, needsSeed: true, isSingle: false }
   }
