@@ -49,7 +49,7 @@ export function machineOf(spec: ProgramSpec, main: Main = (load) => load()): Any
           : memberOf(own, childContext(ctx, index), family!, (load) => load()),
       )
       const { program, timers, run } = family.add(spec)
-      processes.set(machine, { program, timers })
+      processes.set(machine, { program, timers: timers as ProgramTimers })
       program.enter(run)
       return { program: spec.place.seen(spec.file) }
     },

@@ -52,7 +52,7 @@ function isPlainCrash(fault: Fault): fault is Crash {
   return fault.when === undefined && fault.forGood !== true && fault.disk === undefined && fault.upgrade !== true
 }
 
-/** Times at which a request is in flight, or any one time, which also covers start-up and background work. */
+/** Picks times for crashes: during each request, or one random time, which can hit start-up or background work. */
 function drawTargets(requestsMs: readonly Millis[], calmAtMs: Millis, random: Random): readonly Millis[] {
   if (requestsMs.length === 0 || !random.chance(CHANCE_OF_AIMING_AT_REQUESTS)) return [random.float() * calmAtMs]
   const afterMs = random.float() * random.pick(MAX_AFTER_REQUEST_MS)

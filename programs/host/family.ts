@@ -1,6 +1,7 @@
 import type { Kernel, KernelEvent } from '../../sim/machine/kernel.ts'
 import type { Loader } from '../modules/loader.ts'
 import type { ProgramSpec } from './program-spec.ts'
+import type { Uncaught } from './thrown.ts'
 
 export type Ending =
   | { readonly code: number; readonly signal?: string | undefined }

@@ -17,7 +17,7 @@ import { type StackOf, stacksOf, withRealPaths } from './stacks.ts'
 import { rememberSource, resumeSource, SourceLines } from './source-lines.ts'
 import { type Ending, type Family, type MemberOf, subjectOf } from './family.ts'
 import { parseStack } from '../../sim/process/stack.ts'
-import { crashOf, examine, stackLines, type Uncaught, verbatim } from './thrown.ts'
+import { crashOf, examine, stackLines, verbatim } from './thrown.ts'
 
 /** A machine's context, extended with the simulated kernel. */
 export type ProgramContext = ClientContext<Tagged, TimerName> & { readonly kernel: Kernel }

@@ -6,7 +6,7 @@ export type LabContext = Context<Tagged, TimerName>
 
 const EXPORTS = { ...petrel }
 
-/** The rest of the package includes finished implementations of the labs. */
+/** The only exports that a lab may import. The others include finished implementations of the labs. */
 const HELPERS = [
   'invariant',
   'encodePlain',

@@ -171,7 +171,7 @@ async function sweepUntilFailure(
   }
   if (scenario.search !== undefined) {
     await directedSweep({ scenario, request, range: { ...range, isExhaustive }, parallel: 1, run, continues }, merge)
-    // Repeated last, the first run also shows state that only a later run has leaked.
+    // The first run is repeated at the end, to detect state that later runs have leaked too.
     await checkFirstRun?.()
     return merge.totals()
   }

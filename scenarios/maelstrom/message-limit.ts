@@ -6,7 +6,7 @@ const MESSAGES_PER_MS = 1
 const MESSAGES_PER_OPERATION = 100
 /** How far ahead of the clock nodes may spend. An early loop would otherwise use up the whole run's limit first. */
 const ADVANCE_MS = 5_000
-/** The largest published challenge. Beyond it the limit grows quadratically, as all-to-all gossip does. */
+/** The node count of the largest challenge. Beyond it the limit grows quadratically, as all-to-all gossip does. */
 const LARGE_CLUSTER = 25
 
 /** Limits the messages between nodes. Computation takes no virtual time, so nothing else slows a message loop down. */

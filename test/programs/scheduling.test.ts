@@ -64,7 +64,7 @@ describe('without faults', () => {
     expect(await valuesOf(round)).toEqual([values])
   })
 
-  test('a call never overtakes all those that occupy the thread pool', async () => {
+  test('a call queued behind a full thread pool never finishes first', async () => {
     const round = `await first(6, (done) => fs.stat('a', done))`
     expect(await valuesOf(round)).toEqual(['0,1,2,3'])
     expect(await valuesOf(round, { options: { env: { UV_THREADPOOL_SIZE: '1' } } })).toEqual(['0'])

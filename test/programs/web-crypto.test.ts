@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { output, projectWithPackages, run, runIn } from './support/programs.ts'
 
-test('jose signs and encrypts with generated keys; Node accepts the results, and the seed decides them', async () => {
+test('jose signs, verifies, encrypts and decrypts with generated keys, and the seed determines the tokens', async () => {
   const source = `
     import * as jose from 'jose'
     for (const alg of ['HS256', 'RS256', 'PS384', 'ES256', 'ES384', 'ES512', 'EdDSA', 'RSA-OAEP-256', 'ECDH-ES', 'A128KW']) {

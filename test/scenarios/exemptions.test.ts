@@ -65,7 +65,7 @@ test('a ring cannot pass by calling every answer incomplete', () => {
   expect(violated(evasive, RACE_SEED)).toEqual(['after the faults, reads are complete'])
 })
 
-test('a reachable Raft follower is not excused by its silence', () => {
+test('a reachable Raft follower that never responds violates the catch-up property', () => {
   const deaf = receiving<RaftMessage>(raftKv, /^n3$/, () => undefined)
   const passive = altered(deaf, /^n3$/, (machine) => ({ ...machine, onTimer: () => undefined }))
   expect(violated(passive, 1, { nodes: 3, operations: 10 }, { nemesis: [] })).toContain('followers catch up')

@@ -23,7 +23,7 @@ interface Write {
 interface Start {
   readonly incarnation: number
   readonly atMs: number
-  /** The ring, unless it was changing. During a change, old and new owners only answer for an arc together. */
+  /** The ring, or undefined during a change, when complete results need both the old and the new owners. */
   readonly ring: string | undefined
 }
 

@@ -261,7 +261,7 @@ test.each(['ask', 'change'])('neither position nor length gives away the right a
     expect(guesses.filter((guess) => guess!.isRight).length).toBeLessThan(questions.length / 2)
 })
 
-test('a key shows its effect at once, and the lesson says when it leaves that branch', () => {
+test('a fault key takes effect at once in a new branch, and the viewer announces the return to the lesson', () => {
   const viewer = viewerAt(4, 'appends y=1')
   const after = (key: string): string => (viewer.press(key), small(viewer))
   expect(small(viewer)).toContain('PARTITION {n1 c1} | {n2 n3 c2}')

@@ -31,7 +31,7 @@ test('reports the median across bugs and the speedup over the baseline', () => {
   })
 })
 
-test('a missed bug counts as its budget, making the median a lower bound unless it lies above the median', () => {
+test('a missed bug counts as using its whole run budget, which can make the median a lower bound', () => {
   const beyond = [level(trial(2)), level(trial(3)), level(trial(5000, true))]
   expect(overallFigures(beyond)?.strategy).toEqual({ medianRuns: 3, isAtLeast: false, found: 5, done: 6 })
   const within = [level(trial(100, true)), level(trial(300)), level(trial(5000))]

@@ -56,7 +56,7 @@ test('a failure is "fixed" when the run injects the same faults and passes', () 
   expect(outcome(failing, met)).toBe('fixed')
 })
 
-test('a run has "diverged" when it misses a saved fault or operation', () => {
+test('a run has "diverged" when a saved fault or operation does not occur', () => {
   const unmet = { ...other(passed), faults: {}, operations: { ok: 5, fail: 0, info: 0 } }
   const cut = { ...unmet, faults: { 'lost-message': 1 }, operations: { ok: 4, fail: 0, info: 0 } }
   expect([outcome(failing, unmet), outcome(failing, cut)]).toEqual(['diverged', 'diverged'])

@@ -66,7 +66,7 @@ describe('the leading monitor restarts nodes', () => {
     expect(pipeline.process('w1')).toMatchObject({ hangs: false, startedBy: 'itself' })
   })
 
-  test('a crash-looping worker is given up, even by the next leader', () => {
+  test('restarts of a crash-looping worker stop at the limit, and the next leader does not resume them', () => {
     const pipeline = new WatchedPipeline({}, [['w1', 'break']])
     pipeline.world.run(600_000)
     const revivals = pipeline.notes('revives a node')

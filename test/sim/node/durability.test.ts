@@ -35,7 +35,7 @@ function diskAfter(steps: readonly (readonly [string, string, string])[], strict
   return disk
 }
 
-test("a power loss leaves a program's disk as a tree, and changes nothing that was synced", () => {
+test('a power loss leaves a valid directory tree and preserves synced data', () => {
   const anyFates = fc.array(fc.boolean(), { minLength: 40, maxLength: 40 })
   fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 40, size: 'max' }), fc.boolean(), anyFates, (steps, isStrict, fates) => {

@@ -53,7 +53,7 @@ async function inLegacyEncoding(bytes: Buffer): Promise<ExtractedText | undefine
 }
 
 async function detected(bytes: Buffer, sample: Buffer): Promise<ExtractedText | undefined> {
-  // Statistics mislead on short Western text, which has single accented letters; other scripts have long runs of them.
+  // Detection is unreliable on short Western text, whose non-ASCII bytes are isolated. Other scripts have long runs.
   const isNonLatin = /[\x80-\xff]{4}|(?:[\x81-\x9f].){4}/.test(sample.toString('latin1'))
   if (!isNonLatin && sample.length < 200) return undefined
   const matches = (await import('chardet')).analyse(sample)
