@@ -1,11 +1,10 @@
 import { always, type AlwaysProperty, type ClusterView } from '../../../checks/property.ts'
 import type { Position } from '../../ring/ring.ts'
-import { merge } from '../../versions/siblings.ts'
-import { isSettled } from '../membership/settle.ts'
 import { siblingsAt } from '../state/contents.ts'
 import type { DhtState, StoredItem } from '../state/state.ts'
 import { dhtState } from './dht-state.ts'
 import { stateInView } from './held.ts'
+import { hasReplaced } from './versions.ts'
 
 /**
  * Retiring old rings and collecting tombstones both need every member's agreement. These properties check that
@@ -36,8 +35,9 @@ export const settledByAll: AlwaysProperty<Arrivals> = always(
       arrivals.last.delete(changed.id)
       return undefined
     }
-    const { identity, history, synced } = state
-    const now = { id: identity.id, view: history.view, isSettled: isSettled(state) }
+    const { identity, history, synced, inForce } = state
+    const isSettled = inForce.length === 1 && inForce[0]!.view === history.view
+    const now = { id: identity.id, view: history.view, isSettled }
     arrivals.last.set(changed.id, now)
     arrivedAt(arrivals, synced).add(identity.id)
     if (!now.isSettled || before === undefined || (before.isSettled && before.view === now.view)) return undefined
@@ -97,8 +97,7 @@ function holderOfDeleted(
   return view.nodes.find((node) => {
     const other = stateInView(node, history.view)
     if (other === undefined || !history.members.has(other.identity.id)) return false
-    const known = siblingsAt(other, position)
-    const { versions } = merge(known, deletion.siblings)
-    return known.versions.some((version) => version.value !== null && !versions.includes(version))
+    const { versions } = siblingsAt(other, position)
+    return versions.some((version) => version.value !== null && hasReplaced(deletion.siblings, version))
   })?.id
 }

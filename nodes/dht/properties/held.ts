@@ -1,10 +1,10 @@
 import type { NodeView } from '../../../checks/property.ts'
 import type { Position } from '../../ring/ring.ts'
-import { isEqual, merge } from '../../versions/siblings.ts'
 import { siblingsAt } from '../state/contents.ts'
 import type { KeptSiblings } from '../state/kept-value.ts'
 import type { DhtState } from '../state/state.ts'
 import { dhtState } from './dht-state.ts'
+import { includes } from './versions.ts'
 
 /** Returns a node's state if it is up, undamaged and in this view. In a later view it may have handed keys over. */
 export function stateInView(node: NodeView, view: string): DhtState | undefined {
@@ -14,6 +14,5 @@ export function stateInView(node: NodeView, view: string): DhtState | undefined 
 
 /** Whether any of these versions is neither stored nor superseded on the node. */
 export function lacksAny(state: DhtState, position: Position, siblings: KeptSiblings): boolean {
-  const known = siblingsAt(state, position)
-  return !isEqual(merge(known, siblings), known)
+  return !includes(siblingsAt(state, position), siblings)
 }

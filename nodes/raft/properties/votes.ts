@@ -1,5 +1,4 @@
 import { always, type AlwaysProperty, type NodeView } from '../../../checks/property.ts'
-import { majority } from '../state/quorum.ts'
 import { serverState } from './server-state.ts'
 
 /** Two leaders in one term mean that a server voted twice or a candidate miscounted. These properties show which. */
@@ -62,7 +61,7 @@ export const votesCounted: AlwaysProperty<Map<string, number>> = always(
     // A leader resumed from a recording may have been elected under an earlier configuration.
     if (leadership !== null && configuration.index > leadership.noOpIndex) return undefined
     const voters = new Set(votes).size
-    return voters < votes.length && voters < majority(configuration.servers.length)
+    return voters < votes.length && 2 * voters <= configuration.servers.length
       ? `${id} won term ${term} by counting ${votes.length} votes of ${voters} servers`
       : undefined
   },
