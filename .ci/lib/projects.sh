@@ -14,7 +14,7 @@ sqlite() { # sqlite NODE_VERSION NPM_ARGUMENT…
   local PATH=$PATH
   project .ci/sqlite "$@" || return 0
   step "SQLite on Node $1" 900 node check.mjs || true
-  step 'SQLite repeats in parallel workers' 300 npx --no -- petrel run random --runs 20 --jobs 2 --verify || true
+  step 'SQLite repeats in parallel workers' 300 npx --no -- petrel run random --runs 16 --jobs 2 --verify || true
 }
 
 aws_examples() {

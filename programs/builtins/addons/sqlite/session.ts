@@ -44,9 +44,16 @@ export class SqliteSession {
     const open = (items: unknown[], target: NativeClass): object => {
       if (!extended.has(Native)) {
         this.beforeCall()
-        const installer = new Native(...inMemory)
-        installer.loadExtension(vfsLibrary().path)
-        installer.close()
+        // Opening a connection draws from the generator that all threads share, so it must wait for its turn. The
+        // handler is not the program's, because only a thread's first run does this.
+        vfsLibrary().simulate(
+          () => 0,
+          () => {
+            const installer = new Native(...inMemory)
+            installer.loadExtension(vfsLibrary().path)
+            installer.close()
+          },
+        )
         extended.add(Native)
       }
       const database = this.call(() => Reflect.construct(Native, items, target))

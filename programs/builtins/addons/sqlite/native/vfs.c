@@ -180,6 +180,7 @@ static int patch_vfs(Vfs *vfs, void **api) {
   return OK;
 }
 
+// Must be called inside simulate().
 int sqlite3_extension_init(UNUSED void *database, UNUSED char **error, void **api) {
   int (*version)(void) = api[API_LIBVERSION_NUMBER];
   Vfs *(*find)(const char *) = api[API_VFS_FIND];
@@ -189,10 +190,8 @@ int sqlite3_extension_init(UNUSED void *database, UNUSED char **error, void **ap
   Dl_info driver;
   if (dladdr(api, &driver)) dlopen(driver.dli_fname, RTLD_LAZY | RTLD_NOLOAD | RTLD_NODELETE);
   int result = OK;
-  if (!handler) pthread_mutex_lock(&turn);
   for (Vfs *vfs = find(NULL); vfs && result == OK; vfs = vfs->next) result = patch_vfs(vfs, api);
   test_control(TESTCTRL_LOCALTIME_FAULT, 2, local_time);
-  if (!handler) pthread_mutex_unlock(&turn);
   return result == OK ? OK_LOAD_PERMANENTLY : result;
 }
 
