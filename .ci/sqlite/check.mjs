@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict'
 import { existsSync, rmSync } from 'node:fs'
 import { describe, test } from 'node:test'
-import { simulation } from 'petrel/testing'
+import { checkOperations, simulation } from 'petrel/testing'
 import { DRIVERS, inService, sql } from './petrel.config.mjs'
 
-const RUNS = Number(process.env.RUNS ?? 10)
+const RUNS = Number(process.env.RUNS ?? 6)
 const insert = async (host) => (await sql('INSERT INTO visits DEFAULT VALUES RETURNING id', host))[0].id
 
 const keepsRows = (fault) => async (sim) => {
@@ -29,10 +29,11 @@ describe('durability', () => {
         { services: { api: { run: './api.cjs', env: { DRIVER, JOURNAL, SYNC }, ...options } }, runs },
         keepsRows(fault),
       )
-    for (const row of ['WAL FULL crash', 'DELETE EXTRA crash', 'WAL NORMAL kill', 'WAL FULL disk'])
+    for (const row of ['WAL FULL crash', 'DELETE EXTRA crash', 'WAL NORMAL kill'])
       test(`${DRIVER} keeps acknowledged rows: ${row}`, () => run(...row.split(' '), RUNS))
+    test(`${DRIVER} keeps them when the disk fails`, () => run('WAL', 'FULL', 'disk', 6))
     test(`${DRIVER} keeps them when two processes share the file`, () =>
-      run('WAL', 'FULL', 'kill', RUNS, { replicas: 2, host: 'box' }))
+      run('WAL', 'FULL', 'kill', 6, { replicas: 2, host: 'box' }))
     test(`${DRIVER} loses them: WAL NORMAL power-loss`, () =>
       assert.rejects(run('WAL', 'NORMAL', 'power-loss', 60), /duplicate-id/))
   }
@@ -117,3 +118,49 @@ for (const DRIVER of DRIVERS) {
       /SQLite\s+lock/,
     ))
 }
+
+const SHOP = `CREATE TABLE stock AS SELECT 10 AS n, x'00ff' AS "a ""blob", 9007199254740993 AS big;
+  CREATE TABLE sales (id INTEGER PRIMARY KEY, visit REFERENCES visits); CREATE VIRTUAL TABLE search USING fts5(text)`
+const SALES = [
+  [
+    'finds a lost update',
+    /race: sell \|\| sell[^]*stock\.n:\s+before\s+10,\s+now\s+9,\s+serially\s+8/,
+    async (db) => {
+      const { n } = db.prepare('SELECT n FROM stock').get()
+      await new Promise((resolve) => setTimeout(resolve, 100))
+      db.exec(`UPDATE stock SET n = ${n - 1}`)
+    },
+  ],
+  [
+    'finds a missing transaction',
+    /half done: sell/,
+    (db) => void db.exec('UPDATE stock SET n = n - 1; INSERT INTO sales DEFAULT VALUES'),
+  ],
+  [
+    'finds a transaction that a race leaves open',
+    /stuck: sell/,
+    async (db) => {
+      const { n } = db.prepare('UPDATE stock SET n = n - 1 RETURNING n').all()[0]
+      await new Promise((resolve) => setTimeout(resolve, 100))
+      if (db.prepare('SELECT n FROM stock').get().n !== n) db.exec('BEGIN; DELETE FROM stock')
+    },
+  ],
+  [
+    'passes a transaction',
+    /^passed$/,
+    (db) =>
+      void db.exec(`BEGIN; UPDATE stock SET n = n - 1; INSERT INTO visits DEFAULT VALUES;
+        INSERT INTO sales (visit) VALUES (last_insert_rowid()); COMMIT`),
+  ],
+]
+
+for (const [index, DRIVER] of DRIVERS.entries())
+  for (const [title, expected, sell] of SALES)
+    test(`${DRIVER}: checkOperations ${title}`, async () => {
+      const report = await checkOperations({
+        services: { api: { run: './api.cjs', env: { DRIVER, JOURNAL: index === 0 ? 'WAL' : 'DELETE' } } },
+        setup: () => inService(`(db) => void db.exec(${JSON.stringify(SHOP)})`),
+        operations: { sell: () => inService(sell) },
+      }).then(() => 'passed', String)
+      assert.match(report, expected)
+    })

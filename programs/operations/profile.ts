@@ -138,6 +138,8 @@ export class Profile {
     const mentions = ({ to, tables }: SeenStep): boolean =>
       tables?.some((name) => shortName(`${to}/${name}`) === shortName(table)) === true
     if (!table.includes('/') || ['response', ...this.spec.fakes].includes(table.split('/')[0]!)) return undefined
+    // Reads of SQLite are not steps.
+    if ('run' in (this.spec.services[table.split('/')[0]!] ?? {})) return undefined
     if (this.idle.steps.some(mentions)) return 'is polled in the background'
     const isRead = this.names.some((name) =>
       this.stepsOf(name).some((step) => step.effect === 'read' && mentions(step)),

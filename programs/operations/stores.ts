@@ -1,5 +1,6 @@
 import { httpStep } from '../../sim/protocols/http-steps.ts'
 import { mixText } from '../../sim/random/mix.ts'
+import { SqliteState } from '../builtins/addons/sqlite/state.ts'
 import type { ScriptRun } from '../script/script-run.ts'
 import { queryContext } from '../script/service-handle.ts'
 import type { StoredRow, StoredTable, StoreQuery, StoreState } from '../script/service-provider.ts'
@@ -29,7 +30,11 @@ export class Stores {
   constructor(run: ScriptRun, spec: Spec) {
     this.run = run
     this.spec = spec
-    this.states = run.services.replicas.flatMap(({ node, plan: { name, nodes, provider } }) => {
+    const { replicas } = run.services
+    const hosts = replicas.filter((one) => one === replicas.find(({ node }) => node.disk === one.node.disk))
+    this.states = replicas.flatMap(({ node, plan: { name, nodes, provider } }): (readonly [string, StoreState])[] => {
+      if (provider === undefined && node.id === nodes[0] && !spec.fakes.includes(name))
+        return [[name, new SqliteState(hosts.flatMap((host) => (host.plan.name === name ? [host.node] : [])))]]
       if (provider?.state === undefined || node.id !== nodes[0]) return []
       const query = async (statement: string, parameters?: readonly unknown[]): Promise<unknown> =>
         await provider.query!(queryContext(run, name), statement, parameters)
@@ -38,7 +43,9 @@ export class Stores {
   }
 
   get canReset(): boolean {
-    return this.states.length > 0 && this.states.every(([, state]) => state.save !== undefined)
+    // An operation that writes to SQLite has file steps, which rule out resets anyway.
+    const servers = this.states.filter(([, state]) => !(state instanceof SqliteState))
+    return servers.length > 0 && servers.every(([, state]) => state.save !== undefined)
   }
 
   /** Takes the current state as the start of all trials. Returns its tables and a hash of their rows. */
@@ -50,7 +57,8 @@ export class Stores {
     this.requestsBefore = this.run.traffic.requests().length
     const rows = [...this.base.tables.values()].map((table) => table.rows)
     this.oldValues = valuesIn(rows)
-    if (needsReset && this.canReset) for (const [, state] of this.states) this.restorers.push(await state.save!())
+    if (needsReset && this.canReset)
+      for (const [, state] of this.states) if (state.save) this.restorers.push(await state.save())
     return { tables: [...this.base.tables.keys()], digest: mixText(0, [...this.oldValues].sort().join()) }
   }
 

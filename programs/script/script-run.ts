@@ -134,9 +134,17 @@ export class ScriptRun implements Director {
     this.lastActiveUs = this.world.nowUs
     if (this.hasWritten) return
     this.hasWritten = true
+    this.reachedFile(id, path, 'write')
+  }
+
+  committed({ id }: Endpoint, path: string): void {
+    this.reachedFile(id, path, 'COMMIT')
+  }
+
+  private reachedFile(id: string, path: string, verb: string): void {
     const node = this.world.node(id)
     const line = this.script?.role === 'locate' ? this.world.io?.locators.get(id)?.() : undefined
-    this.reached(fileStep(this.services.nameOf(node), node, this.world.secrets.mask(path), line))?.()
+    this.reached(fileStep(this.services.nameOf(node), node, this.world.secrets.mask(path), line, verb))?.()
   }
 
   /** The body begins to sleep, which is a step of every service. */

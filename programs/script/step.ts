@@ -29,8 +29,14 @@ export function messageStep(message: Message, node: SimulatedNode): Step {
   return { id, kind: isResponse ? 'response' : 'request', from, to, request: call, node, message, source: call.source }
 }
 
-export function fileStep(service: string, node: SimulatedNode, path: string, source: SourceLine | undefined): Step {
-  const request = { label: `write ${path}`, key: `write ${withoutIds(path)}`, effect: 'commit' } as const
+export function fileStep(
+  service: string,
+  node: SimulatedNode,
+  path: string,
+  source: SourceLine | undefined,
+  verb = 'write',
+): Step {
+  const request = { label: `${verb} ${path}`, key: `${verb} ${withoutIds(path)}`, effect: 'commit' } as const
   return { id: `${service} ${request.key}`, kind: 'file', from: service, to: service, request, node, source }
 }
 

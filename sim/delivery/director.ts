@@ -15,6 +15,8 @@ export interface Director {
   received(flow: Flow, bytes: Uint8Array): void
   /** Called within the handler that writes to the disk. */
   wrote(node: Endpoint, path: string): void
+  /** Called within the handler, after the last write of a transaction in an embedded database. */
+  committed?(node: Endpoint, path: string): void
   /** Returns true if a process that has thrown should be restarted, instead of failing the run. */
   restartsAfter?(node: Endpoint, error: unknown): boolean
   /** Called once, when the run has ended. */

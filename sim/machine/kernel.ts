@@ -23,6 +23,8 @@ export interface Kernel {
    * failure.
    */
   syncFileBlocking(path: string, openFile?: object): boolean
+  /** Marks the end of a transaction in an embedded database, as a place where a test can crash the process. */
+  committed?(path: string): void
   /** Whether a DNS query would be answered now, answered with a failure, or get no answer. */
   nameServer(): 'up' | 'failing' | 'unreachable'
   /** Accepts connections on a port, on all interfaces unless `only` is given. */

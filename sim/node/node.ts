@@ -59,7 +59,7 @@ export interface Output {
 }
 
 /** The kinds of handler output, which all take effect in program order. */
-export const OutputKind = { send: 0, write: 1, sync: 2, exit: 3, done: 4, kernel: 5 } as const
+export const OutputKind = { send: 0, write: 1, sync: 2, exit: 3, done: 4, kernel: 5, crash: 6 } as const
 
 /** When a crashed node restarts: after a delay, in the recovery phase (the default), or never. */
 export interface RestartPolicy {

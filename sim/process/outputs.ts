@@ -6,7 +6,7 @@ import { removeFirst } from '../machine/lists.ts'
 import { syncFails } from '../node/luck.ts'
 import type { FileSync } from '../node/write.ts'
 import { draw, mix, within } from '../random/mix.ts'
-import { OutputKind, type SimulatedNode } from '../node/node.ts'
+import { type ArmedCrash, OutputKind, type SimulatedNode } from '../node/node.ts'
 import { Kind } from '../events/trace.ts'
 import type { KernelCall } from './process-kernel.ts'
 import type { IoCapture } from './io-capture.ts'
@@ -177,6 +177,10 @@ export class Outputs {
         break
       case OutputKind.exit:
         this.host.processes.end(node, body as string)
+        break
+      case OutputKind.crash:
+        node.armedCrash = body as ArmedCrash
+        this.host.processes.crashArmed(node)
         break
       case OutputKind.kernel:
         this.host.kernels.perform(node, body as KernelCall, cause)

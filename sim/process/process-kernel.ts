@@ -37,7 +37,9 @@ export interface KernelCaller {
   readonly io: IoCapture | undefined
   readonly secrets: SecretVariables
   readonly scheduler: Scheduler
-  readonly director?: { readonly aliases: readonly NodeId[] } | undefined
+  readonly director?:
+    | { readonly aliases: readonly NodeId[]; committed?(node: SimulatedNode, path: string): void }
+    | undefined
   readonly nodes: readonly SimulatedNode[]
   readonly hash: { readonly events: number }
   readonly kernels: {
@@ -102,6 +104,16 @@ export class ProcessKernel implements Kernel {
     node.busyUntilUs = Math.max(host.nowUs, node.busyUntilUs) + latencyUs
     host.emit(node, OutputKind.sync, undefined)
     return !failed
+  }
+
+  committed(path: string): void {
+    const { host, node } = this
+    const earlier = node.armedCrash
+    host.director?.committed?.(node, path)
+    if (node.armedCrash === earlier) return
+    // Left armed, it would strike at a random output, and never after the handler's first sync.
+    host.emit(node, OutputKind.crash, node.armedCrash)
+    node.armedCrash = earlier
   }
 
   nameServer(): 'up' | 'failing' | 'unreachable' {

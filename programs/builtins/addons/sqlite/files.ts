@@ -6,7 +6,8 @@ import type { AddonHost } from '../adapter.ts'
 
 /** SQLite's result codes, negated as vfs.c expects. */
 export const IOERR = -10
-const [BUSY, FULL, CANTOPEN, SHORT_READ] = [-5, -13, -14, -522]
+export const SHORT_READ = -522
+const [BUSY, FULL, CANTOPEN] = [-5, -13, -14]
 const ERROR_CODES: Readonly<Record<string, number>> = {
   open: CANTOPEN,
   read: -266,
@@ -15,7 +16,7 @@ const ERROR_CODES: Readonly<Record<string, number>> = {
   truncate: -1546,
   remove: -2570,
 }
-const OPEN = { readWrite: 0x2, create: 0x4, deleteOnClose: 0x8, anyJournal: 0x84800 }
+const OPEN = { readWrite: 0x2, create: 0x4, deleteOnClose: 0x8, mainDatabase: 0x100, anyJournal: 0x84800 }
 const LOCK = { shared: 1, reserved: 2, pending: 3, exclusive: 4 }
 const INDEX_LOCK = { release: 1, exclusive: 8 }
 const { Date: HostDate } = globalThis
@@ -28,12 +29,27 @@ interface OpenFile {
   /** Like SQLite's Unix layer, the first sync of a journal also syncs its directory. */
   syncsDirectory: boolean
   lock: number
+  /** Identifies the latest write transaction. */
+  transaction?: object | undefined
   /** The address of the index of the write-ahead log, and bit masks of the locks held on it. */
   index?: { readonly address: number; shared: number; exclusive: number } | undefined
 }
 
 /** By disk, because the processes of a host see each other's locks. */
 const openFiles = new WeakMap<object, Set<OpenFile>>()
+const databases = new WeakMap<object, Set<string>>()
+
+/** The paths of all databases that have ever been opened on a disk. */
+export function databasesOn(disk: object): readonly string[] {
+  return [...(databases.get(disk) ?? [])]
+}
+
+/** The open write transactions. With a write-ahead log, the lock on the file itself says nothing about them. */
+export function writersOn(disk: object): readonly object[] {
+  return [...(openFiles.get(disk) ?? [])]
+    .filter(({ lock, index }) => (index === undefined ? lock >= LOCK.reserved : index.exclusive !== 0))
+    .flatMap(({ transaction }) => transaction ?? [])
+}
 
 /** The operating system of one program, as native/vfs.c calls it. */
 export class SqliteFiles {
@@ -125,6 +141,10 @@ export class SqliteFiles {
         if (file.syncsDirectory) this.syncDirectoryOf(file.path)
         file.syncsDirectory = false
         return 0
+      case 'committed':
+        // In exclusive locking mode, the lock outlasts the commit.
+        file.transaction = undefined
+        return this.host.program.ctx.kernel.committed?.(file.path)
       case 'size':
         return this.fs.fstatSync(file.fd).size
       case 'lock':
@@ -159,6 +179,8 @@ export class SqliteFiles {
     const syncsDirectory = has(OPEN.create) && has(OPEN.anyJournal)
     const file: OpenFile = { owner: this, fd, path, inode: this.fs.fstatSync(fd).ino, syncsDirectory, lock: 0 }
     if (has(OPEN.deleteOnClose)) this.fs.unlinkSync(path)
+    const { disk } = this.host.program.ctx
+    if (has(OPEN.mainDatabase)) databases.set(disk, (databases.get(disk) ?? new Set<string>()).add(path))
     this.own.set(++this.lastId, file)
     this.onDisk.add(file)
     return this.lastId
@@ -180,6 +202,7 @@ export class SqliteFiles {
     if (level === LOCK.exclusive && file.lock === LOCK.reserved) file.lock = LOCK.pending
     if (this.isBlocked(file, ({ lock }) => lock >= conflicting)) return BUSY
     file.lock = level
+    if (level === LOCK.reserved) file.transaction = {}
     return 0
   }
 
@@ -194,6 +217,7 @@ export class SqliteFiles {
       held.exclusive &= ~mask
     } else if (this.isBlocked(file, conflicts)) return BUSY
     else held[isExclusive ? 'exclusive' : 'shared'] |= mask
+    if (isExclusive) file.transaction = {}
     return 0
   }
 

@@ -10,6 +10,8 @@ interface Library {
   readonly path: string
   /** While `work` runs, SQLite calls `handler` instead of the operating system. */
   readonly simulate: <Result>(handler: SqliteFiles['handle'], work: () => Result) => Result
+  /** Inside `simulate`, runs SQL that ends with a NUL byte. The handler gets the calls `row` and `error`. */
+  readonly queryCopy: (sql: Buffer) => void
 }
 
 let library: Library | undefined
@@ -27,7 +29,7 @@ export function vfsLibrary(): Library {
       '../programs/builtins/addons/sqlite/native',
     )
     const path = compiledFile('sqlite-vfs', folder, ['-shared', '-fPIC', 'vfs.c', '-ldl', '-lpthread'])
-    return { path, simulate: loadAddon(path) as Library['simulate'] }
+    return { path, ...(loadAddon(path) as Omit<Library, 'path'>) }
   }))
 }
 

@@ -11,14 +11,17 @@ int napi_create_double(Env, double, Value *);
 int napi_get_value_double(Env, Value, double *);
 int napi_create_string_utf8(Env, const char *, size_t, Value *);
 int napi_create_buffer_copy(Env, size_t, const void *, void **copy, Value *);
+int napi_get_buffer_info(Env, Value, void **bytes, size_t *length);
+int napi_set_named_property(Env, Value object, const char *, Value);
 int napi_create_function(Env, const char *, size_t, Value (*)(Env, void *info), void *data, Value *);
 int napi_call_function(Env, Value self, Value function, size_t count, const Value *arguments, Value *result);
 int napi_get_cb_info(Env, void *info, size_t *count, Value *arguments, Value *self, void **data);
 
 // SQLite: https://sqlite.org/c3ref/vfs.html and io_methods.html, both up to version 2.
 enum { OK = 0, ERROR = 1, NOMEM = 7, IOERR = 10, NOTFOUND = 12, CANTOPEN = 14, OK_LOAD_PERMANENTLY = 256 };
-enum { IOCAP_POWERSAFE_OVERWRITE = 0x1000, TESTCTRL_LOCALTIME_FAULT = 18 };
+enum { IOCAP_POWERSAFE_OVERWRITE = 0x1000, FCNTL_COMMIT_PHASETWO = 22, TESTCTRL_LOCALTIME_FAULT = 18 };
 // Positions in sqlite3_api_routines, which only ever grows at its end.
+enum { API_CLOSE = 16, API_ERRMSG = 53, API_EXEC = 55, API_OPEN = 70 };
 enum { API_LIBVERSION_NUMBER = 67, API_VFS_FIND = 141, API_TEST_CONTROL = 147, API_RANDOMNESS = 148 };
 
 typedef struct File File;

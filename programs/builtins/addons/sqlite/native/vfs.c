@@ -27,7 +27,7 @@ struct File {
 
 typedef struct Patch {
   Vfs *vfs, original;
-  void (*randomness)(int, void *);
+  void **api;
   struct Patch *next;
 } Patch;
 
@@ -64,9 +64,12 @@ static int file_size(File *file, int64_t *size) { return status(*size = call("si
 static int file_lock(File *file, int level) { return status(call("lock", file->id, level, 0)); }
 static int file_unlock(File *file, int level) { return status(call("unlock", file->id, level, 0)); }
 static int file_is_reserved(File *file, int *is) { return status(*is = call("isReserved", file->id, 0, 0)); }
-static int file_control(UNUSED File *file, UNUSED int operation, UNUSED void *argument) { return NOTFOUND; }
 static int file_sector_size(UNUSED File *file) { return SECTOR_BYTES; }
 static int file_characteristics(UNUSED File *file) { return IOCAP_POWERSAFE_OVERWRITE; }
+
+static int file_control(File *file, int operation, UNUSED void *argument) {
+  return operation == FCNTL_COMMIT_PHASETWO ? status(call("committed", file->id, 0, 0)) : NOTFOUND;
+}
 
 static int file_read(File *file, void *bytes, int length, int64_t offset) {
   return status(call_with("read", file->id, offset, 0, bytes, length, bytes));
@@ -168,7 +171,7 @@ static int patch_vfs(Vfs *vfs, void **api) {
   if (strncmp(vfs->name, "unix", 4) || original(vfs)) return OK;
   Patch *patch = malloc(sizeof *patch);
   if (!patch) return NOMEM;
-  *patch = (Patch){vfs, *vfs, api[API_RANDOMNESS], patches};
+  *patch = (Patch){vfs, *vfs, api, patches};
   patches = patch;
   vfs->open = vfs_open;
   vfs->remove = vfs_remove;
@@ -197,7 +200,7 @@ int sqlite3_extension_init(UNUSED void *database, UNUSED char **error, void **ap
 
 // SQLite then asks for a new seed when it next needs a random number.
 static void forget_seeds(void) {
-  for (Patch *patch = patches; patch; patch = patch->next) patch->randomness(0, NULL);
+  for (Patch *patch = patches; patch; patch = patch->next) ((void (*)(int, void *))patch->api[API_RANDOMNESS])(0, NULL);
 }
 
 // simulate(handler, work) calls work(). Calls can nest, through user-defined SQL functions.
@@ -216,8 +219,34 @@ static Value simulate(Env caller, void *info) {
   return result;
 }
 
-Value napi_register_module_v1(Env caller, UNUSED Value exports) {
-  Value function = NULL;
-  napi_create_function(caller, "simulate", strlen("simulate"), simulate, NULL, &function);
-  return function;
+static int report_row(UNUSED void *context, UNUSED int count, char **values, UNUSED char **names) {
+  return status(call_path("row", values[0], 0));
+}
+
+// queryCopy(sql) serves copy.ts, with the SQLite of any driver.
+static Value query_copy(Env caller, void *info) {
+  size_t count = 1;
+  Value buffer;
+  void *sql, *database;
+  if (!handler || !patches || napi_get_cb_info(caller, info, &count, &buffer, NULL, NULL) ||
+      napi_get_buffer_info(caller, buffer, &sql, NULL))
+    return NULL;
+  int (*open)(const char *, void **) = patches->api[API_OPEN], (*close)(void *) = patches->api[API_CLOSE];
+  int (*execute)(void *, const char *, typeof(report_row) *, void *, char **) = patches->api[API_EXEC];
+  const char *(*message)(void *) = patches->api[API_ERRMSG];
+  if (open("/copy", &database) || execute(database, sql, report_row, NULL, NULL)) call_path("error", message(database), 0);
+  close(database);
+  return NULL;
+}
+
+static void export(Env caller, Value exports, const char *name, Value (*code)(Env, void *)) {
+  Value function;
+  if (!napi_create_function(caller, name, strlen(name), code, NULL, &function))
+    napi_set_named_property(caller, exports, name, function);
+}
+
+Value napi_register_module_v1(Env caller, Value exports) {
+  export(caller, exports, "simulate", simulate);
+  export(caller, exports, "queryCopy", query_copy);
+  return exports;
 }
