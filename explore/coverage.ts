@@ -4,9 +4,9 @@ import type { Facts } from './scenario/directed-search.ts'
 /** What the runs of a script test exercised. */
 export interface SimulationSummary {
   readonly runs: number
-  /** Combinations of a step, a fault and a duration in a run without faults, and how many were tried on their own. */
+  /** How many single faults (a step, a kind and a duration) the fault-free run allows, and how many were tried. */
   readonly faults: { readonly tried: number; readonly possible: number }
-  /** Writes of services that never met a fault. `source` is `file:line`. */
+  /** Writes by services at which no fault was ever injected. `source` is `file:line`. */
   readonly untestedWrites: readonly { step: string; source: string | undefined; isAfterWindow: boolean }[]
   readonly statuses: readonly { from: string; to: string; status: number; count: number }[]
   /** Processes that ended by themselves. */
@@ -21,7 +21,10 @@ export interface SimulationSummary {
   readonly warnings: readonly string[]
 }
 
-/** `programs/script/evidence.ts` records most of these. Those about a window have its number as their first detail. */
+/**
+ * The kinds of facts (named counters) that runs of a script test record, mostly in `programs/script/evidence.ts`. A
+ * fact about a `withFaults` call has the number of that call as its first detail.
+ */
 // oxfmt-ignore
 export type FactKind =
   | 'possible' | 'tried' | 'faulted' | 'write' | 'late write' | 'source'
@@ -37,7 +40,7 @@ export function factKey(kind: FactKind, ...details: readonly (string | number)[]
   return [kind, ...details].join(SEPARATOR)
 }
 
-/** Draws conclusions from the facts of all runs. */
+/** Summarizes what a script test exercised, from the counters ("facts") of all its runs. */
 export class Coverage {
   private readonly facts: Facts
   private readonly runs: number
@@ -51,7 +54,7 @@ export class Coverage {
     return this.facts[factKey(kind, ...details)] ?? 0
   }
 
-  /** Why the test proves nothing. */
+  /** The reasons why a pass would prove nothing. Empty if there are none. */
   gaps(): readonly string[] {
     const known = this.list('known').reduce((sum, [entry]) => sum + this.count('known', entry), 0)
     return [
@@ -95,7 +98,7 @@ export class Coverage {
     }
   }
 
-  /** The remaining details of the facts that begin like this. */
+  /** Finds the facts of this kind whose details start with `details`, and returns their remaining details. */
   list(kind: FactKind, ...details: readonly string[]): (readonly [string, string, string])[] {
     const prefix = factKey(kind, ...details, '')
     return Object.keys(this.facts)

@@ -295,11 +295,13 @@ export class FaultDriver {
     else this.waiting.delete(fault)
   }
 
-  /** A database has a statement that suits this kind of fault. Returns the fault that strikes, if any. */
+  /**
+   * Called when a database receives a statement that this kind of fault can hit. Returns the fault to inject, if any.
+   */
   take(kind: DatabaseFaultKind, database: NodeId, client: NodeId): DatabaseFault | undefined {
     const { host } = this
     const atUs = host.nowUs + 1
-    // A pause that began after the end of the fault phase would not be healed by it.
+    // The effect would start after the fault phase, too late to be healed when the recovery phase begins.
     if (!host.calm && atUs >= this.calmAtMs * 1000) return undefined
     for (const [fault, skip] of this.waiting) {
       if (fault.kind !== kind || fault.node !== database) continue

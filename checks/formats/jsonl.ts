@@ -286,7 +286,7 @@ function operationOf(record: JsonLine, line: number): Omit<RecordedOperation, 'i
     invokedAtMs: invoked!,
     returnedAtMs,
     outcome: type,
-    // Next to `input`, `value` cannot be the argument.
+    // If the line has `input`, `value` cannot be the argument, so it is taken as the result.
     output: output === undefined && record.input !== undefined ? record.value : output,
     reason: textOf(error),
   }

@@ -5,9 +5,9 @@ import type { Scenario } from '../scenario/scenario.ts'
 
 const FUTURES = 20
 const INSTANTS = 6
-/** How many instants are placed just after faults. The others search for the rise in the failure rate. */
+/** How many of the sampled events are just after faults. The others are chosen by bisecting the failure rate. */
 const MAX_FAULT_INSTANTS = 3
-/** The minimum distance between two instants, as a fraction of the run. */
+/** The minimum distance between two sampled events, as a fraction of the run. */
 const MIN_DISTANCE = 0.02
 
 /**

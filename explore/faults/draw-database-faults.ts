@@ -67,7 +67,7 @@ function entryOf(
   const common = { node, atMs, forMs: Infinity, skip: random.pick([0, 0, 1, 2, 3]), clientRoles: allRoles }
   if (kind === 'commit-disconnect')
     return { kind, ...common, skip: random.pick([0, 0, 1]), side: random.chance(0.7) ? 'after' : 'before' }
-  // Unlike a pause, a slow statement does not end with the fault phase.
+  // The recovery phase does not end a slow statement, so limit its delay to the rest of the fault phase.
   if (kind === 'slow-statement') return { kind, ...common, byMs: lasting(STALLS_MS, calmAtMs - atMs) }
   const rolesFor = (implied: 'kill' | 'pause' | 'power-loss'): readonly string[] =>
     allRoles.filter((role) => menu.roles?.[implied]?.includes(role) ?? true)

@@ -79,7 +79,10 @@ export function mutantsFigures(measurement: Measurement): MutantsFigures {
   }
 }
 
-/** Uses the rarity of the oracle that was searched with: a bug that invariants see at once may rarely reach a client. */
+/**
+ * Whether a search missed a bug that is rated common. A search with only the client oracle uses `clientRarity`, because
+ * a bug that invariants detect at once may rarely be visible to clients.
+ */
 export function isMissedThoughCommon(figures: BugFigures): boolean {
   const { rarity, clientRarity = rarity } = figures.bug
   const { done, found } = headline(figures).strategy

@@ -6,13 +6,13 @@ import type { NodeSpec, Scenario, Settings } from '../scenario/scenario.ts'
 import { subjectOf } from '../scenario/topology.ts'
 
 const CHANCE_OF_IDLE_GAP = 0.15
-/** Each outlasts a common timeout, beginning with the keep-alive timeout of Node's HTTP server. */
+/** The lengths of idle gaps. Each exceeds a common timeout, such as the keep-alive timeout of Node's HTTP server. */
 const IDLE_GAPS_MS = [7000, 7000, 7000, 7000, 16_000, 35_000, 65_000] as const
 
 const hasDatabases = new WeakMap<Scenario, boolean>()
 const hasPrograms = new WeakMap<Scenario, boolean>()
 
-/** The nodes of a run that are Node.js programs. A scenario without any is looked at only once. */
+/** The nodes of a run that are Node.js programs. Always empty if the scenario's default run has none. */
 export function programsOf(scenario: Scenario, seed: number, settings: Settings): readonly NodeId[] {
   if (!hasPrograms.has(scenario))
     hasPrograms.set(scenario, subjectOf(scenario, 1, scenario.defaults).nodes.some(isProgram))
@@ -55,7 +55,7 @@ function isProgram(node: NodeSpec): boolean {
   return sampleMachine(node)?.onKernel !== undefined
 }
 
-/** A factory that fails here fails again when its node starts, and is reported there. */
+/** Creates a node's machine for inspection. Errors are ignored, because they recur when the node starts. */
 function sampleMachine(node: NodeSpec): AnyMachine | undefined {
   try {
     const machine = node.machine()

@@ -7,12 +7,12 @@ import type { RunPlan } from '../result.ts'
 
 type Crash = Extract<Fault, { readonly kind: 'kill' | 'power-loss' }>
 
-/** Some bugs need a long series of restarts. */
+/** The probability that a run keeps all its crashes, because some bugs need a long series of restarts. */
 const CHANCE_OF_KEEPING_ALL = 1 / 16
 /** A program with no more crashes than this keeps them all. */
 const FEW_CRASHES = 3
 const KEPT_CRASHES = [1, 1, 2, 3] as const
-/** Both counts apply to a fault phase of up to this size, and grow with a larger one. */
+/** The size of fault phase that the crash counts above are meant for. Larger ones keep more crashes. */
 const UNIT = { operations: 50, durationMs: 10_000 }
 const CHANCE_OF_AIMING_AT_REQUESTS = 0.75
 const MAX_AFTER_REQUEST_MS = [15, 40, 100] as const
@@ -46,7 +46,7 @@ export function withFewerRestarts(plan: RunPlan, programs: readonly NodeId[]): R
   return { ...plan, faults }
 }
 
-/** Crashes that have a trigger, or that change the disk or the code, are there for a reason. */
+/** Whether a crash may be dropped: it has no trigger, is not permanent, and changes neither the disk nor the code. */
 function isPlainCrash(fault: Fault): fault is Crash {
   if (fault.kind !== 'kill' && fault.kind !== 'power-loss') return false
   return fault.when === undefined && fault.forGood !== true && fault.disk === undefined && fault.upgrade !== true

@@ -13,7 +13,7 @@ export function fingerprintOf(scenario: string, violation: Violation): string {
   return hex(mixText(mixText(mixText(0, scenario), property), violation.place ?? violation.shape))
 }
 
-/** Whether this is the recorded failure. Older tokens and corpus entries identify it by its text instead of its place. */
+/** Whether a violation has this fingerprint. Older tokens hashed its text instead of the code location that threw. */
 export function hasFingerprint(scenario: string, violation: Violation, fingerprint: string | undefined): boolean {
   if (fingerprintOf(scenario, violation) === fingerprint) return true
   return (violation.formerFingerprint ?? fingerprintOf(scenario, { ...violation, place: undefined })) === fingerprint

@@ -7,7 +7,7 @@ export function maskedViolation(scenario: string, violation: Violation, secrets:
   if (secrets.isEmpty) return violation
   const { expected, actual, shape } = violation
   const summary = secrets.mask(violation.summary)
-  // A shape that was derived from the message has the secret without its digits.
+  // A shape derived from the summary has had its digits replaced, so secrets must be matched in that form.
   const maskedShape = summary === violation.summary ? shape : secrets.mask(shape, withoutNames)
   return {
     ...violation,

@@ -202,7 +202,7 @@ class Run {
     const open = !stopped() && !isScripted && plan.endMs > plan.calmAtMs ? yield* this.calm(stopped) : undefined
     const recovered = open === undefined || open.length === 0 ? undefined : yield* this.extendRecovery(open)
     this.takeFindings()
-    // The final checks would blame the system for what it had no time to finish.
+    // Skip the final checks, which would report unfinished work as a violation.
     if (this.isOverLimit()) return
     // A liveness violation leaves the history complete, and a wrong response in it matters more.
     if (this.violations.length === 0 || keepsGoing || open !== undefined) this.checkHistory(recovered)
@@ -326,7 +326,10 @@ class Run {
     this.violations.sort((a, b) => a.atMs - b.atMs)
   }
 
-  /** Final checks apply to the recovered system. A violation that this run shows too is reported from here, with its trace. */
+  /**
+   * Checks a history property on the extended run. If it fails on this run too, that violation is reported instead,
+   * because it matches this run's trace.
+   */
   private verdictAfterRecovery(recovered: Run, index: number): Verdict {
     const late = this.verdictOf(recovered.ofKind('history')[index]!, recovered)
     if (late.verdict === 'ok') return late

@@ -279,7 +279,7 @@ function parsed(json: Uint8Array): unknown {
   }
 }
 
-/** A checksum is no proof that Petrel wrote it. */
+/** Validates a decoded payload. A correct checksum does not prove that Petrel wrote the token. */
 function isPayload(value: unknown): value is Payload {
   const { c, h, k, s, n, d, a, m, e, o, p } = (value ?? {}) as Partial<Payload>
   const sizes = [s?.nodes, s?.clients, s?.operations, s?.durationMs, m, e]

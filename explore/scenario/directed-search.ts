@@ -4,7 +4,7 @@ import type { ChoiceFault } from '../../sim/faults/faults.ts'
 export interface ScriptPlan {
   /** Draw faults from the seed as the run goes. */
   readonly random?: boolean
-  /** Report a lesson, on which later runs depend. */
+  /** Makes the run report its observations (a "lesson"), from which the search plans later runs. */
   readonly teaches?: boolean
   /** `baseline` counts the possible faults, `single` tries one of them, and `locate` finds source lines. */
   readonly role?: 'baseline' | 'single' | 'locate'
@@ -22,14 +22,14 @@ export interface DirectedRun {
   readonly seed: number
   readonly script: ScriptPlan
   readonly faults?: readonly ChoiceFault[]
-  /** True once every single fault has been planned. */
+  /** True for the runs after all single faults have been planned. An exhaustive sweep skips them. */
   readonly isOptional?: boolean
 }
 
-/** Counts by key. They are added up over all runs. */
+/** Named counters of what a run exercised. They are summed over all runs. */
 export type Facts = Readonly<Record<string, number>>
 
-/** Yields batches of runs, and receives the lesson of each run that teaches. It may end with facts of its own. */
+/** Yields batches of runs, and receives the observations of those marked `teaches`. It may return further counters. */
 export type DirectedRuns = Generator<readonly DirectedRun[], Facts, readonly unknown[]>
 
 /** A search in which later runs depend on earlier ones. */

@@ -7,7 +7,7 @@ import { minimize } from './minimize.ts'
 import type { Smallest } from './smallest.ts'
 
 const MAX_REPLAYS = 250
-/** A longer list explains nothing, and the seed is the shorter way to write it. */
+/** If a failure needs more scheduling choices than this, it keeps its seed, because a list would explain nothing. */
 const MAX_LISTED = 10
 const MAX_LOSSES_TRIED = 8
 
@@ -36,13 +36,13 @@ export function listChoices(scenario: Scenario, smallest: Smallest, isScripted: 
   const needed = neededChoices(choicesOf(plan), fails)
   if (needed.length > MAX_LISTED && !isScripted) return
   const simplest = isScripted ? lostMessages(scenario, planWith(needed)).find(fails) : undefined
-  // Recorded again, because times and rivals have changed with the choices that were removed.
+  // Record the choices again: removing the others has changed their times and the operations that they race with.
   const listed = planWith(choicesOf(planWith(simplest ?? needed)))
   const result = executeRun(scenario, listed)
   if (smallest.shows(result)) Object.assign(smallest, { plan: listed, result })
 }
 
-/** A script's few faults go first: most failures need one or two of them, and none of the many other choices. */
+/** Minimizes the choices. Injected faults are tried alone first, because most failures need nothing else. */
 function neededChoices(all: readonly Fault[], fails: (choices: readonly Fault[]) => boolean): readonly Fault[] {
   const faults = all.filter((choice) => choice.kind === 'choice' && choice.type === 'fault')
   if (faults.length > 0 && fails(faults)) return minimize(faults, fails)
@@ -51,7 +51,9 @@ function neededChoices(all: readonly Fault[], fails: (choices: readonly Fault[])
   return minimize([...needed, ...others], fails)
 }
 
-/** One lost message, above all a response, explains a failure better than delays and partitions with the same effect. */
+/**
+ * Candidate fault lists that each drop one message, responses first. They are easier to read than delays or partitions.
+ */
 function lostMessages(scenario: Scenario, plan: RunPlan): readonly (readonly Fault[])[] {
   const faults = plan.faults.filter((fault) => fault.kind === 'choice').filter(({ type }) => type === 'fault')
   if (faults.length <= 1 && faults.every(({ step }) => step?.startsWith('lose '))) return []

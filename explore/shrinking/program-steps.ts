@@ -6,7 +6,7 @@ import { namedOperations } from './moves.ts'
 import { toMicros } from './retime.ts'
 import type { Smallest } from './smallest.ts'
 
-// Replays of Node.js programs are too expensive for a long random search. These steps go directly for what it finds.
+// Targeted shrinking steps for Node.js programs, whose replays are too expensive for a long random search.
 
 const BRIEF_OUTAGE_MS = 5
 const RECENT_OPERATIONS = 3
@@ -22,7 +22,10 @@ export function dropFaultsFirst(smallest: Smallest, maxCost: number): void {
   minimize(smallest.plan.faults, (faults) => smallest.cost < untilCost && smallest.accept({ ...smallest.plan, faults }))
 }
 
-/** A fault can seem necessary only because it delays a request. Requests that start after the violation are dropped. */
+/**
+ * Schedules each request at the time when it actually started, so that faults which only delayed it can be removed.
+ * Requests that start after the violation are dropped.
+ */
 function withActualTimes({ plan, result }: Smallest): RunPlan {
   const invokedMs = new Map(result.history.map(({ id, invokedAtMs }) => [id, invokedAtMs]))
   const operations = plan.operations.flatMap((operation) => {
@@ -39,7 +42,7 @@ function withRecentOperations({ plan, result }: Smallest): RunPlan {
   return { ...plan, operations: plan.operations.filter(({ id }) => named.has(id) || recent.has(id)) }
 }
 
-/** After a long outage, a second crash can seem necessary only because it brings the restart forward. */
+/** Shortens outages. After a long one, a second crash can seem necessary only because it brings the restart forward. */
 function withBriefOutages(plan: RunPlan): RunPlan {
   const faults = plan.faults.map((fault) =>
     isCrash(fault) && (fault.restartAfterMs ?? 0) > BRIEF_OUTAGE_MS

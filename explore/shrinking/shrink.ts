@@ -49,7 +49,7 @@ const KEEP_SEED_CHANCE = 0.25
 const LAST_MS = [800, 1600, 3200] as const
 const SEEDS_PER_FAULT = 12
 const OTHER_SEEDS = 20
-/** The same two limits, for a failure of Node.js programs that is already small. */
+/** Lower values of `SEEDS_PER_FAULT` and `OTHER_SEEDS`, for an already small failure of Node.js programs. */
 const QUICK_SEEDS_PER_FAULT = 2
 const QUICK_OTHER_SEEDS = 5
 /** The maximum number of seeds to shrink for one failure. */

@@ -12,7 +12,7 @@ const CRASHES = ['power-loss', 'power-loss', 'kill', 'crash-in-output', 'crash-i
 const AFTER_MS = [1, 5, 20, 100] as const
 /** The fraction of crashes triggered by a file rename, which is rare and often implemented incorrectly. */
 const AT_A_RENAME = 0.3
-/** The latest rename of a run that can be a trigger. */
+/** Only this many of a run's first renames can trigger a crash. */
 const MAX_RENAMES = 30
 const RESTART_AFTER_MS = [1, 5, 30, 200] as const
 /** Every nth occurrence of a note triggers a crash. */

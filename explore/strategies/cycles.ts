@@ -30,7 +30,7 @@ export const cycles: Strategy = {
     const patterns = FAULT_PATTERNS.filter(({ needs }) => needs.every((kind) => kinds.includes(kind)))
     const recoveryMs = random.pick(RECOVERY_MS)
     const openings = subject.menu.leads === undefined ? [] : OPENINGS
-    // A stack. After the openings, every pattern is used once before any repeats.
+    // The patterns still to use, as a stack. After the openings, every pattern is used once before any repeats.
     let left: FaultPattern[] = openings
       .flatMap(({ blow, share }) => (patterns.includes(blow) && random.chance(share) ? [blow] : []))
       .reverse()

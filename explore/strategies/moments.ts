@@ -14,7 +14,10 @@ const AIMS: readonly Aim[] = [
   { gathered: 0.6, favourites: true, intensities: [1] },
 ]
 
-/** Candidates for the fraction of faults that wait for a note, and of the rest that target a note's last writer. */
+/**
+ * Each run picks one value from each list. `WAITING` is the fraction of faults that a trace note triggers, and `AIMED`
+ * is the fraction of the rest that target the node which last wrote a note.
+ */
 const WAITING = [0, 0.1, 0.3] as const
 const AIMED = [0.2, 0.5, 0.8] as const
 /** The mean number of faults triggered by each occurrence of a note. */

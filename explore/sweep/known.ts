@@ -18,7 +18,7 @@ export function knownEntry(
   )
 }
 
-/** Counts the known failures of a part as facts instead. */
+/** Removes the failures that match an entry of `known`, and counts them in `facts`. */
 export function withoutKnown(part: SweepPart, known: readonly (string | RegExp)[] = []): SweepPart {
   if (known.length === 0) return part
   const facts = { ...part.facts }

@@ -71,7 +71,7 @@ export function observationsOf(result: RunResult, plan: RunPlan, seed: number): 
     if (key !== undefined)
       tally.add({ kind, key: shortened(key), example: shortened(example), seed, count: 1, runs: 1 })
   }
-  // Timeouts of state machines are part of their protocols, while those of programs may hide an error.
+  // Without faults, a program's failed operation suggests a mistake. For state machines, timeouts are normal.
   const expectsNoErrors = (result.programStarts ?? 0) > 0 && Object.keys(result.faults).length === 0
   for (const operation of result.history) if (operation.id >= 0) observeOperation(operation, expectsNoErrors, observe)
   observeProgress(result, plan, observe)

@@ -12,7 +12,7 @@ export interface Evidence extends Pick<SweepSummary, 'firstSeed' | 'runs' | 'unk
   readonly coverage?: Coverage | undefined
 }
 
-/** A rare type of operation can fail a few times by chance: it takes this many attempts, or all of this many runs. */
+/** The numbers of attempts and of runs from which a type of operation that always fails is not put down to chance. */
 const MIN_ATTEMPTS = 5
 const MIN_RUNS = 3
 const MIN_REJECTING_RUNS = 10
@@ -79,8 +79,9 @@ function untested(settings: Settings, evidence: Evidence): string | undefined {
 }
 
 /**
- * Workloads include occasional requests that a correct system nearly always rejects, such as removing a live member, or
- * that often time out under faults. An operation that is in every run may be a final check, and has no such excuse.
+ * Whether a type of operation is rare enough that never succeeding is normal. Workloads include occasional requests
+ * that a correct system nearly always rejects, such as removing a live member, or that often time out under faults. An
+ * operation that occurs in every run is not excused, because it may be a final check.
  */
 function isPlausible({ key, count, runs }: Observation, { operations }: Settings, evidence: Evidence): boolean {
   if (count >= RARE_FRACTION * operations * evidence.runs) return false

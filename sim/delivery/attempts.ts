@@ -75,8 +75,8 @@ export class Attempts {
 }
 
 /**
- * The delay until stalled data is retransmitted after a link reopens. The retransmission interval doubles each time, so
- * the next one comes within the time already waited.
+ * The delay from the reopening of a link until stalled data is retransmitted. The retransmission interval doubles each
+ * time, so the delay is at most the time already waited.
  */
 export function retransmitDelayUs(seed: number, key: number, waitedUs: number): number {
   return draw(mix(seed, key), 4) % (Math.max(0, waitedUs) + 1)

@@ -12,7 +12,7 @@ export interface ConnectionHost {
   choicesOf(node: Endpoint): Choices
   /** Allocates a message number. */
   nextMessage(): number
-  /** The effect of a fork on the segment that is about to arrive, if any. */
+  /** The effect of a fork (a manual change to the run) on the segment that is about to arrive, if any. */
   forkOfSegment(number: number): MessageFate | undefined
   /** Delivers a socket event from `peer` to the process on `node`. */
   heard(node: Endpoint, peer: Endpoint, event: KernelEvent, number: number, cause: number): void
@@ -139,7 +139,7 @@ const READ_BYTES = 65_536
 const PACKET_BYTES = 1448
 /** Linux delivers writes up to this size in one piece on the loopback interface. */
 const LOOPBACK_PACKET_BYTES = 32_768
-/** Delimiters and length prefixes lie this close to the ends of a write, so cuts there find most framing bugs. */
+/** Delimiters and length prefixes lie this close to the ends of a write, so ending reads there finds framing bugs. */
 const EDGE_BYTES = 6
 
 /** The number of bytes after which the next read ends. The seed may cut the stream at any byte that has arrived. */
@@ -164,14 +164,14 @@ export function chooseReadSize(flow: Flow, nowUs: number, choices: Choices): num
   return cut >= 1 ? Math.min(Math.floor(cut), READ_BYTES) : READ_BYTES
 }
 
-/** Tokens of version 2 were recorded with cuts between full packets only. */
+/** The read size for version 2 replay tokens, whose runs split a write only between full packets. */
 export function legacyReadSize({ bytes }: Segment, drawn: number): number {
   if (bytes.length <= PACKET_BYTES || drawn % 4 !== 0) return READ_BYTES
   const packets = Math.ceil(bytes.length / PACKET_BYTES)
   return Math.min(READ_BYTES, PACKET_BYTES * (1 + ((drawn >>> 2) % (packets - 1))))
 }
 
-/** The part of a blocked write that does not fit the kernel's buffer is still in the process, and is lost with it. */
+/** Drops the part of a blocked write that did not fit the kernel's buffer, which is lost when the process dies. */
 export function dropUnbuffered(flow: Flow): void {
   const last = flow.segments.at(-1)
   if (!flow.isFull || last?.kind !== 'data') return

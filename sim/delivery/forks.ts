@@ -16,7 +16,7 @@ export type Intervention =
   | {
       readonly kind: 'kill' | 'power-loss'
       readonly node: NodeId
-      /** The time of the event. Its number is not enough, because unnumbered steps can precede it. */
+      /** The time of event `atEvent`. Its number is not enough, because unnumbered steps can precede it. */
       readonly atMs: Millis
       readonly restartAfterMs: Millis
     }
@@ -119,7 +119,7 @@ export class Forks {
     }
   }
 
-  /** Earlier draws are unaffected: in-flight messages, active timers and pending syncs keep their times. */
+  /** Reseeds later random draws. In-flight messages, active timers and pending syncs keep their times. */
   private reseed(luck: number): void {
     const { host } = this
     host.seed = seedKey(luck)

@@ -12,7 +12,7 @@ export type Ending = 'in good order' | 'killed' | 'without power'
 
 /** The parts of the world that streams use. */
 export interface StreamHost extends AttemptHost {
-  /** The effect of a fork on the message that is about to arrive, if any. */
+  /** The effect of a fork (a manual change to the run) on the message that is about to arrive, if any. */
   forkOfSegment(number: number): MessageFate | undefined
   dropped(from: Endpoint, to: Endpoint, body: unknown, number: number, cause: number, reason: string): void
   delivered(from: Endpoint, to: Endpoint, body: unknown, number: number, cause: number): void

@@ -13,7 +13,7 @@ export class TraceHash {
   events = 0
   private a = 0x9e3779b9 | 0
   private b = 0x85ebca6b | 0
-  /** The first lane after each 64 events. */
+  /** The first 32 bits of the hash, saved after every 64 events. */
   readonly checkpoints: number[] = []
   /** A hash of each event's inputs and outputs, indexed by event number minus one. Kept only with `verify`. */
   readonly contents: number[] | undefined

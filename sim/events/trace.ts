@@ -125,7 +125,7 @@ export interface Trace {
 export interface ProcessAtEnd {
   readonly node: NodeId
   readonly isUp: boolean
-  /** How its environment differed from a real one. */
+  /** Descriptions of how the program's simulated environment differed from a real one. */
   readonly notices: readonly string[]
   readonly awaits: readonly PendingAwait[]
 }

@@ -19,15 +19,18 @@ export type ChoiceType = (typeof CHOICE_TYPES)[number]
  */
 export type Scheduling = 'seeded' | 'fixed' | 'legacy'
 
-/** Both arguments are in [0, 1). `ofRun` is the same for all choices of one type in a run, so that runs differ in kind. */
+/**
+ * Draws the value of a choice. `random()` and `ofRun` are in [0, 1). `ofRun` is the same for all choices of one type in
+ * a run, so it can make them frequent in some runs and rare in others.
+ */
 export type DrawChoice = (random: () => number, ofRun: number) => number
 
-/** Decides, for one node, what Node.js and the operating system leave open. */
+/** Makes one node's nondeterministic choices, such as the order in which asynchronous calls complete. */
 export interface Choices {
   readonly isLegacy: boolean
   /** Returns 0 for the usual behaviour. `operation` identifies the choice in tokens and names it in reports. */
   choose(type: ChoiceType, operation: string, draw: DrawChoice): number
-  /** An operation takes effect now. Reports name it as the other side of a race with one that is being delayed. */
+  /** Records that an operation takes effect now, so that reports can say what a delayed operation raced with. */
   happened(operation: string): void
   /** How long a client waits so that its request coincides with a pending timer; `idleMs` is a planned idle gap. */
   beforeRequest(id: number, idleMs?: number): number

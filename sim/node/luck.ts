@@ -5,7 +5,7 @@ import type { SimulatedNode } from './node.ts'
 const BUGGIFY_SITE_ACTIVE = 0.25
 const BUGGIFY_FIRES = 0.05
 
-/** Whether a rare path is taken: each site is active in some runs, and then fires now and then. */
+/** Implements `ctx.buggify`. Each label is enabled in some runs only, and there returns true occasionally. */
 export function buggifies(seed: number, node: SimulatedNode, label: string): boolean {
   const site = mixText(seed, label)
   if (draw(site, 0) * UNIT >= BUGGIFY_SITE_ACTIVE) return false

@@ -80,7 +80,7 @@ export interface ArmedCrash {
   readonly recovering: boolean
 }
 
-/** A sync that blocks its program. Its outcome is decided at the call, which has to return or throw. */
+/** A synchronous `fsync`. Its outcome is decided when it is called, because the call must return or throw. */
 export interface BlockingSync {
   readonly sync: FileSync
   readonly latencyUs: number
@@ -131,7 +131,7 @@ export class SimulatedNode implements Endpoint {
   busyUntilUs = 0
   /** The process on its host, possibly itself, that is in a blocking sync. */
   blockedBy: SimulatedNode | undefined
-  /** The deploy whose SIGTERM it was sent. */
+  /** The `deploy` fault that has sent this process a SIGTERM, if any. */
   deploy: (RestartPolicy & { readonly id: number }) | undefined
   /** True after a power loss on the host. The node then restarts with the next process there. */
   awaitsPower = false

@@ -27,7 +27,7 @@ export interface ResumeHost extends ContextHost {
   handle(node: SimulatedNode, handler: Handler, name?: keyof AnyMachine): void
 }
 
-/** Takes the place of the start's cause in the random key of a resumed node. */
+/** A node's random key depends on the cause of its start. A node resumed from saved state uses this value instead. */
 const PAST = 0x51000000
 /** The range of restart delays for a node that was saved while down. */
 const RESTART_DELAY_US = [50_000, 2_000_000] as const

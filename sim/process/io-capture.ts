@@ -17,7 +17,9 @@ export class IoCapture {
   readonly locators = new Map<string, () => SourceLine | undefined>()
   private readonly probes = new Map<string, ProcessProbe>()
   private readonly secrets = new Map<string, string>()
-  /** Following promises is slow and has a budget, so a run that cares about a later part turns it off until then. */
+  /**
+   * Whether to capture stacks across promises. That is slow and limited, so a run may turn it off during its set-up.
+   */
   followsPromises = true
   /** The line that made the call which is taking effect. */
   lastSource: SourceLine | undefined

@@ -164,7 +164,7 @@ export class Processes {
     for (const other of others) if (other.awaitsPower) this.startIn(other, 0, { cause, disk: 'kept', upgrade: false })
   }
 
-  /** A blocking sync stalls the whole host, so that no process sees what the caller writes after the sync too early. */
+  /** Stalls all processes on the host during a blocking sync, so that none sees the caller's later writes too early. */
   block(node: SimulatedNode): void {
     for (const other of onHostOf(node, this.host.nodes)) other.blockedBy = node
   }
@@ -201,7 +201,7 @@ export class Processes {
     }
   }
 
-  /** The old process of a deploy is gone. The new one starts whatever its exit code was. */
+  /** Schedules the new process of a deploy once the old one has ended, whatever its exit code was. */
   private replace(node: SimulatedNode, reason: string): void {
     const deploy = node.deploy!
     this.crash(node, false, reason, deploy.id)
@@ -316,7 +316,7 @@ export class Processes {
   }
 
   private goDown(node: SimulatedNode, ending: Ending): void {
-    // Writes behind another process's sync are that process's to lose.
+    // During another process's blocking sync, the queued writes belong to that process and must be kept.
     if ((node.blockedBy ?? node) === node) node.disk.kill()
     this.unblock(node)
     node.blockingSyncs = undefined

@@ -15,24 +15,24 @@ interface SchedulerHost {
   }
 }
 
-/** A choice other than the usual one, and the operations that took effect on its host while it lasted. */
+/** A non-default scheduling choice, and the operations that took effect on the same host during its delay. */
 export interface MadeChoice {
   readonly choice: ChoiceFault
   readonly meanwhile: string[]
 }
 
-/** Outside an idle gap a request moves by no more than this, so that a workload keeps its shape. */
+/** The longest that a request is postponed to coincide with a timer, except in a planned idle gap. */
 const MAX_REQUEST_SHIFT_MS = 50
-/** A delay comes on top of the time that a call takes anyway. */
+/** The normal duration of an asynchronous call, to which a chosen delay is added. */
 const USUAL_CALL_US = 100
 
-/** Makes the choices of all programs. Each has a key of its own, so removing one does not redraw the others. */
+/** Makes the scheduling choices of all programs. Each has its own random key, so removing one leaves the rest alone. */
 export class Scheduler {
   /** Set it to an empty list to record the choices of a run. */
   made: MadeChoice[] | undefined
-  /** While choices are recorded: the writes of a script test that could be lost. */
+  /** While choices are recorded: a fault for each message of a script test that shrinking may try to drop. */
   readonly losses: readonly [responses: ChoiceFault[], requests: ChoiceFault[]] = [[], []]
-  /** The faults that a script test planned by other means, and that never met their step. */
+  /** The number of faults that `checkOperations` aimed at a step which did not occur. */
   missed = 0
   private readonly injectedSteps = new Set<string>()
   private readonly host: SchedulerHost
@@ -49,13 +49,13 @@ export class Scheduler {
     this.listed.set(`${node} ${type} ${operation} ${occurrence}`, value)
   }
 
-  /** A script test has injected a fault at a step. */
+  /** Records that a script test has injected a fault at a step. */
   injected(choice: ChoiceFault): void {
     this.injectedSteps.add(`${choice.step} ${choice.occurrence}`)
     this.made?.push({ choice, meanwhile: [] })
   }
 
-  /** How many listed choices of type `fault` the run has not come to. */
+  /** The number of planned script test faults that the run has not injected. */
   get faultsMissed(): number {
     const isMissed = ({ node, type, operation, occurrence, step }: ChoiceFault): boolean =>
       step !== undefined

@@ -2,7 +2,7 @@ import { isPackageFrame, parseStack, positionOf, type StackFrame } from './stack
 
 /** Petrel's own folders, relative to where it is installed. */
 const OWN = /^(?:sim|checks|explore|nodes|scenarios|runtime|commands|runner|programs|apps|reports|bench)\//
-/** These call the user's code. The frames below them only show how the run was started. */
+/** Petrel's modules that call user code. Stack frames below them only show how the run was started. */
 const CALLERS =
   /^(?:sim\/process\/(?:handlers|processes)|explore\/run\/(?:asked|watch|run)|explore\/exhaustive\/[\w/-]+)\.[jt]s$/
 /** The bundled state machines count as code under test if the stack has no user code. */

@@ -8,7 +8,7 @@ import type { HttpHeaders } from './http.ts'
 export const PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'
 export const FrameType = { data: 0, headers: 1, reset: 3, settings: 4, ping: 6, goaway: 7, windowUpdate: 8 } as const
 export const Flag = { endStream: 1, ack: 1, endHeaders: 4 } as const
-/** By error code. */
+/** The names of the errors, indexed by error code. */
 export const ERROR_NAMES: readonly string[] =
   `NO_ERROR PROTOCOL_ERROR INTERNAL_ERROR FLOW_CONTROL_ERROR SETTINGS_TIMEOUT
   STREAM_CLOSED FRAME_SIZE_ERROR REFUSED_STREAM CANCEL COMPRESSION_ERROR CONNECT_ERROR ENHANCE_YOUR_CALM

@@ -23,9 +23,9 @@ export interface MongodbMessage {
 export interface MongodbCommand {
   readonly name: string
   readonly collection: string | undefined
-  /** Monitoring, authentication or replication. */
+  /** True for monitoring, authentication and replication commands. */
   readonly isRoutine: boolean
-  /** A transaction is open after it. */
+  /** Whether a transaction is open after this command. */
   readonly inTransaction: boolean
 }
 
@@ -40,7 +40,7 @@ export function commandOf(body: Document): MongodbCommand {
   }
 }
 
-/** A write reports its failure inside a successful reply. */
+/** Finds the error in a reply. MongoDB reports failed writes inside an otherwise successful reply. */
 export function errorOf(reply: Document): { code?: number; codeName?: string; errmsg?: string } | undefined {
   return 'errmsg' in reply ? reply : (reply['writeErrors']?.[0] ?? reply['writeConcernError'] ?? undefined)
 }

@@ -43,12 +43,12 @@ const LAST_STATEMENT = 0xffffffff
 
 export interface MysqlCommand {
   readonly name: string
-  /** Of a query, or of a statement that is prepared or executed. */
+  /** The SQL text of a query, or of a statement that is being prepared or executed. */
   readonly sql?: string | undefined
   readonly parameters?: readonly MysqlValue[]
 }
 
-/** Columns and rows are packets, which only some readers need to decode. */
+/** The result of one statement. Columns and rows are kept as raw packets, because few callers need them decoded. */
 export interface MysqlResult {
   readonly columns: readonly Uint8Array[]
   readonly rows: readonly Uint8Array[]
@@ -63,7 +63,7 @@ export interface MysqlResponse {
   autocommit?: boolean
 }
 
-/** The greeting has neither member. A response has the command that it answers. */
+/** A command, or a response together with the command that it answers. The server's greeting has neither. */
 export interface MysqlMessage {
   readonly command?: MysqlCommand | undefined
   readonly response?: MysqlResponse

@@ -1,6 +1,6 @@
 /**
- * How a protocol names its steps for the fault search. Tokens store the `key` of a step, so changing how keys are
- * derived detaches saved regressions.
+ * Splits network traffic into steps: the requests and responses at which script tests inject faults. Replay tokens
+ * store the `key` of a step, so changing how keys are derived breaks saved tokens.
  */
 
 /**
@@ -33,7 +33,7 @@ export interface StepResponse {
 
 /** Follows one connection, and is given every write of both ends. It must not throw on invalid input. */
 export interface StepReader {
-  /** Returns the requests that these bytes make known. */
+  /** Consumes bytes from the client and returns the new requests in them. */
   request(bytes: Uint8Array): readonly StepRequest[]
   /**
    * Returns the responses in these bytes, each with the object that `request` returned. For a message that the server
@@ -49,7 +49,7 @@ const WORD = /^(?![a-f]+[-_.]|.*@)[a-z]{3,}[-_.]/
 
 /** Replaces the parts of a path or key that look like ids. */
 export function withoutIds(name: string, placeholder = '*'): string {
-  // In a key or a file name, a word before the id says what it is.
+  // In a key or a file name, keep the word before the id, because it says what the id refers to.
   const replace = (part: string): string => (placeholder === '*' ? (WORD.exec(part)?.[0] ?? '') : '') + placeholder
   return shortKey(
     name.slice(0, 10 * MAX_KEY_LENGTH).replace(/[^/:]+/g, (part) => (VALUE.test(part) ? replace(part) : part)),

@@ -114,7 +114,7 @@ export function record({ required = {}, optional = {}, open = false }: Shape): C
       if (mistake !== undefined) return check === undefined ? mistake : inside(name, mistake)
     }
     for (const name of Object.keys(required)) {
-      // It may be inherited, as the methods of a class are.
+      // A required field may be inherited, as the methods of a class are.
       const mistake =
         given[name] === undefined || !Object.hasOwn(given, name) ? checks.get(name)!(given[name]) : undefined
       if (mistake !== undefined) return inside(name, mistake)

@@ -18,7 +18,7 @@ export function recordedResult(operation: RecordedOperation, line: number, mayBe
   )
 }
 
-/** The `value` of a transaction lists its reads with or without their results, so only the whole file can tell which. */
+/** Whether the read results of transactions are in `value`. That is assumed if no operation has a separate result. */
 export function hasResultsInValues(operations: readonly RecordedOperation[]): boolean {
   return operations.every(({ output, strayResult }) => output === undefined && strayResult === undefined)
 }

@@ -48,7 +48,8 @@ export class DeliveryAudit {
   private readonly certain: boolean[] = []
   private readonly deliveredAs: number[] = []
   /**
-   * Identical inputs form a linked list. `alike` gives its head, which indexes its tail and its next undelivered input.
+   * Identical inputs form a list linked by `nextAlike`, and `alike` maps a record to the head of its list. Indexed by
+   * that head, `lastAlike` gives the tail and `awaited` the next undelivered input.
    */
   private readonly alike = new Map<unknown, number>()
   private readonly nextAlike: number[] = []

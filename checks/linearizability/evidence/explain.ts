@@ -128,7 +128,7 @@ function unordered<Input, Output>(
   }
 }
 
-/** A core omits results that came later or are not needed. This names those that the shown order contradicts. */
+/** Names the operations whose results the counterexample omits, if the order shown contradicts those results. */
 function leftOpen<Input, Output>(
   order: readonly Entry<Input, Output>[],
   name: (entry: Entry<Input, Output>) => string,

@@ -173,7 +173,7 @@ function bisectedPrefix<Input, Output>(
   return shortest
 }
 
-/** Whether discarding the results of the operations pending at this rank allows them no additional behaviour. */
+/** Whether the operations pending at this rank would have the same possible effects if their results were unknown. */
 function canDoNoMoreUnanswered<Input, Output>(operations: Operations<Input, Output>, rank: number): boolean {
   const { calls, entries, invoked, returned } = operations
   for (let index = 0; index < operations.count && invoked[index]! < rank; index++) {

@@ -89,7 +89,9 @@ class OrderSearch {
     return true
   }
 
-  /** A possible commit or read-only transaction never rules out an order, so it needs no alternatives. */
+  /**
+   * A commit or read-only transaction that can run now never rules out an order, so no alternatives are tried for it.
+   */
   private frame(): Frame {
     for (const member of this.open) if (this.canCommit(member, 0)) return { candidates: [~member], next: 0 }
     const candidates = this.waiting.next().filter((member) => this.canBegin(member))

@@ -54,7 +54,7 @@ export interface PreVoteReply {
   /** The requested term if granted, otherwise the voter's current term. */
   readonly term: number
   readonly granted: boolean
-  /** The requester may have missed the addition of the current leader, and cannot talk to an unknown server. */
+  /** The addresses of servers added at runtime. The requester needs them if it missed the leader's addition. */
   readonly addresses?: Addresses
   /** Sent only to a removed server, which gets no heartbeats but may still need to redirect clients. */
   readonly leader?: NodeId

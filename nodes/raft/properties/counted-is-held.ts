@@ -30,7 +30,7 @@ export const countedIsHeld: AlwaysProperty<Map<string, number>> = always(
 
 interface Committed {
   index: number
-  /** A leader was elected by a minority. It would miscount here too, so election safety is left to report the bug. */
+  /** Set once a minority has elected a leader. This check is then skipped, so that election safety reports the bug. */
   hasMinorityElected: boolean
 }
 

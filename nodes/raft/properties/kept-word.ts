@@ -5,8 +5,8 @@ import { sameEntry } from './same-entry.ts'
 import { serverState } from './server-state.ts'
 
 /**
- * Invariants of a single server. They fail immediately and at the faulty server, whereas much more has to go wrong
- * before a term has two leaders or two servers apply different entries.
+ * Invariants of a single server. They fail immediately and at the faulty server. Cluster-wide invariants fail only
+ * after more has gone wrong, such as two leaders in one term.
  */
 
 /** A former leader still remembers its vote for itself after a crash (section 5.2). */

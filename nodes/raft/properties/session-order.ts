@@ -3,9 +3,9 @@ import type { Entry } from '../messages/messages.ts'
 import { serverState } from './server-state.ts'
 
 /**
- * Linearizability lets a write whose client gave up take effect once, at any later time. A session promises more: not
- * after a later write of the same session. Written values must be unique. Only an uncompacted log shows that a write
- * had no earlier entry, so runs with snapshots are not judged.
+ * A write never takes effect after a later write of the same session. Linearizability alone would allow that for a
+ * write whose client gave up. Written values must be unique. The check needs a complete log, so it is skipped if every
+ * running server has compacted its log.
  */
 export const sessionOrder: HistoryProperty = afterwards(
   'the writes of a session take effect in order',

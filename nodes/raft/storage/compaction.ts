@@ -10,7 +10,7 @@ import type { RaftState, SnapshotInProgress } from '../state/state.ts'
 
 /** The maximum number of snapshot intervals to skip under load. Without a limit, the log could grow forever. */
 const MAX_POSTPONED = 30
-/** Uncommitted entries count as a backlog from this fraction of the snapshot interval, with a minimum of two. */
+/** The number of uncommitted entries that counts as a backlog, as a fraction of the snapshot interval. */
 const BACKLOG_SHARE = 0.3
 
 /**

@@ -87,7 +87,9 @@ function method(classId: number, methodId: number, fields?: string): Method {
   return { id: (classId << 16) | methodId, fields: (fields?.split(' ') ?? []) as Method['fields'] }
 }
 
-/** A client's trailing fields are left out if nothing reads them, which keeps its credentials out of reports. */
+/**
+ * The methods by name. Unused trailing fields of client methods are omitted, which keeps credentials out of reports.
+ */
 export const METHODS: Readonly<Record<string, Method>> = {
   'connection.start': method(10, 10, 'versionMajor versionMinor peerProperties mechanisms locales'),
   'connection.start-ok': method(10, 11),

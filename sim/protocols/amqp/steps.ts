@@ -12,7 +12,7 @@ interface Channel {
   readonly queues: Map<string | number, string>
 }
 
-/** A message starts a step, or answers earlier ones. */
+/** Whether a message starts a step (a request at which a fault can be injected) or answers earlier ones. */
 export type AmqpRole = { readonly starts: StepRequest } | { readonly answers: readonly StepRequest[] }
 
 const SETTLES = /^basic\.(?:ack|nack|reject)$/
