@@ -374,9 +374,11 @@ export class World implements ContextHost {
       const said = kind === OutputKind.write ? argumentsOf(body as Write) : (body ?? null)
       this.hash.addContent(hashPlain(said as PlainData, kind))
     }
-    if (kind === OutputKind.write) this.io?.requestedWrite(node.id, body as Write)
+    if (kind === OutputKind.write) {
+      this.io?.requestedWrite(node.id, body as Write)
+      this.director?.wrote(node, (body as Write).path)
+    }
     this.outputs.emit(kind, 0, body)
-    if (kind === OutputKind.write) this.director?.wrote(node, (body as Write).path)
   }
 
   setTimer(node: SimulatedNode, timer: TimerName, after: Millis | readonly [Millis, Millis]): void {

@@ -5,7 +5,7 @@ import type { Director } from '../../sim/delivery/director.ts'
 import type { ChoiceFault } from '../../sim/faults/faults.ts'
 import type { NodeId } from '../../sim/machine/machine.ts'
 import type { Endpoint } from '../../sim/network/endpoint.ts'
-import type { SimulatedNode } from '../../sim/node/node.ts'
+import { OutputKind, type SimulatedNode } from '../../sim/node/node.ts'
 import type { World } from '../../sim/world.ts'
 import { processOf } from '../machine.ts'
 import { Evidence } from './evidence.ts'
@@ -25,6 +25,7 @@ export const WAKE_TIMER = 'script'
 const READY_WITHIN_US = 120_000_000
 /** Without a bound, a loop that sleeps and polls for ever would never reach the time limit. */
 const MAX_EXTENSIONS = 1000
+const MAX_STEPS_PER_HANDLER = 64
 const MAX_LISTED_STEPS = 10_000
 
 interface Waiter {
@@ -77,7 +78,9 @@ export class ScriptRun implements Director {
   private readonly occurrences = new Map<string, number>()
   private readonly postponed = new Map<Segment, Interception>()
   private wakeUs = Infinity
-  private hasWritten = false
+  /** For these files and their journals, commits are the steps. */
+  private readonly databaseFiles = new Set<string>()
+  private handlerWrites = 0
   private starts = 0
   private extensions = 0
 
@@ -132,13 +135,25 @@ export class ScriptRun implements Director {
 
   wrote({ id }: Endpoint, path: string): void {
     this.lastActiveUs = this.world.nowUs
-    if (this.hasWritten) return
-    this.hasWritten = true
-    this.reachedFile(id, path, 'write')
+    // A crash at a handler's first write strikes at a random output, up to its first sync.
+    if (this.handlerWrites++ === 0) return this.reachedFile(id, path, 'write')
+    if (this.script === undefined || this.handlerWrites > MAX_STEPS_PER_HANDLER) return
+    if (![...this.databaseFiles].some((file) => path.startsWith(file))) this.reachedExactly(id, path, 'write')
   }
 
   committed({ id }: Endpoint, path: string): void {
-    this.reachedFile(id, path, 'COMMIT')
+    this.databaseFiles.add(path)
+    this.reachedExactly(id, path, 'COMMIT')
+  }
+
+  /** A crash at this step keeps all of the handler's earlier output, and nothing after it. */
+  private reachedExactly(id: string, path: string, verb: string): void {
+    const node = this.world.node(id)
+    const earlier = node.armedCrash
+    this.reachedFile(id, path, verb)
+    if (node.armedCrash === earlier) return
+    this.world.emit(node, OutputKind.crash, node.armedCrash)
+    node.armedCrash = earlier
   }
 
   private reachedFile(id: string, path: string, verb: string): void {
@@ -232,7 +247,7 @@ export class ScriptRun implements Director {
 
   stepped(): void {
     const { world, services, test } = this
-    this.hasWritten = false
+    this.handlerWrites = 0
     this.isOver ||= world.findings.length > 0
     if (this.isOver) return
     this.injector.flush()

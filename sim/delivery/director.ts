@@ -13,7 +13,7 @@ export interface Director {
   /** The first segment of a flow is due. Returns false if a fault has delayed or removed it. */
   admits(flow: Flow): boolean
   received(flow: Flow, bytes: Uint8Array): void
-  /** Called within the handler that writes to the disk. */
+  /** Called within the handler that writes to the disk, before the write joins its output. */
   wrote(node: Endpoint, path: string): void
   /** Called within the handler, after the last write of a transaction in an embedded database. */
   committed?(node: Endpoint, path: string): void

@@ -107,13 +107,7 @@ export class ProcessKernel implements Kernel {
   }
 
   committed(path: string): void {
-    const { host, node } = this
-    const earlier = node.armedCrash
-    host.director?.committed?.(node, path)
-    if (node.armedCrash === earlier) return
-    // Left armed, it would strike at a random output, and never after the handler's first sync.
-    host.emit(node, OutputKind.crash, node.armedCrash)
-    node.armedCrash = earlier
+    this.host.director?.committed?.(this.node, path)
   }
 
   nameServer(): 'up' | 'failing' | 'unreachable' {

@@ -214,6 +214,17 @@ describe('faults by hand', () => {
       expect(sim.steps()).toContainEqual({ from: 'store', to: 'store', request: 'write /app/ids', isWrite: true })
     }))
 
+  test('a process can be killed between two synchronous writes of one handler', () =>
+    run(
+      async (sim) => {
+        sim.killAt('write /app/credits')
+        await expect(post('/')).rejects.toThrow('fetch failed')
+        await sim.settle()
+        expect(await (await fetch('http://shop/')).text()).toBe('1 0')
+      },
+      { services: { shop: { run: './apps/ledger.mjs' } } },
+    ))
+
   const services = { shop: { ...shop, replicas: 2, next: { env: { VERSION: 'new' } } } }
   const versions = () => Promise.all([1, 2].map(async (n) => (await fetch(`http://shop-${n}/version`)).text()))
 
@@ -228,7 +239,7 @@ describe('faults by hand', () => {
       { services, runs: 1 },
     ))
 
-  test('so does the deploy fault', async () => {
+  test('the deploy fault starts the next version', async () => {
     const body: SimulationBody = async (sim) => {
       await sim.withFaults(['deploy'], () => sim.allSettled([post('/version')]))
       expect(new Set(await versions()).size).toBe(1)
