@@ -9,7 +9,7 @@ const failures = [
   { bug: 'B', fingerprint: '3' },
 ]
 
-test('counts each pair of failures once, by shared bug and shared fingerprint', () => {
+test('counts the pairs of failures that share a fingerprint, for the same bug and for different bugs', () => {
   const { sameBug, differentBugs } = confusionOf(failures)
   expect(sameBug).toEqual({ together: 1, of: 4 })
   expect(differentBugs).toEqual({ together: 1, of: 6 })

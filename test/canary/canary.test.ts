@@ -20,12 +20,12 @@ function codeLines(): readonly number[] {
   return lines.flatMap((text, index) => (text.startsWith('//') ? [] : [index + 1]))
 }
 
-describe('the canary', () => {
+describe('the sample file that uses non-deterministic host APIs', () => {
   test('has a compile error on every line under the deterministic configuration', () => {
     expect([...errorsByLine()]).toEqual(codeLines().map((line) => [line, 1]))
   })
 
-  test("mostly compiles once Node's types are included", () => {
+  test("has errors on fewer than half of its lines once Node's types are included", () => {
     expect(errorsByLine('--types', 'node').size).toBeLessThan(codeLines().length / 2)
   })
 

@@ -118,7 +118,7 @@ describe('the initial state', () => {
     expect(judge(history, { budgetSteps: 5, initial: '0' }).verdict).toBe('ok')
   })
 
-  test('is the candidate that explains every key', () => {
+  test('is inferred as the one value that is consistent with the reads of every key', () => {
     const get = (key: string, found: string) => [{ action: 'get', key }, found] as const
     const [put, ...rest] = sequentialHistory(
       [{ action: 'put', key: 'x', value: 'new' }, null],

@@ -18,7 +18,7 @@ function optionsOf(line: string): OptionValues | undefined {
   return options
 }
 
-test('help lists init and run first, and every command under a task', async () => {
+test('help groups all commands under headings, starting with init and run', async () => {
   const { stdout } = await petrelInProcess(ROOT, ['--help'])
   expect(stdout).toMatch(/Show help\n\nGet started:\n {2}init .*\n {2}run /)
   expect(stdout).not.toContain('Commands:')

@@ -50,7 +50,7 @@ test('init overwrites nothing and lists the kept files and the next commands', (
   expect(petrelJson(folder, ['init']).written).toEqual([])
 })
 
-test('--service says what to edit and ignore, and leaves a place for the schema', () => {
+test('init --service prints the next steps and writes a test with a placeholder for the SQL schema', () => {
   const folder = temporaryFolder({ 'package.json': '{ "dependencies": { "pg": "*" } }', 'server.js': '' })
   expect(petrel(folder, ['init', '--service']).stdout).toMatch(
     /Edit the request.*\nAdd petrel-reports\/ to \.gitignore/,
@@ -61,7 +61,7 @@ test('--service says what to edit and ignore, and leaves a place for the schema'
 test.each([
   ['pg', false],
   ['mongoose', true],
-])('a dev container for %s has MongoDB: %s', (name, hasMongodb) => {
+])('init --dev-container includes MongoDB only if the project uses it (%s: %s)', (name, hasMongodb) => {
   const folder = temporaryFolder({ 'package.json': JSON.stringify({ dependencies: { [name]: '*' } }) })
   expect(petrel(folder, ['init', '--dev-container']).status).toBe(0)
   const read = (file: string): string => readFileSync(join(folder, '.devcontainer', file), 'utf8')

@@ -64,7 +64,7 @@ test("petrel maelstrom test has Maelstrom's defaults and logs, and prints its me
   expect(stderr).toContain('recv c1 -> n1 {"type":"echo"')
 })
 
-test('an exceeded limit is reported for the whole run, and its token replays', async () => {
+test('a run that exceeds --max-msgs-per-op fails, and its token replays all of its operations', async () => {
   const folder = join(ROOT, 'test/programs/maelstrom/solutions')
   const args = 'maelstrom test -w broadcast --bin broadcast.ts --time-limit 4 --max-msgs-per-op 1 --json'.split(' ')
   const [{ token }] = JSON.parse((await petrelInProcess(folder, args)).stdout).failures

@@ -90,7 +90,7 @@ describe('planted bugs of a scenario in petrel.config', () => {
     ])
   })
 
-  test.runIf(EXTENDED)('take the same number of runs on any number of cores', () => {
+  test.runIf(EXTENDED)('take the same number of runs with one worker and with three', () => {
     const folder = diceFolder()
     const few = [...GAMES, '--bugs', 'D1,C1', '--searches', '5', '--budget', '60'] as const
     const [alone, shared] = ['1', '3'].map((jobs) => petrelJson(folder, [...few, '--jobs', jobs]))
@@ -153,7 +153,7 @@ test('an interrupted measurement resumes and gives the same result as an uninter
   expect(readFileSync(join(folder, 'state.jsonl'), 'utf8')).toBe(lines)
 })
 
-test.runIf(EXTENDED)('results from different code are shown if complete, but never extended', () => {
+test.runIf(EXTENDED)('a state file from different code can be reported, but no searches can be added to it', () => {
   const folder = diceFolder()
   const args = [...GAMES, '--bugs', 'D1', '--state', 'state.jsonl'] as const
   petrel(folder, args)

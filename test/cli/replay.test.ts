@@ -20,20 +20,24 @@ test.runIf(EXTENDED)('--nemesis none also disables background packet loss', () =
   expect(stdout).toMatch(/^ +loss +· /m)
 })
 
-test.runIf(EXTENDED)('the printed replay command works in a shell for any scenario name', { timeout: 120_000 }, () => {
-  const folder = freshProject()
-  editMachine(folder, "name: 'register'", `name: "bob's own.store"`)
-  const { stdout } = petrel(folder, ['run', '--bug', 'skips-sync', '--bail', '--no-shrink'])
-  const [, line = ''] = /npx petrel (replay (?:\\\n)?.*)/.exec(stdout) ?? []
-  const replayed = spawnSync('sh', ['-c', `"$0" "$1" ${line}`, process.execPath, COMMAND], {
-    cwd: folder,
-    encoding: 'utf8',
-  })
-  expect(replayed.stdout).toContain('VIOLATED linearizable')
-  expect(replayed.status).toBe(1)
-  writeFiles(folder, { 'report.txt': stdout })
-  expect(petrelJson(folder, ['replay', 'report.txt']).outcome).toBe('reproduced')
-})
+test.runIf(EXTENDED)(
+  'the printed replay command works in a shell for a scenario name with a quote and a space',
+  { timeout: 120_000 },
+  () => {
+    const folder = freshProject()
+    editMachine(folder, "name: 'register'", `name: "bob's own.store"`)
+    const { stdout } = petrel(folder, ['run', '--bug', 'skips-sync', '--bail', '--no-shrink'])
+    const [, line = ''] = /npx petrel (replay (?:\\\n)?.*)/.exec(stdout) ?? []
+    const replayed = spawnSync('sh', ['-c', `"$0" "$1" ${line}`, process.execPath, COMMAND], {
+      cwd: folder,
+      encoding: 'utf8',
+    })
+    expect(replayed.stdout).toContain('VIOLATED linearizable')
+    expect(replayed.status).toBe(1)
+    writeFiles(folder, { 'report.txt': stdout })
+    expect(petrelJson(folder, ['replay', 'report.txt']).outcome).toBe('reproduced')
+  },
+)
 
 describe('the token of a failure', () => {
   const folder = sharedProject()

@@ -37,7 +37,7 @@ test('petrel bench loads benchmarks lazily', () => {
   expect([...loadedBy('bench/command.js').files].filter((path) => /^(nodes|checks)\//.test(path))).toEqual([])
 })
 
-test.each(['setup', 'up', 'node', 'client'])('petrel %s loads an application only once it is named', (command) => {
+test.each(['setup', 'up', 'node', 'client'])('petrel %s imports no application at startup', (command) => {
   const { files } = loadedBy(`commands/cluster/${command}.js`)
   expect(files).toContain('apps/index.js')
   expect([...files].filter((path) => /^apps\/[\w-]+\/system\.js$/.test(path))).toEqual([])
@@ -49,7 +49,7 @@ test("import 'petrel' loads a bundle instead of hundreds of modules", () => {
   expect([...packages].filter((name) => ['zod', 'fast-check', 'jiti', 'undici'].includes(name))).toEqual([])
 })
 
-test('bundling adds no planted bug to a server', () => {
+test('the bundles that servers load contain no planted bugs', () => {
   // A chunk names each of its modules in a comment.
   const bugsOf = (entry: string): readonly string[] =>
     [...loadedBy(entry).files].flatMap(

@@ -57,13 +57,13 @@ test('finds the service of a workspace, points it at the servers of the Compose 
   expect(notes[0]).toContain('"search" is not in the test')
 })
 
-test('names a Compose file that is not valid', () => {
+test('invalid YAML in a Compose file is reported with the file name', () => {
   expect(() => detect(project({ 'server.js': '', 'compose.yml': 'a: [' }), true)).toThrow(
     'compose.yml is not valid YAML',
   )
 })
 
-test('a trial lists all obstacles at once', async () => {
+test('a trial start of the service reports all of its startup problems together', async () => {
   const folder = project({
     'server.cjs': `require('one').use(); require('two').use(); require('child_process').spawnSync('ffmpeg')
       throw new Error('SIGNING_KEY is not set')`,

@@ -238,7 +238,7 @@ describe.each([
     expect(stage.ended('a')).toBeUndefined()
   })
 
-  test('a killed process keeps what it wrote, synced or not, and a prefix of what waited behind a sync', async () => {
+  test('a killed process keeps its completed writes and a prefix of the writes queued behind a sync', async () => {
     const stage = newStage()
     await stage.begin({
       a: {

@@ -113,7 +113,7 @@ describe.each([
     expect(since[1]).toBe('old')
   })
 
-  test('a file that a killed process had not synced is durable under its new name after the next sync', async () => {
+  test('a file that a killed process had not synced can be renamed, synced and read after the restart', async () => {
     room.bytes = Infinity
     const stage: Stage = newStage()
     await stage.begin({

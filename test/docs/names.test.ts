@@ -27,6 +27,6 @@ test.each([
   expect(missing(page(name), names)).toEqual([])
 })
 
-test('a name outside a table counts as missing', () => {
+test('a name counts as documented only if it appears in a table', () => {
   expect(missing('`swarm` and\n| `churn` | x |', ['churn', 'swarm', 'pct'])).toEqual(['swarm', 'pct'])
 })

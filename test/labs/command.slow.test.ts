@@ -10,7 +10,7 @@ import { writeSource } from './support.ts'
 const folder = sharedFolder()
 const petrel = (line: string) => petrelInProcess(folder, line.split(' '))
 
-test('a failed stage gives a shrunk run that replays, and start keeps the work', async () => {
+test('lab start keeps an existing solution, and a failed stage prints a shrunk run that replays', async () => {
   writeSource(folder, 'kv-lab/kv.ts', editedSolution('kv', { 'seq !== lastSeq': 'true' }))
   expect((await petrel('lab start kv')).stdout).toMatch(/wrote .*README.md\nkept .*kv.ts/)
   const { status, stdout } = await petrel('lab test kv kv-lab --stage basic,duplicates')
@@ -20,7 +20,7 @@ test('a failed stage gives a shrunk run that replays, and start keeps the work',
   expect(replay).toMatchObject({ status: 1, stderr: '', stdout: expect.stringContaining('REPRODUCED') })
 })
 
-test('a crash costs only its stage, and names stay text in the CSV', async () => {
+test('a submission that crashes loses only the points of that stage, and the CSV escapes submission names', async () => {
   const crashOnAppend = "if (action === 'append') Promise.reject(new Error('boom'))\n$&"
   writeSource(folder, 'class/=1+1/KV.txt', '')
   writeSource(folder, 'class/crashes/kv.ts', editedSolution('kv', { 'const old': crashOnAppend }))
@@ -39,7 +39,7 @@ test('a crash costs only its stage, and names stay text in the CSV', async () =>
   expect(status).toBe(0)
 })
 
-test('a hang is ended by the timeout, and the default seed is private', async () => {
+test('a submission that hangs times out, and grading does not default to a small, guessable seed', async () => {
   writeSource(folder, 'stuck/student/kv.ts', 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)')
   const grades = JSON.parse((await petrel('lab grade kv stuck --stage basic --timeout 3s')).stdout)
   expect(grades.submissions).toMatchObject([{ name: 'student', points: 0, stages: [{ status: 'timeout' }] }])

@@ -18,16 +18,22 @@ const bypassingTheServer = (store: string, prelude = ''): string => `${prelude}
     },
   })`
 
-test.each(['const shared = {}', "import { shared } from './shared.ts'"])('nodes do not share: %s', (prelude) => {
-  writeSource(folder, 'student/shared.ts', 'export const shared = {}')
-  for (const stage of ['basic', 'retries'])
-    expect(grade(bypassingTheServer('shared', prelude), stage).message).toContain('linearizable')
-})
+test.each(['const shared = {}', "import { shared } from './shared.ts'"])(
+  'nodes cannot share state through a module variable: %s',
+  (prelude) => {
+    writeSource(folder, 'student/shared.ts', 'export const shared = {}')
+    for (const stage of ['basic', 'retries'])
+      expect(grade(bypassingTheServer('shared', prelude), stage).message).toContain('linearizable')
+  },
+)
 
-test.each(Object.entries({ globalThis, JSON }))('sharing through %s is an error', (name, object) => {
-  onTestFinished(() => void Reflect.deleteProperty(object, 'shared'))
-  expect(grade(bypassingTheServer(`${name}.shared ??= {}`)).message).toMatch(/The code sets \w+\.shared/)
-})
+test.each(Object.entries({ globalThis, JSON }))(
+  'sharing state between nodes through %s is an error',
+  (name, object) => {
+    onTestFinished(() => void Reflect.deleteProperty(object, 'shared'))
+    expect(grade(bypassingTheServer(`${name}.shared ??= {}`)).message).toMatch(/The code sets \w+\.shared/)
+  },
+)
 
 test('module variables do not survive a crash', () => {
   const source = editedSolution('kv', {
@@ -39,7 +45,7 @@ test('module variables do not survive a crash', () => {
   expect(grade(source, 'server-crashes').status).toBe('failed')
 })
 
-test('a message is a copy', () => {
+test('changing a message after sending it does not affect the receiver', () => {
   expect(grade(editedSolution('kv', { 'ctx.send(client, reply)': "$&; reply.value = 'changed'" })).status).toBe(
     'passed',
   )
@@ -64,12 +70,12 @@ test.each([
   expect(outcome).toEqual({ status: 'failed', seed: 1, message: expect.stringMatching(message) })
 })
 
-test('waiting until the faults are over earns nothing', () => {
+test('a solution that ignores requests until the faults end fails for lack of progress', () => {
   const source = editedSolution('kv', { 'const lastSeq': 'if (ctx.now < 5000) return\n$&' })
   expect(grade(source, 'server-crashes').message).toContain('Too little progress')
 })
 
-test('claiming leadership without an election earns nothing', () => {
+test('a solution that claims leadership without an election fails', () => {
   const source = `export const createServer = () => ({
     start: (ctx) => ({ role: ctx.self === 'n1' ? 'leader' : 'follower', term: 1 }),
     status: (state) => state,
@@ -78,12 +84,15 @@ test('claiming leadership without an election earns nothing', () => {
   expect(message).toContain('without hearing from a majority')
 })
 
-test.each(['utf8', 'utf16le'] as const)('a Windows file in %s loads', (encoding) => {
-  const source = `\uFEFF${editedSolution('kv', {}).replaceAll('\n', '\r\n')}`
-  expect(grade(Buffer.from(source, encoding)).status).toBe('passed')
-})
+test.each(['utf8', 'utf16le'] as const)(
+  'a submission in %s with a byte order mark and CRLF line endings passes',
+  (encoding) => {
+    const source = `\uFEFF${editedSolution('kv', {}).replaceAll('\n', '\r\n')}`
+    expect(grade(Buffer.from(source, encoding)).status).toBe('passed')
+  },
+)
 
-test('a syntax error names its line, and an oversized file its limit', () => {
+test('a syntax error is reported with its line, and an oversized file with the size limit', () => {
   expect(() => grade('\nconst = 1')).toThrow(/kv\.ts:2:7: Unexpected token/)
   expect(() => grade(' '.repeat(2 ** 21))).toThrow('longer than 1 MiB')
 })

@@ -35,15 +35,18 @@ describe('tsconfig.json', () => {
     expect(await printed(files)).toEqual(['String', 'Array', 'Object', 'Team', 'Date', 'Number', 'Promise', '0'])
   })
 
-  test.each(['ts', 'js'])('standard decorators and using work without it, in a .%s file', async (extension) => {
-    const source = `
+  test.each(['ts', 'js'])(
+    'is not needed for standard decorators and `using` declarations in a .%s file',
+    async (extension) => {
+      const source = `
       const named = (method, { name }) => () => name + ':' + method()
       class Bank { @named pay() { return 1 } }
       await using late = { async [Symbol.asyncDispose]() { console.log('late') } }
       { using early = { [Symbol.dispose]() { console.log('early') } } }
       console.log(new Bank().pay())`
-    expect(await printed({ [`n1.${extension}`]: source }, extension)).toEqual(['early', 'pay:1', 'late'])
-  })
+      expect(await printed({ [`n1.${extension}`]: source }, extension)).toEqual(['early', 'pay:1', 'late'])
+    },
+  )
 
   test('paths, baseUrl and JSX options are found through references and extends', async () => {
     const files = {
@@ -57,13 +60,13 @@ describe('tsconfig.json', () => {
     expect(await printed(files)).toEqual(['p!'])
   })
 
-  test('a base that is missing is an error', async () => {
+  test('extending a missing file is an error', async () => {
     const { findings } = await runIn(project({ 'tsconfig.json': '{ "extends": "./gone" }', 'n1.ts': '' }), ['n1'])
     expect(findings[0]!.summary).toMatch(/tsconfig\.json.*gone/)
   })
 
   test.each(['{ "extends": "./gone" }', '{ "compilerOptions": { "baseUrl": "." } }'])(
-    '%s does not affect JavaScript',
+    'the content %s does not affect imports in JavaScript files',
     async (config) => {
       const files = {
         'tsconfig.json': config,
@@ -75,7 +78,7 @@ describe('tsconfig.json', () => {
     },
   )
 
-  test('CommonJS output keeps the order and interop of tsc', async () => {
+  test('CommonJS output evaluates imports in the same order and with the same interop as tsc', async () => {
     const files = {
       ...commonJs({}),
       'callable.js': `console.log('second'); module.exports = () => module.parent.filename`,
@@ -95,7 +98,7 @@ describe('tsconfig.json', () => {
   })
 })
 
-test('the command of a package runs in the project, and can be told that TypeScript is available', async () => {
+test("a package's CLI runs in the project directory and can load TypeScript through ts-node/register", async () => {
   const folder = project({
     'migration.ts': `console.log(__filename as string, '.ts' in require.extensions)`,
     'node_modules/tool/package.json': '{}',
@@ -106,13 +109,16 @@ test('the command of a package runs in the project, and can be told that TypeScr
 })
 
 describe('source maps', () => {
-  test.each([`throw new Error('x')`, `new URL('x')`])('locate %s', async (statement) => {
-    const folder = project({ 'n1.ts': `interface A {\n}\n\n\nenum B { C }\n\n\n\n${statement}` })
-    const { findings } = await runIn(folder, ['n1'])
-    expect(findings[0]!.thrownAt).toContain(`${folder}/n1.ts:9:`)
-  })
+  test.each([`throw new Error('x')`, `new URL('x')`])(
+    'give the TypeScript line of the error from %s',
+    async (statement) => {
+      const folder = project({ 'n1.ts': `interface A {\n}\n\n\nenum B { C }\n\n\n\n${statement}` })
+      const { findings } = await runIn(folder, ['n1'])
+      expect(findings[0]!.thrownAt).toContain(`${folder}/n1.ts:9:`)
+    },
+  )
 
-  test('of a build lead to its source', async () => {
+  test('map an error in compiled JavaScript to its original source', async () => {
     const folder = project({
       'n1.js': `throw new Error('x')\n//# sourceMappingURL=n1.js.map\n`,
       'n1.js.map': JSON.stringify({ version: 3, sources: ['src/main.ts'], mappings: 'AAIE' }),

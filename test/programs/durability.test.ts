@@ -19,7 +19,7 @@ const afterCrash = (before: string, after: string, setup: Parameters<typeof outc
 
 describe('after a power loss', () => {
   test.each([`sync('.')`, `await (await fsp.open('.')).sync()`])(
-    '%s has not saved the contents of a file',
+    'file contents can be lost if only the directory was synced, with %s',
     async (sync) => {
       expect(await afterCrash(`fs.writeFileSync('a', 'data'); ${sync}`, `text('a') === 'data'`)).toEqual([
         'false',
@@ -51,7 +51,7 @@ describe('after a power loss', () => {
     },
   )
 
-  test('an append may have its full length and lack sectors', async () => {
+  test('an unsynced append may be intact, truncated, or partly replaced by zeros', async () => {
     const append = `fs.appendFileSync('started', 'x'.repeat(4000))`
     const shape = `text('started').length < 4000 ? 'short' : text('started').includes('\\0x') ? 'holes' : text('started').includes('\\0') ? 'zeros' : 'whole'`
     expect(await afterCrash(append, shape, { seeds: 40 })).toEqual(['holes', 'short', 'whole', 'zeros'])
@@ -60,7 +60,7 @@ describe('after a power loss', () => {
   test.each([
     ['', 'false'],
     [`fs.writeSync(file, 'data', 0)`, 'true'],
-  ])('data whose sync failed is there only if it was written again: %s', async (again, isThere) => {
+  ])('data whose fsync failed survives only if it was written again: %s', async (again, isThere) => {
     const retry = `const file = fs.openSync('started', 'w'); fs.writeSync(file, 'data'); await sleep(120)
       try { fs.fsyncSync(file) } catch ({ code }) { console.log(code) }
       await sleep(200); ${again}; fs.fsyncSync(file); console.log(text('started'))`
@@ -79,11 +79,14 @@ describe('after a power loss', () => {
     expect(await afterCrash(rename, `text('d/a')`, { options: { disk: { strictDirectorySync } } })).toEqual(left)
   })
 
-  test.each([true, false])('atomicSectors: %s decides whether a small overwrite is torn', async (atomicSectors) => {
-    const overwrite = `fs.writeFileSync('a', 'AAAAAAAA', { flush: true }); fs.writeFileSync('a', 'BBBBBBBB', { flag: 'r+' })`
-    const seen = await afterCrash(overwrite, `text('a')`, { options: { disk: { atomicSectors } } })
-    expect(seen.some((text) => text.includes('BA'))).toBe(!atomicSectors)
-  })
+  test.each([true, false])(
+    'a small overwrite can be torn only without atomicSectors (atomicSectors: %s)',
+    async (atomicSectors) => {
+      const overwrite = `fs.writeFileSync('a', 'AAAAAAAA', { flush: true }); fs.writeFileSync('a', 'BBBBBBBB', { flag: 'r+' })`
+      const seen = await afterCrash(overwrite, `text('a')`, { options: { disk: { atomicSectors } } })
+      expect(seen.some((text) => text.includes('BA'))).toBe(!atomicSectors)
+    },
+  )
 })
 
 test('fsyncSync takes time, during which no timer fires', async () => {
@@ -113,11 +116,14 @@ describe('processes on one host', () => {
   test.each([
     ['kill', 'n1 | n1n2n1 | n1n2'],
     ['power-loss', 'n1 | n1n2n1 | n1n2 | n1n2n1n2'],
-  ] as const)('restart after a %s of one: %s', async (kind, expected) => {
-    const source = `fs.appendFileSync('starts', process.env.HOSTNAME, { flush: true })
+  ] as const)(
+    'all restart after a power loss, but only the target restarts after a kill (%s: %s)',
+    async (kind, expected) => {
+      const source = `fs.appendFileSync('starts', process.env.HOSTNAME, { flush: true })
       console.log(fs.readFileSync('starts', 'utf8')); setInterval(() => {}, 1000)`
-    expect(await outcomes(source, { ...shared, faults: [{ ...POWER, kind }], seeds: 3 })).toEqual([expected])
-  })
+      expect(await outcomes(source, { ...shared, faults: [{ ...POWER, kind }], seeds: 3 })).toEqual([expected])
+    },
+  )
 })
 
 test('fs.watch reports changes by any process on the host, and fs.watchFile by polling', async () => {

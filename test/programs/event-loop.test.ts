@@ -3,7 +3,7 @@ import { output, run } from './support/programs.ts'
 
 const { nextTick } = process
 
-test('a timeout overtakes immediates only where it can in Node', async () => {
+test('setTimeout(0) fires before setImmediate only in the event loop phases where it can in Node', async () => {
   const source = `
     import fs from 'node:fs'
     const file = fs.openSync('file', 'w')
@@ -38,7 +38,7 @@ test('refresh restarts a timer that has fired, but not one that was cleared', as
   expect(output(await run({ n1: source }))).toEqual(['fired', 'fired'])
 })
 
-test('WebAssembly compiles on the clock of the run', async () => {
+test('asynchronous WebAssembly compilation completes in virtual time', async () => {
   const source = `
     const { instance } = await WebAssembly.instantiate(Uint8Array.of(0, 97, 115, 109, 1, 0, 0, 0))
     console.log(instance instanceof WebAssembly.Instance, performance.now())

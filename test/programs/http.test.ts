@@ -83,7 +83,7 @@ describe('HTTP between programs', () => {
     )
   })
 
-  test('has the same headers from fetch on all versions of Node', async () => {
+  test('sends a fixed set of default headers from fetch', async () => {
     const server = `
       import { createServer } from 'node:http'
       createServer((request, response) => response.end(Object.keys(request.headers).sort().join(' '))).listen(80)`

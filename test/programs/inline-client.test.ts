@@ -9,14 +9,14 @@ import { project } from './support/programs.ts'
 
 const saved = { setTimeout, writeFileSync: fs.writeFileSync, writeFile: fs.promises.writeFile }
 
-test('imported timers and random numbers are simulated', async () => {
+test('timers and random UUIDs that an inline client imports are deterministic', async () => {
   const work = async (): Promise<string> => await sleep(5, randomUUID())
   const [first, second] = [await runInline(work), await runInline(work)]
   expect(first.history).toMatchObject([{ outcome: 'ok' }])
   expect(second.history).toEqual(first.history)
 })
 
-test('a real timer fails the run', async () => {
+test('calling a real setTimeout from an inline client fails the run', async () => {
   const { violations } = await runInline(() => void saved.setTimeout(() => {}, 1))
   expect(violations[0]!.summary).toContain('a timer function that was saved before the run')
 })
@@ -34,7 +34,7 @@ test.each<[string, (path: string) => unknown]>([
   expect(await fs.promises.readFile(path, 'utf8')).toBe('original')
 })
 
-test('assert may read the source of a failed expression', async () => {
+test('a failed assert.ok in an inline client is reported as an assertion rather than as file access', async () => {
   const { violations } = await runInline(() => assert.ok(false))
   expect(violations[0]!.summary).toContain('AssertionError')
 })

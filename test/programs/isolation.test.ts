@@ -2,7 +2,7 @@ import { EventEmitter } from 'node:events'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { output, project, run, runIn } from './support/programs.ts'
 
-test("paths and arguments are the program's own", async () => {
+test('path functions and parseArgs use the simulated working directory and arguments', async () => {
   const source = `
     import fs from 'node:fs'
     import path from 'node:path'
@@ -36,7 +36,7 @@ test('an unknown time zone is rejected', async () => {
   )
 })
 
-test('channels, hooks, settings and patched modules reach neither other nodes nor later runs', async () => {
+test('diagnostics channels, async hooks and changes to built-in modules do not leak to other nodes or runs', async () => {
   const source = `
     import { AsyncResource, createHook } from 'node:async_hooks'
     import channels from 'node:diagnostics_channel'

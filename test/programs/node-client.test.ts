@@ -59,7 +59,7 @@ test.each([
   ['a misspelt name', 'bdoy', /ReferenceError.*client\.js:2/],
   ['a failed assert', `(await import('node:assert')).ok(false, 'no')`, /AssertionError.*client\.js:2/],
   ['an unsupported API', `(await import('node:repl')).start()`, /repl.*client\.js:2/],
-])('%s fails a client in its own file', async (_what, code, summary) => {
+])('%s in a client module fails the run with the file and line', async (_what, code, summary) => {
   const [failure] = (await sweep(`export default async ({ id }) => {\n if (id === 1) ${code} }`)).failures
   expect(failure?.violation.summary).toMatch(summary)
 })
@@ -69,7 +69,7 @@ test.each<[string, () => unknown, string]>([
   ['a timeout', () => new Promise(() => {}), 'no response within 200 ms'],
   ['a truncated response', () => JSON.parse('{"a":1'), 'JSON'],
   ['a deliberate error', () => Promise.reject(new Error('status 503')), 'status 503'],
-])('%s is an unknown outcome, and a warning if no fault explains it', async (_what, work, message) => {
+])('%s gives the operation an unknown outcome, and a warning if no fault explains it', async (_what, work, message) => {
   expect(await sweep(once(work))).toMatchObject({
     verdict: 'ok',
     operations: { ok: 4, info: 1 },

@@ -20,7 +20,7 @@ const logging = async (transport: string, rest: string) =>
     ['n1'],
   )
 
-test('each target gets its levels, and files go to the simulated disk', async () => {
+test('each pino target receives only its log levels, and log files go to the simulated disk', async () => {
   const world = await logging(
     `{ targets: [{ target: './shout.js' }, { target: 'pino/file', level: 'error', options: { destination: 'log' } }] }`,
     `log.info('a'); log.error('b'); await sleep(100); console.log(fs.readFileSync('log', 'utf8'))`,
@@ -29,7 +29,7 @@ test('each target gets its levels, and files go to the simulated disk', async ()
   expect(output(world)).toEqual(['A', 'B', '{"level":50,"text":"b"}'])
 })
 
-test.each(['', 'await sleep(100)'])('the last lines before an exit are kept: %s', async (wait) => {
+test.each(['', 'await sleep(100)'])('lines logged just before process.exit are not lost: %s', async (wait) => {
   const world = await logging(`{ target: 'pino/file' }`, `${wait}; log.info('a'); log.info('b'); process.exit(0)`)
   expect(output(world)).toEqual(['{"level":30,"text":"a"}', '{"level":30,"text":"b"}'])
 })

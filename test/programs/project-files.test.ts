@@ -27,7 +27,7 @@ test.each([
     '.gitignore data dist n1.ts package.json sql data/old dist/page.html sql/.gitignore sql/1.sql sql/kept.log',
   ],
   [false, ''],
-])('projectFiles: %j', async (projectFiles, names) => {
+])('projectFiles: %j determines which project files the program can list', async (projectFiles, names) => {
   const folder = withProgram(`console.log(...fs.readdirSync('.', { recursive: true }))`)
   expect(output(await runIn(folder, ['n1'], { options: { projectFiles } })).join()).toBe(names)
 })
@@ -49,16 +49,19 @@ test.each([
   [`fs.appendFileSync('seed', '+', { flush: true })`, 'empty', ['old | old']],
   [`fs.appendFileSync('seed', '+', { flush: true })`, 'old', ['old | old']],
   [`fs.rmSync('seed', { force: true })`, 'kept', ['old | false', 'old | old']],
-] as const)('seed data after %s and a power loss, with the disk %s', async (change, disk, expected) => {
-  const source = `console.log(fs.existsSync('seed') && fs.readFileSync('seed', 'utf8')); ${change}; await sleep(9000)`
-  const setup = { faults: [{ ...POWER_LOSS, disk }], options: { files: { seed: 'old' } } }
-  expect(await outcomes(source, setup)).toEqual(expected)
-})
+] as const)(
+  'a file from the files option has the expected content after %s and a power loss (disk: %s)',
+  async (change, disk, expected) => {
+    const source = `console.log(fs.existsSync('seed') && fs.readFileSync('seed', 'utf8')); ${change}; await sleep(9000)`
+    const setup = { faults: [{ ...POWER_LOSS, disk }], options: { files: { seed: 'old' } } }
+    expect(await outcomes(source, setup)).toEqual(expected)
+  },
+)
 
 test.each([
   ['.env', `envFile: '.env'`],
   ['data/old', `projectFiles: ['data/old']`],
-])('reading the hidden file %s names the option that shows it', async (name, option) => {
+])('reading the excluded project file %s fails with a hint about the option that includes it', async (name, option) => {
   const { findings } = await runIn(withProgram(`fs.readFileSync('${name}')`), ['n1'])
   expect(findings[0]!.summary).toContain(option)
 })
@@ -71,7 +74,7 @@ test.each(['utf8', 'utf16le'] as const)('envFile in %s is loaded before preloade
   expect(output(await runIn(folder, ['n1'], { options }))).toEqual(['3', 'option später true'])
 })
 
-test('wrong paths in options are refused', () => {
+test('a missing envFile and a projectFiles path outside the project are rejected', () => {
   const file = join(withProgram(''), 'n1.ts')
   expect(() => nodeProgram(file, { envFile: '.env.test' })).toThrow(/envFile: there is no file .*\.env\.test/)
   expect(() => nodeProgram(file, { projectFiles: ['..'] })).toThrow('outside the project')

@@ -113,7 +113,7 @@ test('every start gets its own copy of a JSON module', async () => {
     ])
 })
 
-test('Reflect metadata and the last match of a regular expression end with their process', async () => {
+test('changes to Reflect and Symbol, and the last RegExp match, do not leak into the next run', async () => {
   const folder = project({
     'n1.ts': `
       console.log(RegExp.$1 || 'none', typeof Reflect.registry, typeof Reflect.get.mark, typeof Symbol.observable)

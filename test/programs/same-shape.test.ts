@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { spawnSync } from '../support/child-process.ts'
 import { ROOT } from '../support/compiler.ts'
 
-test('shapes can still be compared after V8 has discarded idle bytecode', () => {
+test('haveSameShape still works after V8 has flushed unused bytecode', () => {
   const script = `
     import { haveSameShape } from './dist/programs/host/realm/same-shape.js'
     for (let round = 0; round < 10; round++) gc()

@@ -60,7 +60,7 @@ describe('without faults', () => {
     [`await first(2, (done) => pbkdf2('a', 'b', 1, 8, 'sha1', done))`, '0,1'],
     [`await first(2, (done) => gzip('a', done))`, '0,1'],
     [`await first(2, (done) => lookup('localhost', done))`, '0,1'],
-  ])('%s gives %s', async (round, values) => {
+  ])('concurrent thread pool calls finish in varying order: %s gives %s', async (round, values) => {
     expect(await valuesOf(round)).toEqual([values])
   })
 
@@ -70,9 +70,12 @@ describe('without faults', () => {
     expect(await valuesOf(round, { options: { env: { UV_THREADPOOL_SIZE: '1' } } })).toEqual(['0'])
   })
 
-  test.each(['fixed', 'legacy'] as const)('%s scheduling keeps the order of the calls', async (scheduling) => {
-    expect(await valuesOf(twoWrites, { scheduling })).toEqual(['2'])
-  })
+  test.each(['fixed', 'legacy'] as const)(
+    '%s scheduling completes concurrent writes in call order',
+    async (scheduling) => {
+      expect(await valuesOf(twoWrites, { scheduling })).toEqual(['2'])
+    },
+  )
 
   test('a write that is not awaited is lost at exit', async () => {
     const source = `process.on('exit', () => console.log(fs.statSync('a', { throwIfNoEntry: false })?.size ?? 0))
@@ -88,7 +91,7 @@ describe('without faults', () => {
     expect(await outcomes(source, { seeds: 3 })).toEqual(['abcdefg'])
   })
 
-  test('a race shrinks to one choice that names both calls, and its token replays', async () => {
+  test('a file system race shrinks to one delay that names both calls, and its token replays', async () => {
     const scenario = scenarioOf(`import fs from 'node:fs/promises'
       for (let round = 0; round < 5; round++) await fs.writeFile('other', 'x')
       fs.mkdir('d'); await fs.writeFile('d/file', 'x')`)
@@ -117,7 +120,7 @@ describe('without faults', () => {
     })
   })
 
-  test('a request after an idle gap meets the keep-alive timeout of the server', async () => {
+  test('a request on an idle connection can race with the keep-alive timeout of the server and fail', async () => {
     const server = `import http from 'node:http'; http.createServer((_, response) => response.end()).listen(80)`
     const client = `import http from 'node:http'; const agent = new http.Agent({ keepAlive: true })
       export default () => new Promise((done, fail) => http.get('http://n1', { agent }, (r) => r.resume().on('end', done)).on('error', fail))`
@@ -141,11 +144,14 @@ describe('faults of programs', () => {
     [`process.on('SIGTERM', () => setTimeout(process.exit, 50, 0))`, '0 | 160'],
     [`process.on('SIGTERM', (name) => console.log(name))`, '0 | SIGTERM | 610'],
     [`process.on('SIGTERM', () => { throw new Error('in shutdown') })`, '0 | Error: in shutdown'],
-  ])('a deploy with the handler "%s" gives the starts %s', async (handler, expected) => {
-    const faults: Fault[] = [{ id: 1, kind: 'deploy', node: 'n1', atMs: 100, graceMs: 500, restartAfterMs: 10 }]
-    const source = `console.log(Date.now() % 10000); setInterval(() => {}, 1000); ${handler}`
-    expect(await outcomes(source, { faults, seeds: 1 })).toEqual([expected])
-  })
+  ])(
+    'a deploy sends SIGTERM and waits for exit or the grace period (handler "%s", output %s)',
+    async (handler, expected) => {
+      const faults: Fault[] = [{ id: 1, kind: 'deploy', node: 'n1', atMs: 100, graceMs: 500, restartAfterMs: 10 }]
+      const source = `console.log(Date.now() % 10000); setInterval(() => {}, 1000); ${handler}`
+      expect(await outcomes(source, { faults, seeds: 1 })).toEqual([expected])
+    },
+  )
 
   test.each<Fault>([
     { id: 1, kind: 'dns-failure', node: 'n1', atMs: 0, forMs: 6000 },
@@ -174,7 +180,7 @@ describe('faults of programs', () => {
     [{ without: ['kill', 'dns-failure'] }, ['idle-drop']],
     [{ kinds: ['deploy'] }, ['deploy']],
     [{ kinds: ['kill'] }, []],
-  ])('%j draws %j', (faults, kinds) => {
+  ])('the fault options %j enable the kinds %j', (faults, kinds) => {
     const drawn = new Set(plansOf(scenarioOf('', faults)).flatMap((plan) => plan.faults.map(({ kind }) => kind)))
     expect(PROGRAM_FAULT_KINDS.filter((kind) => drawn.has(kind))).toEqual(kinds)
   })

@@ -17,7 +17,7 @@ const TAKES_TURNS = `
     }
   })`
 
-test('a worker is stopped between two turns of a program, never inside one', async () => {
+test('a worker thread is terminated only between event loop turns of a simulated program', async () => {
   const gate = createStopGate()
   const counts = new Int32Array(new SharedArrayBuffer(8))
   const url = new URL('../../dist/programs/host/stop-gate.js', import.meta.url).href

@@ -58,7 +58,7 @@ test('a plain connection can be upgraded, before or after it is established', as
   expect([...output(world, 'n2')].sort()).toEqual(['closed', 'echo', 'echo', 'echo', 'exit 0'])
 })
 
-test('a server that inspects client certificates is refused', async () => {
+test('inspecting a client certificate is reported as unsupported', async () => {
   const n1 = `
     import tls from 'node:tls'
     tls.createServer({ requestCert: true }, (socket) => socket.getPeerCertificate()).listen(1, () => tls.connect(1))`

@@ -124,7 +124,7 @@ describe('GitHub Actions output', () => {
 })
 
 describe('Mermaid', () => {
-  test('draws the slice of a stale read', () => {
+  test('draws the events that led to a stale read', () => {
     const lines = mermaidDiagram(staleTrace, sliceOf(staleTrace, staleViolation), staleViolation).split('\n')
     expect(lines.slice(0, 3)).toEqual(['sequenceDiagram', '  participant p0 as c1', '  participant p1 as c2'])
     expect(lines).toContain('  p3->>p4: 2.269 became follower term=3 #35;82 (AppendEntries)')

@@ -58,7 +58,7 @@ PASS raft-kv  1,000 runs, seeds 0x1 to 0x3e8, in 9.1 s, 110 runs/s
     expect(sweepSummary({ ...undecided, operations }, PLAIN)).toContain('operations  0 ok')
   })
 
-  test('counts every kind of fault that it lists', () => {
+  test('counts the faults that took effect and their distinct kinds', () => {
     const faults = { kill: 1, loss: 0, deploy: 2, 'slow-statement': 1 }
     expect(sweepSummary({ ...passing, faults }, PLAIN)).toContain('4 took effect, of 3 of 39 kinds')
   })

@@ -42,7 +42,7 @@ describe('dht-kv', () => {
     expect(lastMs).toBeLessThanOrEqual(12_100)
   })
 
-  test('reports a ghost member that appears after the property first held in the recovery phase', () => {
+  test('reports a departed node that is still in the ring at the end, even if the property held earlier', () => {
     const plan = planRun(dhtKv, 4, { ...dhtKv.defaults, bug: 'as-published-leave' }, { strategy: 'default' })
     const untilItHolds = dhtKv.properties(plan.settings).map((property) => ({ ...property, atEnd: false }))
     expect(executeRun({ ...dhtKv, properties: () => untilItHolds }, plan).verdict).toBe('ok')

@@ -51,14 +51,14 @@ function violated(scenario: Scenario, seed: number, settings: object = {}, choic
   )
 }
 
-test('dht-kv finds a read that a handover overtakes', () => {
+test('dht-kv detects a read that misses a write during a handover when read confirmation is disabled', () => {
   expect(violated(dhtKv, RACE_SEED, { bug: 'no-read-confirmation' })).toEqual([
     'an answer holds every acknowledged write',
   ])
   expect(violated(dhtKv, RACE_SEED)).toEqual([])
 })
 
-test('a ring cannot pass by calling every answer incomplete', () => {
+test('a DHT that marks every response as incomplete is reported as a violation', () => {
   const evasive = receiving<DhtMessage>(dhtKv, /^c/, (message) =>
     message.type === 'Answer' ? { ...message, answer: { ...message.answer, isComplete: false } } : message,
   )
@@ -71,7 +71,7 @@ test('a reachable Raft follower that never responds violates the catch-up proper
   expect(violated(passive, 1, { nodes: 3, operations: 10 }, { nemesis: [] })).toContain('followers catch up')
 })
 
-test('a gateway cannot keep sessions forever', () => {
+test('a gateway that never deletes finished sessions is reported as a violation', () => {
   const hoarding = altered(coffeeShop, /^gateway$/, (machine) => ({
     ...machine,
     start: (ctx) => {

@@ -86,7 +86,7 @@ describe('monitors', () => {
     [{ givenUp: true }, /gave up on/],
     [{ notBeforeMs: 0 }, /before its backoff/],
     [{ notBeforeMs: 8_000 }, /later than/],
-  ])('a leader that decides by %j is reported', (change, expected) => {
+  ])('a leader whose restart state is corrupted with %j is reported', (change, expected) => {
     expect(report(monitor, 'restart decisions follow the health checks', watches(change))).toMatch(expected)
   })
 

@@ -72,7 +72,7 @@ test.each<[string, Respond]>([
   ['a message that was not sent', except(log, 'send', REFUSED, 5000)],
   ['a commit that nobody made', except(log, 'list_committed_offsets', { offsets: { 0: 99 } })],
   ['sends go back', (request, ms, stored) => except(log, 'send', { offset: 999 - stored.length })(request, ms, stored)],
-])('the log checker finds that %s', (shape, respond) => {
+])('the log checker reports "%s"', (shape, respond) => {
   expect(shapes(run('kafka', respond, { rate: 20 }))).toContain(shape)
 })
 
@@ -81,7 +81,7 @@ test.each([
   [{ value: '1' }, 'the field "value" must be an integer'],
   [{ value: 1, node: 'n0' }, 'does not allow the field "node"'],
   [{ value: 1, msg_id: null }, '"msg_id" must be an integer'],
-])('the response %j is malformed', (response, message) => {
+])('the response %j is reported as malformed', (response, message) => {
   expect(run('g-counter', except(counter, 'read', response)).violations[0]?.summary).toContain(message)
 })
 

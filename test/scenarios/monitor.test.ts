@@ -47,7 +47,7 @@ describe('planted bugs of monitors', () => {
     expect(run(seed).verdict).toBe('ok')
   })
 
-  test('as-published-answer is detected when the last higher-ranked monitor responds and dies before taking over', () => {
+  test('bug as-published-answer is detected when a higher-ranked monitor responds and dies before taking over', () => {
     const faults: readonly Fault[] = [
       { id: 1, kind: 'kill', node: 'm3', atMs: 1_000, forGood: true },
       { id: 2, kind: 'kill', node: 'm2', atMs: 1_230, forGood: true },
@@ -58,7 +58,7 @@ describe('planted bugs of monitors', () => {
     expect(executeRun(monitor, { ...planOf(1), operations: [], faults }).verdict).toBe('ok')
   })
 
-  test('all have a test above', () => {
+  test('each have a detection test in this file', () => {
     expect(monitorBugs.map(({ id }) => id)).toEqual([...Object.keys(WITNESSES), 'as-published-answer'].sort())
   })
 })

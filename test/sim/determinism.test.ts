@@ -21,7 +21,7 @@ describe('the same seed', () => {
     expect(new Set(hashes).size).toBe(SEEDS.length)
   })
 
-  test('gives the same run in steps of any size', () => {
+  test('gives the same run whether time advances in small steps or all at once', () => {
     const whole = ran(3)
     const world = smallSystem(3)
     while (world.nowMs < END_MS) world.run(Math.min(END_MS, world.nowMs + 7.3))
@@ -29,7 +29,7 @@ describe('the same seed', () => {
   })
 
   test.each(['trace', 'verify', 'recordFates', 'observe'] as const)(
-    'gives the same hash and the same numbers with and without %s',
+    'gives the same hash, event count and message count with and without %s',
     (mode) => {
       for (const seed of SEEDS.slice(0, 8)) {
         const [plain, other] = [ran(seed), ran(seed, { [mode]: mode === 'observe' ? () => {} : true })]

@@ -146,7 +146,7 @@ describe('leftovers', () => {
     expect(leftovers(parse('runtime/vitest.ts', text))).toEqual([])
   })
 
-  test('examples may print', () => {
+  test('allows console.log in examples', () => {
     expect(leftovers(parse('examples/a.ts', "console.log('hello')"))).toEqual([])
   })
 })

@@ -37,7 +37,7 @@ describe('the project is tidy', () => {
     expect(lazyImportCycles(library.filter(({ path }) => /^(?:commands|bench)\//.test(path)))).toEqual([])
   })
 
-  test('nothing that an entry point loads on demand imports it back', () => {
+  test('no lazily imported module forms an import cycle with an entry point', () => {
     const entryPoint = /(?:^| )(?:index|core|runner\/testing\/index)\.ts/
     expect(lazyImportCycles(library).filter((cycle) => entryPoint.test(cycle))).toEqual([])
   })

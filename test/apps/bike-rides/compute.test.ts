@@ -39,7 +39,7 @@ const montreal = {
     trips('2016-06-30', 1, 9, '7'),
 }
 
-test('rain_duration averages all trips on days over 30 mm, with weather dated a day late by default', async () => {
+test('rain_duration averages trips on days with over 30 mm of rain, and shifts weather dates by default', async () => {
   const { answers, read } = await computed({ ...toronto, ...montreal })
   expect(answers['rain_duration']).toEqual([
     ['2016-02-29', '10.0'],
@@ -50,7 +50,7 @@ test('rain_duration averages all trips on days over 30 mm, with weather dated a 
   expect(sameDay.answers['rain_duration']).toEqual([])
 })
 
-test('doubled_stations includes exactly doubled departures and matches stations by name', async () => {
+test('doubled_stations includes a station whose departures exactly doubled, matching stations by name', async () => {
   const { answers } = await computed({ ...toronto, ...montreal })
   expect(answers['doubled_stations']).toEqual([['toronto', 'Mill', '2', '4']])
   const fewer = { ...toronto, 'toronto/trips.csv': toronto['toronto/trips.csv'].replace(/.*\n$/, '') }
@@ -103,7 +103,7 @@ test('unmatched trips, a missing city and a nested city are reported', async () 
   expect(others).toEqual([expect.stringMatching(/2017.trips\.csv$/)])
 })
 
-test('rain just above the threshold counts, however many decimals it has', async () => {
+test('rainfall of 30.0001 mm counts as above the 30 mm threshold', async () => {
   const { answers } = await computed({ ...toronto, 'toronto/weather.csv': `${WEATHER}2016-03-01,30.0001,2016\n` })
   expect(answers['rain_duration']).toEqual([['2016-02-29', '10.0']])
 })

@@ -6,7 +6,7 @@ import { temporaryFolder } from '../../support/temp-folder.ts'
 
 const HEADER = { system: 'dht-kv', startedAt: '2026-01-01T00:00:00.000Z', parameters: {} }
 
-test('a backup keeps any text, is private, and is never overwritten', async () => {
+test('a backup round-trips unusual text, is readable only by its owner, and is never overwritten', async () => {
   const file = join(temporaryFolder(), 'backup')
   const entries: BackupEntry[] = [
     ['', ''],

@@ -6,7 +6,7 @@ import { markingRealData } from '../../../apps/cluster/bug-guard.ts'
 import { nodeByItself } from '../../../apps/cluster/node-by-itself.ts'
 import { dhtKvSystem } from '../../../apps/dht-kv/system.ts'
 
-test('--bug is accepted until a server has used the data without it', async () => {
+test('--bug is refused for a data directory once a server has used it without --bug', async () => {
   const data = mkdtempSync(join(tmpdir(), 'petrel-bug-guard-'))
   onTestFinished(() => rmSync(data, { recursive: true }))
   writeFileSync(join(data, 'written-by-an-earlier-release'), '')

@@ -78,7 +78,7 @@ test('without a majority a server is not ready, and its data can be recovered', 
   expect(await (await clientOf(restored))('get', 'bird')).toBe('petrel')
 })
 
-test('a server whose disk went back in time stops, and is replaced at its address', async () => {
+test('a server restored from an outdated disk stops, and a new server can replace it at the same address', async () => {
   const cluster = await site(system, 3)
   const copy = join(temporaryFolder(), 'n3')
   replaceFolder(cluster.data('n3'), copy)

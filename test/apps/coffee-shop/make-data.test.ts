@@ -15,7 +15,7 @@ function digestOf(folder: string): string {
   return hash.digest('hex')
 }
 
-test('generates the same bytes for the same seed on every host', async () => {
+test('generates data with a known digest for seed 1, and different data for seed 2', async () => {
   const [one, other] = [temporaryFolder(), temporaryFolder()]
   const written = await makeData({ folder: one, transactions: 1000, seed: 1 })
   await makeData({ folder: other, transactions: 1000, seed: 2 })

@@ -8,7 +8,7 @@ import { resourceId } from '../../../apps/distrisearch/files/resource-id.ts'
 
 const password = 'correct horse'
 
-test('logging out or removing the account ends the token and its event stream', async () => {
+test('logging out or removing the account revokes the token and closes its event stream', async () => {
   const { node, request, put } = await operatedNode()
   await request('PUT /api/accounts/ada', { password })
   const [, link] = (await searchAccess.loginLink(node.keyFile, node.url)).split('#login=')
@@ -32,7 +32,7 @@ test('logging out or removing the account ends the token and its event stream', 
   }
 })
 
-test('accounts and public folders change only as asked, and the audit log names them', async () => {
+test('conflicting changes to accounts and public folders are refused, and successful ones are audited', async () => {
   const { node, request, run, read } = await operatedNode()
   await request('PUT /api/accounts/ada', { password, role: 'admin' })
   expect((await request('PUT /api/accounts/ada', { password, role: 'user' }, { 'if-none-match': '*' })).status).toBe(

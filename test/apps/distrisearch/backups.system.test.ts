@@ -17,7 +17,7 @@ function pieceOf(folder: string, text: string): string {
   return join(folder, 'pieces', hash.slice(0, 2), hash)
 }
 
-test('another cluster can neither replace a backup nor lose its own files to it', async () => {
+test('another cluster cannot overwrite a backup, and keeps its own files when it restores that backup', async () => {
   const [old, fresh, folder] = [await operatedNode(), await operatedNode(), join(temporaryFolder(), 'saved')]
   for (const text of ['draft', 'old plan']) await old.put('plan.txt', text)
   for (const name of ['a', 'b']) await old.put(name, `${name}\u2028`)
@@ -81,7 +81,7 @@ test('five generations are kept, and a single file can be restored from any', as
   expect(outcomes).toEqual(['yes', 'yes'])
 })
 
-test('a checkpoint of format 1 is protected and restored, and its files are read by the current rules', async () => {
+test('a format 1 checkpoint cannot be overwritten until it is restored, and its text is extracted again', async () => {
   const text = "{\\rtf1 reuni\\'f3n}"
   const piece = pieceOf('', text)
   const hash = piece.slice(-64)
@@ -117,7 +117,7 @@ test('a restore at start-up is retried', async () => {
   expect(shown).toMatchObject({ outcome: 'yes' })
 })
 
-test('a node may start without the folder it watched, but not with an unknown one', async () => {
+test('a missing --folder is accepted only if the node has watched that folder before', async () => {
   const folder = temporaryFolder()
   const { node } = await operatedNode({ folder })
   await expect.poll(() => node.said.join(), { timeout: 20_000 }).toContain('has stored')

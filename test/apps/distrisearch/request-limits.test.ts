@@ -30,7 +30,7 @@ function nodesWith(spend?: () => Promise<number>) {
   return { clock, served }
 }
 
-test('spreading requests over nodes gains little over the single-node limit', async () => {
+test('a user who spreads requests over several nodes exceeds the rate limit by at most a fixed margin', async () => {
   const { clock, served } = nodesWith()
   const first = await served('ada', 1_000)
   expect(first).toBeGreaterThanOrEqual(LIMIT.aMinute)

@@ -21,12 +21,15 @@ function afterLives(lives: readonly string[]): WorkGuard {
   return start(directory)
 }
 
-test.each([[['ab', 'ab']], [['a', 'b', 'c', 'd']]])('dying in %j blocks that session only', (lives) => {
-  const guard = afterLives(lives)
-  expect(() => guard('suspect', 'z', () => 1)).toThrow('hung or crashed')
-  expect(guard('other', 'b', () => 1)).toBe(1)
-})
+test.each([[['ab', 'ab']], [['a', 'b', 'c', 'd']]])(
+  'repeated worker crashes in one session block only that session: %j',
+  (lives) => {
+    const guard = afterLives(lives)
+    expect(() => guard('suspect', 'z', () => 1)).toThrow('hung or crashed')
+    expect(guard('other', 'b', () => 1)).toBe(1)
+  },
+)
 
-test('a session that makes progress between kills is not blamed', () => {
+test('a session that makes progress between worker crashes is not blocked', () => {
   expect(afterLives(['a', 'ab', 'bc', 'cd', 'de'])('suspect', 'e', () => 1)).toBe(1)
 })

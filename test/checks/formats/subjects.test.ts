@@ -32,7 +32,7 @@ test.each([
   expect(verdictOf('total-queue', edn([[0, 'enqueue', '6']]) + drain)).toBe('violated')
 })
 
-test('the cases cover every model', () => {
+test('every built-in model has a test case in this file', () => {
   expect(CASES.map(([model]) => model).sort()).toEqual(subjects.map(({ name }) => name).sort())
 })
 
@@ -78,16 +78,16 @@ describe('a failed operation', () => {
 {:process 1, :type :invoke, :f :cas, :value [1 2]}
 {:process 1, :type :fail, :f :cas, :value [1 2]${reason}}`
 
-  test('has no effect and implies nothing by default', () => {
+  test('has no effect and does not constrain the state by default', () => {
     expect(verdictOf('cas-register', failing(''))).toBe('ok')
     expect(verdictOf('cas-register', failing(', :error :connection-refused'))).toBe('ok')
   })
 
-  test('implies a different value when its error is :value-mismatch', () => {
+  test('implies that the register did not hold the expected value when its error is :value-mismatch', () => {
     expect(verdictOf('cas-register', failing(', :error :value-mismatch'))).toBe('violated')
   })
 
-  test('does not imply an empty stack when it reports an observed value', () => {
+  test('that is marked as observed must report the value on top of the stack', () => {
     const told = (answer: object) =>
       [
         '{"type":"invoke","process":0,"f":"push","value":7}',

@@ -66,7 +66,7 @@ describe.each(plays)('small histories of %s', (_, play) => {
     },
   )
 
-  test('fail the lightweight search exactly when no valid order exists', () => {
+  test('give as many violations with the lightweight search as with depth-first search', () => {
     const bad = holdAgainstBruteForce(small, play, { seed: 2, count: 400, length: 7 })
     const all = holdAgainstBruteForce(searchBy('depth first'), play, { seed: 2, count: 400, length: 7 })
     expect(bad.violated).toBe(all.violated)

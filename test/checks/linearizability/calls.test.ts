@@ -32,7 +32,7 @@ test.each([
   ['found-dictionary', foundDictionary, foundDictionaryCall],
   ['kv', kv, kvCall],
 ] as [string, Model, fc.Arbitrary<{ input: unknown; output: unknown }>][])(
-  'numbered calls make the same transitions as the %s model, with or without an output',
+  'interned operations make the same transitions as the %s model, with or without an output',
   (_, model, call) => {
     let refused = 0
     fc.assert(
@@ -56,7 +56,7 @@ test.each([
   },
 )
 
-test('register calls share a number only when they are equivalent', () => {
+test('register operations are interned under the same number only when they are equivalent', () => {
   const calls = callsOf(foundDictionary)
   const set = (value: string) => ({ action: 'set', key: 'x', value }) as const
   const asked = [

@@ -122,7 +122,7 @@ describe('agrees with brute force', () => {
     )
   })
 
-  test('on a sample that has plenty of both verdicts', () => {
+  test('on generated histories, of which over 20% are valid and over 20% are invalid', () => {
     const verdicts = fc
       .sample(anyHistory(casCall, 7), { numRuns: 1000, seed: 2 })
       .map((history) => check(history, casRegister).verdict)

@@ -24,7 +24,8 @@ describe('dictionary', () => {
     expect(dictionary.step(null, set(1), 'whatever')).toBe(1)
   })
 
-  test('an unknown output is valid in every state', () => expect(dictionary.step(5, get(), undefined)).toBe(5))
+  test('a get with an unknown output is accepted and leaves the state unchanged', () =>
+    expect(dictionary.step(5, get(), undefined)).toBe(5))
 
   test('describes operations', () => {
     expect(dictionary.describe(set(1), null)).toBe('write x=1')
@@ -42,7 +43,7 @@ describe('cas-register', () => {
     expect([casRegister.step(1, cas(1, 2), undefined), casRegister.step(3, cas(1, 2), undefined)]).toEqual([2, 3])
   })
 
-  test('any compare-and-set output other than false means success', () => {
+  test('a compare-and-set with a null or undefined output counts as successful', () => {
     expect([casRegister.step(1, cas(1, 2), null), casRegister.step(3, cas(1, 2), null)]).toEqual([2, undefined])
     expect(casRegister.describe(cas(1, 2), null)).toBe('compare and set 1 to 2 -> set')
     const history = historyOf(['a', write(1), null, 0, 1], ['a', cas(1, 2), undefined, 2, 3], ['a', read, 2, 4, 5])

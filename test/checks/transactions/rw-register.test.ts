@@ -176,7 +176,7 @@ describe('long histories', () => {
     expect([verdict.verdict, verdict.undecided, namesIn(verdict)]).toEqual(['ok', undefined, ['G2-item']])
   })
 
-  test('pass with a note about what is undecided when they are too long to search', () => {
+  test('pass with a note that the search for a total order was incomplete', () => {
     const lost = together('read x nil, write x 1', 'read x nil, write x 2', ...others)
     const verdict = registers(lost, { consistency: 'prefix' })
     expect([verdict.verdict, namesIn(verdict)]).toEqual(['ok', ['lost-update', 'G2-item']])

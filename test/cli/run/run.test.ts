@@ -31,7 +31,7 @@ describe('a project with one scenario', () => {
     expect(document.faults).not.toEqual({})
   })
 
-  test('gives the same result for any number of workers', () => {
+  test('gives the same result with one worker and with three', () => {
     const alone = petrelJson(folder, [...bug, '--jobs', '1'])
     const shared = petrelJson(folder, [...bug, '--jobs', '3'])
     const { wallMs: _one, ...rest } = alone
@@ -39,7 +39,7 @@ describe('a project with one scenario', () => {
     expect(alone.failures.length).toBeGreaterThan(0)
   })
 
-  test.runIf(EXTENDED)('stops at the first failing seed with --bail, for any number of workers', () => {
+  test.runIf(EXTENDED)('stops at the first failing seed with --bail, with one worker or two', () => {
     const [one, two] = ['1', '2'].map((jobs) => petrelJson(folder, [...bug, '--bail', '--jobs', jobs]))
     expect(one.failures).toHaveLength(1)
     expect(Number(one.failures[0].seed)).toBe(one.runs)

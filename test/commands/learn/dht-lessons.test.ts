@@ -62,7 +62,7 @@ test('lesson 12: the Merkle tree exchange and the spread of the key match the te
   expect(told.map(({ peer, node }) => `${peer} ${node}`)).toEqual(['n2 n3', 'n3 n5', 'n5 n4', 'n2 n1'])
 })
 
-test('lesson 13: each of the four properties depends on how many copies there are', () => {
+test('lesson 13: only a replication factor of three satisfies all four properties', () => {
   const { scenario, plan } = lessons.get(13)!
   const brokenWith = (variant: string): readonly string[] => {
     const result = executeRun(scenario, { ...plan, settings: { ...plan.settings, bug: variant } })

@@ -102,7 +102,7 @@ describe.each([...lessons])('lesson %i', (_, lesson) => {
     expect(viewer.session.branches[0]!.playback.result.verdict).toBe('violated')
   })
 
-  test('marks exactly those changes as helpful that fix the run', () => {
+  test('marks a proposed change as helpful exactly when it makes the run pass', () => {
     for (const step of lesson.steps) {
       if (!('change' in step)) continue
       for (const [place, { helps }] of step.choices.entries()) {
@@ -171,7 +171,7 @@ test('the correct answer stays visible with its explanation', () => {
   expect(viewer.teaching!.story.slice(1)).toEqual(['1  Never', expect.stringMatching(/^Right\. /)])
 })
 
-test('one Enter too many at the end of a lesson changes nothing', () => {
+test('Enter dismisses the completion message of a lesson without creating a branch', () => {
   const viewer = viewerAt(3, 'Lesson complete')
   const { length } = viewer.session.branches
   expect(drawn(viewer)).toContain('Enter continue')
@@ -273,7 +273,7 @@ test('a fault key takes effect at once in a new branch, and the viewer announces
   expect(after('enter')).toMatch(/n1.leader[^]*Back in the lesson's run[^]*appends y=1/)
 })
 
-test('heartbeats are folded until f is pressed', () => {
+test('heartbeat events are collapsed into one row until f is pressed', () => {
   const viewer = viewerAt(5, 'This is a stale read')
   expect(drawn(viewer)).toMatch(/set x=new -> ok[^]*\d+ heartbeat events[^]*get x -> old/)
   viewer.press('f')
@@ -416,7 +416,7 @@ describe('the terminal is restored', () => {
   })
 })
 
-test('the lesson on RPC shows nothing of Raft', () => {
+test('the RPC lesson does not mention candidates, leaders or elections', () => {
   for (const text of ['n1 is a key-value server', 'What does the retry do?'])
     expect(drawn(viewerAt(1, text))).not.toMatch(/candidate|leader|election/)
 })

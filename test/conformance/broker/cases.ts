@@ -73,7 +73,7 @@ export function brokerCases(makeStage: () => Promise<BrokerStage>): void {
       expect(Buffer.from(message!.body).equals(Buffer.from(body))).toBe(true)
     })
 
-    test('messages of any size arrive in publish order', async () => {
+    test('persistent and transient messages are confirmed and arrive in publish order', async () => {
       const { producer, consumer, queue } = await between()
       const names = Array.from({ length: 200 }, (_, place) => `m${place}`)
       await consume(consumer, queue)
@@ -329,7 +329,7 @@ export function brokerCases(makeStage: () => Promise<BrokerStage>): void {
       },
     )
 
-    test('a quorum queue redelivers in the order of return', async () => {
+    test('a quorum queue redelivers messages in the order in which they were requeued', async () => {
       const { producer, consumer, queue } = await between({ kind: 'quorum' })
       publish(producer, 1, ...['a', 'b', 'c'].map((messageId) => ({ routingKey: queue, messageId })))
       await consume(consumer, queue, { prefetch: 3 })

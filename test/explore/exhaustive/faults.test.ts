@@ -85,7 +85,7 @@ describe('messages', () => {
     })
   })
 
-  test('a dropped message is never delivered', () => {
+  test('allowing drops adds the states in which messages are lost', () => {
     // Zero, one or both messages are dropped, and the rest arrive in either order.
     expect(exploreAll(pair(says('a', 'b'), hears), { drops: Infinity })).toMatchObject({ states: 10, explored: 'all' })
     expect(exploreAll(pair(says('a'), hears), { drops: 1 })).toMatchObject({ states: 3, terminalStates: 2 })
@@ -135,7 +135,7 @@ describe('machines', () => {
     expect(() => exploreAll(pair(counts, hears))).toThrow(/keeps mutable data outside its state/)
   })
 
-  test('explores every outcome of a small random draw but only one of a large draw', () => {
+  test('explores every outcome of a random draw from a small range, but only one from a large range', () => {
     const draws = (max: number): Machine<object, Note, 'later'> => ({
       start: (ctx) => ({ drawn: ctx.random.integer(1, max) }),
       onMessage: () => {},

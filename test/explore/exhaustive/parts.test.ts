@@ -49,7 +49,7 @@ describe('fingerprints', () => {
   })
 })
 
-describe('copies', () => {
+describe('copies of a state', () => {
   test('are independent of the original and preserve aliasing', () => {
     const inner = { value: 1 }
     const state = { one: inner, other: inner, all: new Map([['x', new Set([1])]]), bytes: new Uint8Array([1]) }
@@ -63,7 +63,7 @@ describe('copies', () => {
     expect(state.all.get('x')!.size).toBe(1)
   })
 
-  test('share sent objects and redirect references in property memory to the copied state', () => {
+  test('reuse objects already sent in messages, and update the references that properties hold', () => {
     const [sent, kept] = [{ entry: 1 }, { entry: 2 }]
     const copying = new Copying(new WeakSet([sent]))
     const state = copying.state({ log: [sent, kept] })

@@ -53,7 +53,7 @@ test('reports no speedup without a baseline', () => {
   })
 })
 
-test('a gain on only the median bug changes the ratio of medians but not the per-bug ratio', () => {
+test('a speedup on only the median bug changes the ratio of medians but not the median of ratios', () => {
   const levels = [level(trial(2), trial(2)), level(trial(10), trial(50)), level(trial(100), trial(100))]
   expect(overallFigures(levels)).toMatchObject({ timesFewer: 5, timesFewerBugByBug: 1 })
 })

@@ -22,7 +22,7 @@ test.each<[string, string, FaultMenu]>([
     },
   ],
   ['selected', '77368d81faa14789', { kinds: ['kill', 'partition', 'loss'] }],
-])('a state machine scenario with %s faults draws the same plans as the release', (_name, digest, menu) => {
+])('a state machine scenario with %s faults draws the same plans as the earlier release', (_name, digest, menu) => {
   const scenario = defineScenario({
     name: 'pinned',
     about: '',

@@ -24,7 +24,7 @@ test('most runs restart a program a few times, and some restart it often', () =>
   expect(crashCounts(plansOf(crashing, 'mixed'))[40]).toBeGreaterThan(10)
 })
 
-test('faults other than crashes are all kept', () => {
+test('limiting the restarts of a program leaves all faults other than crashes unchanged', () => {
   const others = ({ faults }: RunPlan): unknown => faults.filter(({ kind }) => kind !== 'kill' && kind !== 'power-loss')
   expect(plansOf(store).map(others)).toEqual(plansOf(store, 'mixed').map(others))
 })

@@ -103,7 +103,7 @@ describe.each([raftKv, dhtKv])('a playback of $name', (scenario) => {
   })
 })
 
-test('a jump in a long run with a large state looks at that state only near its target', () => {
+test('seeking in a long run does not capture the node state at every skipped event', () => {
   let looks = 0
   const log = Array.from({ length: 20_000 }, () => 0)
   const scenario = defineScenario({

@@ -105,14 +105,17 @@ describe('an eventually property', () => {
     ['only before', (nowMs: number) => nowMs <= END_MS, []],
     ['only after', (nowMs: number) => nowMs > END_MS, [{ operations: [], atMs: END_MS }]],
     ['before and after', () => true, [{ operations: [0], because: [] }]],
-  ])('is combined with a final check that fails %s a late recovery', (_when, fails, violations) => {
-    const late = eventually('p', ({ nowMs }) => (nowMs > 2 * END_MS ? undefined : 'not yet'))
-    const final = afterwards('q', (_history, { nowMs }) =>
-      fails(nowMs) ? { summary: 'lost', operations: [0] } : undefined,
-    )
-    const scenario = echo({ properties: [late, final] })
-    expect(executeRun(scenario, planRun(scenario, 1, scenario.defaults)).violations).toMatchObject(violations)
-  })
+  ])(
+    'that recovers late is handled together with an end-of-run check that fails %s the recovery',
+    (_when, fails, violations) => {
+      const late = eventually('p', ({ nowMs }) => (nowMs > 2 * END_MS ? undefined : 'not yet'))
+      const final = afterwards('q', (_history, { nowMs }) =>
+        fails(nowMs) ? { summary: 'lost', operations: [0] } : undefined,
+      )
+      const scenario = echo({ properties: [late, final] })
+      expect(executeRun(scenario, planRun(scenario, 1, scenario.defaults)).violations).toMatchObject(violations)
+    },
+  )
 
   test('gets the same verdict when the run yields to the event loop', () => {
     const turns = runInTurns(...planned(goneUntil(1.5 * END_MS), true))

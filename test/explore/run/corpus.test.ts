@@ -62,7 +62,7 @@ test('a run has "diverged" when a saved fault or operation does not occur', () =
   expect([outcome(failing, unmet), outcome(failing, cut)]).toEqual(['diverged', 'diverged'])
 })
 
-test('the same code must give the same run', () => {
+test('a saved run is "not deterministic" when it replays differently with unchanged code', () => {
   expect(outcome(passing, other(passed), false)).toBe('not deterministic')
   expect(outcome(passing, passed, false)).toBe('as expected')
 })
@@ -73,7 +73,7 @@ test('reports runs that are undecided or exceed their event limit', () => {
   expect(outcome({ ...passing, mostEvents: passed.events }, passed)).toBe('as expected')
 })
 
-test('a failure that disappears under unchanged code is not fixed', () => {
+test('a failure that disappears with unchanged code is "not deterministic" rather than "fixed"', () => {
   const recorded = { ...content, fingerprint: failing.fingerprint }
   expect(corpusOutcome(failing, recorded, passed, false)).toBe('not deterministic')
   expect(corpusOutcome(failing, recorded, passed, true)).toBe('fixed')

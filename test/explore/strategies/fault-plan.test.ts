@@ -180,7 +180,7 @@ describe('a strategy', () => {
     expect(trusting).toEqual([])
   })
 
-  test('uniform draws about as many faults as swarm, and no triggered faults', () => {
+  test('"uniform" draws about as many faults as "swarm", and no triggered faults', () => {
     const mean = (some: readonly Fault[][]): number => some.flat().length / some.length
     expect(mean(drawn('uniform')) / mean(drawn('swarm'))).toBeGreaterThan(0.8)
     expect(mean(drawn('uniform')) / mean(drawn('swarm'))).toBeLessThan(1.25)
@@ -191,7 +191,7 @@ describe('a strategy', () => {
     ).toEqual([])
   })
 
-  test('moments triggers faults only on the configured notes, often on the node that emitted them', () => {
+  test('"moments" triggers faults only on the configured trace notes, often on the node that emitted them', () => {
     const waiting = drawn('moments')
       .flat()
       .filter(({ when }) => when !== undefined)
@@ -205,7 +205,7 @@ describe('a strategy', () => {
     ).toEqual([])
   })
 
-  test('moments never wipes or permanently kills a node that is chosen at run time', () => {
+  test('"moments" never wipes or permanently kills a node that is chosen at run time', () => {
     const crashes = drawn('moments')
       .flat()
       .filter(isCrash)
@@ -214,7 +214,7 @@ describe('a strategy', () => {
     expect(crashes.filter(({ disk, forGood }) => disk !== undefined || forGood === true)).toEqual([])
   })
 
-  test('churn targets each successive leader', () => {
+  test('"churn" targets each successive leader', () => {
     const leads: PlanSubject = {
       ...subject,
       menu: { ...subject.menu, moments: ['became leader'], leads: 'became leader' },
@@ -226,7 +226,7 @@ describe('a strategy', () => {
     }
   })
 
-  test('cycles alternates faults with healthy intervals throughout the fault phase', () => {
+  test('"cycles" alternates faults with healthy intervals throughout the fault phase', () => {
     const plan = drawn('cycles')
     for (const faults of plan.slice(0, 300)) {
       const passing = faults.filter(({ forGood }) => forGood !== true)
@@ -244,7 +244,7 @@ describe('a strategy', () => {
     expect([...kinds].filter((kind) => ['bit-rot', 'lost-sync', 'misdirected-write'].includes(kind))).toEqual([])
   })
 
-  test('cycles pauses the leader during a partition', () => {
+  test('"cycles" often pauses the leader during a partition', () => {
     const leads: PlanSubject = { ...subject, menu: { ...subject.menu, leads: 'became leader' } }
     const asleep = drawn('cycles', leads).filter((plan) =>
       plan.some(({ kind, atMs, when }) => kind === 'pause' && when !== undefined && cutAt(plan, atMs)),
@@ -252,7 +252,7 @@ describe('a strategy', () => {
     expect(asleep.length).toBeGreaterThan(400)
   })
 
-  test('cycles cuts power to all servers and restarts the leader long after the others', () => {
+  test('"cycles" can cut power to all servers and restart the leader long after the others', () => {
     const leads: PlanSubject = { ...subject, menu: { ...subject.menu, leads: 'became leader' } }
     const crashes = drawn('cycles', leads).map((plan) => plan.filter(isCrash))
     const blackouts = crashes.flatMap((plan) =>
@@ -272,7 +272,7 @@ describe('a strategy', () => {
     }
   })
 
-  test('crashes triggers short outages on the configured notes and on file renames', () => {
+  test('"crashes" triggers short outages on the configured trace notes and on file renames', () => {
     const waiting = drawn('crashes')
       .flat()
       .filter(isCrash)
@@ -284,14 +284,14 @@ describe('a strategy', () => {
     expect(waiting.every(({ restartAfterMs }) => restartAfterMs! < 500)).toBe(true)
   })
 
-  test('pct prioritizes nodes with slow links from the start of nearly every run', () => {
+  test('"pct" slows the links to individual nodes from the start of most runs', () => {
     const ordered = drawn('pct', { ...withMoments, nemesis: ['slow-link'] }).filter((plan) =>
       plan.some((fault) => fault.kind === 'slow-link' && fault.atMs === 0 && fault.to?.length === 1),
     )
     expect(ordered.length).toBeGreaterThan(700)
   })
 
-  test('pos allows messages to be delivered in any order', () => {
+  test('"pos" allows messages to be delivered in any order', () => {
     expect(drawFaults(1, subject, 'pos').anyOrder).toBe(true)
     expect(drawFaults(1, subject, 'swarm').anyOrder).toBe(false)
   })

@@ -65,7 +65,7 @@ describe('the pairs strategy', () => {
     expect(runs).toBeGreaterThan(5)
   })
 
-  test('stays within what the system claims to survive', () => {
+  test('draws only plans within the declared fault tolerance of the system', () => {
     expect(plans.filter((plan) => !isSurvivable(raftKv, plan))).toEqual([])
   })
 

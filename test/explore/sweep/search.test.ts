@@ -48,7 +48,7 @@ describe('a run with a broken invariant', () => {
   })
 })
 
-test('a control can override the settings', () => {
+test('a control (a variant that must pass) can override the default settings of its scenario', () => {
   const controls = [{ id: 'C2', about: 'harmless among three', settings: { nodes: 3, bug: 'D1' } }]
   expect(settingsWithBug({ ...scenario, controls }, 'C2')).toMatchObject({ nodes: 3, bug: 'D1' })
   expect(settingsWithBug(scenario, 'C1')).toMatchObject({ nodes: 1, bug: 'C1' })

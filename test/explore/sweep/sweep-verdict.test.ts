@@ -43,24 +43,27 @@ test.each([
 test.each([
   [1, { verdict: 'ok', warnings: [expect.stringContaining('no "remove" operation succeeded')] }],
   [10, { verdict: 'unknown' }],
-])('a sweep warns or is unknown when an always rejected type makes up %i of 60 operations', (count, expected) => {
-  const scenario = echo({
-    defaults: { clients: 1 },
-    operation: (_random, index) => ({ action: index < count ? 'remove' : 'get' }),
-    client: ({ operations }) => ({
-      start: ({ history }) => {
-        for (const { id, input } of operations) {
-          history.invoke(id, input)
-          if (id < count) history.fail(id, 'still alive')
-          else history.ok(id, null)
-        }
-        return {}
-      },
-      onMessage: () => {},
-    }),
-  })
-  expect(sweep(scenario)).toMatchObject(expected)
-})
+])(
+  'an operation type that always fails gives a warning if rare and an unknown verdict if not (%i of 60)',
+  (count, expected) => {
+    const scenario = echo({
+      defaults: { clients: 1 },
+      operation: (_random, index) => ({ action: index < count ? 'remove' : 'get' }),
+      client: ({ operations }) => ({
+        start: ({ history }) => {
+          for (const { id, input } of operations) {
+            history.invoke(id, input)
+            if (id < count) history.fail(id, 'still alive')
+            else history.ok(id, null)
+          }
+          return {}
+        },
+        onMessage: () => {},
+      }),
+    })
+    expect(sweep(scenario)).toMatchObject(expected)
+  },
+)
 
 test('a sweep is unknown if its final operation never starts', () => {
   const scenario = echo()
@@ -92,7 +95,7 @@ test('a model without describe still explains its violation', () => {
   expect(failure?.violation.because.join()).toMatch(/say.* -> false/)
 })
 
-test('an implementation rule is labelled, keeps its fingerprint and shows no masked text', () => {
+test('marking a property as an implementation rule labels its violations without changing their fingerprint', () => {
   const [plain, rule] = [false, true].map(
     (implementationRule) =>
       sweep(echo({ properties: [always('p', () => 'n1 and n2 lead', undefined, { implementationRule })] }))

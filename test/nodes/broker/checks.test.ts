@@ -35,7 +35,7 @@ describe('the unroutable message check', () => {
     ['nowhere', 'confirmed', 'violated'],
     ['task', 'confirmed', 'ok'],
     ['task', 'returned', 'violated'],
-  ])('rates a message routed to "%s" that is %s as %s', (route, output, verdict) => {
+  ])('with route "%s" and outcome "%s" gives the verdict %s', (route, output, verdict) => {
     const history: History = [
       { id: 0, process: 'c1', input: { route }, invokedAtMs: 0, returnedAtMs: 1, outcome: 'ok', output },
     ]

@@ -108,7 +108,7 @@ describe('the invariants of the ring', () => {
     expect(ring.broken()).not.toContain('there is one ring')
   })
 
-  test('detect too few principal members, which no successor list skips', () => {
+  test('detect successor lists that skip too many members', () => {
     const ring = new Ring()
     for (const id of MEMBERS) ring.set(id, [MEMBERS[(MEMBERS.indexOf(id) + 2) % MEMBERS.length]!])
     expect(ring.broken()).toContain('enough members are skipped by none')

@@ -82,7 +82,7 @@ function answerHops(node: OneNode, following: readonly string[]): void {
   }
 }
 
-describe('pairs in a ring with no more members than replicas', () => {
+describe('key-value pairs in a ring with no more members than replicas', () => {
   test('are kept and replicated by any member that holds them', () => {
     const node = new OneNode('n100', ['n100', 'n200'])
     node.receive('n200', store(pair('k180', 4)))
@@ -102,7 +102,7 @@ describe('pairs in a ring with no more members than replicas', () => {
     expect(node.state.pairs.has('k180')).toBe(true)
   })
 
-  test('are maintained in rotation even when there is no other member', () => {
+  test('are visited in turn by periodic maintenance even when there is no other member', () => {
     const node = new OneNode('n100', ['n100'])
     node.state.pairs.set('k70', pair('k70', 1))
     node.state.pairs.set('k180', pair('k180', 1))
@@ -114,7 +114,7 @@ describe('pairs in a ring with no more members than replicas', () => {
   })
 })
 
-describe('misplaced pairs', () => {
+describe('key-value pairs on a node that does not own them', () => {
   test('are sent to their owners and dropped once all have them', () => {
     const node = holder('n100')
     node.answer('n200', 'Compare', { type: 'Compared', accepted: true, lacks: ['k180'] })

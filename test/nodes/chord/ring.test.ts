@@ -92,7 +92,7 @@ describe('stabilize', () => {
   })
 })
 
-describe('rectify', () => {
+describe('rectify (updating the predecessor)', () => {
   test('adopts a closer predecessor immediately', () => {
     const node = new OneNode('n100', MEMBERS)
     node.receive('n70', { type: 'Notify', peer: peer('n70') })
@@ -156,7 +156,7 @@ describe('joining', () => {
     expect(node.state).toMatchObject({ phase: 'member', predecessor: peer('n50') })
   })
 
-  test('is helped by a former member, which returns the nodes that it knew', () => {
+  test('can ask a node that has left, which replies with the members that it knew', () => {
     const node = new OneNode('n10', MEMBERS)
     node.receive('admin', ofAdministrator({ action: 'leave', node: 'n10' }))
     expect(node.receive('n70', { type: 'AskHop', request: 1, target: 70 })).toMatchObject([

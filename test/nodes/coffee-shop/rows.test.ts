@@ -3,7 +3,7 @@ import { menuItems, stores, transactionItems, transactions, users } from '../../
 
 const ID = '2f6d0c1e-9a57-4b7e-8a43-0d1f6a3f5b11'
 
-test('a transaction is read from text, from floats and from a database export', () => {
+test('a transaction row is parsed when its user id is a float, NULL or empty', () => {
   const transaction = {
     transactionId: ID,
     storeId: 2,
@@ -44,7 +44,7 @@ test('an item is parsed, or rejected with the cause', () => {
   expect(transactionItems.read(['6', '3', '28.5', 'yesterday'])).toBe('created_at is no time')
 })
 
-test('catalogues give a name or a birthdate for an id', () => {
+test('menu item, store and user rows are parsed into an id and a label, or rejected with the cause', () => {
   expect(menuItems.read(['3', 'Latte'])).toEqual({ id: 3, label: 'Latte' })
   expect(stores.read(['7.0', 'NULL'])).toEqual({ id: 7, label: '' })
   expect(stores.read(['', 'Harbour'])).toBe('store_id is no id')

@@ -55,7 +55,7 @@ describe('immediately detects a node that', { timeout: 60_000 }, () => {
     expect(firstViolation(dhtKv, keepingNothing)?.property).toBe('an owner holds what others count on')
   })
 
-  test('considers a ring settled without confirmation from the others', () => {
+  test('considers a ring change complete before the other members have confirmed it', () => {
     const settlingAlone = misjudging((state: DhtState) => {
       if (state.standing === 'member') state.inForce = [presentRing(state)]
     })

@@ -200,7 +200,7 @@ describe('the only copy of a value', () => {
     expect(table.get('n1', 'k')).toMatchObject({ status: 200, values: [long('whale')] })
   })
 
-  test('stays lost as long as its file is damaged, and is counted once', () => {
+  test('gives 503 while its file is damaged, and is counted as lost only once', () => {
     const { table } = unreadable()
     table.runFor(10_000)
     expect(table.get('n1', 'k').status).toBe(503)

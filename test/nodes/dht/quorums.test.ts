@@ -33,7 +33,7 @@ describe('the replication settings of a ring', () => {
   })
 
   for (const insistsOn of ['nothing', 'replicas'] as const) {
-    test(`are adopted and persisted by a node that insists on ${insistsOn}`, () => {
+    test(`are adopted and persisted by a joining node (insistsOn: ${insistsOn})`, () => {
       const table = new Table({ nodes: ['n1'], options: { ...TWO_COPIES, ownWrites: 2 } })
       table.runFor(200)
       for (const id of ['n2', 'n3', 'n4'])

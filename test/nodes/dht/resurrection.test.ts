@@ -43,7 +43,7 @@ describe('a write that arrives after its tombstone was collected', () => {
     return table.get('n2', key).values ?? []
   }
 
-  test('is rejected because replicas keep the clock', () => {
+  test('is rejected because replicas retain the vector clock of the deleted key', () => {
     expect(valuesAfterLateWrite(tableWithKey())).toEqual([])
     expect(valuesAfterLateWrite(tableWithKey({ maxCollectedKeys: 0 }))).toEqual(['old'])
   })

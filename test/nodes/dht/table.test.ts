@@ -210,7 +210,7 @@ describe('a four-node DHT', () => {
     expect(new Set(table.ask('n3', { type: 'EVENTS' }).events!.map(({ name }) => name)).size).toBe(31)
   })
 
-  test('reabsorbs a seed that lost its disk and started its own ring', () => {
+  test('merges with the new ring that a seed node starts after losing its disk', () => {
     // With this random seed, no node gossips with n1 before it is asked to join.
     const table = new Table({ nodes: FOUNDERS, founders: FOUNDERS, seed: 3 })
     table.world.inject({ kind: 'kill', node: 'n1', restartAfterMs: 50, disk: 'empty' })

@@ -18,7 +18,7 @@ const store = (path: string, isDeleted = false): FileRequest => ({
 const SEARCH = { type: 'SEARCH', words: 'bird', limit: 10 } as const
 const NO_REPAIR = { repairEveryMs: 3_600_000, suspectAfterMs: 1_000, maxDigestsPerMessage: 2, maxItemsPerMessage: 1 }
 
-test.each(['restart', 'partition'])('after a %s, a node gives no stale result as complete', (absence) => {
+test.each(['restart', 'partition'])('after a %s, a node never marks stale search results as complete', (absence) => {
   const run = (catchesUp: boolean) => {
     const writes = [
       [100, 'n1', store('old')],
@@ -52,40 +52,46 @@ test.each(['restart', 'partition'])('after a %s, a node gives no stale result as
   expect([state.catchUp!.isDone, state.files.size]).toEqual([true, 3])
 })
 
-test.each([4, 5])('a node that catches up during a handover does not answer for those arcs (ring %i)', (ring) => {
-  const nodes = ['n1', 'n2', 'n3', 'n4']
-  const writes = Array.from({ length: 30 }, (_, index) => [2_500, 'n1', store(`file${index}`)] as const)
-  const searches = Array.from(
-    { length: 40 },
-    (_, index) => [13_000 + index, nodes[index % 4]!, { ...SEARCH, limit: 50 }] as const,
-  )
-  const requests = [...writes, [9_100, 'n4', { type: 'SHUTDOWN' }] as const, ...searches]
-  const cluster = new SearchCluster(4, requests, NO_REPAIR, ring, Infinity, { catchesUp: true })
-  cluster.world.run(500)
-  cluster.world.inject({ kind: 'kill', node: 'n4', restartAfterMs: 8_500 })
-  // The handover stalls, so the new owners do not have the files either.
-  cluster.world.rule(({ message }) => (message.type === 'storage/Pulled' ? 'drop' : 'pass'))
-  const complete = cluster.answers(16_000).filter(({ isWhole }) => isWhole)
-  expect(new Set(complete.map(({ hits }) => hits!.length))).toEqual(new Set([30]))
-})
+test.each([4, 5])(
+  'searches marked complete miss no file while a restarted node hands over its ranges (ring %i)',
+  (ring) => {
+    const nodes = ['n1', 'n2', 'n3', 'n4']
+    const writes = Array.from({ length: 30 }, (_, index) => [2_500, 'n1', store(`file${index}`)] as const)
+    const searches = Array.from(
+      { length: 40 },
+      (_, index) => [13_000 + index, nodes[index % 4]!, { ...SEARCH, limit: 50 }] as const,
+    )
+    const requests = [...writes, [9_100, 'n4', { type: 'SHUTDOWN' }] as const, ...searches]
+    const cluster = new SearchCluster(4, requests, NO_REPAIR, ring, Infinity, { catchesUp: true })
+    cluster.world.run(500)
+    cluster.world.inject({ kind: 'kill', node: 'n4', restartAfterMs: 8_500 })
+    // The handover stalls, so the new owners do not have the files either.
+    cluster.world.rule(({ message }) => (message.type === 'storage/Pulled' ? 'drop' : 'pass'))
+    const complete = cluster.answers(16_000).filter(({ isWhole }) => isWhole)
+    expect(new Set(complete.map(({ hits }) => hits!.length))).toEqual(new Set([30]))
+  },
+)
 
-test.each([false, true])('a search that a handover overtakes is incomplete (quorum search: %s)', (isThorough) => {
-  const writes = Array.from({ length: 30 }, (_, index) => [500, 'n1', store(`file${index}`)] as const)
-  const searches = [4_900, 20_000].map((atMs) => [atMs, 'n1', { ...SEARCH, limit: 50, isThorough }] as const)
-  const options = { replicas: 1, readQuorum: 1, writeQuorum: 1, tokens: 8, gossipEveryMs: 100 }
-  const requests = [...searches, ...writes, [1_000, 'n2', { type: 'SHUTDOWN' }] as const]
-  const cluster = new SearchCluster(3, requests, options, 1, Infinity, { catchesUp: true, lookAgainMs: 10_000 })
-  // n3 answers before it gets its files, and n2 after deleting them. n2 stays up until n1 confirms its own share.
-  cluster.world.rule(({ from, to, atMs, message: { type } }) => {
-    if (type === 'Look' && to === 'n2') return { delayMs: 5_000 }
-    if (type === 'storage/HandedOver' && from === 'n1' && atMs < 12_000) return 'drop'
-    return ['storage/Pulled', 'storage/Handover'].includes(type) && to === 'n3' && atMs < 5_000 ? 'drop' : 'pass'
-  })
-  const [overtaken, later] = cluster.answers(21_000)
-  expect(overtaken!.hits!.length).toBeLessThan(30)
-  expect(overtaken!.isWhole).toBe(false)
-  expect([later!.hits!.length, later!.isWhole]).toEqual([30, true])
-})
+test.each([false, true])(
+  'a search that misses files because of a concurrent handover is marked incomplete (quorum search: %s)',
+  (isThorough) => {
+    const writes = Array.from({ length: 30 }, (_, index) => [500, 'n1', store(`file${index}`)] as const)
+    const searches = [4_900, 20_000].map((atMs) => [atMs, 'n1', { ...SEARCH, limit: 50, isThorough }] as const)
+    const options = { replicas: 1, readQuorum: 1, writeQuorum: 1, tokens: 8, gossipEveryMs: 100 }
+    const requests = [...searches, ...writes, [1_000, 'n2', { type: 'SHUTDOWN' }] as const]
+    const cluster = new SearchCluster(3, requests, options, 1, Infinity, { catchesUp: true, lookAgainMs: 10_000 })
+    // n3 answers before it gets its files, and n2 after deleting them. n2 stays up until n1 confirms its own share.
+    cluster.world.rule(({ from, to, atMs, message: { type } }) => {
+      if (type === 'Look' && to === 'n2') return { delayMs: 5_000 }
+      if (type === 'storage/HandedOver' && from === 'n1' && atMs < 12_000) return 'drop'
+      return ['storage/Pulled', 'storage/Handover'].includes(type) && to === 'n3' && atMs < 5_000 ? 'drop' : 'pass'
+    })
+    const [overtaken, later] = cluster.answers(21_000)
+    expect(overtaken!.hits!.length).toBeLessThan(30)
+    expect(overtaken!.isWhole).toBe(false)
+    expect([later!.hits!.length, later!.isWhole]).toEqual([30, true])
+  },
+)
 
 test.each([
   [[], [200, 200, 200], true],

@@ -71,7 +71,7 @@ test('recorded downtime survives a change of coordinator', () => {
   expect(after!.upMs).toBeGreaterThan(before!.upMs - 60_000 + 25_000)
 })
 
-test('a node that never failed has full availability and no mean times', () => {
+test('a node that never failed has an availability of 1 and no MTTF, MTTR or MTBF', () => {
   expect(reliabilityOf({ upMs: 5_000, downMs: 0, failures: 0 })).toEqual({
     availability: 1,
     meanTimeToFailureMs: null,

@@ -229,7 +229,7 @@ describe('scripts and spellings', () => {
     ['a fault\u00adtolerant ring', 'fault-tolerant'],
     ['a fault\u00adtolerant ring', '"tolerant ring"'],
     ['a remark\u00adable bird', '"remarkable bird"'],
-  ])('case %# is found and highlighted', (written, words) => {
+  ])('a query matches and highlights non-ASCII text or a variant spelling (case %#)', (written, words) => {
     const { hits } = indexOf(file('a', written)).search({ words, limit: 1 })
     expect(hits.map(({ marked }) => marked.length)).toEqual([1])
   })

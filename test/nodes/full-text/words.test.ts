@@ -4,7 +4,7 @@ import { PLAIN_LETTERS } from '../../../nodes/full-text/letters.ts'
 import { forEachTerm, wordsOf } from '../../../nodes/full-text/words.ts'
 import { composed } from '../../../nodes/full-text/compose.ts'
 
-test('splits text at punctuation and white space in any script', () => {
+test('splits Latin, Cyrillic, Greek, Hebrew and CJK text at punctuation and white space', () => {
   expect(wordsOf('«¿Qué tal?», dijo Íñigo: 3,5 km — ¡adiós!')).toEqual('que tal dijo inigo 3 5 km adios'.split(' '))
   expect(wordsOf('Ёлка, ΆΛΦΑ; שלום، 東京。 snake_case naïve')).toEqual(
     'елка αλφα שלום 東京 snake case naive'.split(' '),

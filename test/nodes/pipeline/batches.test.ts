@@ -65,7 +65,7 @@ test('the name of a batch depends on its position, not its rows', () => {
   expect(nameOf({ ...batch, lane: 1, rows: [] })).not.toBe(nameOf({ ...batch, rows: [] }))
 })
 
-test('a lane is complete once all its batches have arrived, in any order', () => {
+test('a sequence of batches is complete once all of them have arrived, in any order', () => {
   const orders = fc.uniqueArray(fc.integer({ min: 0, max: 9 }), { minLength: 10, maxLength: 10 })
   fc.assert(
     fc.property(orders, fc.integer({ min: 0, max: 9 }), (order, endAfter) => {
@@ -84,7 +84,7 @@ test('a lane is complete once all its batches have arrived, in any order', () =>
   )
 })
 
-test('a confirm group completes with its last message, even when groups share messages', () => {
+test('a group of published messages completes when the last is confirmed, even when groups overlap', () => {
   const message = (messageId: string) => ({ exchange: '', routingKey: 'q', messageId, body: new Uint8Array() })
   const confirms = newConfirms<string>()
   whenConfirmed(confirms, ['a', 'b'].map(message), 'first')

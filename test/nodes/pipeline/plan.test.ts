@@ -28,7 +28,7 @@ describe('rejects an inconsistent pipeline definition', () => {
     ],
     [withStages({ named: { ...shopSums.stages.named, table: 'sums' } }), 'stage named joins sums with itself'],
     [{ ...shopSums, answers: {} }, 'pipeline shops has no answers'],
-  ])('case %#', (pipeline, expectedError) => {
+  ])('with an error that names the problem (case %#)', (pipeline, expectedError) => {
     expect(() => planOf(pipeline)).toThrow(expectedError)
   })
 })

@@ -61,14 +61,14 @@ describe('a session restarts and gets the right answers', () => {
   })
 })
 
-test('a worker with another layout exits before it processes a row', () => {
+test('a worker exits if its shard count differs from that of the gateway', () => {
   const world = worldOf(slowUpload(), { pipelineOf: (node) => shardedBy(node === 'w1' ? 1 : 2) })
   world.run(2_000)
   expect(world.node('w1').exitReason).toContain("differ from the gateway's")
   expect(resultOf(world, 'c1')).toBeUndefined()
 })
 
-test('batches in flight when a disk is lost get the retryable error', () => {
+test('when a worker loses its disk mid-upload, the session ends with a retryable error and the retry succeeds', () => {
   const world = worldOf([[upload(1, { shops, sales: manySales(300) })]])
   const messages = sentBy(world)
   world.run(150)
@@ -78,7 +78,7 @@ test('batches in flight when a disk is lost get the retryable error', () => {
   expect(new Set(reasons)).toEqual(new Set([LOST, 'answered']))
 })
 
-test('an active upload outlasts the idle limit', () => {
+test('the idle timeout does not end an upload that is still sending data', () => {
   const world = worldOf([[upload(1, { shops, sales: manySales(900) })]], { options: { probeMs: 100, idleMs: 400 } })
   world.run(8_000)
   expect([...gatewayOf(world).keeper.ended.values()].map(({ reason }) => reason)).toEqual(['answered'])

@@ -166,7 +166,7 @@ describe('a leader with checkQuorum (section 6.2)', () => {
     }
   })
 
-  test('accepts any round started since the last check, even with a later round pending', () => {
+  test('stays leader if a majority acknowledged any heartbeat round since the last check', () => {
     const server = leader({ ...TIMES, checkQuorum: true })
     server.fire('election')
     server.fire('heartbeat')

@@ -144,9 +144,12 @@ describe('a journal', () => {
   })
 })
 
-test.each([10, 100_000])('a journal image with %i characters is not overwritten by the next image', (length) => {
-  const record = ['first', 'a'.repeat(length)]
-  const image = journalImage([record])
-  journalImage([['second', 'b'.repeat(length)]])
-  expect(recoverJournal(new MemoryDisk(new Map([[PATH, image]])), PATH)!.records).toEqual([record])
-})
+test.each([10, 100_000])(
+  'an encoded journal with a record of %i characters stays intact when another journal is encoded',
+  (length) => {
+    const record = ['first', 'a'.repeat(length)]
+    const image = journalImage([record])
+    journalImage([['second', 'b'.repeat(length)]])
+    expect(recoverJournal(new MemoryDisk(new Map([[PATH, image]])), PATH)!.records).toEqual([record])
+  },
+)

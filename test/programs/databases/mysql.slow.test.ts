@@ -110,7 +110,7 @@ describe.each(MYSQL_BINS)('MySQL in %s', { timeout: 120_000 }, (binaries) => {
     expect((await passes(db, STORIES[name]!)).verdict).toBe('ok')
   })
 
-  test('the seed decides random values', async () => {
+  test('RAND() returns a different value for each seed', async () => {
     expect(new Set(await resultsOfSeeds(db, 3, async () => (await session())('SELECT RAND()'))).size).toBe(3)
   })
 

@@ -37,14 +37,14 @@ test.runIf(process.platform === 'linux' && process.arch === 'x64').each([
   expect(define({ binaries: temporaryFolder() }).isAvailable()).toBe(false)
 })
 
-test('points to a container on other systems', async () => {
+test('postgres() on macOS fails with a message that suggests a Linux container', async () => {
   const { platform } = process
   onTestFinished(() => void Object.defineProperty(process, 'platform', { value: platform }))
   Object.defineProperty(process, 'platform', { value: 'darwin' })
   await expect(runOnce(postgres(), () => {})).rejects.toThrow(/needs Linux.*container.*WSL/)
 })
 
-test('refuses a threaded server on another architecture', async () => {
+test('mysql() on arm64 fails with a message that it needs x86-64', async () => {
   const { arch } = process
   onTestFinished(() => void Object.defineProperty(process, 'arch', { value: arch }))
   Object.defineProperty(process, 'arch', { value: 'arm64' })
@@ -64,7 +64,7 @@ function kindsAtDatabase(scenario: Scenario): string[] {
   return [...new Set(faults.filter((fault) => 'node' in fault && fault.node === 'db').map(({ kind }) => kind))].sort()
 }
 
-test('database faults are on by default, within the fault model', () => {
+test('database faults are enabled by default and respect the fault options of the service and scenario', () => {
   expect(kindsAtDatabase(counter())).toEqual(expect.arrayContaining([...DATABASE_FAULT_KINDS, 'kill']))
   const spared = counter({ faults: false })
   expect(kindsAtDatabase(spared)).toEqual(['commit-disconnect', 'holder-kill', 'holder-pause', 'slow-statement'])

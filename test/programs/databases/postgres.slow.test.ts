@@ -150,7 +150,7 @@ describe.each(POSTGRES_BINS)('PostgreSQL in %s', (binaries) => {
     expect((await passes(db, STORIES[name]!)).verdict).toBe('ok')
   })
 
-  test('the seed decides random values and the order of waiters', async () => {
+  test('random values and the order in which waiting sessions get a lock vary with the seed', async () => {
     const results = (await resultsOfSeeds(db, 5, async (sim) => {
       const [holder, ...waiters] = [await session(), await session(), await session(), await session(), await session()]
       await holder('BEGIN; LOCK arrivals')
@@ -165,7 +165,7 @@ describe.each(POSTGRES_BINS)('PostgreSQL in %s', (binaries) => {
     for (const column of [0, 1, 2, 3, 4]) expect(new Set(results.map((row) => row[column])).size).toBeGreaterThan(1)
   })
 
-  test('lets two writes outside transactions overlap', async () => {
+  test('lets concurrent autocommit statements race with each other', async () => {
     const results = await resultsOfSeeds(db, 6, async () => {
       const sessions = [await session(), await session(), await session()]
       return Promise.all(sessions.map((query) => query('CREATE TABLE IF NOT EXISTS jobs ()')))
@@ -176,7 +176,7 @@ describe.each(POSTGRES_BINS)('PostgreSQL in %s', (binaries) => {
   test.each([
     'INSERT INTO t SELECT unnest(ARRAY[KEYS]) + 9, 1 ON CONFLICT (k) DO UPDATE SET v = t.v + 1',
     'SELECT FROM t ORDER BY array_position(ARRAY[KEYS], k) FOR UPDATE',
-  ])('lets batches deadlock only if their orders differ: %s', async (sql) => {
+  ])('lets multi-row statements deadlock only if they lock rows in different orders: %s', async (sql) => {
     const race = (...orders: string[]) =>
       resultsOfSeeds(db, 1, async (sim) => {
         const [holder, ...sessions] = [await session(), await session(), await session()]
@@ -193,7 +193,7 @@ describe.each(POSTGRES_BINS)('PostgreSQL in %s', (binaries) => {
     ['', 10 + 9 * 20],
     ['SET tcp_keepalives_count = 3', 10 + 3 * 20],
     ["SET tcp_user_timeout = '25s'", 10 + 20],
-  ])('frees the locks of an unreachable client when keep-alive gives up: %s', async (setting, seconds) => {
+  ])('releases the locks of an unreachable client when TCP keep-alive times out: %s', async (setting, seconds) => {
     await passes(db, async (sim) => {
       await (
         await session()
@@ -230,7 +230,7 @@ describe.each(POSTGRES_BINS)('PostgreSQL in %s', (binaries) => {
     })
   })
 
-  test('notes who waits for whom', async () => {
+  test('records each lock wait and the blocking connection in the trace', async () => {
     const result = await passes(db, async (sim) => {
       const [a, b, c] = [await session(), await session(), await session()]
       await a(`BEGIN; ${add(1)}`)
@@ -256,7 +256,7 @@ describe.each(POSTGRES_BINS)('PostgreSQL in %s', (binaries) => {
 describe.skipIf(POSTGRES_BINS.length === 0)('postgres()', () => {
   const binaries = POSTGRES_BINS[0]
 
-  test('query() returns the values that it was given', async () => {
+  test('query() round-trips parameters of common types', async () => {
     const text = fc.string({ unit: fc.constantFrom(...'{}",\\\' \n\uFEFFé😀', 'NULL') })
     const date = fc.date({ min: new Date(0), max: new Date(4e12), noInvalidDate: true })
     const rows = fc.sample(
@@ -277,7 +277,7 @@ describe.skipIf(POSTGRES_BINS.length === 0)('postgres()', () => {
     })
   })
 
-  test('verification sees a single changed byte from the server', async () => {
+  test('a different query result changes the content hash of a run but not its trace hash', async () => {
     const read: SimulationBody = async () => (await session())(GET)
     const one = await runOnce(postgres({ binaries, schema, migrate }), read)
     const other = await runOnce(postgres({ binaries, schema: [`\uFEFF${schema}`, add(1)], migrate }), read)

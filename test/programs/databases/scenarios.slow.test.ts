@@ -62,7 +62,7 @@ async function startSweep(tmp: string) {
 describe.skipIf(binaries === undefined)('a database in a scenario', () => {
   const scenario = counter({ binaries })
 
-  test('every database fault strikes, and a correct service survives them', async () => {
+  test('every kind of database fault is injected, and a correct service survives them', async () => {
     const effects = new Set<string>()
     for (let seed = 1; seed <= 12; seed++) {
       const plan = planRun(scenario, seed, scenario.defaults, { nemesis: DATABASE_FAULT_KINDS })
@@ -88,7 +88,7 @@ describe.skipIf(binaries === undefined)('a database in a scenario', () => {
 })
 
 describe.skipIf(binaries === undefined || REDIS_BIN === '')('the command line', () => {
-  test('finds a retry after a lost COMMIT, and its token records the server', () => {
+  test('finds an unsafe retry after a lost COMMIT reply, and replay warns when the schema has changed', () => {
     const tmp = temporaryFolder()
     const found = spawnSync(
       ...invocation('run counter --bug blind-retry --seed 1 --runs 100 --bail --jobs 1 --json', tmp),

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { withFuel } from '../../../programs/maelstrom/go-fuel.ts'
 import { formatLine, type Line, parseLine } from '../../../programs/maelstrom/lines.ts'
 
-test('a message keeps its 64-bit integers, and everything around them', () => {
+test('a message with a 64-bit integer round-trips through parsing and formatting', () => {
   fc.assert(
     fc.property(fc.bigInt(-(2n ** 63n), 2n ** 64n), fc.jsonValue(), fc.string(), (integer, value, text) => {
       const others = JSON.stringify([value, `${text}${integer}`, `{"$integer":"${integer}"}`])
@@ -13,13 +13,13 @@ test('a message keeps its 64-bit integers, and everything around them', () => {
   )
 })
 
-test('any other line gets an error message', () => {
+test('parsing a line that is not a Maelstrom message returns an error message', () => {
   fc.assert(
     fc.property(fc.oneof(fc.string(), fc.json()), (line) => void expect(parseLine(line)).toMatch(/^the program/)),
   )
 })
 
-test('a damaged WebAssembly module is copied or rejected', () => {
+test('instrumenting a corrupt WebAssembly module either succeeds or throws a parse error', () => {
   const sections = fc.array(fc.tuple(fc.constantFrom(0, 6, 7, 10), fc.uint8Array({ maxLength: 30 })))
   fc.assert(
     fc.property(sections, (all) => {

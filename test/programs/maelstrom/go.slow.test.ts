@@ -55,7 +55,7 @@ describe.skipIf(!hasGo)('a Go program', () => {
     await expect(run('spin')).rejects.toThrow('never blocks')
   })
 
-  test('needs the support file of its toolchain', async () => {
+  test("is rejected with exit code 64 if Go's wasm_exec.js cannot be found", async () => {
     const args = ['maelstrom', 'test', '-w', 'unique-ids', '--time-limit', '2', '--bin', 'node.wasm', 'memory']
     expect(await petrelInProcess(folder, args)).toMatchObject({ status: 0 })
     const other = temporaryFolder({})

@@ -38,7 +38,7 @@ test('one report has all findings, each with a token that fails until the bug is
   expect(notes.join()).toContain('random values in observe.tickets.code')
 })
 
-test('known findings pass, and one that no longer occurs is pointed out', async () => {
+test('findings listed in `known` do not fail the check, and an entry that never matches gives a warning', async () => {
   const { warnings } = await check({
     operations: { book: operations.book },
     known: ['race: book || book', 'lost: pay'],
@@ -46,17 +46,17 @@ test('known findings pass, and one that no longer occurs is pointed out', async 
   expect(warnings).toEqual([expect.stringContaining('"lost: pay" did not occur')])
 })
 
-test('atLeastOnce allows duplicates', async () => {
+test('duplicate calls to a service listed in atLeastOnce are accepted', async () => {
   expect(await reportOf(check({ operations: { pay: operations.pay }, atLeastOnce: ['bank'] }))).toBe('it passed')
 })
 
-test('a crash is reported once, and the data is still judged', async () => {
+test('a service crash is reported once, alongside the data loss of the same operation', async () => {
   expect(await reportOf(check({ operations: { notify: post('/notify') } }))).toMatch(
     /2 findings.*lost: notify.*crash: api/,
   )
 })
 
-test('a helper that hides the status does not turn a failure into an acknowledgement', async () => {
+test('a failed request is not treated as acknowledged when the operation swallows its HTTP status', async () => {
   const pay = () =>
     post('/quote')().then(
       () => null,
@@ -65,7 +65,7 @@ test('a helper that hides the status does not turn a failure into an acknowledge
   expect(await reportOf(check({ operations: { pay }, ignore: ['bank/POST /quotes'] }))).toBe('it passed')
 })
 
-test('a declared read need not change anything', async () => {
+test('an operation marked `read: true` passes without changing any state', async () => {
   const both = { book: operations.book, list: { run: post('/state'), read: true } }
   expect(await reportOf(check({ operations: both }, 'yes'))).toBe('it passed')
 })
@@ -82,6 +82,6 @@ test.each<[RegExp, Parameters<typeof check>[0]]>([
   [/both get the response of the first/, { operations: { a: post('/claim') } }],
   [/did you mean bank/, { fakes: ['bnak'] }],
   [/1 to 50 operations/, { operations: {} }],
-])('does not pass: %s', async (message, options) => {
+])('a buggy service or invalid configuration fails with an explanation (case %#)', async (message, options) => {
   expect(await reportOf(check(options))).toMatch(message)
 })

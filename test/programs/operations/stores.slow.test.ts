@@ -37,29 +37,29 @@ describe.runIf(POSTGRES_BINS.length > 0 && REDIS_BIN)('with PostgreSQL and Redis
     ['', /^it passed$/],
     ['local lock', /1 finding.*race: order \|\| order.*on another replica.*stock.n: before 100, now 99, serially 98/],
     ['worker', /1 finding.*repeated: order.*atLeastOnce: \['cache\/parcels'\]/],
-  ])('two replicas and a worker: %j', async (bug, expected) => {
+  ])('a service with two replicas and a worker fails only with a planted bug: %j', async (bug, expected) => {
     expect(await check(bug, { operations: { order: post('/order') } }, true)).toMatch(expected)
   })
 
-  test('state in memory does not hide a race', async () => {
+  test('a race is found in a service that also keeps state in memory', async () => {
     expect(await check('', { operations: { pay: post('/pay') } })).toMatch(
       /race: pay \|\| pay.*Each trial had a new world/,
     )
   })
 
-  test('a leaking pool is exhausted', async () => {
+  test('an operation that leaks pooled connections is reported as stuck', async () => {
     expect(await check('leak', { operations: { restock: post('/restock') } })).toContain('stuck: restock')
   })
 
-  test('a key that loses its expiry is found', async () => {
+  test('a Redis key that is left without its expiry is reported', async () => {
     expect(await check('', { operations: { login: post('/login') } })).toContain('tries.expires')
   })
 
-  test('ids from a Redis counter may have gaps', async () => {
+  test('gaps in ids from a Redis counter are not reported', async () => {
     expect(await check('', { operations: { note: post('/note') } })).toBe('it passed')
   })
 
-  test('a doubtful table is reported once, with the entry that dismisses it', async () => {
+  test('differences in a write-only table give one finding, which the suggested ignore option suppresses', async () => {
     const operations = { restock: post('/restock'), tip: post('/tip') }
     expect(await check('trail', { operations })).toMatch(
       /1 finding.*no operation reads it.*ignore: \['db\/trail'\].*common data: 0/,

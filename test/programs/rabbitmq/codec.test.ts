@@ -43,7 +43,7 @@ test('damaged frames never make the step reader throw', () => {
   )
 })
 
-test('steps ignore ids, pair confirms with publishes, and name the queue of an acknowledgement', () => {
+test('AMQP step names mask ids, confirms are matched to their publishes, and acks name their queue', () => {
   const steps = amqpSteps()
   steps.request(
     concat([

@@ -5,7 +5,7 @@ import { execFileSync } from '../../support/child-process.ts'
 import { CLIENTS, OUTCOMES, outcomesOf } from './conformance.ts'
 
 test.skipIf(RABBITMQ_URL === '').each(CLIENTS)(
-  'RabbitMQ gives %s the outcomes that the model is tested against',
+  'real RabbitMQ gives the client %s the outcomes expected of the simulated broker',
   (CLIENT) => {
     const env = { ...process.env, CLIENT, AMQP_URL: RABBITMQ_URL }
     const output = execFileSync(process.execPath, [join(import.meta.dirname, 'apps/cases.mjs')], {

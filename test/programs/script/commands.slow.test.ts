@@ -32,7 +32,7 @@ test.each([
   expect(shell(folder, `FIX=1 ${replay}`).status).toBe(0)
 })
 
-test('both entry points export everything', () => {
+test('petrel/testing has the same exports through import and require', () => {
   const script =
     'import("petrel/testing").then((esm) => console.log(Object.keys(esm).join(), Object.keys(require("petrel/testing")).join()))'
   const names = Object.keys(testing).sort().join()
@@ -77,7 +77,7 @@ test('--watch steps through a run of programs', () => {
   expect(stdout).toMatch(/key step 2 of[^]*POST \/orders[^]*event 9 of[^]*api-1[^]*To see this run again/)
 })
 
-test('workers and shards make the same runs', () => {
+test('merged shards with several workers give the same result as a single process', () => {
   const folder = paymentProject()
   const run = (line: string) => JSON.parse(petrel(folder, `${line} --json --no-shrink`.split(' ')).stdout)
   const { traceHash, coverage, failures } = run('run --runs 26 --seed 5 --jobs 1')

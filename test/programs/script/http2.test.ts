@@ -18,7 +18,7 @@ async function charge(): Promise<void> {
   session.close()
 }
 
-test('the search loses the response of a gRPC call, and the report shows the call', async () => {
+test('fault search drops the response of a gRPC call, and the report shows the decoded call', async () => {
   const folder = project({
     'bank.cjs': `require('http2').createServer((request, response) => request.resume().on('end', () => {
       response.addTrailers({ 'grpc-status': 0 })
@@ -37,7 +37,7 @@ test('the search loses the response of a gRPC call, and the report shows the cal
   expect(report).toContain('{1: "ab", 2: 300}')
 })
 
-test('a client library in a test body may have saved its timer functions', async () => {
+test('timer functions that a library captured before the simulation use virtual time in the test body', async () => {
   const folder = project({
     'node_modules/client/index.js': `const { setImmediate, setTimeout, clearTimeout } = globalThis
       module.exports = (done, fail) => { clearTimeout(setTimeout(fail, 1)); setImmediate(() => setTimeout(done, 60_000)) }`,

@@ -55,7 +55,7 @@ describe('faults', () => {
       },
     )
 
-  test('a double charge is found, replayed and fixed', async () => {
+  test('a double charge is found, and its token fails until the service is fixed', async () => {
     const report = await reportOf(payment(''))
     expect(report).toContain('expected 2 to be less than or equal to 1')
     expect(existsSync(/report (\S+\.html)/.exec(report)![1]!)).toBe(true)
@@ -64,7 +64,7 @@ describe('faults', () => {
     await payment('yes', { regressions })
   })
 
-  test('a window that only sleeps still gets crashes', async () => {
+  test('crashes are injected even if the withFaults callback only sleeps', async () => {
     const run = simulation({ services: { store }, runs: 50 }, async (sim) => {
       const first = await next()
       await sim.withFaults(['crash'], () => sim.sleep('1s'))
@@ -87,7 +87,7 @@ describe('faults', () => {
     await ids('yes')
   })
 
-  test('none outlasts withFaults, and a spared service never restarts', () =>
+  test('all faults end when withFaults returns, and a service with `faults: false` never restarts', () =>
     simulation(
       { services: { store: { ...store, replicas: 2 }, spared: { ...store, faults: false } }, runs: 40 },
       async (sim) => {
@@ -101,7 +101,7 @@ describe('faults', () => {
       },
     ))
 
-  test('maxFaults bounds them', () =>
+  test('with maxFaults: 1, at most one of eight requests fails', () =>
     simulation({ services: { store }, runs: 10 }, async (sim) => {
       const results = await sim.withFaults(['network'], () => Promise.allSettled(Array.from({ length: 8 }, next)), {
         maxFaults: 1,
@@ -109,7 +109,7 @@ describe('faults', () => {
       expect(results.filter(({ status }) => status === 'rejected').length).toBeLessThanOrEqual(1)
     }))
 
-  test('a lost response takes effect, and a lost request does not', () =>
+  test('a request takes effect if its response is dropped, but not if the request itself is dropped', () =>
     once(async ({ loseRequest, loseResponse, service }) => {
       loseRequest('POST /ids')
       await expect(next()).rejects.toThrow('fetch failed')
@@ -120,7 +120,7 @@ describe('faults', () => {
       expect(service('store').files()).toEqual(['ids'])
     }))
 
-  test('services are stopped, started and partitioned by hand', () =>
+  test('a test can stop, start and partition services explicitly', () =>
     once(async (sim) => {
       const service = sim.service('store')
       await service.terminate()
@@ -184,10 +184,12 @@ describe('services', () => {
     [{ 'a b': store }, 'not a host name'],
     [{ a: { ...store, replicas: 2 }, 'A-1': store }, 'already in use'],
     [{ store: worker }, 'store -> store'],
-  ])('%j is rejected', (services, message) => expect(once(() => {}, { services })).rejects.toThrow(message))
+  ])('the invalid configuration %j is rejected', (services, message) =>
+    expect(once(() => {}, { services })).rejects.toThrow(message),
+  )
 })
 
-describe('the body', () => {
+describe('the simulation callback', () => {
   test.each<[string, SimulationBody]>([
     ['undefined was thrown', () => Promise.reject()],
     ['did not finish within 600 s', () => new Promise(() => {})],
@@ -207,11 +209,11 @@ describe('the body', () => {
     ['must be plain data', (sim) => sim.record({}, () => fetch('http://store/'))],
     ['access to a real file', () => readFile(import.meta.filename).catch(() => {})],
     ['Use sim.eventually()', () => vi.waitFor(async () => expect(await read()).toBe('0'))],
-  ])('fails with "%s"', async (message, body) => {
+  ])('fails with an explanation when it throws, hangs or misuses the API (case %#)', async (message, body) => {
     expect(await reportOf(once(body))).toContain(message)
   })
 
-  test('its failure names the line of the assertion', async () => {
+  test('a failed assertion is reported with its line', async () => {
     const report = await reportOf(once(() => expect('this line').toBe('')))
     const line = readFileSync(import.meta.filename, 'utf8')
       .split('\n')
@@ -240,7 +242,7 @@ describe('the body', () => {
     expect(await reportOf(once(() => void (socket ??= connect(80, 'store')).write('GET')))).toContain('inside the body')
   })
 
-  test('fake timers and concurrent simulations do not disturb it', async () => {
+  test('is unaffected by fake timers and by concurrent simulations', async () => {
     vi.useFakeTimers({ now: 0 })
     const body: SimulationBody = async (sim) => {
       const startMs = Date.now()
@@ -253,7 +255,7 @@ describe('the body', () => {
   })
 })
 
-test('a scenario needs no protocol, and its properties see files and output', async () => {
+test('a scenario of programs can omit `protocol`, and its properties can read their files and output', async () => {
   let seen: unknown
   const scenario = defineScenario({
     name: 'files',
@@ -277,10 +279,13 @@ test('a scenario needs no protocol, and its properties see files and output', as
 test.each([
   ["require('node:net').connect(81, 'store')", true],
   ['null.length', false],
-])('the report blames a missing listener only if one was missing: %s', async (code, isSocketError) => {
-  const folder = temporaryFolder({ 'api.cjs': `require('node:http').createServer(() => ${code}).listen(80)` })
-  const services = { store, api: { run: join(folder, 'api.cjs') } }
-  const report = await reportOf(once(async () => void (await fetch('http://api/')), { services }))
-  expect(report).toContain('no machine throws: api: ')
-  expect(/crashed on an 'error' event on \w+ that had no listener/.test(report)).toBe(isSocketError)
-})
+])(
+  'a crash report mentions a missing error listener only when that caused the crash: %s',
+  async (code, isSocketError) => {
+    const folder = temporaryFolder({ 'api.cjs': `require('node:http').createServer(() => ${code}).listen(80)` })
+    const services = { store, api: { run: join(folder, 'api.cjs') } }
+    const report = await reportOf(once(async () => void (await fetch('http://api/')), { services }))
+    expect(report).toContain('no machine throws: api: ')
+    expect(/crashed on an 'error' event on \w+ that had no listener/.test(report)).toBe(isSocketError)
+  },
+)

@@ -12,7 +12,7 @@ test.each([
   ["SELECT * FROM jobs WHERE kind = 'delete' FOR UPDATE", 'SELECT * FROM jobs WHERE kind = ? FOR UPDATE', 'read'],
   ['SELECT first_column, second_column, third_column FROM t', 'SELECT … FROM t', 'read'],
   ['SELECT add_job($$a$$)', 'SELECT add_job(?)', 'commit'],
-])('%s is the step %s', (sql, key, effect) => {
+])('the SQL statement %s is normalized to the step name %s', (sql, key, effect) => {
   expect(sqlSteps()(sql)).toMatchObject({ key, effect })
 })
 
@@ -23,13 +23,13 @@ test('a commit is named after the first write of its transaction', () => {
 })
 
 test.each(['17', 'o1', '6f1c2a9e-0000-4000-8000-000000000000', 'a@example.com', 'VxStGXRaZkjdHiBmyT'])(
-  '%s in a path is an id',
+  'the URL path segment %s is normalized to :id',
   (id) => {
     expect(httpStep('POST', `/v2/lineItems/${id}?a=b`).key).toBe('POST /v2/lineItems/:id')
   },
 )
 
-test('pipelined Redis replies belong to their own commands', () => {
+test('the first reply to pipelined Redis commands is matched to the first command', () => {
   const reader = redisSteps()
   reader.request(Buffer.from('*2\r\n$4\r\nINCR\r\n$3\r\na:1\r\n*2\r\n$3\r\nGET\r\n$1\r\nb\r\n'))
   expect(reader.response!(Buffer.from(':1\r\n'))).toMatchObject([{ request: { key: 'INCR a:*', effect: 'commit' } }])
@@ -39,7 +39,7 @@ test.each([
   [httpSteps, 'POST / HTTP/1.1\r\n'],
   [postgresSteps, '\0\0\0\x08\0\x03\0\0Q\0\0\0\x10'],
   [redisSteps, '*2\r\n$4\r\nEVAL\r\n'],
-])('reader %# accepts any bytes', (create, start) => {
+])('protocol reader %# never throws on arbitrary bytes', (create, start) => {
   fc.assert(
     fc.property(fc.array(fc.tuple(fc.constantFrom('request', 'response'), fc.uint8Array())), (writes) => {
       const reader = create()

@@ -31,7 +31,7 @@ function texts(world: World): readonly string[] {
     .map((step) => stepText(step) + (step.source === undefined ? '' : ` @${step.source.file}:${step.source.line}`))
 }
 
-describe('the steps of programs', () => {
+describe('the program steps in a report', () => {
   test('show HTTP with bodies and source lines, also through a library', async () => {
     const folder = project({
       'n1.ts': SERVER,
@@ -55,7 +55,7 @@ describe('the steps of programs', () => {
     ])
   })
 
-  test('show other protocols as text, which cannot control the terminal', async () => {
+  test('show unknown protocols as text or hex, with control characters escaped', async () => {
     const world = await run({
       n1: `import net from 'node:net'; net.createServer((socket) => socket.resume().write(Buffer.alloc(9))).listen(80)`,
       n2: `import net from 'node:net'; net.connect(80, 'n1').resume().write('hello \\x1b[2J' + 'x'.repeat(500))`,
@@ -98,7 +98,7 @@ describe('the steps of programs', () => {
     expect(outcomes.size).toBe(2)
   })
 
-  test('fold polls, but keep a retry that is far from the end', async () => {
+  test('collapse repeated polls, but keep both attempts of an early retried request', async () => {
     const world = await run({
       n1: SERVER,
       n2: `const call = async (path, options) => (await fetch('http://n1' + path, options)).text()
@@ -125,7 +125,7 @@ describe('the steps of programs', () => {
     expect(activityOf(trace)!.steps.find(({ kind }) => kind === 'log')!.preview).toBe(preview)
   })
 
-  test('give log lines only the rows that requests leave', async () => {
+  test('give requests priority over log lines when rows are limited', async () => {
     const world = await run({
       n1: SERVER,
       n2: `for (let item = 0; item < 10; item++) {
@@ -175,12 +175,12 @@ describe('credentials', () => {
     ['/write?fencingToken=33&password=33', '/write?fencingToken=33&password=[secret-1]'],
     ['Bearer abcdefghijklmnop, or abcdefghijklm…', 'Bearer [secret-1], or [secret-1]…'],
     ['WHERE token=$1 AND author="me"', 'WHERE token=$1 AND author="me"'],
-  ])('%s becomes %s', (text, masked) => {
+  ])('%s is redacted to %s', (text, masked) => {
     const secrets = new Secrets()
     expect([secrets.redact(text), secrets.redact(masked)]).toEqual([masked, masked])
   })
 
-  test('are in neither the error of a test nor the data of its page', async () => {
+  test("appear neither in the test's error message nor in the HTML report", async () => {
     const folder = project({
       'api.ts': `import { createServer } from 'node:http'
         import { writeFileSync } from 'node:fs'

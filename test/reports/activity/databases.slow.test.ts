@@ -94,8 +94,10 @@ app ─► db#1 └ EXEC → [1] app.js:4
 app ─► db#1 · HSET user password [secret-1] → 1 app.js:5`)
 })
 
-test.skipIf(POSTGRES_BINS.length === 0)('a report shows what the server did, and who holds a lock', async () => {
-  const source = `import pg from ${pathOf('pg')}
+test.skipIf(POSTGRES_BINS.length === 0)(
+  'a report shows PostgreSQL errors, warnings, lost replies and the connection that holds a lock',
+  async () => {
+    const source = `import pg from ${pathOf('pg')}
     const open = async (...statements) => {
       const client = new pg.Client({ host: 'db', user: 'postgres' }).on('error', () => {})
       await client.connect()
@@ -109,15 +111,16 @@ test.skipIf(POSTGRES_BINS.length === 0)('a report shows what the server did, and
     const idle = await open()
     await open('SELECT pg_terminate_backend(' + idle.processID + ')', 'BEGIN', 'LOCK t')
     await open('SELECT n FROM t')`
-  const db = postgres({ binaries: POSTGRES_BINS[0]!, schema: 'CREATE TABLE t (n int)' })
-  const { report } = await failingRun({ db, ...servicesOf({ 'app.js': source }) }, (sim) =>
-    sim.eventually(() => false, { timeout: '1s' }),
-  )
-  const text = report.replaceAll(/app.js:\d+|\|/g, '').replaceAll(/\s+/g, ' ')
-  expect(text).toContain('database "absent" does not exist')
-  expect(text).toContain('WARNING 25001: there is already a transaction in progress')
-  expect(text).toContain('COMMIT -> OK <== reply lost')
-  expect(text).not.toContain('with an open transaction')
-  expect(text).toContain('FATAL 57P01')
-  expect(text).toMatch(/no reply to app -> db#5 SELECT n .* held by db#4 holds an open transaction.* db#4 BEGIN/)
-})
+    const db = postgres({ binaries: POSTGRES_BINS[0]!, schema: 'CREATE TABLE t (n int)' })
+    const { report } = await failingRun({ db, ...servicesOf({ 'app.js': source }) }, (sim) =>
+      sim.eventually(() => false, { timeout: '1s' }),
+    )
+    const text = report.replaceAll(/app.js:\d+|\|/g, '').replaceAll(/\s+/g, ' ')
+    expect(text).toContain('database "absent" does not exist')
+    expect(text).toContain('WARNING 25001: there is already a transaction in progress')
+    expect(text).toContain('COMMIT -> OK <== reply lost')
+    expect(text).not.toContain('with an open transaction')
+    expect(text).toContain('FATAL 57P01')
+    expect(text).toMatch(/no reply to app -> db#5 SELECT n .* held by db#4 holds an open transaction.* db#4 BEGIN/)
+  },
+)

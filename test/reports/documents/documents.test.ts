@@ -72,7 +72,7 @@ describe('the JSON document', () => {
     expect([worstVerdict([]), worstVerdict(['ok', 'unknown'])]).toEqual(['ok', 'unknown'])
   })
 
-  test('of a failure that was not shrunk has no sizes', () => {
+  test('of a failure that was not shrunk omits the shrinking statistics', () => {
     const { failures } = read(runDocument([{ ...failing, failures: [{ ...staleFailure, shrunk: undefined }] }]))
     expect(Object.keys(failures[0])).toEqual([
       'scenario',
@@ -122,7 +122,7 @@ describe('the JSON document', () => {
     })
   })
 
-  test('of the list has scenarios, planted bugs and controls', () => {
+  test('of petrel list has scenarios, planted bugs and controls', () => {
     const bug = { id: 'R23', about: 'reads from local state', violates: 'linearizability', rarity: 'common' } as const
     const scenario = {
       name: 'raft-kv',

@@ -25,7 +25,7 @@ const FILES = {
 const crash = (path: string, trace = true, files = FILES) =>
   failingRun(servicesOf(files), () => fetch(`http://api${path}`), trace)
 
-describe('a crash', () => {
+describe('the report of a crash', () => {
   test('shows the awaiting functions, the cause and the call that was not awaited', async () => {
     const { report } = await crash('/save/a')
     expect(report).toContain('crashed on an unhandled promise rejection')
@@ -41,7 +41,7 @@ describe('a crash', () => {
     expect((await crash('/later/a')).report).toMatch(/uncaught exception[^]*scheduled:\n +at later \(api.js:9\)/)
   })
 
-  test('is identified by its line, whatever its text, the lines above it and the tracing', async () => {
+  test('has a fingerprint that depends on the throwing statement, not on the message, line number or tracing', async () => {
     const { fingerprint } = await crash('/save/a')
     const edited = { ...FILES, 'api.js': `console.log('debug')\n${FILES['api.js']}` }
     expect((await crash('/save/b', false, edited)).fingerprint).toBe(fingerprint)
@@ -57,11 +57,11 @@ const compare = (first: string[], second: string[]) =>
 const list = (ids: string) => failingRun({}, () => assert.fail(`duplicates in ${ids}`))
 
 describe('a failed assertion', () => {
-  test('differs from another one with the same message', async () => {
+  test('has a different fingerprint from another assertion with the same message', async () => {
     expect((await compare(['a'], [])).fingerprint).not.toBe((await compare([], ['a'])).fingerprint)
   })
 
-  test('is the same failure with another message, and still matches a fingerprint of its text', async () => {
+  test('keeps its fingerprint when its message varies, and still matches a saved message-based fingerprint', async () => {
     const [one, other] = [await list('a,a'), await list('b,c,c')]
     expect(one.fingerprint).toBe(other.fingerprint)
     const saved = { scenario: 'sample', fingerprint: fingerprintOf('sample', { ...one.violation, place: undefined }) }

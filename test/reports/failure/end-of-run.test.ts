@@ -19,7 +19,7 @@ test.each([
   expect(report).not.toMatch(/heartbeat|timer (?:gossip|ask)/)
 })
 
-test('a read shows its null result and not its unused value', () => {
+test('a get is printed with its null result and without the unused value field of its input', () => {
   const input = { action: 'get', key: 'x', value: 7 }
   expect([inputWords(input), answerWords(null, input)]).toEqual(['get x', 'null'])
 })

@@ -50,7 +50,7 @@ describe('the causal past', () => {
   })
 })
 
-describe('the slice', () => {
+describe('the causal slice of a trace', () => {
   test('lists the clients involved before the servers', () => {
     expect(sliceOf(staleTrace, staleViolation).nodes).toEqual(['c1', 'c2', 'n1', 'n2', 'n3'])
   })

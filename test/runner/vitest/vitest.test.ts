@@ -10,7 +10,7 @@ import { simulate as run } from '../../../runner/vitest/simulate.ts'
 import { echo, neverHappens } from './echo.ts'
 import { inHistory } from '../../../checks/property.ts'
 
-simulationTest('a scenario that holds passes', echo(), { runs: 20 })
+simulationTest('a scenario without violations passes', echo(), { runs: 20 })
 simulationTest('a planted bug is found', echo(), { bug: 'restarts', expectFail: true })
 
 const failsFromSeedThree = {
@@ -20,7 +20,7 @@ const failsFromSeedThree = {
   ],
 }
 const thirdInput: unknown = planRun(failsFromSeedThree, 3, failsFromSeedThree.defaults).operations[0]!.input
-simulationTest('an expected failure is searched for past the requested runs', failsFromSeedThree, {
+simulationTest('expectFail keeps searching beyond the requested number of runs', failsFromSeedThree, {
   runs: 2,
   expectFail: true,
 })
@@ -130,7 +130,7 @@ describe('the message of a failed simulation test', () => {
     expect(failureMessage(summary, true, 'abc1234', site)).toBeUndefined()
   })
 
-  test('reports no evidence when too few operations succeeded', async () => {
+  test('reports an unknown verdict when too few operations succeeded', async () => {
     const summary = await simulate(echo({ evidence: 1, network: { loss: 0.5 } }), { runs: 2 })
     expect(failureMessage(summary, false, 'abc1234', site)).toContain('echo: the verdict is unknown: no evidence')
   })

@@ -18,7 +18,7 @@ test('a seed produces the same plan as in simulation', () => {
   }
 })
 
-test('the same request always produces the same system', () => {
+test('the same scenario, seed and settings produce the same system under test', () => {
   const request = { scenario: raftKv, seed: 11, settings: raftKv.defaults, strategy: 'cycles' } as const
   expect(JSON.stringify(systemUnderTest(request))).toBe(JSON.stringify(systemUnderTest(request)))
 })

@@ -92,7 +92,7 @@ describe('a faulty disk', () => {
   })
 })
 
-test('a tap sees each input before it is handled, and every output', async () => {
+test('an InputTap observes each input before it is handled, and every output', async () => {
   const seen: string[] = []
   const outputs: Output[] = []
   const tap: InputTap = {
@@ -147,7 +147,7 @@ test('a tap sees each input before it is handled, and every output', async () =>
   expect([delayMs >= 3, delayMs <= 4]).toEqual([true, true])
 })
 
-test("a tap flushes a node's inputs before the resulting messages are sent", async () => {
+test('an InputTap is asked to flush its records before the resulting messages are delivered', async () => {
   for (const type of ['datagram', 'stream'] as const) {
     const seen: string[] = []
     const tap: InputTap = {

@@ -119,7 +119,7 @@ describe('an HTTP edge', () => {
     expect((await refusal.text()).length).toBeLessThan(1_000)
   })
 
-  test('reads any number of headers within the byte limit', async () => {
+  test('checks an Origin header that follows 1,500 other headers', async () => {
     const many = Array.from({ length: 1_500 }, (_, place) => `h${place}: 1\r\n`).join('')
     const { hostname, port } = new URL(await edge())
     const socket = connect(Number(port), hostname)

@@ -99,7 +99,7 @@ describe('branching a recording of five Raft servers with one restart', () => {
     expect(sweep(from, 3).failures).toEqual([])
   })
 
-  test('never cuts where a message was received but not yet sent', () => {
+  test('never picks a branch point that includes the receipt of a message but not its send', () => {
     const survey = surveyOf(readRecording(recording), codeOf)
     for (let count = 1; count <= events; count += 37) {
       const { places, withoutSend } = consistentCut(survey, count)

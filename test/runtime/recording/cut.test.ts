@@ -62,7 +62,7 @@ describe('a consistent cut', () => {
     expect(placesAt(skewed, 6)).toEqual({ a: 3, b: 3 })
   })
 
-  test('follows causes from node to node', () => {
+  test('includes transitive causes across several nodes', () => {
     const chain = survey({
       a: [{ at: 1_000 }, { at: 1_001, says: [1, 'b'] }],
       b: [{ at: 500 }, { at: 501, hears: [1, 'a'], says: [2, 'c'] }],

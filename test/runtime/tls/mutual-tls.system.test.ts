@@ -87,14 +87,17 @@ test('dht-kv serves only HTTP clients that have a certificate', async () => {
   await expect(statusWith({ ...foreign, ca: own.ca })).rejects.toThrow(/certificate|hang up|ECONNRESET/)
 })
 
-test('only addresses beyond loopback cause a warning', () => {
+test('the warning about missing TLS is given only for non-loopback addresses', () => {
   expect(plaintextWarning(['127.0.0.2', '::1', 'localhost'].map((host) => ({ host, port: 1 })))).toBeUndefined()
   expect(plaintextWarning([{ host: '0.0.0.0', port: 1 }])).toContain('0.0.0.0:1 without TLS')
 })
 
-test.runIf(process.platform === 'linux')('without TLS, a node connects from the address its peers know', async () => {
-  const peers = { a: { host: '127.0.0.2', port: (await reservePorts(1))[0]! } }
-  const options = { a: { listen: [peers.a] }, b: { peers } }
-  const [, b] = await pair({ start: (ctx) => ctx.send('b', { type: 'stream', n: 1 }) }, {}, options)
-  await expect.poll(() => heard(b), { timeout: 15_000 }).toContain('stream 1 from a')
-})
+test.runIf(process.platform === 'linux')(
+  'without TLS, a node uses its listening address as the source address of its connections',
+  async () => {
+    const peers = { a: { host: '127.0.0.2', port: (await reservePorts(1))[0]! } }
+    const options = { a: { listen: [peers.a] }, b: { peers } }
+    const [, b] = await pair({ start: (ctx) => ctx.send('b', { type: 'stream', n: 1 }) }, {}, options)
+    await expect.poll(() => heard(b), { timeout: 15_000 }).toContain('stream 1 from a')
+  },
+)

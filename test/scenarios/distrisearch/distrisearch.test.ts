@@ -27,7 +27,7 @@ test.each([
   ['answers-before-catch-up', 11, 'acknowledged before it started'],
   ['always-skipped', 1, 'no complete answer'],
   ['never-complete', 1, 'no complete answer'],
-])('distrisearch-recovery finds %s in the answers', (bug, seed, summary) => {
+])('distrisearch-recovery detects the planted bug %s from search responses', (bug, seed, summary) => {
   const plan = planRun(distriSearchRecovery, seed, { ...distriSearchRecovery.defaults, bug })
   expect(executeRun(distriSearchRecovery, plan).violations).toMatchObject([
     { summary: expect.stringContaining(summary) },

@@ -27,7 +27,7 @@ describe('planted bugs of DistriSearch', () => {
     })
   }
 
-  test('all have a test above', () => {
+  test('each have a detection test in this file', () => {
     expect(distriSearch.bugs!.map(({ id }) => id)).toEqual(WITNESSES.map(([bug]) => bug))
   })
 })

@@ -31,7 +31,7 @@ test.each([
   expect(run(seed, bug).violations.map(({ property }) => property)).toContain(violates)
 })
 
-test('works with a single worker for every seed-dependent configuration tested', () => {
+test('passes with a single worker and no faults on six seeds', () => {
   const settings = { ...bikeRides.defaults, nodes: 1 }
   const violations = [1, 2, 3, 4, 5, 6].flatMap(
     (seed) => executeRun(bikeRides, planRun(bikeRides, seed, settings, { nemesis: [] })).violations,

@@ -109,7 +109,7 @@ describe('an embedded machine', () => {
     expect([left.late, right.late]).toEqual([0, 0])
   })
 
-  test('receives its own record timer when a request times out', () => {
+  test('receives the timeouts of its own requests only', () => {
     const world = pair()
     world.rule(({ message }) => (message.type === 'left/pong' ? 'drop' : 'pass'))
     world.run(1000)
@@ -155,8 +155,8 @@ describe('an embedded machine', () => {
   })
 })
 
-describe('the protocol of a part', () => {
-  test('keeps transport and identity under the new names', () => {
+describe('the protocol of an embedded machine', () => {
+  test('keeps the transport and identity function of each message type under its prefixed name', () => {
     const { 'left/ping': ping, 'left/pong': pong } = embedProtocol('left', partProtocol)
     expect([ping.transport, pong.transport]).toEqual(['datagram', 'stream'])
     expect(ping.identity!({ type: 'left/ping', message: { type: 'ping', round: 9 } })).toBe(9)

@@ -101,7 +101,7 @@ describe('a paused or slow process', () => {
   test.each([
     [false, ['timer say', 'datagram 1 from n2', 'datagram 2 from n2']],
     [true, ['datagram 1 from n2', 'datagram 2 from n2', 'timer say']],
-  ])('with timersLast %s, an overdue timer and later messages come as %j', (timersLast, order) => {
+  ])('with timersLast %s, handles an overdue timer and later messages in the order %j', (timersLast, order) => {
     const world = worldOf([node('n1', { start: (ctx) => ctx.setTimer('say', 1) }), chatter])
     world.run(0.5)
     world.inject({ kind: 'pause', node: 'n1', forMs: 3, timersLast })

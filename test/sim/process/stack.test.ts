@@ -10,7 +10,7 @@ test.each([
   ['at pays (twice) (/home/a:b/a.js:3:4)', '/home/a:b/a.js'],
   ['at new A (C:\\Program Files (x86)\\a.js:3:4)\r', 'C:\\Program Files (x86)\\a.js'],
   ['at file:///C:/100%/a.js:3:4', 'C:/100%/a.js'],
-])('finds the user code %s', (line, file) => {
+])('finds the location of user code in the stack frame %s', (line, file) => {
   const stack = `Error: at 10:30:00
     at eval (eval at f (/x.js:1:2), <anonymous>:1:1)
     at Array.map (<anonymous>)

@@ -76,6 +76,6 @@ test('detects a valid login that is rejected before it expires', () => {
   ])
 })
 
-test('rejects a scenario without accounts', () => {
+test('chaos over HTTPS rejects a scenario other than distrisearch', () => {
   expect(() => overHttps(raftKv)).toThrow('only supported for distrisearch')
 })

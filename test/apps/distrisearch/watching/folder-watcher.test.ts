@@ -195,7 +195,7 @@ function rm(folder: string, path: string): void {
   rmSync(join(folder, path), { recursive: true })
 }
 
-test('a file replaced by one of the same size and time has changed', async () => {
+test('a file replaced by one of the same size and modification time is reported as changed', async () => {
   const folder = temporaryFolder()
   write(folder, { 'price.txt': '100', 'next.txt': '200' })
   const { watcher, expectTold } = watching(folder)
@@ -207,7 +207,7 @@ test('a file replaced by one of the same size and time has changed', async () =>
   )
 })
 
-test('writing into a bare mount point deletes nothing, even across a restart', async () => {
+test('files on an unmounted disk are not reported as deleted, even if its mount point gets new files', async () => {
   const folder = join(temporaryFolder(), 'disk')
   write(folder, { 'a/kept.txt': 'kept', 'gone.txt': 'gone' })
   const first = watching(folder)

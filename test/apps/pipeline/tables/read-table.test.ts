@@ -222,11 +222,11 @@ test.each([
   expect(await read(`sale_id,amount,made_at\nNA,${cells}\n`)).toEqual([[2, 'NA', amount, time]])
 })
 
-test('a point before three digits is ambiguous in a semicolon file', async () => {
+test('the number 1.500 is rejected as ambiguous in a semicolon-separated file', async () => {
   await expect(read('sale_id;amount;made_at\na;1.500;\nb;900;\n')).rejects.toThrow('could mean 1.500 or 1500')
 })
 
-test('a cell at the end of a long file resolves its format', async () => {
+test('ambiguous number and date formats are resolved by the last row of a long file', async () => {
   const rows = await read(`sale_id;amount;made_at\n${'a;1,250;01/02/2024\n'.repeat(4_100)}b;1,5;25/02/2024\n`)
   expect([rows.length, rows[0]]).toEqual([4_101, [2, 'a', '1.250', '2024-02-01']])
 })

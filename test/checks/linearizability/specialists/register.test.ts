@@ -127,7 +127,7 @@ describe('the cost', () => {
     expect(uniqueWriteRegister(entriesOf(history), casRegister)).toMatchObject({ verdict: 'ok', steps: 100_000 })
   })
 
-  test('of finding the earliest core is a few checks of history prefixes', () => {
+  test('of finding the earliest failing operations is under 25 times that of one check', () => {
     const history = playedHistory(writesAndReads, diceOf(7), 20_000).map((operation) =>
       operation.id === 15_000 ? { ...operation, input: read, outcome: 'ok' as const, output: 'nothing' } : operation,
     )

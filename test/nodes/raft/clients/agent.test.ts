@@ -66,7 +66,7 @@ describe('raftAgent', () => {
     ])
   })
 
-  test('in `petrel client`, spreads reads over the servers without a random stream per read', () => {
+  test('in `petrel client`, spreads reads over all servers using a single random stream', () => {
     const parameters = { SERVER_TIMEOUT: 150, TIME_TO_RETRY: 2_000 }
     const one = new HandDriven<AgentState>(raftKvClient.machine({ servers: SERVERS, parameters } as never), 'c1')
     const named = vi.spyOn(one.ctx.random, 'named')

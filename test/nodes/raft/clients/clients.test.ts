@@ -124,7 +124,7 @@ describe('requests that a server cannot serve', () => {
     expect(server.receive('c1', set(1))).toMatchObject([{ message: { status: 'not leader', leader: 'n3' } }])
   })
 
-  test('any server rejects an oversized value', () => {
+  test('a follower rejects an oversized value instead of redirecting the client', () => {
     expect(newServer().receive('c1', set(1, 'x'.repeat(8_193)))).toMatchObject([{ message: { status: 'refused' } }])
   })
 })

@@ -56,7 +56,7 @@ describe('expiring sessions on a server', () => {
     ])
   })
 
-  test('start with their first command under unopenedSessions, and still expire', () => {
+  test('are created by their first command when unopenedSessions is set, and still expire', () => {
     const server = newServer({ ...TTL, unopenedSessions: true })
     const entries = [at(0, 1, 'a', 'old.k3j2'), at(10, 1, 'b', 'alice.1'), at(20, 1, 'c', 'old.99999999')]
     server.receive('n2', appendEntries(1, 0, 0, entries, 3))

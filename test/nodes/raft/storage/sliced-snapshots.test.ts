@@ -168,7 +168,7 @@ describe('a snapshot in slices', () => {
   })
 })
 
-test('a commit backlog postpones snapshots for up to 30 intervals, or until it clears', () => {
+test('a commit backlog postpones a snapshot until it clears, or for 30 times snapshotAfterEntries', () => {
   const server = newServer({ snapshotAfterEntries: 2 })
   const entries = Array.from({ length: 70 }, (_, place) => entry(1, place + 1))
   const snapshotAt = (committed: number) => {
@@ -178,7 +178,7 @@ test('a commit backlog postpones snapshots for up to 30 intervals, or until it c
   expect([2, 59, 60, 68, 70].map(snapshotAt)).toEqual([undefined, undefined, 60, 60, 70])
 })
 
-test('a snapshot is postponed while the uncommitted entries reach 30% of the interval', () => {
+test('a snapshot is postponed while uncommitted entries amount to 30% of snapshotAfterEntries', () => {
   const snapshotWith = (uncommitted: number) => {
     const server = newServer({ snapshotAfterEntries: 10 })
     const entries = Array.from({ length: 10 + uncommitted }, (_, place) => entry(1, place + 1))
