@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { sample } from '../support/extended.ts'
 import { executeRun, planRun } from '../../index.ts'
 import { notes, output, project, run, runIn } from './support/programs.ts'
 import { tcpStore } from './support/tcp-store.ts'
@@ -82,16 +83,21 @@ describe('program termination', () => {
     expect(world.findings).toEqual([])
   })
 
-  test.each([
-    ['a loop', `for (;;) {}`],
-    ['a loop that awaits resolved values', `(async () => { for (;;) await null })()`],
-    ['a promise chain', `const again = () => Promise.resolve().then(again); again()`],
-    ['a nextTick chain', `const again = () => process.nextTick(again); again()`],
-    ['a microtask chain', `const again = () => queueMicrotask(again); again()`],
-    ['an async recursion', `const again = async () => { await null; return again() }; again()`],
-    ['a loop that catches everything', `for (;;) try { for (;;) {} } catch {}`],
-    ['a busy wait for the clock', `const end = Date.now() + 10; while (Date.now() < end);`],
-  ])('%s is reported with its line if it never ends', async (_what, source) => {
+  test.each(
+    sample(
+      [
+        ['a loop', `for (;;) {}`],
+        ['a loop that awaits resolved values', `(async () => { for (;;) await null })()`],
+        ['a promise chain', `const again = () => Promise.resolve().then(again); again()`],
+        ['a nextTick chain', `const again = () => process.nextTick(again); again()`],
+        ['a microtask chain', `const again = () => queueMicrotask(again); again()`],
+        ['an async recursion', `const again = async () => { await null; return again() }; again()`],
+        ['a loop that catches everything', `for (;;) try { for (;;) {} } catch {}`],
+        ['a busy wait for the clock', `const end = Date.now() + 10; while (Date.now() < end);`],
+      ],
+      4,
+    ),
+  )('%s is reported with its line if it never ends', async (_what, source) => {
     const { findings } = await run({ n1: `\n\n${source}` })
     expect(findings[0]!.summary).toContain('a loop goes on for ever')
     expect(findings[0]!.thrownAt).toMatch(/n1\.ts:3:\d+$/)

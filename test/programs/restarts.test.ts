@@ -1,5 +1,6 @@
 import { Script } from 'node:vm'
 import { expect, test } from 'vitest'
+import { sized } from '../support/extended.ts'
 import { executeRun, outsidePromises, planRun } from '../../index.ts'
 import { Sandbox } from '../../programs/host/sandbox.ts'
 import { type Lives, lives } from './support/lives.ts'
@@ -78,9 +79,9 @@ async function die(leak: 'yes' | 'no', runs: number): Promise<Lives['counts']> {
 }
 
 test('no callback of a dead process runs', async () => {
-  const { deaths, alive, dead } = await die('no', 20)
-  expect(deaths).toBeGreaterThan(60)
-  expect(alive).toBeGreaterThan(1000)
+  const { deaths, alive, dead } = await die('no', sized(8, 20))
+  expect(deaths).toBeGreaterThan(sized(20, 60))
+  expect(alive).toBeGreaterThan(sized(300, 1000))
   expect(dead).toBe(0)
 })
 

@@ -111,6 +111,19 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
   labs: { project: ['labs'], packages: ['petrel'] },
   // Loads the affected or the fixed version of a package from its own package.json.
   'examples/known-bugs/service.cjs': { project: [], packages: ['ioredis', '(put together at run time)'], node: true },
+  'examples/known-bugs/applications': {
+    project: ['examples/known-bugs/applications'],
+    packages: [
+      '@vendure/core',
+      'better-auth',
+      'better-auth/db/migration',
+      'better-auth/node',
+      'better-auth/plugins/organization',
+      'pg',
+      'petrel/testing',
+    ],
+    node: true,
+  },
   'examples/known-bugs/current': {
     project: ['examples/known-bugs/current'],
     packages: [
@@ -201,7 +214,8 @@ function requiredBy(node: SyntaxNode): unknown {
 }
 
 export function forbiddenImports(source: Source): readonly string[] {
-  const permission = PERMISSIONS[source.path] ?? PERMISSIONS[folderOf(source.path)]
+  const permission =
+    PERMISSIONS[source.path] ?? PERMISSIONS[source.path.split('/', 3).join('/')] ?? PERMISSIONS[folderOf(source.path)]
   if (permission === undefined) return []
   return importsOf(source)
     .filter((item) => !isPermitted(item, permission))

@@ -68,7 +68,7 @@ test('clients and faults wait for the slowest node to initialize', async () => {
 test.each([
   ['constant', 100, 101],
   ['uniform', 180, 201],
-  ['exponential', 250, 500],
+  ['exponential', 250, 500, 5],
 ] as const)(
   'a forwarded request keeps its sender and takes a %s latency',
   async (latencyDistribution, above, below) => {
@@ -105,8 +105,8 @@ test.each([
 
 test.each([
   ['the workload', 0, 500],
-  ['an extended recovery phase', 9000, 7500],
-])('an endless message loop during %s ends the run without a verdict', async (_, initMs, loopMs) => {
+  ['an extended recovery phase', 9000, 7500, 7],
+])('an endless message loop during %s ends the run without a verdict', async (_, initMs, loopMs, thousands) => {
   const source = `
     import { createInterface } from 'node:readline'
     const send = (dest, body) => console.log(JSON.stringify({ src: 'n0', dest, body }))
@@ -118,6 +118,8 @@ test.each([
     })`
   const { verdict, reason, extendedToMs } = await run(source, {}, { operations: 2, timeLimitMs: 1000 })
   expect(verdict).toBe('unknown')
-  expect(reason).toMatch(/limit of 7\d{3} messages between nodes. The most frequent type was "gossip"/)
+  expect(reason).toMatch(
+    new RegExp(`limit of ${thousands}\\d{3} messages between nodes. The most frequent type was "gossip"`),
+  )
   expect(extendedToMs !== undefined).toBe(initMs > 0)
 })
