@@ -7,6 +7,7 @@ project() { # project FOLDER NODE_VERSION NPM_ARGUMENT…: installs and enters a
   PATH=$work/node-$version/bin:$PATH
   cd "$(mktemp -d "$work/project-XXXXXX")"
   cp -r "$root/$source/." .
+  [ ! -f package.json ] || npm pkg delete dependencies.petrel
   step "install $source on Node $version" 900 npm install --silent --prefer-offline --prefix . "$tarball" "$@"
 }
 
