@@ -33,20 +33,20 @@ const chargesOnce =
 
 useTemporaryReports()
 
-describe('the search', () => {
-  test('tries a write at the end of a long request first, and the printed seed repeats that run', async () => {
+describe('the fault search', () => {
+  test('reaches the final write of a long request within five runs, and the printed seed reproduces it', async () => {
     const report = await reportOf(run(chargesOnce('/long'), { runs: 5, seed: 7 }))
     expect(report).toContain('the response to POST /charges/:id from store to shop is lost')
     vi.stubEnv('PETREL_SEED', /seed (0x\w+)/.exec(report)![1]!)
     expect(await reportOf(run(chargesOnce('/long')))).toContain('charged twice')
   })
 
-  test('aims a second fault at a step that only the first one reveals', async () => {
+  test('injects a second fault into a request that is only made after the first fault', async () => {
     const report = await reportOf(run(chargesOnce('/fallback'), { runs: 23 }))
     expect(report).toMatch(/FAULTS 2 .*GET \/a.*the response to POST \/charges/)
   })
 
-  test("stalls just under and just over the program's timeout", async () => {
+  test("delays a response both to less and to more than the program's timeout", async () => {
     const outcomes = new Set<string>()
     await run(
       async (sim) => {
@@ -59,7 +59,7 @@ describe('the search', () => {
     expect([...outcomes]).toEqual(expect.arrayContaining(['5 s', '8 s TimeoutError']))
   })
 
-  test('counts a repeated poll once', async () => {
+  test('counts repeated identical requests as one fault target', async () => {
     const possible = async (path: string) => (await run(chargesOnce(path), { runs: 2 })).faults.possible
     expect(await possible('/poll')).toBe(await possible('/read'))
   })
@@ -70,7 +70,7 @@ describe('the search', () => {
     expect(faults.tried).toBe(faults.possible)
   })
 
-  test('injects HTTP errors only on request', async () => {
+  test('injects HTTP errors only when the http-error kind is enabled', async () => {
     await run(chargesOnce('/status'), { runs: 10 })
     expect(await reportOf(run(chargesOnce('/status', ['http-error'])))).toMatch(
       /replaced by status 502.*502 Bad Gateway \(injected\)/,
@@ -78,24 +78,27 @@ describe('the search', () => {
   })
 })
 
-describe('a pass', () => {
+describe('a simulation', () => {
   test.each([
     ['', 'true'],
     ['1', 'false'],
-  ])('does not reset the half-open connections of a service (keep-alive: %j)', async (KEEP_ALIVE, connected) => {
-    await run(
-      async (sim) => {
-        await post('/subscribe')
-        await sim.sleep('1s')
-        await sim.service('store').powerOff()
-        await sim.settle()
-        expect(await text('/connected')).toBe(connected)
-      },
-      { runs: 1, services: { shop: { ...shop, env: { KEEP_ALIVE } }, store } },
-    )
-  })
+  ])(
+    'leaves half-open connections for the service to detect, even after settle() (keep-alive: %j)',
+    async (KEEP_ALIVE, connected) => {
+      await run(
+        async (sim) => {
+          await post('/subscribe')
+          await sim.sleep('1s')
+          await sim.service('store').powerOff()
+          await sim.settle()
+          expect(await text('/connected')).toBe(connected)
+        },
+        { runs: 1, services: { shop: { ...shop, env: { KEEP_ALIVE } }, store } },
+      )
+    },
+  )
 
-  test('prints what was tried and what was not', async () => {
+  test('that passes prints its fault coverage, untested writes and unused services', async () => {
     const stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
     await simulation({ services: { shop, store, mail: store }, runs: 3 }, chargesOnce('/background'))
     const printed = stderr.mock.calls.join().replaceAll(/\s+/g, ' ')
@@ -120,11 +123,11 @@ describe('a pass', () => {
     ['still returned undefined', (sim) => sim.waitFor(() => [].find(Boolean))],
     ['expected 1 to be 2', () => void expect.soft(1).toBe(2)],
     ['expected 2 assertions', () => expect.assertions(2)],
-  ])('is refused with "%s"', async (message, body) => {
+  ])('that is misconfigured or fails an assertion is rejected with an explanation (case %#)', async (message, body) => {
     expect(await reportOf(run(body))).toContain(message)
   })
 
-  test('is refused if the service always answers 500', async () => {
+  test('fails if the service always responds with status 500', async () => {
     const services = { shop: { ...shop, env: { BANK: 'typo' } }, store }
     expect(await reportOf(run(chargesOnce('/retry'), { services }))).toMatch(/verdict is unknown.*got 500/)
   })
@@ -141,19 +144,19 @@ describe('a pass', () => {
     expect((await run(body)).warnings.join()).toContain(warning)
   })
 
-  test('is given to a deliberate test of a refusal', async () => {
+  test('passes without warnings when the test expects a 403 response', async () => {
     const refuse = async () => assert.equal((await post('/admin')).status, 403)
     expect((await run((sim) => sim.withFaults(() => sim.allSettled([refuse()])))).warnings).toEqual([])
   })
 
-  test('counts assertions for each run', () =>
+  test('applies expect.assertions() to each run separately', () =>
     run(async (sim) => {
       expect.assertions(1)
       expect(await sim.waitFor(() => text('/version'))).toBe('old')
     }))
 })
 
-describe('past the first bug', () => {
+describe('continuing after a failure', () => {
   const twoBugs: SimulationBody = async (sim) => {
     await chargesOnce('/retry')(sim)
     assert.ok((await charges()) > 0, 'not charged')
@@ -175,7 +178,7 @@ describe('past the first bug', () => {
   })
 
   test.each<FaultOptions>([{ except: 'POST /charges/:id' }, { only: { from: 'test' } }])(
-    '%j spares a step',
+    'the fault options %j exclude a write, which is listed as untested',
     async (options) => {
       const { untestedWrites } = await run(chargesOnce('/retry', ['network'], options), { runs: 6 })
       expect(untestedWrites).toContainEqual(expect.objectContaining({ step: 'shop -> store: POST /charges/:id' }))
@@ -192,8 +195,8 @@ describe('past the first bug', () => {
   })
 })
 
-describe('faults by hand', () => {
-  test('a step can be held, failed or used to kill', () =>
+describe('manually injected faults', () => {
+  test('a matching request can be held, answered with an error, or made to trigger a kill', () =>
     run(async (sim) => {
       const held = sim.hold({ from: 'shop', request: /charges/ })
       const first = post('/once')
