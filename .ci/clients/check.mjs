@@ -62,8 +62,10 @@ for (const name of libraries) {
     if (!isSame) return [`  seed ${seeds[index]} differs between its two runs\n`]
     return verdict === 'ok' ? [] : [`  seed ${seeds[index]}: ${violations[0]?.summary ?? verdict}\n`]
   })
+  const faulty = second.filter(({ faults }) => Object.keys(faults).length > 0).length
+  assert.ok(faulty > 0, `No run of ${name} had a fault.`)
   process.stdout.write(
-    `${name}: ${seeds.length - problems.length} of ${seeds.length} seeds pass and repeat\n${problems.join('')}`,
+    `${name}: ${seeds.length - problems.length} of ${seeds.length} seeds pass and repeat, ${faulty} with faults\n${problems.join('')}`,
   )
   if (problems.length > 0) process.exitCode = 1
 }

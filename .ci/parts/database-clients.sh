@@ -1,12 +1,13 @@
 # Published database clients, which are too large to be development dependencies
 databases
-pack && from_conda postgres-18 postgresql=18 || return 0
+pack || return 0
 cp -r .ci/clients "$work/clients"
 cd "$work/clients"
-step 'install database clients' 300 npm install --silent --ignore-scripts "$tarball" || return 0
-servers=("PETREL_POSTGRES_BIN=$work/postgres-18/bin" "PETREL_REDIS_BIN=$PETREL_TEST_REDIS_BIN"
+step 'install database clients' 300 npm install --silent --prefer-offline --ignore-scripts "$tarball" || return 0
+servers=("PETREL_POSTGRES_BIN=${PETREL_TEST_POSTGRES_BINS%%:*}" "PETREL_REDIS_BIN=$PETREL_TEST_REDIS_BIN"
   "PETREL_MYSQL_BIN=${PETREL_TEST_MYSQL_BINS%%:*}" "PETREL_MONGODB_BIN=$PETREL_TEST_MONGODB_BIN")
-step 'database clients pass and repeat' 600 env "${servers[@]}" node check.mjs 3 || true
+others=$(basename --suffix=.mjs libraries/* | grep -vE '^(mysql|mongo)')
+step 'PostgreSQL and Redis clients pass and repeat' 600 env "${servers[@]}" node check.mjs 3 $others || true
 
 # The second process has its own cache and data directory and, under root, another user.
 threaded=(mysql2 mysql-knex mysql-sequelize mysql-typeorm mongodb mongoose)

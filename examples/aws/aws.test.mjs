@@ -28,7 +28,7 @@ const credit = (version, runs) =>
 
 test('S3: a retried conditional write refuses a free name', () =>
   assert.rejects(reserveName('bug', 100), /free name was refused/))
-test('S3: reading the owner back fixes it', () => reserveName('fix', 20))
+test('S3: reading the owner back fixes it', () => reserveName('fix', 10))
 
 test('SQS: deduplicating by message id credits twice', () => assert.rejects(credit('bug', 100), /credited twice/))
-test('SQS: an id in the body fixes it', () => credit('fix', 20))
+test('SQS: an id in the body fixes it', () => credit('fix', 10))

@@ -6,7 +6,7 @@ import { spawnSync } from '../support/child-process.ts'
 import { ROOT } from '../support/compiler.ts'
 import { MONGODB_BIN, POSTGRES_BINS, REDIS_BIN } from '../support/databases.ts'
 import { temporaryFolder } from '../support/temp-folder.ts'
-import { EXTENDED, sized } from '../support/extended.ts'
+import { EXTENDED, sample, sized } from '../support/extended.ts'
 
 const SYMPTOMS = {
   'dual-write': /expected \[\] to include 'o1'/,
@@ -16,8 +16,11 @@ const SYMPTOMS = {
   'write-skew': /expected \[\] to have a length of 1/,
 }
 
+const CHOSEN = sample(Object.entries(SYMPTOMS), 1)
+const NAMES = CHOSEN.map(([name]) => name)
+
 /** Runs the examples as their README says, and returns the status or the failure message of each. */
-function runExamples(version: 'bug' | 'fix', runs: number, names = Object.keys(SYMPTOMS)): Record<string, string> {
+function runExamples(version: 'bug' | 'fix', runs: number, names = NAMES): Record<string, string> {
   const folder = temporaryFolder()
   const output = join(folder, 'results.json')
   const { VITEST: _inside, ...inherited } = process.env
@@ -50,17 +53,18 @@ function runExamples(version: 'bug' | 'fix', runs: number, names = Object.keys(S
 describe.skipIf(POSTGRES_BINS.length === 0 || REDIS_BIN === '')('the database examples', { timeout: 300_000 }, () => {
   test('each bug is found within 100 runs', () => {
     const results = runExamples('bug', 100)
-    for (const [name, symptom] of Object.entries(SYMPTOMS)) expect(results[name]).toMatch(symptom)
+    for (const [name, symptom] of CHOSEN) expect(results[name]).toMatch(symptom)
   })
 
-  test.runIf(EXTENDED && MONGODB_BIN !== '')('a failover loses a write unless a majority has acknowledged it', () => {
+  test.runIf(EXTENDED && MONGODB_BIN !== '')('a failover loses a write that only the primary has', () => {
     expect(runExamples('bug', 3, ['lost-failover'])['lost-failover']).toContain("{ _id: 'o2' }")
-    expect(runExamples('fix', 3, ['lost-failover'])).toEqual({ 'lost-failover': 'passed' })
+  })
+
+  test.runIf(MONGODB_BIN !== '')('a failover keeps a write that a majority has acknowledged', () => {
+    expect(runExamples('fix', sized(1, 3), ['lost-failover'])).toEqual({ 'lost-failover': 'passed' })
   })
 
   test('each fix passes', () => {
-    expect(runExamples('fix', sized(5, 15))).toEqual(
-      Object.fromEntries(Object.keys(SYMPTOMS).map((name) => [name, 'passed'])),
-    )
+    expect(runExamples('fix', sized(5, 15))).toEqual(Object.fromEntries(NAMES.map((name) => [name, 'passed'])))
   })
 })

@@ -37,6 +37,15 @@ describe.skipIf(binaries === undefined)('Redis', () => {
     expect(events).toBeLessThan(100)
   })
 
+  test('closes an idle client after CONFIG SET timeout', async () => {
+    await passes(db, async (sim) => {
+      const client = connect()
+      await client.config('SET', 'timeout', 2)
+      await sim.sleep('4s')
+      expect(client.status).toBe('end')
+    })
+  })
+
   test('takes randomness from the seed, and nothing from the host', async () => {
     const orders = await resultsOfSeeds(db, 3, async () => {
       const client = connect()

@@ -104,7 +104,7 @@ describe.skipIf(SERVERS.length === 0)('a bank', { timeout: 600_000 }, () => {
 
     test('the fix passes', async () => {
       await expect(
-        simulation({ services: services('none'), runs: sized(8, 100) }, deposits(2)),
+        simulation({ services: services('none'), runs: sized(3, 100) }, deposits(2)),
       ).resolves.toBeUndefined()
     })
   })

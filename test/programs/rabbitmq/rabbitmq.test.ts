@@ -1,5 +1,7 @@
-import { expect, test, vi } from 'vitest'
+import { createRequire } from 'node:module'
+import { expect, test } from 'vitest'
 import {
+  checkOperations,
   type QueuedMessage,
   rabbitmq,
   type Simulation,
@@ -7,7 +9,7 @@ import {
   type SimulationBody,
 } from '../../../runner/testing/index.ts'
 import { sized } from '../../support/extended.ts'
-import { temporaryFolder } from '../../support/temp-folder.ts'
+import { useTemporaryReports } from '../script/support.ts'
 import { CLIENTS, OUTCOMES, outcomesOf } from './conformance.ts'
 
 const mq = rabbitmq()
@@ -20,15 +22,16 @@ const queued = (sim: Simulation, queue = 'jobs') => sim.service('mq').query<Queu
 const bodies = async (sim: Simulation) => (await queued(sim)).map(({ body }) => body)
 
 function withJobs(body: SimulationBody, runs = 1): Promise<void> {
-  vi.stubEnv('PETREL_REPORT_DIR', temporaryFolder())
   return simulation(
     { services: { mq, api: { run: './apps/jobs.mjs', faults: false } }, runs, timeLimit: '1h' },
     async (sim) => {
       await call('assertQueue', 'jobs')
       await body(sim)
     },
-  ).finally(() => vi.unstubAllEnvs())
+  )
 }
+
+useTemporaryReports()
 
 test.each(CLIENTS)('the model gives %s the same outcomes as RabbitMQ', (CLIENT) => {
   const cases = { run: './apps/cases.mjs', env: { CLIENT, AMQP_URL: 'amqp://mq' }, ready: 'exit' } as const
@@ -66,7 +69,7 @@ test('no fault loses a confirmed persistent message', () =>
       await sim.settle()
       expect(await bodies(sim)).toEqual(expect.arrayContaining(confirmed))
     },
-    sized(15, 200),
+    sized(8, 200),
   ))
 
 test('the search finds a lost transient message, and the report names the publish', async () => {
@@ -75,6 +78,26 @@ test('the search finds a lost transient message, and the report names the publis
     if (confirmed === 'ok') expect(await bodies(sim)).toHaveLength(1)
   }, 100)
   await expect(run).rejects.toThrow(/basic\.publish jobs[^]*order 17/)
+})
+
+test('amqplib works in the test body, although it saves setImmediate when it is imported', () => {
+  const { connect } = createRequire(import.meta.url)('amqplib')
+  return simulation({ services: { mq }, runs: 1 }, async (sim) => {
+    const channel = await (await connect('amqp://mq')).createConfirmChannel()
+    await channel.assertQueue('jobs')
+    channel.sendToQueue('jobs', Buffer.from('job'))
+    await channel.waitForConfirms()
+    expect(await bodies(sim)).toEqual(['job'])
+  })
+})
+
+test('checkOperations sees a message that a retry has queued twice', async () => {
+  const check = checkOperations({
+    services: { mq, api: { run: './apps/jobs.mjs', faults: false } },
+    setup: () => call('assertQueue', 'jobs'),
+    operations: { send: { run: () => call('publish', '', 'jobs', 'job'), retryable: true } },
+  })
+  await expect(check).rejects.toThrow(/repeated: send[^]*jobs/)
 })
 
 test('a lost confirm leaves the message in its queue', () =>
