@@ -27,7 +27,7 @@ describe.skipIf(binaries === undefined)('Redis', () => {
     })
   })
 
-  test('costs no events while it is idle', async () => {
+  test('an idle hour takes fewer than 100 simulation events', async () => {
     const { events } = await passes(db, async (sim) => {
       const client = connect()
       await client.set('key', 1, 'EX', 3000)
@@ -46,7 +46,7 @@ describe.skipIf(binaries === undefined)('Redis', () => {
     })
   })
 
-  test('takes randomness from the seed, and nothing from the host', async () => {
+  test('SRANDMEMBER results vary with the seed', async () => {
     const orders = await resultsOfSeeds(db, 3, async () => {
       const client = connect()
       await client.sadd('set', ...'abcdefghijkl')
@@ -66,38 +66,44 @@ describe.skipIf(binaries === undefined)('Redis', () => {
     ['rdb', 'kill', ['1', null]],
     ['rdb', 'terminate', ['1', '1']],
     ['none', 'terminate', [null, null]],
-  ] as const)('with persistence %s, %s keeps %j', async (persistence, stop, kept) => {
-    const settings = { requirepass: 'two words', ...(persistence === 'rdb' ? { save: '2 1' } : {}) }
-    const result = await passes(redis({ binaries, persistence, settings }), async (sim) => {
-      const service = sim.service('db')
-      await service.query('INCR old')
-      await sim.sleep(3500)
-      await service.query('INCR new')
-      await service[stop]()
-      await service.start()
-      expect(await service.query('MGET old new')).toEqual(kept)
-    })
-    expect(notesOf(result)).toHaveLength(kept[1] === null ? 1 : 0)
-  })
+  ] as const)(
+    'with persistence %s, a restart after %s leaves an old and a recent key as %j',
+    async (persistence, stop, kept) => {
+      const settings = { requirepass: 'two words', ...(persistence === 'rdb' ? { save: '2 1' } : {}) }
+      const result = await passes(redis({ binaries, persistence, settings }), async (sim) => {
+        const service = sim.service('db')
+        await service.query('INCR old')
+        await sim.sleep(3500)
+        await service.query('INCR new')
+        await service[stop]()
+        await service.start()
+        expect(await service.query('MGET old new')).toEqual(kept)
+      })
+      expect(notesOf(result)).toHaveLength(kept[1] === null ? 1 : 0)
+    },
+  )
 
   test.each([
     ['before', null],
     ['after', '2'],
-  ] as const)('loses a connection just %s EXEC and a script', async (side, count) => {
-    await passes(db, async (sim) => {
-      await sim.inject({ kind: 'commit-disconnect', node: 'db', forMs: Infinity, side })
-      await expect(connect().multi().incr('n').exec()).rejects.toThrow('closed')
-      await sim.inject({ kind: 'commit-disconnect', node: 'db', forMs: Infinity, side })
-      await expect(connect().eval("return redis.call('incr', KEYS[1])", 1, 'n')).rejects.toThrow('closed')
-      expect(await sim.service('db').query('GET n')).toBe(count)
-    })
-  })
+  ] as const)(
+    'commit-disconnect closes the connection just %s a transaction or script executes',
+    async (side, count) => {
+      await passes(db, async (sim) => {
+        await sim.inject({ kind: 'commit-disconnect', node: 'db', forMs: Infinity, side })
+        await expect(connect().multi().incr('n').exec()).rejects.toThrow('closed')
+        await sim.inject({ kind: 'commit-disconnect', node: 'db', forMs: Infinity, side })
+        await expect(connect().eval("return redis.call('incr', KEYS[1])", 1, 'n')).rejects.toThrow('closed')
+        expect(await sim.service('db').query('GET n')).toBe(count)
+      })
+    },
+  )
 
   test.each([
     [{}, ['1', null]],
     [{ appendonly: true }, ['1', '1']],
     [{ save: '' }, [null, null]],
-  ])('follows the defaults and settings of Redis in a crash: %j', async (settings, kept) => {
+  ])('the keys that survive a kill depend on the persistence settings: %j', async (settings, kept) => {
     await passes(redis({ binaries, settings }), async (sim) => {
       const service = sim.service('db')
       await service.query('INCR old')
@@ -109,11 +115,11 @@ describe.skipIf(binaries === undefined)('Redis', () => {
     })
   })
 
-  test('passes megabytes in both directions', async () => {
+  test('echoes a value of one megabyte', async () => {
     await passes(db, async () => expect(await connect().echo('x'.repeat(1e6))).toHaveLength(1e6))
   })
 
-  test('keeps the order of commands behind a slow one, and lets a paused holder lose its lock', async () => {
+  test('slow-statement preserves command order, and holder-pause lets the lock of a client expire', async () => {
     await passes(db, async (sim) => {
       const client = connect()
       await sim.inject({ kind: 'slow-statement', node: 'db', forMs: Infinity, byMs: 1000 })

@@ -79,7 +79,7 @@ describe.skipIf(SERVERS.length === 0)('a bank', { timeout: 600_000 }, () => {
       ['lost-update', /race: deposit/],
       ['lost-commit', /repeated: deposit/],
       ['none', /^it passed$/],
-    ])('checkOperations with the bug %s', async (bug, expected) => {
+    ])('checkOperations gives the expected result (planted bug: %s)', async (bug, expected) => {
       const operations = { deposit: () => fetch('http://api:3000/deposits', { method: 'POST' }) }
       const report = await reportOf(checkOperations({ services: services(bug), operations }))
       expect(report).toMatch(expected)
@@ -102,7 +102,7 @@ describe.skipIf(SERVERS.length === 0)('a bank', { timeout: 600_000 }, () => {
       expect(second!.contents).toEqual(first!.contents)
     })
 
-    test('the fix passes', async () => {
+    test('the service without a planted bug passes', async () => {
       await expect(
         simulation({ services: services('none'), runs: sized(3, 100) }, deposits(2)),
       ).resolves.toBeUndefined()

@@ -33,7 +33,7 @@ function withJobs(body: SimulationBody, runs = 1): Promise<void> {
 
 useTemporaryReports()
 
-test.each(CLIENTS)('the model gives %s the same outcomes as RabbitMQ', (CLIENT) => {
+test.each(CLIENTS)('the simulated broker gives the client %s the same outcomes as RabbitMQ', (CLIENT) => {
   const cases = { run: './apps/cases.mjs', env: { CLIENT, AMQP_URL: 'amqp://mq' }, ready: 'exit' } as const
   return simulation({ services: { mq, cases }, runs: sized(1, 20) }, async (sim) => {
     expect(outcomesOf(sim.service('cases').output())).toEqual(OUTCOMES)
