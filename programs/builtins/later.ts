@@ -10,17 +10,17 @@ type Done = (error: unknown, value?: unknown) => void
 
 /** One task for the thread pool. The code after its `yield` is what the thread does. */
 export interface Step {
-  /** Set for the file system, where the program can observe when the task takes effect. */
+  /** Set for file system calls, where the program can observe when the task takes effect. */
   readonly syscall?: string
-  /** How much longer than a trivial task it takes. */
+  /** The task's duration beyond that of a trivial task. */
   readonly costMs?: number
   /** The thread waits for the disk or the network. The argument of `resume` becomes the value of the `yield`. */
   readonly wait?: (resume: (value?: unknown) => void) => void
   /** Takes the place of `wait` in a synchronous call. */
   readonly block?: () => unknown
-  /** It continues the task before it, without going to the back of the queue. */
+  /** Whether the task continues on the previous task's thread, instead of queueing again. */
   readonly keepsThread?: boolean
-  /** It waits without occupying a thread. */
+  /** Whether the task waits without occupying a pool thread. */
   readonly isOnMainThread?: boolean
 }
 
@@ -31,15 +31,15 @@ interface Job {
   readonly name: string
   readonly work: Work
   readonly done: Done
-  /** Its next step, or its outcome. */
+  /** The call's next step, or its result once it has finished. */
   state: IteratorResult<Step, unknown>
   error: unknown
   steps: number
 }
 
 /**
- * Unless the seed chooses otherwise, calls complete in the order in which they were made, with all steps of one before the
- * first of the next. So a race needs a choice, which the report can name.
+ * The default duration of a call. Unless the seed delays them, calls complete in the order in which they were made, and
+ * their steps do not interleave. Every race therefore needs a scheduling choice, which the report can name.
  */
 const THREAD_MS = 0.05
 const NEXT_CALL_MS = 0.01
@@ -48,7 +48,7 @@ const NEXT_STEP_MS = 0.001
 const CHANCE_OF_DELAY = 0.45
 const CHANCE_OF_LATE_CALLBACK = 0.15
 const CHANCE_OF_EARLY = 0.05
-/** The share of delays that are long: one of these per run. */
+/** Each run picks one of these as the fraction of its delays that are long. */
 const LONG_SHARES = [0.03, 0.03, 0.1, 0.3] as const
 /** Delays above 0.1 ms come out of a budget, so that a correct program that makes many calls does not time out. */
 const BUDGET_MS = 100
@@ -166,7 +166,7 @@ export class Later {
     })
   }
 
-  /** Tokens of version 2 were recorded with calls that took full effect at once and called back after a fixed time. */
+  /** Runs a call as version 2 replay tokens expect: it takes effect at once and calls back after a fixed time. */
   private runLegacy(job: Job): void {
     const catchUp = (): void => {
       for (; job.state.done !== true && job.state.value.wait === undefined; job.steps++) advance(job)

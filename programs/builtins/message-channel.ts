@@ -6,7 +6,7 @@ type Listener = (...items: unknown[]) => void
 type EventListener = ((event: object) => void) | { handleEvent(event: object): void }
 export type Transfer = Iterable<object> | { readonly transfer?: Iterable<object> } | null | undefined
 
-/** A copied value. Calling it in the receiver's turn hands the value and its ports over. */
+/** A cloned message. Call it while the receiver is running, to get the value and transfer its ports. */
 type Parcel = (receiver: Program) => unknown
 
 const { structuredClone: clone } = globalThis

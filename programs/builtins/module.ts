@@ -5,7 +5,7 @@ import type { Loader } from '../modules/loader.ts'
 import { refused } from './refused.ts'
 
 const MONITORING = /(?:^|\/)(@opentelemetry|@sentry|dd-trace|newrelic|elastic-apm-node|import-in-the-middle)\//m
-/** Their hooks compile TypeScript, which Petrel's loader does itself. */
+/** Packages whose loader hooks only compile TypeScript, which Petrel's loader does itself. */
 const COMPILERS =
   /(?:^|node_modules\/)(?:tsx|ts-node[\w-]*|@swc-node|esbuild-register|jiti|drizzle-kit|@poppinss\/ts-exec)(?:\/|$)/m
 

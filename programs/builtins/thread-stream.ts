@@ -110,7 +110,7 @@ class InProcessStream extends EventEmitter {
     else this.once('ready', () => this.flush(done))
   }
 
-  /** Lines are handed over as they are written. */
+  /** Does nothing, because each line is passed to the transport as soon as it is written. */
   flushSync(): void {}
 
   ref(): void {}
@@ -118,7 +118,7 @@ class InProcessStream extends EventEmitter {
   unref(): void {}
 }
 
-/** A real transport finishes its writes while the program exits. Here, none is ever left pending. */
+/** An `fs` whose writes take effect at once. A real transport would finish pending writes while the program exits. */
 function withImmediateWrites(files: typeof fs): object {
   const write = (descriptor: number, data: unknown, ...rest: unknown[]): void => {
     const done = rest.pop() as (error: unknown, count?: number, data?: unknown) => void

@@ -10,7 +10,7 @@ import { simulated } from './refused.ts'
 
 type Options = real.ScriptOptions & real.RunningScriptInNewContextOptions
 
-/** Real time would differ between runs, so `timeout` counts rounds of loops. */
+/** Converts the `timeout` option to loop iterations, because real time would differ between runs. */
 const STEPS_PER_MS = 100_000
 const instrumented = new Recent<string>()
 const lexical = new Recent<boolean>()
@@ -73,7 +73,7 @@ function counted(code: unknown): string {
   return instrumented.get(String(code), () => countSteps(String(code)))
 }
 
-/** A global `let`, `const` or `class` can never be removed from a realm. */
+/** Whether the code has a top-level declaration. A global `let`, `const` or `class` cannot be removed from a realm. */
 function declaresLexically(code: string): boolean {
   const { parse } = createRequire(import.meta.url)('acorn') as typeof Acorn
   return parse(code, { ecmaVersion: 'latest' }).body.some(({ type }) => type.endsWith('Declaration'))

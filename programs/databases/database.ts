@@ -51,7 +51,7 @@ export function databaseOf<Result>(
   protocol: Pick<ServiceProvider, 'describeRequest' | 'steps' | 'state'>,
 ): Database<Result> {
   cleanUpAtExit()
-  // Keyed by each machine, and by the node's disk, which is the one object that lasts for exactly one run.
+  // The nodes, keyed both by machine and by disk. The disk is the only object that lasts for exactly one run.
   const nodes = new WeakMap<object, DatabaseNode>()
   const database = { isSpared: !faults, describe: driver.describe }
   const machine = (): AnyMachine => {
@@ -122,7 +122,7 @@ function firstStart(driver: Driver, ctx: DatabaseContext): DatabaseNode {
       'bad-option',
       `The replicaSet of ${ctx.self} must list the service names of all members, including its own, but is ${driver.peers.join(', ')}.`,
     )
-  // This finds the installation, which a query in the test's body could not do.
+  // Locate the server's installation now, because code in a test body cannot access the host.
   driver.describe()
   const perform = leaseServer(driver, ctx.self)
   const seed = ctx.random.integer(0, 2 ** 31 - 1)

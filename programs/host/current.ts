@@ -18,9 +18,9 @@ export interface Running {
   readonly family: { readonly lastThreadId: number }
   readonly place: Place
   readonly region: Region
-  /** Its values of the process-wide settings of Node's modules. */
+  /** The program's own values for the process-wide settings of Node's modules. */
   readonly settings: unknown[]
-  /** A prototype of its realm, by the name of the class; undefined if it runs in Petrel's realm. */
+  /** Looks up a class's prototype in the program's realm. Undefined if the program runs in Petrel's realm. */
   prototypeOf: ((name: string) => object) | undefined
   sleep(ms: number): Promise<void>
   /** Reports that the program used a feature that Petrel cannot simulate. */

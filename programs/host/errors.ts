@@ -48,7 +48,7 @@ export function refusal(what: string, instead: string): Error {
 
 /** The error of a {@link refusal}, without failing the program. */
 export function notSimulated(what: string, instead: string): Error {
-  // A test body or an inline client has the host's modules, which cannot be substituted.
+  // Do not suggest the `modules` option to a test body or an inline client, whose modules cannot be substituted.
   const wayOut =
     running?.prototypeOf === undefined || instead.includes('modules: {')
       ? ''

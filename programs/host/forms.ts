@@ -8,7 +8,7 @@ export interface FormTakers {
   readonly classes: { readonly Request: typeof Request; readonly Response: typeof Response }
   /** Replaces a `FormData` body in request options with its encoded bytes. */
   readonly optionsOf: (init: RequestInit) => RequestInit
-  /** While this is on, instances name these classes as their `constructor`, and not Node's. */
+  /** Switches the `constructor` property of instances between these classes (on) and Node's own (off). */
   readonly standIn: (isOn: boolean) => void
 }
 

@@ -88,7 +88,8 @@ export function guardTimers(isGuarded: () => boolean, simulate: (timer: object) 
       configurable: true,
       set(this: object, value: boolean) {
         const caller = isGuarded() ? callerOf(/^node:(?:internal\/)?timers/) : 'node:'
-        // A test runner's polling helpers also measure real time.
+        // Simulate the timers of packages, except those of test runners, whose polling helpers also read the real
+        // clock.
         if (/.*[\\/]node_modules[\\/](?!@?vitest|@?jest|\.pnpm)/.test(caller)) simulate(this)
         else if (!caller.startsWith('node:'))
           throw refusal(

@@ -26,7 +26,7 @@ const FORWARDED: readonly (readonly [string, object, RegExp])[] = [
   ['zlib', zlib, /^(?:gzip|gunzip|unzip|(?:de|in)flate(?:Raw)?|brotli\w+press)$/],
 ]
 
-/** The same for a test body only, whose clients may open connections. gRPC resolves names itself. */
+/** Like `FORWARDED`, but only for a test body, whose clients may open connections. gRPC needs the DNS functions. */
 const FORWARDED_IN_SCRIPTS: typeof FORWARDED = [
   ['http2', http2, /^connect$/],
   ['dns/promises', dns.promises, /^(?:lookup$|resolve)/],

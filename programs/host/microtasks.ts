@@ -22,7 +22,7 @@ function findTickCallback(): () => void {
       'unsupported-node',
       `Node ${process.version} has no process._tickCallback, which Petrel needs to run programs. Use Node 20.19 to 26.`,
     )
-  // With --pending-deprecation it is a wrapper that warns, and that inherits from the original.
+  // With --pending-deprecation, `_tickCallback` is a wrapper that warns. Its prototype is the original function.
   const original = Object.getPrototypeOf(tick) as () => void
   return original.name === '' ? tick : original
 }

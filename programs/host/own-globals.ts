@@ -51,7 +51,7 @@ function share(scope: object, name: string): void {
   Object.defineProperty(scope, name, { get, set, enumerable: original.enumerable === true, configurable: true })
 }
 
-/** Fake timers of a test runner replace the global one. */
+/** The real `Date`, saved because a test runner's fake timers replace the global one. */
 const Real = Date
 
 /** A `Date` class that reads the given clock. */

@@ -60,7 +60,7 @@ export class Program implements Running {
   onDatagram: ((from: NodeId, message: Tagged) => void) | undefined
   /** For an inline program, installs its globals while `work` runs. */
   within: (work: () => void) => void = (work) => work()
-  /** True if an uncaught error is ending it, as it would in Node. */
+  /** True if an uncaught error is ending the program, as it would in Node. */
   hasCrashed = false
   /** The exit code if the event loop runs empty. Non-zero while the main module's top-level `await` is pending. */
   idleExitCode: number | undefined
@@ -72,12 +72,12 @@ export class Program implements Running {
   umask = 0o22
   readonly region: Region = { locale: 'en-US', timeZone: 'UTC' }
   readonly settings = defaultSettings()
-  /** It replays a token of version 2, and must keep the timing that the token was recorded with. */
+  /** True when replaying a version 2 token, which needs the timing that it was recorded with. */
   readonly isLegacy: boolean
   prototypeOf: ((name: string) => object) | undefined
   /** Whether the top-level code of a package is executing. */
   isLoadingPackage: () => boolean = () => false
-  /** Undo what it has registered with Node's shared modules. */
+  /** Functions that undo what the program has registered with Node's shared modules. */
   readonly cleanups: (() => void)[] = []
   readonly family: Family<Program>
   /** Set for a child process or a worker thread, whose end does not stop the node. */
@@ -103,7 +103,7 @@ export class Program implements Running {
   private readonly deferred: (readonly [AsyncResource, () => void])[] = []
   private steps = 0
   private ending: Ending | undefined
-  /** The uncaught error that is ending it, which an `exit` listener must not replace. */
+  /** The uncaught error that is ending the program. An `exit` listener must not replace it. */
   private fatal: Ending | undefined
   /** Whether `exit` has been emitted. */
   private isExiting = false
@@ -191,7 +191,7 @@ export class Program implements Running {
     if (outer === undefined || until < outer.until) this.budget = { until, error }
     try {
       const result = work()
-      // The script may have caught the error, which a real one cannot.
+      // Throw again if the script caught the timeout error, which is uncatchable in Node.
       this.step(0)
       return result
     } finally {
@@ -360,7 +360,7 @@ export class Program implements Running {
     } else this.fail(error)
   }
 
-  /** An error has left a package's top-level code, so the package had no fallback. */
+  /** Called when a package throws while loading. Fails the program if the error came from an unsupported feature. */
   escaped(error: unknown): void {
     if (this.probes.has(error)) this.fail(error as Error)
   }
@@ -420,7 +420,7 @@ export class Program implements Running {
     const { ending } = this
     if (ending === undefined || this.hasReportedEnding) return
     this.hasReportedEnding = true
-    // An uncaught error fails the run in any process. That of a thread is its parent's to handle.
+    // An uncaught error in a child process fails the run, but one in a worker thread goes to its parent.
     const isExpected = 'code' in ending || isDiskError(ending.error) || (this.isThread && !this.hasFailed)
     if (this.onEnd !== undefined && isExpected) this.onEnd(ending)
     else if ('code' in ending) {

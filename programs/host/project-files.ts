@@ -7,10 +7,10 @@ import { HOME, isInside, type Place } from '../modules/place.ts'
 
 type Kind = 'file' | 'folder'
 
-/** Secrets, and what changes from one test run to the next. */
+/** Files that programs do not see: secrets, and files that change from one test run to the next. */
 const HIDDEN =
   /^(?:\.env|\.env\.(?:.*\.)?local|\.git|\.cache|\.vite(?:-temp)?|\.petrel|petrel-reports|petrel\.corpus\.jsonl)$/
-/** Git ignores these, but a deployed service has them. */
+/** Directories that stay visible although Git ignores them, because a deployed service has them. */
 const INSTALLED = /\/(?:node_modules|dist|build|generated|\.(?:next|nuxt|output|svelte-kit|medusa|keystone))(?:\/|$)/
 
 const instances = new Map<string, ProjectFiles>()

@@ -21,7 +21,7 @@ let isInstalled = false
 
 export const forms: FormTakers = formTakers((limit) => running?.drawBelow(limit) ?? 0)
 
-/** Does something as this program; only a synchronous child runs within another's turn. */
+/** Runs code with this program as the current one. Calls nest only for a synchronous child process. */
 export function runAs(program: Running, work: () => void): void {
   install()
   const outer = running
@@ -139,7 +139,7 @@ function streamBlobsAtOnce(): void {
   }
 }
 
-/** Node raises other warnings once per process, so only the first run would see them. */
+/** Passes repeatable warnings on to the program. Those that Node raises once would appear only in the first run. */
 function forwardWarnings(): void {
   const { emitWarning } = process
   // Every run loads its packages again, and with them their once-only deprecation warnings.

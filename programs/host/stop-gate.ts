@@ -9,7 +9,7 @@ export type StopGate = Int32Array
 const CLOSED = 0
 const IN_PROGRAM = 1
 const POLL_MS = 2
-/** A turn that takes longer is busy in the user's code, where termination is safe. */
+/** How long to wait for a program to finish an event. After that it is busy in user code, where termination is safe. */
 const MAX_WAIT_MS = 3000
 
 let ownGate: StopGate | undefined

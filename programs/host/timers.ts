@@ -213,7 +213,9 @@ export class ProgramTimers {
     this.program.call(handle, undefined, [])
   }
 
-  /** Moves the loop to a callback that cannot have been ready before `sinceMs`, and runs the immediates on the way. */
+  /**
+   * Moves the event loop to the phase of a callback that became ready at `sinceMs` or later, running due immediates.
+   */
   private advance(phase: Phase, sinceMs: number): void {
     const wasReady = phase === 'timers' ? sinceMs <= this.phaseBeganMs + 0.001 : sinceMs < this.phaseBeganMs
     if (phase === this.phase && wasReady) return
@@ -236,7 +238,7 @@ export class ProgramTimers {
 
   private runImmediates(): void {
     this.phase = 'check'
-    // Those that are set meanwhile wait for the next iteration.
+    // Iterate over a copy: immediates that these callbacks set wait for the next iteration of the event loop.
     for (const immediate of Array.from(this.immediates)) {
       if (!this.isArmed(immediate) || this.program.hasEnded) continue
       this.program.ctx.cancelTimer(nameOf(immediate))

@@ -8,7 +8,7 @@ import { withFuel } from './go-fuel.ts'
 export const GO_BUILD_COMMAND = 'GOOS=js GOARCH=wasm go build -o node.wasm'
 const SUPPORT_FILE = 'wasm_exec.js'
 
-/** The globals that Go's support file uses by name. Each process has its own. */
+/** The globals that Go's support file, wasm_exec.js, uses by name. Each process has its own. */
 const GLOBALS = ['fs', 'process', 'crypto', 'performance', 'Date', 'console', 'setTimeout', 'clearTimeout'] as const
 export type GoGlobals = Record<(typeof GLOBALS)[number] | 'path', unknown>
 

@@ -8,9 +8,9 @@ import type { GoBuild, GoGlobals, GoInstance, GoRuntime } from './go-build.ts'
 type Callback = (...results: unknown[]) => void
 type Transfer = [fd: number, buffer: Uint8Array, offset: number, length: number, position: unknown, done: Callback]
 
-/** Jumps per event. This is seconds of computation, far more than collecting a large heap takes. */
+/** The limit on jumps per event, to stop endless loops. It allows seconds of work, far more than Go's GC needs. */
 const FUEL = 1_000_000_000
-/** Less than the latency of a message, so that timestamps still agree with causality. */
+/** The limit on clock offsets. It is below the latency of a message, so timestamps still agree with causality. */
 const MAX_CLOCK_OFFSET_NS = 40_000
 const MAX_PANIC_LINES = 100
 
@@ -20,7 +20,7 @@ export class GoProcess {
   private readonly process: NodeJS.Process
   private readonly runtime: GoRuntime
   private readonly instance: GoInstance
-  /** Calls into Go. They must not nest, because the support file catches errors, including the trap for fuel. */
+  /** Queued calls into Go. They must not nest, because wasm_exec.js would catch the trap that stops an endless loop. */
   private readonly queue: (() => void)[] = []
   private readonly stdout = new StringDecoder()
   private readonly stderr = new StringDecoder()

@@ -111,7 +111,7 @@ class Wire {
     if (src !== id && !nodes.includes(src) && !CLIENT.test(src))
       return this.fail(`the program sent a message from "${src}", but "src" must be its own name, "${id}"`)
     if (dest === COORDINATOR) return this.onSetUpResponse(body)
-    // A client must see `in_reply_to` to report the missing type.
+    // Wrap a body without a type, keeping `in_reply_to` so that the client can match the reply and report the mistake.
     const message =
       typeof body['type'] === 'string' ? body : { type: WITHOUT_TYPE, body, in_reply_to: body['in_reply_to'] }
     const isForwarded = src !== id && !CLIENT.test(dest)

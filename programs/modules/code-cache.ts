@@ -5,7 +5,7 @@ import { Script, type ScriptOptions } from 'node:vm'
 import { crc32 } from 'node:zlib'
 import { folderOf, hash } from './compile-cache.ts'
 
-/** Reading an entry takes longer than compiling a shorter script. */
+/** Shorter scripts are not cached, because compiling them is faster than reading a cache entry. */
 const MIN_LENGTH = 1500
 const HASH_BYTES = 40
 const HEADER_BYTES = HASH_BYTES + 4
@@ -34,11 +34,11 @@ export function saveCodeCache(): void {
       writeFileSync(path, Buffer.concat([header, data]))
     }
   } catch {
-    // A read-only project is compiled again by the next process.
+    // The cache is optional, and the project may be read-only.
   }
 }
 
-/** V8 checks only the length of the source, and crashes on damaged data. */
+/** Reads and verifies a cache entry. V8 itself checks only the source's length, and crashes on damaged data. */
 function read(path: string, version: string): Buffer | undefined {
   try {
     const entry = readFileSync(path)

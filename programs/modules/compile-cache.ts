@@ -35,7 +35,7 @@ export function cached<Value>(request: CacheRequest<Value>, make: () => Value): 
     mkdirSync(folder, { recursive: true })
     writeFileSync(path, `${checksumOf(json)}\n${json}`)
   } catch {
-    // A read-only project is compiled again by the next process.
+    // The cache is optional, and the project may be read-only.
   }
   return value
 }

@@ -25,7 +25,7 @@ export interface Compiled {
   /** The text of the script. */
   readonly text: string
   readonly isEsm: boolean
-  /** It has a top-level `await`, or imports a module that does. */
+  /** Whether the module has a top-level `await`, or imports one that does. */
   readonly isAsync: boolean
 }
 
@@ -46,7 +46,7 @@ const generated = new Recent<Compiled>()
 const translations = new Map<string, Translation>()
 const asyncModules = new Map<string, boolean>()
 
-/** Compiled once in this process, for all programs and runs. `source` takes the place of the host's file. */
+/** Compiles a module, once for all programs and runs. `source` replaces the contents of the file. */
 export function compile(file: string, place: Place, source?: string): Compiled {
   if (source !== undefined) return generated.get(`${file}\0${source}`, () => build(file, place, source))
   let code = compiled.get(file)
@@ -122,7 +122,7 @@ function translate(request: TranspileRequest): Translation {
       if (!isInPackage(file) || /\bexport[\s{]/.test(source)) compileFunction(source)
       return { code: source, isEsm }
     } catch {
-      // It may have JSX or decorators, or mix `import` with `require`. A real syntax error is reported below.
+      // The file may use JSX or decorators, or mix `import` with `require`. A real syntax error is reported below.
     }
   }
   const transpiled = transpile(request)
@@ -168,7 +168,7 @@ function isAsyncModule(start: string, place: Place): boolean {
       const translation = translationOf(file, place)
       if (!translation.hasTopLevelAwait && !importsOf(file, translation).some(([, path]) => search(path))) return false
     } catch (error) {
-      // It is reported when the module is loaded.
+      // A compile error is reported later, when the module is loaded.
       if (error instanceof CompileError) return false
       throw error
     }

@@ -9,7 +9,7 @@ const GUARD = 'petrelRegExp'
 /** The cost of a loop iteration that awaits, relative to one that does not. */
 const AWAITING = 20
 
-/** Parsing is slow, and most files have `for` and `while` only in their comments. */
+/** A cheap test that avoids parsing most files, which have `for` and `while` only in their comments. */
 const MAY_NEED_EDITS = /\b(?:for|while|import)\s*(?:[(/<-]|await\b)|\b(?:async|RegExp)\b|\)(?:[*+]|\{\d)/
 
 /** Replaces the source from `at` to `until` with `text`. */

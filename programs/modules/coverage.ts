@@ -1,4 +1,4 @@
-/** The hidden files. V8 ignores the `lineOffset` of a script that has a `sourceURL`. */
+/** The files hidden from coverage by a `sourceURL` comment, for which V8 also ignores `lineOffset`. */
 export const hiddenFromCoverage = new Set<string>()
 
 /**

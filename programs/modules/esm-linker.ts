@@ -33,7 +33,7 @@ export class Namespace {
   }
 
   set(name: string, value: unknown): void {
-    // Also ends a cycle of re-exports.
+    // Skipping unchanged values also stops endless propagation through cyclic re-exports.
     if (Object.is(this.values[name], value)) return
     this.values[name] = value
     for (const setter of this.setters.get(name) ?? []) setter(value)
@@ -78,7 +78,7 @@ export class Namespace {
 
 /** What the loader provides to one ES module. */
 export interface Importer {
-  /** Does not run the module. Undefined if it is missing, which `load` reports. */
+  /** Returns a module's exports without running it. Undefined if it is missing, which `load` reports. */
   find(specifier: string): Namespace | undefined
   load(specifier: string): void
   loadAsync(specifier: string): Promise<void>

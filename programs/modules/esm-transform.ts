@@ -179,7 +179,7 @@ class Transform {
     return [...new Set(variables)].flatMap((name) => this.exported.get(name) ?? [])
   }
 
-  /** Lacks its closing parenthesis. */
+  /** The code that publishes changed exports. The caller adds the closing parenthesis. */
   private updateCall(variables: readonly string[]): string {
     return `${LINKER}.update(${quote(this.namesOf(variables))}`
   }

@@ -12,7 +12,7 @@ export interface Caller {
 type Range = readonly [start: number, end: number]
 
 const MAX_FRAMES = 150
-/** A handler further away than this reports errors in general, and is no fallback for an addon. */
+/** How many packages up the stack a `catch` may be to count as an addon's fallback, and not a general error handler. */
 const MAX_PACKAGES = 3
 const guardedRanges = new Map<string, readonly Range[]>()
 

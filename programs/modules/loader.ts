@@ -44,11 +44,11 @@ type ModuleFunction = (
   step: (weight: number) => void,
 ) => Promise<void> | undefined
 
-/** These only teach Node to run TypeScript, which this loader does itself. */
+/** Packages that only make Node run TypeScript, which this loader does itself. */
 const COMPILER_HOOKS =
   /^(?:(?:ts-node|@swc-node|tsconfig-paths|source-map-support)\/register(?:\/transpile-only|\.js)?|tsx(?:\/cjs|\/esm)?|esbuild-register)$/
 
-/** The text of the files that a wrapper of `_compile` has been shown. */
+/** The source of each file as it was passed to a program's own `_compile` hook. */
 const hostSources = new Map<string, string>()
 
 /** Loads the modules of one process. They are evaluated again on every start, but compiled only once. */
@@ -233,7 +233,7 @@ export class Loader {
       load: (specifier) => {
         const path = this.pathToImport(file, specifier)
         this.loadImport(file, specifier, path, module)
-        // The importer was compiled for the host's files, among which this import did not have to be awaited.
+        // The importer was compiled without an `await` here, because the original module has no top-level `await`.
         if (path !== undefined && this.pending.has(path)) {
           const what = `the top-level await of ${this.host.place.seen(path)}, a substitute or generated module,`
           this.refuse(this.host.notSimulated(what, 'Load it with import().'))
@@ -339,7 +339,7 @@ export class Loader {
       // Imports keep the first instance of a module that is deleted from `require.cache` and loaded again.
       if (!isEsm && !this.evaluated.has(path)) this.publish(path, module)
       this.evaluated.add(path)
-      // It has found a fallback for these.
+      // The module loaded although these addons threw, so it has a fallback for them.
       this.addons.thrown.splice(thrownAddons)
     } catch (error) {
       delete cache[seen]

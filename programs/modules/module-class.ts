@@ -28,7 +28,7 @@ export interface ModuleHooks {
 
 export interface ModuleClass extends ModuleHooks {
   new (id: string, parent?: Module | null): Module
-  /** By the paths that the program sees. */
+  /** The loaded modules, by their paths as the program sees them. */
   readonly _cache: Record<string, Module>
   readonly _extensions: Record<string, (module: Module, filename: string) => void>
   readonly prototype: Module

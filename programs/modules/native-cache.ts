@@ -8,7 +8,7 @@ import { Place } from './place.ts'
 
 const COMPILER_OPTIONS = ['-std=gnu11', '-O1', '-U_FORTIFY_SOURCE', '-Wall', '-Wextra', '-Wno-unused-parameter']
 
-/** The host lacks something. The command line exits with 69. */
+/** The error for a missing requirement, such as a C compiler. The command line exits with code 69. */
 export function unavailable(message: string): UsageError {
   return new UsageError('unavailable', message)
 }

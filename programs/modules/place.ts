@@ -5,7 +5,7 @@ import { dirname, isAbsolute, join, relative, sep } from 'node:path'
 export const HOME = '/app'
 /** Prefixed to host paths that have no other unambiguous POSIX form. */
 const OUTSIDE = '/host'
-/** The workspace never shows through these directories of the simulated host. */
+/** System directories of the simulated host, in which the workspace's files never appear. */
 const SYSTEM = /^\/(?:(?:dev|etc|home|mnt|opt|proc|root|run|srv|sys|tmp|usr|var)(?:\/|$)|$)/
 
 interface Layout {
@@ -15,7 +15,7 @@ interface Layout {
   readonly real: Map<string, string>
 }
 
-/** By project. The loader asks for every module at every restart. */
+/** Cached by project, because the loader needs the layout for every module at every restart. */
 const layouts = new Map<string, Layout>()
 
 /**
@@ -51,7 +51,7 @@ export class Place {
     let real = this.layout.real.get(path)
     if (real !== undefined) return real
     real = this.toReal(path)
-    // Programs invent names without limit.
+    // Cache only known paths, because a program can generate any number of others.
     if (this.layout.seen.has(real)) this.layout.real.set(path, real)
     return real
   }

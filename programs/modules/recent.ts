@@ -1,6 +1,6 @@
 const MAX_ENTRIES = 500
 
-/** A cache for code that programs generate, of which every run may bring more. */
+/** A bounded cache for code that programs generate, since every run may add more. */
 export class Recent<Value> {
   private readonly entries = new Map<string, Value>()
 

@@ -27,7 +27,7 @@ export function tsconfigOf(file: string): Tsconfig | undefined {
     if (config.references.length === 0 || config.includes(file)) return config
     return config.references.map(read).find((referenced) => referenced.includes(file)) ?? config
   } catch (error) {
-    // JavaScript runs without it, for example where the package that it extends is not installed.
+    // JavaScript needs no tsconfig.json, so ignore a broken one, such as one that extends a missing package.
     if (TYPESCRIPT_OR_JSX.test(file)) throw error
     return undefined
   }

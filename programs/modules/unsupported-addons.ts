@@ -7,7 +7,7 @@ export interface Refusals {
   /** Creates an error. The program fails only if the error is passed to `unsupported`. */
   notSimulated(what: string, instead: string): Error
   unsupported(error: Error): void
-  /** Adds a sentence, without its subject, to the summary of the test. */
+  /** Adds a remark to the summary of the test. The node's name is put in front of it. */
   notice(predicate: string): void
 }
 
@@ -31,7 +31,7 @@ export class UnsupportedAddons {
 
   load(path: string, parentPath: string): unknown {
     const { host } = this
-    // A package that is named after a platform has only the binary.
+    // A platform-specific package contains only the binary, so name the package that loads it instead.
     const name = packageOf(/linux|x64/.test(packageOf(path) ?? '') ? parentPath : path) ?? path.replace(/^\/app/, '.')
     const advice = `Substitute it with the option modules: { '${name}': './substitute.js' }.`
     const refusal = (): Error => host.notSimulated(`${path} is a native addon, which`, advice)
@@ -52,7 +52,10 @@ export class UnsupportedAddons {
     return placeholder(name, (member) => this.fail(this.host.notSimulated(member, advice)))
   }
 
-  /** A module failed that began to load when `count` addons had thrown. Returns whether to retry with a placeholder. */
+  /**
+   * Called when a module fails to load. Returns whether to retry with a placeholder for an addon that threw meanwhile.
+   * `count` is the length of `thrown` when the module began to load.
+   */
   deferSince(count: number): boolean {
     if (this.thrown.length === count || this.isGuarded) return false
     this.deferred.add(this.thrown.splice(count).at(-1)!)

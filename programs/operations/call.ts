@@ -14,7 +14,7 @@ function isStatus(value: unknown): value is number {
   return typeof value === 'number' && value >= 200 && value in STATUS_CODES
 }
 
-/** Understands fetch, axios, got, supertest and plain values. */
+/** Normalizes the result of an operation: a response of fetch, axios, got or supertest, or a plain value. */
 export async function responseOf(result: unknown): Promise<OperationResponse> {
   const { status: given, statusCode, body, data, text, bodyUsed } = Object(result) as Record<string, unknown>
   const status = [given, statusCode].find(isStatus)
@@ -60,7 +60,7 @@ export async function callOperation(
       const { sentMs, receivedMs, status } = run.traffic.testHttp
       const response = await responseOf(result)
       if (response.status !== undefined || sentMs < beganMs) return response
-      // The operation has hidden the status, or even a network error.
+      // The operation returned no status, so use that of the last HTTP response that it received, if any.
       return receivedMs > beganMs ? { ...response, status } : 'no response'
     } catch (error) {
       const { response } = Object(error) as { response?: { status?: unknown; statusCode?: unknown } }
@@ -82,7 +82,7 @@ export async function callOperation(
   const { status = 200 } = response
   let outcome = usual
   try {
-    // A classifier is written for the API's usual bodies. It may take an error page for a success, or fail to read it.
+    // Skip the user's `outcome` function for 5xx: it may fail on an error page, or mistake it for a success.
     if (status < 500) outcome = (await spec.outcome?.(response, operation)) ?? usual
   } catch (error) {
     if (usual === 'ok') throw error

@@ -10,11 +10,11 @@ export interface Related {
   readonly ids: readonly string[]
   readonly paths: readonly string[]
   readonly trials: number
-  /** Why the data may be bookkeeping. */
+  /** The reason why the differing data may be harmless bookkeeping, such as a log. */
   readonly doubt?: string | undefined
 }
 
-/** Anomalies with one cause, the most telling first. */
+/** Anomalies with the same cause, the most informative first. */
 export interface Group {
   readonly anomalies: readonly Anomaly[]
   readonly related: Related
@@ -30,7 +30,7 @@ export function knownEntryOf({ known }: Spec, { id }: Anomaly): string | RegExp 
   return known.find((entry) => (typeof entry === 'string' ? entry === id : id.search(entry) >= 0))
 }
 
-/** The service is left out if only one stores anything. */
+/** Formats a `service/table` path, omitting the service if only one service stores data. */
 export function shown({ services }: Spec, path: string): string {
   const stores = Object.keys(services).filter((name) => !('run' in services[name]!))
   return (stores.length === 1 && path.startsWith(`${stores[0]}/`) ? path.slice(stores[0]!.length + 1) : path).replace(
@@ -42,7 +42,7 @@ export function shown({ services }: Spec, path: string): string {
 /** Groups anomalies by cause, worst first. */
 export function groupsOf(profile: Profile, anomalies: readonly Anomaly[]): readonly Group[] {
   const tablesOf = ({ differences }: Anomaly): string[] => unique(differences.map(({ table }) => table)).sort()
-  // What an operation mainly writes is not bookkeeping, whether or not anything reads it.
+  // The main data that an operation writes is never harmless bookkeeping, even if nothing reads it.
   const isDoubtful = (anomaly: Anomaly): boolean =>
     anomaly.differences.length > 0 &&
     tablesOf(anomaly).every((table) => profile.doubtAbout(table) !== undefined) &&
@@ -52,7 +52,7 @@ export function groupsOf(profile: Profile, anomalies: readonly Anomaly[]): reado
   const rankOf = (anomaly: Anomaly): readonly number[] => [
     Number(isDoubtful(anomaly)),
     CHECKS.indexOf(anomaly.check),
-    // A trial with a target repeats whatever the timing.
+    // Prefer trials that target a specific step, because they reproduce regardless of timing.
     Number(anomaly.result.trial.target === undefined),
     Number(anomaly.retry?.includes(' repairs ') === true),
     -tablesOf(anomaly).length,
@@ -86,7 +86,7 @@ export function worstFirst<
   return [...findings].sort((a, b) => rankOf(a) - rankOf(b))
 }
 
-/** `mask` hides secrets, which it would no longer recognise once they are shortened. */
+/** Builds the failure report. `mask` hides secrets first, because it cannot recognise them in shortened values. */
 export function failureOf(
   spec: Spec,
   anomaly: Anomaly,

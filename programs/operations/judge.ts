@@ -21,7 +21,7 @@ export interface Anomaly {
   readonly retry?: string | undefined
 }
 
-/** A read may be turned away while a write is in progress. */
+/** Responses with which a service may legitimately reject a read while a write is in progress. */
 const BUSY = /^(?:409|423|429|503)$/
 
 interface Match {
@@ -60,7 +60,7 @@ export class Judge {
     return this.references.filter(({ trial }) => JSON.stringify(trial.operations) === JSON.stringify(operations))
   }
 
-  /** The nearest first. */
+  /** Compares a result with serial runs, and returns the closest first. */
   private matches(changes: Changes, candidates: readonly TrialResult[]): readonly Match[] {
     const matches = candidates
       .map((serial) => {
@@ -72,7 +72,7 @@ export class Judge {
     return matches
   }
 
-  /** `observe` is not called before a trial, so its earlier value is that of the trial without operations. */
+  /** Adds the earlier value to a difference in `observe`, taking it from the trial without operations. */
   private withBefore(difference: Difference, changes: Changes): Difference {
     if (difference.table !== 'observe') return difference
     const change = this.model
@@ -105,7 +105,7 @@ export class Judge {
     if (nearest.differences.length > 0 || matches.length > 0)
       return anomaly(result, 'race', `${both} end like no serial order`, matches[0] ?? nearest)
     const sentence = `${both} both succeed, although serially one is refused`
-    // Each caller wanted the rows gone, and they are.
+    // Two concurrent deletions may both succeed, because the rows are gone as each caller intended.
     if (!this.isDeletion(a) || !this.isDeletion(b)) return anomaly(result, 'race', sentence, nearest)
     this.remarks.add(`Both calls of a deletion can succeed\t${subjectOf(result)}`)
     return undefined
@@ -130,7 +130,7 @@ export class Judge {
       const unexplained = orders.map((order) => minus(own, bodies(order, name))[0])
       if (unexplained.includes(undefined)) continue
       const { read, retryable } = this.spec.operations[name]!
-      // It is harmless if both show the final state, but not if each is told that it came first.
+      // Equal responses are harmless if both show the final state, but not if both match that of the first serial call.
       const hasTwoWinners = own.length === 2 && own.every((body) => body === bodies(orders[0]!, name)[0])
       if (read !== true && (!hasTwoWinners || retryable === true || this.isDeletion(name))) {
         this.remarks.add(`The data is right, but a response body matches no serial order\t${subjectOf(result)}`)
@@ -212,7 +212,7 @@ export class Judge {
   }
 }
 
-/** A number has changed by a multiple of what one call changes it by. */
+/** Whether a number has changed by a multiple of the change that one call makes. */
 function isOvershoot({ before, now, serial }: Difference): boolean {
   const [was, is, should] = [before, now, serial].map((json) => Number(json?.replaceAll('"', '')))
   const times = (is! - was!) / (should! - was!)

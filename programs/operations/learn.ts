@@ -10,7 +10,7 @@ export interface Knowledge {
   readonly profile: Profile
   readonly preparation: Preparation
   readonly random: readonly string[]
-  /** True if resetting the stores is as good as a new world. */
+  /** True if resetting the databases is equivalent to restarting the whole simulation. */
   readonly isStateless: boolean
 }
 
@@ -54,7 +54,7 @@ export function* learn(given: Spec, worlds: Worlds, settleMs?: number): Planning
   const twice = names.map((name) => serialTrials(profile, [name], true).at(-1)!)
   const shifted = { ...preparation, isShifted: true }
   if (canReset(worlds, profile)) {
-    // Both worlds have the same history, so they differ only by their seed even if the reset is unsound.
+    // Run the same trials under both seeds, so that only the seed differs even if resetting the stores leaves state.
     const trials = [...twice, ...names.map((name) => quickTrial(profile, name))]
     const [one, other] = yield* worlds.run([
       { ...preparation, trials },
@@ -73,7 +73,7 @@ export function* learn(given: Spec, worlds: Worlds, settleMs?: number): Planning
   return { profile, preparation, random, isStateless: false }
 }
 
-/** Of the keys that are compared although they expire: those that are `strict`, or all that an operation changes. */
+/** The shortest lifetime among compared keys. An expiring key is compared if it is `strict` or is all that changed. */
 function shortestLifetimeMs(spec: Spec, idle: TrialResult, singles: readonly TrialResult[]): number {
   const model = new Model(spec, NO_MASKS)
   const lifetimesMs = singles.flatMap(({ trial, steps, changes }) => {
@@ -90,7 +90,7 @@ export function canReset(worlds: Worlds, { singles }: Profile): boolean {
   return worlds.start.canReset && singles.every(({ steps }) => steps.every(({ kind }) => kind !== 'file'))
 }
 
-/** Data that changes once and then rests is the background work of `setup`. */
+/** Whether `setup` left background work, which shows as data that changes once in an idle system and then stays. */
 function hasUnfinishedSetup(spec: Spec, { changes, later }: TrialResult): boolean {
   const model = new Model(spec, NO_MASKS)
   const restless = new Set(model.allDifferences(later!.changes, changes).map(pathOf))
@@ -136,7 +136,9 @@ export function masksOf(profile: Profile, random: readonly string[], results: re
   return { ...masks, essential: unique(essential) }
 }
 
-/** After a reset, an operation must have the same effect and response as in a new world, and take the same steps. */
+/**
+ * Creates the check that, after a reset, an operation has the same effect, response and steps as after a fresh start.
+ */
 export function canaryOf(profile: Profile, random: readonly string[]): Canary {
   const model = new Model(profile.spec, masksOf(profile, random, []))
   const written = profile.names.flatMap((name) => profile.writes(name))

@@ -23,7 +23,7 @@ export interface Difference {
   readonly serial: string | undefined
   /** True for an extra row that repeats a row of the serial run. */
   readonly isDuplicate?: boolean
-  /** Why it is only a warning. */
+  /** The reason why this difference is only a warning. */
   readonly excuse?: string | undefined
 }
 
@@ -31,7 +31,7 @@ export const NO_MASKS: Masks = { random: [], bookkeeping: {}, idleRows: [], esse
 const NO_CHANGES: TableChanges = { key: [], removed: [], added: [] }
 /** Bounds the quadratic search for the most similar row. */
 const MAX_PAIRING_CANDIDATES = 50
-/** A shorter value may equal an old one by chance. */
+/** The minimum length for recognising an existing id. A shorter value may match one by chance. */
 const MIN_ID_LENGTH = 6
 
 export function pathOf({ table, column }: Pick<Difference, 'table' | 'column'>): string {
@@ -68,7 +68,7 @@ export class Model {
     this.random = new Set(masks.random)
   }
 
-  /** The differences that count. */
+  /** The differences that are failures rather than warnings. */
   differences(actual: Changes, serial: Changes): readonly Difference[] {
     return this.allDifferences(actual, serial).filter(({ excuse }) => excuse === undefined)
   }
@@ -108,7 +108,7 @@ export class Model {
     return effect
   }
 
-  /** The ids of `setup` are the same in every world, and stay as they are. */
+  /** Returns a function that masks values which vary between correct runs. Ids created by `setup` are kept. */
   private maskerFor({ oldValues, startMs }: Changes): (leaf: Leaf, path: string) => unknown {
     const old = new Set(oldValues)
     const nameOf = (text: string): string => (old.has(text) && text.length >= MIN_ID_LENGTH ? text : '<new>')

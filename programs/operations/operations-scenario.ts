@@ -33,7 +33,9 @@ import type { OperationsSetup } from './types.ts'
 
 const MAX_OPERATIONS = 50
 const SHIFT = { ms: 1234, ids: 1000 }
-/** After longer, a time of today could no longer be told from one of tomorrow. */
+/**
+ * The virtual time limit for reusing a simulation. Timestamps are compared in whole days, so it must be under a day.
+ */
 const MAX_WORLD_MS = 18 * 3_600_000
 
 const OPERATION = record({ required: { run: aFunction }, optional: { retryable: aFlag, read: aFlag } })
@@ -103,7 +105,7 @@ export function operationsScenario(name: string, setup: OperationsSetup<unknown>
   }
 }
 
-/** A token does not contain the serial outcomes, because a fix may change them. They are run before its world starts. */
+/** Computes the serial outcomes before a replay. Tokens do not store them, because a fix may change them. */
 function withReferences(scenario: Scenario, experiment: Experiment): ScriptPlan {
   const judge = experiment.judge!
   const runAll = (isShifted: boolean): TrialResult[] =>

@@ -6,7 +6,7 @@ import { type Trial, unique } from './trial.ts'
 
 /** A step in a loop is tried at its first occurrences and its last one. */
 const MAX_OCCURRENCES = 4
-/** Up to this many steps in all, reads are held and lost too. */
+/** With at most this many steps in total, reads are delayed and dropped too, and not only writes. */
 const FEW_STEPS = 40
 const HOLD_MARGIN_MS = 100
 /** A longer hold would run into timeouts and expire leases, which makes it a fault rather than a race. */
@@ -27,7 +27,7 @@ export function serialTrials(profile: Profile, [a, b = a]: readonly string[], is
         ]
   ).flatMap((operations) => {
     const waitMs = isQuick ? profile.waitMs(operations) : undefined
-    // A client can also send the second as soon as the first is acknowledged.
+    // With background work, try the second operation both right after the first's response and after that work.
     const gapsMs = profile.backgroundMs(operations[0]!) === 0 ? [0] : [0, waitMs ?? profile.spec.settleMs]
     return gapsMs.map((gapMs): Trial => ({ kind: 'serial', operations, gapMs, waitMs }))
   })
@@ -65,7 +65,10 @@ function race(profile: Profile, first: string, second: string, step: OwnStep | u
   return { kind: 'race', operations, target: step?.target, gapMs, waitMs: profile.waitMs(operations) }
 }
 
-/** The order of two operations can matter only between two steps of one that both conflict with the other. */
+/**
+ * The steps of `first` at which to pause it while `second` runs. A race needs a pause between two steps that both
+ * conflict with `second`.
+ */
 function holdsOf(
   profile: Profile,
   first: string,
@@ -115,7 +118,7 @@ function faultTrials(profile: Profile, name: string, isSmall: boolean, isSpread:
   const calls = requests.filter(({ to }) => 'run' in (spec.services[to] ?? {}))
   const committed = steps.filter(({ kind, effect }) => kind !== 'request' && effect === 'commit')
   const begin = requests.find(({ key }) => /^(?:begin|start)\b/i.test(key))
-  // Work that follows the response may exist only in memory until then.
+  // Work that is left for after the response may exist only in memory, where a kill would lose it.
   const {
     steps: all,
     calls: [call],

@@ -8,7 +8,7 @@ import { mapLeaves } from './values.ts'
 export interface OwnStep extends SeenStep {
   readonly target: Target
   readonly isLast: boolean
-  /** `service/table`, or `service/` if it may touch anything there. */
+  /** The data that the step accesses: `service/table`, or `service/` if it may access any table of that service. */
   readonly data: readonly string[]
 }
 
@@ -57,7 +57,7 @@ export class Profile {
     return this.steps.get(name)!
   }
 
-  /** Leaves out what the system also does when it is idle. */
+  /** The steps of a trial, without those that also occur while the system is idle. */
   ownSteps({ steps, calls }: TrialResult): readonly OwnStep[] {
     const counts = new Map<string, number>()
     const own = steps.flatMap((step) => {
@@ -85,7 +85,7 @@ export class Profile {
   waitMs(names: readonly string[]): number {
     const totalMs = names.reduce((sum, name) => sum + this.backgroundMs(name), 0)
     const polls = Math.max(0, ...[...this.idleSizes.values()].map(({ length }) => length))
-    // Work that was picked up at once may have to wait for a whole period of the poll next time.
+    // Add one polling interval: work that a poll happened to pick up at once may have to wait that long next time.
     const periodMs = totalMs > 0 && polls > 0 ? this.spec.settleMs / polls : 0
     // Work in memory has no steps, so its end cannot be seen.
     if (this.spec.observe !== undefined && polls === 0) return this.spec.settleMs

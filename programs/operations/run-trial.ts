@@ -23,7 +23,9 @@ export interface Bench {
   readonly context: unknown
 }
 
-/** More than the default pool of pg, mysql2, Knex and Sequelize. */
+/**
+ * How often a fault is repeated to expose a leak. It exceeds the default pool size of pg, mysql2, Knex and Sequelize.
+ */
 export const LEAK_REPEATS = 12
 export const STALL_MS = 40_000
 const RESTART_MS = 100
@@ -70,7 +72,7 @@ export class TrialRun {
     const { changes, holdsLock } = await this.read(calls)
     this.countdown = -1
     let later: TrialResult['later']
-    // The loser of a race has taken a path that no serial run may have taken.
+    // The call that lost a race may have run error handling that no serial run reaches.
     const loser = kind === 'race' ? calls.find(({ outcome, hangs }) => outcome !== 'ok' && hangs !== true) : undefined
     if (loser !== undefined) {
       later = { call: await this.call(loser.operation), changes }
@@ -221,7 +223,7 @@ export class TrialRun {
     })
   }
 
-  /** A kept-alive connection would decide which replica gets the next call. */
+  /** Closes idle HTTP connections, which would otherwise decide which replica gets the next call. */
   private async disconnect(): Promise<void> {
     const { run } = this.bench
     if (run.aliases.length === 0) return
@@ -252,7 +254,7 @@ export class TrialRun {
     )
   }
 
-  /** It is not called before a trial, when it would fill the caches that the trial should race on. */
+  /** Calls the user's `observe`. Never do so before a trial: it would fill caches and hide races on them. */
   private async observe(): Promise<Changes['tables']> {
     const { run, spec, sim, context } = this.bench
     if (spec.observe === undefined) return {}

@@ -16,7 +16,7 @@ export interface Confirmation {
   readonly related?: Related
 }
 
-/** With more events than this before its first trial, a world is expensive. */
+/** A simulation that takes more events than this to start and run `setup` counts as expensive to restart. */
 const MANY_SETUP_EVENTS = 1500
 /** Outlasts the five minutes for which many caches keep their entries. */
 const CACHE_EXPIRY_MS = 330_000
@@ -142,7 +142,7 @@ class Round {
 
   private referencesOf({ check, result }: Anomaly): readonly Trial[] {
     const { operations } = result.trial
-    // The call after a fault comes late, when a second call may do something else than at once.
+    // A retry after a fault comes late and may behave differently, so also compare with a late second call.
     const late = { ...aloneTrial(operations[0]!, operations[0]!), gapMs: this.profile.spec.settleMs }
     return [
       ...(check === 'stuck' && operations.length === 1 ? [late] : []),

@@ -107,7 +107,10 @@ export class Stores {
   }
 }
 
-/** Reads and refused calls have no effect. Calls with one idempotency key have one, as do equal PUT or DELETE calls. */
+/**
+ * The side effects of the requests to a fake service. Reads and 4xx responses have none. Calls that share an
+ * idempotency key count once, as do identical PUT or DELETE calls.
+ */
 function effectsOf(requests: readonly ServiceRequest[]): readonly (readonly [route: string, StoredRow])[] {
   const effects = new Map<string | number, readonly [string, StoredRow]>()
   for (const [index, { method, path, headers, body: text, status = 200 }] of requests.entries()) {

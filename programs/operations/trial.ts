@@ -95,7 +95,7 @@ export interface TableChanges {
 /** The difference from the state after `setup`. */
 export interface Changes {
   readonly tables: Readonly<Record<string, TableChanges>>
-  /** Those of the values in these rows that were in the stores already. */
+  /** The values in the changed rows that were already in the stores before the trial. */
   readonly oldValues: readonly string[]
   /** The wall clock after `setup`. */
   readonly startMs: number
@@ -112,7 +112,7 @@ export interface TrialResult {
   readonly trial: Trial
   readonly calls: readonly CallResult[]
   readonly changes: Changes
-  /** One more call after a fault has been dealt with. In a trial without operations, only a later state. */
+  /** The result of one more call after recovery from a fault. A trial without operations has only the later state. */
   readonly later?: { readonly call?: CallResult | undefined; readonly changes: Changes } | undefined
   /** Recorded in serial trials of at most one operation. */
   readonly steps: readonly SeenStep[]
@@ -142,7 +142,7 @@ export function hasMissed({ trial, hit }: TrialResult): boolean {
   return trial.target !== undefined && hit === undefined
 }
 
-/** What `items` has more of than `others`. */
+/** The multiset difference `items − others`. */
 export function minus<Item>(
   items: readonly Item[],
   others: readonly Item[],

@@ -15,9 +15,9 @@ export interface OperationResponse {
 /** One request that succeeds directly after `setup`. */
 export interface OperationOptions<Context> {
   readonly run: (context: Context) => unknown
-  /** Clients repeat it until they get an answer, and it must take effect once. */
+  /** Set this if clients retry the operation until they get a response. It must then take effect only once. */
   readonly retryable?: boolean
-  /** It need not change anything. Its response is compared instead. */
+  /** Marks a read, which need not change any data. Its response is compared instead. */
   readonly read?: boolean
 }
 

@@ -7,10 +7,10 @@ export const GENERATED_ID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|\b[\da-f]{
 const TIME =
   /(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.\d+)?(?:Z|[+-]\d\d(?::?\d\d)?)?|(?<![\d.])(\d{10})(?:\d{3}){0,2}(?:\.\d+)?(?!\d)/g
 const DAY_MS = 86_400_000
-/** A number further from the present is not taken for a time. */
+/** A number counts as a timestamp only if it is within this many days of the present. */
 const MAX_NUMERIC_DAYS = 800
 
-/** Keeps whole days, so that a subscription which is extended twice still differs from one that is extended once. */
+/** Rounds timestamps to whole days, so that a subscription extended twice still differs from one extended once. */
 export function withoutTimes(text: string, startMs: number): string {
   return text.replaceAll(TIME, (whole, date?: string, time?: string, seconds?: string) => {
     const ms = seconds === undefined ? Date.parse(`${date}T${time}Z`) : 1000 * Number(seconds)
@@ -42,7 +42,7 @@ export function mapLeaves(given: unknown, path: string, map: (leaf: Leaf, path: 
     .filter(([, item]) => item !== undefined)
   if (entries.length === 0 && map(null, path) === undefined) return undefined
   if (!isList) return Object.fromEntries(entries.sort(([a], [b]) => (a < b ? -1 : 1)))
-  // Like rows, items are often ordered by a random id or by chance.
+  // Sort the items, because their order often depends on a random id or on timing.
   const sorted = entries.map(([, item]) => [JSON.stringify(item), item] as const).sort(([a], [b]) => (a < b ? -1 : 1))
   return sorted.map(([, item]) => item)
 }

@@ -68,7 +68,7 @@ export class Worlds {
     return trials.map((trial) => this.fresh.get(keyOf(trial))!)
   }
 
-  /** Runs many trials in each world. Where that has changed the world's behaviour, it repeats them in smaller groups. */
+  /** Runs many trials per simulation, and repeats them in smaller groups if state leaked from one to another. */
   *together(trials: readonly Trial[], preparation: Preparation, canary: Canary): Planning<readonly TrialResult[]> {
     const done = new Map<Trial, TrialResult>()
     for (let groups = split(trials, Math.ceil(trials.length / MAX_TRIALS_PER_WORLD)); groups.length > 0;) {

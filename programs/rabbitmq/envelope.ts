@@ -7,7 +7,7 @@ import { encodeValue, type Field, fieldOf, plainTable } from '../../sim/protocol
 /** What AMQP adds to a message. The broker stores it as the message's id, where it does not count towards size limits. */
 export interface Envelope {
   readonly properties: Properties
-  /** By the wall clock, so that a message keeps ageing while the broker is down. */
+  /** Wall clock time, so that a message keeps ageing while the broker is down. */
   readonly enqueuedAtMs: number
 }
 

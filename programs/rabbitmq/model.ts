@@ -21,7 +21,9 @@ export interface AmqpExchange extends Exchange {
 
 export type ModelTimer = 'log' | 'deliver'
 
-/** The broker of the pipelines, extended with expiry and automatic deletion. Each AMQP channel is one of its clients. */
+/**
+ * The broker of `nodes/broker`, extended with expiry and automatic deletion. Each AMQP channel is one of its clients.
+ */
 export class Model {
   readonly broker: Broker
   /** What the broker has sent to its clients since this list was last emptied. */

@@ -36,7 +36,7 @@ interface BrokerNode {
 
 const OPTIONS = record({ optional: { faults: aFlag } })
 
-/** Keyed by each machine, and by the node's disk, which is the one object that lasts for exactly one run. */
+/** The nodes, keyed both by machine and by disk. The disk is the only object that lasts for exactly one run. */
 const nodes = new WeakMap<object, BrokerNode>()
 
 /** A model of one RabbitMQ node that speaks AMQP 0-9-1. A service named `mq` answers at `amqp://mq`, and every run starts empty. */

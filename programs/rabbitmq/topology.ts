@@ -17,7 +17,7 @@ export const REPLY_TO = 'amq.rabbitmq.reply-to'
 export class Topology {
   private readonly model: Model
   private readonly socket: number
-  /** An empty queue name refers to this one. */
+  /** The queue that was declared last, to which an empty queue name refers. */
   private lastDeclared = ''
 
   constructor(model: Model, socket: number) {

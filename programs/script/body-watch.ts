@@ -5,7 +5,7 @@ import type { ScriptRun } from './script-run.ts'
 const OUTCOME_MEMBERS = ['status', 'ok', 'statusText', 'headers', 'json', 'text', 'body', 'clone']
 const MAX_MESSAGE_LENGTH = 160
 
-/** Notes whether the body looks at failed responses, which tells a test of a refusal from a test that misses its target. */
+/** Records whether the test inspects error responses, to distinguish expected rejections from mistaken requests. */
 export function watchFetch(run: ScriptRun, scope: typeof globalThis): void {
   const { evidence } = run
   const { fetch: send } = scope

@@ -19,7 +19,7 @@ import type { Duration, FaultGroup, FaultOptions, Simulation } from './types.ts'
 import { stalled } from './failures.ts'
 
 const DEFAULT_FAULTS: readonly FaultGroup[] = ['network', 'crash', 'deploy', 'pause']
-/** A check that asserts returns undefined too, so only its code shows that it looked for something in vain. */
+/** Matches the source of a check that calls `find` and asserts nothing, so that undefined means "not found". */
 const ENDS_IN_SEARCH = /^(?![^]*(?:expect|assert|throw|should))[^]*\.find(?:Last)?\(/
 const FIRST_RETRY_MS = 50
 const RETRIES_AT_LONGEST_INTERVAL = 30
@@ -45,7 +45,7 @@ export class Controls {
   private readonly run: ScriptRun
   private readonly fail: (error: unknown) => void
   private readonly manualFaults: Fault[] = []
-  /** A process of a history has one operation at a time, so concurrent operations need one each. */
+  /** Recorders that are free for reuse. Each allows one pending operation, so concurrent operations need one each. */
   private readonly idleRecorders: HistoryRecorder[] = []
   private recorders = 0
   private operations = 0
@@ -55,7 +55,7 @@ export class Controls {
     this.fail = fail
   }
 
-  /** Its methods need no `this`, so the body can destructure it. */
+  /** The `sim` object. Its methods do not use `this`, so the test body can destructure it. */
   get sim(): Simulation {
     const { run, track } = this
     const nodesOf = (name: string): readonly string[] =>
@@ -131,7 +131,7 @@ export class Controls {
     await run.ready(() =>
       services.replicas.filter(({ node }) => !node.lost && !(node.awaitsPower && isStopped(node.disk))),
     )
-    // A service must find out for itself that a peer has rebooted, as in production.
+    // Reset only the test's connections. A service must detect a rebooted peer by itself, as in production.
     await run.act(() => world.kernels.connections.resetHalfOpen(run.test))
     await run.sleep(DRAIN_MS)
   }
@@ -237,7 +237,7 @@ export class Controls {
       return output
     } catch (error) {
       recorder[error instanceof Refused ? 'fail' : 'info'](id, messageOf(error))
-      // Callers catch the errors that faults cause, and would hide this one with them.
+      // Report programming errors here, because the caller may swallow them along with the errors that faults cause.
       const bug = bugBehind(error)
       if (bug !== undefined) this.fail(bug)
       throw error

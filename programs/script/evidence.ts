@@ -5,21 +5,21 @@ import { TEST_NODE } from './service-plan.ts'
 import { isWrite, type Step, stepName } from './step.ts'
 
 const MAX_REASON_LENGTH = 160
-/** Longer timers are schedules rather than retries. */
+/** A timer longer than this is assumed to be a scheduled job rather than a retry. */
 const MAX_RETRY_MS = 900_000
 
 /** Records what one run exercised. `explore/coverage.ts` draws conclusions from all runs together. */
 export class Evidence {
   readonly facts: Record<string, number> = {}
-  /** The faults that windows have injected. */
+  /** The number of faults that `withFaults` calls have injected. */
   faults = 0
-  /** The windows that have been opened. */
+  /** The number of fault windows (calls of `withFaults`) opened so far. */
   windows = 0
   hasManualFaults = false
   private readonly run: RunParts
   private readonly openWindows = new Set<number>()
   private firstWindowUs = Infinity
-  /** Background work from before the first window is not the result of the requests in a window. */
+  /** Writes seen before the first `withFaults` call. They count as background work, not as effects of its requests. */
   private readonly earlierWrites = new Set<string>()
   private readonly sources = new Map<string, NonNullable<Step['source']>>()
 

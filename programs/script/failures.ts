@@ -69,7 +69,9 @@ export function stalled(error: unknown, call: Error): unknown {
   return error
 }
 
-/** For other assertions, such as "less than", the `expected` field is not the value that was expected. */
+/**
+ * Whether the error is from an equality assertion. In others, such as "less than", `expected` is not the right value.
+ */
 function isEquality({ operator, message = '' }: Thrown): boolean {
   const isOther = / (?:not|least|most|above|below|less|greater|close|include|contain) /.test(message)
   return !isOther && (/^(?:deep|strict)\w*Equal$/.test(String(operator)) || / to match object /.test(message))
@@ -92,7 +94,7 @@ export function unfinishedFailure(elapsedMs: number, pending: readonly string[],
   }
 }
 
-/** The body returned, but did not test what it says. */
+/** A failure for a mistake in the test itself: its body returned without testing what it was meant to. */
 export function mistake(summary: string): ScriptFailure {
   return { property: BODY_PROPERTY, shape: withoutNames(summary), summary, because: [] }
 }

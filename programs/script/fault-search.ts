@@ -19,16 +19,16 @@ interface Option {
   readonly weight: number
   /** Trying an option lowers the priority of others with the same step, kind of fault, or link. */
   readonly traits: readonly [step: string, kind: string, link: string]
-  /** A seed with which the steps are certain to happen. */
+  /** A seed with which the targeted steps are known to occur. */
   readonly seed: number
-  /** True if they may not happen with another one. */
+  /** True if those steps may not occur with a different seed. */
   readonly needsSeed: boolean
   readonly isSingle: boolean
 }
 
-/** The runs of a batch cannot learn from each other, so they can run in parallel. */
+/** The number of runs per batch. They do not depend on each other's results, so they can run in parallel. */
 const BATCH = 'single single single single random single second single single second mixed'.split(' ')
-/** A shard must repeat the runs that the search learns from, so these are limited. */
+/** How many batches guide the later search. It is limited because every shard must repeat them. */
 const LEARNING_BATCHES = 9
 const LATER_BATCH = Array.from({ length: 20 }, () => BATCH).flat()
 const MAX_CHAINED_FAULTS = 3
@@ -69,7 +69,7 @@ export function* searchFaults(firstSeed: number): DirectedRuns {
       if (option === undefined) runs.push({ seed, script: { random: true }, isOptional })
       else {
         const script = { ...(isLearning && { teaches: true }), ...(option.isSingle && { role: 'single' as const }) }
-        // A new seed also varies the timing. Only a run that is learned from can be repeated if it misses.
+        // A new seed varies the timing, but the fault may miss its step. Only learning runs can detect that and retry.
         runs.push({
           seed: option.needsSeed || !isLearning ? option.seed : seed,
           faults: option.faults,
@@ -162,7 +162,7 @@ class FaultSearch {
     const needsSeed = effect === 'routine' || point.occurrence > rank
     return point.faults.map((fault) => ({
       faults: [fault.choice],
-      // With a little noise, another first seed tries another part of a long list.
+      // Add noise, so that sweeps with different first seeds try different parts of a long list.
       weight: weight * fault.weight * (1 + 0.15 * this.random()),
       traits: [point.name, `${from} ${to} ${point.kind} ${fault.kind}`, `${from} ${to}`],
       seed,

@@ -18,7 +18,7 @@ import type { FaultGroup, FaultOptions, StepSelector } from './types.ts'
 import { chooseAsInVersion3 } from './version-3-faults.ts'
 
 const RANDOM_WEIGHTS = { routine: 0.2, read: 0.5, write: 1.5, commit: 2.5 }
-/** A window that begins with a sleep may have no other step. */
+/** The weight of a sleep at the start of `withFaults`. It is high because that may be the only step to hit. */
 const FIRST_SLEEP_WEIGHT = 4
 
 /** Injects a fault at a step. Returns true if the message arrives now all the same. */
@@ -69,7 +69,7 @@ export class FaultWindow {
     const [included, excluded] = [this.only, this.except].map((list) => list?.filter((matches) => matches(step)).length)
     if (included === 0 || excluded !== 0) return undefined
     let listed: readonly Candidate[] | undefined
-    // An orphaned request amounts to two faults.
+    // An `orphan` fault counts as two faults, so it needs at least two left.
     const candidates = (): readonly Candidate[] =>
       (listed ??= this.candidates.at(step).filter(({ id }) => id !== 'orphan' || this.faultsLeft > 1))
     if (!this.targets.has(step.kind) && candidates().length > 0) this.targets.add(step.kind)

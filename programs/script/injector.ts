@@ -7,7 +7,7 @@ import type { World } from '../../sim/world.ts'
 import { TEST_NODE } from './service-plan.ts'
 
 export const GRACE_MS = 10_000
-/** Above the ids of planned faults and of `World.inject`. */
+/** The first id of injected faults, which is above those of planned faults and of `World.inject`. */
 const FIRST_ID = 0x1000000
 /** TCP backs off exponentially, so it can stay silent for as long again as the outage lasted, plus this. */
 const RETRANSMISSION_US = 1_000_000

@@ -32,7 +32,7 @@ export function manualFaults(run: ScriptRun, track: Track): ManualFaults {
     const applies = ({ message }: Step): boolean => message !== undefined && isHttpHead(message)
     trap(method, selector, ({ message }) => injector.answer(message!.flow, status), applies)
   }
-  /** The caller, unless that is the test. */
+  /** The node to kill by default: the client of the request, or the server if the client is the test itself. */
   const victimOf = ({ message, node }: Step): string =>
     message === undefined ? node.id : message.link.client === run.test.id ? message.link.server : message.link.client
   return {

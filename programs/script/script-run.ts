@@ -23,20 +23,20 @@ import type { StepSelector } from './types.ts'
 export const WAKE_TIMER = 'script'
 
 const READY_WITHIN_US = 120_000_000
-/** Without a bound, a loop that sleeps and polls for ever would never reach the time limit. */
+/** Limits how far sleeps extend the time limit. Otherwise an endless polling loop would never time out. */
 const MAX_EXTENSIONS = 1000
 const MAX_STEPS_PER_HANDLER = 64
 const MAX_LISTED_STEPS = 10_000
 
 interface Waiter {
-  /** When the wait is over, as far as is known now. Asked after every event. */
+  /** The current estimate of when the wait ends. It is evaluated after every event. */
   readonly dueUs: () => number
   readonly resume: () => void
 }
 
 /** A fault that the body has put at the next matching step. */
 export interface Trap {
-  /** As the body wrote it. */
+  /** The text of the `sim` call that requested the fault, for messages. */
   readonly call: string
   readonly matches: (step: Step) => boolean
   readonly spring: (step: Step) => void
@@ -162,7 +162,7 @@ export class ScriptRun implements Director {
     this.reached(fileStep(this.services.nameOf(node), node, this.world.secrets.mask(path), line, verb))?.()
   }
 
-  /** The body begins to sleep, which is a step of every service. */
+  /** Called when the test body begins to sleep, which is a point at which a fault can hit any service. */
   slept(): void {
     for (const window of this.windows) {
       const { sleepWeight } = window
@@ -195,7 +195,7 @@ export class ScriptRun implements Director {
     return { facts: evidence.facts, lesson: this.lesson ?? (points && { points, hasMissed }) }
   }
 
-  /** The part of the run that reports are about begins now. */
+  /** Starts capturing stacks across promises. Call it where the part of the run that reports show begins. */
   followPromises(): void {
     if (this.world.io !== undefined) this.world.io.followsPromises = true
   }
@@ -252,7 +252,7 @@ export class ScriptRun implements Director {
     if (this.isOver) return
     this.injector.flush()
     services.update()
-    // The test's own client is not under test, so it does not wait for ever on a host that has rebooted.
+    // After a service restarts, reset the test's half-open connections, on which it would otherwise wait forever.
     const starts = services.replicas.reduce((sum, { incarnation }) => sum + incarnation, 0)
     if (starts > this.starts) world.kernels.connections.resetHalfOpen(test)
     this.starts = starts

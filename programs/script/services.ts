@@ -19,7 +19,7 @@ const BACKOFF_WINDOW_US = 120_000_000
 export interface Replica {
   readonly plan: ServicePlan
   readonly node: SimulatedNode
-  /** What its first start showed it to be. */
+  /** The kind of process, as determined during its first start. */
   kind: 'server' | 'worker' | undefined
   /** The start that the following fields describe. */
   incarnation: number
@@ -79,7 +79,7 @@ export class Services {
     node.lost = false
     node.ended = false
     node.exitReason = undefined
-    // The cause seeds the process, which must not repeat the random numbers of an earlier start.
+    // `cause` seeds the process, so it must differ between starts or random numbers would repeat.
     if (!node.up) this.world.processes.startIn(node, 0, { cause: -1 - node.incarnation, disk: 'kept', upgrade: false })
   }
 

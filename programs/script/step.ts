@@ -8,17 +8,17 @@ import type { StepFilter, StepSelector } from './types.ts'
 
 /** A point in a run at which a fault can happen. */
 export interface Step {
-  /** Stored in tokens. It names services rather than replicas, and contains no values and none of Petrel's wording. */
+  /** Identifies the step in replay tokens. To stay stable it has no replica names, data values or report wording. */
   readonly id: string
   readonly kind: 'request' | 'response' | 'file' | 'sleep'
   /** The service that makes the request and the one that answers it, also for a response. */
   readonly from: string
   readonly to: string
   readonly request: StepRequest
-  /** The process at which it arrives or happens. */
+  /** The process at which the message arrives, or at which the step happens. */
   readonly node: SimulatedNode
   readonly message?: Message
-  /** Known in a traced run, once the current event has ended. */
+  /** The line that caused the step. Set only in a traced run, once the current event has ended. */
   readonly source?: SourceLine | undefined
 }
 

@@ -89,7 +89,7 @@ async function runBody({ spec, body, timeLimitMs }: Script, run: ScriptRun, prog
     return run.fail(mistake(`the body returned before ${pending().join(', ')} had finished. Add "await".`))
   await run.until(() => (program.references > 1 || controls.sleeping > 0 ? endedUs + LINGER_US : 0))
   const [trap] = run.traps
-  // Under other faults the request may have had no chance to be sent, so the sweep judges all runs together.
+  // Other faults may have kept the request from being sent, so with `withFaults` the sweep decides from all runs.
   if (trap !== undefined && run.evidence.windows === 0)
     return run.fail(
       mistake(

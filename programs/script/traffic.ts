@@ -15,10 +15,10 @@ import { type Http2Requests, http2Requests } from './http2-requests.ts'
 
 /** A request as it was sent. */
 export interface Call extends StepRequest {
-  /** The events between the client's previous input and this request. Timers that they set probably guard it. */
+  /** The events from the client's previous input to this request. A timer set in them is probably its timeout. */
   readonly events: readonly [first: number, last: number]
   readonly bytes: Uint8Array
-  /** Known in a traced run. */
+  /** The line that sent the request. Set only in a traced run. */
   readonly source: SourceLine | undefined
 }
 
@@ -29,7 +29,7 @@ export interface Message {
   readonly link: Link
   /** The requests that it carries or answers. Empty if it continues an earlier message. */
   readonly calls: Call[]
-  /** The most significant of those, or the one that it continues. */
+  /** The most significant of `calls`, or the call that this message continues. */
   call: Call
   status: number | undefined
   sizeBytes: number
@@ -87,13 +87,13 @@ function readerFor(connection: Connection, provider: ServiceProvider | undefined
 
 /** Divides the TCP traffic of a run into messages that faults can aim at, and remembers the HTTP requests. */
 export class Traffic {
-  /** Older tests and tokens name requests by these labels, which cost a second look at each request. */
+  /** Whether to compute the request labels that older tests and tokens use, which means parsing requests twice. */
   needsLegacyLabels = false
   /** When the body last sent an HTTP request, and the response that it last received data of. */
   readonly testHttp: { sentMs: number; receivedMs: number; status?: number } = { sentMs: -1, receivedMs: -1 }
   private readonly world: World
   private readonly services: Services
-  /** By the socket that connected. */
+  /** The connections, by client socket. */
   private readonly connections = new Map<Socket, Connection>()
   private readonly inFlight = new WeakMap<Segment, Message>()
   private readonly calls = new WeakMap<StepRequest, Call>()

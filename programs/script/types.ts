@@ -103,7 +103,7 @@ export interface Simulation {
     work: () => Result,
     options?: FaultOptions,
   ): Promise<Awaited<Result>>
-  /** The same with `network`, `crash`, `deploy` and `pause`. */
+  /** Like the other overload, with the fault groups `network`, `crash`, `deploy` and `pause`. */
   withFaults<Result>(work: () => Result, options?: FaultOptions): Promise<Awaited<Result>>
   /** Like `Promise.allSettled`, but tolerates only network errors and timeouts. It rejects with any other error. */
   allSettled<Value>(values: Iterable<Value>): Promise<PromiseSettledResult<Awaited<Value>>[]>
@@ -158,7 +158,7 @@ export interface ServiceHandle {
   requests(): ServiceRequest[]
   /** Reads a file from its disk as UTF-8. A relative path starts at `/app`. Throws if there is no such file. */
   readFile(path: string): string
-  /** The same as bytes. */
+  /** Like `readFile`, but returns the bytes. */
   readBytes(path: string): Uint8Array
   /** The sorted paths of the files on its disk below a folder (default: `/app`), relative to that folder. */
   files(folder?: string): string[]

@@ -1,4 +1,7 @@
-/** Version 3 tokens identify a fault by an English sentence, and draw from it. Nothing in this file may be reworded. */
+/**
+ * Replays version 3 tokens, which identify each fault by its English description and derive random numbers from that
+ * text. The strings in this file must therefore never change.
+ */
 import type { Choices } from '../../sim/machine/choices.ts'
 import { type Candidate, drawDurationMs, faultProbability } from './candidates.ts'
 import type { Step } from './step.ts'

@@ -88,7 +88,7 @@ export const brokerBugs: readonly BrokerBug[] = [
 
 export interface BrokerConfigurationWithBug extends BrokerConfiguration, BugOption {}
 
-/** Creates a single-node message broker with RabbitMQ's semantics. Durable queues are kept on disk and may exceed memory. */
+/** Creates the message broker, optionally with a planted bug. */
 export function messageBrokerWithBug({ bug, ...configuration }: BrokerConfigurationWithBug = {}): ReturnType<
   typeof messageBroker
 > {

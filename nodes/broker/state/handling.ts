@@ -45,7 +45,7 @@ export interface Rules {
   readonly markDead: (content: StoredContent, queue: string, reason: DropReason) => StoredContent
 }
 
-/** Messages expire only in `rabbitmq()`. */
+/** Why a message is dropped or dead-lettered. Only the `rabbitmq()` service lets messages expire. */
 export type DropReason = Death['reason'] | 'expired'
 
 /** Everything that an event handler needs: the configuration, the mutable state and the context. */

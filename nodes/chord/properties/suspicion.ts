@@ -4,9 +4,9 @@ import { areConnected } from '../../failure-detection/ground-truth.ts'
 import { nodeState } from './node-state.ts'
 import { defaultChordOptions } from '../state/chord.ts'
 
-/** Requests that were sent to a node before it recovered or joined have timed out by then. */
+/** The time after which requests sent to a node before it recovered or joined have all timed out. */
 const DRAIN_MS = 3_000
-/** The network always loses some messages, and very rarely every attempt of one request. */
+/** The number of false suspicions tolerated, since background loss very rarely drops every attempt of a request. */
 const MAX_MISTAKES = 1
 
 interface Memory {
@@ -15,7 +15,7 @@ interface Memory {
   mistakes: number
 }
 
-/** The other direction, that dead neighbours are dropped, is part of "the ring becomes ideal". */
+/** Live neighbours are not dropped. That dead ones are dropped is checked by "the ring becomes ideal". */
 export const liveNeighboursStay: AlwaysProperty<Memory> = always(
   'live neighbours are not dropped',
   (view, memory: Memory, changed) => {

@@ -11,7 +11,7 @@ export const fileBugs: readonly DhtBug[] = [
   },
 ]
 
-/** Shows only if power fails between two disk writes, so a dedicated test triggers that repeatedly. */
+/** A bug that shows only if power fails between two disk writes, so a dedicated test triggers that repeatedly. */
 export const uncheckedFiles: DhtBug = {
   id: 'unchecked-files',
   about: 'A node returns the contents of a torn or corrupted file without verifying them',

@@ -1,7 +1,7 @@
 import type { Program } from '../../host/program.ts'
 import type { Later } from '../later.ts'
 
-/** What an adapter can use of the program that loads the addon. */
+/** The parts of a program that the adapter of a native addon can use. */
 export interface AddonHost {
   readonly program: Program
   readonly later: Later

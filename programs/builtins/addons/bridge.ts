@@ -17,13 +17,13 @@ interface Outcome {
 export interface Bridged {
   readonly name: string
   readonly functions: RegExp
-  /** Reuses results, for functions that are slow on purpose and return little. */
+  /** Whether to cache results. Meant for deliberately slow functions with small results, such as password hashes. */
   readonly remembers?: boolean
 }
 
 const FUNCTION = 'petrel:function'
 
-// The package itself knows which binary suits the host, so the thread loads it and looks for the addon among its modules.
+// Runs addons on a real thread. It loads the whole package, which picks the right binary for the host.
 const helper = new HelperThread(`(() => {
   const addons = new Map()
   const load = (from, name) => {
@@ -33,7 +33,7 @@ const helper = new HelperThread(`(() => {
     for (const module of modules) for (const child of module.children) modules.add(child)
     const word = name.split('/').at(-1)
     const isAddon = ({ id }) => id.endsWith('.node') && id.split('node_modules').at(-1).includes(word)
-    // An ES module has no children.
+    // An ES module has no `children` list, so search the whole module cache too.
     return [...Object.values(local.cache), ...modules].findLast(isAddon).exports
   }
   const map = (value, change) => change(value) ?? (Array.isArray(value) ? value.map((item) => map(item, change))
@@ -56,7 +56,7 @@ const helper = new HelperThread(`(() => {
 })()`)
 const remembered = new Recent<Outcome>()
 
-/** The exports of an addon that only computes. It works on a real thread, and its results arrive in simulated time. */
+/** Wraps an addon that does no I/O. Its calls run on a real thread, and their results arrive in simulated time. */
 export function bridge({ later }: AddonHost, from: string, bridged: Bridged): Record<string, NativeFunction> {
   const { name, functions, remembers } = bridged
   const ask = (member?: string, items: readonly unknown[] = []): Outcome => {
@@ -87,7 +87,7 @@ export function bridge({ later }: AddonHost, from: string, bridged: Bridged): Re
 
 function pack(value: unknown): unknown {
   if (typeof value === 'function') return { [FUNCTION]: true }
-  // The work has finished before a signal could cancel it.
+  // Drop abort signals: the call blocks until the work is done, so nothing could cancel it.
   if (value instanceof EventTarget) return undefined
   return value instanceof Uint8Array ? new Uint8Array(value) : mapMembers(value, pack)
 }

@@ -6,7 +6,10 @@ import { bridge } from './bridge.ts'
 const BASE64 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/'
 const BCRYPT_BASE64 = `./${BASE64.slice(0, -2)}`
 
-/** bcrypt and argon2 draw their salts in JavaScript. The Rust packages would draw real ones, so they are given one. */
+/**
+ * Adapters for password hashing packages. bcrypt and argon2 draw their salts in JavaScript, which is seeded. The Rust
+ * packages would use real randomness, so they are passed a seeded salt.
+ */
 export const PASSWORD_HASHES: readonly AddonAdapter[] = [
   {
     matches: /\/node_modules\/bcrypt\/.*\.node$/,

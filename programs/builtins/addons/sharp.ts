@@ -11,7 +11,7 @@ type Options = Record<string, unknown>
 const FORMATS: Readonly<Record<string, string>> = { jpg: 'jpeg', jpe: 'jpeg', tif: 'tiff', avif: 'heif', heic: 'heif' }
 const IMAGE = /^(?:jpeg|png|webp|gif|tiff|heif|jp2|jxl)$/
 
-/** libvips gets only buffers. Files are read from and written to the simulated disk. */
+/** The adapter for sharp. It passes only buffers to libvips, and reads and writes files on the simulated disk. */
 export const SHARP: AddonAdapter = {
   matches: /\/sharp-linux-x64[^/]*\.node$/,
   binaryPackage: '@img/sharp-linux-x64/sharp.node',
@@ -75,7 +75,7 @@ function onSimulatedDisk(host: AddonHost, real: NativeFunction, given: Options, 
   )
 }
 
-/** Inputs also occur in the options of `composite`, `joinChannel` and `boolean`. */
+/** Replaces input files with buffers, including those in the options of `composite`, `joinChannel` and `boolean`. */
 function withBuffers(value: unknown, files: typeof fs): unknown {
   const copy = mapMembers(value, (member) => withBuffers(member, files)) as Options | null | undefined
   if (copy?.['createNoiseType'] || copy?.['textValue'])

@@ -144,7 +144,7 @@ export function spawnSync(program: Program, [file, items, options]: Invocation<S
   return { status, signal, output: [null, stdout, stderr], pid: child.program.process.pid, stdout, stderr }
 }
 
-/** The parent's stack is in the way of the event loop, so the child must do all its work while its modules load. */
+/** Runs a child synchronously. The parent blocks the event loop, so the child must finish while its modules load. */
 function runWithoutWaiting(child: Member, name: string): void {
   const { program, loader } = child
   let waits = program.spec.preload.length > 0

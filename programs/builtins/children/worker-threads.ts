@@ -61,7 +61,7 @@ class SimulatedWorker extends EventEmitter {
       [options.eval ? 'source' : 'script']: String(script),
       arguments: (options.argv ?? []).map(String),
       execArgv: options.execArgv,
-      // Otherwise these pools block on shared memory between tasks.
+      // Without this variable, Piscina's workers block on shared memory between tasks.
       env: { ...(typeof options.env === 'object' ? options.env : program.process.env), PISCINA_DISABLE_ATOMICS: '1' },
     }
     const thread = createChild(program, launch, (ending) =>

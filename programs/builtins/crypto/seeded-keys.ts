@@ -50,7 +50,7 @@ const PKCS8_PREFIXES: Readonly<Record<string, string>> = {
   ed25519: '302e020100300506032b657004220420',
   x25519: '302e020100300506032b656e04220420',
 }
-/** Finding a prime takes longer than most runs, so RSA keys do not depend on the seed and are reused between runs. */
+/** Cached RSA primes. Finding one takes longer than most runs, so they do not depend on the run's seed. */
 const primes = new Map<string, bigint>()
 
 /** `type` is as for `generateKeyPair`. `rsaSeed` must differ between the keys of a run. */
@@ -72,7 +72,7 @@ export function generatePrivateKey(
   return fromJwk({ kty: 'EC', crv: curve.crv }, randomPoint(curve, random), curve.size)
 }
 
-/** Returns r and s side by side, as Web Crypto does. */
+/** Signs with ECDSA. Returns r and s concatenated, as Web Crypto does. */
 export function signEcdsa(key: KeyObject, hash: string, data: Uint8Array, random: RandomBytes): Buffer {
   const jwk = key.export({ format: 'jwk' })
   const curve = curveOf(jwk.crv!)

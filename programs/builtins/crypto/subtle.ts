@@ -79,7 +79,7 @@ export function subtleOf(later: Later, random: RandomBytes, newPrivateKey: NewPr
   return subtle
 }
 
-/** Node 26 warns about doing this with a non-extractable key, which the user could do nothing about. */
+/** Converts a key to a `KeyObject`, suppressing Node 26's warning about non-extractable keys. */
 function keyObjectOf(key: Key): KeyObject {
   const { emitWarning } = process
   process.emitWarning = () => {}

@@ -171,7 +171,7 @@ export function modeOf(mode: number | string): number {
   return value & 0o7777
 }
 
-/** -1 leaves an id as it is. */
+/** Converts the ids given to `chown`. An id of -1 means no change. */
 export function ownerOf(uid: number, gid: number): { uid?: number; gid?: number } {
   const ids = Object.entries({ uid, gid })
   return Object.fromEntries(ids.filter(([name, id]) => checkedInteger(id, name, -1, 0xffff_ffff) >= 0))

@@ -8,7 +8,7 @@ const FIRST_DESCRIPTOR = 20
 /** Simulated files are held in memory. */
 const MAX_FILE_BYTES = 2 ** 30
 
-/** An open file stays the same file when it is renamed or removed, by whichever process. */
+/** An open file. It stays usable when any process renames or removes it. */
 export interface OpenFile extends Entry {
   /** The path as the program gave it, for reports. */
   readonly name: string

@@ -154,7 +154,7 @@ export class FileSystem {
     return this.program.spec.files.get(path) ?? this.project.read(path)
   }
 
-  /** Undefined once the path has been copied to the disk, so that a deleted file stays deleted. */
+  /** The kind of the initial file at a path. Undefined once it was copied to the disk, so that deletions last. */
   private initialKind(path: string): Kind | undefined {
     const { seeded } = this.disk
     const { files } = this.program.spec
@@ -235,7 +235,7 @@ export class FileSystem {
     const [moved, gone] = [from, to].map((path) => disk.fileAt(kind === 'folder' ? `${path}/` : path))
     if (kind !== 'folder') {
       if (replaced === 'folder') throw new Failure('EISDIR')
-      // Two hard links to one file both stay.
+      // As in POSIX, a rename does nothing if both names are hard links to the same file.
       if (moved === gone) return
       disk.rename(from, to)
       this.stamp(moved, {})

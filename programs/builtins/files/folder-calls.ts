@@ -93,7 +93,7 @@ function removing(files: FileSystem) {
   const kindOf = (name: string): Work<Kind> => systemCall('lstat', () => files.find(name, false).kind, name)
   const removeFolder = (name: string): Work<void> =>
     systemCall('rmdir', () => files.removeFolder(files.resolve(name, false)), name)
-  /** Entry by entry, so a kill can leave part of the tree. */
+  /** Removes a directory tree one entry at a time, so a kill can leave part of it behind. */
   function* removeTree(name: string, retries = 0): Work<void> {
     if ((yield* kindOf(name)) !== 'folder') {
       yield* systemCall('unlink', () => files.unlink(files.resolve(name, false)), name)

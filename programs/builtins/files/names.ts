@@ -16,7 +16,7 @@ import { Failure, systemCall } from './failure.ts'
 import type { Entry, FileSystem } from './file-system.ts'
 import { fileSystemStats, type StatsOptions, statsOf } from './stats.ts'
 
-/** These work on a symbolic link itself. */
+/** The calls that act on a symbolic link itself instead of its target. */
 const NOT_FOLLOWING: ReadonlySet<string> = new Set(['lstat', 'lchown', 'lutime', 'readlink', 'unlink'])
 
 /** The functions of `node:fs` that are one system call on a path. */

@@ -3,7 +3,7 @@ import { type Data, dataOf, optionsOf, type PathLike, throwIfAborted } from './a
 import { CHUNK_BYTES } from './contents.ts'
 import { FileHandle, type HandleHost, type Promised } from './handle.ts'
 
-/** `fs.promises` offers these only as methods of a handle. */
+/** The functions that `fs.promises` offers only as methods of a `FileHandle`. */
 const ON_DESCRIPTORS = /^(?:f|close$|(?:read|write)v?$)/
 
 /** `node:fs/promises`. `calls` are the functions of `node:fs`, each returning a promise. */

@@ -116,7 +116,7 @@ function serverOf(timers: ProgramTimers, builtin: Builtin, isSecure: boolean, it
 
 let knownKey: PropertyKey | undefined
 
-/** Node's request and response classes find a session's socket under a private symbol. */
+/** Finds the private symbol under which Node's request and response classes look up a session's socket. */
 function socketKey(): PropertyKey {
   if (knownKey === undefined) {
     const session = new Proxy({}, { get: (_target, key) => ((knownKey = key), {}) })

@@ -25,7 +25,7 @@ export interface Link {
   /** The error code with which the session is ending, or 0. */
   errorCode(): number
   send(type: number, flags: number, stream: number, payload?: Uint8Array): void
-  /** The stream has been closed or destroyed. */
+  /** Called when the stream has been closed or destroyed. */
   update(stream: Http2Stream): void
 }
 
@@ -247,7 +247,7 @@ export class Http2Stream extends Duplex {
     done(error ?? (code === Code.none || code === Code.cancel ? null : codedError('ERR_HTTP2_STREAM_ERROR', message)))
   }
 
-  /** A server that has responded without reading the request is not going to read it. */
+  /** Whether the server has responded without reading the request, and so is not going to read it. */
   get #isIgnored(): boolean {
     return this.#link.isServer && !this.#wasRead && this.readableFlowing === null
   }

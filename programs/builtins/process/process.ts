@@ -113,7 +113,7 @@ export function processOf(
   })
 }
 
-/** Nothing is ever collected, so every callback that is still registered runs. */
+/** `process.finalization`. Garbage collection is not simulated, so every callback that is still registered runs. */
 function finalizationOf(self: EventEmitter): object {
   const registered = new Set<object>()
   const on =

@@ -31,7 +31,7 @@ export function signalOf(signal: unknown = 'SIGTERM'): Signal | undefined {
   return named?.[0] as Signal | undefined
 }
 
-/** Call this in the program's turn. */
+/** Delivers a signal to a program. Call it while that program is running. */
 export function receiveSignal(program: Program, name: Signal): void {
   const isHandled = name !== 'SIGKILL' && program.process.emit(name, name, SIGNALS[name])
   if (!isHandled && !IGNORED.has(name)) program.die(128 + SIGNALS[name], name)

@@ -138,7 +138,7 @@ function attempt(connecting: Connecting, targets: readonly Resolved[], errors: E
   })
 }
 
-/** Settings for development often point at localhost, but here every service has a host of its own. */
+/** Records a hint if a connection to localhost was refused while another simulated host listens on that port. */
 function explainRefusal({ program, addresses }: Network, address: string, port: number): void {
   program.connectionHint = undefined
   if (addresses.interfaceOf(address) !== 'loopback') return

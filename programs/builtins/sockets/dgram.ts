@@ -59,7 +59,7 @@ class UdpHandle extends Handle {
   lookup(host: string | undefined, done: Parameters<Lookup>[2]): void {
     const { type, lookup = this.network.lookup } = this.#options
     const resolve = (): void => (type === 'udp6' ? lookup(host || '::1', 6, done) : lookup(host || LOOPBACK, 4, done))
-    // The legacy lookup calls back at once, before the program can listen for `listening`.
+    // For old replay tokens the lookup is synchronous, so defer it until the program can listen for `listening`.
     if (this.network.program.isLegacy) process.nextTick(resolve)
     else resolve()
   }
@@ -198,7 +198,7 @@ export function dgramOf(network: Network): object {
       const key = Object.getOwnPropertySymbols(this).find(({ description }) => description === 'state symbol')
       if (key === undefined) throw refusal(`node:dgram of Node ${process.version}`, 'Use a supported version of Node.')
       const state = Reflect.get(this, key) as { handle: { close(): void } | null }
-      // Node's handle has no socket until it is bound. It is null if the signal was already aborted.
+      // Node's unbound handle has no real socket, so it can be replaced. It is null if the signal was already aborted.
       const unused = state.handle
       if (unused === null) return
       state.handle = new UdpHandle(network, bound, typeof options === 'string' ? { type: options } : options)

@@ -24,7 +24,7 @@ function* query(addresses: Addresses, { program }: Later, hostname: string, sysc
   if (hostname === 'localhost' || hostname === self || kernel.choices.isLegacy) return addresses.lookUp(hostname)
   let state = kernel.nameServer()
   for (let retries = 0; state === 'unreachable' && retries < MAX_RETRIES; retries++) {
-    // libuv keeps threads free for the file system while lookups hang.
+    // Wait without occupying a pool thread, because libuv does not let hanging lookups starve file system calls.
     yield { wait: (resume) => void program.wake(resume, RETRY_MS), isOnMainThread: true }
     state = kernel.nameServer()
   }
@@ -43,7 +43,7 @@ export function dnsOf(addresses: Addresses, later: Later): object {
     (host: string, ...items: unknown[]): void => {
       const done = items.pop() as Done
       mustBeFunction(done)
-      // Node's own function rejects it before it looks anything up.
+      // Let Node throw its usual error for an invalid host, which it does before any real lookup.
       if (typeof host !== 'string') real.lookup(host, done)
       later.run(`dns.${name}('${host}')`, query(addresses, later, host, syscall), (error, address) =>
         error === null ? done(...answer(address as string, host, items[0])) : done(error),

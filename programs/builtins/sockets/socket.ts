@@ -67,8 +67,7 @@ export class SimulatedSocket extends ancestor(Duplex) {
   constructor(network: Network, given?: SocketOptions) {
     const options = checkedOptions(given)
     const { signal, ...others } = options
-    // As in Node it emits `close` itself, with whether an error caused it.
-    // Spreading is several times slower here.
+    // As in Node, the socket emits `close` itself, to add `hadError`. `Object.assign` is faster than a spread here.
     super(
       Object.assign(others, {
         allowHalfOpen: Boolean(options.allowHalfOpen),
@@ -145,7 +144,7 @@ export class SimulatedSocket extends ancestor(Duplex) {
     return this._handle?.local?.family
   }
 
-  /** As in Node, a closed socket knows its peer only if it was asked before. */
+  /** The peer's address. As in Node, a closed socket has it only if it was read while the socket was open. */
   _getpeername(): SocketAddress | undefined {
     if (this._handle?.peer !== undefined) this._peername = this._handle.peer
     return this._peername
@@ -365,7 +364,7 @@ export class SimulatedSocket extends ancestor(Duplex) {
     this.#idleTimer?.refresh()
   }
 
-  /** A long write that makes progress is activity. */
+  /** Emits `timeout`, unless a long write has made progress since the last check. */
   _onTimeout(): void {
     const before = this.#queuedBytes
     this.#queuedBytes = this._handle?.writeQueueSize ?? 0

@@ -20,7 +20,7 @@ const NEXT_POLL_MS = 0.01
 
 /** One end of a connection of the simulated kernel: a socket's `_handle`. */
 export class TcpHandle extends Handle {
-  /** Kept by the callers of `readStart` and `readStop`, among them Node's HTTP server. */
+  /** Set by the callers of `readStart` and `readStop`, including Node's HTTP server. */
   reading = false
   bytesRead = 0
   bytesWritten = 0
@@ -52,7 +52,7 @@ export class TcpHandle extends Handle {
     return this.#written === undefined ? 0 : this.#kernel.unreadBytes(this.#number)
   }
 
-  /** Abandons an earlier attempt. */
+  /** Starts connecting, and abandons any earlier attempt. */
   connect(
     peer: SocketAddress,
     localAddress: string | undefined,

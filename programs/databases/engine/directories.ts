@@ -13,7 +13,7 @@ const NOBODY = 65_534
 const MAX_SETUP_MS = 600_000
 const MAX_EXIT_WAIT_MS = 10_000
 
-/** PostgreSQL refuses to run as root. */
+/** The user id for servers: the current user, or `nobody` instead of root, which PostgreSQL refuses. */
 export function serverUid(): number {
   return process.geteuid!() || NOBODY
 }
@@ -22,19 +22,19 @@ export function giveToServer(path: string): void {
   if (process.geteuid!() === 0) fs.lchownSync(path, NOBODY, NOBODY)
 }
 
-/** Containers that share a temporary directory can have the same process ids. */
+/** The prefix of this process's directories. It includes the PID namespace, since containers may share /tmp. */
 function ownPrefix(): string {
   return `petrel-db-${process.pid}-${fs.statSync('/proc/self/ns/pid', { throwIfNoEntry: false })?.ino ?? 0}-`
 }
 
-/** A data directory has a thousand files, which some disks take seconds to delete. */
+/** Prefers an in-memory file system, because some disks take seconds to delete a data directory's many files. */
 function parentDirectory(): string {
   try {
     fs.accessSync(IN_MEMORY, fs.constants.W_OK)
     const { blocks, bsize } = fs.statfsSync(IN_MEMORY)
     if (!process.env['TMPDIR'] && blocks * bsize >= MIN_IN_MEMORY_BYTES) return IN_MEMORY
   } catch {
-    // Not every container has it.
+    // Not every container has an in-memory file system.
   }
   return resolve(tmpdir())
 }

@@ -4,7 +4,7 @@ import type { Request, Response, Supervisor, Time } from './supervisor.ts'
 export type Shutdown = 'graceful' | 'kill' | 'power-loss'
 
 export interface Recovery {
-  /** Describes what did not survive. */
+  /** Describes the data that the restart has lost. */
   readonly loss?: string | undefined
   /** How long the next start takes. */
   readonly recoveryMs?: number
@@ -20,14 +20,14 @@ export interface Server {
   restart(how: Shutdown, time: Time): Response & Recovery
 }
 
-/** A statement or command, as faults see it. */
+/** The properties of a statement or command that decide which faults can hit it. */
 export interface Statement {
   readonly text: string
-  /** It may make a change permanent. */
+  /** Whether the statement may make a change permanent. */
   readonly commits: boolean
   /** From now on the server's timers matter, even if no connection needs them. */
   readonly startsTimers?: boolean
-  /** `server`: it can be held up while it executes. `before`: only before that. */
+  /** Where a fault can delay the statement: inside the `server`, only `before` it gets there, or `never`. */
   readonly stalls: 'server' | 'before' | 'never'
 }
 
@@ -64,11 +64,11 @@ export interface Driver {
   readonly key: string
   readonly port: number
   readonly socketName?: string
-  /** It runs under native/threaded. */
+  /** Whether the server is multi-threaded, and so runs under the scheduler in native/threaded. */
   readonly isThreaded?: boolean
-  /** The hosts that it may connect to. */
+  /** The hosts to which the server may open connections. */
   readonly peers?: readonly string[] | undefined
-  /** Omitted if the server reports it for each connection. */
+  /** The server's TCP keep-alive settings. Omitted if the server reports them for each connection. */
   readonly keepAlive?: KeepAliveProbes & { readonly idleMs: number }
   /** A statement that does what crash recovery would, for a server that is not really restarted. */
   readonly afterCrash?: string | undefined
@@ -83,7 +83,7 @@ export interface Driver {
   conversation(): Conversation
   gateway?(): Gateway | undefined
   codec(isReadOnly: boolean): QueryCodec
-  /** Asks for the server's clock and for random values. */
+  /** Queries the server's clock and random values, to check that both are simulated. */
   probe(query: (text: string, parameters?: readonly unknown[]) => unknown): {
     readonly wallSeconds: number
     readonly random: string

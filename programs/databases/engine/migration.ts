@@ -19,7 +19,7 @@ const MAX_SOURCE_BYTES = 2 ** 20
 const SHOWN_LINES = 30
 const STACK_FRAME = /^\s+at /
 
-/** Where the schema, the migration and the test's queries go. */
+/** The database and the user for the schema, the migration and the test's queries. */
 export interface Account {
   readonly database: string
   readonly user: string
@@ -57,7 +57,7 @@ export function urlOf(scheme: string, host: string, { database, user, password }
   return `${scheme}://${credentials && `${credentials}@`}${host}/${database}`
 }
 
-/** Loading a schema may take longer than any statement of a run. */
+/** Raises the CPU limit per statement, because loading a schema can take longer than any statement of a run. */
 export function forSetUp(driver: Driver): Driver {
   return { ...driver, maxStatementCpuMs: Math.max(driver.maxStatementCpuMs, MIN_CPU_LIMIT_MS) }
 }
@@ -73,7 +73,7 @@ export function migrationOf(option: SetUpOptions['migrate'], call: Error): Progr
   return specOf(run, { projectFiles: true, ...options }, call)
 }
 
-/** What decides the result of a migration, for a hash. */
+/** The inputs that determine the result of a migration, to be hashed. */
 export function migrationInputs(spec: ProgramSpec | undefined): unknown {
   return spec && [migrationSources(spec.file), spec.arguments, spec.environment, [...spec.files]]
 }
@@ -107,7 +107,7 @@ export function migrate(
   const failure = (): string | undefined => world.findings[0]?.summary ?? world.processes.stops[0]?.reason
   try {
     world.run(MAX_MIGRATION_MS, () => program.ended || failure() !== undefined)
-    // What it sent just before it exited still arrives.
+    // Deliver the data that the program sent just before it exited.
     world.run(world.nowMs + 1)
   } finally {
     world.kernels.dispose()

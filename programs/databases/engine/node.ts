@@ -18,19 +18,19 @@ interface Client {
   readonly node: NodeId
   readonly conversation: Conversation
   readonly gateway?: Gateway | undefined
-  /** What has arrived behind a slow statement. */
+  /** Client data that is waiting behind a delayed statement. */
   held?: (() => void)[] | undefined
-  /** What the server has sent on a connection of its own that is not established yet. */
+  /** Data that the server has written to an outgoing connection that is not established yet. */
   early?: ServerEvent[] | undefined
   isCommitting?: boolean
   losesReply?: boolean
   /** Its last statement is a COMMIT that has no reply yet. */
   awaitsCommit?: boolean
-  /** It has disconnected meanwhile. The server commits regardless, and the trace needs the outcome. */
+  /** The client disconnected during its COMMIT. The server commits regardless, and the trace needs the outcome. */
   isGone?: boolean
 }
 
-/** On a connection that the server has opened, the other server follows the protocol. */
+/** A no-op protocol tracker for connections that the server opens. The receiving node tracks those. */
 const OUTGOING: Conversation = { request: () => [], reply: (bytes) => bytes, isHolding: false, needsTimers: true }
 
 /** Connects a real server to the simulated network, and injects the faults that aim at statements. */
@@ -38,7 +38,7 @@ export class DatabaseNode {
   readonly session: Session
   private readonly driver: Driver
   private readonly clients = new Map<number, Client>()
-  /** That of the latest start. Its clocks keep running while the node is down. */
+  /** The context of the node's latest start. Its clocks keep running while the node is down. */
   private ctx!: DatabaseContext
   private monotonicUs: number
   private armedUs = -1
@@ -197,7 +197,7 @@ export class DatabaseNode {
     else ctx.setTimer(SERVER_TIMER, Math.max(2, wakeUs - session.now().monotonicUs) / 1000)
   }
 
-  /** A timer that no client could notice is left until the next request, so that idle time costs nothing. */
+  /** When to wake the server, or -1. Timers that no client could notice wait for the next request, to save CPU time. */
   private nextWakeUs(): number {
     if (this.needsTimers || this.session.hasPendingQuery) return this.session.wakeUs
     for (const { conversation } of this.clients.values()) if (conversation.needsTimers) return this.session.wakeUs

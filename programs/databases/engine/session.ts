@@ -13,7 +13,7 @@ export interface Query {
 
 export type Perform = <Result>(step: (server: Server) => Result) => Result
 
-// Clients' connections have negative numbers.
+// The connection ids for the queries of the test and of properties. Simulated clients have negative ids.
 const TEST = 1
 export const PROPERTIES = 2
 const RECOVERY = 3
@@ -21,7 +21,7 @@ const MAX_HURRY_MS = 200
 const SIGKILL = 9
 const MAX_SHOWN_LENGTH = 300
 
-/** Statements that were endless once get a tenth of the time, because shrinking repeats them many times. */
+/** Statements that have exceeded the CPU limit. They then get a tenth of it, because shrinking repeats them often. */
 const endlessStatements = new WeakMap<Driver, Set<string>>()
 
 /** What one run does with its server, across restarts of the node. */
@@ -57,7 +57,7 @@ export class Session {
     })
   }
 
-  /** `statement` is named if the server does not come back. */
+  /** Sends bytes to the server. `statement` appears in the error if the server hangs or crashes. */
   write(connection: number, bytes: Uint8Array, statement: string | undefined): void {
     if (statement !== undefined) this.lastStatements.set(connection, statement)
     const earlier = this.unsent.get(connection)
@@ -94,7 +94,7 @@ export class Session {
     return response
   }
 
-  /** A threaded server needs time for any query. Where no timer will fire, its clock runs a little ahead instead. */
+  /** Advances a threaded server's clock until a query finishes, for use when simulated time is standing still. */
   hurry(connection = TEST): void {
     if (this.driver.isThreaded !== true) return
     for (let ms = 0; ms < MAX_HURRY_MS && this.observers.get(connection)?.pending[0] !== undefined; ms++) {

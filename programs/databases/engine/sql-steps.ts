@@ -4,7 +4,7 @@ const TOKEN =
   /"[^"]*"|`[^`]*`|--.*|\/\*[^]*?\*\/|\$(\w*)\$[^]*?\$\1\$|'[^']*(?:''[^']*)*'?|\$\d+|-?\b\d[\d.]*\b|\b(?:true|false)\b/gi
 const WRITE =
   /\b(?:insert|(?<!for |key )update|delete|merge|truncate|(?:pg_)?notify|\w+_lock|\w+_unlock)\b|^(?:call|do|execute|replace|create|alter|drop|copy|lock|refresh)\b/i
-/** A function that is selected may write too. */
+/** Matches function calls, because a SELECT that calls a function may write. */
 const CALL =
   /^(?:call|do|execute)\b|^select (?:\* from )?(?!(?:count|sum|max|min|avg|now|exists|coalesce|distinct|version|current_\w+|\w*json\w*)\()[\w.]+\(/i
 const TABLE = /\b(?:from|join|into|(?<!for |key |do )update|table|truncate) (?:only )?(?:\w+\.)?(\w+)/gi
@@ -17,7 +17,7 @@ interface ParsedSql extends Omit<StepRequest, 'effect'> {
   readonly boundary: 'begin' | 'commit' | 'rollback' | undefined
 }
 
-/** Every run sends the same statements, and those of an ORM are long. */
+/** Caches the analysis of statements. Every run sends the same ones, and those of an ORM are long. */
 const cache = new Map<string, ParsedSql>()
 
 function parse(sql: string): ParsedSql {
@@ -65,7 +65,7 @@ export function sqlSteps(): (sql: string) => StepRequest {
     if (writes) open?.push(parsed)
     if (writes) return { ...step, effect: open === undefined ? 'commit' : 'write' }
     if (boundary !== 'commit' || written.length === 0) return { ...step, effect: 'read' }
-    // The first write tells this commit from those of other transactions.
+    // Include the first write in the key, to distinguish this commit from those of other transactions.
     const key = `COMMIT (${written[0]!.key.split(/ (?:set|where|select) |\(/i)[0]!.trim()})`
     return {
       label: 'COMMIT',

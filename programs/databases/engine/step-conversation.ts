@@ -6,7 +6,7 @@ export interface DatabaseSteps extends Required<StepReader> {
   readonly isHolding: boolean
 }
 
-/** Aims the database faults of scenarios with the same reader as the fault search. */
+/** Adapts the step reader of script tests, so that scenarios can use it to target their database faults. */
 export function conversationOf(steps: DatabaseSteps): Conversation {
   return {
     needsTimers: true,

@@ -110,7 +110,7 @@ export class Supervisor {
     this.replies = replies
   }
 
-  /** Returns when every process of the server sleeps. */
+  /** Sends a request, and blocks until every process of the server is idle. */
   send({
     kind,
     connection = 0,
@@ -167,7 +167,7 @@ export class Supervisor {
     fs.truncateSync(join(this.directory, '../log'))
   }
 
-  /** The supervisor then kills the server and removes its files. */
+  /** Disconnects from the supervisor, which then kills the server and removes its files. */
   close(): void {
     fs.closeSync(this.requests)
     fs.closeSync(this.replies)
@@ -196,7 +196,7 @@ export class Supervisor {
 }
 
 function openPipe(path: string): readonly [read: number, write: number] {
-  // Opening one end blocks unless the other is open.
+  // Opening one end of a named pipe blocks unless the other is open, so open both first.
   const both = fs.openSync(path, 'r+')
   const ends = [fs.openSync(path, 'r'), fs.openSync(path, 'w')] as const
   fs.closeSync(both)

@@ -204,7 +204,7 @@ export class ThreadedServer implements Server {
     )
   }
 
-  /** Never earlier than `base`. */
+  /** Advances `base` to this monotonic time. Never goes backwards. */
   private timeAt(monotonicUs: number, base: Time = this.time): Time {
     return monotonicUs <= base.monotonicUs
       ? base

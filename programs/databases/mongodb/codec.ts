@@ -19,7 +19,7 @@ function adopted(value: unknown): unknown {
   return Object.fromEntries(Object.entries(document).map(([key, item]) => [key, adopted(item)]))
 }
 
-/** Differs whenever the values or their BSON types differ. */
+/** A serialization that differs whenever the values or their BSON types differ. */
 export function canonicalText(documents: readonly Document[]): string {
   return EJSON.stringify(adopted(documents), { relaxed: false })
 }

@@ -89,7 +89,7 @@ export function mongodb(options: MongodbOptions = {}): Database {
     port: PORT,
     isThreaded: true,
     peers: replicaSet,
-    // mongod lowers the idle time and the interval of Linux to these.
+    // mongod lowers Linux's default keep-alive times to these values.
     keepAlive: { idleMs: 300_000, intervalMs: 1000, count: 9 },
     maxStatementCpuMs,
     needsTimers: true,

@@ -21,7 +21,7 @@ export const PORT = 27_017
 const SET_NAME = 'rs0'
 const MAX_JOURNAL_INTERVAL_MS = 500
 const SETUP_US = 1_000_000
-/** A member calls an election after 10 to 11.5 seconds without a primary, which is then early in the run. */
+/** Members start before the run, so that their first election, after 10 to 11.5 seconds, comes early in it. */
 const MEMBER_START_US = RUN_START.monotonicUs - 8_000_000
 
 // Even a single server is a replica set, because transactions and change streams need one.
@@ -46,7 +46,7 @@ function administer(server: ThreadedServer, command: Document): Document {
   return server.query(Object.keys(command)[0]!, [{ $db: 'admin', ...command }])
 }
 
-/** Recovery keeps only the writes that the journal's own timer has covered. */
+/** Makes all writes durable. It waits for the periodic journal flush, because recovery keeps only what that covered. */
 function flush(server: ThreadedServer): void {
   server.sleep(MAX_JOURNAL_INTERVAL_MS)
   administer(server, { fsync: 1 })

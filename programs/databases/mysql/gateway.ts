@@ -29,7 +29,7 @@ export class MysqlGateway implements Gateway {
   private readonly account: Account
   private readonly packets = new Decoder<{ sequence: number; body: Uint8Array }>(mysqlPacket)
   private phase: 'greeting' | 'login' | 'authentication' | 'done' = 'greeting'
-  /** The server does not see the request for TLS, so its sequence numbers are lower. */
+  /** The difference between the client's and the server's packet numbers. The server never sees the TLS request. */
   private shift = 0
   private nonce: Uint8Array = new Uint8Array(0)
   private plugin = ''

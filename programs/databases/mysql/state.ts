@@ -29,7 +29,7 @@ function pathOf({ db, name }: Named): string {
   return `${quoted(db)}.${quoted(name)}`
 }
 
-/** Hex lets one statement read all tables, and lets every value be written back exactly. */
+/** SQL that reads a column as hex, so that one statement can read all tables and values can be restored exactly. */
 function hexOf({ Field, Type }: Column): string {
   // A FLOAT prints only six digits.
   const value = quoted(Field) + (Type.startsWith('float') ? ' + 0e0' : '')

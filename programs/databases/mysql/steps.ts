@@ -29,7 +29,7 @@ export class MysqlSteps implements DatabaseSteps {
 
   response(bytes: Uint8Array): readonly StepResponse[] {
     return this.decoder.push('server', bytes).map(({ command, response }) => {
-      // The server knows of transactions that start or end without a statement.
+      // Follow the server's status, because a transaction can start or end without BEGIN, COMMIT or ROLLBACK.
       if (response?.inTransaction === false && this.pending.length === 1)
         this.sqlStep(response.autocommit === false ? 'BEGIN' : 'ROLLBACK')
       this.inTransaction = response?.inTransaction ?? this.inTransaction

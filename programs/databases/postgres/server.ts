@@ -66,14 +66,14 @@ export const AFTER_CRASH = `SET session_replication_role = replica; DO $$ DECLAR
   END LOOP;
 END $$`
 
-/** Languages come from ICU, because few hosts have the C library's locales installed. */
+/** The locale options of initdb. Languages use ICU, because few hosts have the C library's locales installed. */
 function localeOptions(locale: string): readonly string[] {
   if (/^(?:C|POSIX)$/i.test(locale)) return []
   const language = locale.replace(/\..*/, '').replaceAll('_', '-')
   return ['--lc-ctype=C.UTF-8', ...(/^C$/i.test(language) ? [] : ['--locale-provider=icu', `--icu-locale=${language}`])]
 }
 
-/** Petrel's own connections are the local ones. */
+/** The contents of pg_hba.conf. Local connections are Petrel's own, and need no password. */
 function accessRules({ user, password }: Account): Uint8Array {
   return Buffer.from(
     `local all all trust\nhost all "${user}" all ${password ? 'password' : 'trust'}\nhost all all all trust\n`,
@@ -85,7 +85,7 @@ function emptyCluster(supervisor: Supervisor, installation: Installation, locale
   return cachedTree(installation, options, () => {
     supervisor.launch([join(installation.directory, 'initdb'), '-D', DATA, ...options], { kind: 'run' })
     const tree = readTree(join(supervisor.directory, 'data'))
-    // These statistics have the host's time.
+    // Discard the statistics, which contain real timestamps.
     tree.set('pg_stat', new Map())
     fs.rmSync(join(supervisor.directory, 'data'), { recursive: true })
     return tree

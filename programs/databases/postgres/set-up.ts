@@ -47,7 +47,7 @@ export function setUp(
 function accountStatements({ database, user, password }: Account): readonly string[] {
   return [
     user === 'postgres' ? [] : `CREATE ROLE "${user}" LOGIN SUPERUSER`,
-    // Verifying a SCRAM secret would cost every connection several milliseconds.
+    // Use MD5, because verifying a SCRAM secret would cost every connection several milliseconds.
     password
       ? `SET password_encryption = md5; ALTER ROLE "${user}" PASSWORD E'${password.replaceAll(/['\\]/g, '$&$&')}'`
       : [],
@@ -55,7 +55,7 @@ function accountStatements({ database, user, password }: Account): readonly stri
   ].flat()
 }
 
-/** A dump names roles that it does not create, and changes settings such as the search path. */
+/** Loads pg_dump output, which names roles that it does not create and changes settings such as the search path. */
 function loadDump(session: Session, text: string): Outcome | undefined {
   for (;;) {
     // Servers before version 17 lack this setting.

@@ -6,7 +6,7 @@ import { startupMessage } from './codec.ts'
 
 const COMMIT = /(?:^|; ?)(?:commit|end)\b/i
 const BEGIN = /^(?:begin|start)\b/i
-/** A function that is selected may write too. */
+/** Matches statements that may write, which includes a SELECT that calls a function. */
 const WRITE =
   /\b(?:insert|(?<!for |key )update|delete|merge|truncate|notify)\b|^(?:call|do|execute)\b|^select (?:\* from )?(?!count|sum|max|min|now)[\w."]+\(/i
 const USES_EXECUTOR = /^\(?(?:select|insert|update|delete|merge|with|values|table|execute)\b/i

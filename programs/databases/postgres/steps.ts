@@ -12,7 +12,7 @@ function routine(key: string): StepRequest {
 export function postgresSteps(): StepReader {
   const decoder = postgresDecoder()
   const stepOf = sqlSteps()
-  /** The server ends its reply to each batch with ReadyForQuery. The last batch is still being sent. */
+  /** The unanswered requests, in batches that each get one ReadyForQuery. The last batch is still being sent. */
   const batches: StepRequest[][] = [[]]
   return {
     request: (bytes) =>
@@ -25,7 +25,7 @@ export function postgresSteps(): StepReader {
         return step
       }),
     response: (bytes) => {
-      // Decoding every row would slow down each run, and a miscount can only misname a step.
+      // Search the bytes for ReadyForQuery instead of decoding every row. A false match can only misname a step.
       const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
       let ends = 0
       for (let at = buffer.indexOf(READY_FOR_QUERY); at >= 0; at = buffer.indexOf(READY_FOR_QUERY, at + 1)) ends++

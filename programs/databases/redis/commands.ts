@@ -24,7 +24,7 @@ function commandText(value: RedisValue, count: number): string {
     .join(' ')
 }
 
-/** Finds the replies to INFO by their first line, because they may be nested in the reply to EXEC. */
+/** Removes host-specific fields from INFO replies. It finds them by their first line, since EXEC may nest them. */
 function withoutHostFacts(bytes: Buffer): Buffer {
   const text = bytes.toString('latin1')
   let result = ''

@@ -3,7 +3,10 @@ import { isMap, isPromise, isProxy, isSet } from 'node:util/types'
 import { running } from '../current.ts'
 import { type AnyFunction, intercept } from '../intercept.ts'
 
-/** Node's library creates values in Petrel's realm. To a program, such an object is neither plain nor equal to its own. */
+/**
+ * The classes whose instances are given the program's prototypes. Node's library creates values in Petrel's realm,
+ * which a program would otherwise not recognize as plain objects or as equal to its own.
+ */
 const CLASSES = new Map<unknown, string>(
   [
     Object,
@@ -66,7 +69,7 @@ export function adoptResultsOfSharedClasses(): void {
   adoptResults(URLSearchParams.prototype, ['getAll'])
   intercept(Readable.prototype, 'toArray', (real, self, items) => {
     const result = Reflect.apply(real, self, items) as Promise<object>
-    // Only the array is new.
+    // Adopt only the array, because its items may be shared.
     return running === undefined ? result : result.then((array) => (move(array), array))
   })
 }

@@ -8,20 +8,20 @@ interface Engine {
 }
 
 const COMPILE_MS = 1
-/** Another thread may well do nothing during a shorter wait. */
+/** An `Atomics.wait` of at least this length is assumed to wait for another thread. A shorter one just times out. */
 const LONG_WAIT_MS = 200
 
-/** The engine settles these promises from its own threads, which would resume a program after its run has ended. */
+/** Replaces APIs whose promises V8 settles from its own threads, which would resume a program after its run. */
 export function simulateBackgroundWork(scope: typeof globalThis): void {
   intercept(scope.Atomics, 'waitAsync', (real, self, items) => {
     if (running !== undefined) throw refusal('Atomics.waitAsync', 'Use a timer or a promise.')
     return Reflect.apply(real, self, items)
   })
-  // Petrel's own helper threads are awaited with the host's function.
+  // Leave the host's `Atomics.wait` alone, because Petrel needs it for its helper threads.
   if (scope !== globalThis)
     intercept(scope.Atomics, 'wait', (real, self, [array, index, value, timeoutMs = Infinity]) => {
       const result = Reflect.apply(real, self, [array, index, value, 0])
-      // Without threads, this is a way to sleep.
+      // A program without worker threads can only be using a finite wait as a sleep, which is allowed.
       if (result === 'timed-out' && Number(timeoutMs) >= (running?.family.lastThreadId ? LONG_WAIT_MS : Infinity))
         throw refusal('Atomics.wait for another thread', 'Wait for a message instead.')
       return result

@@ -10,7 +10,7 @@ export function isSupportedLocale(locale: string): boolean {
   return supported.get(locale)!
 }
 
-/** The engine falls back to the host's locale, both when none is given and when it knows none of those given. */
+/** Adds the program's locale as a fallback. V8 would use the host's if no locale is given or none is supported. */
 function withFallback(locales: unknown): unknown {
   const { locale } = running!.region
   if (locales === undefined) return locale

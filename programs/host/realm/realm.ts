@@ -318,7 +318,7 @@ export class Realm {
     this.renew()
   }
 
-  /** Replaces what cannot be undone: reflect-metadata adds a permanent property to `Reflect`. */
+  /** Installs a new `Reflect`, because reflect-metadata adds a permanent property to it, and clears `RegExp.$1`. */
   private renew(): boolean {
     const value: unknown = Object.create(this.prototypeOf('Object'), this.reflect)
     this.names.set('Reflect', value)

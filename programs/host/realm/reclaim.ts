@@ -7,8 +7,9 @@ let collect: (() => void) | undefined
 let liveBytes = 0
 
 /**
- * Collects what dead programs have left, once there is much of it. V8 lets the heap grow to several times what survived
- * its last collection, and a dead realm may survive several, so with a large program the peak would rise with every run.
+ * Forces a garbage collection once ended programs have left enough garbage. V8 lets the heap grow to several times what
+ * survived its last collection, and a dead realm may survive several, so with a large program the peak would rise with
+ * every run.
  */
 export function reclaimMemory(): void {
   const growthBytes = getHeapStatistics().used_heap_size - liveBytes

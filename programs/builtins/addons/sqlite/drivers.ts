@@ -19,7 +19,7 @@ interface Addon {
 const IN_MEMORY = [':memory:', ':memory:', true, false, false, 0, null, null, null, null]
 const FD_ARGUMENT = 8
 
-/** By path. An addon can hold the error class and the row factories of only one program at a time. */
+/** The loaded addons, by path. Each can hold the error class and row factories of only one program at a time. */
 const loaded = new Map<string, { readonly addon: Addon; initializedWith?: unknown[] }>()
 
 export const BETTER_SQLITE3: AddonAdapter = {

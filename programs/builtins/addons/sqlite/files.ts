@@ -35,7 +35,7 @@ interface OpenFile {
   index?: { readonly address: number; shared: number; exclusive: number } | undefined
 }
 
-/** By disk, because the processes of a host see each other's locks. */
+/** The open files of each disk. They are not per process, because processes on one host see each other's locks. */
 const openFiles = new WeakMap<object, Set<OpenFile>>()
 const databases = new WeakMap<object, Set<string>>()
 
@@ -51,7 +51,7 @@ export function writersOn(disk: object): readonly object[] {
     .flatMap(({ transaction }) => transaction ?? [])
 }
 
-/** The operating system of one program, as native/vfs.c calls it. */
+/** Implements SQLite's file operations on one program's simulated disk. native/vfs.c calls it. */
 export class SqliteFiles {
   /** The latest error of the simulated disk. */
   diskError: unknown

@@ -40,7 +40,7 @@ export function loadAddon(path: string): unknown {
   return module.exports
 }
 
-/** For work on the host that happens in the first run only, and so must leave no mark on that run. */
+/** Runs one-time set-up as if no program were running, so that the first run does not differ from later ones. */
 export function outsideProgram<Result>(work: () => Result): Result {
   const program = running
   setRunning(undefined)

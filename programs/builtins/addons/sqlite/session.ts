@@ -17,7 +17,7 @@ const FACTORIES = new Set<PropertyKey>(['prepare', 'iterate', 'backup', 'createS
 const WITH_CALLBACKS = new Set<PropertyKey>(['function', 'aggregate', 'table', 'applyChangeset', 'setAuthorizer'])
 /** SQLite's result codes IOERR, FULL and CANTOPEN, as messages. */
 const DISK_FAILURE = /disk I\/O error|disk is full|unable to open database/
-/** The drivers' classes whose SQLite has loaded the library. */
+/** The driver classes whose copy of SQLite has already loaded the native/vfs.c extension. */
 const extended = new WeakSet<NativeClass>()
 
 /** One program's use of one driver. Its native objects get prototypes whose methods run inside the simulation. */
@@ -26,9 +26,9 @@ export class SqliteSession {
   private readonly files: SqliteFiles
   private readonly beforeCall: () => void
   private readonly prototypes = new Map<object, object>()
-  /** These may hold locks, which the garbage collector must not release at a time of its own. */
+  /** Native objects that are still open. Keeping them stops the garbage collector from releasing their locks. */
   private readonly unclosed = new Set<Closable>()
-  /** An exception cannot pass through SQLite, so it waits here until the driver returns. */
+  /** An exception from a callback. It cannot pass through SQLite, so it is kept until the driver returns. */
   private thrown: { readonly error: unknown } | undefined
   private isDisposed = false
 
@@ -170,7 +170,7 @@ export class SqliteSession {
       try {
         ;(methods?.return ?? methods?.close)?.call(resource)
       } catch {
-        // It was closed already, or has reported that its files are gone.
+        // The object was already closed, or closing it failed because the program's files are gone.
       }
     }
   }
