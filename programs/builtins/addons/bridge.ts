@@ -33,7 +33,7 @@ const helper = new HelperThread(`(() => {
     for (const module of modules) for (const child of module.children) modules.add(child)
     const word = name.split('/').at(-1)
     const isAddon = ({ id }) => id.endsWith('.node') && id.split('node_modules').at(-1).includes(word)
-    // An ES module has no `children` list, so search the whole module cache too.
+    // An ES module has no list of children, so search the whole module cache too.
     return [...Object.values(local.cache), ...modules].findLast(isAddon).exports
   }
   const map = (value, change) => change(value) ?? (Array.isArray(value) ? value.map((item) => map(item, change))
