@@ -14,7 +14,7 @@ export const FAULT_PHASE_MS = 5_000
 export const CLIENTS = ['c1', 'c2', 'c3']
 export const KEYS = ['x', 'y', 'z']
 const DURATION_MS = 8_000
-/** The window is long enough to allow a burst while a replica catches up. */
+/** The limit on messages per time window. The window is long enough to allow a burst while a replica catches up. */
 const TRAFFIC_LIMIT = { messages: 25_000, windowMs: 5_000 }
 const NEXT_OPERATION = 'next operation'
 

@@ -39,7 +39,7 @@ function foundIn({ data }: RaftState<Dictionary>, keys: ReadonlySet<string>): re
   })
 }
 
-/** A command is executed once, however many logs it is in. */
+/** The commands after `index` that may still take effect. Each is listed once, however many logs contain it. */
 function pendingBehind(
   index: number,
   states: readonly RaftState<Dictionary>[],

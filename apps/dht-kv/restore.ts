@@ -21,7 +21,7 @@ export function restoredDhtDisks(
     const identity = drawIdentity(random, tokens)
     members.push({ ...identity, name: freeName(identity.name, new Set(members.map(({ name }) => name))), uri })
   }
-  // A writer of its own, so that a context which a client read from the old ring replaces nothing unseen.
+  // Use a new writer name, so that a vector clock read from the old ring cannot supersede restored values.
   const writer = `restore-${members[0]!.id.slice(0, 8)}`
   const items = entries.map(([key, ...values]) => ({
     key,

@@ -4,7 +4,7 @@ import { z } from 'zod'
 import type { WorkGuard } from '../../nodes/pipeline/worker/options.ts'
 import { writeJson } from '../cluster/setup/write-json.ts'
 
-/** Below the five restarts after which the monitors give a node up. */
+/** The crashes in a row that block a session. It is below the five restarts after which monitors give up on a node. */
 const MAX_CRASHES = 4
 
 const unitSchema = z.tuple([z.string(), z.string()])
@@ -53,7 +53,7 @@ export function crashGuard(directory: string): { readonly guard: WorkGuard; read
   return { guard, close: () => closeSync(file) }
 }
 
-/** A missing or torn file blames nobody. */
+/** Tolerates a missing or torn file, in which case no session is blamed for the crash. */
 function readJson(path: string, select = (text: string): string => text): unknown {
   try {
     return JSON.parse(select(readFileSync(path, 'utf8')))

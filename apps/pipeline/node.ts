@@ -42,7 +42,7 @@ import {
 const BROKER_OPTIONS = { memoryBytes: 64 * 1024 * 1024, segmentBytes: 1024 * 1024 }
 
 const DEFAULT_MAX_CLIENTS = 5
-/** A session can fill several stages of a node at once. */
+/** Divides a client's share of the heap, because one session can fill several stages of a node at once. */
 const HEAP_SHARES_PER_CLIENT = 4
 
 /** Creates the RabbitMQ peer service for a URL. Throws a `UsageError` if that fails. */
@@ -107,7 +107,7 @@ export async function pipelineNode(
     ...common,
     protocol,
     machine: () => {
-      // Only now is the data directory locked.
+      // Create the guard here, because the data directory is not locked until the machine starts.
       crashes = crashGuard(common.dataDirectory)
       const machine = machineOf(system, self, deployment, crashes.guard)
       return watched({ ...machine, start: (ctx) => (state = machine.start(ctx)) })

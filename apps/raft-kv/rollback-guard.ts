@@ -10,9 +10,9 @@ import { protocol, type Protocol } from '../../sim/machine/protocol.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 
 const SHARE_EVERY_MS = 1_000
-/** Servers of earlier releases never send marks. */
+/** How long to wait for other servers' marks (see `RollbackGuard`). Servers of earlier releases never send any. */
 const AWAIT_MARKS_MS = 1_000
-/** These would refill the log or use the vote of a server before it has been checked. */
+/** Messages withheld until the disk has been checked for a rollback, since they would refill the log or use a vote. */
 const HELD_BACK: ReadonlySet<string> = new Set(['AppendEntries', 'InstallSnapshot', 'RequestVote', 'RequestVoteReply'])
 
 const marksSchema = z.array(z.tuple([z.string().max(64), z.int().nonnegative()])).max(1_024)

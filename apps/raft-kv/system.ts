@@ -54,7 +54,7 @@ export const raftKvSystem: System<RaftParameters> = {
   membersIn: (state) => (state as RaftState).configuration.servers,
   services: (self, dataDirectory) => {
     const guard = new RollbackGuard(self, dataDirectory)
-    // No server can have a name with a dot.
+    // Service names start with a dot, so they cannot collide with a server's name.
     return { '.guard': guard, '.health': raftHealth(self, () => guard.knownCommit), '.backup': backupSource() }
   },
   disk: formatServer,

@@ -69,7 +69,7 @@ export async function checkFiles(paths: readonly string[], options: CheckOptions
   return { text: rendered(options.json === true ? 'json' : 'terminal', checked, style), code, remarks }
 }
 
-/** A history without results is consistent with every model, so a pass says nothing about such operations. */
+/** Finds operations that have no recorded results. They fit every model, so a pass says nothing about them. */
 function uncheckedActions({ name, history, verdict }: CheckedFile): readonly string[] {
   if (verdict.verdict !== 'ok') return []
   const succeeded = new Map<string, boolean>()

@@ -26,7 +26,7 @@ interface Source {
   readonly address?: Address | undefined
 }
 
-/** DistriSearch has checkpoints instead. */
+/** Whether the system supports backup files. DistriSearch has checkpoints instead. */
 export function hasBackupFiles({ name }: AnySystem): boolean {
   return name === 'raft-kv' || name === 'dht-kv'
 }

@@ -114,7 +114,7 @@ async function rejoins(
   if (role === 'gateway' || seeds.some((seed) => seed !== server.self)) return false
   const keyFile = layout?.keyFile ?? key ?? ownKeyFile(server.dataDirectory)
   const others = nodes?.map(({ url }) => url).filter((url) => url !== server.self)
-  // The search can wait indefinitely, and has nothing to shut down.
+  // Exit with the supervisor, because the search for a ring can wait indefinitely. There is nothing to clean up.
   endWithSupervisor(() => undefined)
   return starting(server, findRing({ system, server, keyFile, configured: others, log }))
 }

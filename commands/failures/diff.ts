@@ -41,7 +41,7 @@ export async function diffCommand(first: string, second: string | undefined, opt
   const b = await outsidePromises(() => (other === undefined ? runOfSeed(one, options.seed!) : runOf(other)))
   const difference = differenceOf(a, b)
   const [traceA, traceB] = [a.result.trace, b.result.trace]
-  // The raw events of programs have the bytes that they sent.
+  // Decode and mask the events, because those of programs contain raw bytes, which may include credentials.
   const firstEvents = difference.first && {
     ...difference.first,
     a: difference.first.a && readableEvent(traceA, difference.first.a),

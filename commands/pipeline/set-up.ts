@@ -124,7 +124,7 @@ export async function deploymentFor(
   return deployment
 }
 
-/** Internal addresses are left to the caller. */
+/** Applies the command-line flags to a deployment. The caller assigns the addresses of internal nodes. */
 async function withFlags(
   entry: PipelineEntry,
   before: PipelineDeployment | undefined,

@@ -23,7 +23,7 @@ export interface Trial {
 
 const MAX_STARTS = 6
 const SHOWN_LINES = 10
-/** Accepts any use, so that the next start gets past a refused package and shows the next obstacle. */
+/** The source of a stub module that accepts any use. It replaces an unsupported package, to reveal the next problem. */
 const ANYTHING = `const anything = () => new Proxy(function () {}, { apply: anything, construct: anything,
   get: (target, key) => key === Symbol.toPrimitive ? () => '' : key === 'then' || typeof key === 'symbol' || key in target ? target[key] : anything() })
 module.exports = anything()`

@@ -144,7 +144,7 @@ class Client {
     if (next === undefined) {
       ctx.note(`${from} answered ${JSON.stringify(request)} with ${JSON.stringify(body)}`)
       const message = `${from} sent a malformed response to "${request.type}": ${error ?? 'it does not match the request'}`
-      // The stack would blame this file for the node's mistake.
+      // Clear the stack, which would point at this file although the mistake is in the node's response.
       throw Object.assign(new InvariantError(message), { stack: '' })
     }
     if (state.retryUntilMs !== null) state.retryUntilMs = ctx.now + FINAL_READ_RETRY_MS

@@ -40,7 +40,7 @@ export function schemaError(requestType: string, body: Body, fields: ResponseFie
   for (const name of Object.keys(body))
     if (name !== 'type' && name !== 'msg_id' && name !== 'in_reply_to' && !Object.hasOwn(fields, name))
       return `Maelstrom does not allow the field "${name}" in ${body.type}`
-  // An object here is an integer above 2^53.
+  // Integers above 2^53 are represented as objects.
   const { msg_id: id = 0 } = body
   return Number.isInteger(id) || isObject(id) ? undefined : 'the field "msg_id" must be an integer'
 }

@@ -3,7 +3,7 @@ import { groupsOf, type Step } from './step.ts'
 /** A way in which a run differs from another one. Steps that differ only in their values share a change. */
 export interface Change {
   readonly kind: 'extra' | 'missing' | 'changed'
-  /** The first of them. A missing step belongs to the other run. */
+  /** The first step with this change. If the change is a missing step, it comes from the other run. */
   readonly step: Step
   /** How often such a step occurs in this run and in the other. */
   readonly counts: readonly [own: number, other: number]

@@ -93,7 +93,7 @@ function isStall({ steps, trace }: Activity, violation: Violation): boolean {
   )
 }
 
-/** Those that reached a process which is still running. */
+/** The unanswered requests that reached a process which is still running. */
 function unansweredRequests(steps: readonly Step[]): readonly Step[] {
   const answered = new Set(steps.filter(({ kind }) => kind === 'response').map(({ group }) => group))
   const stops = steps.filter(({ kind, title }) => kind === 'process' && title !== 'receives SIGTERM')
@@ -153,7 +153,7 @@ function awaitLines(process: ProcessAtEnd): readonly string[] {
   )
 }
 
-/** The trace names only the user's line, which says little if a library made the call. */
+/** Shows the call stacks of relevant steps that a library made, for which the user's line alone explains little. */
 function callerLines(steps: readonly Step[], changes: readonly Change[]): readonly string[] {
   const isOfPackage = ({ stack, kind }: Step): boolean => kind !== 'response' && stack?.some(isPackageFrame) === true
   const troubled = new Set(steps.filter(hasProblem).map(({ group }) => group))

@@ -43,7 +43,7 @@ export function redisExchanges(messages: readonly Decoded<RedisMessage>[], secre
   return exchanges.map((exchange) => (isIdlePoll(exchange) ? { ...exchange, isRoutine: true } : exchange))
 }
 
-/** BullMQ's workers pop a marker only to wake up. */
+/** Whether a blocking read returned nothing, or only the marker with which BullMQ wakes its workers. */
 function isIdlePoll({ request, response }: Exchange): boolean {
   return (
     /^(?:B[LRZ]M?(?:POP|MOVE)|XREAD)/.test(request.title) &&

@@ -48,7 +48,7 @@ export function rankedRows(steps: readonly Step[], violation: Violation | undefi
   const anchors = new Set([...inConflict, ...troubledRows(rows, groups), ...changed])
   const live = rows.filter(({ rank }) => rank === 0)
   let distance = 0
-  // A pause separates a burst of related steps from what merely happened next.
+  // The distance between adjacent rows. A long pause adds to it, because steps across one are less likely related.
   const stride = (row: Row, neighbour: Row = row): number =>
     Number(row.kind !== 'log') + (Math.abs(row.atUs - neighbour.atUs) > PAUSE_US ? PAUSE_DISTANCE : 0)
   let isTail = true
@@ -58,7 +58,7 @@ export function rankedRows(steps: readonly Step[], violation: Violation | undefi
   }
   distance = Infinity
   for (const [index, row] of live.entries()) {
-    // Consequences explain more than what came before.
+    // Rows after an important step count as half as distant, because its consequences explain the most.
     distance = anchors.has(row) ? 0 : distance + stride(row, live[index - 1]) / 2
     row.rank = inConflict.has(row) ? -1 : Math.min(row.rank, distance)
   }

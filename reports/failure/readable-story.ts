@@ -22,7 +22,7 @@ export function readableStory(story: Story): Story {
   }
 }
 
-/** The recovery phase ends a fault early. */
+/** Shortens each fault to its actual duration, because the recovery phase ends faults early. */
 function effectiveFaults({ faults, calmAtMs }: RunPlan): RunPlan['faults'] {
   return faults.map((fault) =>
     'forMs' in fault && fault.when === undefined && fault.atMs < calmAtMs
@@ -31,7 +31,7 @@ function effectiveFaults({ faults, calmAtMs }: RunPlan): RunPlan['faults'] {
   )
 }
 
-/** Vitest states a numeric bound only in its message. */
+/** Extracts the values of a "less than" or "greater than" assertion, which vitest gives only in its message. */
 function boundOf({ summary, expected }: Violation): Pick<Violation, 'expected' | 'actual'> {
   const [, actual, direction, orEqual, bound] =
     /expected (\S+) to be (less|greater) than (or equal to )?(\S+)$/.exec(summary) ?? []

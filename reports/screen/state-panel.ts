@@ -84,7 +84,7 @@ function stateLines(
   if (!isCurated) texts.sort((a, b) => Number(before.has(a)) - Number(before.has(b)))
   return texts.slice(0, MAX_FIELDS).map((text, index) => {
     const isMain = isCurated || (id === node && index < MAIN_FIELDS)
-    // The fraction shares a shortage of rows evenly between the nodes.
+    // Adding the field's index makes all nodes lose their last fields first when rows run short.
     const rank = (isMain ? Rank.state : Rank.detail + Number(id !== node)) + index / MAX_FIELDS
     return { text: INDENT + text, tone: before.has(text) ? undefined : 'yellow', rank }
   })

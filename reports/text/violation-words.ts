@@ -5,12 +5,12 @@ export function propertyLabel({ property, implementationRule }: Violation): stri
   return implementationRule === true ? `${property} [implementation rule]` : property
 }
 
-/** A shape that was derived from a message has its node names and numbers masked. It is for fingerprints, not for readers. */
+/** Whether the shape is a message with its node names and numbers masked, which suits only fingerprints. */
 export function hasMaskedShape({ shape }: Violation): boolean {
   return shape.includes('·')
 }
 
-/** Every violation of an `afterwards` or `eventually` property has the same shape, which tells a reader nothing. */
+/** Whether the shape is worth showing. All violations of an `afterwards` or `eventually` property share one. */
 function hasReadableShape(violation: Violation): boolean {
   return !hasMaskedShape(violation) && !isCheckedAtEnd(violation)
 }

@@ -6,7 +6,7 @@ import { independentStream } from '../../sim/random/random.ts'
 import { watchGlobals } from './environment.ts'
 import type { LabStage } from './lab.ts'
 
-/** A submission that stays silent until the faults are over violates nothing, but has not been tested. */
+/** The fraction of runs that must reach each `sometimes` property, so that a submission cannot pass by staying idle. */
 const MIN_COVERAGE = 0.1
 
 export interface StageOutcome {

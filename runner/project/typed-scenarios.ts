@@ -37,7 +37,7 @@ function nodeOf(node: MaelstromNode, workload: WorkloadName): AnyMachine {
     const refuse = (): never => {
       throw new UsageError('no-program', `This scenario needs a program. Run: petrel maelstrom ${workload} ./server.ts`)
     }
-    // Workers look at the default settings to learn whether the nodes are programs.
+    // Return a stub, because workers build the default topology to find out whether the nodes are programs.
     return { start: refuse, onMessage: refuse, onKernel: refuse }
   }
   const { arguments: given } = node.settings as Partial<TypedProgram>

@@ -22,7 +22,7 @@ export function userFiles(entry: string): readonly string[] {
   return [...found].sort()
 }
 
-/** Every test of a file asks for the same imports, and resolving them costs far more than reading the file. */
+/** Caches resolved imports. Every test of a file needs the same ones, and resolving costs far more than reading. */
 const known = new Map<string, { readonly text: string; readonly imports: readonly string[] }>()
 
 function importsOf(path: string): readonly string[] {
@@ -38,7 +38,7 @@ function importsOf(path: string): readonly string[] {
   return imports
 }
 
-/** A broken tsconfig.json is reported when a program needs it. State machines do not. */
+/** Resolves a tsconfig alias. Errors are ignored here, and reported if a Node.js program needs the file. */
 function aliased(from: string, specifier: string): string | undefined {
   try {
     return resolveAlias(from, specifier)

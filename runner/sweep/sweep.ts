@@ -118,7 +118,7 @@ class SweepDriver {
     const run = async (request: SweepRequest, firstSeed: number): Promise<SweepPart> => {
       job.onProgress(() => merge.totals(), request.recipes?.[firstSeed]?.script?.progress)
       const part = await this.part({ firstSeed, count: 1 }, request)
-      // The result has been returned by now, and must not change.
+      // If the sweep has already returned its result, never resolve, so that this late part cannot change it.
       return this.over() ? await new Promise(() => {}) : part
     }
     const continues = (part: SweepPart | undefined): boolean => {

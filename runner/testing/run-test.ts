@@ -72,7 +72,7 @@ async function sweep(job: Job, codeHash: string): Promise<void> {
   await fail(job, ...failures.map((failure) => storyOf(failure, { runs, wallMs, codeHash })))
 }
 
-/** For a test that has failed, whose report an assertion about the summary must not replace. */
+/** Calls `onSummary` for a failed test. Its errors are only warnings, so that they do not hide the failure. */
 export async function passSummary({ options }: Job, { coverage }: SweepSummary): Promise<void> {
   try {
     if (coverage !== undefined) await options.onSummary?.(coverage)

@@ -54,7 +54,7 @@ export function bodyHookFor({ expect, task }: RunnerState): BodyHook {
     for (const { state, first } of states) {
       const { expectedAssertionsNumber: expected, assertionCalls } = state
       if (typeof expected !== 'number' || expected === first.expectedAssertionsNumber) continue
-      // The body set it, so it applies to each run.
+      // Reset `expect.assertions()`, because the test body calls it again in each run.
       state.expectedAssertionsNumber = first.expectedAssertionsNumber ?? null
       if (expected !== assertionCalls) throw new Error(`expected ${expected} assertions, but got ${assertionCalls}`)
     }

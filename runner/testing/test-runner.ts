@@ -28,7 +28,7 @@ export interface CurrentTest {
   /** Runs this test again, or its whole file if the title is unknown. */
   readonly command: string
   readonly signal?: AbortSignal | undefined
-  /** Missing if tests that run concurrently share it. */
+  /** The test runner's assertion state. Undefined if concurrent tests share it. */
   readonly state?: RunnerState | undefined
 }
 
@@ -42,7 +42,9 @@ function vitestWorker(): VitestWorker | undefined {
   return Reflect.get(globalThis, '__vitest_worker__') as VitestWorker | undefined
 }
 
-/** Hundreds of runs do not fit into the default timeout, and vitest fixes a test's timeout before the test starts. */
+/**
+ * Raises vitest's default timeout, which is too short for hundreds of runs and cannot change once a test has started.
+ */
 export function liftVitestTimeout(): void {
   const config = vitestWorker()?.config
   if (config?.testTimeout === DEFAULT_TIMEOUT_MS) config.testTimeout = LIFTED_TIMEOUT_MS

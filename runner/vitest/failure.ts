@@ -57,7 +57,7 @@ export function failureMessage(
   )
 }
 
-/** `petrel replay` finds a scenario only through a config file. Without one, the test itself replays the seed. */
+/** Builds a failure report. Without a config file, which `petrel replay` needs, its command reruns the test instead. */
 export function storyOfTest(failure: Failure, { runs, wallMs }: SweepSummary, codeHash: string, site: CallSite): Story {
   const isConfigured = findConfig(site.file === undefined ? process.cwd() : dirname(site.file)) !== undefined
   const commands = isConfigured ? {} : { replay: seedCommand(failure, site), next: [] }

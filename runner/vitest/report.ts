@@ -36,7 +36,7 @@ export async function writeHtml(scenario: Scenario, key: string, render: () => s
     writeFileSync(path, page)
     return path
   } catch (error) {
-    // The failure of the test matters more than this one.
+    // Only warn, so that this error does not hide the test's failure.
     warn(`could not write the report ${path}: ${String(error)}. PETREL_REPORT_DIR selects another folder.`)
     return undefined
   }

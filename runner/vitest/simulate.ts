@@ -176,7 +176,7 @@ async function sweepUntilFailure(
     return merge.totals()
   }
   await refuseDivergence(scenario, request, range.firstSeed, turns)
-  // PETREL_RUNS=all is meant for the script tests of a suite.
+  // PETREL_RUNS=all applies only to script tests, so other scenarios get the default number of runs.
   for (let index = 0; index < (isExhaustive ? DEFAULT_RUNS : range.runs); index++) {
     const part = withoutKnown(await run(request, range.firstSeed + index), scenario.known)
     merge.add(part)

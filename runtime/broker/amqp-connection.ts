@@ -161,7 +161,7 @@ export class AmqpConnection {
     }
   }
 
-  /** The arguments of a queue cannot change, so one that an earlier release created is declared as it was then. */
+  /** Declares a queue. If it exists with other arguments, retries with those that earlier Petrel releases used. */
   private async declareQueue(queue: Queue): ReturnType<Connection['queueDeclare']> {
     try {
       if (!this.olderQueues.has(queue.queue))

@@ -25,7 +25,7 @@ function isValidUrl(url: string): boolean {
   try {
     const { protocol, username, password, pathname, search, hash } = new URL(url)
     decodeURIComponent(`${username}:${password}${pathname}`)
-    // A later @ means that an unescaped character cut the password short.
+    // An @ after the host means that an unescaped character, such as a slash, cut the password short.
     return /^amqps?:$/.test(protocol) && (username !== '' || !`${pathname}${search}${hash}`.includes('@'))
   } catch {
     return false

@@ -62,7 +62,7 @@ interface Member {
 
 const RESTART_MS = [30, 150] as const
 const READY_WITHIN_MS = 120_000
-/** Spares cover killing all servers at once plus the next run, up to this limit on memory use. */
+/** The limit on preloaded spare processes, which bounds their memory use. */
 const MAX_SPARES = 10
 /** Startup time beyond this counts as a host stall. */
 const START_MS = 1_000

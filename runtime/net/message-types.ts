@@ -18,7 +18,7 @@ export class MessageTypes {
   readonly hash: number
   private readonly types: ReadonlyMap<string, WireType>
 
-  /** The messages of services are left out of the hash, which the first release requires to match. */
+  /** The protocol hash omits `ofServices`, because nodes of the first release accept only their own hash. */
   constructor(protocol: Protocol, ofServices: Protocol = {}) {
     const entries = Object.entries({ ...protocol, ...ofServices }).map(
       ([name, { transport, schema, open }]) => [name, { transport, schema, isOpen: open === true }] as const,

@@ -51,7 +51,7 @@ export interface MaelstromDefinition {
 const DURATION_MS = 30_000
 const TIMEOUT_MS = 5000
 const MAX_OPERATIONS = 1_000_000
-/** Every phase has its own timeout, so only a final read of very many slow polls gets near this. */
+/** The limit on extending a run. Every phase has its own timeout, so only a very slow final read gets near it. */
 const MAX_RECOVERY_MS = 3_600_000
 
 /**

@@ -60,7 +60,7 @@ const totallyAvailable: HistoryProperty = {
   name: 'total availability',
   clientVisible: true,
   check: (history) => {
-    // An operation that is still pending has no reason.
+    // Select by `reason` rather than outcome, to leave out operations that are still pending.
     const failed = history.filter(({ reason }) => reason !== undefined)
     const [first] = failed
     const found =

@@ -19,7 +19,7 @@ import { MEMBER } from '../../../runtime/tls/node-certificates.ts'
 import { FOUNDER_FILE, hasRun } from '../first-start.ts'
 
 const SEEDS_FILE = 'seeds'
-/** Members redial a lost peer at least once a second. */
+/** How long to listen for connections from ring members, which redial a lost peer at least once a second. */
 const LISTEN_MS = 2_500
 const POLL_MS = 250
 const MAX_CALLERS = 16
@@ -79,7 +79,7 @@ export async function findRing(search: RingSearch): Promise<boolean> {
         rejoin(search, seeds, histories.flat()[0]!)
         return true
       }
-      // A gateway has no such route, and no ring.
+      // A 404 counts as a response: it comes from a gateway, which is not part of the ring.
       const silent = urls.filter((_, index) => replies[index]?.status !== 200 && replies[index]?.status !== 404)
       if (isFounder || (isLate && silent.length === 0 && urls.length === candidates.size)) return false
       if (isLate && !hasWarned)

@@ -35,7 +35,7 @@ export class PublicFolders {
     return caller.may('read:private') || isInAny(await this.readable(), name)
   }
 
-  /** Unpublishing includes the folders below. Returns why nothing was changed, if so. */
+  /** Publishes a folder, or unpublishes it with its subfolders. Returns the reason if nothing was changed. */
   async mark(folder: Folder, isPublic: boolean): Promise<string | undefined> {
     let problem: string | undefined
     await this.records.change<readonly Folder[]>(RECORD_PATH, (known = []) => {

@@ -68,7 +68,7 @@ export class Records {
     return names
   }
 
-  /** Identifies the cluster's data. The key cannot do that, because a rebuilt cluster may reuse it. */
+  /** The id of the cluster's data. The cluster key is no substitute, because a rebuilt cluster may reuse it. */
   async clusterId(): Promise<string> {
     const known = await this.find<string>(CLUSTER_ID)
     if (known !== undefined) return known.value

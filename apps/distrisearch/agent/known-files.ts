@@ -6,7 +6,7 @@ import type { WatchedFile } from '../watching/watched-file.ts'
 /** The last stored version of a file. */
 export interface KnownFile extends WatchedFile {
   readonly revision: number
-  /** Not all of its text is searchable. */
+  /** True if some of the file's text is not searchable. */
   readonly hasProblem?: boolean
 }
 

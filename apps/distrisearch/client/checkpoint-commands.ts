@@ -151,7 +151,7 @@ interface Page {
 export interface RestoreOptions {
   /** A file or folder, as NODE/PATH. Naming it also brings it back if it was deleted. */
   readonly only?: string | undefined
-  /** 1 is the newest. */
+  /** Which checkpoint to restore, where 1 is the newest. */
   readonly generation?: number
   /** Replaces files that have changed, and brings back those that were deleted. */
   readonly overwrite?: boolean
@@ -211,11 +211,11 @@ async function restoreFile(
   undelete: boolean,
 ): Promise<Restored> {
   if (!(await folder.isIntact(saved))) return 'damaged'
-  // This only saves sending the pieces: the node decides again when it stores the file.
+  // This check only avoids uploading chunks needlessly. The node checks again when it stores the file.
   const current = await client.json<FileVersion>(`/api/replication/read/${resourceId(saved)}`).catch(() => undefined)
   if (current?.content?.hash === saved.content?.hash) return 'restored'
   if (current !== undefined && !overwrite) return 'changed'
-  // The cluster may be deleting the pieces of the original upload.
+  // Use a new upload id, because the cluster may be deleting the chunks of the original upload.
   const file = { ...saved, upload: yieldingUploadId(saved.upload) }
   await forEachChunk(file, async (piece, hash) => {
     const body = (await folder.piece(hash)) as NonNullable<RequestInit['body']>

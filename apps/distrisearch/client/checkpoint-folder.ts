@@ -28,13 +28,13 @@ export class CheckpointFolder {
     this.pieces = join(folder, 'pieces')
   }
 
-  /** The newest first. */
+  /** The saved checkpoints, newest first. */
   generations(): readonly Manifest[] {
     const paths = [this.newest, ...this.olderNumbers().map((number) => join(this.older, `${number}.jsonl`))]
     return paths.filter((path) => existsSync(path)).map((path) => new Manifest(path))
   }
 
-  /** Undefined if it is missing or damaged. */
+  /** Reads a chunk. Returns undefined if it is missing or damaged. */
   async piece(hash: string): Promise<Uint8Array | undefined> {
     const bytes = await readFile(this.pathOf(hash)).catch(() => undefined)
     return bytes !== undefined && sha256(bytes) === hash ? bytes : undefined
@@ -80,7 +80,7 @@ export class CheckpointFolder {
     )
   }
 
-  /** A list of format 1 names no cluster. It counts as this cluster's if the two have a file in common. */
+  /** Whether the new checkpoint shares a file with the newest one. Used for format 1, which has no cluster id. */
   private async continuesNewest(next: Manifest): Promise<boolean> {
     const keys = new Set<string>()
     for await (const file of this.generations()[0]?.files() ?? [])
@@ -104,7 +104,7 @@ export class CheckpointFolder {
     const used = new Set<string>()
     for (const manifest of this.generations()) {
       for await (const { content } of manifest.files()) for (const hash of content?.pieces ?? []) used.add(hash)
-      // A damaged list may need pieces that it no longer names.
+      // Delete nothing, because a damaged manifest may no longer list all the chunks that it needs.
       if (manifest.damage.length > 0) return
     }
     for (const folder of this.pieceFolders()) {

@@ -49,7 +49,7 @@ export class Manifest {
     this.path = path
   }
 
-  /** Undefined if it is damaged. */
+  /** Reads the header. Returns undefined if it is damaged. */
   async header(): Promise<z.infer<typeof headerSchema> | undefined> {
     const lines = linesOf(this.path)
     const header = headerSchema.safeParse(parseJson((await lines.next()).value ?? '')).data
@@ -84,7 +84,7 @@ export class Manifest {
   }
 }
 
-/** Not `readline`: in recent Node versions it also splits at U+2028, which JSON leaves unescaped. */
+/** Splits a file into lines. Recent versions of `readline` also split at U+2028, which JSON leaves unescaped. */
 async function* linesOf(path: string): AsyncGenerator<string, undefined> {
   let rest = ''
   for await (const chunk of createReadStream(path, 'utf8')) {

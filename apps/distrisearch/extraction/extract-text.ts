@@ -29,7 +29,7 @@ const EMAIL = new Set(['eml', 'mbox', 'mht', 'mhtml'])
 interface Document {
   readonly name: string
   readonly head: Buffer
-  /** Reads all of it; absent if `head` is all of it. */
+  /** Reads the whole file. Absent if `head` already contains all of it. */
   readonly readAll?: () => Buffer
 }
 

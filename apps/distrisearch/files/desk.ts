@@ -78,7 +78,7 @@ export class Desk implements PeerService {
   }
 }
 
-/** Retrying after this answer would only delay the shutdown. */
+/** The answer to requests during shutdown. Callers should not retry, which would only delay the shutdown. */
 export const ENDING: FileAnswer = { status: 503, message: 'the node is shutting down', mayTakeEffect: true }
 const NOT_RUNNING: FileAnswer = { status: 503, message: 'the node is starting or stopping' }
 const TIMED_OUT: FileAnswer = { status: 503, message: 'the request timed out', mayTakeEffect: true }

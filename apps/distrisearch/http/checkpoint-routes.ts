@@ -108,7 +108,7 @@ async function restoreFile(
   const store = (revision: number) =>
     insist(desk, { type: 'STORE FILE', file: { ...saved, revision } }, patience(TIMEOUT_MS))
   const present = await insist(desk, { type: 'FIND FILE', node: saved.node, path: saved.path }, patience(TIMEOUT_MS))
-  // The first revision is refused if the cluster has ever had the file, and the answer then holds its deletion.
+  // Revision 1 is rejected if the file ever existed, and the answer then contains its tombstone.
   let answer = present.status === 404 ? await store(1) : present
   const current = answer.file
   if (current !== undefined) {

@@ -4,7 +4,7 @@ import type { WriteOptions } from '../files/file-store.ts'
 
 export const BAD_CONSISTENCY = '"consistency" must be strong, quorum or eventual'
 
-/** Undefined if the level is not one of the three. */
+/** Parses the requested consistency level. Undefined if it is not in `CONSISTENCY_LEVELS`. */
 export function consistencyOf(level: string | undefined): Consistency | undefined {
   return CONSISTENCY_LEVELS.find((one) => one === (level || 'quorum').toLowerCase())
 }

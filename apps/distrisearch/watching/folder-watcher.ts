@@ -205,7 +205,7 @@ export class FolderWatcher {
   private async hasKnownFile(): Promise<boolean> {
     const earlier = [...this.files.values()].filter(({ path }) => this.isAway(path))
     for (const { path, sizeBytes, contentHash } of earlier) {
-      // An empty file proves nothing.
+      // Skip empty files, because a matching empty file does not show that this is the same folder.
       const found =
         sizeBytes === 0
           ? undefined

@@ -4,7 +4,7 @@ import { resolve, sep } from 'node:path'
 import type { FoundTables } from './find-tables.ts'
 import { fileBytes } from '../../../runtime/text/file-bytes.ts'
 
-/** Earlier results inside the data folder are not skipped input. */
+/** Removes earlier result files from the list of skipped files, in case they are inside the input folder. */
 export function withoutResults(found: FoundTables, data: string, results: string): FoundTables {
   const prefix = resolve(results) + sep
   if ((resolve(data) + sep).startsWith(prefix)) return found

@@ -100,7 +100,7 @@ function filesAt(
   return entriesOf(path).flatMap(({ name }) => filesAt(join(path, name), enters, [...parents, real]))
 }
 
-/** An unrelated folder such as `lost+found` must not fail the search for skipped tables. */
+/** Whether a folder can be listed. An unreadable one, such as `lost+found`, must not fail the search. */
 function isSearchable(folder: string): boolean {
   try {
     accessSync(folder, constants.R_OK | constants.X_OK)

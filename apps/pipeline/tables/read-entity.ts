@@ -86,12 +86,12 @@ function refuseUnreadable({ rows, refused }: ReadCount, minRows: number): void {
     throw new UsageError('bad-table', `${first}: ${describeCause(cause)}. All ${all} rows are invalid.`)
 }
 
-/** The cell of the column that the cause begins with. */
+/** The cell that made a row invalid. The rejection reason starts with the name of its column. */
 function cellOf<Row extends object>({ columns }: Entity<Row>, cause: Refusal, cells: readonly string[]): string {
   return cells[columns.findIndex(([name]) => cause.startsWith(`${name} `))] ?? ''
 }
 
-/** A well-formed number is rejected for its size or precision, and a date for lacking a time. */
+/** Refines the rejection reason for a number that is too large or too precise, or a date without a time. */
 function preciseCause<Row extends object>(entity: Entity<Row>, cause: Refusal, cells: readonly string[]): Refusal {
   const cell = cellOf(entity, cause, cells)
   if (/^[+-]?\d{10,}(?:\.\d*)?$/.test(cell)) return cause.replace(/is no (?:amount|number)$/, 'is too large')

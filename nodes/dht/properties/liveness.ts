@@ -27,7 +27,7 @@ function present(view: ClusterView): readonly Present[] {
   })
 }
 
-/** Decided by the simulator, so that a broken failure detector cannot excuse its own node. */
+/** Whether a node can reach no other member. It asks the simulator, because the failure detector may be the bug. */
 function isCutOff(view: ClusterView, node: string, state: DhtState): boolean {
   const others = othersOf(state)
   // A node with no events never reached a seed. One with events but no peers is a ring of one.

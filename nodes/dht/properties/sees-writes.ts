@@ -160,7 +160,9 @@ function keptByKey(view: ClusterView): ReadonlyMap<string, readonly KeptSiblings
   return kept
 }
 
-/** The checks above skip incomplete answers, so a healed ring must not keep giving them. */
+/**
+ * After the faults, reads must be marked complete. Otherwise a ring could evade the checks above, which skip the rest.
+ */
 export function finalReadsAreComplete(fromMs: number): HistoryProperty {
   const property = afterwards('after the faults, reads are complete', (history, view) => {
     const read = (history as readonly Get[]).find(

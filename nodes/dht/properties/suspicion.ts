@@ -20,7 +20,7 @@ export function isRunning(view: ClusterView, { id, uri }: Member, stateOf = dhtS
   return state?.identity.id === id && state.standing !== 'idle'
 }
 
-/** The simulator's answer to the failure detector's question. Undefined if heartbeats can arrive only indirectly. */
+/** Whether a member is really up and reachable from the observer. Undefined if it is reachable only indirectly. */
 export function isAlive(view: ClusterView, observer: NodeId, member: Member, stateOf = dhtState): boolean | undefined {
   if (!isRunning(view, member, stateOf)) return false
   if (areConnected(view, observer, member.uri)) return true

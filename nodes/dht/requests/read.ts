@@ -158,7 +158,7 @@ function mayBeOvertaken({ state, options }: Dht, { homes, found, answeredEarlier
   )
 }
 
-/** The read takes a new id, so that delayed answers to the first round do not count. */
+/** Queries the primary replicas again, under a new id so that late replies to the first round are ignored. */
 function askPrimariesAgain(dht: Dht, operation: ReadOperation): void {
   const { state, ctx, options } = dht
   endOperation(dht, operation)

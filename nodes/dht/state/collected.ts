@@ -8,7 +8,7 @@ import type { Siblings } from '../../versions/siblings.ts'
  */
 export type Collected = Map<Position, Clock>
 
-/** A key that is deleted again and again gains a writer each time. */
+/** Limits the size of a stored clock, which gains a writer each time that its key is deleted again. */
 const MAX_WRITERS = 100
 
 export function rememberCollected(

@@ -232,7 +232,7 @@ function recordsOf(state: DhtState): PlainData[] {
   const { identity, quorums, hasAgreed, generation, history, items, inForce, synced } = state
   const records: PlainData[][] = [nodeRecord(identity, hasAgreed ? quorums : undefined), ['start', generation]]
   records.push(['events', ...(history.events as readonly unknown[] as PlainData[])])
-  // Before the items, because a deleted key may have been written again. Older versions ignore the clock.
+  // Write these before the items, because a deleted key may have been written again. Older versions ignore the clock.
   for (const [position, clock] of state.collected ?? []) records.push(['drop', position, clock as unknown as PlainData])
   for (const item of items.values()) records.push(itemRecord(item))
   for (const { view, members } of inForce) {

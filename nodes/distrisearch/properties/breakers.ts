@@ -11,7 +11,7 @@ import type { SearchNode } from '../state/search-node.ts'
 import type { Gathering, Part, SearchNodeState } from '../state/state.ts'
 import { searchState } from './search-state.ts'
 
-/** Stated here again, so that a change to the implementation does not change the check. */
+/** Copies of the circuit breaker's constants, so that a change to the implementation does not change the check. */
 const MAX_FAILURES = 3
 const OPEN_FOR_WAITS = 20
 
@@ -52,7 +52,7 @@ export function breakersFollowAnswers(suspectAfterMs: Millis, minWaitMs: Millis)
       const needless = recordRequests(model, state, dht, mustSkip)
       if (needless !== undefined)
         return `${id} sent a search to the failing ${needless.uri}, although a healthy replica was available`
-      // The query counts skipped members, so it gets a copy of the counters.
+      // Pass a copy of the counters, because asking the node's code which members it would skip increments them.
       const node = {
         state: { ...state, tally: { ...state.tally } },
         dht,

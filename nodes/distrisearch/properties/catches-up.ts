@@ -29,7 +29,7 @@ interface Start {
 
 /** What the network has delivered so far. */
 interface Traffic {
-  /** By upload. */
+  /** The writes, by upload id. */
   readonly writes: Map<string, Write>
   /** The upload of each write request, by client and request id. */
   readonly requests: Map<string, string>

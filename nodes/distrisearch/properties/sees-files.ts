@@ -175,7 +175,7 @@ function keptIn(view: ClusterView): Kept {
 /** How long anti-entropy may take to bring a write to the last replica. */
 const MAX_STALENESS_MS = 5_000
 
-/** Once the cluster has healed, a node can no longer excuse an answer by calling it incomplete or eventual. */
+/** Once the cluster has recovered, every search must be complete and up to date, even with eventual consistency. */
 export function finalSearchesAreComplete(fromMs: number): HistoryProperty {
   const property = afterwards('after the faults, searches are complete and correct at every level', (history, view) => {
     if (!isFullyHealed(view)) return undefined

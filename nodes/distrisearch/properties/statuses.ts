@@ -8,7 +8,7 @@ import { statusOf } from '../roster/status.ts'
 import type { SearchNode } from '../state/search-node.ts'
 import { searchState } from './search-state.ts'
 
-/** Stated here again, so that a change to the implementation does not change the check. */
+/** A copy of the implementation's constant, so that changing that one does not change the check. */
 const DOWN_AFTER_TIMEOUTS = 3
 
 /** Checks the node statuses that the coordinator publishes. */

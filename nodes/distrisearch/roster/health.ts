@@ -16,7 +16,7 @@ function problemOf(node: SearchNode): string | null {
   if (standing !== 'member') return 'the node has not joined a ring yet'
   // Until the ring settles, this node cannot serve requests, and stopping another member would block it.
   if (inForce.length === 0) return 'the ring membership has not reached all nodes yet'
-  // Without a quorum it cannot catch up. It then serves what it has, and its searches are marked incomplete.
+  // Without a quorum the node cannot catch up. It serves what it has, and its searches are marked incomplete.
   const { catchUp } = node.state
   if (catchUp?.isDone === false && catchUp.hasQuorum) return 'the node is fetching the writes it missed'
   return isIndexed(node) ? null : 'the node is still indexing its files'

@@ -102,7 +102,7 @@ export function onRegistryAnswer(node: SearchNode, id: number, result: AskedOutc
     roster.leadership = { term: question.term, token: result.answer as number, behindMs }
     ctx.note('coordinates', { token: roster.leadership.token })
   }
-  // A deposed leader's delayed request can take a newer token. Every report is then refused until this one gets another.
+  // Request a new token after a rejection, because a deposed leader's delayed request may have taken a newer one.
   if (result.answer === false && (roster.leadership?.token ?? 0) < (control.server?.data.token ?? 0)) {
     roster.leadership = null
   }

@@ -26,7 +26,7 @@ export function silentMsOf({ state, ctx }: SearchNode, name: NodeId): Millis {
   return heardMs === undefined || heardMs === -Infinity ? 0 : ctx.now - heardMs
 }
 
-/** The fixed timeout is a lower bound: a member whose heartbeats are irregular gets longer, until φ passes the threshold. */
+/** The silence after which a member counts as down: the fixed timeout, or longer if φ has not reached its threshold. */
 function downAfterMs(node: SearchNode, member: string): Millis {
   const fixedMs = DOWN_AFTER * node.dht.options.suspectAfterMs
   const arrivals = node.state.arrivals?.get(member)

@@ -23,12 +23,12 @@ export function isUpToDate(node: SearchNode, arcs: readonly Arc[]): boolean {
   return (catchUp.isDone && !wasAway(node) && !node.rules.wasSkipped(node.state, arcs)) || areEnough(node, [])
 }
 
-/** Replicas offer only what a node stores in the newest ring, so it cannot answer for an arc that it is handing over. */
+/** Whether catching up left out any of these arcs. It fetches only those that the node stores in the newest ring. */
 export function wasSkipped(state: SearchNodeState, arcs: readonly Arc[]): boolean {
   return state.catchUp?.endedDuringChange === true && !ownsAll(state, arcs)
 }
 
-/** A delayed search can reach the previous owner of an arc after it has deleted its copies. */
+/** Whether this node may have deleted its copies of any of these arcs, which a delayed search can still ask for. */
 export function hasHandedOver(state: SearchNodeState, arcs: readonly Arc[]): boolean {
   const { catchUp, storage } = state
   return catchUp !== undefined && (isSettled(storage) || isEveryoneAt(storage)) && !ownsAll(state, arcs)
@@ -81,7 +81,7 @@ export function tendCatchUp(node: SearchNode): void {
   }
 }
 
-/** Follows an answer that the storage has just handled. */
+/** Advances the catch-up after the embedded DHT has handled a replica's reply. */
 export function onCatchUpAnswer(node: SearchNode, message: Offer | Pulled): void {
   const { catchUp, storage } = node.state
   if (catchUp?.view !== message.view || storage.history.view !== message.view) return

@@ -109,7 +109,7 @@ function checkEvent(model: Model, step: Step<MonitorState>, policy: Policy): str
     }
     model.pings.delete(ping)
   }
-  // Counts that come from another monitor were checked there.
+  // Skip restart counts received from another monitor, which were checked on that monitor.
   if (message?.type === 'Revivals') return undefined
   for (const [node, evidence] of model.nodes) {
     const before = recentRestarts(model.tallies, node)

@@ -37,7 +37,7 @@ export function healthyProcessesStay(policy: Policy): AlwaysProperty {
   )
 }
 
-/** Monitors reset restart counts by the reported uptime. A duplicated ping has several true answers. */
+/** A node reports its true uptime, on which monitors rely. A duplicated ping may have several correct replies. */
 export const uptimeIsTrue: AlwaysProperty<{
   readonly processes: Processes
   readonly uptimesMs: Map<number, Millis[]>

@@ -34,7 +34,7 @@ const nothingLeft: EventuallyProperty = eventually(
   'nothing is kept of sessions that are over',
   (view) => {
     const served = new Set(view.nodes.flatMap((node) => [...(gatewayState(node)?.keeper.sessions.keys() ?? [])]))
-    // Otherwise a gateway that never ends a session would excuse every stage. Real runs end before sessions expire.
+    // Check the gateway too, since stages may keep any session that it has open. Real runs end before sessions expire.
     if (served.size > 0 && view.truth !== undefined && view.nodes.every((node) => !clientState(node)?.attempt))
       return 'the gateway keeps a session that no client is using'
     for (const node of view.nodes)

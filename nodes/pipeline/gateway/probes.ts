@@ -10,7 +10,7 @@ import { finish } from './sessions.ts'
 import type { Gateway, Probes } from './state.ts'
 import { SILENT_ROUNDS } from './status.ts'
 
-/** Above the ids of the broker client's own requests. */
+/** The request id for inspecting queues. It is above the ids of the broker client's own requests. */
 const INSPECTION_ID = 1_000_000
 const MARKER_PATH = 'marker'
 const IDLE_ROUNDS = 2
@@ -72,7 +72,7 @@ export function onInspection(gateway: Gateway, reply: BrokerReply): void {
   )
 }
 
-/** Nobody consumes the marker message, so it disappears only when the broker loses its data. */
+/** Detects data loss in the broker, by the disappearance of a marker message that nobody consumes. */
 function checkMarker(gateway: Gateway, queue: string, isPresent: boolean): void {
   const { client, state, ctx } = gateway
   const { probes } = state

@@ -1,7 +1,7 @@
 import type { Batch, End } from '../batches/parcel.ts'
 import type { KeptSession } from './keeper.ts'
 
-/** An object with a few fields, its key, and its share of a journal snapshot. */
+/** The estimated memory overhead per row: a small object, its key, and its share of a journal snapshot. */
 const ROW_OVERHEAD_BYTES = 200
 
 /** Records the size of a batch, from which the size of the rows in memory is estimated. */

@@ -76,7 +76,7 @@ export function startOver({ state: { store }, ctx }: Worker): void {
   enterEpoch(store, ctx.disk, [...store.keepers.values()], 0)
 }
 
-/** A stage can go hours without a batch of an active session. Only the gateway knows that the session is alive. */
+/** Replies to the gateway's probe, and keeps the listed sessions alive, since a stage may get no batch for hours. */
 function answerProbe({ plan, queues, client, state, ctx }: Worker, round: number, sessions: readonly string[]): void {
   const { store, broker, place, tally } = state
   for (const keeper of store.keepers.values())

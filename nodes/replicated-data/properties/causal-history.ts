@@ -32,7 +32,7 @@ interface Memory {
   /** Newest first. */
   readonly applied: Applied[]
   readonly replicas: Map<string, Replica>
-  /** A restart altered a counter. The property "no change is lost" reports whether that loses a like. */
+  /** Whether a restart changed a counter's value. The property "no change is lost" then checks for lost increments. */
   isCounterAltered: boolean
 }
 

@@ -48,7 +48,7 @@ export const nothingLost: HistoryProperty = afterwards('no change is lost', (his
   return wrongLikes(history, document) ?? missingTag(history, document) ?? wrongTitle(history, document)
 })
 
-/** A like with an unknown outcome may or may not be counted. */
+/** Checks the `likes` counter. An increment with an unknown outcome may or may not be counted. */
 function wrongLikes(history: History, { likes }: Document): Breach | undefined {
   let [least, most] = [0, 0]
   for (const operation of history) {
@@ -63,7 +63,7 @@ function wrongLikes(history: History, { likes }: Document): Breach | undefined {
   return { summary: `the likes are ${value}, and ${least === most ? least : `${least} to ${most}`} were given` }
 }
 
-/** The history does not show which renames a replica had seen; `contentsMatchHistory` checks their order. */
+/** Checks that the title comes from a rename. `contentsMatchHistory` checks that the right rename won. */
 function wrongTitle(history: History, { title }: Document): Breach | undefined {
   const renames = history.filter((operation) => changeOf(operation).action === 'rename' && !isLost(operation))
   if (renames.some(({ input }) => samePlain(input, { action: 'rename', title: title.value }))) return undefined
@@ -71,7 +71,7 @@ function wrongTitle(history: History, { title }: Document): Breach | undefined {
   return { summary: `the title is "${title.value}", which no client wrote` }
 }
 
-/** A removal affects only additions that it has seen, so it must have ended after the missing tag's addition began. */
+/** Finds an added tag that is missing. Only a removal that ended after the addition began can explain that. */
 function missingTag(history: History, { tags }: Document): Breach | undefined {
   const removed = history.filter((operation) => changeOf(operation).action === 'untag' && !isLost(operation))
   for (const operation of history) {

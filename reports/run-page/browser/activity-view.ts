@@ -77,7 +77,7 @@ export class ActivityView {
     return names.sort((a, b) => depths.get(a)! - depths.get(b)! || a.localeCompare(b, 'en', { numeric: true }))
   }
 
-  /** A lane's state is the class names of its line. */
+  /** Updates each lane's state, a string of CSS class names, for the next row. */
   advance(states: Map<string | undefined, string>, { kind, node, lane, title, inTransaction }: PageRow): void {
     if (kind === 'process') states.set(node, title === 'crashes' || title === 'exits' ? 'down' : '')
     if (lane === undefined) return

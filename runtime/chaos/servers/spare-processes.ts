@@ -6,7 +6,7 @@ import type { LoadedCode } from './server-messages.ts'
 
 const ENTRY = fileURLToPath(new URL('server-process.js', import.meta.url))
 
-/** Spares are replaced just when servers are recovering, so leave half the CPUs to those. */
+/** Spares load while restarted servers are recovering, so they may use only half of the CPUs. */
 const LOADING_AT_ONCE = Math.max(1, availableParallelism() >> 1)
 
 /** All child processes, including paused ones, are killed when this process exits. */

@@ -6,12 +6,12 @@ import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { replaceDurably } from '../../disk/durable.ts'
 import type { ClusterLabel } from '../../net/cluster-label.ts'
 
-/** The label of a data directory. */
+/** The path of the file that records which cluster a data directory belongs to. */
 export function labelFileOf(dataDirectory: string): string {
   return join(dataDirectory, 'cluster.id')
 }
 
-/** The first digit sorts the ids of new nodes last, so that a node which joins late cannot change a proposal. */
+/** Generates a cluster id. The lowest id wins, so those of new nodes sort last and cannot displace a proposed one. */
 export function drawLabel(status: ClusterLabel['status']): ClusterLabel {
   return { id: (status === 'new' ? 'f' : 'c') + randomBytes(16).toString('hex').slice(1), status }
 }

@@ -257,7 +257,7 @@ export class Host implements ContextHost, LinkListener {
     }
   }
 
-  /** A recording sorts keys, so a recorded machine gets a local message in the form that a replay will give it. */
+  /** While recording, re-encodes a local message so that its fields are sorted, as they will be in a replay. */
   private messageOf({ message, bytes }: Extract<Input, { readonly kind: 'message' }>): Tagged {
     if (this.tap === undefined || bytes !== undefined) return message
     return decodePlain(encodePlain(message as unknown as PlainData)) as unknown as Tagged

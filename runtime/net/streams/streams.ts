@@ -184,7 +184,7 @@ export class Streams implements ConnectionListener {
     })
   }
 
-  /** Peers know a node by the address it listens on, and a host with several addresses might connect from another. */
+  /** The source address for a connection. Peers know a node by its listen address, and a host may have several. */
   private localAddressFor(target: Address): string | undefined {
     const family = isIP(target.host)
     const [own, ...others] = this.listeners.map(({ address }) => address).filter(({ host }) => isIP(host) === family)
@@ -325,7 +325,7 @@ export class Streams implements ConnectionListener {
       return
     }
     if (this.isForeign(connection, from)) {
-      // With our label, the other end finds the mismatch too, and logs it.
+      // Send our cluster label anyway, so that the other end also detects and logs the mismatch.
       if (hasLabel && cluster?.label.status !== 'new')
         connection.control(this.greetings.frame(FrameKind.welcome, from, this.dials))
       connection.end()

@@ -39,7 +39,7 @@ function nothingIsLost(allowsRepeats: boolean): HistoryProperty {
     check: (recorded) => {
       const history = allowsRepeats ? withoutRepeats(recorded) : recorded
       const finalReads = history.filter((operation) => isFinal(operation) && operation.outcome === 'ok')
-      // Until then, a missing value may only be late.
+      // Without a final read, a missing value may be late rather than lost.
       if (finalReads.length === 0)
         return { verdict: 'unknown', steps: 0, reason: 'the run ended before a final read succeeded' }
       const lost = missingFrom(finalReads, history)

@@ -23,7 +23,7 @@ export interface MaelstromParameters {
   readonly maxMessagesPerOperation?: number
   /** For `broadcast` and `g-set`: the limit for the median time until every read contains a value. */
   readonly maxMedianLatencyMs?: Millis
-  /** The same for the slowest value. */
+  /** Like `maxMedianLatencyMs`, for the slowest value. */
   readonly maxLatencyMs?: Millis
 }
 

@@ -134,7 +134,7 @@ function workbookText(parts: Parts): readonly string[] {
     close: (name) => {
       if (name === 'si') shared.push(value.replaceAll(/_x000[9AD]_/g, ' '))
       else if (name === 'row') cells += '\n'
-      // Many cells may refer to one long string.
+      // Limit the output, because many cells may refer to one long shared string.
       else if (name === 'c' && value !== '' && cells.length <= MAX_TEXT_BYTES)
         cells += `${isShared ? (shared[Number(value)] ?? '') : value}\t`
     },
@@ -161,7 +161,7 @@ function openDocumentText(parts: Parts): readonly string[] {
 }
 
 function epubText(parts: Parts): readonly string[] {
-  // The same list also names obfuscated fonts, which do not affect the text.
+  // Look only for encrypted HTML. encryption.xml also lists obfuscated fonts, which do not affect the text.
   if (parts(/^META-INF\/encryption\.xml$/).some((xml) => /URI="[^"]*\.x?html?"/i.test(xml)))
     throw new Unreadable('encrypted')
   return required(parts(/^(?!META-INF\/).*\.(?:x?html?|xml)$/i)).map(textOfHtml)

@@ -57,7 +57,7 @@ async function detected(bytes: Buffer, sample: Buffer): Promise<ExtractedText | 
   const isNonLatin = /[\x80-\xff]{4}|(?:[\x81-\x9f].){4}/.test(sample.toString('latin1'))
   if (!isNonLatin && sample.length < 200) return undefined
   const matches = (await import('chardet')).analyse(sample)
-  // Western text has no such runs, so a multi-byte encoding that fits is the better guess.
+  // Western text has no long runs of non-ASCII bytes, so a matching multi-byte encoding is the better guess.
   const isUnlikely =
     isNonLatin &&
     /^(?:ISO-8859-[129]|windows-125[024])$/.test(matches[0]?.name ?? '') &&
