@@ -31,7 +31,7 @@ const api = (env = {}) => servicesOf({ 'api.js': API }, { env })
 const call = async (path: string) => (await fetch(`http://api${path}`)).text()
 const failAfter = (path: string) => async () => assert.fail(`got ${await call(path)}`)
 
-describe('a stall', () => {
+describe('the report of a stall', () => {
   test('names the pending await, the unanswered request and the last output, but nothing that finished', async () => {
     const { report } = await failingRun(api(), () => Promise.all([call('/fine'), call('/hang')]))
     const waiting = report.slice(report.indexOf('api is running'))
@@ -40,7 +40,7 @@ describe('a stall', () => {
     expect(waiting).toMatch(/printed at [\d.]+: handling \/hang/)
   })
 
-  test('within the body says that nothing can wake it, and where it waits', async () => {
+  test('in the test callback shows the await that can never resolve', async () => {
     const { report } = await failingRun({}, async function deadlocked() {
       await new Promise(() => {})
     })
@@ -53,7 +53,7 @@ describe('a stall', () => {
   })
 })
 
-test('a failed start shows its error once, and folds the restarts', async () => {
+test('a service that repeatedly fails to start has its error and its restart shown only once', async () => {
   const source = `const fields = Array.from({ length: 40 }, (_, index) => ['field' + index, index])
     console.error(Object.assign(new Error('no such table'), Object.fromEntries(fields)))
     process.exit(1)`
@@ -75,7 +75,7 @@ test('a replay prints all output in full', async () => {
   )
 })
 
-test('different packets of one length are shown apart, as hex and text', async () => {
+test('binary packets of equal length but different content are listed separately, as hex and text', async () => {
   const { report } = await failingRun(api(), failAfter('/binary'))
   expect(new Set(report.match(/TCP 62 02 \w\w \|b..\|/g)).size).toBe(25)
 })
@@ -86,7 +86,7 @@ const statements = (...texts: string[]): Step[] =>
     return { kind: 'statement', node: `api-${texts.length}`, to: 'db', title, result, order, event: order, atUs: order }
   })
 
-test('a comparison names extra, missing and differently answered steps, and ignores order, replicas and times', () => {
+test('comparing two runs lists extra, missing and changed steps, ignoring order, replicas and timestamps', () => {
   const changes = changesOf(
     statements('SELECT n => 2', 'INSERT a', 'INSERT a', 'SELECT now() => 10:00:01.5', 'SET t = 1700000000001'),
     statements('INSERT a', 'SET t = 1700000000999', 'SELECT now() => 10:00:00.2', 'SELECT n => 1', 'COMMIT', 'COMMIT'),
@@ -102,7 +102,7 @@ describe('secret variables', () => {
   test.each([
     [true, 'STRIPE_SECRET_KEY PGPASSWORD MYSQL_PWD apiKey SECRET_KEY_BASE BOT_TOKEN_2 smtp.pass'],
     [false, 'PWD TOKEN_URL PASSWORD_FILE ROUTING_KEY AUTH_SERVICE MONKEY TOKENIZER'],
-  ])('%s for %s', (isSecret, names) => {
+  ])('are recognized by name (%s for %s)', (isSecret, names) => {
     expect(names.split(' ').filter((name) => secretValues({ [name]: 'made-up' }).has('made-up') !== isSecret)).toEqual(
       [],
     )
