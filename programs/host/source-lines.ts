@@ -50,7 +50,7 @@ export class SourceLines {
   private readonly mapStack: StackOf
   private readonly clock: { readonly nowUs: number; readonly io?: { readonly followsPromises: boolean } | undefined }
   private readonly origins = new WeakMap<object, Origin>()
-  /** By file and offset. Undefined for Petrel's own frames. */
+  /** Cached code locations, by file and offset. Undefined for Petrel's own frames. */
   private readonly sites = new Map<string, Map<number, CodeSite | undefined>>()
   private readonly functions = new Map<CodeSite, string>()
   private readonly excerpts = new Map<CodeSite, Pick<SourceLine, 'code' | 'firstLine'>>()
@@ -74,7 +74,7 @@ export class SourceLines {
   /** Handles one event. Unlike `async_hooks`, V8's hooks leave no mark on promises that a program could print. */
   static track(lines: SourceLines | undefined, work: () => void): void {
     if (lines === undefined || lines.clock.io?.followsPromises === false) return work()
-    // This hook outlasts the budget of stacks, or an await that has resumed would be reported as pending.
+    // Keep this hook after the limit on captured stacks is reached, or resumed awaits would be reported as pending.
     const stopResuming = promiseHooks.onBefore((promise) => {
       lines.pending.delete(promise)
       resumeSource(promise)
@@ -107,7 +107,7 @@ export class SourceLines {
       this.pending.set(key, { stack, sinceUs: this.clock.nowUs })
   }
 
-  /** Call this when a client connects, so that a long start-up does not leave its requests without stacks. */
+  /** Resets the limit on captured stacks. Called when a client connects, since start-up may have used it up. */
   renew(): void {
     if (this.stacksTaken > MAX_STACKS_PER_PROCESS / 2 && this.renewals++ < MAX_RENEWALS) this.stacksTaken = 0
   }
@@ -136,7 +136,7 @@ export class SourceLines {
     return source
   }
 
-  /** Oldest first. An await in a package is left out if it is the caller of another one. */
+  /** The pending awaits, oldest first. One inside a package is omitted if it is only the caller of another. */
   pendingAwaits(): readonly PendingAwait[] {
     const position = ({ file, line }: CodeSite): string => `${file}:${line}`
     const awaits = new Map<string, PendingAwait>()
@@ -153,8 +153,8 @@ export class SourceLines {
   }
 
   /**
-   * Fills in the lines that the last event found. This calls the test runner, so it must happen after the program's turn,
-   * during which it would count as the program's own doing.
+   * Maps the positions captured during the last event to source lines. This calls the test runner's code, so it must
+   * not happen while the program is running.
    */
   resolve(): void {
     for (const resolve of this.unresolved.splice(0)) resolve()

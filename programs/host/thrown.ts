@@ -12,7 +12,7 @@ import { stacksOf, withRealPaths } from './stacks.ts'
 const MAX_CAUSES = 5
 const MAX_MESSAGE_LENGTH = 2000
 const MAX_BLOCK_LENGTH = 16_000
-/** An assertion helper fails at one line for all its callers, so they are part of the place. */
+/** The number of frames that identify a failure. One is too few: an assertion helper always fails at the same line. */
 const PLACE_DEPTH = 3
 
 /** What is known about an error. Its frames have the paths of this host. */
@@ -21,7 +21,7 @@ export interface Thrown {
   readonly heading: string
   readonly frames: readonly StackFrame[]
   readonly causes: readonly Thrown[]
-  /** Set if an emitter threw it for lack of an `error` listener. */
+  /** Set if an emitter threw the error because it had no `error` listener. */
   readonly emitted?: { readonly by: string; readonly frames: readonly StackFrame[] } | undefined
 }
 
@@ -129,9 +129,9 @@ export function crashOf({ thrown, isRejection, origin }: Uncaught, place: Place,
   return { place: crashPlace(thrown, basename(file)), because: [`The process crashed on ${kind}.`, ...verbatim(lines)] }
 }
 
-/** Uses nothing that only a traced run knows, because a sweep and a replay must agree. */
+/** Identifies a crash for its fingerprint. It uses no trace data, because a sweep and a replay must agree. */
 function crashPlace({ heading, frames, emitted }: Thrown, program: string): string {
-  // One missing listener or `await` lets through many different errors.
+  // Ignore the message, because one missing listener or `await` lets through many different errors.
   if (emitted !== undefined) return placeOf(program + emitted.by, emitted.frames.slice(0, 1))
   if (userFrames(frames).length > 0) return placeOf('', userFrames(frames))
   if (frames.at(-1)?.isAsync === true) return placeOf(program, frames.slice(-1))

@@ -10,7 +10,7 @@ export interface Director {
   /** The node that a new connection to a host name reaches. */
   route(from: Endpoint, host: NodeId, port: number): NodeId
   sent(flow: Flow, segment: Segment): void
-  /** The first segment of a flow is due. Returns false if a fault has delayed or removed it. */
+  /** Called before a flow's next segment is delivered. Returns false if a fault has delayed or removed the segment. */
   admits(flow: Flow): boolean
   received(flow: Flow, bytes: Uint8Array): void
   /** Called within the handler that writes to the disk, before the write joins its output. */

@@ -57,20 +57,20 @@ export interface Kernel {
   describe(environment: Readonly<Record<string, string>>, probe: ProcessProbe): { readonly nowUs: number } | undefined
 }
 
-/** Used only in traced runs. */
+/** Lets reports inspect a running program. Used only in traced runs. */
 export interface ProcessProbe {
   /** The line that is executing. */
   locate(): SourceLine | undefined
   pendingAwaits(): readonly PendingAwait[]
-  /** Its variables now, which include those that it has loaded itself. */
+  /** The current environment variables, including those that the program has set itself. */
   environment(): Readonly<Record<string, string | undefined>>
 }
 
 /** An `await` that has not resumed. */
 export interface PendingAwait {
-  /** Its position and its callers, innermost first. Empty for the awaits that were too many to follow. */
+  /** The location of the `await` and its callers, innermost first. Empty if there were too many awaits to track. */
   readonly stack: readonly CodeSite[]
-  /** How many calls are waiting here, and since when the first of them. */
+  /** How many calls are waiting at this location. `sinceUs` is when the first of them began to wait. */
   readonly count: number
   readonly sinceUs: number
 }
@@ -84,7 +84,7 @@ export interface CodeSite {
   readonly line: number
 }
 
-/** What an uncaught error of a program adds to its violation. */
+/** The details of a program's uncaught error that are added to the violation. */
 export interface Crash {
   readonly place: string | undefined
   readonly because: readonly string[]

@@ -2,10 +2,10 @@ type Variables = Readonly<Record<string, string | undefined>>
 
 const SECRET_WORD =
   /(?:secrets?|pass(?:word|wd|phrase)|tokens?|credentials?|apikey)(?:_|\d*$)|(?:^|_)(?:keys?|pass|pw|salt|pepper|jwt|auth|dsn|cookie)(?:_?\d+|_base(?:64)?|_hex|_pem)?$|_pwd$/
-/** These describe a secret, or are keys in another sense. */
+/** Matches names that only look secret, such as `token_ttl` or `cache_key`. */
 const NOT_SECRET =
   /_(?:file|path|dir|name|url|uri|endpoint|host|header|prefix|type|ttl|ms|seconds|expiry|in|length|table|issuer|audience|algorithm|provider)$|(?:public|publishable|idempotency|routing|partition|primary|sort|cache|lock|queue|stream)_key$/
-/** A shorter value, or one of these, also occurs by coincidence. */
+/** Shorter values, and those that match `PLACEHOLDER`, are not masked: they also occur in unrelated text. */
 const MIN_LENGTH = 6
 const PLACEHOLDER = /^(?:postgres|password|secret|enabled|disabled|required|default|undefined)$/i
 const URL_PASSWORD = /:\/\/[^\s/:@]*:([^\s/]+)@/
@@ -76,7 +76,9 @@ export class SecretVariables {
     this.spellings.sort(([a], [b]) => b.length - a.length)
   }
 
-  /** Replaces each value by `[NAME]`, which stays the same when the value changes. `convert` is what was done to the text. */
+  /**
+   * Replaces each secret value with `[NAME]`. If the text has been transformed, pass the transformation as `convert`.
+   */
   mask(text: string, convert?: (value: string) => string): string {
     let masked = text
     for (const [value, name] of this.spellings) {

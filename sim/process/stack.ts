@@ -45,7 +45,7 @@ export function frameText(frame: StackFrame): string {
   return `${frame.isAsync ? 'async ' : ''}${frame.name === '' ? positionOf(frame) : `${frame.name} (${positionOf(frame)})`}`
 }
 
-/** Without a column, which the instrumentation of programs shifts. */
+/** Formats a code location. The column is omitted, because instrumenting a program shifts it. */
 export function siteText({ name, file, line }: Pick<StackFrame, 'name' | 'file' | 'line'>): string {
   return name === '' ? `${file}:${line}` : `${name} (${file}:${line})`
 }
