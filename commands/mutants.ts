@@ -95,7 +95,7 @@ function chooseMutants(catalogue: Catalogue, { system, bugs, searches, budget }:
   const all = mutantsOf(scenarios, { searches, budgetRuns: budget })
   if (bugs === undefined) return all
   const known = ['correct', ...scenarios.flatMap(plantedIds)]
-  const stranger = bugs.find((id) => !known.includes(id))
-  if (stranger !== undefined) return unknownName('planted bug', stranger, known)
+  const unknownId = bugs.find((id) => !known.includes(id))
+  if (unknownId !== undefined) return unknownName('planted bug', unknownId, known)
   return all.filter(({ id }) => bugs.includes(id))
 }

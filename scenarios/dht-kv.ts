@@ -74,7 +74,7 @@ function workload(
     const changes = nodes > STAYING && random.chance(CHANGES) && atMs < durationMs * LAST_CHANGE_AT
     const input = changes
       ? change(random, nodes, givesUp)
-      : wish(random, writeShare, keys, `${client + 1}.${place + 1}`)
+      : drawRequest(random, writeShare, keys, `${client + 1}.${place + 1}`)
     return { atMs, input }
   })
 }
@@ -90,7 +90,7 @@ function change(random: Random, nodes: number, givesUp: boolean): Wish {
   return { action, node: `n${random.integer(STAYING + 1, nodes)}` }
 }
 
-function wish(random: Random, writeShare: number, keys: readonly string[], value: string): Wish {
+function drawRequest(random: Random, writeShare: number, keys: readonly string[], value: string): Wish {
   const key = random.pick(keys)
   if (!random.chance(writeShare)) return { action: 'get', key }
   const isBlind = random.chance(BLIND)

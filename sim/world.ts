@@ -371,8 +371,8 @@ export class World implements ContextHost {
   emit(node: SimulatedNode, kind: number, body?: unknown): void {
     this.mustHandle(node)
     if (this.hash.contents !== undefined) {
-      const said = kind === OutputKind.write ? argumentsOf(body as Write) : (body ?? null)
-      this.hash.addContent(hashPlain(said as PlainData, kind))
+      const content = kind === OutputKind.write ? argumentsOf(body as Write) : (body ?? null)
+      this.hash.addContent(hashPlain(content as PlainData, kind))
     }
     if (kind === OutputKind.write) {
       this.io?.requestedWrite(node.id, body as Write)

@@ -102,12 +102,12 @@ export const bareRoles: Readonly<Record<string, (chain: BareChain) => Promise<un
     const socket = await connected(gatewayPort)
     const underWay = new Set<number>()
     let sent = 0
-    let goOn = (): void => undefined
+    let resume = (): void => undefined
     const answers = new Promise<string>((resolve) => {
       onFrames(socket, ({ kind, number, body }) => {
         if (kind === ANSWER) resolve(body.toString())
         underWay.delete(number)
-        goOn()
+        resume()
       })
     })
     const give = async (table: string, rows: readonly (readonly string[])[]): Promise<void> => {
@@ -115,7 +115,7 @@ export const bareRoles: Readonly<Record<string, (chain: BareChain) => Promise<un
       sendFrame(socket, FILTER, sent, JSON.stringify([table, rows]))
       while (underWay.size >= MAX_IN_FLIGHT)
         await new Promise<void>((resolve) => {
-          goOn = resolve
+          resume = resolve
         })
     }
     const { files } = findTables(

@@ -162,7 +162,7 @@ async function startEcho(): Promise<Echo> {
   const child = fork(fileURLToPath(new URL('./http-echo.js', import.meta.url)), {
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
   })
-  const said = (): Promise<number> =>
+  const nextNumber = (): Promise<number> =>
     new Promise((resolve, reject) => {
       const ended = (): void => reject(new Error('the echo server exited'))
       child.once('exit', ended)
@@ -173,7 +173,7 @@ async function startEcho(): Promise<Echo> {
     })
   const cpuUs = (): Promise<number> => {
     child.send('figures')
-    return said()
+    return nextNumber()
   }
-  return { port: await said(), cpuUs, stop: () => void child.kill('SIGKILL') }
+  return { port: await nextNumber(), cpuUs, stop: () => void child.kill('SIGKILL') }
 }

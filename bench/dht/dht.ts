@@ -117,16 +117,16 @@ export const ENTRY_BYTES = 60
 function compareAll(one: readonly MerkleEntry[], other: readonly MerkleEntry[]): { bytes: number; found: number } {
   const found = new Set<string>()
   let [bytes, turn] = [ENTRY_BYTES, 1]
-  let said: readonly MerklePart[] = [{ prefix: '', digest: merkleDigest(one, '') }]
-  while (said.length > 0) {
+  let sentParts: readonly MerklePart[] = [{ prefix: '', digest: merkleDigest(one, '') }]
+  while (sentParts.length > 0) {
     const entries = [one, other][turn]!
     const answers: MerklePart[] = []
-    for (const part of said) {
+    for (const part of sentParts) {
       if ('digest' in part) answers.push(...compareNode(entries, part))
       else for (const place of compareEntries(entries, part.prefix, part.entries).wanted) found.add(place)
     }
     for (const part of answers) bytes += 'digest' in part ? ENTRY_BYTES : ENTRY_BYTES * (1 + part.entries.length)
-    said = answers
+    sentParts = answers
     turn = 1 - turn
   }
   return { bytes, found: found.size }

@@ -11,7 +11,7 @@ import { printable } from '../../apps/cluster/printable.ts'
 /** A slow reader must not block the servers, so lines are dropped instead. */
 const missing = (leftOut: number): string =>
   `(${plural(leftOut, 'line')} dropped because the output was not read in time)`
-const tellChange = lineOutput(process.stdout, missing)
+const printChange = lineOutput(process.stdout, missing)
 /** Lines of the servers' own logs. */
 export const tellLog = lineOutput(process.stderr, missing)
 
@@ -59,5 +59,5 @@ export function tellLine(width: number, headlineOf: Headline, server: NodeId, li
 }
 
 export function tell(width: number, server: NodeId, { colour, text }: Words): void {
-  tellChange(`${server.padEnd(width)}  ${colours(styleFor(process.stdout))[colour](printable(text))}\n`)
+  printChange(`${server.padEnd(width)}  ${colours(styleFor(process.stdout))[colour](printable(text))}\n`)
 }

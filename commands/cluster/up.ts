@@ -120,10 +120,10 @@ function refuseOtherPorts(
   const ports = servers.flatMap((id) => placesOf(layout, system, id).map(({ port }) => port))
   const first = Math.min(...ports)
   if (basePort === undefined || basePort === first) return
-  const anew = `petrel setup ${system.name} --servers ${servers.length} --base-port ${basePort} --directory ${quoted(layout.directory)} --force`
+  const setupAgain = `petrel setup ${system.name} --servers ${servers.length} --base-port ${basePort} --directory ${quoted(layout.directory)} --force`
   throw new UsageError(
     'other-ports',
-    `${layout.directory} is set up with ports starting at ${first}, not ${basePort}. Omit --base-port${system.membership === 'fixed' ? `, or move the servers with ${anew}` : ', or use another --directory'}.`,
+    `${layout.directory} is set up with ports starting at ${first}, not ${basePort}. Omit --base-port${system.membership === 'fixed' ? `, or move the servers with ${setupAgain}` : ', or use another --directory'}.`,
   )
 }
 
@@ -177,7 +177,7 @@ async function keepUp(
       if (!isEnding || line.kind !== 'entry') tellLine(width, system.headline, server, line)
       const note = isEnding ? undefined : noteOf(line)
       if (note !== undefined) keeper?.noted(note.event)
-      if (note !== undefined && server === first) for (const hear of onFirstNote) hear(note.event)
+      if (note !== undefined && server === first) for (const listener of onFirstNote) listener(note.event)
       if (options.verbose === true) tellLog(`${server} ${JSON.stringify(line)}\n`)
     },
   })

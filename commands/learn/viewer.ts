@@ -50,7 +50,7 @@ export class Viewer {
   /** The search text. The n and p keys stop at events that contain it. */
   private filter = ''
   private isTyping = false
-  private said: readonly string[] = []
+  private messageLines: readonly string[] = []
   private prompt: Prompt | undefined
   private work: Work | undefined
   /** Cached, because building one scans all operations and every step needs it. */
@@ -70,7 +70,7 @@ export class Viewer {
     const isText = this.isTyping || this.prompt?.isTyping === true
     const ends = key === 'ctrl-c' || (key === 'q' && !isText)
     if (this.work !== undefined) {
-      while (this.work?.isForKeeps === true) this.goOn(this.work)
+      while (this.work?.isForKeeps === true) this.runStep(this.work)
       if (key === 'escape') this.work = undefined
       return !ends
     }
@@ -78,7 +78,7 @@ export class Viewer {
     if (this.prompt !== undefined) this.answer(this.prompt, key)
     else if (this.isTyping) this.type(key)
     else {
-      this.said = []
+      this.messageLines = []
       if (this.showsHelp) this.showsHelp = false
       else if (this.isOnTheWay) while (this.isOnTheWay) this.tick()
       else if (key === 'enter' && this.teaching?.solution !== undefined) this.solve(this.teaching)
@@ -90,7 +90,7 @@ export class Viewer {
   /** Advances playback and background work. Returns true if the screen needs redrawing. */
   tick(): boolean {
     const { session, teaching, work } = this
-    if (work !== undefined) return within(WORK_MS, () => this.goOn(work))
+    if (work !== undefined) return within(WORK_MS, () => this.runStep(work))
     within(PREPARE_MS, () => session.playback.prepare(session.event))
     if (teaching !== undefined && this.isOnTheWay) {
       if (teaching.runChosen()) return true
@@ -161,7 +161,7 @@ export class Viewer {
   private get story(): readonly string[] {
     if (this.work !== undefined) return [this.work.words]
     if (this.isOnTheWay) return [this.teaching!.progress]
-    if (this.said.length > 0) return this.said
+    if (this.messageLines.length > 0) return this.messageLines
     if (this.teaching?.hasStory === true) return this.teaching.story
     const { playback, event, frame } = this.session
     const happened = playback.event(event)
@@ -222,7 +222,7 @@ export class Viewer {
         this.filter = ''
         return
       case 'w':
-        this.said = this.why()
+        this.messageLines = this.why()
         return
       case 'f':
         this.foldHeartbeats = !this.foldHeartbeats
@@ -241,7 +241,7 @@ export class Viewer {
     else {
       const decisions = decisionsFor(key, session, this)
       if (decisions.length > 0) this.decide(decisions)
-      else if (NOT_APPLICABLE.has(key)) this.said = [NOT_APPLICABLE.get(key)!]
+      else if (NOT_APPLICABLE.has(key)) this.messageLines = [NOT_APPLICABLE.get(key)!]
     }
   }
 
@@ -250,7 +250,7 @@ export class Viewer {
     this.coming = 0
     teaching.revealSolution((key) => {
       this.act(key)
-      while (this.work !== undefined) this.goOn(this.work)
+      while (this.work !== undefined) this.runStep(this.work)
     })
   }
 
@@ -269,7 +269,7 @@ export class Viewer {
       if (value === undefined) {
         this.isPlaying = false
         const where = by > 0 ? 'later' : 'earlier'
-        this.said = [`No ${where} event matches "${filter}". Press / and then Esc to clear the search.`]
+        this.messageLines = [`No ${where} event matches "${filter}". Press / and then Esc to clear the search.`]
       } else this.goTo(value)
       return true
     })
@@ -285,7 +285,7 @@ export class Viewer {
   private goToBreach(): void {
     const { playback, event } = this.session
     const violationEvents = playback.result.violations.map(({ atEvent = playback.length }) => atEvent)
-    if (violationEvents.length === 0) this.said = ['This run has no violations.']
+    if (violationEvents.length === 0) this.messageLines = ['This run has no violations.']
     else
       this.goTo(
         Math.min(
@@ -315,19 +315,19 @@ export class Viewer {
 
   private keep(words: string, carryOut: () => readonly string[]): void {
     const turn = (): boolean => {
-      this.said = carryOut()
+      this.messageLines = carryOut()
       return true
     }
     this.work = { words, turn, isForKeeps: true }
   }
 
   /** Runs one step and returns true when finished. Errors are displayed instead of closing the viewer. */
-  private goOn(work: Work): boolean {
+  private runStep(work: Work): boolean {
     let isOver = true
     try {
       isOver = work.turn()
     } catch (error) {
-      this.said = [`Error: ${(error as Error).message}`]
+      this.messageLines = [`Error: ${(error as Error).message}`]
     }
     if (isOver && this.work === work) this.work = undefined
     return isOver
@@ -365,7 +365,7 @@ export class Viewer {
       ask: (next) => this.ask(next),
       decide: (decision) => this.decide([decision]),
     })
-    if (question === undefined) this.said = ['This run has no client operations.']
+    if (question === undefined) this.messageLines = ['This run has no client operations.']
     else this.ask(question)
   }
 
@@ -375,14 +375,14 @@ export class Viewer {
       for (const decision of decisions) session.decide(decision)
       session.goTo(Math.max(...decisions.map((decision) => eventShowing(decision, session))))
       const advice = teaching?.hasStory === true ? teaching.reviewBranch() : 'Tab switches branches.'
-      this.said =
+      this.messageLines =
         advice === undefined ? [] : [`New branch: ${this.redact(decisions).map(decisionWords).join('; ')}.`, advice]
       this.coming = 0
       return true
     }
     const work = { words: 'Simulating the new branch ...', turn }
     if (session.playback.length > LONG_RUN) this.work = work
-    else this.goOn(work)
+    else this.runStep(work)
   }
 
   /** The chain of events that caused the current one. */

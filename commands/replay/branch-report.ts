@@ -79,12 +79,12 @@ function nodeWords(moment: NodeMoment): string {
   const after = `after ${plural(events, 'event')}`
   if (exitReason !== undefined) return `exited ${after} and stays down: ${exitReason}`
   if (!isRunning) return `is down, ${after}`
-  const said = [
+  const details = [
     ...(underWay > 0 ? [`${plural(underWay, 'message')} under way`] : []),
     ...(behindSync > 0 ? [`${plural(behindSync, 'message')} behind a sync`] : []),
     ...(isDiskKnown ? [] : ['its recording starts during a sync, so all earlier writes are treated as durable']),
   ]
-  return [`is up, ${after}`, ...said].join('; ')
+  return [`is up, ${after}`, ...details].join('; ')
 }
 
 function statusOf({ isRunning, exitReason, past }: NodeMoment): string {

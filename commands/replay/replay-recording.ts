@@ -95,8 +95,8 @@ function printStates(at: number, last: ReplayedEvent, states: ReadonlyMap<string
 function rowOf(replayed: ReplayedEvent, number: number): string {
   const { self, event, outputs } = replayed
   const seconds = (event.nowUs / 1e6).toFixed(3)
-  const said = outputs.map(outputWords).join('; ')
-  const row = `#${number} ${seconds.padStart(8)}  ${self}  ${handlerOf(replayed)}${said === '' ? '' : `: ${said}`}`
+  const outputText = outputs.map(outputWords).join('; ')
+  const row = `#${number} ${seconds.padStart(8)}  ${self}  ${handlerOf(replayed)}${outputText === '' ? '' : `: ${outputText}`}`
   return row.length > COLUMNS ? `${row.slice(0, COLUMNS - 2)}..` : row
 }
 

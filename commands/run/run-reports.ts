@@ -164,18 +164,18 @@ function terminalReport(catalogue: Catalogue, outcome: ScenarioOutcome, style: S
   )
 }
 
-const MOST_DIVERGED = 10
+const MAX_DIVERGED = 10
 
 function divergenceLines(catalogue: Catalogue, { diverged, scenario }: ScenarioOutcome): readonly string[] {
   if (diverged.length === 0) return []
   const config = configOption(catalogue, scenario)
   const lines = diverged
-    .slice(0, MOST_DIVERGED)
+    .slice(0, MAX_DIVERGED)
     .map(
       ({ seed, event, handler }) =>
         `  seed ${seedText(seed)} differs at event #${event}: ${handler}\n    npx petrel run ${quoted(scenario.name)} --seed ${seedText(seed)} --verify${config}`,
     )
-  const rest = diverged.length > MOST_DIVERGED ? [`  and ${diverged.length - MOST_DIVERGED} more`] : []
+  const rest = diverged.length > MAX_DIVERGED ? [`  and ${diverged.length - MAX_DIVERGED} more`] : []
   return [['NOT DETERMINISTIC: two runs of the same seed differed', ...lines, ...rest, ''].join('\n')]
 }
 

@@ -309,15 +309,15 @@ class Shrinker {
     const { plan, result } =
       others.length > 0 && random.chance(0.5) ? random.pick(others) : { plan: smallest.plan, result: smallest.result }
     const ground = this.contextOf(result)
-    const anew = result.events > MANY_EVENTS ? RESAMPLE_CHANCE_IF_LARGE : RESAMPLE_CHANCE
-    if (plan.faults.length < 2 || !random.chance(anew)) return smallerPlan(plan, ground)
-    const most = {
+    const resampleChance = result.events > MANY_EVENTS ? RESAMPLE_CHANCE_IF_LARGE : RESAMPLE_CHANCE
+    if (plan.faults.length < 2 || !random.chance(resampleChance)) return smallerPlan(plan, ground)
+    const limits = {
       faults: Math.min(FEW_FAULTS, Math.max(0, plan.faults.length - 1)),
       operations: Math.min(2 * FEW_OPERATIONS, operationCount(result)),
     }
     return random.chance(0.5)
-      ? fewOf(this.original, this.violation, most, ground)
-      : fewOf(plan, result.violations[0]!, most, ground)
+      ? fewOf(this.original, this.violation, limits, ground)
+      : fewOf(plan, result.violations[0]!, limits, ground)
   }
 
   private contextOf(result: RunResult): MoveContext {

@@ -41,9 +41,9 @@ export const churn: Strategy = {
     const chosen = sample(random, patterns, random.integer(1, 4))
     const afterMs = random.pick(AFTER_MS)
     const strike = (atMs: Millis, occurrence: { readonly occurrence?: number }): void => {
-      const blow = random.pick(chosen).draw(draft, random)
-      const spares = 'node' in blow ? { spares: [...draft.untrusted] } : {}
-      draft.entries.push(extended(blow, { atMs, when: { note: leads, ...occurrence, ...spares } }))
+      const leaderFault = random.pick(chosen).draw(draft, random)
+      const spares = 'node' in leaderFault ? { spares: [...draft.untrusted] } : {}
+      draft.entries.push(extended(leaderFault, { atMs, when: { note: leads, ...occurrence, ...spares } }))
     }
     if (random.chance(PERMANENT_CUT_CHANCE)) draft.entries.push(...permanentCuts(draft, random))
     const times = Array.from({ length: TIMED_PATTERNS }, () => draft.at())

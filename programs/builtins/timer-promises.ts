@@ -56,20 +56,20 @@ function intervalBy(timers: ProgramTimers) {
     const { signal, ref } = options
     if (isAborted(signal)) throw abortError(signal!)
     let rounds = 0
-    let goOn: (() => void) | undefined
+    let resume: (() => void) | undefined
     const timer = timers.setInterval(() => {
       rounds++
-      goOn?.()
+      resume?.()
     }, afterMs)
     if (ref === false) timer.unref()
     const stop = (): void => {
       timers.clear(timer)
-      goOn?.()
+      resume?.()
     }
     signal?.addEventListener('abort', stop, { once: true })
     try {
       for (;;) {
-        if (rounds === 0 && !isAborted(signal)) await new Promise<void>((resolve) => (goOn = resolve))
+        if (rounds === 0 && !isAborted(signal)) await new Promise<void>((resolve) => (resume = resolve))
         for (; rounds > 0; rounds--) yield value
         if (isAborted(signal)) throw abortError(signal!)
       }

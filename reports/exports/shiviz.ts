@@ -50,8 +50,8 @@ function* stamped(
   for (const event of trace.events) {
     const host = hostOf(event)
     const cause = graph.causeOf(event)
-    const blow = event.kind === 'crash' && event.fault !== undefined ? faults.get(event.fault) : undefined
-    let clock = merged(last.get(host), merged(cause && clocks.get(cause), blow))
+    const faultClock = event.kind === 'crash' && event.fault !== undefined ? faults.get(event.fault) : undefined
+    let clock = merged(last.get(host), merged(cause && clocks.get(cause), faultClock))
     if (chosen.has(event)) {
       clock = new Map(clock).set(host, (clock.get(host) ?? 0) + 1)
       yield { event, host, clock }

@@ -159,8 +159,8 @@ function fewOperations(trace: Trace): readonly TraceEvent[] {
 
 /** After the last operation only faults and crashes can matter, since they may lose an acknowledged write. */
 function endOfStory(trace: Trace, told: readonly TraceEvent[]): number {
-  const blows = trace.events.filter(({ kind }) => kind === 'fault' || kind === 'crash')
-  return Math.max(0, ...[...told, ...blows.slice(-1)].map(({ number }) => number))
+  const faultEvents = trace.events.filter(({ kind }) => kind === 'fault' || kind === 'crash')
+  return Math.max(0, ...[...told, ...faultEvents.slice(-1)].map(({ number }) => number))
 }
 
 function lastUntil(trace: Trace, atMs: number): TraceEvent | undefined {
@@ -224,10 +224,10 @@ function byDistance(past: ReadonlyMap<number, number>, byCause = false): (a: Tra
 }
 
 /** Takes events from the categories in priority order up to the limit, and sorts them. */
-function choose(sorts: readonly (readonly TraceEvent[])[], most: number): readonly TraceEvent[] {
+function choose(sorts: readonly (readonly TraceEvent[])[], maxEvents: number): readonly TraceEvent[] {
   const chosen = new Map<number, TraceEvent>()
   for (const event of sorts.flat()) {
-    if (chosen.size >= most) break
+    if (chosen.size >= maxEvents) break
     chosen.set(event.number, event)
   }
   return [...chosen.values()].sort((a, b) => a.number - b.number)

@@ -55,8 +55,8 @@ function layoutOf(slice: Slice, longestNote: number): Layout {
   const busiest = new Set(byEvents.slice(0, maxColumns))
   const nodes = slice.nodes.filter((node) => busiest.has(node))
   const gaps = Math.max(1, nodes.length - 1)
-  const wished = Math.min(NOTES_WIDTH.most, Math.max(NOTES_WIDTH.least, longestNote))
-  const fitting = Math.floor((room + NOTES_WIDTH.least - wished) / gaps)
+  const preferredWidth = Math.min(NOTES_WIDTH.most, Math.max(NOTES_WIDTH.least, longestNote))
+  const fitting = Math.floor((room + NOTES_WIDTH.least - preferredWidth) / gaps)
   const columnWidth = Math.min(WIDEST_COLUMN, Math.max(NARROWEST_COLUMN, fitting))
   return { nodes, timeWidth, columnWidth, gridWidth: Math.max(0, nodes.length - 1) * columnWidth + LAST_COLUMN }
 }

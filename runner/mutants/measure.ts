@@ -37,10 +37,10 @@ export async function measure(job: MeasureJob): Promise<ReadonlyMap<string, Tria
   const lanes = Math.max(1, Math.min(job.jobs, pending.length))
   const runners = Array.from({ length: lanes }, () => new WorkerPool(job.catalogue, 1))
   const deadlineMs = performance.now() + (job.timeLimitMs ?? Infinity)
-  const goesOn = (): boolean => !job.signal.aborted && performance.now() < deadlineMs
+  const shouldContinue = (): boolean => !job.signal.aborted && performance.now() < deadlineMs
   const lane = async (runner: Runner): Promise<void> => {
-    for (let trial = pending.shift(); trial !== undefined && goesOn(); trial = pending.shift()) {
-      await carryOut(job, runner, trial, progress, goesOn)
+    for (let trial = pending.shift(); trial !== undefined && shouldContinue(); trial = pending.shift()) {
+      await carryOut(job, runner, trial, progress, shouldContinue)
     }
   }
   try {
@@ -56,13 +56,13 @@ async function carryOut(
   runner: Runner,
   trial: Trial,
   all: Map<string, TrialProgress>,
-  goesOn: () => boolean,
+  shouldContinue: () => boolean,
 ): Promise<void> {
   const { key, firstSeed, strategy, mutant } = trial
   const { scenario, settings, budgetRuns } = mutant
   let begun = all.get(key) ?? UNBEGUN
   let runs = FIRST_SLICE_RUNS
-  while (!isOver(begun, oracle, budgetRuns) && goesOn()) {
+  while (!isOver(begun, oracle, budgetRuns) && shouldContinue()) {
     const startedMs = performance.now()
     const count = Math.min(runs, budgetRuns - begun.runs)
     const input = { key, firstSeed, begun, oracle, count }

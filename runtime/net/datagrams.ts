@@ -148,8 +148,8 @@ export class Datagrams {
 
   private packBytesFor(to: NodeId): number {
     const host = this.context.book.addressOf(to)?.host
-    const most = host === '127.0.0.1' || host === '::1' || host === 'localhost' ? LOOPBACK_PACK_BYTES : PACK_BYTES
-    return Math.min(most, this.context.limits.datagramBytes)
+    const maxBytes = host === '127.0.0.1' || host === '::1' || host === 'localhost' ? LOOPBACK_PACK_BYTES : PACK_BYTES
+    return Math.min(maxBytes, this.context.limits.datagramBytes)
   }
 
   private post(to: NodeId, { parts, bytes }: Pack): void {

@@ -15,7 +15,7 @@ export class SupervisorPeer implements PeerService {
 
   constructor(specs: readonly ProcessSpec[], options: Omit<SupervisorOptions, 'onChange'> = {}) {
     this.specs = new Map(specs.map((spec) => [spec.name, spec]))
-    this.supervisor = new Supervisor({ ...options, onChange: (change) => this.tell(change) })
+    this.supervisor = new Supervisor({ ...options, onChange: (change) => this.notify(change) })
   }
 
   async start(deliver: (message: Tagged) => boolean): Promise<void> {
@@ -28,11 +28,11 @@ export class SupervisorPeer implements PeerService {
     const { name } = request
     const spec = this.specs.get(name)
     if (spec === undefined) {
-      this.tell({ name, status: 'unknown', starts: 0, reason: 'no process of this name is configured' })
+      this.notify({ name, status: 'unknown', starts: 0, reason: 'no process of this name is configured' })
     } else if (request.type === 'StartProcess') this.supervisor.start(spec)
     else if (this.supervisor.list().some((one) => one.name === name)) void this.supervisor.stop(name)
     // The process was never started, but the sender still needs a reply.
-    else this.tell({ name, status: 'stopped', starts: 0, reason: null })
+    else this.notify({ name, status: 'stopped', starts: 0, reason: null })
   }
 
   async stop(): Promise<void> {
@@ -40,7 +40,7 @@ export class SupervisorPeer implements PeerService {
     await this.supervisor.close()
   }
 
-  private tell(change: ProcessChange): void {
+  private notify(change: ProcessChange): void {
     const message: ProcessChanged = { type: 'ProcessChanged', ...change }
     this.deliver?.(message)
   }

@@ -109,17 +109,17 @@ export class Operator {
       throw new NotDone(`the disk of ${node} is lost: add a server with a different name`)
     }
     const beganMs = performance.now()
-    let isTold = false
-    const tell = (): void => {
-      if (!isTold) say(howToStart(this.options, node, address))
-      isTold = true
+    let hasShownHint = false
+    const showStartHint = (): void => {
+      if (!hasShownHint) say(howToStart(this.options, node, address))
+      hasShownHint = true
     }
-    if (!isHere(address)) tell()
+    if (!isHere(address)) showStartHint()
     for (;;) {
       const changed = await this.change({ action: 'add server', server: node, address })
       if (changed.outcome === 'ok') return
       const tookMs = performance.now() - beganMs
-      if (tookMs > STARTS_WITHIN_MS) tell()
+      if (tookMs > STARTS_WITHIN_MS) showStartHint()
       // An unknown outcome means that the server is still catching up. The leader has its own timeout for that.
       if (changed.outcome === 'failed' && tookMs > patienceMs) {
         throw new NotDone(`${changed.reason}, at ${formatAddress(address)}. Once it is running, repeat the command`)

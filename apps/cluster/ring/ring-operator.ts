@@ -120,15 +120,15 @@ export class RingOperator {
     const node =
       this.files.find((file) => file.node === name) ?? (await writeNode(layout, system, this.files, name, address))
     const beganMs = performance.now()
-    let isTold = false
+    let hasShownHint = false
     await this.until(
       `${node.node} has not joined yet, at ${node.url}. Once it is running, repeat the command`,
       async () => {
-        if (!isTold && performance.now() - beganMs > STARTS_WITHIN_MS) {
+        if (!hasShownHint && performance.now() - beganMs > STARTS_WITHIN_MS) {
           say(
             `Waiting for ${node.node} to start. If petrel up is not running, start it with petrel node ${system.name} ${node.node} --directory ${layout.directory}`,
           )
-          isTold = true
+          hasShownHint = true
         }
         return (await this.fetchMembers(node.url)).some(({ uri }) => uri === node.url)
       },

@@ -54,17 +54,17 @@ export function contentOfMessage(broker: Broker, number: number): StoredContent 
 function makeRoom({ state, options }: Broker, bodyBytes: number, own: number): boolean {
   const { log, tally } = state
   const bytes = CONTENT_BYTES + bodyBytes
-  const most = CONTENT_SHARE * options.memoryBytes - bytes
-  for (let place = log.newest; place > own && log.contentBytes > most; place--) {
+  const maxCachedBytes = CONTENT_SHARE * options.memoryBytes - bytes
+  for (let place = log.newest; place > own && log.contentBytes > maxCachedBytes; place--) {
     const { contents } = log.segments.get(place)!
     for (const [number, { body }] of contents) {
-      if (log.contentBytes <= most) break
+      if (log.contentBytes <= maxCachedBytes) break
       contents.delete(number)
       log.contentBytes -= CONTENT_BYTES + body.length
       tally.evicted++
     }
   }
-  if (log.contentBytes > most) return false
+  if (log.contentBytes > maxCachedBytes) return false
   log.contentBytes += bytes
   return true
 }

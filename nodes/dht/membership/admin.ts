@@ -105,8 +105,8 @@ function shownItems(dht: Dht, request: ItemsRequest): Answer {
   const positions = [...state.items]
     .flatMap(([position, { siblings }]) => (position > after && !isTombstone(siblings) ? [position] : []))
     .sort(comparePositions)
-  const most = Math.max(1, Math.min(limit, MAX_ITEMS))
-  const first = positions.slice(0, most).map((position) => state.items.get(position)!)
+  const pageSize = Math.max(1, Math.min(limit, MAX_ITEMS))
+  const first = positions.slice(0, pageSize).map((position) => state.items.get(position)!)
   const present = cut === undefined ? fitting(first, options.maxBytesPerMessage) : first
   const items = present.map(({ key, siblings }, place): ShownItem => {
     const position = positions[place]!

@@ -42,9 +42,9 @@ export const onlyMissingSent: AlwaysProperty<Map<string, number>> = always(
       return [...state.items].filter(([position, { digest }]) => items.get(position)?.digest !== digest).length
     })
     // Always allow one item, which the receiver may have got from elsewhere in the meantime.
-    const most = Math.max(0, ...missing)
-    if (given <= Math.max(1, most)) return undefined
-    return `${changed.id} sends ${given} keys to another, and nobody lacks ${most === 0 ? 'any' : `more than ${most}`}`
+    const maxMissing = Math.max(0, ...missing)
+    if (given <= Math.max(1, maxMissing)) return undefined
+    return `${changed.id} sends ${given} keys to another, and nobody lacks ${maxMissing === 0 ? 'any' : `more than ${maxMissing}`}`
   },
   () => new Map(),
 )

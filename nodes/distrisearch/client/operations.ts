@@ -35,13 +35,13 @@ export function operationOf(upload: string): number {
   return Number(upload.slice('upload-'.length))
 }
 
-const MOST_PIECES = 3
+const MAX_CHUNKS = 3
 /** Larger than a file's metadata record. */
 export const PIECE_BYTES = 800
 
 /** Derives an upload's chunks from its operation id, so that any client can verify a download. */
 export function piecesOf(operation: number): readonly Uint8Array[] {
-  return Array.from({ length: 1 + (operation % MOST_PIECES) }, (_, piece) => {
+  return Array.from({ length: 1 + (operation % MAX_CHUNKS) }, (_, piece) => {
     const bytes = new Uint8Array(PIECE_BYTES)
     for (let place = 0; place < PIECE_BYTES; place++) bytes[place] = operation * 31 + piece * 7 + place * (piece + 3)
     return bytes

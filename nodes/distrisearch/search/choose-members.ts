@@ -80,7 +80,7 @@ function candidates(
 
 function largest(open: readonly (readonly [place: number, members: readonly Member[]])[]): Share | undefined {
   const shares = new Map<string, Share>()
-  let most: Share | undefined
+  let best: Share | undefined
   for (const [place, members] of open) {
     for (const member of members) {
       let share = shares.get(member.id)
@@ -88,6 +88,6 @@ function largest(open: readonly (readonly [place: number, members: readonly Memb
       share.sections.push(place)
     }
   }
-  for (const share of shares.values()) if (share.sections.length > (most?.sections.length ?? 0)) most = share
-  return most
+  for (const share of shares.values()) if (share.sections.length > (best?.sections.length ?? 0)) best = share
+  return best
 }

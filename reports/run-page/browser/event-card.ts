@@ -12,11 +12,12 @@ export function eventCard(page: RunView): readonly PageElement[] {
   const payload = model.text('body', cursor)
   const parts = [head, words, ...fateOf(page), ...oddsOf(page)]
   if (payload !== '' && payload !== 'null') parts.push(page.make('pre', indent(payload)))
-  const said = model.saidIn(cursor, 13)
-  if (said.length === 0) return parts
+  const sentEvents = model.saidIn(cursor, 13)
+  if (sentEvents.length === 0) return parts
   const line = page.make('p', 'Sent: ')
-  for (const event of said.slice(0, 12)) line.append(page.link(event, saidWords(page, event)), page.make('span', ' '))
-  if (said.length > 12) line.append(page.make('span', 'and more'))
+  for (const event of sentEvents.slice(0, 12))
+    line.append(page.link(event, sentLabel(page, event)), page.make('span', ' '))
+  if (sentEvents.length > 12) line.append(page.make('span', 'and more'))
   return [...parts, line]
 }
 
@@ -30,7 +31,7 @@ function oddsOf(page: RunView): readonly PageElement[] {
   return [page.make('p', words, 'odds')]
 }
 
-function saidWords({ model }: RunView, event: number): string {
+function sentLabel({ model }: RunView, event: number): string {
   const isLost = model.kind(event) === 'drop'
   return `${model.text('label', event)} to ${model.node(model.of('node', event))}${isLost ? ' (lost)' : ''}`
 }
@@ -71,4 +72,4 @@ function fateOf(page: RunView): readonly PageElement[] {
 }
 
 /** The functions whose source is embedded in the page. */
-export const CARD_FUNCTIONS = [eventCard, oddsOf, saidWords, fateOf]
+export const CARD_FUNCTIONS = [eventCard, oddsOf, sentLabel, fateOf]

@@ -43,7 +43,7 @@ export class Server {
     this.child.stderr!.setEncoding('utf8').on('data', (text: string) => {
       this.lastOutput = (this.lastOutput + text).slice(-STDERR_TAIL_LENGTH)
     })
-    this.child.on('message', (news: ServerNews) => this.hear(news, listener))
+    this.child.on('message', (news: ServerNews) => this.handleMessage(news, listener))
     this.ended = new Promise((resolve) => {
       const end = (reason: string): void => {
         this.isUp = false
@@ -101,7 +101,7 @@ export class Server {
     clearTimeout(killing)
   }
 
-  private hear(news: ServerNews, listener: ServerListener): void {
+  private handleMessage(news: ServerNews, listener: ServerListener): void {
     switch (news.kind) {
       case 'up':
         this.isUp = true

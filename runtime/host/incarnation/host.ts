@@ -335,7 +335,7 @@ export class Host implements ContextHost, LinkListener {
     this.tap?.said(output, outgoing)
     const transport = types.find(message.type)?.transport
     if (transport === undefined) throw new Error(`the protocol has no message "${message.type}"`)
-    if (to === self) this.disk.emit(() => this.hear(transport, outgoing))
+    if (to === self) this.disk.emit(() => this.deliverToSelf(transport, outgoing))
     else if (transport === 'local') {
       throw new Error(`${message.type} is for ${self} alone and was sent to ${to}: local messages touch no wire`)
     } else this.disk.emit(() => this.callbacks.send(to, transport, outgoing))
@@ -347,7 +347,7 @@ export class Host implements ContextHost, LinkListener {
   }
 
   /** Delivers a message that the node sent to itself. The first stream message is preceded by an `up` event. */
-  private hear(transport: string, outgoing: Outgoing): void {
+  private deliverToSelf(transport: string, outgoing: Outgoing): void {
     const from = this.callbacks.self
     if (transport === 'stream' && !this.hearsItself) {
       this.hearsItself = true

@@ -107,7 +107,7 @@ export function branchScenario(
     const made = scenario.topology({ ...input, choose: decided(input.choose) })
     const { spawn } = made
     const newNodes = made.nodes.filter(({ id }) => !missing.includes(id) && !cast.some((one) => one.id === id))
-    const mostLost = made.faults?.lostForGood ?? scenario.faults.lostForGood ?? (cast.length + missing.length - 1) >> 1
+    const maxLost = made.faults?.lostForGood ?? scenario.faults.lostForGood ?? (cast.length + missing.length - 1) >> 1
     const memberChanges = made.faults?.memberChanges ?? scenario.faults.memberChanges ?? []
     return {
       ...made,
@@ -120,7 +120,7 @@ export function branchScenario(
       faults: {
         ...made.faults,
         // Missing and exited servers already count as permanently lost.
-        lostForGood: Math.max(0, mostLost - missing.length - gone.length),
+        lostForGood: Math.max(0, maxLost - missing.length - gone.length),
         // Recorded servers have their own options. An added server would not match them, and they might accept a
         // removal that the scenario's servers would reject.
         memberChanges: memberChanges.filter((change) => change === 'transfer'),
