@@ -70,7 +70,7 @@ test.each([
   ['uniform', 180, 201],
   ['exponential', 250, 500, 5],
 ] as const)(
-  'a forwarded request keeps its sender and takes a %s latency',
+  'a forwarded request keeps its sender, and its latency follows the %s distribution',
   async (latencyDistribution, above, below) => {
     const proxy = ECHO.replace('say({', `if (body.echo && dest === 'n0') say({ src, dest: 'n1', body })\nelse say({`)
     const settings = { nodes: 2, clients: 1, operations: 100, latencyMs: 100, latencyDistribution }
