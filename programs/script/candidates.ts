@@ -159,6 +159,13 @@ export class Candidates {
       injector.delay(flow, ms)
       kill!.inject(DOWNTIMES_MS[0]!)
     })
+    // The client then reads the reply and the server's goodbye together, before it has set up the connection.
+    const deploy = onSender.find(({ id }) => id === 'deploy:sender')
+    const isHandshake = isResponse && call.key === 'handshake'
+    const goodbye = stall('goodbye', `is delayed, and ${from.id} is redeployed meanwhile`, 0.3, (ms) => {
+      injector.delay(flow, ms)
+      deploy!.inject(DOWNTIMES_MS[0]!)
+    })
     // Unlike a delay in the network, this happens inside the server, after the statement has taken its snapshot.
     const slow = stall('slow', 'runs slowly', 1.5, (byMs) => {
       this.begin({ kind: 'slow-statement', node: to.id, byMs, forMs: Infinity })
@@ -171,6 +178,7 @@ export class Candidates {
       ...this.onNode(to, 'handler', `after receiving ${what}`, this.beginLater),
       ...(hasNetwork && to.machine?.database !== undefined ? [{ ...slow, isAfterArrival: true }] : []),
       ...(hasNetwork && kill !== undefined && !isResponse && call.effect === 'commit' ? [orphan] : []),
+      ...(hasNetwork && deploy !== undefined && isHandshake ? [{ ...goodbye, scalesMs: STALLS_MS.slice(1, 2) }] : []),
       ...this.httpErrors(message, subject),
     ]
   }

@@ -45,7 +45,7 @@ const WEIGHTS: Readonly<Record<Step['kind'], Weights>> = {
   },
   response: {
     lose: 1, 'delay under': 0.45, 'delay over': 0.5, 'delay long': 0.25, 'http-502': 1, 'http-504': 0.6, 'http-500': 0.5,
-    'kill:sender': 0.5, 'power-loss:sender': 0.6, 'deploy:sender': 0.4,
+    'kill:sender': 0.5, 'power-loss:sender': 0.6, 'deploy:sender': 0.4, goodbye: 1.5,
     'kill:receiver': 0.75, 'power-loss:receiver': 0.3, 'pause:receiver over': 0.2,
     ...environment('receiver'),
   },

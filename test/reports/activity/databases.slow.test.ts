@@ -124,3 +124,21 @@ test.skipIf(POSTGRES_BINS.length === 0)(
     expect(text).toMatch(/no reply to app -> db#5 SELECT n .* held by db#4 holds an open transaction.* db#4 BEGIN/)
   },
 )
+
+test.skipIf(POSTGRES_BINS.length === 0)('an error in one read with the handshake is found and shown', async () => {
+  const source = `import pg from ${pathOf('pg')}
+    import { createServer } from 'node:http'
+    createServer((_, response) => {
+      const client = new pg.Client({ host: 'db', user: 'postgres' })
+      client.connect().then(() => client.on('error', () => {}), () => {}).then(() => response.end())
+    }).listen(80)`
+  const services = {
+    db: postgres({ binaries: POSTGRES_BINS[0]! }),
+    ...servicesOf({ 'app.js': source }, { faults: false }),
+  }
+  vi.stubEnv('PETREL_REPORT_DIR', project({}))
+  onTestFinished(() => void vi.unstubAllEnvs())
+  await expect(
+    simulation({ services, runs: 5 }, (sim) => sim.withFaults(() => fetch('http://app'), { only: { to: 'db' } })),
+  ).rejects.toThrow(/had no listener[^]*connect \S+ ready[^]*FATAL 57P01[^]*in one read with the previous/)
+})
