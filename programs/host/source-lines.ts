@@ -1,6 +1,7 @@
+import { join } from 'node:path'
 import { promiseHooks } from 'node:v8'
 import type { CodeSite, PendingAwait, SourceLine } from '../../sim/machine/kernel.ts'
-import { isPackageFrame, parseStack } from '../../sim/process/stack.ts'
+import { isPackageFrame, packageOfFrame, parseStack } from '../../sim/process/stack.ts'
 import type { Place } from '../modules/place.ts'
 import { callSites, MAX_FRAMES } from './call-sites.ts'
 import { linesOf, shownPath } from './source-files.ts'
@@ -10,7 +11,7 @@ import type { StackOf } from './stacks.ts'
 const MAX_STACKS_PER_EVENT = 2000
 const MAX_STACKS_PER_PROCESS = 20_000
 const MAX_RENEWALS = 4
-const MAX_SITES = 20
+const MAX_SITES = 30
 const CONTEXT_LINES = 2
 const MAX_LINE_LENGTH = 300
 
@@ -53,7 +54,11 @@ export class SourceLines {
   /** Cached code locations, by file and offset. Undefined for Petrel's own frames. */
   private readonly sites = new Map<string, Map<number, CodeSite | undefined>>()
   private readonly functions = new Map<CodeSite, string>()
-  private readonly excerpts = new Map<CodeSite, Pick<SourceLine, 'code' | 'firstLine'>>()
+  private readonly paths = new Map<CodeSite, string>()
+  /** The dependencies that have done I/O through another package, and so are more than a driver. */
+  private readonly applications = new Set<string>()
+  private manifest: string | undefined
+  private hasUserCode = false
   private readonly unresolved: (() => void)[] = []
   private readonly pending = new Map<object, Omit<PendingAwait, 'count'>>()
   private inherited: Origin | undefined
@@ -122,7 +127,11 @@ export class SourceLines {
   }
 
   current(): SourceLine | undefined {
-    const { line, isIndirect, stack } = this.originOf(callSites())
+    const origin = this.originOf(callSites())
+    const { stack } = origin
+    const inPackage = origin.line === undefined || origin.isIndirect ? this.applicationSite(stack) : undefined
+    const line = inPackage ?? origin.line
+    const isIndirect = origin.isIndirect && inPackage === undefined
     if (line === undefined) return undefined
     const source = {
       file: line.file,
@@ -132,7 +141,7 @@ export class SourceLines {
       stack,
       ...(isIndirect && { isIndirect }),
     }
-    this.unresolved.push(() => Object.assign(source, { file: line.file, line: line.line }, this.excerpts.get(line)))
+    this.unresolved.push(() => Object.assign(source, { file: line.file, line: line.line }, this.excerpt(line)))
     return source
   }
 
@@ -158,6 +167,26 @@ export class SourceLines {
    */
   resolve(): void {
     for (const resolve of this.unresolved.splice(0)) resolve()
+  }
+
+  /** Stands in for the user's line if the application is itself a package: the innermost frame of a direct dependency. */
+  private applicationSite(stack: readonly CodeSite[]): CodeSite | undefined {
+    const manifest = (this.manifest ??= linesOf(join(this.place.root, 'package.json')).join())
+    // An application such as `shop` often keeps its code in `@shop/core`.
+    const names = stack.map((site) => packageOfFrame(site)?.replaceAll(/^@|\/.*/g, '') ?? '')
+    const isDirect = (name: string): boolean => manifest.includes(`"${name}":`) || manifest.includes(`"@${name}/`)
+    const index = names.findIndex((name) => this.applications.has(name) || (name !== names[0] && isDirect(name)))
+    if (index < 0) return this.hasUserCode ? undefined : stack[0]
+    this.applications.add(names[index]!)
+    return stack[index]
+  }
+
+  private excerpt(site: CodeSite): Pick<SourceLine, 'code' | 'firstLine'> {
+    const firstLine = Math.max(1, site.line - CONTEXT_LINES)
+    const code = linesOf(this.paths.get(site)!)
+      .slice(firstLine - 1, site.line + CONTEXT_LINES)
+      .map((text) => (text.length > MAX_LINE_LENGTH ? '…' : text))
+    return { firstLine, code }
   }
 
   private stop(): void {
@@ -212,22 +241,15 @@ export class SourceLines {
   private newSite(frame: NodeJS.CallSite, file: string): CodeSite | undefined {
     const [seen] = parseStack(this.stackOf('', [frame]))
     if (seen === undefined) return undefined
-    const site = {
-      name: seen.name.replace(/^\w+\.<anonymous>$|^Object\.|^Simulated| \[as .*/g, ''),
-      file,
-      line: seen.line,
-    }
+    // V8 also names the receiver's class and method, but those differ between calls at one position.
+    const site = { name: seen.name && (frame.getFunctionName() ?? ''), file, line: seen.line }
+    this.hasUserCode ||= !isPackageFrame(site)
     this.functions.set(site, `${file}:${frame.getEnclosingLineNumber()}:${frame.getEnclosingColumnNumber()}`)
     this.unresolved.push(() => {
       const { file: mappedFile, line } = (isPackageFrame(site) ? undefined : this.mapped(frame)) ?? seen
       const path = this.place.real(mappedFile)
       Object.assign(site, { file: shownPath(path, this.place), line })
-      if (isPackageFrame(site)) return
-      const firstLine = Math.max(1, line - CONTEXT_LINES)
-      const code = linesOf(path)
-        .slice(firstLine - 1, line + CONTEXT_LINES)
-        .map((text) => (text.length > MAX_LINE_LENGTH ? '…' : text))
-      this.excerpts.set(site, { firstLine, code })
+      this.paths.set(site, path)
     })
     return site
   }

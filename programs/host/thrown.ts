@@ -92,7 +92,7 @@ export function stackLines(frames: readonly (CodeSite & { readonly isAsync?: boo
   return frames
     .map(
       (frame) =>
-        `  at ${frame.isAsync === true ? 'async ' : ''}${siteText({ ...frame, file: shownPath(frame.file, place) })}`,
+        `  at ${frame.isAsync === true ? 'async ' : ''}${siteText({ ...frame, name: frame.name.replace(/^Simulated(?=Socket|Server)/, ''), file: shownPath(frame.file, place) })}`,
     )
     .filter((line, index, all) => line !== all[index - 1])
 }

@@ -44,7 +44,10 @@ export function changesOf(steps: readonly Step[], otherSteps: readonly Step[]): 
     }
     return pairs
   }
-  pairOff(({ key, answer }) => `${key} ${answer.replaceAll(VOLATILE, '')}`)
+  const outcome = ({ key, answer }: Action): string => `${key} ${answer.replaceAll(VOLATILE, '')}`
+  // Each replica is first compared with itself, or a change could be attributed to the wrong one.
+  pairOff((action) => `${action.step.node} ${outcome(action)}`)
+  pairOff(outcome)
   const changed = pairOff(({ key }) => key)
   pairOff(({ shape }) => shape)
 
@@ -69,6 +72,8 @@ export function changesOf(steps: readonly Step[], otherSteps: readonly Step[]): 
   for (const action of extra)
     if (restarted.has(action.step.node) && otherCounts!.has(action.shape) && !afterStart.has(action.shape))
       extra.delete(action)
+  // A packet of an unknown protocol may have shared a write with another one.
+  for (const action of missing) if (action.step.title === 'TCP' && ownCounts!.has(action.shape)) missing.delete(action)
   const isLate = ({ kind, step }: Change): boolean =>
     kind === 'extra' && (step.node === 'test' || step.atUs > (otherSteps.at(-1)?.atUs ?? 0))
   return [...changes('changed', changed.keys()), ...changes('extra', extra), ...changes('missing', missing)]

@@ -1,13 +1,12 @@
 import type { Violation } from '../../checks/verdict.ts'
 import type { ProcessAtEnd, Trace } from '../../sim/events/trace.ts'
 import type { CodeSite } from '../../sim/machine/kernel.ts'
-import { isPackageFrame, siteText } from '../../sim/process/stack.ts'
+import { isPackageFrame, packageOfFrame, siteText } from '../../sim/process/stack.ts'
 import { clip } from '../text/text.ts'
 import { moment, plural } from '../text/words.ts'
 import type { Change } from './changes.ts'
 import type { Activity } from './readable.ts'
-import { hasProblem } from './selection.ts'
-import { groupsOf, type Step, withoutColours } from './step.ts'
+import { groupsOf, hasProblem, type Step, withoutColours } from './step.ts'
 
 /** A part of a report, as plain text for the terminal, the viewer and the HTML page alike. */
 export interface Section {
@@ -155,10 +154,15 @@ function awaitLines(process: ProcessAtEnd): readonly string[] {
 
 /** Shows the call stacks of relevant steps that a library made, for which the user's line alone explains little. */
 function callerLines(steps: readonly Step[], changes: readonly Change[]): readonly string[] {
-  const isOfPackage = ({ stack, kind }: Step): boolean => kind !== 'response' && stack?.some(isPackageFrame) === true
+  // A driver sends a queued statement when it reads the previous reply, so that stack does not lead to the caller.
+  const isOfPackage = ({ stack = [], kind, source }: Step): boolean =>
+    kind !== 'response' &&
+    stack.some(isPackageFrame) &&
+    (kind !== 'statement' || stack.some(({ file }) => file === source?.file))
+  const shares = siteShares([...steps, ...changes.map(({ step }) => step)].filter(isOfPackage))
   const troubled = new Set(steps.filter(hasProblem).map(({ group }) => group))
   const distinct = (all: readonly Step[]): readonly Step[] =>
-    groupsOf(all, ({ stack }) => keySites(stack!, MAX_ENTRIES).join()).map(([step]) => step!)
+    groupsOf(all, ({ stack }) => keySites(stack!, MAX_SITES, shares).join()).map(([step]) => step!)
   const own = distinct(steps.filter((step) => troubled.has(step.group) && isOfPackage(step))).slice(0, MAX_STACKS)
   const [extra, missing] = ['extra', 'missing'].map(
     (kind) =>
@@ -168,21 +172,30 @@ function callerLines(steps: readonly Step[], changes: readonly Change[]): readon
   )
   return distinct([...own, extra ?? [], missing ?? []].flat()).flatMap((step) => [
     `${step === missing ? 'missing' : time(step.atUs)}  ${clip(stepLine({ ...step, lane: undefined, source: undefined }), 80, '...')}`,
-    ...keySites(step.stack!, MAX_SITES).map((site) => `  at ${site}`),
+    ...keySites(step.stack!, MAX_SITES, shares).map((site) => `  at ${site}`),
   ])
 }
 
-/** Shortens a stack by dropping frames between two of the same file, and the internals of the innermost package. */
-function keySites(stack: readonly CodeSite[], max: number): readonly string[] {
-  const packageOf = ({ file }: CodeSite): string | undefined => /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file)?.[1]
+/** For each frame, the share of the different stacks that contain it. What most of them contain is plumbing. */
+function siteShares(steps: readonly Step[]): ReadonlyMap<string, number> {
+  const stacks = groupsOf(
+    steps.map(({ stack }) => stack!.map(siteText)),
+    String,
+  ).map(([stack]) => [...new Set(stack)])
+  return new Map(groupsOf(stacks.flat(), String).map((same) => [same[0]!, same.length / stacks.length]))
+}
+
+/** Shortens a stack by dropping plumbing, frames between two of the same file, and the internals of the innermost package. */
+function keySites(stack: readonly CodeSite[], max: number, shares?: ReadonlyMap<string, number>): readonly string[] {
   const sites = groupsOf(stack, ({ file, line }) => `${file}:${line}`).map(([site]) => site!)
-  const driver = packageOf(sites[0]!)
-  const isWrapped = sites.some((site) => ![driver, undefined].includes(packageOf(site)))
+  const driver = packageOfFrame(sites[0]!)
+  const isWrapped = sites.some((site) => ![driver, undefined].includes(packageOfFrame(site)))
   const cost = (site: CodeSite, index: number): number =>
     index === 0 || !isPackageFrame(site)
       ? 0
       : 1 +
-        2 * Number(isWrapped && packageOf(site) === driver) +
+        3 * (shares?.get(siteText(site)) ?? 0) +
+        2 * Number(isWrapped && packageOfFrame(site) === driver) +
         Number(site.file === sites[index - 1]!.file && site.file === sites[index + 1]?.file) +
         Number(site.name === '' && site.file === sites[index + 1]?.file) / 2
   return sites

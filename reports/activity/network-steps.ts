@@ -5,7 +5,7 @@ import { type Connection, reaching } from './connections.ts'
 import type { Exchange, Part } from './exchange.ts'
 import { exchangesOf } from './protocols.ts'
 import type { Secrets } from './secrets.ts'
-import type { Position, Step } from './step.ts'
+import { hasProblem, IN_FLIGHT, type Position, type Step } from './step.ts'
 
 const PEER = { client: 'server', server: 'client' } as const
 /** A message that takes longer is marked, because its row may be far from the point where it was sent. */
@@ -44,8 +44,7 @@ export function networkSteps(connections: readonly Connection[], secrets: Secret
         const isOwn =
           step.source?.isIndirect !== true ||
           (index <= first && step.node === connection.client.node && isSameLine(step.source, connection.source))
-        const isRoutine =
-          exchange.isRoutine === true && !precedesError && (step.problem === undefined || step.problem === IN_FLIGHT)
+        const isRoutine = exchange.isRoutine === true && !precedesError && !hasProblem(step)
         const { stack, ...source } = step.source ?? ({} as SourceLine)
         const isRequest = step.kind === 'request' || step.kind === 'statement'
         return {
@@ -94,26 +93,25 @@ function transferOf(connection: Connection, { from, start, end }: Part, noun: st
   const arrived = reaching(receiver.received, end)?.at
   if (arrived !== undefined) return { sent, arrived, source, problem: undefined }
   const isPartial = reaching(receiver.received, start + 1) !== undefined
-  const reason = lossReason(connection, from)
+  const reason = lossReason(connection, from, sent)
   return {
     sent,
     arrived,
     source,
-    problem: reason === undefined ? IN_FLIGHT : `${noun} ${isPartial ? 'cut off' : 'lost'}: ${reason}`,
+    problem: reason === undefined ? `${noun} ${IN_FLIGHT}` : `${noun} ${isPartial ? 'cut off' : 'lost'}: ${reason}`,
   }
 }
 
-export const IN_FLIGHT = 'not delivered before the run ended'
-
 /** Undefined if the data could still arrive. A sender's kernel keeps transmitting after an ordinary close. */
-function lossReason(connection: Connection, from: Side): string | undefined {
+function lossReason(connection: Connection, from: Side, sent: Position): string | undefined {
   const { node, ended } = connection[PEER[from]]
   const sender = connection[from]
   if (sender.ended?.reason === 'crash' && sender.ended.at.order < (ended?.at.order ?? Infinity))
     return `${sender.node} crashed`
   const reasons: Readonly<Record<string, string>> = {
     close: `${node} closed the connection first`,
-    crash: `${node} crashed`,
+    // The receiver may be running again by now.
+    crash: `${node} crashed${sent.atUs > (ended?.at.atUs ?? 0) ? ' earlier' : ''}`,
     exit: `${node} exited`,
     end: 'connection closed',
     ECONNRESET: 'connection reset',

@@ -53,6 +53,7 @@ function isIdlePoll({ request, response }: Exchange): boolean {
 
 /** A long script is named by the first words of its leading comment. */
 function scriptName(script: string): string {
+  if (/^[\da-f]{40}$/.test(script)) return `<script ${script.slice(0, 7)}>`
   if (script.length <= MAX_INLINE_SCRIPT) return `'${script}'`
   return `<${/^\s*--(?:\[\[)?\s*(\S.{0,40})(?=\s)/.exec(script)?.[1] ?? 'script'}>`
 }

@@ -1,6 +1,5 @@
 import type { Violation } from '../../checks/verdict.ts'
-import { IN_FLIGHT } from './network-steps.ts'
-import { groupsOf, type Step, stepText } from './step.ts'
+import { groupsOf, hasProblem, type Step, stepText } from './step.ts'
 
 /** A step in the context of a failure. */
 export interface Row extends Step {
@@ -70,7 +69,7 @@ export function rankedRows(steps: readonly Step[], violation: Violation | undefi
   const keepAlives = new Set(
     groupsOf(
       live.filter(({ kind }) => kind === 'message'),
-      (row) => `${row.node} ${row.to} ${row.title} ${row.preview}`,
+      wording,
     )
       .filter((alike) => alike.length >= MIN_BACKGROUND_REPEATS || alike[0]!.repeats !== undefined)
       .flat(),
@@ -83,6 +82,12 @@ export function rankedRows(steps: readonly Step[], violation: Violation | undefi
   // A heartbeat is also a write, so it ranks between the other writes and the polls.
   demote(live, (row) => background.has(row), isWrite)
   demote(live, (row) => background.has(row) && !isWrite(row), isWrite)
+  const surplus = surplusRows(live)
+  demote(
+    live,
+    (row) => surplus.has(row) && !anchors.has(row),
+    ({ kind }) => kind !== 'log',
+  )
   demote(
     live,
     ({ kind }) => kind === 'log',
@@ -117,6 +122,21 @@ function promote(rows: readonly Row[]): void {
   for (const row of [...changed, ...retries]) row.rank = Math.min(row.rank, 0)
 }
 
+/** Of the messages and statements that differ only in their numbers, all but the best-ranked few. */
+function surplusRows(rows: readonly Row[]): ReadonlySet<Row> {
+  const texts = rows.filter(({ kind, binary }) => (kind === 'message' || kind === 'statement') && binary === undefined)
+  // What happens exactly twice may be a duplicate.
+  const others = groupsOf(texts, wording).flatMap((same) => (same.length === 2 ? [] : same))
+  others.sort((a, b) => a.rank - b.rank)
+  return new Set(
+    groupsOf(others, (row) => wording(row).replaceAll(/\d+/g, '')).flatMap((alike) => alike.slice(MIN_REPEATS)),
+  )
+}
+
+function wording({ node, to, title, preview }: Row): string {
+  return `${node} ${to} ${title} ${preview}`
+}
+
 /** The statements of the transaction that a row is part of or ends. */
 function transactionOf({ lane, order }: Row, rows: readonly Row[]): readonly Row[] {
   const transaction: Row[] = []
@@ -148,10 +168,6 @@ export function keyRows(rows: readonly Row[], maxRows: number): ReadonlySet<Row>
 function demote(rows: readonly Row[], yields: (row: Row) => boolean, isPreferred: (row: Row) => boolean): void {
   const offset = rows.reduce((max, row) => (isPreferred(row) && !yields(row) ? Math.max(max, row.rank + 1) : max), 0)
   for (const row of rows) if (yields(row)) row.rank += offset
-}
-
-export function hasProblem({ problem }: Step): boolean {
-  return problem !== undefined && problem !== IN_FLIGHT
 }
 
 function isWrite({ kind, title, result }: Row): boolean {

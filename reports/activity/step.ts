@@ -73,6 +73,13 @@ export function stepText({ title, preview, result, problem }: Step): string {
   return [title, preview, result && `-> ${result}`, problem && `(${problem})`].filter(Boolean).join(' ')
 }
 
+export const IN_FLIGHT = 'not delivered before the run ended'
+
+/** A message that was merely on its way at the end of the run has no problem. */
+export function hasProblem({ problem }: Step): boolean {
+  return problem !== undefined && problem.replace(/^\w+ /, '') !== IN_FLIGHT
+}
+
 export function withoutColours(text: string): string {
   return text.replace(/\p{Cc}\[[\d;]*m/gu, '')
 }

@@ -152,7 +152,10 @@ function eventStep(event: TraceEvent, next: TraceEvent | undefined, input: unkno
 function faultText(fault: Fault): string {
   // A partition may end earlier than planned, and its end has its own row.
   if (fault.kind === 'partition') return faultWords({ ...fault, forMs: Infinity })
-  return faultWords(fault).replace(/^100 % of messages delayed by (\S+ \S+) (.+) for \1$/, 'delay of $1 on $2')
+  return faultWords(fault).replace(
+    /^100 % of messages delayed by (\S+ \S+) (.+) for \1$/,
+    'delay of $1 on a connection $2',
+  )
 }
 
 function fileStep(record: Exclude<IoRecord, { socket: number }>, event: TraceEvent): Unplaced {

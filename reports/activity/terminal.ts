@@ -1,4 +1,5 @@
 import type { Violation } from '../../checks/verdict.ts'
+import { packageOfFrame } from '../../sim/process/stack.ts'
 import { colours, COLUMNS, glyphsOf, heading, type Style } from '../text/style.ts'
 import { clip, printable, safe, wrap } from '../text/text.ts'
 import { count, moment, plural } from '../text/words.ts'
@@ -26,15 +27,16 @@ export function activityLines(steps: readonly Step[], violation: Violation, styl
   const routeWidth = Math.max(...[...shown].map((row) => routeOf(row, style).length))
   const timeWidth = moment(rows.at(-1)!.atUs / 1000).length
   const lines = [heading(`  TRACE    ${count(shown.size)} of ${plural(rows.length, 'step')}`, style)]
-  let skipped = 0
+  let skipped: Row[] = []
   for (const row of rows) {
     const marks = lanes.advance(row)
     if (!shown.has(row)) {
-      if (row.rank < Infinity && row.kind !== 'log') skipped++
+      skipped.push(row)
       continue
     }
-    if (skipped > 0) lines.push(colour.dim(`${INDENT}... ${plural(skipped, 'step')}`))
-    skipped = 0
+    if (skipped.some(({ rank, kind }) => rank < Infinity && kind !== 'log'))
+      lines.push(colour.dim(`${INDENT}... ${plural(skipped.length, 'step')}`))
+    skipped = []
     const time = INDENT + moment(row.atUs / 1000).padStart(timeWidth)
     const route = `  ${routeOf(row, style).padEnd(routeWidth)}  `
     const [first, ...rest] = textLines(row, COLUMNS - time.length - route.length - marks.length, style)
@@ -92,7 +94,8 @@ function textLines(row: Row, width: number, style: Style): readonly string[] {
   if (row.source !== undefined) {
     const path = safe(`${row.source.file}:${row.source.line}`, style)
     const fits = path.length <= width / 2 && lines.some((line) => line.width + 2 + path.length <= width)
-    const source = (fits ? path : path.slice(path.lastIndexOf('/') + 1)).slice(2 - width)
+    const brief = [packageOfFrame({ file: path }), path.slice(path.lastIndexOf('/') + 1)].filter(Boolean).join(' ')
+    const source = (fits ? path : brief).slice(2 - width)
     const hasRoom = (line: { width: number }): boolean => line.width + 2 + source.length <= width
     if (!lines.some(hasRoom)) lines.push({ text: '', width: 0 })
     const line = lines.find(hasRoom)!

@@ -8,8 +8,7 @@ import type { Telling } from '../trace/row-words.ts'
 import { jsonValue, violationOf } from './exported-run.ts'
 import type { Exported, ExportedRun } from './exported-run.ts'
 import { activityOf } from '../activity/readable.ts'
-import { hasProblem } from '../activity/selection.ts'
-import { groupsOf, stepText } from '../activity/step.ts'
+import { groupsOf, hasProblem, stepText } from '../activity/step.ts'
 
 /** The start of virtual time, matching the nodes' wall clocks. */
 const EPOCH_MS = 1_700_000_000_000n

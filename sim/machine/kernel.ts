@@ -53,6 +53,8 @@ export interface Kernel {
   fail(failure: ProcessFailure): void
   /** Adds a sentence to the summary of the test. It does not affect the run. */
   notice(sentence: string): void
+  /** Tells reports of a variable that the program has set itself, as dotenv does, in case it is a secret. */
+  describeVariable(name: string, value: string): void
   /** Registers what reports need to know about this process. In a traced run, returns the clock of the trace. */
   describe(environment: Readonly<Record<string, string>>, probe: ProcessProbe): { readonly nowUs: number } | undefined
 }

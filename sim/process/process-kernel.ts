@@ -175,6 +175,10 @@ export class ProcessKernel implements Kernel {
     this.node.notices.add(sentence)
   }
 
+  describeVariable(name: string, value: string): void {
+    this.host.secrets.addVariable(name, value)
+  }
+
   describe(environment: Readonly<Record<string, string>>, probe: ProcessProbe): { readonly nowUs: number } | undefined {
     this.host.secrets.add(environment)
     this.host.io?.started(this.node.id, probe)

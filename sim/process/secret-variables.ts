@@ -1,10 +1,12 @@
+import { asciiCase } from '../protocols/decoder.ts'
+
 type Variables = Readonly<Record<string, string | undefined>>
 
 const SECRET_WORD =
-  /(?:secrets?|pass(?:word|wd|phrase)|tokens?|credentials?|apikey)(?:_|\d*$)|(?:^|_)(?:keys?|pass|pw|salt|pepper|jwt|auth|dsn|cookie)(?:_?\d+|_base(?:64)?|_hex|_pem)?$|_pwd$/
+  /(?:secrets?|pass(?:word|wd|phrase)|tokens?|credentials?|authorization|(?:api|access|secret|private|signing|encryption|master)_?key|(?:db|pg)pass)(?:_|\d*$)|(?:^|_)(?:keys?|pass|pw|salt|pepper|jwt|auth|dsn|cookie)(?:_?\d+|_base(?:64)?|_hex|_pem)?$|_pwd$/
 /** Matches names that only look secret, such as `token_ttl` or `cache_key`. */
 const NOT_SECRET =
-  /_(?:file|path|dir|name|url|uri|endpoint|host|header|prefix|type|ttl|ms|seconds|expiry|in|length|table|issuer|audience|algorithm|provider)$|(?:public|publishable|idempotency|routing|partition|primary|sort|cache|lock|queue|stream)_key$/
+  /(?:^|_)max_|_(?:file|path|dir|name|url|uri|endpoint|host|header|prefix|type|ttl|ms|seconds|expiry|in|length|table|issuer|audience|algorithm|provider)$|(?:public|publishable|idempotency|routing|partition|primary|sort|cache|lock|queue|stream)_key$/
 /** Shorter values, and those that match `PLACEHOLDER`, are not masked: they also occur in unrelated text. */
 const MIN_LENGTH = 6
 const PLACEHOLDER = /^(?:postgres|password|secret|enabled|disabled|required|default|undefined)$/i
@@ -18,7 +20,7 @@ const found = new WeakMap<Variables, ReadonlyMap<string, string>>()
 export function secretValues(variables: Variables): ReadonlyMap<string, string> {
   const values = new Map<string, string>()
   for (const [name, value = ''] of Object.entries(variables)) {
-    const words = name.replaceAll(/(?<=[a-z])(?=[A-Z])|[.-]/g, '_').toLowerCase()
+    const words = asciiCase(name.replaceAll(/(?<=[a-z])(?=[A-Z])|[.-]/g, '_'), 'lower')
     const isSecret = SECRET_WORD.test(words) && !NOT_SECRET.test(words)
     const parts = [
       // Output is recorded line by line, and a list of keys is used one at a time.
@@ -41,7 +43,7 @@ export function spellingsOf(value: string): readonly string[] {
     () =>
       encodeURIComponent(value)
         .replaceAll('%20', '+')
-        .replaceAll(/[!'()~]/g, (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`),
+        .replaceAll(/[!'()~]/g, (sign) => `%${asciiCase(sign.charCodeAt(0).toString(16), 'upper')}`),
     () => decodeURIComponent(value),
     () => JSON.stringify(value).slice(1, -1),
     () => JSON.parse(`"${value}"`) as string,
@@ -71,8 +73,17 @@ export class SecretVariables {
     if (this.environments.has(variables)) return
     this.environments.add(variables)
     if (!found.has(variables)) found.set(variables, secretValues(variables))
-    for (const [value, name] of found.get(variables)!)
-      for (const spelling of new Set(spellingsOf(value))) this.spellings.push([spelling, name])
+    this.register(found.get(variables)!)
+  }
+
+  addVariable(name: string, value: string): void {
+    this.register(secretValues({ [name]: value }))
+  }
+
+  private register(values: ReadonlyMap<string, string>): void {
+    for (const [value, name] of values)
+      for (const spelling of spellingsOf(value))
+        if (!this.spellings.some(([known]) => known === spelling)) this.spellings.push([spelling, name])
     this.spellings.sort(([a], [b]) => b.length - a.length)
   }
 

@@ -54,6 +54,11 @@ export function isPackageFrame({ file }: Pick<StackFrame, 'file'>): boolean {
   return /(?:^|[\\/])node_modules[\\/]/.test(file)
 }
 
+/** The name of the installed package that a frame is in. */
+export function packageOfFrame({ file }: Pick<StackFrame, 'file'>): string | undefined {
+  return /^(?:.*\/)?node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file.replaceAll('\\', '/'))?.[1]
+}
+
 function pathOf(file: string): string {
   if (!file.startsWith('file://')) return file
   const path = file.replace(/^file:(?:\/\/\/(?=[A-Za-z]:)|\/\/(?=\/))?|[?#].*/g, '')

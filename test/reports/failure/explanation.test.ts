@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { activityData } from '../../../reports/activity/activity-data.ts'
 import { changesOf } from '../../../reports/activity/changes.ts'
@@ -10,6 +11,7 @@ import { EXPORTS } from '../../../reports/exports/exports.ts'
 import { failureReport } from '../../../reports/failure/failure.ts'
 import { PLAIN } from '../../../reports/text/style.ts'
 import { secretValues } from '../../../sim/process/secret-variables.ts'
+import { project } from '../../programs/support/programs.ts'
 import { failingRun, servicesOf } from '../support/services.ts'
 
 const API = `import { createServer } from 'node:http'
@@ -98,10 +100,56 @@ test('comparing two runs lists extra, missing and changed steps, ignoring order,
   ])
 })
 
+test('a different answer is attributed to the replica that got it', () => {
+  const [own, other] = ['0', '1'].map((answer) =>
+    statements(`SELECT n => ${answer}`, 'SELECT n => 0').map((step) => ({ ...step, node: `api-${step.order + 1}` })),
+  )
+  expect(changesOf(own!, other!).map(({ step }) => step.node)).toEqual(['api-1'])
+})
+
+test('a function that serves as several methods is not named after another one', async () => {
+  const source = `const make = () => async function (isStuck) { await (isStuck && new Promise(() => {})) }
+    const client = { hello: make(), read: make() }
+    await client.hello(false)
+    setInterval(() => {}, 1000)
+    await client.read(true)`
+  const { report } = await failingRun(servicesOf({ 'api.js': source }), () => new Promise(() => {}))
+  expect(report).toMatch(/awaits since \S+ at api.js:1\n +from api.js:5/)
+})
+
+test('a gap in the trace counts every step that it hides', async () => {
+  const { report } = await failingRun(api(), async () => {
+    for (let id = 0; id < 20; id++) await call(`/${id}`)
+    assert.fail()
+  })
+  // Two starts, and four requests with a log line and a response each.
+  expect(report).toMatch(/TRACE .*\n +\.\.\. 14 steps\n.* GET \/4 /)
+})
+
+test.each(['api.js', 'node_modules/shop/index.js'])(
+  'an application in a package has source lines, run as %s',
+  async (entry) => {
+    const folder = project({
+      'package.json': '{ "dependencies": { "shop": "1", "driver": "1" } }',
+      'api.js': `require('shop')`,
+      'node_modules/driver/index.js': `exports.send = async (response) => response.end(await 'sold')`,
+      'node_modules/shop/package.json': '{}',
+      'node_modules/shop/index.js': `require('http').createServer((_, response) => {
+      require('driver').send(response)
+    }).listen(80)`,
+    })
+    const { report } = await failingRun({ api: { run: join(folder, entry) } }, failAfter('/'))
+    expect(report).toMatch(/200 OK sold +node_modules.shop.index.js:2/)
+  },
+)
+
 describe('secret variables', () => {
   test.each([
-    [true, 'STRIPE_SECRET_KEY PGPASSWORD MYSQL_PWD apiKey SECRET_KEY_BASE BOT_TOKEN_2 smtp.pass'],
-    [false, 'PWD TOKEN_URL PASSWORD_FILE ROUTING_KEY AUTH_SERVICE MONKEY TOKENIZER'],
+    [
+      true,
+      'STRIPE_SECRET_KEY PGPASSWORD MYSQL_PWD apiKey SECRET_KEY_BASE BOT_TOKEN_2 smtp.pass API_KEY_LIVE AUTHORIZATION DBPASS',
+    ],
+    [false, 'PWD TOKEN_URL PASSWORD_FILE ROUTING_KEY AUTH_SERVICE MONKEY TOKENIZER MAX_TOKENS API_KEY_HEADER'],
   ])('are recognized by name (%s for %s)', (isSecret, names) => {
     expect(names.split(' ').filter((name) => secretValues({ [name]: 'made-up' }).has('made-up') !== isSecret)).toEqual(
       [],
