@@ -13,7 +13,7 @@ export interface Candidate {
   /** Stored in tokens, such as `lose` or `kill:sender`. */
   readonly id: string
   readonly description: string
-  /** Its share in random runs. */
+  /** The relative probability of this fault in random runs. */
   readonly weight: number
   /** The scales from which its duration is drawn. Missing if it has none. */
   readonly scalesMs?: readonly number[]
@@ -37,7 +37,7 @@ interface NodeFault extends Pick<Candidate, 'id' | 'weight'> {
   readonly make: (node: NodeId, ms: number) => FaultNow
 }
 
-/** These outlast common timeouts, up to 30 s. */
+/** Delays that exceed common timeouts of up to 30 s. */
 export const STALLS_MS = [20, 100, 400, 1500, 1500, 5000, 10_000, 30_000]
 const DOWNTIMES_MS = [20, 100, 400, 2000]
 const SKEWS_MS = [500, 5000, 60_000, 3_600_000]
@@ -112,7 +112,7 @@ const STATUSES = { request: [503, 429, 500], response: [502, 504, 500] }
 
 /** Lists the faults of some groups that are possible at a step. */
 export class Candidates {
-  /** The injected faults that last. */
+  /** The injected faults that have a duration. */
   readonly begun: Fault[] = []
   readonly groups: ReadonlySet<FaultGroup>
   private readonly world: World

@@ -16,7 +16,7 @@ export interface PossibleFault {
 export interface FaultPoint extends Pick<Step, 'id' | 'kind' | 'from' | 'to'>, Pick<StepRequest, 'effect' | 'tables'> {
   readonly name: string
   readonly occurrence: number
-  /** How many earlier occurrences of the step are points. */
+  /** How many earlier occurrences of the same step are fault points too. */
   readonly rank: number
   readonly isToStore: boolean
   readonly isAfterFault: boolean
@@ -26,7 +26,7 @@ export interface FaultPoint extends Pick<Step, 'id' | 'kind' | 'from' | 'to'>, P
 
 type Weights = Readonly<Record<string, number>>
 
-/** The same weight for each fault of a disk or clock. */
+/** Gives all disk and clock faults the same weight. */
 const environment = (role: string): Weights =>
   Object.fromEntries(['disk-error', 'disk-full', 'clock-forward', 'clock-back'].map((id) => [`${id}:${role}`, 0.4]))
 
@@ -52,14 +52,14 @@ const WEIGHTS: Readonly<Record<Step['kind'], Weights>> = {
   file: { 'kill:process': 1, 'power-loss:process': 1, 'deploy:process': 0.3, 'pause:process long': 0.2, ...environment('process') },
   sleep: { 'kill:process': 1, 'power-loss:process': 0.9, 'deploy:process': 0.9, 'pause:process long': 0.7, ...environment('process') },
 }
-/** A program works on a request for a while, whereas a database has answered when the event ends. */
+/** Faults during the handling of a request. They apply to programs, since a database answers within one event. */
 const IN_HANDLER: Weights = {
   'kill:handler': 0.3,
   'power-loss:handler': 0.3,
   'deploy:handler': 0.45,
   'pause:handler long': 0.2,
 }
-/** To its caller, one way for a read to fail looks much like another. */
+/** The faults that are tried on reads. A few are enough, because most failures of a read look alike to its caller. */
 const FOR_READS = /^(?:request (?:lose|deploy:sender|pause:sender)|response (?:delay (?:under|over)|kill:receiver))/
 
 const MIN_TIMEOUT_MS = 20
