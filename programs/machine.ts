@@ -4,6 +4,7 @@ import { UsageError } from '../explore/usage-error.ts'
 import { Builtins } from './builtins/builtins.ts'
 import { receiveSignal } from './builtins/process/signals.ts'
 import { mustBeFunction } from './host/arguments.ts'
+import { preloadsIn, shellWords } from './host/command-line.ts'
 import { isolateInlineClient } from './host/inline-client.ts'
 import { mustBeOutsidePromises } from './host/microtasks.ts'
 import { amongOurs, dateBy } from './host/own-globals.ts'
@@ -107,6 +108,7 @@ function memberOf(spec: ProgramSpec, ctx: ProgramContext, family: Family<Program
     evaluate: (script) => ownRealm().evaluate(script),
     builtin: (name) => builtins.get(name),
     substitutes: spec.modules,
+    searchPath: () => program.process.env['NODE_PATH'] ?? '',
     written: (path) => writtenFile(program, path),
     notSimulated,
     notice: (predicate) => program.notice(predicate),
@@ -131,7 +133,9 @@ function memberOf(spec: ProgramSpec, ctx: ProgramContext, family: Family<Program
     if (spec.exports !== undefined) return spec.exports
     program.idleExitCode = UNSETTLED
     try {
-      return await loader.runMain(spec.file, spec.preload)
+      const flags = shellWords(spec.environment['NODE_OPTIONS'] ?? '')
+      const inherited = preloadsIn(flags).map((name) => name.replace(/^\./, () => `${spec.cwd}/.`))
+      return await loader.runMain(spec.file, [...inherited, ...spec.preload])
     } finally {
       program.idleExitCode = undefined
     }

@@ -1,7 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
-import { shellWords } from '../../programs/builtins/children/commands.ts'
-import { preloadsIn } from '../../programs/builtins/children/launch.ts'
+import { preloadsIn, shellWords } from '../../programs/host/command-line.ts'
 import { resolveFile } from '../../programs/modules/resolve-file.ts'
 import { installed, readPackage } from './package-file.ts'
 

@@ -167,7 +167,7 @@ export class Builtins {
       fs: () => fsOf(program, later),
       net: () => netOf(network, sandbox),
       dgram: () => dgramOf(network),
-      http: () => httpOf({ program, timers, net: netClassesOf(network, sandbox) }, sandbox),
+      http: () => this.withWebClasses(httpOf({ program, timers, net: netClassesOf(network, sandbox) }, sandbox)),
       https: () => httpsOf({ http: this.get('http') as typeof http, tls: this.get('tls') as typeof tls }, sandbox),
       http2: () => http2Of(timers, (name) => this.get(name)),
       tls: () => tlsOf(netClassesOf(network, sandbox), sandbox),
@@ -181,7 +181,7 @@ export class Builtins {
       inspector: () => inspectorOf(program, false),
       'inspector/promises': () => inspectorOf(program, true),
       vm: () => vmOf(program, realm),
-      v8: v8Of,
+      v8: () => v8Of(program),
       dns: () => dnsOf(addresses, later),
       os: () => osOf(program, addresses),
       perf_hooks: () => perfHooksOf(performance),
@@ -218,6 +218,17 @@ export class Builtins {
   private addLazyGlobal(name: string, get: () => unknown): void {
     const set = (value: unknown): unknown => Object.defineProperty(this.globals, name, { value, writable: true })
     Object.defineProperty(this.globals, name, { get, set, enumerable: true, configurable: true })
+  }
+
+  /** Newer versions of Node export these globals from `node:http` too. */
+  private withWebClasses(module: object): object {
+    for (const name of ['WebSocket', 'CloseEvent', 'MessageEvent'].filter((one) => one in module))
+      Reflect.set(
+        module,
+        name,
+        name === 'WebSocket' ? lazyClass(() => this.globals[name]) : Reflect.get(globalThis, name),
+      )
+    return module
   }
 
   /** A module by its name without `node:`. */
@@ -259,6 +270,14 @@ export class Builtins {
         : Object.fromEntries(names.map((key) => [key, () => {}]))
     return simulated(name, real, {}, [], REFUSED[name])
   }
+}
+
+/** Unlike a getter, this loads nothing when a module's exports are copied. */
+function lazyClass(load: () => unknown): unknown {
+  return new Proxy(function lazy() {}, {
+    construct: (_target, items, derived) => Reflect.construct(load() as new () => object, items, derived) as object,
+    get: (_target, key) => Reflect.get(load() as object, key) as unknown,
+  })
 }
 
 /** Adds each line of output to the trace, as a note on the current event. */

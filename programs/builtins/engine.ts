@@ -1,5 +1,6 @@
 import { EventEmitter } from 'node:events'
 import v8 from 'node:v8'
+import { running } from '../host/current.ts'
 import { codedError } from '../host/errors.ts'
 import type { Program } from '../host/program.ts'
 import { REFUSED, refused, simulated } from './refused.ts'
@@ -55,9 +56,41 @@ const HEAP = {
   external_memory: MIBIBYTE,
 }
 
-export function v8Of(): object {
+/** A collection never shows in a program. */
+class GCProfiler {
+  start(): void {}
+
+  stop(): object {
+    return { version: 1, startTime: 0, endTime: 0, statistics: [] }
+  }
+}
+
+/** V8's hooks see the promises of the whole process, and would outlive the program. */
+function promiseHooksOf(program: Program): object {
+  type Hook = (...promises: unknown[]) => void
+  const createHook = (hooks: Readonly<Record<string, Hook | undefined>>): unknown => {
+    const own = Object.entries(hooks).map(([name, hook]) => [
+      name,
+      (...promises: unknown[]) => running === program && hook?.(...promises),
+    ])
+    const stop = v8.promiseHooks.createHook(Object.fromEntries(own)) as () => void
+    program.cleanups.push(stop)
+    return stop
+  }
+  return {
+    createHook,
+    onInit: (init: Hook) => createHook({ init }),
+    onBefore: (before: Hook) => createHook({ before }),
+    onAfter: (after: Hook) => createHook({ after }),
+    onSettled: (settled: Hook) => createHook({ settled }),
+  }
+}
+
+export function v8Of(program: Program): object {
   const shared = ['serialize', 'deserialize', 'Serializer', 'Deserializer', 'DefaultSerializer', 'DefaultDeserializer']
   const own = {
+    GCProfiler,
+    promiseHooks: promiseHooksOf(program),
     getHeapStatistics: () => ({ ...HEAP }),
     getHeapSpaceStatistics: () => [],
     setFlagsFromString: nothing,

@@ -30,9 +30,10 @@ const known = new Map<string, object>()
 function withoutEffect(name: string, real: object, shared: readonly string[], instead: string): object {
   const module: Record<string, unknown> = {}
   for (const [key, descriptor] of Object.entries(Object.getOwnPropertyDescriptors(real))) {
-    // Skip getters, which may print a warning or access the host.
+    // Skip getters, which may print a warning or access the host. One with the name of a class loads that class.
     const value = 'value' in descriptor ? (descriptor.value as unknown) : undefined
-    const isShared = typeof value !== 'function' || shared.includes(key)
+    const isFunction = typeof value === 'function' || (descriptor.get !== undefined && /^[A-Z][a-z]/.test(key))
+    const isShared = !isFunction || shared.includes(key)
     module[key] = isShared ? value : refused(`${name}.${key}`, instead)
   }
   return module

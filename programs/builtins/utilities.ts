@@ -1,6 +1,7 @@
 import assert from 'node:assert'
 import path from 'node:path'
 import util from 'node:util'
+import { parseStack } from '../../sim/process/stack.ts'
 import { type AnyFunction, intercept } from '../host/intercept.ts'
 import type { Program } from '../host/program.ts'
 import { adopt, withAdopted } from '../host/realm/adopt.ts'
@@ -47,6 +48,21 @@ export function assertOf(): object {
   return Object.assign(loose!, { strict, ok: loose })
 }
 
+/** Node's own has the host's paths, and script ids that differ between runs. */
+function getCallSites(count: unknown): readonly object[] {
+  const frames = parseStack(new Error('callers').stack).slice(0, typeof count === 'number' ? count : 10)
+  return adopt(
+    frames.map(({ name = '', file, line, column }) => ({
+      functionName: name.replace(/^.*[. ]/, '').replace('<anonymous>', ''),
+      scriptId: '0',
+      scriptName: file,
+      lineNumber: line,
+      columnNumber: column,
+      column,
+    })),
+  )
+}
+
 /** `node:util`, with the program's arguments, environment and output in place of the host's. */
 export function utilOf(program: Program): object {
   const process = program.process as unknown as NodeJS.Process
@@ -69,6 +85,7 @@ export function utilOf(program: Program): object {
   const replaced = {
     debuglog,
     debug: debuglog,
+    ...('getCallSites' in util && { getCallSites }),
     parseArgs: (config?: util.ParseArgsConfig) =>
       adopt(util.parseArgs({ ...config, args: config?.args ?? process.argv.slice(2) })),
     styleText: (format: never, text: string, options?: { readonly validateStream?: boolean }): unknown => {

@@ -50,6 +50,8 @@ export class Family<Program extends Relative> {
   /** Timers and sockets are numbered across the node. */
   lastNumber = 0
   lastThreadId = 0
+  /** Generated keys are counted across the node, so that no two workers get the same. */
+  keyCount = 0
   private readonly create: (spec: ProgramSpec, index: number) => MemberOf<Program>
   private readonly inboxes = new WeakMap<Program, Map<Program, (() => void)[]>>()
   private disposed: readonly Program[] | undefined

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { unescape } from 'node:querystring'
 import { isBuiltin } from 'node:module'
-import { posix } from 'node:path'
+import { posix, sep } from 'node:path'
 import { decodeText } from './decode-text.ts'
 import { posixPathOf } from './file-urls.ts'
 import { HOME, type Place } from './place.ts'
@@ -13,6 +13,8 @@ export interface ModuleSources {
   readonly place: Place
   /** The `modules` option. */
   readonly substitutes: ReadonlyMap<string, string | false>
+  /** The value of `NODE_PATH`. */
+  searchPath(): string
   /** A file that the program or its test has written. Null if it was deleted, undefined if the host's file applies. */
   written(seenPath: string): Uint8Array | null | undefined
 }
@@ -88,7 +90,23 @@ export class ModuleFinder {
       if (bytes === undefined) break
       throw Object.assign(new Error(`Cannot find module '${specifier}'`), { code: 'MODULE_NOT_FOUND' })
     }
-    return onHost ?? resolveModule(from, target, isImport)
+    try {
+      return onHost ?? this.inSearchPath(from, specifier) ?? resolveModule(from, target, isImport)
+    } catch (error) {
+      // Programs print this error and look for their own specifier in it, so it must not have the host's paths.
+      const { code, message } = error as NodeJS.ErrnoException
+      if (!/^(?:MODULE_NOT_FOUND|ERR_PACKAGE_)/.test(code ?? '')) throw error
+      const seen = message.replace(target, () => specifier).replace(from, () => place.seen(from))
+      throw Object.assign(new Error(seen.replaceAll(place.root + sep, `${HOME}/`)), {
+        code,
+        requireStack: [place.seen(from)],
+      })
+    }
+  }
+
+  private inSearchPath(from: string, specifier: string): string | undefined {
+    const folders = PATH.test(specifier) ? [] : this.sources.searchPath().split(':').filter(Boolean)
+    return folders.map((folder) => this.tryFind(from, posix.resolve(folder, specifier), false)).find(Boolean)
   }
 
   private *candidatesOnDisk(from: string, specifier: string): Generator<string> {

@@ -8,7 +8,7 @@ import { spawn } from '../support/child-process.ts'
 import { outcomes } from './support/outcomes.ts'
 import { output, project, runIn } from './support/programs.ts'
 import fc from 'fast-check'
-import { shellWords } from '../../programs/builtins/children/commands.ts'
+import { shellWords } from '../../programs/host/command-line.ts'
 
 /** Runs the first file. Returns what it printed, followed by the findings. */
 async function start(files: Record<string, string>, options: NodeProgramOptions = {}) {
@@ -74,6 +74,42 @@ test.each(['./src/*.js', './dist/*.js'])('#imports that name %s find the TypeScr
     'src/word.ts': `console.log('ok')`,
   })
   expect(lines).toEqual(['ok'])
+})
+
+test('NODE_OPTIONS preloads modules, and NODE_PATH finds them', async () => {
+  const files = {
+    'main.cjs': `require('lib/word')`,
+    'src/lib/word.js': 'console.log(2)',
+    'first.cjs': 'console.log(1)',
+  }
+  const env = { NODE_OPTIONS: '--enable-source-maps -r ./first.cjs', NODE_PATH: 'none:src' }
+  expect((await start(files, { env })).lines).toEqual(['1', '2'])
+})
+
+test("call sites and the error for a missing module have none of the host's paths", async () => {
+  const { lines } = await start({
+    'main.cjs': `try { require(__dirname + '/none') } catch (error) { console.log(error.message) }
+      console.log(require('util').getCallSites?.()[0].scriptName ?? __filename)
+      Error.prepareStackTrace = (_, [frame]) => frame.getFileName(); console.log(new Error().stack)`,
+  })
+  expect(lines).toEqual(["Cannot find module '/app/none'", 'Require stack:', '- /app/main.cjs', '/app/main.cjs'])
+})
+
+test('every random function of node:crypto repeats, and promise hooks end with their program', async () => {
+  const folder = project({
+    'n1.cjs': `require('v8').promiseHooks.onInit(() => process.uptime())
+      for (const [name, draw] of Object.entries(require('crypto')))
+        if (/^random(?!Fill)/.test(name)) console.log(draw(/UUID/.test(name) ? {} : 16))`,
+  })
+  const first = output(await runIn(folder, ['n1'], { extension: 'cjs' }))
+  expect(first.length).toBeGreaterThan(2)
+  expect(output(await runIn(folder, ['n1'], { extension: 'cjs' }))).toEqual(first)
+})
+
+test('processes of one node generate different RSA keys', async () => {
+  const source = `if (!process.send) require('child_process').fork(__filename)
+    console.log(require('crypto').generateKeyPairSync('rsa', { modulusLength: 512 }).publicKey.export({ format: 'jwk' }).n)`
+  expect((await start({ 'main.cjs': source })).lines).toEqual(Array(2).fill(expect.stringMatching(/^[\w-]{86}$/)))
 })
 
 test('the files option adds and overrides modules', async () => {

@@ -1,22 +1,19 @@
 import type { SpawnOptions } from 'node:child_process'
 import { posix } from 'node:path'
+import { shellWords } from '../../host/command-line.ts'
 import { refusal } from '../../host/errors.ts'
 import type { Program } from '../../host/program.ts'
 import type { Launch } from './launch.ts'
 
-const WORD = /(?:[^\s'"\\;&|<>()]|\\.|'[^']*'|"(?:[^"\\]|\\.)*")+|[;&|<>()\n]+/g
 const FLAG_WITH_VALUE = /^(?:-[repC]|--(?:require|import|loader|eval|print|conditions|env-file))$/
-
-/** Splits a shell command into words and operators, and removes quotes. It expands nothing. */
-export function shellWords(line: string): string[] {
-  return (line.match(WORD) ?? []).map((word) =>
-    word.replaceAll(
-      /\\(.)|'([^']*)'|"((?:[^"\\]|\\.)*)"/g,
-      (_all, escaped?: string, single?: string, double?: string) =>
-        escaped ?? single ?? double!.replaceAll(/\\(["\\$`])/g, '$1'),
-    ),
-  )
-}
+/** A script that stands in for another executable loads none of the service's preloads. */
+const NOT_NODE = { NODE_OPTIONS: undefined }
+const SHELL_BUILT_INS = new Map([
+  ['true', ''],
+  ['false', 'process.exit(1)'],
+  ['pwd', 'console.log(process.cwd())'],
+  ['echo', String.raw`process.stdout.write((process.argv.slice(1).join(' ') + '\n').replace(/^-n (.*)\n/s, '$1'))`],
+])
 
 /** What a command runs: Node, or a script from the `commands` option. Undefined if it is absent. */
 export function launchOf(
@@ -35,7 +32,8 @@ export function launchOf(
 
 function find({ spec, place }: Program, file: string, items: readonly string[]): Launch | undefined {
   const script = spec.commands.get(file) ?? spec.commands.get(posix.basename(file))
-  if (script !== undefined) return { script: place.seen(script), arguments: items }
+  if (script !== undefined) return { script: place.seen(script), arguments: items, env: NOT_NODE }
+  if (SHELL_BUILT_INS.has(file)) return { source: SHELL_BUILT_INS.get(file), arguments: items, env: NOT_NODE }
   return posix.basename(file) === 'node' ? nodeLaunch(items) : undefined
 }
 
@@ -55,6 +53,11 @@ export function nodeLaunch(items: readonly string[]): Launch {
 
 function findInShell(program: Program, line: string): Launch {
   if (program.spec.commands.has(line)) return find(program, line, [])!
+  const [, probe, fallback] = /^([\w./-]+)[^'"|;()`\n]*\|\|(.+)$/.exec(line) ?? []
+  if (probe !== undefined && find(program, probe, []) === undefined) {
+    noticeAbsence(program, probe)
+    return findInShell(program, fallback!.trim())
+  }
   const simple = line.replace(/\s2> ?\/dev\/null$/, '')
   const words = shellWords(simple)
   const assignments = words.splice(
@@ -64,15 +67,23 @@ function findInShell(program: Program, line: string): Launch {
   const [file = '', ...items] = words
   const unquoted = simple.replaceAll(/\\.|'[^']*'|"(?:[^"\\$`]|\\.)*"/g, '')
   const commands = words.filter((_word, index) => index === 0 || /^[;&|(\n]+$/.test(words[index - 1]!))
-  if (/[;&|<>()$`*?\n]/.test(unquoted) && commands.some((word) => find(program, word, [])))
+  if (
+    /[;&|<>()$`*?\n]/.test(unquoted) &&
+    commands.some((word, index) => (index === 0 || !SHELL_BUILT_INS.has(word)) && find(program, word, []))
+  )
     throw refusal(
       `the shell syntax in ${JSON.stringify(line)}`,
       'Use the whole line as a key of the "commands" option.',
     )
   const launch = find(program, file, items)
-  if (launch) return { ...launch, env: Object.fromEntries(assignments.map((word) => word.split(/=(.*)/s))) }
+  if (launch)
+    return { ...launch, env: { ...Object.fromEntries(assignments.map((word) => word.split(/=(.*)/s))), ...launch.env } }
   noticeAbsence(program, file)
-  return { source: 'console.error(`/bin/sh: 1: ${process.argv[1]}: not found`); process.exit(127)', arguments: [file] }
+  return {
+    source: 'console.error(`/bin/sh: 1: ${process.argv[1]}: not found`); process.exit(127)',
+    arguments: [file],
+    env: NOT_NODE,
+  }
 }
 
 function noticeAbsence(program: Program, file: string): void {

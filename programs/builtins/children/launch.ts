@@ -3,6 +3,7 @@ import { Readable, Writable } from 'node:stream'
 import { refusal } from '../../host/errors.ts'
 import type { Ending } from '../../host/family.ts'
 import type { Member, Program } from '../../host/program.ts'
+import { preloadsIn } from '../../host/command-line.ts'
 import { posixPathOf } from '../../modules/file-urls.ts'
 import type { StandardInput } from '../process/standard-streams.ts'
 
@@ -99,12 +100,6 @@ export function inputOf(child: Member | undefined): Writable {
 
 export function stdinOf({ program }: Member): StandardInput {
   return Reflect.get(program.process, 'stdin') as StandardInput
-}
-
-/** The modules that Node's flags load before the main module. */
-export function preloadsIn(flags: readonly string[]): string[] {
-  const words = flags.flatMap((flag) => /^(--[\w-]+)=(.*)/.exec(flag)?.slice(1) ?? flag)
-  return words.filter((_word, index) => /^(?:-r|--require|--import)$/.test(words[index - 1] ?? ''))
 }
 
 function pathOf(given: string | URL): string {

@@ -46,17 +46,18 @@ export function cryptoOf(random: Random, later: Later): object {
     later.complete('crypto.randomInt', () => done(undefined, value))
     return undefined
   }
-  const randomUUID = (): string => {
+  const uuid = (version: 4 | 7): string => {
     const bytes = fill(Buffer.alloc(16))
-    bytes[6] = (bytes[6]! & 15) | 64
+    if (version === 7) bytes.writeUIntBE(Math.floor(later.program.ctx.wallClock), 0, 6)
+    bytes[6] = (bytes[6]! & 15) | (version << 4)
     bytes[8] = (bytes[8]! & 63) | 128
     return bytes.toString('hex').replace(/^(.{8})(.{4})(.{4})(.{4})(.{12})$/, '$1-$2-$3-$4-$5')
   }
+  const randomUUID = (): string => uuid(4)
   const draw = (size: number): Buffer => fill(Buffer.alloc(size))
-  let keyCount = 0
   const newPrivateKey: NewPrivateKey = (type, options) => {
     const { self, kernel } = later.program.ctx
-    return generatePrivateKey(type, options, draw, `${self} ${kernel.incarnation} ${keyCount++}`)
+    return generatePrivateKey(type, options, draw, `${self} ${kernel.incarnation} ${later.program.family.keyCount++}`)
   }
   const webcrypto = {
     getRandomValues: (buffer: ArrayBufferView) =>
@@ -101,6 +102,7 @@ export function cryptoOf(random: Random, later: Later): object {
     randomFill: later.callback(fill as (...items: never[]) => unknown, 'crypto.randomFill'),
     randomInt,
     randomUUID,
+    ...('randomUUIDv7' in real && { randomUUIDv7: () => uuid(7) }),
     getRandomValues: webcrypto.getRandomValues,
     webcrypto,
     subtle: webcrypto.subtle,

@@ -78,10 +78,22 @@ export function fsOf(program: Program, later: Later): object {
   const promises = simulated('fs.promises', real.promises, { ...promisesOf(promised, streams), watch: changes })
   const toSeconds = (time: Time): number => timeMs(time, program.ctx.wallClock) / 1000
   const exists = existsOf(own['access']!, own['accessSync']!)
+  const openAsBlob = async (path: PathLike, options?: { readonly type?: string }): Promise<Blob> =>
+    new Blob([(await promised['readFile']!(path)) as never], options)
   const module = simulated(
     'fs',
     real,
-    { ...own, ...exists, ...streams, ...watchFileOf(files, later), watch, _toUnixTimestamp: toSeconds, Dir, promises },
+    {
+      ...own,
+      ...exists,
+      ...streams,
+      ...watchFileOf(files, later),
+      watch,
+      openAsBlob,
+      _toUnixTimestamp: toSeconds,
+      Dir,
+      promises,
+    },
     ['Stats', 'Dirent'],
   )
   return module

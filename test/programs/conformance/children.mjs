@@ -11,6 +11,7 @@ import { eventsOf, tried } from './support/tell.mjs'
 await tried('absent', () => promisify(execFile)('absent-tool', ['x']))
 await tried('absent, synchronously', () => spawnSync('absent-tool').error.code)
 await tried('absent in a shell', () => promisify(exec)('absent-tool x').catch(({ code }) => code))
+await tried('a fallback in a shell', () => promisify(exec)('absent-tool x 2>/dev/null || echo "not known"'))
 await tried('absent socket', () => once(connect('absent.sock'), 'connect'))
 const upper = `console.log(require('fs').readFileSync(0, 'utf8').toUpperCase(), process.argv[1])`
 await tried('synchronous', () => execFileSync(process.execPath, ['-e', upper, 'b'], { input: 'a', encoding: 'utf8' }))

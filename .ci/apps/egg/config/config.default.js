@@ -1,0 +1,1 @@
+module.exports = { keys: 'test-key', security: { csrf: { enable: false } } }

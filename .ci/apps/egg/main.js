@@ -1,0 +1,1 @@
+require('egg').startCluster({ baseDir: __dirname, port: 3000, workers: 2 })

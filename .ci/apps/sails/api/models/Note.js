@@ -1,0 +1,1 @@
+module.exports = { attributes: { id: { type: 'number', autoIncrement: true }, name: { type: 'string' } } }

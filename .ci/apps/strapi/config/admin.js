@@ -1,0 +1,1 @@
+module.exports = { serveAdminPanel: false, auth: { secret: 'test-key' }, apiToken: { salt: 'test-salt' } }

@@ -1,0 +1,4 @@
+void require('@strapi/strapi')
+  .createStrapi()
+  .load()
+  .then(() => process.exit(0))

@@ -1,0 +1,5 @@
+const argon2 = require('argon2')
+require('./serve.cjs')(async () => {
+  const hash = await argon2.hash('word')
+  return `${await argon2.verify(hash, 'word')} ${hash}`
+})

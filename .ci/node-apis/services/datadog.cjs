@@ -1,0 +1,4 @@
+require('dd-trace').init()
+require('express')()
+  .get('/', (_, response) => response.send('ok'))
+  .listen(process.env.PORT, '127.0.0.1')

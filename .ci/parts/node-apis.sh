@@ -1,0 +1,4 @@
+# Native addons, monitoring tools, gRPC and threads, compared with real Node
+local PATH=$PATH
+project .ci/node-apis 24 --ignore-scripts || return 0
+step 'services answer as on Node, and repeat' 1800 node check.mjs || true
