@@ -6,12 +6,17 @@ import { isSupportedLocale } from '../../host/realm/locale.ts'
 type Variables = Readonly<Record<string, string>>
 
 /** `process.env`, whose values are strings. As in Node the locale is read once, and `TZ` whenever it changes. */
-export function environmentOf(variables: Variables, region: Region): Record<string, string> {
+export function environmentOf(
+  variables: Variables,
+  region: Region,
+  onSet: (name: string, value: string) => void,
+): Record<string, string> {
   region.locale = localeOf(variables)
   region.timeZone = timeZoneOf(variables['TZ'])
   const set = (target: Record<string, string>, name: string | symbol, value: unknown): boolean => {
     if (name === 'TZ') region.timeZone = timeZoneOf(String(value))
     if (name !== '') target[`${name as string}`] = `${value as string}`
+    onSet(name as string, target[name as string] ?? '')
     return true
   }
   return new Proxy(
