@@ -41,7 +41,7 @@ describe('in a workspace', () => {
     expect(lines).toEqual(['root', '/node_modules/hoisted/index.js', '{}', '/app', 'false /root'])
   })
 
-  test('an ambiguous path is pointed out, and cwd resolves it', async () => {
+  test('an ambiguous path outside the package gives a warning, which setting cwd resolves', async () => {
     const files = {
       'apps/api/main.cjs': `${printFile('../../config/word')} console.log(__dirname, process.cwd())`,
       ...workspace,
@@ -51,12 +51,12 @@ describe('in a workspace', () => {
     expect(await start(files, { cwd: '../..' })).toMatchObject({ lines: ['root', '/app/apps/api /app'], notices: '' })
   })
 
-  test('build output with a package.json of its own sees the rest of the build', async () => {
+  test('a build directory with its own package.json can read files from sibling build directories', async () => {
     const files = { '.output/server/main.cjs': printFile('../public/word'), '.output/server/package.json': '{}' }
     expect((await start({ ...files, '.output/public/word': 'ok', '.gitignore': '.output' })).lines).toEqual(['ok'])
   })
 
-  test("pnpm's shell script for a command runs in the package that installed it", async () => {
+  test('a pnpm .bin wrapper runs in the directory of the package that installed it', async () => {
     const { lines } = await start({
       'apps/api/node_modules/.bin/tool': '#!/bin/sh\nexec node  "$basedir/../../../../node_modules/tool/index.js" "$@"',
       ...workspace,
@@ -119,7 +119,7 @@ test('the files option adds and overrides modules', async () => {
   ])
 })
 
-test('modules substitutes packages, built-in modules and files, and can leave a package out', async () => {
+test('the modules option replaces packages, built-in modules and files, and can disable a package', async () => {
   const { lines } = await start(
     {
       'main.mjs': `import a from 'real'; import b from 'node:wasi'; import c from './c.mjs'; import { use } from 'absent/part'
@@ -138,17 +138,17 @@ test.each([
   [{ modules: { a: './none.js' } }, 'modules.a: there is no file'],
   [{ commands: { git: true } }, 'commands.git must be the path'],
   [{ cwd: 'package.json' }, 'cwd: there is no directory'],
-])('%j is refused', (options, message) => {
+])('nodeProgram rejects the options %j', (options, message) => {
   expect(() => nodeProgram(join(project({ 'a.js': '' }), 'a.js'), options as never)).toThrow(message)
 })
 
 describe.each([
   `module.exports = require('./fast.node')`,
   `try { module.exports = require('./fast.node') } catch { throw new Error('Delete your lock file') }`,
-])('an addon without an adapter, loaded by %s,', (source) => {
+])('an unsupported native addon, loaded by %s,', (source) => {
   const native = { ...packageOf('native', source), 'node_modules/native/fast.node': '' }
 
-  test('fails when it is called, and the error names the way out', async () => {
+  test('fails only when it is called, with an error that suggests the modules option', async () => {
     const { lines } = await start({
       'main.mjs': `import { hash } from 'native'; console.log('loaded'); try { hash() } catch {}`,
       ...native,
@@ -157,7 +157,7 @@ describe.each([
   })
 
   test.each([`try { require('native') } catch { fallBack() }`, `import('native').catch(fallBack)`])(
-    'lets %s fall back',
+    'lets a package that probes for it use its fallback: %s',
     async (probe) => {
       const user = packageOf(
         'user',
@@ -170,7 +170,7 @@ describe.each([
   )
 })
 
-test('an executable of the host is absent unless a script stands in for it', async () => {
+test('spawning a host executable fails unless the commands option maps it to a script', async () => {
   const files = {
     'main.cjs': `const { spawnSync, exec } = require('child_process'); console.log(spawnSync('git', ['a']).status)
       exec('A=1 git "b c"', (error, out) => console.log(error?.code ?? out))`,
@@ -190,7 +190,7 @@ test('an uncaught error of a cluster worker fails the run', async () => {
   expect((await start({ 'main.cjs': source })).lines).toEqual(['Error: bug'])
 })
 
-test('the seed decides a race between threads, whose random numbers differ', async () => {
+test('worker threads get different random numbers, and the order of their messages varies with the seed', async () => {
   const source = `import { Worker, parentPort } from 'node:worker_threads'
     const seen = new Set()
     if (parentPort) parentPort.postMessage(Math.random())
@@ -198,7 +198,7 @@ test('the seed decides a race between threads, whose random numbers differ', asy
   expect(await outcomes(source, { seeds: 10 })).toEqual(['a 1 | b 2', 'b 1 | a 2'])
 })
 
-test('vm repeats, and leaves nothing for the next run', async () => {
+test('code run with node:vm is deterministic and leaks no declarations into the next run', async () => {
   const folder = project({
     'n1.cjs': `const vm = require('vm'); vm.runInThisContext('let once'); console.log(vm.runInNewContext('Math.random() + Date()'))`,
   })
@@ -206,7 +206,7 @@ test('vm repeats, and leaves nothing for the next run', async () => {
   expect(output(await runIn(folder, ['n1'], { extension: 'cjs' }))).toEqual([first[0]])
 })
 
-test('a connection to localhost that was meant for another node names the variable and the host', async () => {
+test('connecting to localhost instead of another node gives a hint about the environment variable to change', async () => {
   const folder = project({
     'n1.cjs': `setTimeout(() => require('net').connect(5432), 50)`,
     'db.cjs': `require('net').createServer().listen(5432)`,
@@ -244,7 +244,7 @@ test("programs have Node's globals and the exports of its modules", async () => 
   expect(real.filter((name) => !own.has(name) && !omitted.test(name))).toEqual([])
 })
 
-test('quoted words of a shell command keep their text', () => {
+test('single-quoted shell arguments round-trip through parsing', () => {
   fc.assert(
     fc.property(fc.array(fc.string()), (words) => {
       expect(shellWords(words.map((word) => `'${word.replaceAll("'", "'\\''")}'`).join(' '))).toEqual(words)
