@@ -91,7 +91,7 @@ describe.skipIf(binaries === undefined || REDIS_BIN === '')('the command line', 
   test('finds an unsafe retry after a lost COMMIT reply, and replay warns when the schema has changed', () => {
     const tmp = temporaryFolder()
     const found = spawnSync(
-      ...invocation('run counter --bug blind-retry --seed 1 --runs 100 --bail --jobs 1 --json', tmp),
+      ...invocation('run counter --bug blind-retry --seed 1 --runs 100 --bail --no-shrink --jobs 1 --json', tmp),
     )
     expect(found).toMatchObject({ status: 1 })
     const [token] = /v\d\.counter\.[\w.-]+/.exec(found.stdout)!

@@ -54,21 +54,31 @@ static const char *const FIXED_FILES[][2] = {
 };
 
 static bool is_hidden(const char *path) {
-  // glibc finds the stack of the main thread in the maps.
-  if (starts_with(path, "/proc/self/"))
-    return !starts_with(path, DATA_DIRECTORY) && !starts_with(path, "/proc/self/fd/") && strcmp(path, "/proc/self/maps");
+  if (starts_with(path, "/proc/self/")) return !starts_with(path, DATA_DIRECTORY) && !starts_with(path, "/proc/self/fd/");
   if (!strcmp(path, "/proc/self") || starts_with(path, "/etc/ld.so")) return false;
   return starts_with(path, "/proc/") || starts_with(path, "/sys/") || starts_with(path, "/etc/");
 }
 
+static long open_text(const char *text) {
+  long fd = KERNEL(memfd_create, "");
+  KERNEL(pwrite64, fd, text, strlen(text));
+  return fd;
+}
+
+// glibc looks for the stack of the main thread. The other lines have paths, whose lengths would move the heap.
+static long open_maps(void) {
+  extern void *__libc_stack_end;
+  char line[80];
+  long top = ((long)__libc_stack_end & -4096) + 2 * 4096;
+  sprintf(line, "%lx-%lx rw-p 00000000 00:00 0 [stack]\n", top - STACK_BYTES, top);
+  return open_text(line);
+}
+
 static long open_file(int directory, const char *path, long flags, long mode) {
   if (!strcmp(path, "/dev/urandom") || !strcmp(path, "/dev/random")) return open_random_device();
-  for (size_t index = 0; index < sizeof FIXED_FILES / sizeof *FIXED_FILES; index++) {
-    if (strcmp(path, FIXED_FILES[index][0])) continue;
-    long fd = KERNEL(memfd_create, "");
-    KERNEL(pwrite64, fd, FIXED_FILES[index][1], strlen(FIXED_FILES[index][1]));
-    return fd;
-  }
+  if (!strcmp(path, "/proc/self/maps")) return open_maps();
+  for (size_t index = 0; index < sizeof FIXED_FILES / sizeof *FIXED_FILES; index++)
+    if (!strcmp(path, FIXED_FILES[index][0])) return open_text(FIXED_FILES[index][1]);
   if (is_hidden(path)) return -ENOENT;
   if ((flags & O_TMPFILE) == O_TMPFILE) return -EOPNOTSUPP;
   // MariaDB refuses to follow links, and the path of the data directory has two.
@@ -126,6 +136,9 @@ long file_call(struct call call) {
   case SYS_lstat: return is_hidden(a) ? -ENOENT : normalized(KERNEL(stat, a, b), b);
   case SYS_fstat: return normalized(KERNEL(fstat, fd, b), b);
   case SYS_newfstatat: return is_hidden(b) ? -ENOENT : normalized(KERNEL(newfstatat, fd, b, c, call.d & AT_EMPTY_PATH), c);
+  case SYS_access: return is_hidden(a) ? -ENOENT : UNHANDLED;
+  // MariaDB's recovery gives a copy the owner that stat() has reported.
+  case SYS_chown: case SYS_fchown: case SYS_lchown: case SYS_fchownat: return 0;
   case SYS_statx: return -ENOSYS;
   case SYS_statfs:
   case SYS_fstatfs:

@@ -120,6 +120,7 @@ long host_call(struct call call) {
   switch (call.number) {
   case SYS_getrandom: return fill_randomly(a, call.b);
   case SYS_clock_gettime: return clock_gettime(call.a, b);
+  case SYS_clock_getres: return clock_getres(call.a, b);
   case SYS_getrusage: return memset(b, 0, sizeof(struct rusage)), 0;
   case SYS_times:
     if (a) memset(a, 0, sizeof(struct tms));

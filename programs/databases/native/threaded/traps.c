@@ -117,6 +117,16 @@ static void handle(int signal, void (*handler)(int, siginfo_t *, void *)) {
   sigaction(signal, &(struct sigaction){.sa_sigaction = handler, .sa_flags = SA_SIGINFO | SA_NODEFER | SA_RESTART}, NULL);
 }
 
+// Inside glibc, as in mkstemp(), the real clock is read through the vDSO. Without its pointers, glibc makes system calls.
+static void hide_vdso(void) {
+  enum { VDSO_BYTES = 8192, SEARCHED_WORDS = 128 };
+  extern unsigned long _rtld_global_ro[];
+  unsigned long vdso = getauxval(AT_SYSINFO_EHDR);
+  for (unsigned long *word = _rtld_global_ro; vdso && word < _rtld_global_ro + SEARCHED_WORDS; word++)
+    if (*word > vdso && *word < vdso + VDSO_BYTES && !KERNEL(mprotect, (long)word & -4096, 4096, PROT_READ | PROT_WRITE))
+      *word = 0;
+}
+
 #define LOAD(field) BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, field))
 #define IF_EQUAL(value, action) BPF_JUMP(BPF_JMP | BPF_JEQ, (uint32_t)(value), 0, 1), BPF_STMT(BPF_RET, action)
 
@@ -143,5 +153,6 @@ __attribute__((constructor)) static void start(void) {
   }
   // Not every processor can trap CPUID, but those with transactional memory can.
   KERNEL(arch_prctl, ARCH_SET_CPUID, 0);
+  hide_vdso();
   start_threads(serve);
 }
