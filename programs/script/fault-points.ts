@@ -70,6 +70,9 @@ const STALL_WITHOUT_TIMEOUT_MS = 3000
 const MAX_REPEATED_WRITES = 3
 const MAX_DIFFERENT_WRITES = 8
 const MAX_SIZES = { read: 3, write: 6 }
+const LONG_POLL_MS = 1000
+/** A worker spends most of its time in a long poll, so that is where a real connection breaks. */
+const LOST_LONG_POLL_WEIGHT = 4
 const MIN_POLLS = 6
 const MAX_HASHED_BYTES = 4096
 const MAX_POINTS = 2000
@@ -88,6 +91,7 @@ export class FaultPoints {
   private readonly points: (readonly [Omit<FaultPoint, 'isPoll'>, Series, isNovel: boolean])[] = []
   private readonly series = new Map<string, Series>()
   private readonly ranks = new Map<string, number>()
+  private readonly arrivalsMs = new WeakMap<StepRequest, number>()
   private readonly readLinks = new Set<string>()
   /** The latest lifetime that each service has given to a key, which may be a lock. */
   private readonly leasesMs = new Map<string, number>()
@@ -108,6 +112,7 @@ export class FaultPoints {
   add(step: Step, occurrence: number, window: number, candidates: () => readonly Candidate[]): void {
     const { id, kind, from, to, request, message } = step
     const { evidence } = this
+    if (kind === 'request') this.arrivalsMs.set(request, this.run.world.nowMs)
     if (request.expiresMs !== undefined) this.leasesMs.set(from, request.expiresMs)
     // After a fault, a step may be a retry or part of a restart.
     const key = `${window} ${evidence.faults} ${id}`
@@ -151,6 +156,7 @@ export class FaultPoints {
     const isMinor = isToStore && step.message !== undefined && !isWrite(step.request) && this.readLinks.has(link)
     this.readLinks.add(link)
     const stalls = this.stallsMs(step)
+    const isLongPoll = isToStore && world.nowMs - (this.arrivalsMs.get(step.request) ?? Infinity) >= LONG_POLL_MS
     return candidates.flatMap((candidate) => {
       const { id, scalesMs = [1] } = candidate
       const lasting = id.startsWith('disk') ? scalesMs.slice(-1) : scalesMs
@@ -158,10 +164,12 @@ export class FaultPoints {
       const durations = scalesMs === STALLS_MS ? stalls : [['', drawnMs] as const]
       return durations.flatMap(([name, ms]) => {
         const kind = `${id} ${name}`.trim()
+        const choice = choiceOf(step, occurrence, [candidate, ms], world.nowMs)
+        if (isLongPoll && id === 'lose') return { kind, weight: LOST_LONG_POLL_WEIGHT, choice }
         const weight =
           WEIGHTS[step.kind][kind] ?? (step.kind === 'request' && !isToStore ? IN_HANDLER[kind] : undefined)
         if (weight === undefined || (isMinor && !FOR_READS.test(`${step.kind} ${kind}`))) return []
-        return { kind, weight, choice: choiceOf(step, occurrence, [candidate, ms], world.nowMs) }
+        return { kind, weight, choice }
       })
     })
   }

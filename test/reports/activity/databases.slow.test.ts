@@ -142,3 +142,22 @@ test.skipIf(POSTGRES_BINS.length === 0)('an error in one read with the handshake
     simulation({ services, runs: 5 }, (sim) => sim.withFaults(() => fetch('http://app'), { only: { to: 'db' } })),
   ).rejects.toThrow(/had no listener[^]*connect \S+ ready[^]*FATAL 57P01[^]*in one read with the previous/)
 })
+
+test.skipIf(REDIS_BIN === '')('the reply to a long poll is among the first that are lost', async () => {
+  const source = `import { once } from 'node:events'
+    import net from 'node:net'
+    net.createServer().listen(80)
+    for (let turn = 0; ; turn++) {
+      const socket = net.connect(6379, 'db').on('error', () => {})
+      const words = turn < 6 ? ['SET', 'abcdef'[turn], '1'] : ['BLPOP', 'jobs', '2']
+      const sentMs = Date.now()
+      socket.write('*3\\r\\n' + words.map((word) => '$' + word.length + '\\r\\n' + word + '\\r\\n').join(''))
+      await once(socket, 'data').catch((error) => { if (Date.now() - sentMs >= 2000) throw error })
+    }`
+  const services = { db: redis({ binaries: REDIS_BIN }), ...servicesOf({ 'app.js': source }) }
+  vi.stubEnv('PETREL_REPORT_DIR', project({}))
+  onTestFinished(() => void vi.unstubAllEnvs())
+  await expect(
+    simulation({ services, runs: 3 }, (sim) => sim.withFaults(['network'], () => sim.sleep('20s'))),
+  ).rejects.toThrow('the response to BLPOP jobs from db to app is lost')
+})
