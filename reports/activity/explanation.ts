@@ -16,6 +16,7 @@ export interface Section {
 }
 
 const MAX_ENTRIES = 4
+const MAX_AWAITS = 8
 const MAX_STACKS = 3
 const MAX_SITES = 10
 const LAST_OUTPUT_LINES = 3
@@ -144,11 +145,15 @@ function awaitLines(process: ProcessAtEnd): readonly string[] {
   const innermost = awaits.filter(({ stack }) => !callerSites.has(siteText(stack[0]!)))
   return groupsOf(innermost.length > 0 ? innermost : awaits, ({ stack }) => isPackageFrame(stack[0]!)).flatMap(
     (group) =>
-      firstFew(group, ({ stack, count, sinceUs }) => {
-        const [site, ...callers] = keySites(stack, MAX_ENTRIES)
-        const calls = count > 1 ? ` (${plural(count, 'call')})` : ''
-        return [`awaits since ${time(sinceUs)}${calls} at ${site}`, ...callers.map((caller) => `  from ${caller}`)]
-      }),
+      firstFew(
+        group,
+        ({ stack, count, sinceUs }) => {
+          const [site, ...callers] = keySites(stack, MAX_ENTRIES)
+          const calls = count > 1 ? ` (${plural(count, 'call')})` : ''
+          return [`awaits since ${time(sinceUs)}${calls} at ${site}`, ...callers.map((caller) => `  from ${caller}`)]
+        },
+        MAX_AWAITS,
+      ),
   )
 }
 
@@ -190,8 +195,9 @@ function keySites(stack: readonly CodeSite[], max: number, shares?: ReadonlyMap<
   const sites = groupsOf(stack, ({ file, line }) => `${file}:${line}`).map(([site]) => site!)
   const driver = packageOfFrame(sites[0]!)
   const isWrapped = sites.some((site) => ![driver, undefined].includes(packageOfFrame(site)))
+  const firstOwn = sites.find((site) => !isPackageFrame(site))
   const cost = (site: CodeSite, index: number): number =>
-    index === 0 || !isPackageFrame(site)
+    index === 0 || site === firstOwn || (sites[0] === firstOwn && !isPackageFrame(site))
       ? 0
       : 1 +
         3 * (shares?.get(siteText(site)) ?? 0) +

@@ -64,10 +64,11 @@ function resultOf(message: Message): Part {
     columns.length > 0 ? plural(rows.length, 'row') : isWrite || affectedRows > 0 ? plural(affectedRows, 'row') : 'OK',
   )
   const rows = results.flatMap((result) => rowTexts(result, name !== 'query'))
-  const summary = summaries.join('; ') || 'OK'
+  const warnings = results.reduce((sum, result) => sum + (result.warnings ?? 0), 0)
+  const summary = (summaries.join('; ') || 'OK') + (warnings === 0 ? '' : `, ${plural(warnings, 'warning')}`)
   return {
     ...spanOf(message),
-    title: rows.length === 1 && results.length === 1 ? '' : summary,
+    title: rows.length === 1 && results.length === 1 && warnings === 0 ? '' : summary,
     preview: rows.join(', '),
     details: [['Result', [summary, ...rows].join('\n')]],
   }

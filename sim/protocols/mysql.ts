@@ -53,6 +53,7 @@ export interface MysqlResult {
   readonly columns: readonly Uint8Array[]
   readonly rows: readonly Uint8Array[]
   readonly affectedRows?: number
+  readonly warnings?: number
 }
 
 /** A complete response, with one result for each statement that succeeded. */
@@ -227,10 +228,11 @@ class Parser {
       if (sqlState === '40001') response.inTransaction = false
       return false
     }
-    const [affectedRows = 0] =
-      last[0] === OK || this.has('deprecateEof') ? [fields.length(), fields.length()] : [0, fields.integer(2)]
+    // An EOF packet counts its warnings before the status, and an OK packet after it.
+    const [affectedRows = 0, , warnings] =
+      last[0] === OK || this.has('deprecateEof') ? [fields.length(), fields.length()] : [0, 0, fields.integer(2)]
     const status = fields.integer(2)
-    response.results.push({ columns, rows, affectedRows })
+    response.results.push({ columns, rows, affectedRows, warnings: warnings ?? fields.integer(2) })
     response.inTransaction = (status & STATUS.inTransaction) !== 0
     response.autocommit = (status & STATUS.autocommit) !== 0
     return (status & STATUS.moreResults) !== 0

@@ -156,6 +156,19 @@ describe('secret variables', () => {
     )
   })
 
+  test('are masked in steps and untraced violations if the program loads them itself', async () => {
+    const services = servicesOf({ 'api.js': `process.env.MAPS_KEY = 'leakedvalue'\n${API}` })
+    const { violation } = await failingRun(
+      services,
+      async (sim) => {
+        const key = await call('/leakedvalue')
+        assert.fail(`${key} ${sim.steps()[0]!.request === 'GET /[MAPS_KEY]'}`)
+      },
+      false,
+    )
+    expect(violation.summary).toContain('[MAPS_KEY] true')
+  })
+
   test('are masked in paths, bodies, bytes, every export and untraced violations', async () => {
     const env = { MAPS_KEY: 'LEAK/1 value', DATABASE_URL: 'postgres://me:LEAK%402db@db' }
     const body = async () => {

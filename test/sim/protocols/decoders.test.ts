@@ -84,6 +84,8 @@ const PROTOCOLS = [
       my(1, '\x01', MY_COLUMN, MY_EOF, '\0\0\xf9\xff\xff\xff', MY_EOF) +
         my(1, '\x01', MY_COLUMN, MY_EOF, '\xfb', '\x017', MY_EOF) +
         my(1, '\xff\xbd\x04#40001retry'),
+      my(0, '\x03INSERT t'),
+      my(1, '\0\x01\0\x02\0\x03\0'),
     ],
     expected: [
       'connect OK',
@@ -91,6 +93,7 @@ const PROTOCOLS = [
       'SELECT ? [-7] {n: -7}',
       'SELECT n 2 rows {n: null}, {n: 7}',
       'COMMIT ERROR 1213: retry',
+      'INSERT t 1 row, 3 warnings',
     ],
   },
   {
