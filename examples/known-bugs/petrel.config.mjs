@@ -2,15 +2,15 @@ import assert from 'node:assert/strict'
 import { defineConfig } from 'petrel'
 import { defineSimulation, postgres, redis } from 'petrel/testing'
 
-async function call(path = '/') {
-  const response = await fetch(`http://api:3000${path}`, { signal: AbortSignal.timeout(30_000) })
+const send = (path = '/') => fetch(`http://api:3000${path}`, { signal: AbortSignal.timeout(30_000) })
+
+async function call(path) {
+  const response = await send(path)
   if (!response.ok) throw new Error(await response.text())
   return response.json()
 }
 
-const concurrentCalls = () => [call(), call(), call()]
-
-const allSucceed = () => Promise.all(concurrentCalls())
+const allSucceed = () => Promise.all([call(), call(), call()])
 
 async function allAreCounted() {
   const remaining = await allSucceed()
@@ -18,7 +18,7 @@ async function allAreCounted() {
 }
 
 async function allSettle(sim) {
-  await sim.withFaults(() => Promise.allSettled(concurrentCalls()))
+  await sim.withFaults(() => sim.allSettled([send(), send(), send()]))
   await sim.eventually(async () => assert.equal(await call('/pending'), 0, 'A command never settles'))
 }
 
@@ -29,29 +29,71 @@ async function workerSurvives(sim) {
 }
 
 async function workerResumes(sim) {
-  await sim.withFaults(() => Promise.allSettled([call(), sim.sleep('20s')]))
+  await sim.withFaults(() => sim.allSettled([send(), sim.sleep('20s')]))
   const id = await sim.eventually(call)
   await sim.eventually(async () =>
     assert.ok(await sim.service('db').query(`ZSCORE bull:jobs:completed ${id}`), 'A new job is never processed'),
   )
 }
 
-const bugs = [
-  ['graphile', postgres(), allSucceed],
-  ['sequelize', postgres(), allSucceed],
-  ['rate-limit-postgresql', postgres(), allSucceed],
-  ['postgres', postgres(), allSucceed],
-  ['pg-boss', postgres(), workerSurvives],
-  ['ratelimiter', redis({ persistence: 'always' }), allAreCounted],
-  ['ioredis5', redis({ persistence: 'always' }), allSettle],
-  ['ioredis6', redis({ persistence: 'always' }), allSettle],
-  ['bullmq', redis({ persistence: 'always' }), workerResumes],
-]
+/** A store keeps a value that has long been on disk. If `isDurable`, it also keeps one that it has acknowledged. */
+const keepsValue = (isDurable) => async (sim) => {
+  await call('/first')
+  await sim.sleep('1m')
+  const [write] = await sim.withFaults(() => sim.allSettled([send('/second'), sim.sleep(200)]))
+  assert.match(
+    String(await sim.eventually(call)),
+    isDurable && write.value?.ok ? /second/ : /first|second/,
+    'A value is lost',
+  )
+}
 
-const scenarios = bugs.flatMap(([bug, db, body]) =>
-  [`${bug}-old`, `${bug}-new`].map((name) => {
-    const api = { run: './service.cjs', env: { PACKAGE: name }, ready: 3000, faults: false }
-    return defineSimulation({ name, services: { db, api } }, body)
+const twoWriters = () => Promise.all(['/a', '/b', '/c'].map(call))
+
+/** Node.js closes an idle connection after 5 or 6 seconds, depending on its version. */
+async function survivesIdling(sim) {
+  for (const idleMs of [4990, 5990, 0]) await call().then(() => sim.sleep(idleMs))
+}
+
+const once = () => call()
+
+const onPostgres = { db: postgres() }
+const onRedis = { db: redis({ persistence: 'always' }) }
+const onDisk = { api: { faults: true } }
+const withPeer = { peer: { run: './peer.cjs' }, api: { dependsOn: ['peer'] } }
+
+/** For each bug: its services, its test, and its affected and fixed packages if they are not NAME-old and NAME-new. */
+const bugs = {
+  graphile: [onPostgres, allSucceed],
+  sequelize: [onPostgres, allSucceed],
+  'rate-limit-postgresql': [onPostgres, allSucceed],
+  postgres: [onPostgres, allSucceed],
+  'pg-boss': [onPostgres, workerSurvives],
+  ratelimiter: [onRedis, allAreCounted],
+  ioredis5: [onRedis, allSettle],
+  ioredis6: [onRedis, allSettle],
+  bullmq: [onRedis, workerResumes],
+  lowdb: [onDisk, keepsValue(false), ['lowdb/node']],
+  'lowdb-shared': [{ api: { replicas: 2, host: 'shared' } }, twoWriters, ['lowdb/node']],
+  nedb: [onDisk, keepsValue(false)],
+  'atomic-file': [onDisk, keepsValue(false)],
+  'atomic-directory': [onDisk, keepsValue(true), ['atomic-order-new']],
+  'atomic-order': [{}, once],
+  'persist-read': [{}, once, ['node-persist']],
+  'persist-write': [{}, once, ['node-persist']],
+  lockfile: [{}, once, ['lockfile']],
+  'proper-lockfile': [{}, once, ['proper-lockfile']],
+  ws: [withPeer, allSettle],
+  'socket-io': [withPeer, allSettle],
+  'fetch-truncated': [withPeer, allSettle],
+  'fetch-split': [withPeer, allSucceed, ['node-fetch']],
+  agentkeepalive: [withPeer, survivesIdling],
+}
+
+const scenarios = Object.entries(bugs).flatMap(([BUG, [services, body, packages = [`${BUG}-old`, `${BUG}-new`]]]) =>
+  packages.map((PACKAGE, index) => {
+    const api = { run: './service.cjs', env: { BUG, PACKAGE }, ready: 3000, faults: false, ...services.api }
+    return defineSimulation({ name: `${BUG}-${['old', 'new'][index]}`, services: { ...services, api } }, body)
   }),
 )
 

@@ -13,6 +13,9 @@ function increment(Redis, options) {
 }
 
 const setups = {
+  ...require('./files.cjs'),
+  ...require('./sockets.cjs'),
+
   graphile:
     ({ runMigrations }) =>
     () =>
@@ -64,17 +67,17 @@ const setups = {
   },
 }
 
-async function serve(name) {
-  const call = await setups[name.replace(/-(old|new)$/, '')](require(name))
+async function serve({ BUG, PACKAGE }) {
+  const call = await setups[BUG](require(PACKAGE))
   let pending = 0
   createServer(({ url }, response) => {
     if (url === '/pending') return void response.end(`${pending}`)
     pending++
-    call()
+    call(url.slice(1))
       .then((result) => response.end(JSON.stringify(result ?? null)))
       .catch((error) => response.writeHead(500).end(error.message))
       .finally(() => pending--)
   }).listen(3000)
 }
 
-serve(process.env.PACKAGE)
+serve(process.env)
