@@ -32,18 +32,25 @@ export function runAs(program: Running, work: () => void): void {
   Error.prepareStackTrace = program.stackOf
   // Replaced on every turn, because test runners replace these too and later restore the originals.
   const { nextTick, emit, cwd } = process
-  Object.assign(process, WHILE_RUNNING)
+  setMembers(WHILE_RUNNING as never)
   forms.standIn(true)
   try {
     work()
   } finally {
     forms.standIn(outer !== undefined)
-    Object.assign(process, { nextTick, emit, cwd })
+    setMembers({ nextTick, emit, cwd })
     swapSettings(program.settings)
     setRunning(outer)
     Error.prepareStackTrace = prepareStackTrace
     if (outer === undefined) endTurn()
   }
+}
+
+/** Faster than `Object.assign`, which matters twice in every turn. */
+function setMembers({ nextTick, emit, cwd }: Pick<NodeJS.Process, 'nextTick' | 'emit' | 'cwd'>): void {
+  process.nextTick = nextTick
+  process.emit = emit
+  process.cwd = cwd
 }
 
 const { nextTick: realNextTick, emit: realEmit, cwd: realCwd } = process

@@ -6,7 +6,7 @@ import { crc32 } from 'node:zlib'
 import { folderOf, hash } from './compile-cache.ts'
 
 /** Shorter scripts are not cached, because compiling them is faster than reading a cache entry. */
-const MIN_LENGTH = 1500
+const MIN_LENGTH = 600
 const HASH_BYTES = 40
 const HEADER_BYTES = HASH_BYTES + 4
 

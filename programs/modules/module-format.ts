@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path'
 import { tsconfigOf } from './tsconfig.ts'
 
 const ESM_SYNTAX =
-  /^\s*(?:import(?:\s+\w|\s*[*{'"])|export(?:\s+(?:default|const|let|var|function|class|async)|\s*[{*]))/m
+  /^[^\S\n]*(?:import(?:\s+\w|\s*[*{'"])|export(?:\s+(?:default|const|let|var|function|class|async)|\s*[{*]))/m
 const CJS_SYNTAX = /\brequire\(|\bmodule\.exports\b|\bexports\.\w/
 
 /** The extension decides, then package.json, then tsconfig.json for TypeScript and the syntax for JavaScript. */

@@ -1,3 +1,4 @@
+import { existsSync, realpathSync, statSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, isAbsolute, resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
@@ -9,6 +10,7 @@ import { resolveSubpathImport } from './subpath-imports.ts'
 /** Results by importing file and specifier. Every restart asks again, also for optional packages that are missing. */
 const imported = new Map<string, Map<string, string | Error>>()
 const required = new Map<string, Map<string, string | Error>>()
+const scripts = new Map<string, string | undefined>()
 
 /** Resolves a specifier to a file. Throws Node's error if the module is missing. */
 export function resolveModule(from: string, specifier: string, isImport: boolean): string {
@@ -44,7 +46,7 @@ function search(from: string, specifier: string, isImport: boolean): string {
   if (isAbsolute(plain) || /^\.{1,2}(?:\/|$)/.test(plain)) {
     const path = resolve(dirname(from), plain)
     // Node reads the `main` field of a directory's package.json.
-    if (!isImport && isInPackage(path)) return orElse(byNode, () => resolveFile(path))
+    if (!isImport && isInPackage(path)) return plainScript(from, plain, path) ?? orElse(byNode, () => resolveFile(path))
     return resolveFile(/(?:^|\/)\.{0,2}$/.test(plain) ? resolve(path, 'index') : path) ?? byNode()
   }
   const byImport = (): string | undefined => resolveImport(from, plain)
@@ -55,6 +57,16 @@ function search(from: string, specifier: string, isImport: boolean): string {
   if (!TYPESCRIPT_OR_JSX.test(from)) return orElse(installed, () => resolveAlias(from, plain))
   // TypeScript that is compiled to CommonJS may import a package that has only an `import` entry.
   return resolveAlias(from, plain) ?? orElse(installed, byImport)
+}
+
+/** A shortcut for the usual `require` within a package. Node's resolver takes several times as long. */
+function plainScript(from: string, specifier: string, path: string): string | undefined {
+  if (!isInPackage(from) || !/^\..*\w$/.test(specifier)) return undefined
+  if (!scripts.has(path)) {
+    const file = [path, `${path}.js`].find((one) => existsSync(one) && statSync(one).isFile())
+    scripts.set(path, file && realpathSync.native(file) === file ? file : undefined)
+  }
+  return scripts.get(path)
 }
 
 function resolveImport(from: string, specifier: string): string | undefined {

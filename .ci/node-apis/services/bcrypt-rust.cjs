@@ -1,5 +1,5 @@
 const bcrypt = require('@node-rs/bcrypt')
 require('./serve.cjs')(async () => {
-  const hash = await bcrypt.hash('word', 10)
+  const hash = await bcrypt.hash('word', { cost: 6 })
   return `${await bcrypt.compare('word', hash)} ${hash}`
 })

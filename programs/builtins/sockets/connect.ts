@@ -73,7 +73,7 @@ export function resolveAndConnect(connecting: Connecting): void {
   const family = typeof options.family === 'string' ? Number(options.family.at(-1)) : options.family
   const all = !family && !options.localAddress && (options.autoSelectFamily ?? network.defaults.autoSelectFamily)
   const query = { family, hints: options.hints || (family ? 0 : ADDRCONFIG), ...(all ? { all } : {}) }
-  ;(options.lookup ?? network.lookup)(host, adopt(query), (error, answer, answeredFamily) => {
+  ;(options.lookup ?? network.lookup)(host, options.lookup ? adopt(query) : query, (error, answer, answeredFamily) => {
     if (handle.isClosed) return
     const found = Array.isArray(answer)
       ? (answer as Resolved[])
