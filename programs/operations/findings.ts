@@ -149,6 +149,7 @@ function circumstances({ trial: { kind, operations, target, isSpread }, hit }: T
     lose: `the connection is lost at ${step}`,
     stall: `the network stalls for ${STALL_MS / 1000} s at ${step}`,
     kill: `the process is killed at ${step}`,
+    restart: 'the services restart',
     leak: `up to ${LEAK_REPEATS} calls in a row lose their connection at ${step}`,
   }[kind]
 }

@@ -1,5 +1,5 @@
 import { isWrite } from '../script/step.ts'
-import { Model, NO_MASKS, pathOf, randomPaths } from './model.ts'
+import { type Difference, Model, NO_MASKS, pathOf, randomPaths } from './model.ts'
 import { serialTrials } from './plan-trials.ts'
 import { overlaps, Profile } from './profile.ts'
 import { type Masks, type Preparation, type Spec, type Trial, type TrialResult, unique } from './trial.ts'
@@ -107,6 +107,24 @@ function quickTrial(profile: Profile, name: string): Trial {
   return { ...aloneTrial(name), waitMs: profile.waitMs([name]) }
 }
 
+/**
+ * What the services write when they restart. In a table that an operation changes too, only unrelated new rows are
+ * returned, because anything else may be a lost or repeated effect.
+ */
+function restartEffect(
+  { singles, idle }: Profile,
+  model: Model,
+  results: readonly TrialResult[],
+): { paths: readonly string[]; rows: readonly Difference[] } {
+  const effectOf = ({ changes }: TrialResult): readonly Difference[] => model.differences(changes, idle.changes)
+  const own = singles.flatMap(effectOf)
+  const isShared = ({ table }: Difference): boolean => table === 'observe' || own.some((one) => one.table === table)
+  const isNewRow = ({ column, now }: Difference): boolean =>
+    column === undefined && now !== undefined && !own.some((one) => one.now === now)
+  const effect = results.filter(({ trial }) => trial.kind === 'restart').flatMap(effectOf)
+  return { paths: effect.filter((one) => !isShared(one)).map(pathOf), rows: effect.filter(isShared).filter(isNewRow) }
+}
+
 export function masksOf(profile: Profile, random: readonly string[], results: readonly TrialResult[]): Masks {
   const { spec, singles, idle } = profile
   const tables = unique(
@@ -117,15 +135,17 @@ export function masksOf(profile: Profile, random: readonly string[], results: re
   const pairs = results.filter(({ trial }) => trial.kind === 'serial')
   const varying = { ...NO_MASKS, random: unique([...random, ...profile.idCounters().flatMap(({ paths }) => paths)]) }
   // If the same rows keep being added, only those need to be left out, rather than their whole table.
-  const idleRows = unique(
-    new Model(spec, varying)
-      .differences(idle.later!.changes, idle.changes)
-      .flatMap(({ table, now, isDuplicate }) => (isDuplicate === true ? `${table} ${now}` : [])),
-  )
+  const plain = new Model(spec, varying)
+  const restart = restartEffect(profile, plain, results)
+  const repeated = plain.differences(idle.later!.changes, idle.changes).filter(({ isDuplicate }) => isDuplicate)
+  const idleRows = unique([...repeated, ...restart.rows].map(({ table, now }) => `${table} ${now}`))
   const masks = {
     ...varying,
     idleRows,
-    bookkeeping: profile.bookkeeping(new Model(spec, { ...varying, idleRows }), pairs, tables),
+    bookkeeping: {
+      ...Object.fromEntries(restart.paths.map((path) => [path, 'changes when a service restarts'])),
+      ...profile.bookkeeping(new Model(spec, { ...varying, idleRows }), pairs, tables),
+    },
   }
   const model = new Model(spec, masks)
   const essential = singles.flatMap(({ changes, trial }) => {

@@ -55,7 +55,9 @@ export function planTrials(profile: Profile, isStateless: boolean): readonly Tri
       ]
     }),
   )
-  return [...races, ...names.flatMap((name) => faultTrials(profile, name, isSmall, hasReplicas))]
+  const faults = names.flatMap((name) => faultTrials(profile, name, isSmall, hasReplicas))
+  const restart: Trial = { kind: 'restart', operations: [] }
+  return [...races, ...faults, ...(faults.some(({ kind }) => kind === 'kill') ? [restart] : [])]
 }
 
 function race(profile: Profile, first: string, second: string, step: OwnStep | undefined): Trial {

@@ -79,6 +79,7 @@ export class TrialRun {
       await this.settle()
     } else if (
       this.outage === undefined &&
+      kind !== 'restart' &&
       (operations.length === 0 || (trial.target !== undefined && kind !== 'race'))
     ) {
       const call = operations.length === 0 ? undefined : await this.callAgain()
@@ -106,6 +107,7 @@ export class TrialRun {
     const { run, spec } = this.bench
     const { kind, operations, gapMs = 0, target } = this.trial
     if (kind === 'race') return await this.race()
+    if (kind === 'restart') await run.act(() => this.restartPrograms())
     const calls: CallResult[] = []
     for (const operation of operations) {
       if (calls.length > 0) await run.sleep(gapMs)
@@ -131,6 +133,13 @@ export class TrialRun {
         calls.push(await this.call(operations[0]!))
       }
     return calls
+  }
+
+  private restartPrograms(): void {
+    const { run, spec } = this.bench
+    for (const { node, plan } of run.services.replicas)
+      if (plan.provider === undefined && !plan.isSpared && !spec.fakes.includes(plan.name))
+        run.injector.begin({ kind: 'kill', node: node.id, restartAfterMs: RESTART_MS })
   }
 
   private async race(): Promise<readonly CallResult[]> {

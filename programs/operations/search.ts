@@ -92,7 +92,7 @@ class Round {
   constructor(worlds: Worlds, { profile, random }: Knowledge, results: readonly TrialResult[]) {
     this.worlds = worlds
     this.profile = profile
-    this.results = [profile.idle, ...profile.singles, ...results]
+    this.results = [profile.idle, ...profile.singles, ...results.filter(({ trial }) => trial.kind !== 'restart')]
     this.masks = masksOf(profile, random, results)
     const references = this.results.filter(({ trial }) => trial.kind === 'serial')
     this.judge = new Judge(profile.spec, new Model(profile.spec, this.masks), references)
@@ -210,7 +210,8 @@ class Round {
       `Masked: times of day, new ids${random.length === 0 ? '' : `, and random values in ${list(random)}`}.`,
     )
     const idleTables = this.masks.idleRows.map((row) => row.slice(0, row.indexOf(' {')))
-    if (idleTables.length > 0) this.add('notice', `Left out: the rows that an idle system adds to ${list(idleTables)}.`)
+    if (idleTables.length > 0)
+      this.add('notice', `Left out: the rows that an idle or restarting system adds to ${list(idleTables)}.`)
     if (spec.ignore.length > 0) this.add('notice', `Ignored: ${spec.ignore.join(', ')}.`)
     const excuses = [
       ...Object.entries(this.masks.bookkeeping),

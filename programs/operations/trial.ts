@@ -28,8 +28,9 @@ export interface Trial {
    * - `retry`: one is called twice.
    * - `lose`, `stall`, `kill`: one meets that fault at the target.
    * - `leak`: it loses the target many times, which exhausts a pool that leaks.
+   * - `restart`: the services restart without any operation, which shows what they write when they start.
    */
-  readonly kind: 'serial' | 'race' | 'retry' | 'lose' | 'stall' | 'kill' | 'leak'
+  readonly kind: 'serial' | 'race' | 'retry' | 'lose' | 'stall' | 'kill' | 'leak' | 'restart'
   readonly operations: readonly string[]
   readonly target?: Target | undefined
   /** The longest hold of a race, or the pause between serial operations. */
@@ -46,7 +47,7 @@ export interface Masks {
   readonly random: readonly string[]
   /** The tables and columns whose differences are only warnings, each with the reason. */
   readonly bookkeeping: Readonly<Record<string, string>>
-  /** The masked rows that an idle system keeps adding, each after its table and a space. */
+  /** The masked rows that a system adds when it is idle or restarts, each after its table and a space. */
   readonly idleRows: readonly string[]
   /** Tables that are compared although they expire, because an operation changes nothing else. */
   readonly essential: readonly string[]

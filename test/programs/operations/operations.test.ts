@@ -50,6 +50,15 @@ test('duplicate calls to a service listed in atLeastOnce are accepted', async ()
   expect(await reportOf(check({ operations: { pay: operations.pay }, atLeastOnce: ['bank'] }))).toBe('it passed')
 })
 
+test('what a service writes each time it starts is not blamed on an operation', async () => {
+  const api = { run: './apps/tickets.mjs', env: { ANNOUNCE: 'yes', FIX: 'yes' } }
+  const { notes } = await check({
+    services: { bank: { run: './apps/fake.mjs' }, api },
+    operations: { pay: operations.pay },
+  })
+  expect(notes.join()).toContain('changes when a service restarts: bank/POST /starts')
+})
+
 test('a service crash is reported once, alongside the data loss of the same operation', async () => {
   expect(await reportOf(check({ operations: { notify: post('/notify') } }))).toMatch(
     /2 findings.*lost: notify.*crash: api/,

@@ -2,10 +2,12 @@
 import { createServer } from 'node:http'
 import { setImmediate as tick } from 'node:timers/promises'
 
-const { FIX } = process.env
+const { ANNOUNCE, FIX } = process.env
 const tickets = []
 let seats = 10
 const deliver = () => fetch('http://bank/mail', { method: 'PUT' }).catch(deliver)
+
+if (ANNOUNCE) for (const path of ['starts', 'charges']) await fetch(`http://bank/${path}`, { method: 'POST' })
 
 const routes = {
   '/state': () => ({ seats, tickets }),
