@@ -175,7 +175,12 @@ export class SourceLines {
     // An application such as `shop` often keeps its code in `@shop/core`.
     const names = stack.map((site) => packageOfFrame(site)?.replaceAll(/^@|\/.*/g, '') ?? '')
     const isDirect = (name: string): boolean => manifest.includes(`"${name}":`) || manifest.includes(`"@${name}/`)
-    const index = names.findIndex((name) => this.applications.has(name) || (name !== names[0] && isDirect(name)))
+    // A frame between two of one file is a patch of that file's method, through which all queries pass.
+    const isPatch = (at: number): boolean =>
+      at > 0 && names[at - 1] !== names[at] && stack[at - 1]!.file === stack[at + 1]?.file
+    const index = names.findIndex(
+      (name, at) => (this.applications.has(name) || (name !== names[0] && isDirect(name))) && !isPatch(at),
+    )
     if (index < 0) return this.hasUserCode ? undefined : stack[0]
     this.applications.add(names[index]!)
     return stack[index]

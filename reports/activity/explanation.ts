@@ -43,7 +43,7 @@ export function explanationOf(activity: Activity, violation: Violation): readonl
     },
     {
       name: 'CALLERS',
-      about: 'of steps that failed, were repeated or are missing',
+      about: 'of steps that had a problem, were repeated or are missing',
       lines: callerLines(activity.steps, changes),
     },
     {

@@ -8,6 +8,8 @@ import { type Change, changesOf } from './changes.ts'
 
 const MAX_LINE_LENGTH = 400
 const MAX_DETAIL_LENGTH = 8000
+/** An ORM names every column, which leaves no room for the table and the condition. The details keep the list. */
+const LONG_COLUMN_LIST = /\b(select) (?:(?!\b(?:from|select)\b)[\w"`., ]){120,}(?=from )/gi
 
 /** A run of Node.js programs, decoded and with credentials masked. */
 export interface Activity {
@@ -94,7 +96,7 @@ function redacted(step: Step, secrets: Secrets): Step {
   return {
     ...step,
     binary,
-    title: line(step.title)!,
+    title: line(step.kind === 'statement' ? step.title.replaceAll(LONG_COLUMN_LIST, '$1 ... ') : step.title)!,
     preview: binary === undefined ? line(step.preview) : binaryPreview(binary),
     failure: line(step.failure),
     result: line(step.result),

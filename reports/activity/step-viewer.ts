@@ -160,7 +160,7 @@ function detailsOf(row: PageRow | undefined): readonly string[] {
     repeats && `Repeated ${repeats} times.`,
     source && `${source.file}:${source.line}  ${source.code[source.line - source.firstLine]?.trim() ?? ''}`,
     ...details
-      .filter(([name]) => name !== 'Statement' || title.endsWith('(truncated)'))
+      .filter(([name]) => name !== 'Statement' || title.includes('... '))
       .map(([name, text]) => `${name}:${text.includes('\n') ? `\n${text}`.replaceAll('\n', '\n  ') : ` ${text}`}`),
     ...(stack.length > 1 ? ['Stack:', ...stack.map((site) => `  ${siteText(site)}`)] : []),
   ].filter((line) => typeof line === 'string')

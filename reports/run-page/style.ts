@@ -81,7 +81,7 @@ main { display: flex; flex-direction: column; min-width: 0 }
 .line.violated .words { color: var(--bad); font-weight: 600 }
 .time { flex: none; padding-left: 8px; color: var(--muted); font-variant-numeric: tabular-nums; font-size: 12px } .words { overflow: hidden; text-overflow: ellipsis; padding: 0 8px 0 6px; flex: 1 }
 #card { border-bottom: 1px solid var(--grid); padding-bottom: 6px; margin-bottom: 8px } #card h2 { color: var(--ink); margin: 0 0 2px }
-.odds { color: var(--muted) } #card pre { max-height: 26vh; overflow: auto }
+.odds { color: var(--muted) } #card pre, #because pre { max-height: 26vh; overflow: auto }
 table { border-collapse: collapse; width: 100% } th { font-size: 12px; text-align: left; font-weight: 600; overflow: hidden; text-overflow: ellipsis; white-space: nowrap; padding: 1px 4px 1px 0 }
 th[scope=row] { font-weight: 400; color: var(--muted) } td { padding: 1px 4px 1px 0; overflow: hidden; border-top: 1px solid var(--grid); vertical-align: top }
 td { white-space: nowrap; padding-right: 7px } .fields { overflow-x: auto } .fields h2 { margin: 6px 0 0 }

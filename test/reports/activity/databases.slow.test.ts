@@ -110,7 +110,7 @@ test.skipIf(POSTGRES_BINS.length === 0)(
     gone.connection.stream.end()
     const idle = await open()
     await open('SELECT pg_terminate_backend(' + idle.processID + ')', 'BEGIN', 'LOCK t')
-    await open('SELECT n FROM t')`
+    await open('SELECT ' + Array(50).fill('n').join(', ') + ' FROM t')`
     const db = postgres({ binaries: POSTGRES_BINS[0]!, schema: 'CREATE TABLE t (n int)' })
     const { report } = await failingRun({ db, ...servicesOf({ 'app.js': source }) }, (sim) =>
       sim.eventually(() => false, { timeout: '1s' }),
@@ -121,7 +121,9 @@ test.skipIf(POSTGRES_BINS.length === 0)(
     expect(text).toContain('COMMIT -> OK <== reply lost')
     expect(text).not.toContain('with an open transaction')
     expect(text).toContain('FATAL 57P01')
-    expect(text).toMatch(/no reply to app -> db#5 SELECT n .* held by db#4 holds an open transaction.* db#4 BEGIN/)
+    expect(text).toMatch(
+      /no reply to app -> db#5 SELECT \.{3} FROM t .* held by db#4 holds an open transaction.* db#4 BEGIN/,
+    )
   },
 )
 
