@@ -36,10 +36,11 @@ await scenario.prepare?.()
 let before
 for (let seed = 0; seed <= Number(runs); seed++) {
   const { violations } = await outsidePromises(() => executeRun(scenario, planRun(scenario, seed, scenario.defaults)))
-  if (violations.length > 0) console.log(`seed ${seed}: ${violations[0].summary}`)
+  if (violations.length > 0) process.stdout.write(`seed ${seed}: ${violations[0].summary}\n`)
   if (seed % INTERVAL !== 0) continue
   const { cpuMs, sizes } = usage()
   const perRun = before?.map((ms, at) => Math.round((cpuMs[at] - ms) / INTERVAL))
-  if (perRun) console.log(`${name}, run ${seed} (Node + server): ${perRun.join(' + ')} CPU ms per run, ${sizes}`)
+  if (perRun)
+    process.stdout.write(`${name}, run ${seed} (Node + server): ${perRun.join(' + ')} CPU ms per run, ${sizes}\n`)
   before = cpuMs
 }

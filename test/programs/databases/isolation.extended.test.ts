@@ -60,11 +60,23 @@ async function play(history: string, admin: MysqlSession, sessions: readonly Mys
 async function outcomesOf(connect: () => Promise<MysqlSession>): Promise<Record<string, string[]>> {
   const [admin, ...sessions] = [await connect(), await connect(), await connect(), await connect()]
   const outcomes: Record<string, string[]> = {}
-  for (const sql of ['CREATE DATABASE h', 'USE h', 'CREATE TABLE t (k char PRIMARY KEY, v int)']) await admin(sql)
+  for (const sql of [
+    'CREATE DATABASE h',
+    'USE h',
+    'CREATE TABLE t (k char PRIMARY KEY, v int)',
+    'CREATE TABLE other (a int)',
+  ])
+    await admin(sql)
   for (const level of LEVELS)
     for (const [name, history] of Object.entries(ANOMALIES)) {
       for (const sql of ['TRUNCATE t', "INSERT INTO t VALUES ('x', 0), ('y', 0)"]) await admin(sql)
-      for (const sql of ['USE h', `SET SESSION TRANSACTION ISOLATION LEVEL ${level}`, 'BEGIN'])
+      // MySQL's status shows the wait of a transaction only if it has written something.
+      for (const sql of [
+        'USE h',
+        `SET SESSION TRANSACTION ISOLATION LEVEL ${level}`,
+        'BEGIN',
+        'INSERT INTO other VALUES (1)',
+      ])
         for (const query of sessions) await query(sql)
       outcomes[`${name}, ${level}`] = await play(history, admin, sessions)
     }
@@ -102,6 +114,7 @@ describe.skipIf(MYSQL_BINS.length === 0)('isolation levels', { timeout: 600_000 
     expect(violations).toEqual([])
     expect(simulated['P4, REPEATABLE READ']).toContain('waits, affected 1')
     expect(simulated['P4, SERIALIZABLE']).toContain('ER_LOCK_DEADLOCK')
+    expect(JSON.stringify(simulated)).not.toContain('TIMEOUT')
     expect(simulated).toEqual(await outcomesOf(await startPlainServer(binaries)))
   })
 })
