@@ -99,6 +99,9 @@ function holdsOf(
   }
   // The last response may still change something in memory.
   if (!isStateless && previous !== undefined) holds.push(previous)
+  // On a single shared connection no hold lets the second operation overtake, but from here they take turns.
+  const start = profile.stepsOf(first).find(({ kind, key }) => kind === 'request' && SQL.test(key))
+  if (start !== undefined && (isSmall || first === second)) holds.push(start)
   return unique(holds).filter(isTried)
 }
 
@@ -112,9 +115,12 @@ function faultTrials(profile: Profile, name: string, isSmall: boolean, isSpread:
   // A background job may repair the damage, or cause it, at any time.
   const waitMs =
     idle.steps.length > 0 ? undefined : Math.min(spec.settleMs, Math.max(RECOVERY_MS, profile.waitMs([name])))
+  const laterWaitMs = profile.waitMs([name])
   const at = (kind: Trial['kind'], targets: readonly (Pick<OwnStep, 'target'> | undefined)[]): Trial[] =>
     unique(targets).flatMap((step) =>
-      step ? { kind, operations: [name], target: step.target, waitMs, isSpread: isSpread && kind !== 'leak' } : [],
+      step
+        ? { kind, operations: [name], target: step.target, waitMs, laterWaitMs, isSpread: isSpread && kind !== 'leak' }
+        : [],
     )
   const requests = steps.filter(({ kind }) => kind === 'request')
   const calls = requests.filter(({ to }) => 'run' in (spec.services[to] ?? {}))

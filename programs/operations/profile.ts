@@ -116,9 +116,10 @@ export class Profile {
           kind === 'response' && /^INCR (?=.*(?:id|seq|next))[^*]+$/i.test(key)
             ? tables[counter]?.added[0]?.['value']
             : undefined
+        if (id === undefined) return []
         const paths = Object.entries(tables).flatMap(([table, { added, removed }]) => {
           const isUsedAfter = steps.findIndex((step) => `${step.to}/${step.key.split(' ')[1]}` === table) > index
-          if (id === undefined || removed.length > 0 || !isUsedAfter) return []
+          if (removed.length > 0 || !isUsedAfter) return []
           const found: string[] = []
           mapLeaves(
             added,

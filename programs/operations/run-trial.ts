@@ -83,7 +83,7 @@ export class TrialRun {
       (operations.length === 0 || (trial.target !== undefined && kind !== 'race'))
     ) {
       const call = operations.length === 0 ? undefined : await this.callAgain()
-      await this.settle()
+      await this.settle(trial.laterWaitMs)
       later = { call, changes: (await this.read([])).changes }
     }
     run.watcher = undefined
@@ -240,17 +240,18 @@ export class TrialRun {
     await run.sleep(DRAIN_MS)
   }
 
-  private async settle(): Promise<void> {
+  private async settle(shortWaitMs?: number): Promise<void> {
     const { run, spec } = this.bench
     const { waitMs = spec.settleMs, kind } = this.trial
     await run.until(() => run.injector.lateUntilUs)
-    await run.sleep(waitMs)
+    await run.sleep(shortWaitMs ?? waitMs)
+    const isAfterFault = kind !== 'serial' && kind !== 'race' && shortWaitMs === undefined
     const mayRetry = ({ machine, up }: SimulatedNode): boolean =>
       up &&
       processOf(machine)?.timers.timeouts.some(
         (timer) => timer._repeat === null && timer._idleTimeout <= spec.settleMs,
       ) === true
-    if (kind !== 'serial' && kind !== 'race' && run.services.replicas.some(({ node }) => mayRetry(node)))
+    if (isAfterFault && run.services.replicas.some(({ node }) => mayRetry(node)))
       await run.sleep(Math.max(0, spec.settleMs - waitMs))
     const [late] = await run.untilReady(() => run.services.replicas.filter(({ node }) => !node.lost))
     this.outage ??= late && run.services.explain(late)[0]

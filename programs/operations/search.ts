@@ -116,7 +116,7 @@ class Round {
       const experiments = groups.map(({ anomalies: [first] }) => {
         const { trial } = first!.result
         const judge = { finding: first!.id, seed: worlds.seed, references: this.referencesOf(first!), masks }
-        return { ...preparation, trials: [{ ...trial, waitMs: undefined }], judge }
+        return { ...preparation, trials: [{ ...trial, waitMs: undefined, laterWaitMs: undefined }], judge }
       })
       const references = [
         ...(yield* worlds.separately(

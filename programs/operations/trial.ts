@@ -37,6 +37,8 @@ export interface Trial {
   readonly gapMs?: number
   /** The wait before the state is read. Default: `settle`. */
   readonly waitMs?: number | undefined
+  /** Replaces `waitMs` for the call that follows a fault, which has nothing to recover from. */
+  readonly laterWaitMs?: number | undefined
   /** Each call goes to the next replica, instead of the first. */
   readonly isSpread?: boolean
 }

@@ -78,7 +78,9 @@ export class Kernels {
         // Services often bind to localhost by default, and a script test must reach them unchanged.
         connections.listen(node, call.port, director === undefined ? call.only : undefined)
         if (director !== undefined && call.only === 'loopback')
-          node.notices.add(`${node.id} listens on localhost only. In production, other hosts could not reach it.`)
+          node.notices.add(
+            `${node.id} listens on localhost only, so in production other hosts could not reach port ${call.port}.`,
+          )
         break
       case 'stop-listening':
         connections.stopListening(node, call.port)

@@ -47,6 +47,12 @@ describe.runIf(POSTGRES_BINS.length > 0 && REDIS_BIN)('with PostgreSQL and Redis
     )
   })
 
+  test('a race is found when both calls share one database connection', async () => {
+    expect(await check('one connection', { operations: { take: post('/take') } })).toMatch(
+      /race: take \|\| take.*waits at api -> db: SELECT/,
+    )
+  })
+
   test('an operation that leaks pooled connections is reported as stuck', async () => {
     expect(await check('leak', { operations: { restock: post('/restock') } })).toContain('stuck: restock')
   })

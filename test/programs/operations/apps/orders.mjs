@@ -6,7 +6,10 @@ import pg from 'pg'
 
 const { BUG, WORKER } = process.env
 const ignore = () => {}
-const pool = new pg.Pool({ connectionString: 'postgres://postgres@db/postgres' })
+const pool = new pg.Pool({
+  connectionString: 'postgres://postgres@db/postgres',
+  max: BUG === 'one connection' ? 1 : 10,
+})
 pool.on('error', ignore).on('connect', (client) => client.on('error', ignore))
 const cache = new Redis('redis://cache', { lazyConnect: true }).on('error', ignore)
 const rows = async (sql, values) => (await pool.query(sql, values)).rows
@@ -24,6 +27,11 @@ async function takeStock() {
 const routes = {
   // A lock in memory protects only one replica.
   '/order': () => (queue = queue.catch(ignore).then(takeStock)),
+  '/take': async () => {
+    await sleep(50 * Math.random())
+    const [{ n }] = await rows('SELECT n FROM stock')
+    await rows('UPDATE stock SET n = $1', [n - 1])
+  },
   '/pay': async () => {
     if (isPaid || (await rows('SELECT * FROM payments')).length > 0) return 409
     await rows('INSERT INTO payments VALUES (5)')
