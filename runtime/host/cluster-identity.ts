@@ -36,10 +36,13 @@ export function labelAtStart(dataDirectory: string, { idFile, isAuxiliary = fals
     readLabel(labelFileOf(dataDirectory)) ?? drawLabel(hasDisk(dataDirectory) && !isAuxiliary ? 'proposed' : 'new')
   if (expected === undefined) return label
   if (label.status === 'new' || label.id === expected.id) return expected
+  // A removed server or a copy from before the upgrade has missed the agreement. Only the operator can tell.
+  const adoption =
+    label.status === 'proposed' ? ` If it is this cluster's data from before the upgrade, copy ${idFile} into it.` : ''
   throw new UsageError(
     'other-cluster',
     `${dataDirectory} holds data of another cluster (${describe(label)}), but ${idFile} names cluster ${expected.id}. ` +
-      'Nothing was changed. Use this data with its own configuration, or move it away and replace the node.',
+      `Nothing was changed. Use this data with its own configuration, or move it away and replace the node.${adoption}`,
   )
 }
 
@@ -54,7 +57,7 @@ function describe(label: ClusterLabel | undefined): string {
  * has data and `new` otherwise, and takes the lowest that a peer announces. An id becomes final once every member has
  * announced it, so it is the lowest of all and no member can end up with another. A member that still runs an earlier
  * release announces nothing, and thus keeps the cluster open during a rolling upgrade. Only a `new` node takes a final
- * id that it has not announced itself.
+ * id that it has not announced itself, and a ring's node stops being `new` when it joins.
  */
 export class ClusterIdentity implements ClusterGate {
   label: ClusterLabel
@@ -73,13 +76,14 @@ export class ClusterIdentity implements ClusterGate {
 
   admits(from: NodeId, theirs: ClusterLabel | undefined): boolean {
     const { id, status } = this.label
+    // A stranger may be looking for the previous owner of this address. It may also be a member that is not a seed.
+    if (status === 'new' && theirs?.status !== 'new' && this.host.canJoin(from) && !this.host.isPeer(from)) return false
     if (theirs === undefined) {
       const isAdmitted = status !== 'final' || !(this.host.canJoin(from) || this.members().includes(from))
       return isAdmitted || this.refuse(from, theirs)
     }
     if (status === 'final') return theirs.id === id || theirs.status === 'new' || this.refuse(from, theirs)
     if (theirs.status === 'final') {
-      // A stranger may be looking for the previous owner of this address.
       const isOurs = theirs.id === id || (status === 'new' && this.host.isPeer(from))
       return isOurs ? this.change(theirs) : this.refuse(from, theirs)
     }
@@ -97,6 +101,8 @@ export class ClusterIdentity implements ClusterGate {
     if (lowest < id) this.change({ id: lowest, status })
     else if (members.length > 0 && members.every((node) => node === this.host.self || this.announced.get(node) === id))
       this.change({ id, status: 'final' })
+    else if (status === 'new' && this.host.canJoin(this.host.self) && members.includes(this.host.self))
+      this.change({ id, status: 'proposed' })
   }
 
   private members(): readonly NodeId[] {

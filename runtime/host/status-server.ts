@@ -16,8 +16,7 @@ export interface StatusServer {
 
 /**
  * Serves `GET /healthz` (200 while the node runs, then 503), `GET /readyz` (200 while it can serve clients) and
- * `GET /metrics` (Prometheus format, including the node's
- * services).
+ * `GET /metrics` (Prometheus format, including the node's services).
  */
 export async function serveStatus(
   node: HostedMachine,
@@ -38,7 +37,7 @@ export async function serveStatus(
       const body = { node: self, status, problem, events: figures.events, waiting: figures.waiting }
       end(response, status === 'ok' ? 200 : 503, 'application/json', `${JSON.stringify(body)}\n`)
     } else if (path === '/readyz') {
-      const problems = Object.values(services ?? {}).map(
+      const problems = Object.values(node.isRunning ? (services ?? {}) : {}).map(
         async (service) => service.problem?.() ?? service.whyNotReady?.(),
       )
       const problem = node.isRunning ? (await Promise.all(problems)).find(Boolean) : 'the node is stopping'

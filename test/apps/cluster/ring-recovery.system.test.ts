@@ -5,8 +5,10 @@ import { nodeByItself, type OwnWords } from '../../../apps/cluster/node-by-itsel
 import { findRing } from '../../../apps/cluster/ring/find-ring.ts'
 import { dhtKvSystem as system } from '../../../apps/dht-kv/system.ts'
 import { distriSearchSystem } from '../../../apps/distrisearch/system.ts'
+import type { DhtState } from '../../../nodes/dht/state/state.ts'
 import type { SearchNodeState } from '../../../nodes/distrisearch/state/state.ts'
 import { type HostedMachine, hostMachine, type HostOptions } from '../../../runtime/host/host-machine.ts'
+import { labelFileOf, readLabel } from '../../../runtime/host/data/cluster-files.ts'
 import { silentLog } from '../../../runtime/log/log.ts'
 import { createClusterKey } from '../../../runtime/tls/key-file.ts'
 import { reservePorts } from '../../support/ports.ts'
@@ -51,6 +53,28 @@ test("two rings stay apart when one reuses the address of the other's dead membe
   )
   expect([a!.state().history.events.length, b!.state().history.events.length]).toEqual([2, 2])
   expect((await ask(portOf(b!.url), GET)).status).toBe(404)
+})
+
+test('a ring that is partly upgraded stays apart from a ring that reuses an address', async () => {
+  const [old, upgraded, reused, seed] = (await reservePorts(4)) as [number, number, number, number]
+  const optionsOf = (port: number, seedPort: number): HostOptions =>
+    nodeByItself(system, { port, data: temporaryFolder(), seeds: [`http://127.0.0.1:${seedPort}`] })
+  const eventsOf = (node: HostedMachine): number => (node.state() as DhtState).history.events.length
+  const refusals = (node: HostedMachine): number => node.figures.drops.get('another cluster') ?? 0
+  const { cluster: _cluster, ...withoutId } = optionsOf(old, old)
+  const joiner = optionsOf(upgraded, old)
+  const nodes = [await host(withoutId), await host(joiner), await host(optionsOf(reused, old))] as const
+  await until(() => nodes.every((node) => eventsOf(node) === 3))
+  await until(() => readLabel(labelFileOf(joiner.dataDirectory))?.status === 'proposed')
+  await nodes[2].kill()
+
+  // While its seed is down, the new node hears only from the wrong ring.
+  const stranger = await host(optionsOf(reused, seed))
+  await until(() => refusals(stranger) > 0)
+  const before = refusals(nodes[1])
+  await host(optionsOf(seed, seed))
+  await until(() => eventsOf(stranger) > 1 && refusals(nodes[1]) > before)
+  expect([nodes[0], nodes[1], stranger].map(eventsOf)).toEqual([3, 3, 2])
 })
 
 test('a configured first node without its disk waits for the others, then rejoins without a false 404', async () => {

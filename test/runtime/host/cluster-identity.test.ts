@@ -1,4 +1,4 @@
-import { readdirSync } from 'node:fs'
+import { copyFileSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { drawLabel, labelFileOf, readLabel, writeLabel } from '../../../runtime/host/data/cluster-files.ts'
@@ -81,7 +81,9 @@ test('data from before ids is refused by a new cluster, and left as it is', asyn
   writeDisk(dataDirectory, OLD_DISK)
   writeLabel(idFile, drawLabel('final'))
   await expect(hosted('a', {}, { dataDirectory, cluster: { idFile, members: () => ['a'] } })).rejects.toThrow(
-    'holds data of another cluster',
+    /holds data of another cluster.*before the upgrade, copy/,
   )
   expect(readdirSync(dataDirectory)).toEqual(['disk'])
+  copyFileSync(idFile, labelFileOf(dataDirectory))
+  expect((await hosted('a', {}, { dataDirectory, cluster: { idFile, members: () => ['a'] } })).isRunning).toBe(true)
 })

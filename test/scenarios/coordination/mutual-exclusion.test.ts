@@ -1,4 +1,6 @@
 import { describe, expect, test } from 'vitest'
+import { always } from '../../../checks/property.ts'
+import type { ParticipantState } from '../../../nodes/mutual-exclusion/participant.ts'
 import { planRun } from '../../../explore/plan/plan-run.ts'
 import { executeRun } from '../../../explore/run/run.ts'
 import type { RunResult } from '../../../explore/result.ts'
@@ -13,6 +15,18 @@ const planOf = (seed: number, bug?: string): ReturnType<typeof planRun> =>
 const run = (seed: number, bug?: string): RunResult => executeRun(mutualExclusion, planOf(seed, bug))
 const broken = ({ violations }: RunResult): readonly string[] => violations.map(({ property }) => property)
 
+const inRequestOrder = always(
+  'requests are granted by number, then by name',
+  (_view, last: { own: number; id: string }, { id, role, state }) => {
+    const lock = role === 'server' ? (state as ParticipantState | undefined)?.lock : undefined
+    if (lock?.isInside !== true) return undefined
+    if (lock.own < last.own || (lock.own === last.own && id < last.id)) return `${id} was overtaken by ${last.id}`
+    Object.assign(last, { own: lock.own, id })
+    return undefined
+  },
+  () => ({ own: 0, id: '' }),
+)
+
 describe('Ricart-Agrawala mutual exclusion', () => {
   test('grants the lock to one node at a time, and eventually to every requester', () => {
     const results = SEEDS.map((seed) => run(seed))
@@ -21,6 +35,13 @@ describe('Ricart-Agrawala mutual exclusion', () => {
     ).toEqual([])
     const seen = new Set(results.flatMap(({ sometimes }) => Object.keys(sometimes)))
     expect([...seen].sort()).toEqual(['a node waits until another leaves', 'two nodes ask with the same number'])
+  })
+
+  test('grants requests in their total order, unless a restart forgets the numbers', () => {
+    const scenario = { ...mutualExclusion, properties: () => [inRequestOrder] }
+    const isBroken = (seed: number, bug?: string): boolean => broken(executeRun(scenario, planOf(seed, bug))).length > 0
+    expect(SEEDS.filter((seed) => isBroken(seed))).toEqual([])
+    expect(SEEDS.some((seed) => isBroken(seed, 'forgotten-number'))).toBe(true)
   })
 
   test('is unavailable while any node is down, since all must agree', () => {
