@@ -2,14 +2,16 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSy
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { temporaryFolder } from '../support/temp-folder.ts'
+import { petrelInProcess } from './support/in-process.ts'
 import { endedBy, petrel } from './support/petrel.ts'
-import { EXTENDED } from '../support/extended.ts'
+import { EXTENDED, sample } from '../support/extended.ts'
 
 const SHORT = ['chaos', 'raft-kv', '--nodes', '3', '--clients', '2', '--operations', '40', '--duration', '2s'] as const
 
-test('chaos runs a plan against real processes, keeps the history, and leaves nothing else behind', () => {
+test('chaos runs a plan against real processes, and keeps only the history and a recording that detects damage', async () => {
   const folder = temporaryFolder()
-  const { stdout } = petrel(folder, [...SHORT, '--seed', '3', '--directory', 'kept', '--json'])
+  const arguments_ = [...SHORT, '--seed', '3', '--record', 'recording']
+  const { stdout } = petrel(folder, [...arguments_, '--directory', 'kept', '--json'])
   const document = JSON.parse(stdout)
   expect(document).toMatchObject({ schema: 1, command: 'chaos', scenario: 'raft-kv', runs: 1, failures: [] })
   expect(document).toMatchObject({ verdict: 'ok' })
@@ -17,9 +19,36 @@ test('chaos runs a plan against real processes, keeps the history, and leaves no
   expect(readdirSync(join(folder, 'kept'))).toEqual(['history-0x3.jsonl'])
   const lines = readFileSync(join(folder, 'kept', 'history-0x3.jsonl'), 'utf8')
   expect(lines).toContain('"type":"invoke"')
-  const checked = petrel(folder, ['check', 'kept/history-0x3.jsonl', '--model', 'found-dictionary'])
+  const checked = await petrelInProcess(folder, ['check', 'kept/history-0x3.jsonl', '--model', 'found-dictionary'])
   expect(checked).toMatchObject({ status: 0, stderr: '' })
-}, 60_000)
+
+  expect(petrel(folder, arguments_)).toMatchObject({
+    status: 64,
+    stderr: expect.stringContaining('Choose a new folder'),
+  })
+  const replayed = await petrelInProcess(folder, ['replay', 'recording'])
+  expect(replayed).toMatchObject({ status: 0, stdout: expect.stringContaining('NO DIVERGENCE') })
+  for (const server of ['n1', 'n2', 'n3']) expect(replayed.stdout).toContain(`  ${server} since `)
+  const server = join(folder, 'recording', 'seed-0x3', 'n1')
+  const segment = join(server, readdirSync(server)[0]!)
+  const bytes = readFileSync(segment)
+  bytes[bytes.length >> 1]! ^= 0x10
+  writeFileSync(segment, bytes)
+  expect(await petrelInProcess(folder, ['replay', 'recording'])).toMatchObject({
+    status: 64,
+    stderr: expect.stringContaining(readdirSync(server)[0]!),
+  })
+  truncateSync(segment, bytes.length - 1)
+  expect(await petrelInProcess(folder, ['replay', 'recording'])).toMatchObject({
+    status: 64,
+    stderr: expect.stringMatching(/was [\d,]+ bytes long but is now [\d,]+, according to contents\.json/),
+  })
+  rmSync(segment)
+  expect(await petrelInProcess(folder, ['replay', 'recording'])).toMatchObject({
+    status: 64,
+    stderr: expect.stringContaining('is missing, according to contents.json'),
+  })
+})
 
 test.runIf(EXTENDED)(
   'chaos runs dht-kv as real processes and lists the properties that it cannot check',
@@ -54,7 +83,7 @@ test.runIf(EXTENDED)(
 
 // Processes are found through /proc.
 describe.runIf(process.platform === 'linux')('stopping chaos', () => {
-  for (const signals of [['SIGINT'], ['SIGINT', 'SIGINT'], ['SIGTERM']] as const)
+  for (const signals of sample([['SIGINT'], ['SIGINT', 'SIGINT'], ['SIGTERM']] as const, 1))
     test(`with ${signals.join(' and ')} leaves no processes and only the history file`, async () => {
       const folder = temporaryFolder()
       const place = { TMPDIR: join(folder, 'tmp') }
@@ -77,38 +106,6 @@ describe.runIf(process.platform === 'linux')('stopping chaos', () => {
       expect(readdirSync(folder).filter((name) => name !== 'tmp' && !name.endsWith('-0x1.jsonl'))).toEqual([])
     }, 90_000)
 })
-
-test('a chaos recording replays without divergence, and damaged recordings or reused folders are rejected', () => {
-  const folder = temporaryFolder()
-  const arguments_ = [...SHORT, '--seed', '5', '--record', 'recording']
-  expect(petrel(folder, arguments_)).toMatchObject({ status: 0 })
-  expect(petrel(folder, arguments_)).toMatchObject({
-    status: 64,
-    stderr: expect.stringContaining('Choose a new folder'),
-  })
-  const replayed = petrel(folder, ['replay', 'recording'])
-  expect(replayed).toMatchObject({ status: 0, stdout: expect.stringContaining('NO DIVERGENCE') })
-  for (const server of ['n1', 'n2', 'n3']) expect(replayed.stdout).toContain(`  ${server} since `)
-  const server = join(folder, 'recording', 'seed-0x5', 'n1')
-  const segment = join(server, readdirSync(server)[0]!)
-  const bytes = readFileSync(segment)
-  bytes[bytes.length >> 1]! ^= 0x10
-  writeFileSync(segment, bytes)
-  expect(petrel(folder, ['replay', 'recording'])).toMatchObject({
-    status: 64,
-    stderr: expect.stringContaining(readdirSync(server)[0]!),
-  })
-  truncateSync(segment, bytes.length - 1)
-  expect(petrel(folder, ['replay', 'recording'])).toMatchObject({
-    status: 64,
-    stderr: expect.stringMatching(/was [\d,]+ bytes long but is now [\d,]+, according to contents\.json/),
-  })
-  rmSync(segment)
-  expect(petrel(folder, ['replay', 'recording'])).toMatchObject({
-    status: 64,
-    stderr: expect.stringContaining('is missing, according to contents.json'),
-  })
-}, 90_000)
 
 test('reports an unusable data or recording folder', () => {
   const folder = temporaryFolder({ file: '' })

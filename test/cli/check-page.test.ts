@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { temporaryFolder } from '../support/temp-folder.ts'
 import { hasBrowser, inBrowser } from './support/browser.ts'
-import { petrel } from './support/petrel.ts'
+import { petrelInProcess } from './support/in-process.ts'
 
 const line = (fields: object) => `${JSON.stringify(fields)}\n`
 const call = (process: string, input: object, output: unknown, invoked: number, returned: number) =>
@@ -19,30 +19,30 @@ const STALE =
   call(HOSTILE, { action: 'set', key: HOSTILE, value: HOSTILE }, null, 0, 9000) +
   line({ type: 'info', process: 'dora', input: { action: 'set', key: 'y', value: 3 }, error: HOSTILE, invoked: 500 })
 
-function pageOf(files: Readonly<Record<string, string>>, model: string): string {
+async function pageOf(files: Readonly<Record<string, string>>, model: string): Promise<string> {
   const folder = temporaryFolder(files)
-  petrel(folder, ['check', ...Object.keys(files), '--model', model, '--html', 'page.html'])
+  await petrelInProcess(folder, ['check', ...Object.keys(files), '--model', model, '--html', 'page.html'])
   return join(folder, 'page.html')
 }
 
 /** Evaluates a script in the page and expects no page errors. */
-function ask(page: string, script: string): unknown {
-  const { value, problems } = inBrowser(page, script) as { readonly value: unknown; readonly problems: unknown }
+async function ask(page: string, script: string): Promise<unknown> {
+  const { value, problems } = (await inBrowser(page, script)) as { readonly value: unknown; readonly problems: unknown }
   expect(problems).toEqual([])
   return value
 }
 
-test('the page is self-contained', () => {
-  const html = readFileSync(pageOf({ 'stale.jsonl': STALE }, 'dictionary'), 'utf8')
+test('the page is self-contained', async () => {
+  const html = readFileSync(await pageOf({ 'stale.jsonl': STALE }, 'dictionary'), 'utf8')
   expect(html).not.toMatch(/<(?:link|img|iframe)\b|\bimport\b *[('"]|https?:/)
   expect(html.match(/<\/script>/g)).toHaveLength(2)
   expect(html).toContain("default-src 'none'")
 })
 
 describe.skipIf(!hasBrowser)('the timeline page', { timeout: 120_000 }, () => {
-  test('explains and draws the violation, selects on click and escapes hostile strings', () => {
-    const page = pageOf({ 'stale.jsonl': STALE }, 'dictionary')
-    const answer = ask(
+  test('explains and draws the violation, selects on click and escapes hostile strings', async () => {
+    const page = await pageOf({ 'stale.jsonl': STALE }, 'dictionary')
+    const answer = (await ask(
       page,
       `const before = colours()
        const told = [text('verdict'), text('name'), text('because'), document.getElementById('key').value]
@@ -52,7 +52,13 @@ describe.skipIf(!hasBrowser)('the timeline page', { timeout: 120_000 }, () => {
        press('n')
        const searched = [text('matches'), text('selected')]
        return { before, told, third, searched, images: document.images.length }`,
-    ) as { before: Readonly<Record<string, number>>; told: string[]; third: string; searched: string[]; images: number }
+    )) as {
+      before: Readonly<Record<string, number>>
+      told: string[]
+      third: string
+      searched: string[]
+      images: number
+    }
     expect(answer.told.slice(0, 2)).toEqual(['FAIL', 'stale.jsonl as dictionary'])
     expect(answer.told[2]).toContain('a contradiction')
     expect(answer.third).toMatch(/^T3, process carol: read x -> 1 · ok · key x · from 6\.000000 s to 7\.000000 s$/)
@@ -63,10 +69,10 @@ describe.skipIf(!hasBrowser)('the timeline page', { timeout: 120_000 }, () => {
     expect(answer.before['#b9c7d8']).toBeGreaterThan(100)
   })
 
-  test('supports keyboard navigation and searching across all keys', () => {
-    const page = pageOf({ 'stale.jsonl': STALE }, 'dictionary')
+  test('supports keyboard navigation and searching across all keys', async () => {
+    const page = await pageOf({ 'stale.jsonl': STALE }, 'dictionary')
     expect(
-      ask(
+      await ask(
         page,
         `const key = document.getElementById('key')
          key.value = '-1'
@@ -96,11 +102,11 @@ describe.skipIf(!hasBrowser)('the timeline page', { timeout: 120_000 }, () => {
     })
   })
 
-  test('shows a valid order for a passing history and switches between files', () => {
+  test('shows a valid order for a passing history and switches between files', async () => {
     const good =
       call('a', { action: 'set', key: 'x', value: 1 }, null, 0, 10) + call('b', { action: 'get', key: 'x' }, 1, 5, 20)
-    const page = pageOf({ 'good.jsonl': good, 'stale.jsonl': STALE }, 'dictionary')
-    const answer = ask(
+    const page = await pageOf({ 'good.jsonl': good, 'stale.jsonl': STALE }, 'dictionary')
+    const answer = await ask(
       page,
       `const first = text('name')
        const file = document.getElementById('file')
@@ -116,13 +122,13 @@ describe.skipIf(!hasBrowser)('the timeline page', { timeout: 120_000 }, () => {
     expect((answer as { points: number }).points).toBeGreaterThan(10)
   })
 
-  test('draws and searches 30,000 operations', () => {
+  test('draws and searches 30,000 operations', async () => {
     let many = ''
     for (let at = 0; at < 30_000; at++) {
       many += call(`p${at % 20}`, { action: 'set', key: `k${at % 7}`, value: at }, null, at, at + 15)
     }
-    const page = pageOf({ 'many.jsonl': many }, 'dictionary')
-    const answer = ask(
+    const page = await pageOf({ 'many.jsonl': many }, 'dictionary')
+    const answer = (await ask(
       page,
       `const all = colours()['#b9c7d8'] ?? 0
        type('=29998')
@@ -132,7 +138,7 @@ describe.skipIf(!hasBrowser)('the timeline page', { timeout: 120_000 }, () => {
        const selected = text('selected').slice(0, 36)
        type('write')
        return { all, told: [text('about').slice(0, 17), one, text('matches'), selected] }`,
-    ) as { all: number; told: readonly string[] }
+    )) as { all: number; told: readonly string[] }
     expect(answer.all).toBeGreaterThan(10_000)
     expect(answer.told).toEqual([
       '30,000 operations',

@@ -28,7 +28,7 @@ describe.each(releases)('cluster data from %s', (release) => {
     const client = ['client', 'raft-kv', '--directory', folder, '--timeout', '60s']
     const { stdout } = present.run(folder, client, acknowledged.map(get).join(''))
     expect(stdout.trimEnd().split('\n')).toEqual(acknowledged.map(([, value]) => value ?? 'there is nothing'))
-    const written = present.run(folder, [...client, 'cas', 'bird', 'gull', 'petrel'])
+    const written = await present.call(folder, [...client, 'cas', 'bird', 'gull', 'petrel'])
     expect(written).toMatchObject({ status: 0, stdout: 'ok\n' })
     cluster.signal('SIGINT')
     expect(await cluster.closed).toBe(0)

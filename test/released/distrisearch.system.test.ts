@@ -6,7 +6,6 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { running } from '../apps/cluster/support/running.ts'
 import { reservePorts } from '../support/ports.ts'
 import { PUBLIC_TEST_VALUE, SEARCH_PORT, UPLOADS, WATCHED, writeTestKey } from './support/make-search.ts'
-import { mustRun } from './support/petrel.ts'
 import { present, releasesWith, unpacked } from './support/releases.ts'
 
 const FILES: Readonly<Record<string, string>> = { ...UPLOADS, [WATCHED.path]: WATCHED.text }
@@ -21,10 +20,8 @@ describe.each(releasesWith('distrisearch'))('DistriSearch data from %s', { timeo
     const cluster = running(['up', 'distrisearch', '--directory', 'cluster', '--folder', 'watched'], folder)
     await cluster.says(/(?:[^]*?process \d+\n){3}/)
     await expectContents(folder, 'cluster', SEARCH_PORT + 1)
-    mustRun(present, folder, `client distrisearch put watched/${WATCHED.path} news/storm.txt --directory cluster`)
-    expect(mustRun(present, folder, 'client distrisearch get uploads/news/storm.txt - --directory cluster')).toBe(
-      WATCHED.text,
-    )
+    await client(folder, `put watched/${WATCHED.path} news/storm.txt --directory cluster`)
+    expect(await client(folder, 'get uploads/news/storm.txt - --directory cluster')).toBe(WATCHED.text)
     cluster.signal('SIGINT')
     expect(await cluster.closed).toBe(0)
   })
@@ -41,8 +38,14 @@ describe.each(releasesWith('distrisearch'))('DistriSearch data from %s', { timeo
   })
 })
 
+async function client(folder: string, line: string): Promise<string> {
+  const ended = await present.call(folder, ['client', 'distrisearch', ...line.split(' ')])
+  expect(ended).toMatchObject({ status: 0 })
+  return ended.stdout
+}
+
 async function expectContents(folder: string, directory: string, port: number): Promise<void> {
-  const ca = mustRun(present, folder, `client distrisearch authority --directory ${directory}`)
+  const ca = await client(folder, `authority --directory ${directory}`)
   const dispatcher = new Agent({ connect: { ca } })
   onTestFinished(() => dispatcher.destroy())
   const headers: Record<string, string> = {}

@@ -5,6 +5,7 @@ import type { RunResult } from '../../explore/result.ts'
 import { brokerBugs } from '../../nodes/broker/bugs/index.ts'
 import { brokerSchemas } from '../../nodes/broker/schemas.ts'
 import { broker } from '../../scenarios/broker.ts'
+import { sized } from '../support/extended.ts'
 
 const SEEDS = Array.from({ length: 16 }, (_, seed) => seed + 1)
 
@@ -13,7 +14,7 @@ const run = (seed: number, bug?: string): RunResult =>
 
 describe('the broker scenario', () => {
   test('keeps confirmed messages under faults and reaches every coverage property', { timeout: 120_000 }, () => {
-    const results = SEEDS.map((seed) => run(seed))
+    const results = sized([1, 2, 5], SEEDS).map((seed) => run(seed))
     expect(
       results.filter(({ verdict }) => verdict !== 'ok').map(({ seed, violations }) => ({ seed, violations })),
     ).toEqual([])

@@ -5,8 +5,9 @@ import { executeRun } from '../../explore/run/run.ts'
 import type { Settings } from '../../explore/scenario/scenario.ts'
 import { type ChordCommand, isRingCommand } from '../../nodes/chord/messages/messages.ts'
 import { chord } from '../../scenarios/chord.ts'
+import { sized } from '../support/extended.ts'
 
-const SEEDS = Array.from({ length: 24 }, (_, seed) => seed + 1)
+const SEEDS = Array.from({ length: sized(7, 24) }, (_, seed) => seed + 1)
 
 /** Runs without faults and returns the fraction of reads and writes that succeeded. */
 function faultFreeSuccessRate(seed: number, settings: Settings): number {
@@ -37,7 +38,8 @@ describe('chord', () => {
   })
 
   test('serves over 95% of reads and writes when nodes join and leave without faults', { timeout: 120_000 }, () => {
-    for (const seed of SEEDS.slice(0, 6)) expect(faultFreeSuccessRate(seed, chord.defaults)).toBeGreaterThan(0.95)
+    for (const seed of SEEDS.slice(0, sized(2, 6)))
+      expect(faultFreeSuccessRate(seed, chord.defaults)).toBeGreaterThan(0.95)
   })
 
   test('works with 1, 3 and 20 nodes', { timeout: 120_000 }, () => {

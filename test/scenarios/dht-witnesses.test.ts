@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { planRun } from '../../explore/plan/plan-run.ts'
 import { executeRun } from '../../explore/run/run.ts'
 import { dhtKv } from '../../scenarios/dht-kv.ts'
+import { EXTENDED } from '../support/extended.ts'
 
 /**
  * For each planted bug and each flaw of the original design: a seed that exposes it, and the violated property. The
@@ -23,29 +24,32 @@ const WITNESSES = [
   ['as-published-one-copy', 23, 'no acknowledged write is lost'],
 ] as const
 
+/** The seeds are those of random plans. exemptions.test.ts covers the aimed plans, and `no-read-confirmation`. */
+const unaimed: typeof dhtKv = { ...dhtKv, adjustPlan: (drawn) => drawn }
+
 describe('planted bugs of the DHT', () => {
   for (const [bug, seed, property] of WITNESSES) {
     test(`${bug} violates "${property}"`, () => {
       const run = (settings: object) =>
-        executeRun(dhtKv, planRun(dhtKv, seed, { ...dhtKv.defaults, ...settings }, { strategy: 'mixed' }))
+        executeRun(dhtKv, planRun(unaimed, seed, { ...dhtKv.defaults, ...settings }, { strategy: 'mixed' }))
       expect(run({ bug }).violations.map((violation) => violation.property)).toContain(property)
-      expect(run({}).verdict).toBe('ok')
+      if (EXTENDED) expect(run({}).verdict).toBe('ok')
     })
   }
 
-  test.each([
+  test.runIf(EXTENDED).each([
     ['D01', 14, 'an answer holds every acknowledged write'],
     ['D06', 4, 'all replicas are equal'],
     ['as-published-migration', 40, 'an answer holds every acknowledged write'],
   ])('%s also causes lost or divergent data if the run continues past the first violation', (bug, seed, property) => {
-    const plan = planRun(dhtKv, seed, { ...dhtKv.defaults, bug }, { strategy: 'mixed' })
+    const plan = planRun(unaimed, seed, { ...dhtKv.defaults, bug }, { strategy: 'mixed' })
     const { violations } = executeRun(dhtKv, plan, { keepGoing: true })
     expect(violations.map((violation) => violation.property)).toContain(property)
   })
 
   test('are all listed by the scenario', () => {
     expect(dhtKv.bugs!.map(({ id }) => id).join(' ')).toBe(
-      'D01 D04 D05 D06 D08 as-published-clock as-published-forwarding as-published-ghost as-published-leave as-published-migration as-published-missing as-published-neighbours as-published-one-copy',
+      'D01 D04 D05 D06 D08 as-published-clock as-published-forwarding as-published-ghost as-published-leave as-published-migration as-published-missing as-published-neighbours as-published-one-copy no-read-confirmation',
     )
   })
 })

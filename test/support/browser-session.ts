@@ -1,7 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { chromium } from 'playwright-core'
-import { onTestFinished } from 'vitest'
-import { browser, FLAGS } from '../cli/support/browser.ts'
+import { newPage } from '../cli/support/browser.ts'
 
 /** How long to wait for an element to appear. */
 const TIMEOUT_MS = 20_000
@@ -27,11 +25,9 @@ export interface BrowserPage {
   readonly requested: readonly string[]
 }
 
-/** Opens a URL in a new headless browser, which closes when the test ends. */
+/** Opens a URL in a page that closes when the test ends. */
 export async function openPage(url: string): Promise<BrowserPage> {
-  const session = await chromium.launch({ executablePath: browser!, args: FLAGS })
-  onTestFinished(() => session.close())
-  const page = await session.newPage()
+  const page = await newPage()
   page.setDefaultTimeout(TIMEOUT_MS)
   const [problems, requested]: [string[], string[]] = [[], []]
   page.on('pageerror', ({ message }) => problems.push(message))

@@ -2,24 +2,26 @@ import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { splitWords } from '../../../apps/cluster/split-words.ts'
+import { petrelInProcess } from '../../cli/support/in-process.ts'
 import { type Outcome, petrel } from '../../cli/support/petrel.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { until } from '../../runtime/host/support/hosted.ts'
 import { processesIn, running, setUpFolder } from './support/running.ts'
+import { sample } from '../../support/extended.ts'
 
 test('a written value can be read after the leader is killed', async () => {
   const folder = await setUpFolder()
   const cluster = running(['up', 'raft-kv', '--directory', folder])
   await cluster.says(/leads in term/)
-  const client = (words: readonly string[], input = ''): Outcome =>
-    petrel(folder, ['client', 'raft-kv', '--directory', folder, ...words], {}, input)
-  expect(client(['set', 'bird', 'a petrel'])).toMatchObject({ status: 0, stdout: 'ok\n' })
-  const leaderResult = client(['leader', '--json'])
+  const command = ['client', 'raft-kv', '--directory', folder]
+  const client = (words: readonly string[]): Promise<Outcome> => petrelInProcess(folder, [...command, ...words])
+  expect(await client(['set', 'bird', 'a petrel'])).toMatchObject({ status: 0, stdout: 'ok\n' })
+  const leaderResult = await client(['leader', '--json'])
   const { leader } = JSON.parse(leaderResult.stdout) as { readonly leader: string }
   await until(() => processesIn(cluster.text()).has(leader))
   process.kill(processesIn(cluster.text()).get(leader)!, 'SIGKILL')
-  expect(client(['get', 'bird'])).toMatchObject({ status: 0, stdout: 'a petrel\n', stderr: '' })
-  expect(client(['get', 'fish'])).toMatchObject({ status: 1, stdout: '', stderr: 'there is nothing\n' })
+  expect(await client(['get', 'bird'])).toMatchObject({ status: 0, stdout: 'a petrel\n', stderr: '' })
+  expect(await client(['get', 'fish'])).toMatchObject({ status: 1, stdout: '', stderr: 'there is nothing\n' })
   const lines = [
     'add bird gull',
     'cas bird "a petrel" fulmar',
@@ -29,7 +31,7 @@ test('a written value can be read after the leader is killed', async () => {
     'delete bird',
     'get bird',
   ]
-  const conversed = client([], [...lines, 'history', 'quit', 'get bird'].join('\n'))
+  const conversed = petrel(folder, command, {}, [...lines, 'history', 'quit', 'get bird'].join('\n'))
   expect(conversed.stdout.split('\n').slice(0, 7)).toEqual([
     'no: the value is a petrel',
     'ok',
@@ -42,21 +44,21 @@ test('a written value can be read after the leader is killed', async () => {
   expect(conversed.stdout).toContain('7  get bird')
   // The killed server may still be starting.
   await expect
-    .poll(() => client(['status']).stdout, { timeout: 20_000 })
+    .poll(async () => (await client(['status'])).stdout, { timeout: 20_000 })
     .toMatch(/^n1 +(leader|follower) +term \d+ +log \d+ +committed \d+/)
 })
 
 test('a request fails definitely when no server responds, because no session was opened', async () => {
   const folder = await setUpFolder(1)
-  const client = (...words: readonly string[]): Outcome =>
-    petrel(folder, ['client', 'raft-kv', '--directory', folder, '--timeout', '300ms', ...words])
-  expect(client('get', 'x')).toMatchObject({ status: 69, stderr: 'not done: no answer in time\n' })
-  expect(client('set', 'x', '1')).toMatchObject({ status: 69, stderr: 'not done: no session in time\n' })
-  expect(client('set', 'x')).toMatchObject({ status: 64, stderr: expect.stringContaining('Write set KEY VALUE') })
-  expect(client('status')).toMatchObject({ status: 1, stdout: 'n1  does not answer\n' })
+  const ask = (...words: readonly string[]): Promise<Outcome> =>
+    petrelInProcess(folder, ['client', 'raft-kv', '--directory', folder, '--timeout', '300ms', ...words])
+  expect(await ask('get', 'x')).toMatchObject({ status: 69, stderr: 'not done: no answer in time\n' })
+  expect(await ask('set', 'x', '1')).toMatchObject({ status: 69, stderr: 'not done: no session in time\n' })
+  expect(await ask('set', 'x')).toMatchObject({ status: 64, stderr: expect.stringContaining('Write set KEY VALUE') })
+  expect(await ask('status')).toMatchObject({ status: 1, stdout: 'n1  does not answer\n' })
 })
 
-test.each(['SIGINT', 'SIGTERM', 'SIGHUP'] as const)(
+test.each(sample(['SIGINT', 'SIGTERM', 'SIGHUP'] as const, 1))(
   '%s interrupts a pending request and removes temporary files',
   async (signal) => {
     const folder = await setUpFolder(1)

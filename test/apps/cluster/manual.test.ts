@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join as joinPath } from 'node:path'
 import { expect, test } from 'vitest'
-import { petrel } from '../../cli/support/petrel.ts'
+import { petrelInProcess } from '../../cli/support/in-process.ts'
 import { blocksOf } from '../../docs/blocks.ts'
 import { ROOT } from '../../support/compiler.ts'
 import { fetchOnce } from '../../support/fetch-once.ts'
@@ -33,7 +33,7 @@ test('the quick start for the replicated store works as documented', async () =>
       await until(() => processesIn(cluster.text()).has(leader))
       process.kill(processesIn(cluster.text()).get(leader)!, 'SIGKILL')
     } else {
-      const { status, stdout, stderr } = petrel(folder, command.split(' '))
+      const { status, stdout, stderr } = await petrelInProcess(folder, command.split(' '))
       expect([command, status, stderr]).toEqual([command, 0, ''])
       said.push(stdout)
     }

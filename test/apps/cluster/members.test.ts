@@ -1,6 +1,7 @@
 import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { describe, expect, test, vi } from 'vitest'
+import { describe, expect, test } from 'vitest'
+import { petrelInProcess } from '../../cli/support/in-process.ts'
 import { type Outcome, petrel } from '../../cli/support/petrel.ts'
 import { until } from '../../runtime/host/support/hosted.ts'
 import { processesIn, type Running, running, setUpFolder } from './support/running.ts'
@@ -8,8 +9,8 @@ import { EXTENDED } from '../../support/extended.ts'
 
 const up = (folder: string): Running => running(['up', 'raft-kv', '--directory', folder])
 
-function clientOf(folder: string): (...words: readonly string[]) => Outcome {
-  return (...words) => petrel(folder, ['client', 'raft-kv', '--directory', folder, ...words])
+function clientOf(folder: string): (...words: readonly string[]) => Promise<Outcome> {
+  return (...words) => petrelInProcess(folder, ['client', 'raft-kv', '--directory', folder, ...words])
 }
 
 const fileOf = (folder: string, id: string): { readonly servers: object; readonly state?: string } =>
@@ -20,29 +21,26 @@ async function end(cluster: Running): Promise<void> {
   await cluster.closed
 }
 
-// Each test starts about a dozen processes in sequence.
-vi.setConfig({ testTimeout: 90_000 })
-
 describe('membership of a running cluster', () => {
   test('add, transfer and remove update the configuration files and survive a full restart', async () => {
     const folder = await setUpFolder()
     const client = clientOf(folder)
     const cluster = up(folder)
     await cluster.says(/leads in term/)
-    expect(client('set', 'bird', 'petrel').status).toBe(0)
-    expect(client('add', 'n4', '--json')).toMatchObject({ status: 0, stdout: expect.stringContaining('"n4"') })
+    expect((await client('set', 'bird', 'petrel')).status).toBe(0)
+    expect(await client('add', 'n4', '--json')).toMatchObject({ status: 0, stdout: expect.stringContaining('"n4"') })
     // Repeating the command is safe, for example after an interruption.
-    expect(client('add', 'n4').stdout).toBe('n4 is a member: n1, n2, n3, n4\n')
-    expect(client('transfer', 'n4')).toMatchObject({ status: 0, stdout: 'n4 leads\n' })
-    expect(client('remove', 'n4').stdout).toBe('n4 is no longer a member: n1, n2, n3\n')
+    expect((await client('add', 'n4')).stdout).toBe('n4 is a member: n1, n2, n3, n4\n')
+    expect(await client('transfer', 'n4')).toMatchObject({ status: 0, stdout: 'n4 leads\n' })
+    expect((await client('remove', 'n4')).stdout).toBe('n4 is no longer a member: n1, n2, n3\n')
     await cluster.says(/^n4 +was removed from the cluster$/m)
-    expect(client('remove', 'n1').stdout).toBe('n1 is no longer a member: n2, n3\n')
+    expect((await client('remove', 'n1')).stdout).toBe('n1 is no longer a member: n2, n3\n')
     await end(cluster)
     for (const id of ['n2', 'c1']) expect(Object.keys(fileOf(folder, id).servers)).toEqual(['n2', 'n3'])
     expect(fileOf(folder, 'n1').state).toBe('removed')
     const again = up(folder)
     await again.says(/leads in term/)
-    expect(client('get', 'bird').stdout).toBe('petrel\n')
+    expect((await client('get', 'bird')).stdout).toBe('petrel\n')
     expect([...processesIn(again.text()).keys()].sort()).toEqual(['n2', 'n3'])
     const gone = petrel(folder, ['node', 'raft-kv', 'n1', '--directory', folder])
     expect(gone).toMatchObject({ status: 64, stderr: expect.stringContaining('n1 was removed from the cluster') })
@@ -53,7 +51,7 @@ describe('membership of a running cluster', () => {
     const client = clientOf(folder)
     const before = up(folder)
     await before.says(/leads in term/)
-    expect(client('set', 'bird', 'petrel').status).toBe(0)
+    expect((await client('set', 'bird', 'petrel')).status).toBe(0)
     await end(before)
     rmSync(join(folder, 'data/n2'), { recursive: true })
     const cluster = up(folder)
@@ -61,18 +59,24 @@ describe('membership of a running cluster', () => {
       /^n2 +has lost its disk and stays down. To replace it, run petrel client raft-kv replace n2 --directory \S+/m,
     )
     await cluster.says(/leads in term/)
-    const [, other] = /^(n[13])  follower/m.exec(client('status').stdout)!
-    expect(client('remove', other!)).toMatchObject({
+    const [, other] = /^(n[13])  follower/m.exec((await client('status')).stdout)!
+    expect(await client('remove', other!)).toMatchObject({
       status: 69,
       stderr: expect.stringContaining(`without ${other} there would be no majority, as n2 does not answer`),
     })
-    expect(client('replace', 'n2').stdout).toBe('n4 has replaced n2: n1, n3, n4\n')
-    expect(client('replace', 'n2').stdout).toBe('n4 has replaced n2: n1, n3, n4\n')
-    expect(client('get', 'bird').stdout).toBe('petrel\n')
-    expect(client('add', 'n2')).toMatchObject({ status: 69, stderr: expect.stringContaining('disk of n2 is lost') })
-    expect(client('remove', 'n9')).toMatchObject({ status: 69, stderr: expect.stringContaining('n9 is not a member') })
+    expect((await client('replace', 'n2')).stdout).toBe('n4 has replaced n2: n1, n3, n4\n')
+    expect((await client('replace', 'n2')).stdout).toBe('n4 has replaced n2: n1, n3, n4\n')
+    expect((await client('get', 'bird')).stdout).toBe('petrel\n')
+    expect(await client('add', 'n2')).toMatchObject({
+      status: 69,
+      stderr: expect.stringContaining('disk of n2 is lost'),
+    })
+    expect(await client('remove', 'n9')).toMatchObject({
+      status: 69,
+      stderr: expect.stringContaining('n9 is not a member'),
+    })
     // `add KEY` without a value must not add a server.
-    expect(client('add', 'bird')).toMatchObject({ status: 69, stderr: expect.stringContaining('add KEY VALUE') })
+    expect(await client('add', 'bird')).toMatchObject({ status: 69, stderr: expect.stringContaining('add KEY VALUE') })
   })
 
   test.runIf(EXTENDED)('a restarted server with outdated files learns of a new member and updates them', async () => {
@@ -83,16 +87,16 @@ describe('membership of a running cluster', () => {
     const client = clientOf(folder)
     node('n1', folder)
     node('n2', folder)
-    await until(() => client('leader').status === 0)
+    await expect.poll(async () => (await client('leader')).status).toBe(0)
     const adding = running(['client', 'raft-kv', 'add', 'n4', '--directory', folder])
     await until(() => existsSync(join(folder, 'configuration/n4.json')))
     node('n4', folder)
     expect(await adding.closed).toBe(0)
-    expect(client('transfer', 'n4').status).toBe(0)
+    expect((await client('transfer', 'n4')).status).toBe(0)
     const away = node('n3', elsewhere)
     await away.says(/"note":"configuration committed"/)
     await until(() => Object.hasOwn(fileOf(elsewhere, 'n3').servers, 'n4'))
-    expect(clientOf(elsewhere)('set', 'bird', 'petrel').status).toBe(0)
+    expect((await clientOf(elsewhere)('set', 'bird', 'petrel')).status).toBe(0)
   })
 })
 
@@ -100,22 +104,22 @@ describe('setup over the data of another cluster', () => {
   test('is refused with any flags and changes nothing', async () => {
     const folder = await setUpFolder(5)
     const file = readFileSync(join(folder, 'configuration/n1.json'), 'utf8')
-    const setUp = (...more: readonly string[]): Outcome =>
-      petrel(folder, ['setup', 'raft-kv', '--directory', folder, ...more])
+    const setUp = (...more: readonly string[]): Promise<Outcome> =>
+      petrelInProcess(folder, ['setup', 'raft-kv', '--directory', folder, ...more])
     const refused = {
       status: 64,
       stderr: expect.stringMatching(/n1, n2, n3, n4, n5; changing the servers.*petrel client/),
     }
-    expect(setUp('--servers', '3', '--force')).toMatchObject(refused)
-    expect(setUp('--servers', '3')).toMatchObject(refused)
+    expect(await setUp('--servers', '3', '--force')).toMatchObject(refused)
+    expect(await setUp('--servers', '3')).toMatchObject(refused)
     expect(readFileSync(join(folder, 'configuration/n1.json'), 'utf8')).toBe(file)
     rmSync(join(folder, 'configuration'), { recursive: true })
     rmSync(join(folder, 'data/n5'), { recursive: true })
-    expect(setUp('--servers', '4', '--force')).toMatchObject(refused)
-    expect(setUp('--servers', '5', '--force').stdout).toContain('n5 has no disk here')
+    expect(await setUp('--servers', '4', '--force')).toMatchObject(refused)
+    expect((await setUp('--servers', '5', '--force')).stdout).toContain('n5 has no disk here')
     // Configuration without data is not a fresh setup either, because the data may be on other hosts.
     rmSync(join(folder, 'data'), { recursive: true })
-    expect(setUp('--servers', '5', '--force').stdout).toContain('n1 has no disk here')
+    expect((await setUp('--servers', '5', '--force')).stdout).toContain('n1 has no disk here')
     expect(existsSync(join(folder, 'data/n1'))).toBe(false)
   })
 

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { petrelInProcess } from '../../cli/support/in-process.ts'
 import { type Outcome, petrel } from '../../cli/support/petrel.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { until } from '../../runtime/host/support/hosted.ts'
@@ -22,15 +23,15 @@ test(
     const killed = processesIn(cluster.text()).get(leader!)!
     process.kill(killed, 'SIGKILL')
     expect(client('cas bird petrel gull').stdout).toBe('ok\ngull\n')
-    const status = (): string => petrel(folder, ['client', 'raft-kv', '--directory', folder, 'status']).stdout
-    await until(() => !status().includes('does not answer'), status)
+    const status = ['client', 'raft-kv', '--directory', folder, 'status']
+    await expect.poll(async () => (await petrelInProcess(folder, status)).stdout).not.toContain('does not answer')
     const allUp = new Date().toISOString()
     expect(client('').stdout).toBe('gull\n')
     cluster.signal('SIGINT')
     expect(await cluster.closed).toBe(0)
 
-    const replay = (): Outcome => petrel(folder, ['replay', recording])
-    const whole = replay()
+    const replay = (): Promise<Outcome> => petrelInProcess(folder, ['replay', recording])
+    const whole = await replay()
     expect(whole.stdout).toMatch(/NO DIVERGENCE: [\d,]+ events of 4 incarnations went as recorded \(exit 0\)/)
     expect(whole.stdout).toMatch(new RegExp(`^ *${leader} since .*; ends abruptly, as if the process was killed`, 'm'))
     expect(whole.status).toBe(0)
@@ -55,19 +56,19 @@ test(
     const last = join(own, readdirSync(own).sort().at(-1)!)
     const bytes = readFileSync(last)
     truncateSync(last, bytes.length - 3)
-    const cut = replay()
+    const cut = await replay()
     expect(cut.stdout).toContain('in the middle of a record: ')
     expect(cut.status).toBe(0)
     bytes[bytes.length >> 1]! ^= 1
     writeFileSync(last, bytes)
-    const damaged = replay()
+    const damaged = await replay()
     expect(damaged).toMatchObject({ status: 64, stdout: '' })
     expect(damaged.stderr).toContain(`${last} is damaged: the data at byte `)
   },
 )
 
 test('replay asks for a module when the recorded system is not bundled', async () => {
-  const replay = petrel(temporaryFolder(), ['replay', await recordedWalk(1)])
+  const replay = await petrelInProcess(temporaryFolder(), ['replay', await recordedWalk(1)])
   expect(replay).toMatchObject({ status: 64, stdout: '' })
   expect(replay.stderr).toContain('was recorded with the system "walk", which is not bundled. Pass the module')
 })

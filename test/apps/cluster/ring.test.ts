@@ -6,12 +6,13 @@ import type { ServerWishes } from '../../../apps/cluster/server-wishes.ts'
 import { reservePorts } from '../../support/ports.ts'
 import { defaultDhtParameters } from '../../../apps/dht-kv/parameters.ts'
 import { dhtKvSystem } from '../../../apps/dht-kv/system.ts'
+import { petrelInProcess } from '../../cli/support/in-process.ts'
 import { petrel } from '../../cli/support/petrel.ts'
 import { fetchOnce } from '../../support/fetch-once.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { until } from '../../runtime/host/support/hosted.ts'
 import { isAlive, processesIn, running } from './support/running.ts'
-import { EXTENDED } from '../../support/extended.ts'
+import { EXTENDED, sized } from '../../support/extended.ts'
 
 interface Shown {
   readonly nodeId: string
@@ -87,35 +88,42 @@ describe('petrel up dht-kv', { timeout: 120_000 }, () => {
       '--no-restart',
     ])
     for (const id of ['n1', 'n2', 'n3']) await up.says(new RegExp(`^${id} +is a member of the ring$`, 'm'))
-    const client = (...words: readonly string[]) => {
-      const { status, stdout } = petrel(folder, ['client', 'dht-kv', ...words, '--directory', folder, '--json'])
+    const client = async (...words: readonly string[]) => {
+      const { status, stdout } = await petrelInProcess(folder, [
+        'client',
+        'dht-kv',
+        ...words,
+        '--directory',
+        folder,
+        '--json',
+      ])
       return [status, JSON.parse(stdout)]
     }
     const put = { method: 'POST', body: JSON.stringify({ type: 'PUT', key: 'k', value: 'v' }) }
     await expect
       .poll(async () => (await fetchOnce(`http://127.0.0.1:${base}`, put)).status, { timeout: 20_000 })
       .toBe(200)
-    expect(client('add')).toEqual([0, expect.objectContaining({ outcome: 'yes', server: 'n4' })])
+    expect(await client('add')).toEqual([0, expect.objectContaining({ outcome: 'yes', server: 'n4' })])
     process.kill(processesIn(up.text()).get('n2')!, 'SIGKILL')
     await up.says(/^n2 +was killed/m)
-    expect(client('replace', 'n2')).toEqual([0, expect.objectContaining({ server: 'n5' })])
-    const keys = Array.from({ length: 100 }, (_, place) => `key ${place}`)
+    expect(await client('replace', 'n2')).toEqual([0, expect.objectContaining({ server: 'n5' })])
+    const keys = Array.from({ length: sized(20, 100) }, (_, place) => `key ${place}`)
     const post = (path: string, body: object) =>
       fetchOnce(`http://127.0.0.1:${base! + 2}${path}`, { method: 'POST', body: JSON.stringify(body) })
     for (const key of keys) {
       const status = async () => (await post('/', { type: 'PUT', key, value: 'v' })).status
       await expect.poll(status, { timeout: 20_000 }).toBe(200)
     }
-    expect(client('remove', 'n1')).toEqual([0, expect.objectContaining({ outcome: 'yes' })])
+    expect(await client('remove', 'n1')).toEqual([0, expect.objectContaining({ outcome: 'yes' })])
     // The removal is acknowledged only after the handover, so no key has lost a replica.
     for (const key of keys) {
       const { copies } = (await (await post('/copies', { key })).json()) as { readonly copies: readonly Copy[] }
       expect(copies.filter(({ isReplica }) => isReplica).map(({ values }) => values)).toEqual([['v'], ['v'], ['v']])
     }
     expect(up.text()).toMatch(/^n1 +has left the ring$/m)
-    const [status, { members }] = client('status')
+    const [status, { members }] = await client('status')
     expect([status, members.map(({ node }: { readonly node: string }) => node).sort()]).toEqual([0, ['n3', 'n4', 'n5']])
-    expect(client('remove', 'n9')).toEqual([69, expect.objectContaining({ outcome: 'failed' })])
+    expect(await client('remove', 'n9')).toEqual([69, expect.objectContaining({ outcome: 'failed' })])
     const get = { method: 'POST', body: JSON.stringify({ type: 'GET', key: 'k' }) }
     expect(await (await fetchOnce(`http://127.0.0.1:${base! + 2}`, get)).json()).toMatchObject({ value: 'v' })
     up.signal('SIGINT')

@@ -7,7 +7,8 @@ import { readClient, readParameters, readServer } from '../../../apps/cluster/co
 import { serverOptions } from '../../../apps/cluster/server-options.ts'
 import { setUp } from '../../../apps/cluster/setup/set-up.ts'
 import { raftKvSystem } from '../../../apps/raft-kv/system.ts'
-import { petrel, petrelJson } from '../../cli/support/petrel.ts'
+import { petrelInProcess } from '../../cli/support/in-process.ts'
+import { petrelJson } from '../../cli/support/petrel.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 
 const ADDRESSES = {
@@ -91,7 +92,7 @@ describe('set-up', () => {
   })
 })
 
-test('petrel setup says what it wrote, and what to do next', () => {
+test('petrel setup says what it wrote, and what to do next', async () => {
   const folder = temporaryFolder({ places: 'n1 [::1]:7000\nn2 [::1]:7001\n' })
   const args = ['setup', 'raft-kv', '--directory', 'kv', '--addresses', 'places', '--clients', '1']
   expect(petrelJson(folder, args)).toEqual({
@@ -102,9 +103,11 @@ test('petrel setup says what it wrote, and what to do next', () => {
     clients: ['c1'],
     withoutDisk: [],
   })
-  const again = petrel(folder, args)
+  const again = await petrelInProcess(folder, args)
   expect(again).toMatchObject({ status: 64, stderr: expect.stringContaining('is already set up') })
-  expect(petrel(folder, [...args, '--force']).stdout).toContain(`Next: petrel up raft-kv --directory ${folder}/kv`)
+  expect((await petrelInProcess(folder, [...args, '--force'])).stdout).toContain(
+    `Next: petrel up raft-kv --directory ${folder}/kv`,
+  )
 })
 
 describe('a configuration error names the file and location:', () => {

@@ -2,6 +2,7 @@ import { readFileSync, utimesSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { reservePorts } from '../../support/ports.ts'
+import { petrelInProcess } from '../../cli/support/in-process.ts'
 import { petrel } from '../../cli/support/petrel.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { isAlive, processesIn, running } from '../cluster/support/running.ts'
@@ -18,28 +19,36 @@ test(
     const words = ['--directory', 'ring', '--base-port', String(base), '--no-restart']
     const up = running(['up', 'distrisearch', '--nodes', '3', '--folder', 'files', ...words], folder)
     await up.says(/^n1 +has stored the 2 files of its folder/m)
-    const client = (...asked: readonly string[]) => {
-      const { status, stdout, stderr } = petrel(folder, ['client', 'distrisearch', ...asked, '--directory', 'ring'])
+    const client = async (...asked: readonly string[]) => {
+      const { status, stdout, stderr } = await petrelInProcess(folder, [
+        'client',
+        'distrisearch',
+        ...asked,
+        '--directory',
+        'ring',
+      ])
       return [status, stdout + stderr] as const
     }
-    await expect.poll(() => client('search', 'gull')[0], { timeout: 20_000 }).toBe(0)
-    await expect.poll(() => client('nodes')[1], { timeout: 20_000 }).toContain('COORDINATOR')
-    const [place] = /^\S+\/birds\/gull\.txt/.exec(client('search', 'gull')[1])!
-    expect(client('get', place, 'copy.txt')).toEqual([0, 'copy.txt\n'])
+    await expect.poll(async () => (await client('search', 'gull'))[0], { timeout: 20_000 }).toBe(0)
+    await expect.poll(async () => (await client('nodes'))[1], { timeout: 20_000 }).toContain('COORDINATOR')
+    const [place] = /^\S+\/birds\/gull\.txt/.exec((await client('search', 'gull'))[1])!
+    expect(await client('get', place, 'copy.txt')).toEqual([0, 'copy.txt\n'])
     expect(readFileSync(join(folder, 'copy.txt'), 'utf8')).toBe('a gull')
-    expect(client('get', place, 'copy.txt')).toEqual([64, expect.stringContaining('copy.txt already exists')])
+    expect(await client('get', place, 'copy.txt')).toEqual([64, expect.stringContaining('copy.txt already exists')])
 
     // Two nodes are enough for the steps above, so the third may not have been announced yet.
     await expect.poll(() => processesIn(up.text()).size, { timeout: 20_000 }).toBe(3)
     const processes = processesIn(up.text())
     process.kill(processes.get('n3')!, 'SIGKILL')
     await up.says(/^n3 +was killed/m)
-    expect(client('put', 'copy.txt', 'more/gull 2.txt')).toEqual([0, 'uploads/more/gull 2.txt\n'])
-    await expect.poll(() => client('search', 'gull')[1], { timeout: 20_000 }).toContain('uploads/more/gull 2.txt')
-    expect(client('delete', 'uploads/more/gull 2.txt')[0]).toBe(0)
-    expect(client('get', 'uploads/more/gull 2.txt', '-')).toEqual([1, 'there is no such file\n'])
-    expect(client('search', 'albatross')).toEqual([1, 'nothing was found\n'])
-    expect(client('nodes')[1].match(/^\S+ +https:\S+/gm)).toHaveLength(3)
+    expect(await client('put', 'copy.txt', 'more/gull 2.txt')).toEqual([0, 'uploads/more/gull 2.txt\n'])
+    await expect
+      .poll(async () => (await client('search', 'gull'))[1], { timeout: 20_000 })
+      .toContain('uploads/more/gull 2.txt')
+    expect((await client('delete', 'uploads/more/gull 2.txt'))[0]).toBe(0)
+    expect(await client('get', 'uploads/more/gull 2.txt', '-')).toEqual([1, 'there is no such file\n'])
+    expect(await client('search', 'albatross')).toEqual([1, 'nothing was found\n'])
+    expect((await client('nodes'))[1].match(/^\S+ +https:\S+/gm)).toHaveLength(3)
     up.signal('SIGINT')
     expect(await up.closed).toBe(0)
     expect([...processes.values()].filter(isAlive)).toEqual([])

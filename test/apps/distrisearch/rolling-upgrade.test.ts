@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { reservePorts } from '../../support/ports.ts'
 import { searchAccess } from '../../../apps/distrisearch/access/operator.ts'
-import { petrel } from '../../cli/support/petrel.ts'
+import { petrelInProcess } from '../../cli/support/in-process.ts'
 import { ROOT } from '../../support/compiler.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { running } from '../cluster/support/running.ts'
@@ -31,7 +31,10 @@ test(
     const urls = ports.map((port) => `https://127.0.0.1:${port}`)
     const addresses = ports.map((port, place) => `n${place + 1} 127.0.0.1:${port}`).join('\n')
     const folder = temporaryFolder({ addresses })
-    expect(petrel(folder, ['setup', 'distrisearch', '--addresses', 'addresses', '--directory', 'ring']).status).toBe(0)
+    expect(
+      (await petrelInProcess(folder, ['setup', 'distrisearch', '--addresses', 'addresses', '--directory', 'ring']))
+        .status,
+    ).toBe(0)
     const asOperator = searchAccess.fetch(join(folder, 'ring/configuration/access.key'))
     const start = async (place: number, code: string) => {
       const node = running(['node', 'distrisearch', `n${place + 1}`, '--directory', 'ring'], folder, {}, code)

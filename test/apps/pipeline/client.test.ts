@@ -13,6 +13,7 @@ import { join } from 'node:path'
 import { beforeEach, expect, test } from 'vitest'
 import { ANSWER_NAMES } from '../../../nodes/coffee-shop/answers.ts'
 import { reservePorts } from '../../support/ports.ts'
+import { petrelInProcess } from '../../cli/support/in-process.ts'
 import { petrel } from '../../cli/support/petrel.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { processesIn, running, type Running } from '../cluster/support/running.ts'
@@ -24,9 +25,9 @@ const CLIENT = ['client', 'coffee-shop', '--data', 'sales', '--results', 'answer
 let folder: string
 beforeEach(async () => {
   folder = temporaryFolder()
-  petrel(folder, ['data', 'coffee-shop', '--transactions', '4000', '--out', 'sales'])
+  await petrelInProcess(folder, ['data', 'coffee-shop', '--transactions', '4000', '--out', 'sales'])
   const [port] = await reservePorts(1)
-  const shop = running(['up', 'coffee-shop', '--base-port', String(port), '--workers', '1'], folder)
+  const shop = running(['up', 'coffee-shop', '--base-port', String(port), '--workers', '1', '--monitors', '0'], folder)
   await until(
     () => ['broker', 'gateway', 'worker-1'].every((node) => processesIn(shop.text()).has(node)),
     () => shop.text(),
@@ -55,7 +56,7 @@ async function killedClient(signal: NodeJS.Signals): Promise<Running> {
 async function rerunClient(): Promise<string> {
   const client = running(CLIENT, folder)
   expect([await client.closed, client.text()]).toEqual([0, expect.any(String)])
-  petrel(folder, ['compute', 'coffee-shop', '--data', 'sales', '--results', 'plain', '--top', '2'])
+  await petrelInProcess(folder, ['compute', 'coffee-shop', '--data', 'sales', '--results', 'plain', '--top', '2'])
   const [session, ...others] = foldersOfSessions()
   expect(others).toEqual([])
   const answersIn = (place: string): readonly string[] =>

@@ -1,7 +1,7 @@
 import { cpSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
-import { petrel } from '../../cli/support/petrel.ts'
+import { petrelInProcess } from '../../cli/support/in-process.ts'
 import { reservePorts } from '../../support/ports.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { processesIn, running } from '../cluster/support/running.ts'
@@ -16,13 +16,13 @@ test.runIf(process.platform === 'linux')(
   'three hosts with TLS match compute while a remote worker hangs',
   async () => {
     const folder = temporaryFolder()
-    const run = (line: string) => petrel(folder, line.split(' '))
+    const run = (line: string) => petrelInProcess(folder, line.split(' '))
     const [port] = await reservePorts(7)
     const settings = '--years 2015,2016 --far-km 4'
-    run('data bike-rides --trips 600 --out rides')
-    run(`compute bike-rides --data rides --results plain ${settings}`)
-    const cluster = `--host ${HOSTS.join()} --base-port ${port} --tls --workers 1 --monitors 1 --check-interval 3s --max-clients 2`
-    expect(run(`setup bike-rides --directory site ${cluster} ${settings}`)).toMatchObject({ status: 0 })
+    await run('data bike-rides --trips 600 --out rides')
+    await run(`compute bike-rides --data rides --results plain ${settings}`)
+    const cluster = `--host ${HOSTS.join()} --base-port ${port} --tls --workers 1 --monitors 1 --check-interval 1s --max-clients 2`
+    expect(await run(`setup bike-rides --directory site ${cluster} ${settings}`)).toMatchObject({ status: 0 })
     const hosts = HOSTS.map((host) => {
       cpSync(join(folder, 'site'), join(folder, host), { recursive: true })
       return running(['up', 'bike-rides', '--directory', host, '--host', host], folder)
@@ -33,15 +33,15 @@ test.runIf(process.platform === 'linux')(
     expect([await client.closed, client.text()]).toEqual([0, expect.stringContaining('no matching station')])
     expect(filesIn(join(folder, 'out', readdirSync(join(folder, 'out'))[0]!))).toEqual(filesIn(join(folder, 'plain')))
     await hosts[2]!.says(/is stopping worker-1/)
-    expect(run('client bike-rides status --directory site --timeout 60s').stdout).toMatch(/Sessions: \d of 2/)
-    expect(run(`client bike-rides status --address ${HOSTS[0]}:${port} --timeout 2s`)).toMatchObject({
+    expect((await run('client bike-rides status --directory site --timeout 60s')).stdout).toMatch(/Sessions: \d of 2/)
+    expect(await run(`client bike-rides status --address ${HOSTS[0]}:${port} --timeout 2s`)).toMatchObject({
       status: 69,
       stdout: '',
     })
 
     hosts[1]!.signal('SIGINT')
     await hosts[1]!.closed
-    expect(run('client bike-rides --directory site --data rides --results late --timeout 1s')).toMatchObject({
+    expect(await run('client bike-rides --directory site --data rides --results late --timeout 1s')).toMatchObject({
       status: 69,
       stderr: expect.stringContaining('Timed out after 1 s'),
     })

@@ -3,19 +3,22 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { dataDirectoryOf, layoutOf } from '../../../apps/cluster/layout.ts'
 import { reservePorts } from '../../support/ports.ts'
-import { petrel } from '../../cli/support/petrel.ts'
+import { petrelInProcess } from '../../cli/support/in-process.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { processesIn, type Running, running } from '../cluster/support/running.ts'
 import { until } from '../../runtime/host/support/hosted.ts'
 
 test('a client starts over and gets correct results when its gateway loses its disk', async () => {
   const folder = temporaryFolder()
-  petrel(folder, ['data', 'bike-rides', '--trips', '20000', '--out', 'rides'])
+  await petrelInProcess(folder, ['data', 'bike-rides', '--trips', '20000', '--out', 'rides'])
   const [port] = await reservePorts(1)
   const up = async (): Promise<Running> => {
-    const rides = running(['up', 'bike-rides', '--base-port', String(port), '--monitors', '0'], folder)
+    const rides = running(
+      ['up', 'bike-rides', '--base-port', String(port), '--workers', '1', '--monitors', '0'],
+      folder,
+    )
     await until(
-      () => processesIn(rides.text()).size === 4,
+      () => processesIn(rides.text()).size === 3,
       () => rides.text(),
     )
     return rides
@@ -41,7 +44,7 @@ test('a client starts over and gets correct results when its gateway loses its d
     0,
     expect.stringMatching(/a node lost its data.*Starting a new session/),
   ])
-  petrel(folder, ['compute', 'bike-rides', '--data', 'rides', '--results', 'plain'])
+  await petrelInProcess(folder, ['compute', 'bike-rides', '--data', 'rides', '--results', 'plain'])
   const [answers] = sessions()
   for (const name of readdirSync(join(folder, 'plain')))
     expect(readFileSync(join(folder, 'answers', answers!, name), 'utf8')).toBe(

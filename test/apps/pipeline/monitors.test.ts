@@ -1,18 +1,24 @@
 import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
 import { reservePorts } from '../../support/ports.ts'
+import { petrelInProcess } from '../../cli/support/in-process.ts'
 import { petrel } from '../../cli/support/petrel.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { isAlive, processesIn, running } from '../cluster/support/running.ts'
+import { sized } from '../../support/extended.ts'
 
 /** With production timeouts a hung node is restarted within 25 s, but a busy host takes longer. */
 const WAIT = { timeout: 120_000, interval: 50 }
 
 test('monitors restart a hung worker and killed monitors', async () => {
   const folder = temporaryFolder()
-  petrel(folder, ['data', 'coffee-shop', '--transactions', '300', '--out', 'sales'])
+  await petrelInProcess(folder, ['data', 'coffee-shop', '--transactions', '300', '--out', 'sales'])
   const [port] = await reservePorts(1)
-  const shop = running(['up', 'coffee-shop', '--base-port', String(port), '--workers', '1', '--monitors', '2'], folder)
+  const timeouts = sized(['--check-interval', '1s', '--leader-timeout', '3s'], [])
+  const shop = running(
+    ['up', 'coffee-shop', '--base-port', String(port), '--workers', '1', '--monitors', '2', ...timeouts],
+    folder,
+  )
   const pidOf = (node: string): number | undefined => processesIn(shop.text()).get(node)
   await vi.waitUntil(() => processesIn(shop.text()).size === 5, WAIT)
   const monitors = ['monitor-1', 'monitor-2'].map(pidOf)

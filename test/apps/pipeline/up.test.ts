@@ -8,6 +8,7 @@ import { planOf, topologyOf } from '../../../nodes/pipeline/declaration/plan.ts'
 import { layoutOf } from '../../../apps/cluster/layout.ts'
 import { readDeployment } from '../../../apps/pipeline/deployment.ts'
 import { reservePorts } from '../../support/ports.ts'
+import { petrelInProcess } from '../../cli/support/in-process.ts'
 import { petrel } from '../../cli/support/petrel.ts'
 import { hasRabbitMq, RABBITMQ_URL } from '../../conformance/broker/rabbitmq.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
@@ -27,7 +28,7 @@ function sessionsIn(folder: string): readonly string[] {
 
 test('a client gets the same results as petrel compute when a worker and the client are killed', async () => {
   const folder = temporaryFolder()
-  petrel(folder, ['data', 'coffee-shop', '--transactions', '3000', '--out', 'sales'])
+  await petrelInProcess(folder, ['data', 'coffee-shop', '--transactions', '3000', '--out', 'sales'])
   const [port] = await reservePorts(1)
   const shop = running(['up', 'coffee-shop', '--base-port', String(port), '--monitors', '0'], folder)
   await until(
@@ -44,7 +45,9 @@ test('a client gets the same results as petrel compute when a worker and the cli
   await killed.closed
   const [session] = sessionsIn(join(folder, 'answers'))
   const client = running(ask, folder)
-  expect(petrel(folder, ['compute', 'coffee-shop', '--data', 'sales', '--results', 'plain']).status).toBe(0)
+  expect(
+    (await petrelInProcess(folder, ['compute', 'coffee-shop', '--data', 'sales', '--results', 'plain'])).status,
+  ).toBe(0)
   expect([await client.closed, client.text()]).toEqual([0, expect.stringMatching(/^petrel: Resuming session \S+\.$/m)])
 
   const whole = session!.replace('.unfinished', '')
@@ -69,8 +72,8 @@ test.runIf(EXTENDED)(
   'a second copy of a worker permanently replaces the first, and the client gets its results',
   async () => {
     const folder = temporaryFolder()
-    petrel(folder, ['data', 'coffee-shop', '--transactions', '3000', '--out', 'sales'])
-    petrel(folder, ['compute', 'coffee-shop', '--data', 'sales', '--results', 'plain'])
+    await petrelInProcess(folder, ['data', 'coffee-shop', '--transactions', '3000', '--out', 'sales'])
+    await petrelInProcess(folder, ['compute', 'coffee-shop', '--data', 'sales', '--results', 'plain'])
     const [port] = await reservePorts(1)
     const up = ['up', 'coffee-shop', '--base-port', String(port), '--workers', '1', '--monitors', '0']
     const shop = running(up, folder)
@@ -98,8 +101,8 @@ test.runIf(EXTENDED)(
 
 test.runIf(hasRabbitMq)('RabbitMQ can replace the built-in broker', async () => {
   const folder = temporaryFolder()
-  petrel(folder, ['data', 'coffee-shop', '--transactions', '300', '--out', 'sales'])
-  petrel(folder, ['compute', 'coffee-shop', '--data', 'sales', '--results', 'plain'])
+  await petrelInProcess(folder, ['data', 'coffee-shop', '--transactions', '300', '--out', 'sales'])
+  await petrelInProcess(folder, ['compute', 'coffee-shop', '--data', 'sales', '--results', 'plain'])
   const [port] = await reservePorts(1)
   const up = ['up', 'coffee-shop', '--base-port', String(port), '--workers', '1', '--monitors', '0']
   const wrong = Object.assign(new URL(RABBITMQ_URL), { password: 'wrong' }).href
@@ -138,28 +141,31 @@ async function deleteQueues(directory: string): Promise<void> {
 
 test('reports a missing gateway and options that do not apply', async () => {
   const folder = temporaryFolder()
-  petrel(folder, ['data', 'coffee-shop', '--transactions', '30', '--out', 'sales'])
-  const said = (...words: readonly string[]): unknown => {
-    const { status, stderr } = petrel(folder, words)
+  await petrelInProcess(folder, ['data', 'coffee-shop', '--transactions', '30', '--out', 'sales'])
+  const said = async (...words: readonly string[]): Promise<unknown> => {
+    const { status, stderr } = await petrelInProcess(folder, words)
     return [status, stderr]
   }
-  expect(said('client', 'coffee-shop', '--data', 'sales')).toEqual([64, expect.stringContaining('--results FOLDER')])
-  expect(said('client', 'coffee-shop', '--data', 'none', '--results', 'answers')).toEqual([
+  expect(await said('client', 'coffee-shop', '--data', 'sales')).toEqual([
+    64,
+    expect.stringContaining('--results FOLDER'),
+  ])
+  expect(await said('client', 'coffee-shop', '--data', 'none', '--results', 'answers')).toEqual([
     64,
     'petrel: There is no folder none. Check the path passed to --data.\n',
   ])
-  expect(said('up', 'coffee-shop', '--tokens', '3')).toEqual([
+  expect(await said('up', 'coffee-shop', '--tokens', '3')).toEqual([
     64,
     'petrel: --tokens does not apply to coffee-shop. Remove it.\n',
   ])
-  expect(said('up', 'raft-kv', '--workers', '3')).toEqual([
+  expect(await said('up', 'raft-kv', '--workers', '3')).toEqual([
     64,
     'petrel: --workers does not apply to raft-kv. Remove it.\n',
   ])
-  expect(said('setup', 'coffee-shop', '--cities', 'toronto')).toEqual([64, expect.stringContaining('--cities')])
+  expect(await said('setup', 'coffee-shop', '--cities', 'toronto')).toEqual([64, expect.stringContaining('--cities')])
   const [port] = await reservePorts(1)
   const alone = ['--data', 'sales', '--results', 'answers', '--address', `127.0.0.1:${port}`]
-  expect(said('client', 'coffee-shop', ...alone)).toEqual([
+  expect(await said('client', 'coffee-shop', ...alone)).toEqual([
     69,
     expect.stringMatching(/^petrel: No gateway answers at /),
   ])

@@ -2,6 +2,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os'
 import { delimiter, isAbsolute, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { type Browser, chromium, type Page } from 'playwright-core'
+import { afterAll, onTestFinished } from 'vitest'
 import { reportMissing } from '../../support/services.ts'
 import { spawnSync } from '../../support/child-process.ts'
 
@@ -22,10 +24,9 @@ function placesOf(name: string): readonly string[] {
 export const hasBrowser = browser !== undefined
 if (!hasBrowser) reportMissing(`No browser was found (${NAMES.join(', ')} or PETREL_TEST_BROWSER)`)
 
-export const FLAGS = [
+const FLAGS = [
   '--headless',
   '--disable-gpu',
-  '--window-size=1200,800',
   // Chromium does not start as root with its sandbox.
   ...(process.getuid?.() === 0 ? ['--no-sandbox'] : []),
   // These keep the browser from contacting its vendor's servers.
@@ -36,12 +37,23 @@ export const FLAGS = [
   '--disable-sync',
 ]
 
+let session: Promise<Browser> | undefined
+afterAll(async () => (await session)?.close())
+
+/** The tests of a file share one browser, which is slow to start. Each page has its own cookies and storage. */
+export async function newPage(): Promise<Page> {
+  session ??= chromium.launch({ executablePath: browser!, args: FLAGS })
+  const page = await (await session).newPage()
+  onTestFinished(() => page.close())
+  return page
+}
+
 /**
  * Opens a page offline, runs `script` as a function body and returns its result. The script can use `press(key)`,
  * `click(text)`, `type(text)`, `point(x, y, kind)`, `text(id)` and `colours()`, which counts the colours in the lanes.
  * Animation frames run synchronously, so the script never has to wait.
  */
-export function inBrowser(page: string, script: string): unknown {
+export async function inBrowser(page: string, script: string): Promise<unknown> {
   const folder = mkdtempSync(join(tmpdir(), 'petrel-page-'))
   try {
     const path = join(folder, 'page.html')
@@ -50,11 +62,10 @@ export function inBrowser(page: string, script: string): unknown {
       path,
       html.replace('<title>', `<script>${GUARD}</script><title>`) + `<script>${words(script)}</script>`,
     )
-    const arguments_ = [...FLAGS, `--user-data-dir=${folder}`, '--dump-dom', pathToFileURL(path).href]
-    const { stdout } = spawnSync(browser!, arguments_, { encoding: 'utf8', timeout: 100_000, maxBuffer: 1 << 26 })
-    const answer = /<pre id="answer">(.*?)<\/pre>/s.exec(stdout)?.[1]
-    if (answer === undefined) throw new Error(`the page did not answer: ${stdout.slice(0, 2000)}`)
-    return JSON.parse(decodeURIComponent(answer))
+    const opened = await newPage()
+    await opened.setViewportSize({ width: 1200, height: 800 })
+    await opened.goto(pathToFileURL(path).href, { timeout: 100_000 })
+    return JSON.parse(decodeURIComponent((await opened.textContent('#answer'))!))
   } finally {
     rmSync(folder, { recursive: true, force: true })
   }

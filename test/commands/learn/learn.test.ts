@@ -183,7 +183,7 @@ test('Enter dismisses the completion message of a lesson without creating a bran
 })
 
 test('a past fault is drawn with the roles that nodes had at that time', () => {
-  expect(drawn(viewerAt(5, 'Term 2 has a leader'))).toMatch(/\d\.\d{3} +L1 +F1 +F1 .* partition/)
+  expect(drawn(viewerAt(5, 'Term 2 has a leader'))).toMatch(/0\.400 +L1 \/+ F1 +F1 .* partition/)
 })
 
 test('the lesson list wraps between words in a narrow terminal', () => {

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { planRun } from '../../../explore/plan/plan-run.ts'
 import { executeRun } from '../../../explore/run/run.ts'
 import { distriSearch } from '../../../scenarios/distrisearch.ts'
-import { sample } from '../../support/extended.ts'
+import { EXTENDED, sample } from '../../support/extended.ts'
 
 /** For each planted bug: a seed that exposes it, and the violated property. Without the bug, the same seed passes. */
 const WITNESSES = [
@@ -23,7 +23,7 @@ describe('planted bugs of DistriSearch', () => {
           planRun(distriSearch, seed, { ...distriSearch.defaults, ...settings }, { strategy: 'mixed' }),
         )
       expect(run({ bug }).violations.map((violation) => violation.property)).toContain(property)
-      expect(run({}).verdict).toBe('ok')
+      if (EXTENDED) expect(run({}).verdict).toBe('ok')
     })
   }
 

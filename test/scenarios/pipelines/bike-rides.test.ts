@@ -4,12 +4,13 @@ import type { RunResult } from '../../../explore/result.ts'
 import { executeRun } from '../../../explore/run/run.ts'
 import { gatewayBugs, pipelineBugs } from '../../../nodes/pipeline/bugs/index.ts'
 import { bikeRides } from '../../../scenarios/pipelines/bike-rides.ts'
+import { sized } from '../../support/extended.ts'
 
 const run = (seed: number, bug?: string): RunResult =>
   executeRun(bikeRides, planRun(bikeRides, seed, { ...bikeRides.defaults, ...(bug && { bug }) }, { strategy: 'mixed' }))
 
 /** With the last two seeds, the gateway loses its disk mid-session. */
-const SEEDS = [...Array.from({ length: 20 }, (_, place) => place + 1), 51, 121]
+const SEEDS = [...Array.from({ length: sized(3, 20) }, (_, place) => place + 1), 51, 121]
 
 test('results are exact despite crashes, even when the gateway loses its disk', { timeout: 120_000 }, () => {
   const results = SEEDS.map((seed) => run(seed))

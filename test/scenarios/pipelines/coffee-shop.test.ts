@@ -4,8 +4,11 @@ import type { RunResult } from '../../../explore/result.ts'
 import { executeRun } from '../../../explore/run/run.ts'
 import { pipelineBugs } from '../../../nodes/pipeline/bugs/index.ts'
 import { coffeeShop, pipelineRecovery } from '../../../scenarios/pipelines/coffee-shop.ts'
+import { sized } from '../../support/extended.ts'
 
 const SEEDS = Array.from({ length: 30 }, (_, seed) => seed + 1)
+/** Saves searching for the bugs that the first seeds miss. */
+const LATE_WITNESSES: Readonly<Record<string, number[]>> = { P01: [27], P03: [6], P10: [3] }
 
 const run = (seed: number, bug?: string): RunResult =>
   executeRun(
@@ -15,7 +18,7 @@ const run = (seed: number, bug?: string): RunResult =>
 
 describe('the coffee shop pipeline under crashes', () => {
   test('delivers exact results exactly once and reaches every coverage property', { timeout: 120_000 }, () => {
-    const results = SEEDS.map((seed) => run(seed))
+    const results = sized([1, 2, 5, 16], SEEDS).map((seed) => run(seed))
     expect(
       results.filter(({ verdict }) => verdict !== 'ok').map(({ seed, violations }) => ({ seed, violations })),
     ).toEqual([])
@@ -39,7 +42,7 @@ describe('planted bugs of pipelines', () => {
   for (const { id, violates } of ofSweeps) {
     test(`${id} violates "${violates}" within 30 runs`, () => {
       const isBroken = (seed: number): boolean => run(seed, id).violations.some(({ property }) => property === violates)
-      expect(SEEDS.some(isBroken)).toBe(true)
+      expect((LATE_WITNESSES[id] ?? SEEDS).some(isBroken)).toBe(true)
     })
   }
 })

@@ -1,9 +1,11 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { petrelInProcess } from '../../../cli/support/in-process.ts'
 import { endedBy, petrel } from '../../../cli/support/petrel.ts'
 import { spawnSync } from '../../../support/child-process.ts'
 import { temporaryFolder } from '../../../support/temp-folder.ts'
+import { sample } from '../../../support/extended.ts'
 
 /** Counts the node and cleanup processes that were started with this TMPDIR. */
 function processesOf(temporary: string): number {
@@ -45,7 +47,7 @@ test.runIf(IS_LINUX)(
   180_000,
 )
 
-test.runIf(IS_LINUX).each(['SIGINT', 'SIGKILL'] as const)(
+test.runIf(IS_LINUX).each(sample(['SIGKILL', 'SIGINT'] as const, 1))(
   '%s leaves no process and no data',
   async (signal) => {
     const { folder, place } = folderWithPlace()
@@ -58,7 +60,7 @@ test.runIf(IS_LINUX).each(['SIGINT', 'SIGKILL'] as const)(
   90_000,
 )
 
-test('rejects options that do not apply with --https', () => {
+test('rejects options that do not apply with --https', async () => {
   const folder = temporaryFolder()
   for (const [words, sentence] of [
     [['raft-kv'], 'only supported for distrisearch'],
@@ -66,7 +68,7 @@ test('rejects options that do not apply with --https', () => {
     [['distrisearch', '--nemesis', 'partition'], 'only supports kill, pause, members'],
     [['distrisearch', '--nodes', '2'], 'at least 3'],
   ] as const) {
-    const { status, stderr } = petrel(folder, ['chaos', ...words, '--https'])
+    const { status, stderr } = await petrelInProcess(folder, ['chaos', ...words, '--https'])
     expect([status, stderr]).toEqual([64, expect.stringContaining(sentence)])
   }
 })
