@@ -1,5 +1,6 @@
 import type { System } from '../system/system.ts'
 import { ClientSession } from '../client-session.ts'
+import { configuredHere } from '../configuration.ts'
 import type { Layout } from '../layout.ts'
 import { knownAddresses, writeMembers } from './member-files.ts'
 
@@ -58,9 +59,12 @@ export class FileKeeper {
     const servers = knownAddresses(layout, system)
     const session = await ClientSession.open({ layout, system, client: 'files', servers, timeoutMs: TIMEOUT_MS })
     try {
+      const before = JSON.stringify(configuredHere(layout, system))
       const members = await session.ask(system.client.members.look)
+      // Another process may have written a membership that is newer than this answer.
+      this.isDue ||= before !== JSON.stringify(configuredHere(layout, system))
       // Without a leader there is no reliable answer. The next note triggers another attempt.
-      if (members.leader !== null && !this.isClosed) writeMembers(layout, system, members)
+      if (members.leader !== null && !this.isClosed && !this.isDue) writeMembers(layout, system, members)
     } finally {
       await session.close()
     }
