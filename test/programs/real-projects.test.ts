@@ -4,6 +4,7 @@ import { text } from 'node:stream/consumers'
 import { describe, expect, test } from 'vitest'
 import { nodeProgram } from '../../programs/node-program.ts'
 import type { NodeProgramOptions } from '../../programs/program-options.ts'
+import { simulation } from '../../runner/testing/index.ts'
 import { spawn } from '../support/child-process.ts'
 import { outcomes } from './support/outcomes.ts'
 import { output, project, runIn } from './support/programs.ts'
@@ -249,5 +250,25 @@ test('single-quoted shell arguments round-trip through parsing', () => {
     fc.property(fc.array(fc.string()), (words) => {
       expect(shellWords(words.map((word) => `'${word.replaceAll("'", "'\\''")}'`).join(' '))).toEqual(words)
     }),
+  )
+})
+
+test('an addon that was never compiled names the way out', async () => {
+  const native = { ...packageOf('native', `require('./out/fast')`), 'node_modules/native/binding.gyp': '' }
+  const { lines } = await start({ 'main.cjs': `require('native')`, ...native })
+  expect(lines).toEqual([expect.stringContaining("modules: { 'native': false }")])
+})
+
+test('a service named after a public API answers its HTTPS requests', async () => {
+  const folder = project({
+    'fake.cjs': `require('http').createServer((_, response) => response.end('paid')).listen(443)`,
+    'job.cjs': `require('https').get('https://api.example.com', (response) => response.pipe(process.stdout))`,
+  })
+  const job = { run: join(folder, 'job.cjs'), ready: 'exit', dependsOn: ['api.example.com'] } as const
+  await simulation(
+    { services: { 'api.example.com': { run: join(folder, 'fake.cjs') }, job }, runs: 1 },
+    async (sim) => {
+      expect(sim.service('job').output()).toEqual(['paid'])
+    },
   )
 })

@@ -12,9 +12,11 @@ const env = {
   ADMIN_TOKEN: 'test-token',
   SERVE_APP: 'false',
 }
+// Without install scripts, this addon is not compiled.
+const modules = { 'isolated-vm': false }
 export const services = {
-  db: postgres({ migrate: { run, arguments: ['bootstrap'], env } }),
-  app: { run, arguments: ['start'], env },
+  db: postgres({ migrate: { run, arguments: ['bootstrap'], env, modules } }),
+  app: { run, arguments: ['start'], env, modules },
 }
 export const logIn = () => ({ authorization: 'Bearer test-token' })
 export const write = (call, name) => call('/folders', { name })

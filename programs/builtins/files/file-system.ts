@@ -22,6 +22,10 @@ export interface Entry {
 
 const FOLDERS = new Set(['/', HOME, '/root', '/tmp'])
 const DEVICES = new Set(['/dev/null', '/dev/stdin', '/dev/stdout', '/dev/stderr'])
+/** Metrics clients read this. */
+const SYSTEM_FILES = new Map([
+  ['/proc/self/limits', Buffer.from('Max open files            1048576              1048576              files\n')],
+])
 const MAX_LINKS_FOLLOWED = 40
 const MAX_NAME_BYTES = 255
 const NOTHING = new Uint8Array(0)
@@ -151,7 +155,7 @@ export class FileSystem {
       this.program.notice(
         `read ${path.slice(1)} above its project, where several directories have one, and got the nearest. Set "cwd" to the root of the workspace to keep them apart.`,
       )
-    return this.program.spec.files.get(path) ?? this.project.read(path)
+    return this.program.spec.files.get(path) ?? SYSTEM_FILES.get(path) ?? this.project.read(path)
   }
 
   /** The kind of the initial file at a path. Undefined once it was copied to the disk, so that deletions last. */
@@ -159,7 +163,7 @@ export class FileSystem {
     const { seeded } = this.disk
     const { files } = this.program.spec
     if (seeded?.has(path) || seeded?.has(`${path}/`)) return undefined
-    if (files.has(path)) return 'file'
+    if (files.has(path) || SYSTEM_FILES.has(path)) return 'file'
     return [...files.keys()].some((name) => name.startsWith(`${path}/`)) ? 'folder' : this.project.kindOf(path)
   }
 
