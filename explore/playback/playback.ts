@@ -128,8 +128,9 @@ export class Playback {
   bring(event: number): boolean {
     const range = this.rangeFor(event)
     if (this.cache.has(this, range.place)) return true
-    const pass = this.passFor(range)
-    pass.turn()
+    // A jump is usually followed by steps back, which must not have to repeat the run at once.
+    const earlier = this.rangeFor(event - Math.min(EVENTS_BEFORE, this.eventsPerSegment / 2))
+    this.passFor(this.cache.has(this, earlier.place) ? range : earlier).turn()
     return this.cache.has(this, range.place)
   }
 

@@ -216,7 +216,12 @@ export class SourceLines {
     const present = new Set(own.map((site) => this.functions.get(site)))
     const earlier = inherited?.stack.filter((site) => !present.has(this.functions.get(site))) ?? []
     for (const site of earlier) present.add(this.functions.get(site))
-    const stack = [...new Set(own), ...earlier, ...awaiting.filter((site) => !present.has(this.functions.get(site)))]
+    const stack = [...new Set(own), ...earlier]
+    // Below the user's line, a package that only awaits the result would read as its caller.
+    const isRooted = earlier.some((site) => !isPackageFrame(site))
+    stack.push(
+      ...awaiting.filter((site) => !present.has(this.functions.get(site)) && !(isRooted && isPackageFrame(site))),
+    )
     const line = stack.find((site) => !isPackageFrame(site))
     return {
       line: line ?? inherited?.line,

@@ -40,6 +40,8 @@ interface NodeFault extends Pick<Candidate, 'id' | 'weight'> {
 /** Delays that exceed common timeouts of up to 30 s. */
 export const STALLS_MS = [20, 100, 400, 1500, 1500, 5000, 10_000, 30_000]
 const DOWNTIMES_MS = [20, 100, 400, 2000]
+/** The steps that a server may send without a request. */
+const UNPROMPTED = /^(?:data$|NOTIFY$|WebSocket |[ps]?message )/
 const SKEWS_MS = [500, 5000, 60_000, 3_600_000]
 
 const NODE_FAULTS: readonly NodeFault[] = [
@@ -140,7 +142,8 @@ export class Candidates {
     const { world, injector } = this
     const { flow, isResponse, call } = message
     const [from, to] = [world.node(flow.from.node.id), world.node(flow.to.node.id)]
-    const what = `${message.calls.length === 0 ? 'part of ' : ''}${isResponse ? 'the response to ' : ''}${call.key}`
+    const isAnswer = isResponse && !UNPROMPTED.test(call.key)
+    const what = `${message.calls.length === 0 ? 'part of ' : ''}${isAnswer ? 'the response to ' : ''}${call.key}`
     const subject = `${what} from ${from.id} to ${to.id}`
     const stall = (id: string, text: string, weight: number, inject: Candidate['inject']): Candidate => {
       return { id, description: `${subject} ${text}`, weight, scalesMs: STALLS_MS, inject }

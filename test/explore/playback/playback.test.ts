@@ -26,6 +26,12 @@ describe.each([raftKv, dhtKv])('a playback of $name', (scenario) => {
     expect(playback.length).toBeGreaterThan(3 * EVENTS_PER_SEGMENT)
   })
 
+  test('has the preceding events at hand after a jump to the start of a segment', () => {
+    const fresh = new Playback(scenario, plan, { eventsPerSegment: EVENTS_PER_SEGMENT })
+    fresh.at(3 * EVENTS_PER_SEGMENT + 1)
+    expect(fresh.isAtHand(3 * EVENTS_PER_SEGMENT - 50)).toBe(true)
+  })
+
   test('gives the same node states when capture starts midway', () => {
     const from = Math.floor(playback.length / 2)
     const end = captureFrom({ scenario, plan, length: playback.length }, from)
