@@ -34,7 +34,7 @@ export async function serviceScaffold(root: string, project: PackageFile, given:
   }[runner]
   const services = servicesText(detected, trial, root, join(root, path, '..'))
   const imports = importsText(runner, path.endsWith('.js'), detected)
-  const text = `${imports}\n\n${services}\n\n${testsText(runner)}`
+  const text = `${imports}\n\n${services}\n\n${testsText(runner, trial)}`
   return { files: [[path, text]], packages: ['petrel'], commands: [`${command} ${path}`], trial }
 }
 
@@ -84,37 +84,29 @@ const services = {
 ${lines.join('')}}`
 }
 
-function testsText(runner: Runner): string {
+function testsText(runner: Runner, { port }: Trial): string {
+  const origin = port === undefined ? "`http://api:${sim.service('api').port()}`" : `'http://api:${port}'`
   return `test('the service recovers from faults', () =>
   simulation({ services, runs: 20 }, async (sim) => {
     // Replace this request and the last assertion with something that must hold for your service.
-    const url = \`http://api:\${sim.service('api').port()}/\`
-    const request = () => fetch(url, { redirect: 'manual' })
+    const request = async () => (await fetch(${origin}, { redirect: 'manual' })).status
     const before = await request()
-    ${runner === 'node' ? 'assert.ok(before.status < 500, `status ${before.status}`)' : 'expect(before.status).toBeLessThan(500)'}
+    ${runner === 'node' ? 'assert.ok(before < 500, `status ${before}`)' : 'expect(before).toBeLessThan(500)'}
 
     await sim.withFaults(['network', 'crash', 'deploy'], () => sim.allSettled([request(), request()]))
     await sim.settle()
 
     const after = await request()
-    ${runner === 'node' ? 'assert.equal(after.status, before.status)' : 'expect(after.status).toBe(before.status)'}
+    ${runner === 'node' ? 'assert.equal(after, before)' : 'expect(after).toBe(before)'}
   }))
 
-test('operations stay consistent under races and faults', () =>
+// List the requests that change your data, and remove ".skip". They need no assertions.
+test.skip('operations stay consistent under races and faults', () =>
   checkOperations({
     services,
-    setup: (sim) => ({ api: \`http://api:\${sim.service('api').port()}\` }),
+    setup: (${port === undefined ? 'sim' : ''}) => ({ api: ${origin} }),
     operations: {
-      // Add the requests that change your data. They need no assertions:
-      // order: ({ api }) => fetch(\`\${api}/orders\`, { method: 'POST' }),
-      home: {
-        read: true,
-        run: async ({ api }) => {
-          const { status } = await fetch(api, { redirect: 'manual' })
-          // A 404 or a redirect also shows that the service is up.
-          return status < 500 ? 200 : status
-        },
-      },
+      order: ({ api }) => fetch(\`\${api}/orders\`, { method: 'POST' }),
     },
   }))
 `

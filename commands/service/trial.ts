@@ -65,7 +65,12 @@ async function start(
       ...(migrate && { migrate: { ...migrate, modules } }),
     })
   const script = testing.defineSimulation({ name: 'init', services }, async (sim) => {
-    trial.port = await sim.eventually(() => sim.service('api').port(), { timeout: '2m' })
+    await sim.eventually(() => sim.service('api').port(), { timeout: '2m' })
+    // The first port may be for metrics, or a random one for the service's own workers.
+    const ports = (): number[] => [...world.kernels.connections.portsOf(world.node('api'))]
+    const wanted = Number(api.env?.['PORT'])
+    if (!ports().includes(wanted)) await sim.sleep('10s')
+    trial.port = ports().includes(wanted) ? wanted : (ports().sort((a, b) => a - b)[0] ?? sim.service('api').port())
     trial.status = (await fetch(`http://api:${trial.port}/`, { redirect: 'manual' })).status
   })
   let world!: World

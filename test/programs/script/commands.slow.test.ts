@@ -54,14 +54,15 @@ test('a script test can be sharded, reported, replayed and kept in the corpus', 
   expect(run('run --nemesis kill')).toMatchObject({ status: 64, stderr: expect.stringContaining('does not apply') })
 })
 
-test('init finds the source of the service and writes a test that passes', () => {
+test('init finds the source of the service and writes a test that passes, despite an internal port and no home page', () => {
   const folder = paymentProject({
     'package.json': '{ "scripts": { "start": "node dist/web.js" } }',
     'src/web.ts':
-      "import { createServer } from 'node:http'\ncreateServer((_, response) => response.end()).listen(8123)",
+      "import { createServer } from 'node:http'\ncreateServer().listen(0)\n" +
+      'setTimeout(() => createServer((_, response) => response.writeHead(404).end()).listen(8123), 100)',
   })
   const { next } = petrelJson(folder, ['init', '--service'])
-  expect(shell(folder, next.at(-1))).toMatchObject({ status: 0, output: expect.stringContaining('pass 2') })
+  expect(shell(folder, next.at(-1))).toMatchObject({ status: 0, output: expect.stringContaining('pass 1') })
   expect(petrel(folder, ['init', '--service', 'missing.ts']).status).toBe(64)
 })
 
