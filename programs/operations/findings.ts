@@ -109,6 +109,8 @@ export function failureOf(
   const table = differences[0]?.table ?? ''
   const isOneTable =
     /^(?!response\/).*\//.test(table) &&
+    // Ignoring the only table that the operations change would leave nothing to check.
+    (!paths.includes(table) || Object.keys(serial?.changes.tables ?? {}).some((other) => other !== table)) &&
     ignore.length <= MAX_IGNORE_ENTRIES &&
     paths.every((path) => path === table || path.startsWith(`${table}.`))
   const because = [

@@ -45,7 +45,7 @@ export function* searchOperations(spec: Spec, seed: number): DirectedRuns {
       }
     }
     const trials = planTrials(profile, isStateless)
-    worlds.phase = `running ${trials.length} trials`
+    worlds.phase = `running ${trials.filter(({ kind }) => kind !== 'serial' && kind !== 'restart').length} trials`
     const results = yield* isStateless
       ? worlds.together(trials, preparation, canary)
       : worlds.separately(trials, preparation)
@@ -168,7 +168,7 @@ class Round {
       if (entry !== undefined) this.add('known', String(entry))
       if (entry !== undefined || findings.has(anomaly))
         this.add('finding', ...cellOf(anomaly.result), findings.get(anomaly) ?? '')
-      else if (!confirmedIds.has(anomaly.id)) this.describeUnconfirmed(anomaly)
+      else if (!confirmedIds.has(anomaly.id)) this.describeUnconfirmed(anomaly, anomalies)
     }
     const races = tried.filter(({ trial }) => trial.kind === 'race')
     const skipped =
@@ -191,13 +191,16 @@ class Round {
     this.add('complete')
   }
 
-  private describeUnconfirmed({ id, check, result, differences }: Anomaly): void {
+  private describeUnconfirmed({ id, check, result, differences }: Anomaly, all: readonly Anomaly[]): void {
     const { profile } = this
     const mayRepair =
       differences.some(({ table }) => profile.doubtAbout(table)?.startsWith('is polled')) ||
       result.trial.operations.some((name) => profile.backgroundMs(name) > 0)
+    // A race without a target depends on timing, so it may vanish without any repair.
+    const isRepeatable = all.some((one) => one.id === id && one.result.trial.target !== undefined)
     const text = `"${id}" was seen, but not again in a new world with the full wait.`
-    if (check !== 'race' || mayRepair) this.add('warning', text)
+    if (check !== 'race' || (mayRepair && isRepeatable))
+      this.add('warning', `${text} Background work probably repairs it.`)
     else this.add('unknown', `${text} Try another seed, or accept it with known: ['${id}'].`)
   }
 

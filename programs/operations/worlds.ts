@@ -86,6 +86,7 @@ export class Worlds {
           return [group.slice(results.length)]
         })
         .filter(({ length }) => length > 2)
+      this.phase = `repeating ${trials.length - done.size} trials in smaller groups`
     }
     const rest = trials.filter((trial) => !done.has(trial))
     for (const [index, result] of (yield* this.separately(rest, preparation)).entries()) done.set(rest[index]!, result)
