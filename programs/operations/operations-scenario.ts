@@ -32,6 +32,7 @@ import { type Experiment, type ExperimentResult, hasMissed, type Spec, type Tria
 import type { OperationsSetup } from './types.ts'
 
 const MAX_OPERATIONS = 50
+const AFTER_RESET_MS = 2000
 const SHIFT = { ms: 1234, ids: 1000 }
 /**
  * The virtual time limit for reusing a simulation. Timestamps are compared in whole days, so it must be under a day.
@@ -154,7 +155,7 @@ async function runExperiment(given: Spec, sim: Simulation, run: ScriptRun): Prom
       // A reset can deadlock with a background job. The remaining trials then get another world.
       const [reset] = await Promise.allSettled([stores.reset()])
       if (reset.status === 'rejected') break
-      await sim.sleep(idleMs)
+      await sim.sleep(experiment.resetIdleMs ?? AFTER_RESET_MS)
     }
     const result = await new TrialRun({ run, sim, spec, stores, context }, trial).execute()
     results.push(result)

@@ -23,14 +23,18 @@ const CACHE_EXPIRY_MS = 330_000
 const MAX_MISSED_SHARE = 0.2
 
 export function* searchOperations(spec: Spec, seed: number): DirectedRuns {
-  const worlds = new Worlds(seed)
+  const worlds = new Worlds(seed, spec.settleMs)
   try {
     const knowledge = yield* learn(spec, worlds)
     const { profile, preparation, random, isStateless } = knowledge
     const canary = canaryOf(profile, random)
     requireEffects(knowledge)
     worlds.phase = 'trying races and faults'
-    const expired = { ...preparation, idleMs: Math.max(CACHE_EXPIRY_MS, preparation.idleMs) }
+    const expired = {
+      ...preparation,
+      idleMs: Math.max(CACHE_EXPIRY_MS, preparation.idleMs),
+      resetIdleMs: CACHE_EXPIRY_MS,
+    }
     if (!isStateless && canReset(worlds, profile) && worlds.start.setupEvents > MANY_SETUP_EVENTS) {
       // This shortcut may find a bug sooner, but only new worlds can give a pass.
       const trials = [...profile.names, ...profile.names].map(canary.trialOf)

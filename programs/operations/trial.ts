@@ -57,8 +57,10 @@ export interface Masks {
 
 /** How a world prepares for its trials. */
 export interface Preparation {
-  /** Idle time after `setup`, and after each reset of the stores. */
+  /** Idle time after `setup`. */
   readonly idleMs: number
+  /** Idle time after each reset of the stores, if it must outlast caches. */
+  readonly resetIdleMs?: number
   /** Replaces `settle`, if the data would expire within that. */
   readonly settleMs?: number | undefined
   /** Shifts the clock and the generated ids, to reveal the data that depends on them. */

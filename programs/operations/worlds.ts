@@ -22,17 +22,21 @@ export interface Canary {
 }
 
 const MAX_TRIALS_PER_WORLD = 96
+/** Clocks start 106 minutes before midnight, after which data that is kept by the day would differ. */
+const MAX_WAITING_PER_WORLD_MS = 70 * 60_000
 
 /** Distributes trials over runs. */
 export class Worlds {
   readonly seed: number
+  private readonly settleMs: number
   private readonly digests = new Map<string, number>()
   private readonly fresh = new Map<string, TrialResult>()
   /** What the latest run found after `setup`. */
   start!: ExperimentResult
   phase = 'learning from serial runs'
 
-  constructor(seed: number) {
+  constructor(seed: number, settleMs: number) {
+    this.settleMs = settleMs
     this.seed = seed
   }
 
@@ -71,7 +75,7 @@ export class Worlds {
   /** Runs many trials per simulation, and repeats them in smaller groups if state leaked from one to another. */
   *together(trials: readonly Trial[], preparation: Preparation, canary: Canary): Planning<readonly TrialResult[]> {
     const done = new Map<Trial, TrialResult>()
-    for (let groups = split(trials, Math.ceil(trials.length / MAX_TRIALS_PER_WORLD)); groups.length > 0;) {
+    for (let groups = this.groupsOf(trials); groups.length > 0;) {
       const withCanaries = (group: readonly Trial[]): readonly Trial[] => [
         ...group,
         ...unique(group.flatMap(({ operations }) => operations)).map(canary.trialOf),
@@ -91,6 +95,22 @@ export class Worlds {
     const rest = trials.filter((trial) => !done.has(trial))
     for (const [index, result] of (yield* this.separately(rest, preparation)).entries()) done.set(rest[index]!, result)
     return trials.map((trial) => done.get(trial)!)
+  }
+
+  private groupsOf(trials: readonly Trial[]): (readonly Trial[])[] {
+    const waitMsOf = ({ kind, waitMs = this.settleMs }: Trial): number =>
+      kind === 'serial' || kind === 'race' ? waitMs : this.settleMs
+    const groups: Trial[][] = []
+    let leftMs = 0
+    for (const trial of trials) {
+      if (leftMs <= 0 || groups.at(-1)!.length === MAX_TRIALS_PER_WORLD) {
+        groups.push([])
+        leftMs = MAX_WAITING_PER_WORLD_MS
+      }
+      groups.at(-1)!.push(trial)
+      leftMs -= waitMsOf(trial)
+    }
+    return groups
   }
 }
 
