@@ -104,7 +104,7 @@ test.each([
 })
 
 test.each([
-  ['the workload', 0, 500],
+  ['the workload', 0, 500, 5],
   ['an extended recovery phase', 9000, 7500, 7],
 ])('an endless message loop during %s ends the run without a verdict', async (_, initMs, loopMs, thousands) => {
   const source = `
