@@ -36,17 +36,19 @@ async function workerResumes(sim) {
   )
 }
 
-/** A store keeps a value that has long been on disk. If `isDurable`, it also keeps one that it has acknowledged. */
-const keepsValue = (isDurable) => async (sim) => {
-  await call('/first')
-  await sim.sleep('1m')
-  const [write] = await sim.withFaults(() => sim.allSettled([send('/second'), sim.sleep(200)]))
-  assert.match(
-    String(await sim.eventually(call)),
-    isDurable && write.value?.ok ? /second/ : /first|second/,
-    'A value is lost',
-  )
-}
+/** A store keeps its first value, which the test syncs if `isSynced`, and if `isDurable` an acknowledged second one. */
+const keepsValue =
+  ({ isDurable, isSynced }) =>
+  async (sim) => {
+    await call('/first')
+    await (isSynced ? call('/sync') : sim.sleep('1m'))
+    const [write] = await sim.withFaults(() => sim.allSettled([send('/second'), sim.sleep(200)]))
+    assert.match(
+      String(await sim.eventually(call)),
+      isDurable && write.value?.ok ? /second/ : /first|second/,
+      'A value is lost',
+    )
+  }
 
 const twoWriters = () => Promise.all(['/a', '/b', '/c'].map(call))
 
@@ -73,11 +75,11 @@ const bugs = {
   ioredis5: [onRedis, allSettle],
   ioredis6: [onRedis, allSettle],
   bullmq: [onRedis, workerResumes],
-  lowdb: [onDisk, keepsValue(false), ['lowdb/node']],
+  lowdb: [onDisk, keepsValue({}), ['lowdb/node']],
   'lowdb-shared': [{ api: { replicas: 2, host: 'shared' } }, twoWriters, ['lowdb/node']],
-  nedb: [onDisk, keepsValue(false)],
-  'atomic-file': [onDisk, keepsValue(false)],
-  'atomic-directory': [onDisk, keepsValue(true), ['atomic-order-new']],
+  nedb: [onDisk, keepsValue({ isSynced: true })],
+  'atomic-file': [onDisk, keepsValue({ isSynced: true })],
+  'atomic-directory': [onDisk, keepsValue({ isDurable: true }), ['atomic-order-new']],
   'atomic-order': [{}, once],
   'persist-read': [{}, once, ['node-persist']],
   'persist-write': [{}, once, ['node-persist']],

@@ -1,4 +1,5 @@
 // Serves one call to the package that PACKAGE names. GET /pending counts the calls that have not settled.
+const { fsyncSync, openSync } = require('node:fs')
 const { createServer } = require('node:http')
 const { setTimeout: sleep } = require('node:timers/promises')
 const { promisify } = require('node:util')
@@ -72,6 +73,10 @@ async function serve({ BUG, PACKAGE }) {
   let pending = 0
   createServer(({ url }, response) => {
     if (url === '/pending') return void response.end(`${pending}`)
+    if (url === '/sync') {
+      for (const path of ['data', '.']) fsyncSync(openSync(path))
+      return void response.end('null')
+    }
     pending++
     call(url.slice(1))
       .then((result) => response.end(JSON.stringify(result ?? null)))

@@ -19,6 +19,8 @@ interface Action {
   readonly shape: string
 }
 
+/** Such a row repeats an earlier write, to say that a power loss has undone it. */
+const DISCARDED = /^(?:partly )?discarded:/
 const COMPARED = new Set(['request', 'statement', 'message', 'file', 'log'])
 /** Times, durations and generated ids, which differ between any two runs. */
 const VOLATILE =
@@ -88,7 +90,7 @@ function byShape(actions: readonly Action[]): readonly (readonly Action[])[] {
 function actionsOf(steps: readonly Step[]): readonly Action[] {
   const responses = new Map(steps.filter(({ kind }) => kind === 'response').map((step) => [step.group, step]))
   return steps
-    .filter(({ kind, isLost }) => COMPARED.has(kind) && isLost !== true)
+    .filter(({ kind, isLost, problem = '' }) => COMPARED.has(kind) && isLost !== true && !DISCARDED.test(problem))
     .map((step) => {
       const { kind, node, to, title, preview = '', result, failure } = step
       const response = kind === 'request' ? responses.get(step.group) : undefined

@@ -100,6 +100,11 @@ test('comparing two runs lists extra, missing and changed steps, ignoring order,
   ])
 })
 
+test('a discarded write does not count as another write', () => {
+  const write: Step = { ...statements('append data')[0]!, kind: 'file' }
+  expect(changesOf([write, { ...write, problem: 'discarded: not synced before the power loss' }], [write])).toEqual([])
+})
+
 test('a different answer is attributed to the replica that got it', () => {
   const [own, other] = ['0', '1'].map((answer) =>
     statements(`SELECT n => ${answer}`, 'SELECT n => 0').map((step) => ({ ...step, node: `api-${step.order + 1}` })),
