@@ -1,4 +1,4 @@
-import { simulation } from 'petrel/testing'
+import { checkOperations, simulation } from 'petrel/testing'
 import defineTests from './payment.cjs'
 
-defineTests(simulation)
+defineTests({ checkOperations, simulation })

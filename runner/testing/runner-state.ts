@@ -26,6 +26,8 @@ export interface RunnerState {
   readonly errors?: unknown[] | undefined
 }
 
+const abandoned = new WeakSet<VitestTask>()
+
 /** Gives each run the assertion and snapshot counters that the first one had, and makes soft assertions fail the run. */
 export function bodyHookFor({ expect, task }: RunnerState): BodyHook {
   const states = expect.flatMap((state) =>
@@ -34,6 +36,8 @@ export function bodyHookFor({ expect, task }: RunnerState): BodyHook {
   const result = task?.result
   const [status, errorCount] = [result?.state, result?.errors?.length ?? 0]
   const takeSoftErrors = (): unknown[] => {
+    // The test has ended without waiting, and that failure must stay.
+    if (task !== undefined && abandoned.has(task)) return []
     const errors = result?.errors?.splice(errorCount) ?? []
     if (errors.length > 0) Object.assign(result!, { state: status }, errorCount === 0 && { errors: undefined })
     return [...errors, ...states.flatMap(({ state }) => state.suppressedErrors?.splice(0) ?? [])]
@@ -65,6 +69,7 @@ export function bodyHookFor({ expect, task }: RunnerState): BodyHook {
 export async function failIfUnawaited({ task, errors }: RunnerState, error: Error, work: Promise<void>): Promise<void> {
   let isPending = true
   task?.context?.onTestFinished?.(() => {
+    if (isPending) abandoned.add(task)
     if (isPending && task.result?.state !== 'fail') throw error
   })
   errors?.push(error)

@@ -5,7 +5,7 @@ import { checkOperations, postgres, redis } from '../../../runner/testing/index.
 import { petrel } from '../../cli/support/petrel.ts'
 import { POSTGRES_BINS, REDIS_BIN } from '../../support/databases.ts'
 import { sample } from '../../support/extended.ts'
-import { paymentProject } from '../script/project.ts'
+import { operationsProject } from '../script/project.ts'
 import { reportOf, useTemporaryReports } from '../script/support.ts'
 
 type Options = Omit<Parameters<typeof checkOperations>[0], 'services'>
@@ -127,15 +127,7 @@ describe.runIf(POSTGRES_BINS.length > 0 && REDIS_BIN)('with PostgreSQL and Redis
 })
 
 test('petrel run spreads the trials over workers, and petrel replay repeats a finding', () => {
-  const folder = paymentProject({
-    'petrel.config.ts': `import { defineOperations } from 'petrel/testing'
-      export default defineOperations({
-        name: 'payment',
-        services: { api: { run: './src/api.ts', env: { BANK: 'http://bank:3000' } }, bank: { run: './test/bank.ts' } },
-        operations: { pay: () => fetch('http://api:3000/orders/o1/pay', { method: 'POST' }) },
-        fakes: ['bank'],
-      })`,
-  })
+  const folder = operationsProject()
   const { status, stdout } = petrel(folder, ['run', '--jobs', '2', '--html', 'a.html'])
   expect({ status, stdout }).toMatchObject({ status: 1, stdout: expect.stringContaining('1. repeated: pay') })
   expect(existsSync(join(folder, 'a-1.html'))).toBe(true)

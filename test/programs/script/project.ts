@@ -31,3 +31,16 @@ export function paymentProject(files: Readonly<Record<string, string>> = {}): st
   installInto(folder)
   return folder
 }
+
+/** The same project, whose scenario is a check of operations. */
+export function operationsProject(): string {
+  return paymentProject({
+    'petrel.config.ts': `import { defineOperations } from 'petrel/testing'
+      export default defineOperations({
+        name: 'payment',
+        services: { api: { run: './src/api.ts', env: { BANK: 'http://bank:3000' } }, bank: { run: './test/bank.ts' } },
+        operations: { pay: () => fetch('http://api:3000/orders/o1/pay', { method: 'POST' }) },
+        fakes: ['bank'],
+      })`,
+  })
+}

@@ -4,7 +4,7 @@ import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { editMachine, freshProject } from '../../cli/support/projects.ts'
-import { paymentProject } from '../../programs/script/project.ts'
+import { operationsProject, paymentProject } from '../../programs/script/project.ts'
 import { ROOT } from '../../support/compiler.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { killAll, start, type Ended, type Running } from './support/processes.ts'
@@ -77,6 +77,16 @@ async function killAtWork(victim: Running, id: string): Promise<string> {
 
 describe.skipIf(!hasRedis)('a fleet', { timeout: 180_000 }, () => {
   const SWEEP = 'raft-kv --bug R14 --runs 300 --operations 60 --duration 3s --no-shrink --json'.split(' ')
+
+  test('finds the same bugs in a check of operations as a single process', async () => {
+    const folder = operationsProject()
+    worker(folder)
+    const run = start(folder, ['fleet', 'run', '--json', '--redis', REDIS_URL])
+    await idOf(run)
+    const fleet = await documentOf(run)
+    expect(JSON.stringify(fleet)).toContain('repeated: pay')
+    expect(fleet).toEqual(await documentOf(start(folder, ['run', '--json', '--jobs', '1'])))
+  })
 
   test('gives the same result as a single process when one of three workers is killed mid-run', async () => {
     const folder = temporaryFolder()
