@@ -68,7 +68,7 @@ test('clients and faults wait for the slowest node to initialize', async () => {
 test.each([
   ['constant', 100, 101],
   ['uniform', 180, 201],
-  ['exponential', 250, 500, 5],
+  ['exponential', 250, 500],
 ] as const)(
   'a forwarded request keeps its sender, and its latency follows the %s distribution',
   async (latencyDistribution, above, below) => {
