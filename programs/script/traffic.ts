@@ -185,13 +185,8 @@ export class Traffic {
 
   private callOf(request: StepRequest, { client }: Link, { bytes, cause }: Segment): Call {
     const events = [this.lastInputEvent.get(client) ?? 0, cause] as const
-    const call = {
-      ...request,
-      key: this.world.secrets.mask(request.key),
-      bytes,
-      events,
-      source: this.world.io?.lastSource,
-    }
+    const call = { bytes, events, source: this.world.io?.lastSource, ...request }
+    call.key = this.world.secrets.mask(request.key)
     this.calls.set(request, call)
     return call
   }

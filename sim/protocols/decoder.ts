@@ -117,7 +117,8 @@ export class Decoder<Message extends object> {
       while (direction.parsing !== undefined || input.unread.length > 0) {
         const { done, value } = (direction.parsing ??= this.parse(input, from)).next()
         if (done !== true) break
-        if (value !== undefined) messages.push({ ...value, from, start: direction.start, end: input.offset })
+        // V8 is much slower at adding properties after a spread than before it.
+        if (value !== undefined) messages.push({ from, start: direction.start, end: input.offset, ...value })
         direction.parsing = input.partial = undefined
         direction.start = input.offset
       }

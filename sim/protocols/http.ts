@@ -66,7 +66,7 @@ function* readHeaders(input: Input): Parsing<HttpHeaders> {
 
 function* readBody(input: Input<HttpMessage>, head: Head): Parsing<HttpMessage> {
   const parts: Uint8Array[] = []
-  input.partial = () => ({ ...head, body: concat(parts) })
+  input.partial = () => ({ body: concat(parts), ...head })
   const length = headerOf(head.headers, 'content-length')
   if (/\bchunked$/i.test(headerOf(head.headers, 'transfer-encoding') ?? '')) {
     for (;;) {
