@@ -36,12 +36,12 @@ async function workerResumes(sim) {
   )
 }
 
-/** A store keeps its first value, which the test syncs if `isSynced`, and if `isDurable` an acknowledged second one. */
+/** A store keeps its first value, which the test syncs, and if `isDurable` an acknowledged second one. */
 const keepsValue =
-  ({ isDurable, isSynced }) =>
+  ({ isDurable }) =>
   async (sim) => {
     await call('/first')
-    await (isSynced ? call('/sync') : sim.sleep('1m'))
+    await call('/sync')
     const [write] = await sim.withFaults(() => sim.allSettled([send('/second'), sim.sleep(200)]))
     assert.match(
       String(await sim.eventually(call)),
@@ -77,8 +77,8 @@ const bugs = {
   bullmq: [onRedis, workerResumes],
   lowdb: [onDisk, keepsValue({}), ['lowdb/node']],
   'lowdb-shared': [{ api: { replicas: 2, host: 'shared' } }, twoWriters, ['lowdb/node']],
-  nedb: [onDisk, keepsValue({ isSynced: true })],
-  'atomic-file': [onDisk, keepsValue({ isSynced: true })],
+  nedb: [onDisk, keepsValue({})],
+  'atomic-file': [onDisk, keepsValue({})],
   'atomic-directory': [onDisk, keepsValue({ isDurable: true }), ['atomic-order-new']],
   'atomic-order': [{}, once],
   'persist-read': [{}, once, ['node-persist']],

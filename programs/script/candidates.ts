@@ -262,7 +262,8 @@ export type Choice = readonly [Candidate, ms: number]
 
 export function choiceOf(step: Step, occurrence: number, [candidate, value]: Choice, atMs: number): ChoiceFault {
   const names = { operation: candidate.description, step: `${candidate.id} ${step.id}` }
-  return { kind: 'choice', type: 'fault', node: step.node.id, ...names, occurrence, value, atMs }
+  // Reading a shard's file moves `atMs` to this position, and the token depends on the order of the keys.
+  return { kind: 'choice', atMs, type: 'fault', node: step.node.id, ...names, occurrence, value }
 }
 
 export function pickWeighted<Item extends { readonly weight: number }>(items: readonly Item[], unit: number): Item {

@@ -35,6 +35,7 @@ const MAX_CHAINED_FAULTS = 3
 const EFFECT_WEIGHTS = { routine: 0.3, read: 0.22, write: 0.7, commit: 1 }
 const DECAYS = [0.3, 0.35, 0.03]
 const RACE_MARGIN_MS = 30
+const POWER_LOSS_REPEATS = 16
 
 /** Hands out options by weight, spread over steps, kinds of fault and links. */
 class Pool {
@@ -101,6 +102,7 @@ class FaultSearch {
     this.all = baseline.flatMap((point) => this.optionsAt(point, seed))
     for (const option of this.all) this.singles.options.push(option)
     for (const read of baseline) this.addRace(read, seed)
+    this.repeatPowerLosses()
   }
 
   /** Undefined for a run that draws its faults as it goes. */
@@ -148,6 +150,19 @@ class FaultSearch {
           isSingle: false,
         })
       }
+    }
+  }
+
+  /** The seed decides which unsynced writes survive, so one power loss after an acknowledgement proves little. */
+  private repeatPowerLosses(): void {
+    const writers = new Set<string>()
+    for (const { kind, to, faults } of this.baseline) {
+      if (kind === 'file') writers.add(to)
+      const loss = kind === 'response' ? faults.find((fault) => fault.kind === 'power-loss:sender') : undefined
+      if (loss === undefined || !writers.delete(to)) continue
+      const option = this.all.find(({ faults: [choice] }) => choice === loss.choice)!
+      for (let repeat = 0; repeat < POWER_LOSS_REPEATS; repeat++)
+        this.seconds.options.push({ ...option, weight: POWER_LOSS_REPEATS, needsSeed: false, isSingle: false })
     }
   }
 
