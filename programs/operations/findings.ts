@@ -120,6 +120,7 @@ export function failureOf(
     ...counted.slice(0, MAX_DIFFERENCES),
     counted.length > MAX_DIFFERENCES && `and ${counted.length - MAX_DIFFERENCES} more differences`,
     retry,
+    ids.length > 1 && `Probably the same cause: ${ids.filter((other) => other !== id).join('; ')}.`,
     trials > 1 &&
       `Seen in ${trials} trials${others.length === 0 ? '' : `, some of which also differ in ${others.slice(0, MAX_DIFFERENCES).join(', ')}`}.`,
     differences.length > 0 &&
