@@ -31,7 +31,7 @@ export interface Detected {
 }
 
 /** `.env` comes last, because it holds real credentials and is missing in CI. */
-const ENV_FILES = ['.env.test', '.env.example', '.env.sample', '.env.template', '.env']
+const ENV_FILES = ['.env.test', '.env.example', '.env.sample', '.env.template', '.example.env', 'example.env', '.env']
 const LOCAL = /^(?:localhost|127\.0\.0\.1|\[?::1\]?|host\.docker\.internal)$/
 const KINDS = [
   {
@@ -89,7 +89,7 @@ export function detect(top: string, given: string | true): Detected {
   const envFiles = named.length > 0 ? named : [usual ?? command.envFiles ?? []].flat()
   const fromFiles = Object.assign({}, ...envFiles.map((path) => readEnvFile(path))) as Variables
   // Values from .env must not end up in a file that is committed.
-  const isPrivate = envFiles.some((path) => /\.(?:env|local)$/.test(path))
+  const isPrivate = envFiles.some((path) => /(?<!example)\.(?:env|local)$/.test(path))
   const shareable = Object.entries(fromFiles).filter(
     ([key]) => !isPrivate || /(?:PORT|HOST|USER|NAME|DB|DATABASE)$/.test(key),
   )
@@ -99,13 +99,18 @@ export function detect(top: string, given: string | true): Detected {
   const env: Variables = { ...('PORT' in fromFiles ? {} : { PORT: '3000' }), ...own?.env, ...command.env }
   const variables = { ...fromFiles, ...env }
   const dependencies = dependenciesOf(root)
-  const servers = KINDS.flatMap((kind): DetectedServer[] => {
-    const container = containers.find(({ image }) => kind.name.test(basename(image)))
-    const isUsed =
-      kind.clients.some((name) => dependencies.has(name)) ||
-      Object.values(variables).some((value) => urlOf(kind, value) || value === kind.clients[0])
-    return container || isUsed ? [serverOf(kind, container, variables, env, root)] : []
-  })
+  const containerOf = (kind: Kind): Container | undefined =>
+    containers.find(({ image }) => kind.name.test(basename(image)))
+  const isConfigured = (kind: Kind): boolean =>
+    containerOf(kind) !== undefined ||
+    Object.values(variables).some((value) => urlOf(kind, value) || kind.clients.some((name) => name === value))
+  const kinds = KINDS.filter((kind) => isConfigured(kind) || kind.clients.some((name) => dependencies.has(name)))
+  // A project that supports several SQL databases installs all their drivers, and uses one.
+  const sql = kinds.filter(hasSchema).find(isConfigured) ?? kinds.find(hasSchema)
+  const unused = kinds.filter((kind) => hasSchema(kind) && kind !== sql && !isConfigured(kind))
+  const servers = kinds
+    .filter((kind) => !unused.includes(kind))
+    .map((kind) => serverOf(kind, containerOf(kind), variables, env, root))
   const programOf = ({ file, arguments: items = [], preload = [] }: Command): DetectedProgram => {
     const from = (path: string): string => relative(new Place(file).root, path).replaceAll(sep, '/')
     return {
@@ -125,6 +130,8 @@ export function detect(top: string, given: string | true): Detected {
       ({ name }) =>
         `The Compose service ${JSON.stringify(name)} is not in the test. If it is needed, add it, or a fake, to "services".`,
     )
+  if (unused.length > 0)
+    notes.push(`The project has several SQL drivers. The test uses ${sql!.factory}(): check that "env" selects it.`)
   if (isPrivate)
     notes.push('The test loads your local env file, which CI will not have. Copy what it needs to .env.test.')
   return { api: programOf(command), servers, notes }

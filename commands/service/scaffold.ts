@@ -20,7 +20,9 @@ export async function serviceScaffold(root: string, project: PackageFile, given:
   const trial = await tryService(detected)
   const packages = { ...project.dependencies, ...project.devDependencies }
   // Jest needs flags and settings to run ES modules, which node:test does not.
-  const runner = 'vitest' in packages ? 'vitest' : 'jest' in packages && project.type !== 'module' ? 'jest' : 'node'
+  // Old versions cannot resolve the exports of a package.
+  const hasJest = 'jest' in packages && !(Number(/\d+/.exec(String(packages['jest']))?.[0]) < 29)
+  const runner = 'vitest' in packages ? 'vitest' : hasJest && project.type !== 'module' ? 'jest' : 'node'
   const isTyped =
     /\.[cm]?tsx?$/.test(detected.api.run) && (runner === 'vitest' || 'ts-jest' in packages || '@swc/jest' in packages)
   const suffix = /^(?!.*test).*spec/.test(String(project.jest?.testRegex)) ? 'spec' : 'test'

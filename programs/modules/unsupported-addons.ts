@@ -11,6 +11,9 @@ export interface Refusals {
   notice(predicate: string): void
 }
 
+/** Packages that load the addons of others. */
+const LOADER = /^(?:node-gyp-build|bindings$|@neon-rs\/load)/
+
 /**
  * Native addons without an adapter. Loading one throws while some caller may fall back to JavaScript. Otherwise it
  * loads as a placeholder, so that the program fails only if it uses the addon.
@@ -31,8 +34,10 @@ export class UnsupportedAddons {
 
   load(path: string, parentPath: string): unknown {
     const { host } = this
+    const owner =
+      [parentPath, ...callers().map(({ file }) => file)].find((one) => !LOADER.test(packageOf(one) ?? '')) ?? ''
     // A platform-specific package contains only the binary, so name the package that loads it instead.
-    const name = packageOf(/linux|x64/.test(packageOf(path) ?? '') ? parentPath : path) ?? path.replace(/^\/app/, '.')
+    const name = packageOf(/linux|x64/.test(packageOf(path) ?? '') ? owner : path) ?? path.replace(/^\/app/, '.')
     const advice = `Substitute it with the option modules: { '${name}': './substitute.js' }.`
     const refusal = (): Error => host.notSimulated(`${path} is a native addon, which`, advice)
     host.notice(`ran without the native addon of ${name}. If it is needed, substitute it with the "modules" option.`)

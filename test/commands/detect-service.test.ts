@@ -74,3 +74,18 @@ test('a trial start of the service reports all of its startup problems together'
   expect(obstacles).toEqual(["{ 'one':", "{ 'two':", 'SIGNING_KEY'].map((text) => expect.stringContaining(text)))
   expect([...notes].join()).toContain('no executable "ffmpeg"')
 })
+
+test.each([
+  ['', 'postgres'],
+  ['DB_CLIENT=mysql2', 'mysql'],
+])('with several SQL drivers and the settings "%s", the database is %s', (settings, factory) => {
+  const files = {
+    'server.js': '',
+    '.example.env': settings,
+    'package.json': manifest({}, { dependencies: { pg: '*', mysql2: '*' } }),
+  }
+  expect(detect(project(files), true)).toMatchObject({
+    servers: [{ factory }],
+    notes: [expect.stringContaining('several SQL drivers')],
+  })
+})

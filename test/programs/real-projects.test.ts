@@ -272,3 +272,13 @@ test('a service named after a public API answers its HTTPS requests', async () =
     },
   )
 })
+
+test('an addon is named after its owner, not the package that loads it', async () => {
+  const { notices } = await start({
+    'main.cjs': `require('native')`,
+    ...packageOf('native', `require('node-gyp-build')('native-linux-x64')`),
+    ...packageOf('node-gyp-build', 'module.exports = (name) => require(name)'),
+    'node_modules/native-linux-x64/index.node': '',
+  })
+  expect(notices).toContain('the native addon of native.')
+})
