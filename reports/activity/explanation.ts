@@ -33,7 +33,7 @@ export function explanationOf(activity: Activity, violation: Violation): readonl
   return [
     {
       name: 'CHANGED',
-      about: `compared with the same run without these faults, which ends at ${time(activity.baselineEndUs)}`,
+      about: `compared with the run without faults and reorderings, which ends at ${time(activity.baselineEndUs)}`,
       lines: changeLines(changes),
     },
     {
@@ -73,8 +73,9 @@ export function changeLines(changes: readonly Change[], maxOfKind = MAX_ENTRIES)
       changes.filter((change) => change.kind === kind),
       ({ step, answers, counts: [own, other] }) => {
         const head = `${(kind === 'changed' ? 'differs' : kind).padEnd(7)}  ${stepLine({ ...step, lane: undefined })}`
-        if (answers === undefined)
-          return [own + other === 1 ? head : `${head} (${plural(own, 'such step')} instead of ${other})`]
+        const scope = /-\d+$/.test(step.node ?? '') ? ', on all replicas' : ''
+        const counts = own + other === 1 ? '' : ` (${plural(own, 'such step')} instead of ${other}${scope})`
+        if (answers === undefined) return [head + counts]
         const same = [...answers[0]].findIndex((letter, index) => letter !== answers[1][index])
         const [got, usual] = answers.map((text) => short(same > 60 ? `...${text.slice(same - 20)}` : text))
         return [head, `           got ${got}`, `           not ${usual}`]

@@ -59,7 +59,10 @@ export function wrap(text: string, width: number, indent = 0): readonly string[]
   let room = width
   while (rest.length > room) {
     const space = rest.lastIndexOf(' ', room)
-    const cut = space > room / 2 ? space : room
+    // A source location stays whole if it fits on the next line, so that a terminal can link it.
+    const location = /^ \S+\.\w+:\d\S*/.exec(rest.slice(space))?.[0]
+    const movesLocation = location !== undefined && location.length <= width - indent && /\S/.test(rest.slice(0, space))
+    const cut = space > room / 2 || movesLocation ? space : room
     lines.push(rest.slice(0, cut).trimEnd())
     rest = rest.slice(cut).trimStart()
     room = width - indent
