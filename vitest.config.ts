@@ -3,7 +3,7 @@ import { defineConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
 import { useBuild } from './test/support/use-build.ts'
 
-/** Real sockets, clusters, services and browsers. These depend on the wall clock, so nothing runs beside them. */
+/** Real sockets, clusters, services and browsers. These depend on the wall clock, so no other tier runs beside them. */
 const SYSTEM = [
   'test/**/*.system.test.ts',
   'test/apps/cluster/{client,client-page,manual,members,recorded,ring,setup,up}.test.ts',
@@ -20,6 +20,17 @@ const SYSTEM = [
   'test/runtime/chaos/{rabbitmq/borrowed-broker,rabbitmq/relay}.test.ts',
   'test/runtime/net/{hostile,streams}.test.ts',
   'test/runtime/recording/!(cut).test.ts',
+]
+
+/** The system tests that run one at a time, because a stall changes their verdict or they share a server. */
+const ALONE = [
+  'test/cli/chaos.test.ts',
+  'test/apps/distrisearch/chaos/whole-nodes.test.ts',
+  'test/conformance/broker/{hosted,reconnect}.test.ts',
+  'test/programs/conformance/*.test.ts',
+  'test/runner/fleet/fleet*.test.ts',
+  'test/runtime/{broker,supervisor}/*.test.ts',
+  'test/runtime/chaos/rabbitmq/{borrowed-broker,relay}.test.ts',
 ]
 
 /** Deterministic but expensive: commands, the manual and the compiler in child processes, and long searches. */
@@ -73,8 +84,9 @@ export default defineConfig({
     projects: [
       tier('unit', 1, { include: ['test/**/*.test.ts'], exclude: [...SLOW, ...SYSTEM, ...EXTENDED], isolate: false }),
       tier('slow', 2, { include: SLOW, exclude: [...SYSTEM, ...EXTENDED] }),
-      tier('system', 3, { include: SYSTEM, exclude: EXTENDED, maxWorkers: 1 }),
-      tier('extended', 4, { include: EXTENDED, maxWorkers: 1 }),
+      tier('system', 3, { include: SYSTEM, exclude: [...ALONE, ...EXTENDED], maxWorkers: 2 }),
+      tier('system-alone', 4, { include: ALONE, exclude: EXTENDED, maxWorkers: 1 }),
+      tier('extended', 5, { include: EXTENDED, maxWorkers: 1 }),
     ],
   },
 })
