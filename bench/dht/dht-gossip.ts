@@ -19,7 +19,7 @@ const MAX_MS = 200_000
 const NEVER_MS = 1e9
 
 const { GossipSyn, GossipAck, ...others } = dhtProtocol()
-/** Real nodes gossip over streams, which fit the state of 1,000 nodes. Here messages are datagrams that can be lost. */
+/** Fakes a small message size, so that gossip fits in datagrams, which can be lost. Real nodes use streams. */
 const PROTOCOL: Protocol<DhtMessage> = {
   ...others,
   GossipSyn: { ...GossipSyn, sizeBytes: () => 1_000 },

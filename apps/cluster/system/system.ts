@@ -24,7 +24,7 @@ export interface ServerInput<Parameters> extends ServerConfiguration<Parameters>
 }
 
 /** What all deployable systems have in common, such as their protocol and parameters. */
-// oxlint-disable-next-line typescript/no-explicit-any -- who holds a system need not know its parameters
+// oxlint-disable-next-line typescript/no-explicit-any -- callers need not know a system's parameter type
 export interface DeployedSystem<Parameters = any> {
   readonly name: string
   readonly about: string
@@ -45,7 +45,7 @@ export interface DeployedSystem<Parameters = any> {
 }
 
 /** A system whose initial servers and disks are all created by setup. */
-// oxlint-disable-next-line typescript/no-explicit-any -- who holds a system need not know its parameters
+// oxlint-disable-next-line typescript/no-explicit-any -- callers need not know a system's parameter type
 export interface System<Parameters = any> extends DeployedSystem<Parameters> {
   readonly membership: 'fixed'
   readonly server: (input: ServerInput<Parameters>) => AnyMachine
@@ -134,7 +134,7 @@ export interface OpenNodeInput<Parameters> extends OpenNodeConfiguration<Paramet
 }
 
 /** A system with dynamic membership. Nodes join and leave while it runs, and are identified by their URLs. */
-// oxlint-disable-next-line typescript/no-explicit-any -- who holds a system need not know its parameters
+// oxlint-disable-next-line typescript/no-explicit-any -- callers need not know a system's parameter type
 export interface OpenSystem<Parameters = any> extends DeployedSystem<Parameters> {
   readonly membership: 'open'
   /** With `https`, nodes use mutual TLS. */

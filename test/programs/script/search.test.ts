@@ -156,7 +156,7 @@ describe('a simulation', () => {
     }))
 })
 
-describe('continuing after a failure', () => {
+describe('getting past a known failure', () => {
   const twoBugs: SimulationBody = async (sim) => {
     await chargesOnce('/retry')(sim)
     assert.ok((await charges()) > 0, 'not charged')
