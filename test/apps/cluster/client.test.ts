@@ -73,7 +73,7 @@ test.each(sample(['SIGINT', 'SIGTERM', 'SIGHUP'] as const, 1))(
   },
 )
 
-test('piped requests exit with the worst of their codes', async () => {
+test('a client that reads several requests from a pipe exits with the most severe exit code', async () => {
   const folder = await setUpFolder(1)
   const client = (...lines: readonly string[]): number | null =>
     petrel(folder, ['client', 'raft-kv', '--directory', folder, '--timeout', '300ms'], {}, lines.join('\n')).status

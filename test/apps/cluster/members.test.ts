@@ -123,7 +123,7 @@ describe('setup over the data of another cluster', () => {
     expect(existsSync(join(folder, 'data/n1'))).toBe(false)
   })
 
-  test('by an earlier release is detected, and the mixed files do not start', async () => {
+  test('is detected at startup if an earlier release left configuration files of both clusters', async () => {
     const folder = await setUpFolder(5)
     const three = await setUpFolder(3)
     for (const id of ['n1', 'n2', 'n3']) {

@@ -77,7 +77,7 @@ test('a ring that is partly upgraded stays apart from a ring that reuses an addr
   expect([nodes[0], nodes[1], stranger].map(eventsOf)).toEqual([3, 3, 2])
 })
 
-test('a configured first node without its disk waits for the others, then rejoins without a false 404', async () => {
+test('a configured first node that lost its disk waits for its peers, then serves the existing data', async () => {
   const cluster = await site(system, 3)
   const nodes = await Promise.all(['n1', 'n2', 'n3'].map(cluster.start))
   for (const node of nodes) await readiness(node, 200)
@@ -89,7 +89,7 @@ test('a configured first node without its disk waits for the others, then rejoin
   expect(await ask(cluster.ports[0], GET)).toMatchObject({ status: 200, values: ['petrel'] })
 })
 
-test('a standalone first node without its disk needs the key, and rejoins without its vote', async () => {
+test('a standalone first node that lost its disk needs the cluster key, and rejoins as a non-voter', async () => {
   const [port, otherPort] = (await reservePorts(2)) as [number, number]
   const key = join(temporaryFolder(), 'access.key')
   createClusterKey(key)
@@ -117,7 +117,7 @@ test('a standalone first node without its disk needs the key, and rejoins withou
   expect([stateOf(again).storage.history.members.size, stateOf(again).control.server]).toEqual([2, null])
 })
 
-test('a ring cannot be moved by setup, but a backup under load restores it elsewhere', async () => {
+test('setup refuses to change the addresses of a ring, but a backup taken under load restores into a new one', async () => {
   const old = await site(system, 3, '--replicas', '2')
   const nodes = await Promise.all(['n1', 'n2', 'n3'].map(old.start))
   for (const node of nodes) await readiness(node, 200)

@@ -13,7 +13,7 @@ const filesIn = (folder: string) => readdirSync(folder).map((name) => readFileSy
 
 // Only Linux routes all of 127.0.0.0/8 by default.
 test.runIf(process.platform === 'linux')(
-  'three hosts with TLS match compute while a remote worker hangs',
+  'a pipeline on three hosts with TLS gives the results of petrel compute although a worker hangs',
   async () => {
     const folder = temporaryFolder()
     const run = (line: string) => petrelInProcess(folder, line.split(' '))

@@ -75,7 +75,7 @@ describe.each(['datagram', 'stream'] as const)('with %ss', (type) => {
   })
 })
 
-test('data from before ids is refused by a new cluster, and left as it is', async () => {
+test('a new cluster refuses a data directory that predates cluster ids, and adds no files to it', async () => {
   const folder = temporaryFolder()
   const [dataDirectory, idFile] = [join(folder, 'a'), join(folder, 'id')]
   writeDisk(dataDirectory, OLD_DISK)

@@ -73,7 +73,7 @@ test('rejects options that do not apply with --https', async () => {
   }
 })
 
-test('data is removed even if the command is killed before its guard has started', async () => {
+test('data is removed even if the command is killed before its cleanup process has started', async () => {
   const folder = folderWithPlace().place.TMPDIR
   const guard = new URL('../../../../dist/apps/distrisearch/chaos/nodes/guard.js', import.meta.url)
   const script = `import { Guard } from ${JSON.stringify(guard)}
