@@ -11,6 +11,7 @@ export const {
   mongodb,
   mysql,
   postgres,
+  rabbitmq,
   redis,
   simulation,
   SimulationFailure,
