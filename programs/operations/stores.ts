@@ -1,6 +1,6 @@
 import { httpStep } from '../../sim/protocols/http-steps.ts'
 import { mixText } from '../../sim/random/mix.ts'
-import { SqliteState } from '../builtins/addons/sqlite/state.ts'
+import { SqliteState } from './sqlite-state.ts'
 import type { ScriptRun } from '../script/script-run.ts'
 import { queryContext } from '../script/service-handle.ts'
 import type { StoredRow, StoredTable, StoreQuery, StoreState } from '../script/service-provider.ts'

@@ -1,3 +1,4 @@
+import { join } from 'node:path'
 import fc from 'fast-check'
 
 // Applies to every property test without a seed of its own. fast-check prints the seed when a property fails.
@@ -7,3 +8,8 @@ fc.configureGlobal({ seed })
 
 // Each of the many child processes would parse these certificates, and no test leaves the host.
 delete process.env['NODE_EXTRA_CA_CERTS']
+
+// Test projects link to this package. Their vitest then loads it like an installed one, without transforming each file.
+process.env['VITEST_MODULE_DIRECTORIES'] = ['dist', 'bin']
+  .map((name) => join(import.meta.dirname, '../..', name))
+  .join()

@@ -109,8 +109,13 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
     node: true,
   },
   labs: { project: ['labs'], packages: ['petrel'] },
-  // Loads the affected or the fixed version of a package from its own package.json.
-  'examples/known-bugs/service.cjs': { project: [], packages: ['ioredis', '(put together at run time)'], node: true },
+  // These load the affected or the fixed version of a package from their own package.json.
+  'examples/known-bugs/peer.cjs': { project: [], packages: ['socket.io', 'ws-new'], node: true },
+  'examples/known-bugs/service.cjs': {
+    project: ['examples/known-bugs'],
+    packages: ['ioredis', '(put together at run time)'],
+    node: true,
+  },
   'examples/known-bugs/applications': {
     project: ['examples/known-bugs/applications'],
     packages: [

@@ -82,7 +82,12 @@ function applySchema(session: Session, name: string, schema: readonly string[]):
               .join('')
               .split('\n').length
           }`
-    const advice = code === '25001' ? ' Pass the schema as an array, with this statement as an item of its own.' : ''
+    const advice =
+      code === '25001'
+        ? ' Pass the schema as an array, with this statement as an item of its own.'
+        : /^role .* does not exist/.test(message)
+          ? ' Create it, set the "user" option, or dump with --no-owner.'
+          : ''
     throw new UsageError('bad-schema', `The schema of ${name} failed${line}: ${message}.${advice}`)
   }
   // This fails inside a transaction, which closing the connection would silently roll back.

@@ -7,7 +7,8 @@ import { spawnSync } from '../../support/child-process.ts'
 import { paymentArguments, paymentProject } from './project.ts'
 
 function shell(cwd: string, command: string): { readonly status: number | null; readonly output: string } {
-  const env = { PATH: process.env['PATH'], HOME: cwd, NO_COLOR: '1', npm_config_offline: 'true' }
+  const { PATH, VITEST_MODULE_DIRECTORIES } = process.env
+  const env = { PATH, VITEST_MODULE_DIRECTORIES, HOME: cwd, NO_COLOR: '1', npm_config_offline: 'true' }
   const { status, stdout, stderr } = spawnSync('sh', ['-c', command], { cwd, env, encoding: 'utf8' })
   return { status, output: stdout + stderr }
 }

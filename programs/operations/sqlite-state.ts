@@ -1,7 +1,7 @@
-import type { SimulatedNode } from '../../../../sim/node/node.ts'
-import type { StoredRow, StoredTable, StoreSnapshot, StoreState } from '../../../script/service-provider.ts'
-import { copyOf } from './copy.ts'
-import { databasesOn, writersOn } from './files.ts'
+import type { SimulatedNode } from '../../sim/node/node.ts'
+import type { StoredRow, StoredTable, StoreSnapshot, StoreState } from '../script/service-provider.ts'
+import { copyOf } from '../builtins/addons/sqlite/copy.ts'
+import { databasesOn, writersOn } from '../builtins/addons/sqlite/files.ts'
 
 /** Of the tables behind a full-text index, only the one with the text is independent of the order of writes. */
 const COLUMNS = `SELECT json_object('table', t.name, 'name', c.name, 'isKey', c.pk, 'type', upper(c.type), 'parent',
