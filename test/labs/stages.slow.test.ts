@@ -5,7 +5,7 @@ import { ROOT } from '../support/compiler.ts'
 import { sharedFolder } from '../support/temp-folder.ts'
 import { editedSolution, MISTAKES } from './mistakes.ts'
 import { gradeStage, LABS, writeSource } from './support.ts'
-import { sample, sized } from '../support/extended.ts'
+import { sample } from '../support/extended.ts'
 
 const folder = sharedFolder()
 
@@ -19,7 +19,7 @@ describe.each([
   test.each(stages)('$name: the skeleton fails, and different correct designs pass', ({ name }) => {
     expect(gradeStage(lab, name, join(skeleton, entry)).message).toMatch(/still waiting|no leader/)
     for (const solution of solutions)
-      expect(gradeStage(lab, name, join(ROOT, 'test/labs/solutions', solution, entry), sized(3, 15))).toEqual({
+      expect(gradeStage(lab, name, join(ROOT, 'test/labs/solutions', solution, entry), 15)).toEqual({
         status: 'passed',
       })
   })

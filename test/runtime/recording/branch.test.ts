@@ -95,7 +95,7 @@ describe('branching a recording of five Raft servers with one restart', () => {
   test('skips history properties if the scenario cannot derive the initial history', () => {
     const { goingOn: _goingOn, ...without } = raftKv
     const from = branch({ scenario: without })
-    expect(from.notJudged).toEqual(['linearizable'])
+    expect(from.notJudged).toEqual(['linearizable', 'the writes of a session take effect in order'])
     expect(sweep(from, 3).failures).toEqual([])
   })
 
