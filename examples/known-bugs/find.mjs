@@ -11,7 +11,7 @@ const SYMPTOMS = {
   ratelimiter: /the same quota/,
   ioredis6: /never settles/,
   bullmq: /never processed/,
-  lowdb: /Error: .*JSON/,
+  lowdb: /valid\s+JSON|JSON\s+input/,
   'lowdb-shared': /ENOENT.*rename/,
   nedb: /A value is lost/,
   'atomic-file': /A value is lost/,

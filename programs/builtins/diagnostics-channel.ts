@@ -32,13 +32,17 @@ export function diagnosticsChannelOf(program: Program): object {
     (typeof name === 'string'
       ? Object.fromEntries(TRACING_EVENTS.map((event) => [event, channel(`tracing:${name}:${event}`)]))
       : name) as never
+  // Not an arrow function, because it also serves as the constructor.
+  function boundedChannel(name: unknown): unknown {
+    return bounded!(channelsOf(name))
+  }
   return {
     Channel: real.Channel,
     channel,
     hasSubscribers: (name: Name) => channels.get(name)?.hasSubscribers === true,
     subscribe: (name: Name, subscriber: Subscriber) => channel(name).subscribe(subscriber),
     unsubscribe: (name: Name, subscriber: Subscriber) => channel(name).unsubscribe(subscriber),
-    ...(bounded === undefined ? {} : { boundedChannel: (name: unknown) => bounded(channelsOf(name)) }),
+    ...(bounded === undefined ? {} : { boundedChannel, BoundedChannel: boundedChannel }),
     tracingChannel: (name: unknown) => real.tracingChannel(channelsOf(name)),
   }
 }

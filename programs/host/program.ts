@@ -66,6 +66,8 @@ export class Program implements Running {
   idleExitCode: number | undefined
   /** If set, receives uncaught errors instead of the `uncaughtException` listeners. */
   onUncaught: ((error: unknown) => void) | undefined
+  /** Asked before the `uncaughtException` listeners. One that returns true has handled the error. */
+  readonly uncaughtCaptures: ((error: unknown) => unknown)[] = []
   /** The number of timers, sockets and requests that keep the program alive. It exits when this reaches zero. */
   references = 0
   cwd: string
@@ -395,6 +397,7 @@ export class Program implements Running {
         this.onUncaught(error)
         return
       }
+      if (this.uncaughtCaptures.some((capture) => capture(error) === true)) return
       if (this.process.emit('uncaughtException', error, origin)) return
       const ending = endingOf(error, promise)
       if (!this.isLegacy) this.fatal = ending

@@ -1,4 +1,5 @@
 import type timers from 'node:timers'
+import { running } from './current.ts'
 
 type Callback = (...items: unknown[]) => void
 
@@ -24,9 +25,9 @@ export function simulateTimer(given: object, clock: typeof timers): void {
   const real = given as RealTimer
   const field = '_onImmediate' in real ? '_onImmediate' : '_onTimeout'
   const callback = real[field]!
-  // The real clearTimeout and clearImmediate set the field to null.
+  let isCleared = false
   const fire = (): void =>
-    real[field] === null
+    isCleared
       ? clock.clearInterval(standIn as NodeJS.Timeout)
       : callback.apply(real, real._argv ?? real._timerArgs ?? [])
   const standIn =
@@ -34,8 +35,11 @@ export function simulateTimer(given: object, clock: typeof timers): void {
       ? clock.setImmediate(fire)
       : (real._repeat ? clock.setInterval : clock.setTimeout)(fire, real._idleTimeout)
   standIns.set(real, standIn)
-  // The real timer expires, without effect, as soon as the run is over.
-  real[field] = () => {}
+  // The real timer expires without effect. Node empties the field then too, but only a program can have cleared it.
+  Object.defineProperty(real, field, {
+    get: () => () => {},
+    set: () => void (isCleared ||= running !== undefined),
+  })
   if (field === '_onTimeout')
     Object.assign(real, {
       _idleTimeout: 1,

@@ -107,6 +107,10 @@ export function processOf(
         )
       program.onUncaught = capture ?? undefined
     },
+    ...('addUncaughtExceptionCaptureCallback' in real && {
+      addUncaughtExceptionCaptureCallback: (capture: (error: unknown) => unknown) =>
+        void program.uncaughtCaptures.unshift(capture),
+    }),
     hasUncaughtExceptionCaptureCallback: () => program.onUncaught !== undefined,
     exit: (code?: number | string | null) => {
       // Node's setter throws for an invalid code without changing the real exit code.
