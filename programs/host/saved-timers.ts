@@ -38,7 +38,9 @@ export function simulateTimer(given: object, clock: typeof timers): void {
   // The real timer expires without effect. Node empties the field then too, but only a program can have cleared it.
   Object.defineProperty(real, field, {
     get: () => () => {},
-    set: () => void (isCleared ||= running !== undefined),
+    set: () => {
+      isCleared ||= running !== undefined
+    },
   })
   if (field === '_onTimeout')
     Object.assign(real, {

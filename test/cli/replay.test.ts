@@ -17,7 +17,8 @@ test('a scenario name instead of a token shows the trace of a seed, even if it p
 
 test.runIf(EXTENDED)('--nemesis none also disables background packet loss', () => {
   const { stdout } = petrel(sharedProject(), ['run', 'register', '--runs', '20', '--nemesis', 'none'])
-  expect(stdout).toMatch(/^ +loss +· /m)
+  expect(stdout).toMatch(/^ +faults +0 took effect/m)
+  expect(stdout).not.toMatch(/\bloss\b/)
 })
 
 test.runIf(EXTENDED)(

@@ -20,7 +20,7 @@ async function exchange(name, serve, ask = (client) => client.request(), event =
   client.destroy()
   // Node 20 throws this error, and Node 26 emits it.
   await tried('afterwards', () => new Promise((_, reject) => client.request().on('error', reject)))
-  await closed(server.close())
+  await new Promise((resolve) => server.close(resolve))
 }
 
 const post = (client) => client.request({ ':method': 'POST' })
