@@ -17,6 +17,8 @@ import { isWrite, type Step, stepName } from './step.ts'
 import type { FaultGroup, FaultOptions, StepSelector } from './types.ts'
 import { chooseAsInVersion3 } from './version-3-faults.ts'
 
+/** Each combines a delay with a restart, so it counts twice towards `maxFaults`. */
+const DOUBLE_FAULTS = new Set(['orphan', 'goodbye'])
 const RANDOM_WEIGHTS = { routine: 0.2, read: 0.5, write: 1.5, commit: 2.5 }
 /** The weight of a sleep at the start of `withFaults`. It is high because that may be the only step to hit. */
 const FIRST_SLEEP_WEIGHT = 4
@@ -69,9 +71,8 @@ export class FaultWindow {
     const [included, excluded] = [this.only, this.except].map((list) => list?.filter((matches) => matches(step)).length)
     if (included === 0 || excluded !== 0) return undefined
     let listed: readonly Candidate[] | undefined
-    // An `orphan` fault counts as two faults, so it needs at least two left.
     const candidates = (): readonly Candidate[] =>
-      (listed ??= this.candidates.at(step).filter(({ id }) => id !== 'orphan' || this.faultsLeft > 1))
+      (listed ??= this.candidates.at(step).filter(({ id }) => !DOUBLE_FAULTS.has(id) || this.faultsLeft > 1))
     if (!this.targets.has(step.kind) && candidates().length > 0) this.targets.add(step.kind)
     if (this.faultsLeft > 0) points?.add(step, occurrence, this.number, candidates)
     const loss = world.scheduler.made && isWrite(step.request) && candidates().find(({ id }) => id === 'lose')
@@ -79,7 +80,7 @@ export class FaultWindow {
     const chosen = this.choose(step, occurrence, candidates, weight)
     if (chosen === undefined || this.faultsLeft <= 0) return undefined
     const [candidate, ms] = chosen
-    this.faultsLeft -= candidate.id === 'orphan' ? 2 : 1
+    this.faultsLeft -= DOUBLE_FAULTS.has(candidate.id) ? 2 : 1
     return () => {
       if (this.run.script !== undefined) world.scheduler.injected(choiceOf(step, occurrence, chosen, world.nowMs))
       evidence.injected(stepName(step))
