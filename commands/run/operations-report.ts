@@ -1,5 +1,5 @@
 import { Coverage } from '../../explore/coverage.ts'
-import { worstFirst } from '../../programs/operations/findings.ts'
+import { worstFirst } from '../../services/operations/explain/findings.ts'
 import { storyOf } from '../../reports/failure/story.ts'
 import type { OperationsReport } from '../../reports/operations.ts'
 import type { Catalogue } from '../../runner/project/catalogue.ts'

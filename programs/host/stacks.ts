@@ -4,7 +4,7 @@ import { originalPosition } from '../modules/source-maps.ts'
 import { frameText, parseFrame } from '../../sim/process/stack.ts'
 
 const PETREL = fileURLToPath(new URL('../..', import.meta.url))
-const OWN = /^(?:sim|explore|programs|runner)[\\/]/
+const OWN = /^(?:sim|explore|programs|services|servers|runner)[\\/]/
 
 export type StackOf = (error: unknown, frames: readonly NodeJS.CallSite[]) => string
 

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 /** The directories whose code affects the outcome of a run. */
-const DECIDING_FOLDERS = ['checks', 'explore', 'nodes', 'programs', 'scenarios', 'sim']
+const DECIDING_FOLDERS = ['checks', 'explore', 'nodes', 'programs', 'scenarios', 'servers', 'services', 'sim']
 
 let shippedCode: Buffer | undefined
 

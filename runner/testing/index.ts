@@ -6,17 +6,17 @@ export type {
   OperationOutcome,
   OperationResponse,
   OperationsSetup,
-} from '../../programs/operations/types.ts'
+} from '../../services/operations/types.ts'
 export { checkOperations, defineOperations, defineSimulation, simulation, type RunOptions } from './simulation.ts'
-export { mongodb, type MongodbOptions } from '../../programs/databases/mongodb/mongodb.ts'
-export { mysql, type MysqlOptions } from '../../programs/databases/mysql/mysql.ts'
-export { postgres, type PostgresOptions } from '../../programs/databases/postgres/postgres.ts'
-export { rabbitmq, type QueuedMessage, type RabbitmqOptions } from '../../programs/rabbitmq/rabbitmq.ts'
-export { redis, type RedisOptions } from '../../programs/databases/redis/redis.ts'
-export type { Database, DatabaseOptions, RedisPersistence, SetUpOptions } from '../../programs/databases/types.ts'
+export { mongodb, type MongodbOptions } from '../../servers/databases/mongodb/mongodb.ts'
+export { mysql, type MysqlOptions } from '../../servers/databases/mysql/mysql.ts'
+export { postgres, type PostgresOptions } from '../../servers/databases/postgres/postgres.ts'
+export { rabbitmq, type QueuedMessage, type RabbitmqOptions } from '../../servers/rabbitmq/rabbitmq.ts'
+export { redis, type RedisOptions } from '../../servers/databases/redis/redis.ts'
+export type { Database, DatabaseOptions, RedisPersistence, SetUpOptions } from '../../servers/databases/types.ts'
 export type { SimulationSummary } from '../../explore/coverage.ts'
 export { SimulationFailure } from '../vitest/failure.ts'
-export type { QueryContext, RequestLabel, ServiceProvider } from '../../programs/script/service-provider.ts'
+export type { QueryContext, RequestLabel, ServiceProvider } from '../../services/script/service-provider.ts'
 export type {
   Duration,
   FaultGroup,
@@ -29,7 +29,7 @@ export type {
   SimulationSetup,
   StepFilter,
   StepSelector,
-} from '../../programs/script/types.ts'
+} from '../../services/script/types.ts'
 import { watchProjectFiles } from '../vitest/watch-mode.ts'
 
 liftVitestTimeout()

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { spawnSync } from '../support/child-process.ts'
-import { paymentProject } from './script/project.ts'
+import { paymentProject } from '../services/script/project.ts'
 
 test('a service test passes where pending deprecations are errors', () => {
   const cwd = paymentProject({

@@ -9,7 +9,7 @@ import { project } from '../programs/support/programs.ts'
 import { type BrowserPage, openPage } from '../support/browser-session.ts'
 import { endFailure } from './support/end-failures.ts'
 
-const PAYMENT = fileURLToPath(new URL('../programs/script/payment', import.meta.url))
+const PAYMENT = fileURLToPath(new URL('../services/script/payment', import.meta.url))
 const MARKUP = '</script><img src=x>'
 
 async function open(path: string): Promise<BrowserPage> {

@@ -29,6 +29,8 @@ export const LIBRARY = [
   'scenarios',
   'reports',
   'programs',
+  'services',
+  'servers',
   'runner',
   'runtime',
   'apps',

@@ -1,0 +1,139 @@
+import type { ClusterView, NodeView } from '../../checks/property.ts'
+import type { AnyMachine } from '../../sim/machine/machine.ts'
+import { aFactor, aFlag, aText, type Fields, fits } from '../../sim/validation/checked.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
+import type { QueryContext, ServiceProvider } from '../../services/script/service-provider.ts'
+import { cleanUpAtExit } from './engine/directories.ts'
+import type { Driver } from './engine/driver.ts'
+import { compiled } from './engine/installation.ts'
+import { type DatabaseContext, DatabaseNode, machineOver } from './engine/node.ts'
+import { leaseServer, RUN_START } from './engine/pool.ts'
+import { type Query, Session, valueOf } from './engine/session.ts'
+import type { Database, DatabaseOptions } from './types.ts'
+
+export const DEFAULT_MAX_STATEMENT_CPU_MS = 5000
+
+export const DATABASE_OPTIONS: Fields = {
+  binaries: aText,
+  faults: aFlag,
+  maxStatementCpuMs: aFactor,
+  settings: fits(
+    'an object of strings, numbers and booleans, by the name of the setting',
+    (value) =>
+      typeof value === 'object' &&
+      value !== null &&
+      Object.entries(value).every(
+        ([name, item]) =>
+          /^[a-z][\w.-]*$/i.test(name) &&
+          /string|number|boolean/.test(typeof item) &&
+          !/[\0\r\n]|(?:^| )--/.test(String(item)),
+      ),
+  ),
+}
+
+/** Refuses settings that would expose the server or make runs unrepeatable. */
+export function rejectReservedSettings(
+  owner: string,
+  names: readonly string[],
+  isReserved: (name: string) => boolean,
+): void {
+  const name = names.find(isReserved)
+  if (name !== undefined)
+    throw new UsageError(
+      'bad-option',
+      `${owner}: the simulation controls the setting ${name}. Remove it from settings.`,
+    )
+}
+
+export function databaseOf<Result>(
+  driver: Driver,
+  { faults = true }: DatabaseOptions,
+  protocol: Pick<ServiceProvider, 'describeRequest' | 'steps' | 'state'>,
+): Database<Result> {
+  cleanUpAtExit()
+  // The nodes, keyed both by machine and by disk. The disk is the only object that lasts for exactly one run.
+  const nodes = new WeakMap<object, DatabaseNode>()
+  const database = { isSpared: !faults, describe: driver.describe }
+  const machine = (): AnyMachine => {
+    const handlers = machineOver((ctx) => {
+      const node = nodes.get(ctx.disk) ?? firstStart(driver, ctx)
+      nodes.set(ctx.disk, node).set(created, node)
+      return node
+    })
+    const created: AnyMachine = { ...handlers, database }
+    return created
+  }
+  const query = (
+    source: ClusterView | NodeView | QueryContext,
+    statement: string,
+    parameters: readonly unknown[] = [],
+  ): unknown => {
+    if (typeof statement !== 'string' || !Array.isArray(parameters))
+      throw new UsageError(
+        'bad-query',
+        'Call sim.service(name).query(statement, [parameters]) in a test, or database.query(view, statement, [parameters]) in a property.',
+      )
+    const found = ('nodes' in source ? source.nodes : [source]).flatMap(
+      (one) => nodes.get((one as QueryContext).machine) ?? [],
+    )
+    const [node] = found
+    if (node === undefined || found.length > 1)
+      throw new UsageError(
+        'bad-query',
+        `query() needs exactly one started node of this database, but found ${found.length}. List it in services, and pass view.node(name) to choose among several.`,
+      )
+    if (!('name' in source)) return node.session.queryNow(statement, parameters)
+    const started = node.session.query(statement, parameters)
+    node.afterQuery()
+    return resultOf(started, source)
+  }
+  return {
+    faults,
+    machine,
+    isAvailable: () => isAvailable(driver),
+    ...protocol,
+    query: query as Database<Result>['query'],
+  }
+}
+
+function isAvailable(driver: Driver): boolean {
+  try {
+    driver.describe()
+    compiled(driver.isThreaded === true ? 'threaded' : 'preload')
+    return true
+  } catch (error) {
+    if (error instanceof UsageError && error.code === 'unavailable') return false
+    throw error
+  }
+}
+
+function firstStart(driver: Driver, ctx: DatabaseContext): DatabaseNode {
+  if (ctx.kernel === undefined)
+    throw new UsageError(
+      'no-kernel',
+      `${ctx.self} is a database, which this mode does not support. Run it with petrel run or simulation().`,
+    )
+  const hosts = ctx.kernel.hosts()
+  if (
+    driver.peers !== undefined &&
+    !(driver.peers.includes(ctx.self) && driver.peers.every((peer) => hosts.includes(peer)))
+  )
+    throw new UsageError(
+      'bad-option',
+      `The replicaSet of ${ctx.self} must list the service names of all members, including its own, but is ${driver.peers.join(', ')}.`,
+    )
+  // Locate the server's installation now, because code in a test body cannot access the host.
+  driver.describe()
+  const perform = leaseServer(driver, ctx.self)
+  const seed = ctx.random.integer(0, 2 ** 31 - 1)
+  perform((server) => server.reset(seed, RUN_START))
+  return new DatabaseNode(driver, new Session(driver, perform, () => RUN_START))
+}
+
+/** Runs in a test body, where the global timers are virtual. */
+async function resultOf(query: Query, { until }: QueryContext): Promise<unknown> {
+  // Even a finished query takes a moment, so that a loop that polls the database lets the services run.
+  await new Promise((resolve) => setTimeout(resolve, 1))
+  if (query.outcome === undefined) await until(() => query.outcome !== undefined)
+  return valueOf(query.outcome!)
+}

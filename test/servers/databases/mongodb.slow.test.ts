@@ -1,0 +1,73 @@
+import { Long, ObjectId } from 'mongodb'
+import { describe, expect, test } from 'vitest'
+import { mongodbState } from '../../../servers/databases/mongodb/state.ts'
+import { mongodb, type SimulationBody } from '../../../runner/testing/index.ts'
+import { MONGODB_BIN as binaries } from '../../support/databases.ts'
+import { passes, runOnce } from './support/run.ts'
+
+const id = '0123456789abcdef01234567'
+const schema = [{ insert: 't', documents: [{ _id: new ObjectId(id), n: Long.fromInt(1), at: new Date(0) }] }]
+
+const STORIES: Record<string, SimulationBody> = {
+  'builds an index, which is gone in the next run': async (sim) => {
+    const db = sim.service('db')
+    expect(
+      await db.query('createIndexes t', [{ indexes: [{ name: 'n', key: { n: 1 }, unique: true }] }]),
+    ).toMatchObject({ numIndexesBefore: 1 })
+    await expect(db.query('insert t', [{ documents: [{ n: 1 }] }])).rejects.toMatchObject({ code: 11_000 })
+  },
+  'expires documents on virtual time': async (sim) => {
+    await sim
+      .service('db')
+      .query('createIndexes t', [{ indexes: [{ name: 'at', key: { at: 1 }, expireAfterSeconds: 1 }] }])
+    await sim.sleep('90s')
+    expect(await sim.service('db').query('find t')).toEqual([])
+  },
+  'passes megabytes in both directions': async (sim) => {
+    const documents = Array.from({ length: 200 }, (_, _id) => ({ _id, text: 'é'.repeat(3000) }))
+    await sim.service('db').query('insert big', [{ documents }])
+    expect(await sim.service('db').query('find big')).toEqual(documents)
+  },
+  'loses a write without a journal entry in a crash, but not in a shutdown': async (sim) => {
+    const db = sim.service('db')
+    for (const how of ['terminate', 'kill'] as const) {
+      await db.query('insert t', [{ documents: [{ how: 'journaled' }] }])
+      await db.query('insert t', [{ documents: [{ how }], writeConcern: { w: 1, j: false } }])
+      await db[how]()
+      await db.start()
+    }
+    expect((await db.query('distinct t', [{ key: 'how' }])).values).toEqual(['journaled', 'terminate'])
+  },
+  'saves and restores documents with their types': async (sim) => {
+    const db = sim.service('db')
+    const state = mongodbState((text, parameters) => db.query(text, parameters), 'test', false)
+    const restore = await state.save!()
+    await db.query('drop t')
+    await restore()
+    expect(await state.snapshot()).toEqual({
+      held: 0,
+      tables: { t: { key: ['_id'], rows: [{ _id: id, n: 1, at: new Date(0).toISOString() }] } },
+    })
+    expect(await db.query('find t', [{ filter: { n: { $type: 'long' } } }])).toHaveLength(1)
+  },
+  'describes a fixed host': async (sim) => {
+    expect(await sim.service('db').query('hostInfo')).toMatchObject({
+      system: { hostname: 'db', memSizeMB: 4096, numCores: 1 },
+    })
+    expect(await sim.service('db').query('serverStatus')).toMatchObject({ ok: 1 })
+  },
+}
+
+describe.skipIf(binaries === '')('MongoDB', { timeout: 120_000 }, () => {
+  test.each(Object.keys(STORIES))('%s', async (name) => {
+    expect((await passes(mongodb({ binaries, schema }), STORIES[name]!)).verdict).toBe('ok')
+  })
+
+  test.each([
+    [{ schema: [{ creat: 't' }] }, /Command 1 in the schema of db failed: no such command/],
+    [{ settings: { noSuch: 1 } }, /noSuch/],
+    [{ replicaSet: ['db', 'absent'] }, /must list the service names of all members/],
+  ])('explains a failed set-up: %j', async (options, message) => {
+    await expect(runOnce(mongodb({ binaries, ...options }), () => {})).rejects.toThrow(message)
+  })
+})
