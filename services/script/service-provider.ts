@@ -48,6 +48,8 @@ export interface StoredTable {
   readonly key?: readonly string[]
   /** True if all its rows expire, like those of a cache. */
   readonly expires?: boolean
+  /** The longest remaining lifetime among its rows that expire. */
+  readonly lifetimeMs?: number
 }
 
 /** The committed data of a service at one instant. */

@@ -23,6 +23,13 @@ export interface StepRequest {
   readonly tables?: readonly string[] | undefined
   /** The lifetime of a lock or key that it sets. */
   readonly expiresMs?: number | undefined
+  /**
+   * - `begin`: starts an SQL transaction.
+   * - `sql`: any other SQL statement.
+   * - `blocking`: waits on the server until there is work, as the worker of a job queue does.
+   * - `script`: runs a script on the server.
+   */
+  readonly form?: 'begin' | 'sql' | 'blocking' | 'script' | undefined
 }
 
 /** The response to a request. `status` is an HTTP status, or its equivalent. */

@@ -32,6 +32,7 @@ function parse(sql: string): ParsedSql {
     .replace(/(savepoint) \S+/i, '$1')
     .replaceAll(/\?(?:, ?\?)+/g, '?')
   const isCall = CALL.test(text)
+  const boundary = boundaryOf(text)
   return {
     label: sql.replaceAll(/\s+/g, ' ').trim(),
     key: shortKey(key),
@@ -40,7 +41,8 @@ function parse(sql: string): ParsedSql {
         ? undefined
         : [...new Set(Array.from(text.matchAll(TABLE), ([, name]) => name!.toLowerCase()))],
     writes: isCall || WRITE.test(text),
-    boundary: boundaryOf(text),
+    boundary,
+    form: boundary === 'begin' ? 'begin' : 'sql',
   }
 }
 
@@ -71,6 +73,7 @@ export function sqlSteps(): (sql: string) => StepRequest {
       label: 'COMMIT',
       key,
       effect: 'commit',
+      form: 'sql',
       tables: written.every(({ tables }) => tables)
         ? [...new Set(written.flatMap(({ tables }) => tables!))]
         : undefined,

@@ -46,11 +46,12 @@ function rowsOf(type: string, items: readonly unknown[]): readonly StoredRow[] {
 export function redisState(query: StoreQuery): StoreState {
   return {
     snapshot: async () => {
-      const tables = new Map<string, { rows: StoredRow[]; key: string[]; expires: boolean }>()
+      const tables = new Map<string, { rows: StoredRow[]; key: string[]; expires: boolean; lifetimeMs: number }>()
       const entries = await query<Entry[]>('EVAL', [READ, 0])
       for (const [db, key, type, ttlMs, items] of entries.sort((a, b) => (a[1] < b[1] ? -1 : 1))) {
         const [name, expires] = [withoutIds(key), ttlMs >= 0]
-        const table = tables.get(name) ?? { rows: [], key: ['key'], expires }
+        const table = tables.get(name) ?? { rows: [], key: ['key'], expires, lifetimeMs: 0 }
+        table.lifetimeMs = Math.max(table.lifetimeMs, ttlMs)
         table.expires &&= expires
         for (const row of rowsOf(type, items))
           table.rows.push({ ...(db !== '0' && { db }), key, ...row, ...(expires && { expires }) })

@@ -22,7 +22,7 @@ function stepOf(command: string, value: RedisValue, isInMulti: boolean): StepReq
   if (command.startsWith('EVAL') && types.isUint8Array(script)) {
     // A client sends the text of a script once on each connection, and its hash afterwards.
     const hash = command.startsWith('EVALSHA') ? first : createHash('sha1').update(script).digest('hex')
-    return { label: command, key: `EVAL[SHA] ${hash.slice(0, 7)}`, effect }
+    return { label: command, key: `EVAL[SHA] ${hash.slice(0, 7)}`, effect, form: 'script' }
   }
   const [, milli, lifetime] =
     /^(?:SET .*? (?:(P)X|EX)) (\d+)/is.exec(`${command} ${rest.join(' ')}`) ??
@@ -32,6 +32,7 @@ function stepOf(command: string, value: RedisValue, isInMulti: boolean): StepReq
     label: `${command} ${first}`.trim(),
     key: `${command} ${withoutIds(first)}`.trim(),
     effect,
+    form: /^B[LRZ]/.test(command) ? 'blocking' : undefined,
     tables: WITHOUT_SINGLE_KEY.test(command) ? undefined : [withoutIds(first).toLowerCase()],
     expiresMs: lifetime === undefined ? undefined : Number(lifetime) * (milli === undefined ? 1000 : 1),
   }
