@@ -59,11 +59,33 @@ export interface StoreSnapshot {
   readonly held?: number
 }
 
+/** The net difference of a table. An updated row is removed in its old version and added in its new one. */
+export interface TableDifference extends Pick<StoredTable, 'expires' | 'lifetimeMs'> {
+  readonly key: readonly string[]
+  readonly removed: readonly StoredRow[]
+  readonly added: readonly StoredRow[]
+}
+
+/** The tables that differ from an earlier state. `held` is as in {@link StoreSnapshot}. */
+export interface StoreChanges {
+  readonly tables: Readonly<Record<string, TableDifference>>
+  readonly held: number
+}
+
+/** Compares the data of a service with its state when tracking began. */
+export interface ChangeTracker {
+  changes(): Promise<StoreChanges>
+  /** Brings back the rows of that state. Id counters and the schema stay as they are. */
+  reset(): Promise<void>
+}
+
 /** Reads and resets the data of a service during one run. */
 export interface StoreState {
   snapshot(): Promise<StoreSnapshot>
   /** Returns a function that brings back the current data. Without this method, every trial starts a new world. */
   save?(): Promise<() => Promise<void>>
+  /** Replaces repeated snapshots and `save`, at a cost that follows the rows that change. Called once for each run. */
+  track?(): Promise<ChangeTracker>
   /** Moves the nth id counter to `firstId + spacing * (n % ranges)`, so that a new id is recognisable in any column. */
   spreadIds?(firstId: number, spacing: number, ranges: number): Promise<void>
 }
