@@ -13,13 +13,16 @@ import { raftKvSystem } from '../../apps/raft-kv/system.ts'
 import type { Address } from '../../sim/machine/machine.ts'
 import { running } from '../apps/cluster/support/running.ts'
 import { until } from '../runtime/host/support/hosted.ts'
+import { pathsIn } from './support/archive.ts'
+import { mustRun } from './support/petrel.ts'
 import type { Acknowledged } from './support/make-clusters.ts'
-import { copyOf, keptJson, present, releases } from './support/releases.ts'
+import { copyOf, keptJson, present, releases, releasesWith, unpacked } from './support/releases.ts'
 
 describe.each(releases)('cluster data from %s', (release) => {
   test('raft-kv starts from its disks and has every acknowledged value', { timeout: 120_000 }, async () => {
     const acknowledged = Object.entries(keptJson<Acknowledged>(release, 'raft-kv.json'))
     const folder = copyOf(release, 'raft-kv')
+    const ids = clusterIdsIn(folder)
     await listenElsewhere(layoutOf(folder))
     const cluster = running(['up', 'raft-kv', '--directory', folder])
     await cluster.says(/(?:[^]* is up at ){3}/)
@@ -32,6 +35,7 @@ describe.each(releases)('cluster data from %s', (release) => {
     expect(written).toMatchObject({ status: 0, stdout: 'ok\n' })
     cluster.signal('SIGINT')
     expect(await cluster.closed).toBe(0)
+    expect(clusterIdsIn(folder)).toMatchObject(ids)
   })
 
   test(
@@ -39,18 +43,14 @@ describe.each(releases)('cluster data from %s', (release) => {
     { timeout: 120_000 },
     async () => {
       const acknowledged = Object.entries(keptJson<Acknowledged>(release, 'dht-kv.json'))
-      const nodes = await ringAt(layoutOf(copyOf(release, 'dht-kv')))
-      const answer = async (port: number, key: string): Promise<unknown> => {
-        const body = JSON.stringify({ type: 'GET', key })
-        const response = await fetch(`http://127.0.0.1:${port}`, { method: 'POST', body })
-        if (response.status === 404) return null
-        const { values } = (await response.json()) as { readonly values: readonly string[] }
-        return [...values].sort()
-      }
+      const folder = copyOf(release, 'dht-kv')
+      const ids = clusterIdsIn(folder)
+      const nodes = await ringAt(layoutOf(folder))
       for (const { port } of nodes) {
-        const found = await Promise.all(acknowledged.map(async ([key]) => [key, await answer(port, key)]))
+        const found = await Promise.all(acknowledged.map(async ([key]) => [key, await valuesAt(port, key)]))
         expect(found).toEqual(acknowledged)
       }
+      expect(clusterIdsIn(folder)).toMatchObject(ids)
     },
   )
 
@@ -71,6 +71,54 @@ describe.each(releases)('cluster data from %s', (release) => {
     expect(readParameters(ring, dhtKvSystem)).toMatchObject({ REPLICAS: 3, OWN_WRITES: 1, SUSPECT_AFTER: 1_000 })
   })
 })
+
+// Backups and cluster ids arrived in the same release.
+describe.each(releasesWith('backups'))('backups and cluster ids from %s', { timeout: 120_000 }, (release) => {
+  test.each(['raft-kv', 'dht-kv'])('a backup of %s restores every acknowledged value', async (system) => {
+    const acknowledged = Object.entries(keptJson<Acknowledged>(release, `${system}.json`))
+    const folder = unpacked(release, 'backups')
+    const [port] = await reservePorts(1)
+    mustRun(present, folder, `client ${system} verify ${system}.backup`)
+    mustRun(present, folder, `setup ${system} --restore ${system}.backup --nodes 1 --base-port ${port} --directory new`)
+    const cluster = running(['up', system, '--directory', 'new'], folder)
+    await cluster.says(/leads in term|is a member of the ring/)
+    if (system === 'dht-kv') {
+      const found = await Promise.all(acknowledged.map(async ([key]) => [key, await valuesAt(port!, key)]))
+      expect(found).toEqual(acknowledged)
+    } else {
+      const input = acknowledged.map(([key]) => `get ${JSON.stringify(key)}\n`).join('')
+      // The exit code is 1 because some keys were deleted.
+      const stdout = mustRun(present, folder, 'client raft-kv --directory new --timeout 60s', { input, exits: 1 })
+      expect(stdout.trimEnd().split('\n')).toEqual(acknowledged.map(([, value]) => value ?? 'there is nothing'))
+    }
+    cluster.signal('SIGINT')
+    expect(await cluster.closed).toBe(0)
+  })
+
+  test("a server refuses its stored data under another cluster's id", async () => {
+    const folder = copyOf(release, 'raft-kv')
+    const storedId = clusterIdsIn(folder)['data/n1/cluster.id']!.trim()
+    await listenElsewhere(layoutOf(folder))
+    writeFileSync(join(folder, 'configuration', 'cluster.id'), `${'c'.repeat(32)}\n`)
+    const server = running(['node', 'raft-kv', 'n1', '--directory', folder])
+    expect(await server.closed).not.toBe(0)
+    expect(server.text()).toContain(storedId.slice(0, 8))
+  })
+})
+
+/** The contents of each `cluster.id`, by path. Releases before 820a3b31 have none. */
+function clusterIdsIn(folder: string): Readonly<Record<string, string>> {
+  const paths = pathsIn(folder).filter((path) => path.endsWith('cluster.id'))
+  return Object.fromEntries(paths.map((path) => [path, readFileSync(join(folder, path), 'utf8')]))
+}
+
+async function valuesAt(port: number, key: string): Promise<readonly string[] | null> {
+  const body = JSON.stringify({ type: 'GET', key })
+  const response = await fetch(`http://127.0.0.1:${port}`, { method: 'POST', body })
+  if (response.status === 404) return null
+  const { values } = (await response.json()) as { readonly values: readonly string[] }
+  return [...values].sort()
+}
 
 /** Replaces the ports in the stored configuration with free ones. */
 async function listenElsewhere({ configuration }: Layout): Promise<void> {

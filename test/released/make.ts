@@ -8,9 +8,11 @@ import { join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { documentsOf } from './support/documents.ts'
 import { interfaceOf } from './support/interface.ts'
+import { makeBackups } from './support/make-backups.ts'
 import { makeDhtKv, makeRaftKv, makeRecording } from './support/make-clusters.ts'
 import { makeHistories, makePrograms, makeSweeps, makeTokens, readTokens } from './support/make-files.ts'
 import { makeLab } from './support/make-lab.ts'
+import { makeOperations } from './support/make-operations.ts'
 import { makePipeline } from './support/make-pipelines.ts'
 import { makeProject } from './support/make-project.ts'
 import { makeSearch } from './support/make-search.ts'
@@ -38,6 +40,8 @@ keep('interface.json', await interfaceOf(build))
 keep('documents.json', await documentsOf(build, folder))
 makeProject(build, folder)
 makeServices(build, folder)
+makeOperations(build, folder)
+await makeBackups(build, folder)
 makeLab(build, folder)
 await makePipeline(build, folder, 'coffee-shop', '--transactions 800')
 await makePipeline(build, folder, 'bike-rides', '--trips 2500')

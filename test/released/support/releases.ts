@@ -30,9 +30,13 @@ export function copyOf(release: string, part = ''): string {
   return folder
 }
 
+export function archiveOf(release: string, name: string): string {
+  return join(RELEASED, release, `${name}.zip`)
+}
+
 /** The releases that have the archive `NAME.zip`. Older ones predate the feature. */
 export function releasesWith(name: string): readonly string[] {
-  const found = releases.filter((release) => existsSync(join(RELEASED, release, `${name}.zip`)))
+  const found = releases.filter((release) => existsSync(archiveOf(release, name)))
   if (found.length === 0) throw new Error(`No release has ${name}.zip.`)
   return found
 }
@@ -40,6 +44,6 @@ export function releasesWith(name: string): readonly string[] {
 /** Unpacks an archive of a release into a temporary folder. */
 export function unpacked(release: string, name: string): string {
   const folder = realpathSync(temporaryFolder())
-  unpack(join(RELEASED, release, `${name}.zip`), folder)
+  unpack(archiveOf(release, name), folder)
   return folder
 }

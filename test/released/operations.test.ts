@@ -1,0 +1,103 @@
+import { cpSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { createWorkspace } from '../docs/workspace.ts'
+import { spawnSync } from '../support/child-process.ts'
+import { compile } from '../support/compiler.ts'
+import { POSTGRES_BINS } from '../support/databases.ts'
+import { sample } from '../support/extended.ts'
+import { sharedFolder } from '../support/temp-folder.ts'
+import { unpack } from './support/archive.ts'
+import { type Job, type JobResult, type Reported, type Reports, runJobs } from './support/operations-jobs.ts'
+import { archiveOf, releasesWith } from './support/releases.ts'
+
+const ENV = { ...process.env, PETREL_POSTGRES_BIN: POSTGRES_BINS[0] }
+const NEVER_SEEN = 'race: absent || absent'
+
+type Case = readonly [name: string, reported: Reported]
+
+function runnable(cases: Readonly<Record<string, Reported>>): readonly Case[] {
+  return Object.entries(cases).filter(([name]) => POSTGRES_BINS.length > 0 || !name.startsWith('postgres'))
+}
+
+function expectPass(result: JobResult | undefined): void {
+  expect(result?.error).toBeUndefined()
+  const list = expect.any(Array)
+  expect(result!.summary).toMatchObject({
+    runs: expect.any(Number),
+    faults: { tried: expect.any(Number), possible: expect.any(Number) },
+    known: expect.any(Object),
+    untestedWrites: list,
+    statuses: list,
+    exits: list,
+    neverCalled: list,
+    notes: list,
+    warnings: list,
+  })
+}
+
+/** Whether each entry of `known` occurred. */
+function occurrences({ summary }: JobResult): Record<string, boolean> {
+  return Object.fromEntries(Object.entries(summary!.known).map(([entry, count]) => [entry, count > 0]))
+}
+
+describe.each(releasesWith('operations'))('checks of operations from %s', { timeout: 600_000 }, (release) => {
+  const stored = sharedFolder()
+  unpack(archiveOf(release, 'operations'), stored)
+  const reports = JSON.parse(readFileSync(join(stored, 'reported.json'), 'utf8')) as Reports
+  const bugs = runnable(reports.bugs)
+
+  function project(): string {
+    const { folder, remove } = createWorkspace([])
+    onTestFinished(remove)
+    cpSync(stored, folder, { recursive: true })
+    return folder
+  }
+
+  const run = (...jobs: readonly Job[]): readonly JobResult[] => runJobs(project(), jobs, ENV)
+
+  test('type-check', () => {
+    expect(compile('-p', join(project(), 'tsconfig.json'))).toEqual([])
+  })
+
+  test.each([...sample(bugs, 2), ...sample(runnable(reports.scripts), 1)])(
+    'the token of %s fails with the same finding, and passes once the bug is fixed',
+    (name, { token, findings }) => {
+      const [buggy, fixed] = run({ name, regressions: [token!] }, { name, isFixed: true, regressions: [token!] })
+      expect(buggy!.error).toContain(findings[0] ?? 'symptom seen')
+      // Without a summary the search never began, so it was the token that failed.
+      expect(buggy!.summary).toBeUndefined()
+      expectPass(fixed)
+    },
+  )
+
+  test.each(sample(bugs, 1))('"known" accepts the findings of %s', (name, { findings, token }) => {
+    const patterns = findings.map((id) => new RegExp(`^${id.replaceAll(/[.|()]/g, '\\$&').replace(/\d+$/, '\\d+')}$`))
+    const [byText, byPattern, unaccepted] = run(
+      { name, known: [...findings, NEVER_SEEN], regressions: [token!] },
+      { name, known: patterns.map(({ source }) => ({ pattern: source })), isDefined: true },
+      { name, known: [NEVER_SEEN] },
+    )
+    expectPass(byText)
+    expect(occurrences(byText!)).toEqual({
+      ...Object.fromEntries(findings.map((id) => [id, true])),
+      [NEVER_SEEN]: false,
+    })
+    expectPass(byPattern)
+    expect(occurrences(byPattern!)).toEqual(Object.fromEntries(patterns.map((pattern) => [String(pattern), true])))
+    expect(unaccepted!.error).toMatch(/^FAIL /)
+  })
+
+  test.each(sample(runnable(reports.options), 1))('%s has the same verdict', (name, { findings }) => {
+    for (const result of run({ name, isFixed: true }, { name, isFixed: true, isDefined: true })) {
+      if (findings.length === 0) expectPass(result)
+      for (const id of findings) expect(result.error).toContain(id)
+    }
+  })
+
+  test.each(sample(bugs, 1))('the command line reproduces the token of %s', (_name, { token }) => {
+    const args = ['node_modules/petrel/dist/cli.js', 'replay', token!, '--json']
+    const { status, stdout } = spawnSync(process.execPath, args, { cwd: project(), env: ENV, encoding: 'utf8' })
+    expect([status, JSON.parse(stdout).outcome]).toEqual([1, 'reproduced'])
+  })
+})

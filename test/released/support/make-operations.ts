@@ -1,0 +1,76 @@
+import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { blocksOf } from '../../docs/blocks.ts'
+import { pack } from './archive.ts'
+import { type JobResult, type Reported, type Reports, runJobs } from './operations-jobs.ts'
+import type { Build } from './petrel.ts'
+
+const onBothStores = (names: readonly string[]): string[] =>
+  ['memory', 'postgres'].flatMap((store) => names.map((name) => `${store}-${name}`))
+
+// oxfmt-ignore
+const BUGS = [
+  ...onBothStores(['race', 'replicas', 'retry', 'lose', 'stall', 'kill', 'leak', 'serial', 'crash', 'bare-crash']),
+  'postgres-masks',
+]
+const SCRIPTS = onBothStores(['script-lose', 'script-kill'])
+// oxfmt-ignore
+const OPTIONS = [
+  'memory-observe', 'memory-fakes', 'memory-settle', 'memory-outcome',
+  'postgres-ignore', 'postgres-strict', 'postgres-atLeastOnce',
+]
+
+/** Services with one bug each and their fixes, and the findings and tokens that the release reports for them. */
+export function makeOperations(build: Build, release: string): void {
+  const folder = join(release, 'operations')
+  const modules = join(folder, 'node_modules')
+  mkdirSync(modules, { recursive: true })
+  symlinkSync(build.root, join(modules, 'petrel'))
+  for (const name of ['pg', 'jiti']) symlinkSync(join(build.root, 'node_modules', name), join(modules, name))
+  writeFileSync(join(folder, 'package.json'), '{ "name": "payments", "type": "module" }\n')
+  const page = readFileSync(new URL('operations.md', import.meta.url), 'utf8')
+  for (const { fileName, code } of blocksOf(page)) writeFileSync(join(folder, fileName!), code)
+  const reports: Reports = {
+    bugs: reportBugs(folder, BUGS),
+    scripts: reportBugs(folder, SCRIPTS),
+    options: reportOptions(folder),
+  }
+  writeFileSync(join(folder, 'reported.json'), `${JSON.stringify(reports, null, 1)}\n`)
+  for (const name of ['node_modules', 'petrel-reports']) rmSync(join(folder, name), { recursive: true, force: true })
+  pack(folder)
+}
+
+function reportBugs(folder: string, names: readonly string[]): Record<string, Reported> {
+  const results = runJobs(
+    folder,
+    names.map((name) => ({ name })),
+  )
+  const entries = names.map((name, index) => {
+    const reported = readReport(results[index]!)
+    if (reported.token === undefined) throw new Error(`${name} has no finding: ${results[index]!.error}`)
+    return [name, reported] as const
+  })
+  return Object.fromEntries(entries)
+}
+
+function reportOptions(folder: string): Record<string, Reported> {
+  const entries = OPTIONS.map((name) => {
+    const option = name.split('-')[1]!
+    const [result, without] = runJobs(folder, [
+      { name, isFixed: true },
+      { name, isFixed: true, without: option },
+    ])
+    if ((result!.error === undefined) === (without!.error === undefined))
+      throw new Error(`The verdict of ${name} does not depend on ${option}: ${result!.error}`)
+    const reported = readReport(result!)
+    if (result!.error !== undefined && reported.token === undefined) throw new Error(`${name}: ${result!.error}`)
+    return [name, reported] as const
+  })
+  return Object.fromEntries(entries)
+}
+
+function readReport({ error = '' }: JobResult): Reported {
+  const lists = [...error.matchAll(/To accept it for now: known: \[(.*)\]/g)].map(([, list]) => list!)
+  const findings = lists.flatMap((list) => [...list.matchAll(/'(.*?)'/g)].map(([, id]) => id!))
+  return { findings, token: /PETREL_REPLAY='?(v\d\.[\w.-]+)/.exec(error)?.[1] }
+}
