@@ -1,7 +1,7 @@
-import type { Command } from 'commander'
+import { type Command, Option } from 'commander'
 import type { StrategyName } from '../../explore/strategies/names.ts'
 import type { FaultKind } from '../../sim/faults/faults.ts'
-import { parseCount, parseShard, type Shard } from '../../runner/terminal/arguments.ts'
+import { parseCount, parseNames, parseShard, type Shard } from '../../runner/terminal/arguments.ts'
 import { addExhaustiveOptions } from './exhaustive-options.ts'
 import { addSweepOptions, addReportOptions, REPORT_OPTIONS, RUN_OPTIONS, examples } from '../shared-options.ts'
 
@@ -33,6 +33,9 @@ export interface RunOptions {
   readonly json?: boolean
   /** The path of the HTML report for the first failure. */
   readonly html?: string
+  readonly coverage?: boolean
+  readonly coverageInclude?: readonly string[]
+  readonly coverageExclude?: readonly string[]
 }
 
 export function addRun(program: Command): Command {
@@ -46,6 +49,7 @@ export function addRun(program: Command): Command {
         'run raft-kv --runs 200 --nemesis partition,kill',
         'run raft-kv --bug R14 --bail --html failure.html',
         'run --time-limit 5m --reporter junit --output-file petrel.xml',
+        'run raft-kv --runs 200 --coverage',
         'run raft-kv --exhaustive --nodes 2 --depth 6',
       ),
     )
@@ -61,8 +65,21 @@ export function addRun(program: Command): Command {
     'Run only part of the seeds, e.g. 2/16 for the second of 16 parts (see petrel merge)',
     parseShard,
   )
+  addCoverageOptions(run)
   addExhaustiveOptions(run)
   return run
+}
+
+function addCoverageOptions(command: Command): void {
+  const patterns = (flag: string, description: string): Option =>
+    new Option(`${flag} <patterns>`, description).argParser(parseNames(flag)).implies({ coverage: true })
+  const options = [
+    new Option('--coverage', 'List the branches of the state machines that no run executed'),
+    patterns('--coverage-include', 'Measure only these files, as comma-separated .gitignore patterns'),
+    patterns('--coverage-exclude', 'Do not measure these files'),
+  ]
+  command.optionsGroup(REPORT_OPTIONS)
+  for (const option of options) command.addOption(option.conflicts(['watch', 'exhaustive']))
 }
 
 /** Adds the options that apply only to local sweeps. */

@@ -1,5 +1,6 @@
 import { appendFileSync, statSync } from 'node:fs'
 import { failureReport } from '../../reports/failure/failure.ts'
+import { type CodeCoverage, codeCoverageReport } from '../../reports/code-coverage.ts'
 import { githubAnnotations, githubSummary } from '../../reports/documents/github.ts'
 import { runDocument } from '../../reports/documents/json.ts'
 import { divergenceSentence, isDiverged } from '../../reports/divergence.ts'
@@ -32,6 +33,7 @@ const MAX_REPORTS = 3
 
 export type ReportOptions = Pick<RunOptions, 'json' | 'reporter' | 'outputFile' | 'expectFail'> & {
   readonly interrupted: boolean
+  readonly codeCoverage?: CodeCoverage | undefined
   /** Set for a sharded run: the shard and the seed range of the whole sweep. */
   readonly shard?: (Shard & SweepRange) | undefined
 }
@@ -43,11 +45,18 @@ export type ReportOptions = Pick<RunOptions, 'json' | 'reporter' | 'outputFile' 
 export function reportRun(catalogue: Catalogue, outcomes: readonly ScenarioOutcome[], options: ReportOptions): number {
   const reporter = options.json === true ? 'json' : (options.reporter ?? 'terminal')
   const codes = outcomes.map((outcome) => exitCodeOf(outcome, options))
+  const { codeCoverage } = options
   const rendered = (form: Reporter, style: Style): string =>
     form === 'json'
-      ? JSON.stringify(jsonDocument(catalogue, outcomes, options.shard), undefined, 2)
+      ? JSON.stringify({ ...jsonDocument(catalogue, outcomes, options.shard), codeCoverage }, undefined, 2)
       : render(form, catalogue, outcomes, style, codes)
   if (options.interrupted) warn('interrupted; the results are partial.')
+  const printsText = options.json !== true && (reporter === 'terminal' || options.outputFile !== undefined)
+  if (codeCoverage !== undefined && (printsText || reporter !== 'json')) {
+    // Before the summaries, so that the verdict comes last, and never inside a document for other programs.
+    const stream = printsText ? process.stdout : process.stderr
+    stream.write(codeCoverageReport(codeCoverage, styleFor(stream)))
+  }
   if (options.outputFile === undefined) print(rendered(reporter, styleFor(process.stdout)))
   else {
     writeReport('--output-file', options.outputFile, rendered(reporter, { colour: 0, unicode: true }))

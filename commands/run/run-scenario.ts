@@ -21,6 +21,8 @@ export interface ScenarioJob {
   readonly request: SweepRequest
   readonly range: SweepRange
   readonly openRunner: OpenRunner
+  /** Runs the seeds instead of `openRunner`, which then only shrinks. */
+  readonly openSweepRunner?: OpenRunner | undefined
   readonly shrink: boolean
   /** Whether to analyse the cause of a program's failure, which JSON output includes. */
   readonly analyse?: boolean
@@ -30,7 +32,10 @@ export interface ScenarioJob {
   readonly signal: AbortSignal
 }
 
-export interface ScenariosJob extends Pick<ScenarioJob, 'catalogue' | 'range' | 'openRunner' | 'signal'> {
+export interface ScenariosJob extends Pick<
+  ScenarioJob,
+  'catalogue' | 'range' | 'openRunner' | 'openSweepRunner' | 'signal'
+> {
   readonly options: Omit<RunOptions, 'shard' | 'jobs'>
 }
 
@@ -56,6 +61,7 @@ async function runScenario(job: ScenarioJob): Promise<ScenarioOutcome> {
   const progress = new ProgressLine()
   const merge = await sweep({
     ...job,
+    openRunner: job.openSweepRunner ?? job.openRunner,
     onProgress: (soFar, text) =>
       progress.draw(
         (style, columns) => text ?? lineOf(soFar(), job.range, performance.now() - startedMs, style, columns),

@@ -4,6 +4,7 @@ import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { planOfSeed } from '../../runner/sweep/directed.ts'
 import { availableParallelism } from 'node:os'
 import { type Catalogue, loadCatalogue } from '../../runner/project/catalogue.ts'
+import type { CoverageMeter, CoverageOptions } from '../../runner/code-coverage/meter.ts'
 import { listenForInterruption } from '../../runner/terminal/interruption.ts'
 import { sendConsoleToStderr } from '../../runner/terminal/output.ts'
 import { localRunners } from '../../runner/sweep/worker-pool.ts'
@@ -44,16 +45,31 @@ export async function runChosen(
   checkOutputFile(options.html, '--html')
   const { signal } = listenForInterruption()
   sendConsoleToStderr()
-  const openRunner = localRunners(catalogue, options.jobs ?? availableParallelism())
-  const outcomes = await runScenarios(scenarios, { catalogue, range, openRunner, signal, options })
+  const jobs = options.jobs ?? availableParallelism()
+  const openRunner = localRunners(catalogue, jobs)
+  const coverage = await measureCoverage(catalogue, scenarios, { ...options, jobs, signal })
+  const openSweepRunner = coverage?.openRunner
+  const outcomes = await runScenarios(scenarios, { catalogue, range, openRunner, openSweepRunner, signal, options })
   const shard = options.shard === undefined ? undefined : { ...options.shard, ...whole }
-  const code = reportRun(catalogue, outcomes, { ...options, shard, interrupted: signal.aborted })
+  const codeCoverage = signal.aborted ? undefined : coverage?.result()
+  const code = reportRun(catalogue, outcomes, { ...options, shard, codeCoverage, interrupted: signal.aborted })
   const { html } = options
   if (html !== undefined) {
     const { writeFailurePage } = await import('./failure-page.ts')
     await outsidePromises(() => writeFailurePage(catalogue, outcomes, html))
   }
   return code
+}
+
+async function measureCoverage(
+  catalogue: Catalogue,
+  scenarios: readonly Scenario[],
+  options: RunOptions & Pick<CoverageOptions, 'jobs' | 'signal'>,
+): Promise<CoverageMeter | undefined> {
+  const { coverage, coverageInclude: include, coverageExclude: exclude, jobs, signal } = options
+  if (coverage !== true) return undefined
+  const { coverageMeter } = await import('../../runner/code-coverage/meter.ts')
+  return coverageMeter(catalogue, scenarios, { include, exclude, jobs, signal })
 }
 
 function learnsInOrder(): UsageError {

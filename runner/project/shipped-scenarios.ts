@@ -3,45 +3,71 @@ import type { Scenario } from '../../explore/scenario/scenario.ts'
 /** A bundled scenario. Each is loaded on demand, to avoid loading the other systems. */
 export interface ShippedScenario {
   readonly name: string
+  /** The folders of `nodes` with its own state machines, which `--coverage` reports on. */
+  readonly folders: readonly string[]
   readonly load: () => Promise<Scenario>
 }
 
+const RAFT = ['raft', 'dictionary']
+const DHT = ['dht', 'gossip', 'merkle', 'ring', 'versions']
+const DISTRISEARCH = ['distrisearch', 'full-text']
+const COFFEE_SHOP = ['pipeline', 'coffee-shop']
+
 /** All scenarios that come with Petrel. */
 export const shippedScenarios: readonly ShippedScenario[] = [
-  { name: 'raft-kv', load: async () => (await import('../../scenarios/raft-kv.ts')).raftKv },
-  { name: 'dht-kv', load: async () => (await import('../../scenarios/dht-kv.ts')).dhtKv },
-  { name: 'distrisearch', load: async () => (await import('../../scenarios/distrisearch.ts')).distriSearch },
+  { name: 'raft-kv', folders: RAFT, load: async () => (await import('../../scenarios/raft-kv.ts')).raftKv },
+  { name: 'dht-kv', folders: DHT, load: async () => (await import('../../scenarios/dht-kv.ts')).dhtKv },
+  {
+    name: 'distrisearch',
+    folders: DISTRISEARCH,
+    load: async () => (await import('../../scenarios/distrisearch.ts')).distriSearch,
+  },
   {
     name: 'distrisearch-checkpoints',
+    folders: DISTRISEARCH,
     load: async () => (await import('../../scenarios/distrisearch-checkpoints.ts')).distriSearchCheckpoints,
   },
-  { name: 'chord', load: async () => (await import('../../scenarios/chord.ts')).chord },
-  { name: 'broker', load: async () => (await import('../../scenarios/broker.ts')).broker },
-  { name: 'monitor', load: async () => (await import('../../scenarios/monitor.ts')).monitor },
+  { name: 'chord', folders: ['chord'], load: async () => (await import('../../scenarios/chord.ts')).chord },
+  { name: 'broker', folders: ['broker'], load: async () => (await import('../../scenarios/broker.ts')).broker },
+  { name: 'monitor', folders: ['monitor'], load: async () => (await import('../../scenarios/monitor.ts')).monitor },
   {
     name: 'mutual-exclusion',
+    folders: ['mutual-exclusion'],
     load: async () => (await import('../../scenarios/mutual-exclusion.ts')).mutualExclusion,
   },
   {
     name: 'two-phase-commit',
+    folders: ['two-phase-commit'],
     load: async () => (await import('../../scenarios/two-phase-commit.ts')).twoPhaseCommit,
   },
   {
     name: 'distributed-snapshot',
+    folders: ['distributed-snapshot'],
     load: async () => (await import('../../scenarios/distributed-snapshot.ts')).distributedSnapshot,
   },
   {
     name: 'replicated-data',
+    folders: ['replicated-data'],
     load: async () => (await import('../../scenarios/replicated-data.ts')).replicatedData,
   },
-  { name: 'coffee-shop', load: async () => (await import('../../scenarios/pipelines/coffee-shop.ts')).coffeeShop },
-  { name: 'bike-rides', load: async () => (await import('../../scenarios/pipelines/bike-rides.ts')).bikeRides },
+  {
+    name: 'coffee-shop',
+    folders: COFFEE_SHOP,
+    load: async () => (await import('../../scenarios/pipelines/coffee-shop.ts')).coffeeShop,
+  },
+  {
+    name: 'bike-rides',
+    folders: ['pipeline', 'bike-rides'],
+    load: async () => (await import('../../scenarios/pipelines/bike-rides.ts')).bikeRides,
+  },
   {
     name: 'pipeline-recovery',
+    folders: COFFEE_SHOP,
     load: async () => (await import('../../scenarios/pipelines/coffee-shop.ts')).pipelineRecovery,
   },
   {
     name: 'distrisearch-recovery',
+    folders: DISTRISEARCH,
     load: async () => (await import('../../scenarios/distrisearch.ts')).distriSearchRecovery,
   },
 ]

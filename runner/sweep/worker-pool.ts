@@ -1,4 +1,4 @@
-import { type ResourceLimits, Worker } from 'node:worker_threads'
+import { type MessagePort, type ResourceLimits, Worker } from 'node:worker_threads'
 import type { SweepPart } from '../../explore/sweep/sweep.ts'
 import { UsageError } from '../../explore/usage-error.ts'
 import { closeStopGate, createStopGate, type StopGate } from '../../programs/host/stop-gate.ts'
@@ -17,6 +17,13 @@ export type WorkerAnswer =
   | { readonly ok: true; readonly value: unknown }
   /** `mistake` is the code of the error if it was a UsageError. */
   | { readonly ok: false; readonly error: unknown; readonly mistake?: string }
+
+/** Replaces the entry point of a pool's workers with one that does something else first. */
+export interface WorkerEntry {
+  readonly url: URL
+  /** Called for each worker. The entry point finds the port in `workerData.port`. */
+  readonly connect: () => MessagePort
+}
 
 interface Waiting {
   readonly task: Task
@@ -39,9 +46,15 @@ export class WorkerPool implements Runner {
   private readonly workers = new Set<Worker>()
   private readonly idle: Worker[] = []
   private readonly queue: Waiting[] = []
+  private readonly entry: WorkerEntry | undefined
   private closed = false
 
-  constructor({ configPath, scenarios }: Pick<Catalogue, 'configPath' | 'scenarios'>, parallel: number) {
+  constructor(
+    { configPath, scenarios }: Pick<Catalogue, 'configPath' | 'scenarios'>,
+    parallel: number,
+    entry?: WorkerEntry,
+  ) {
+    this.entry = entry
     this.workerStart = { configPath, scenarios: scenarios.map(({ name }) => name) }
     this.parallel = parallel
   }
@@ -72,7 +85,7 @@ export class WorkerPool implements Runner {
   }
 
   private start(): Worker {
-    const worker = new SweepWorker(this.workerStart, workerHeap(this.parallel))
+    const worker = new SweepWorker(this.workerStart, workerHeap(this.parallel), this.entry)
     this.workers.add(worker)
     return worker
   }
@@ -109,9 +122,14 @@ async function runInFreshWorker<Kind extends TaskKind>(
 class SweepWorker extends Worker {
   private readonly gate: StopGate
 
-  constructor(start: WorkerStart, resourceLimits: ResourceLimits) {
+  constructor(start: WorkerStart, resourceLimits: ResourceLimits, entry?: WorkerEntry) {
     const gate = createStopGate()
-    super(new URL('./worker.js', import.meta.url), { workerData: { ...start, gate }, resourceLimits })
+    const port = entry?.connect()
+    super(entry?.url ?? new URL('./worker.js', import.meta.url), {
+      workerData: { ...start, gate, port },
+      transferList: port === undefined ? [] : [port],
+      resourceLimits,
+    })
     this.gate = gate
     this.setMaxListeners(0)
   }

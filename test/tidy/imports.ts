@@ -84,7 +84,7 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
       'index.ts',
       'core.ts',
     ],
-    packages: ['bullmq', 'chalk', 'fast-check', 'ioredis', 'jiti', 'vitest', 'zod'],
+    packages: ['acorn', 'bullmq', 'chalk', 'fast-check', 'ignore', 'ioredis', 'jiti', 'vitest', 'zod'],
     node: true,
   },
   runtime: {
