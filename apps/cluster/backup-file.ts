@@ -1,8 +1,11 @@
 import { createHash } from 'node:crypto'
-import { createReadStream, createWriteStream, existsSync, renameSync, rmSync, openSync } from 'node:fs'
+import { createReadStream, createWriteStream, existsSync, readdirSync, renameSync, rmSync, openSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { z } from 'zod'
+import { MOST_TOKENS } from '../../nodes/dht/messages/member.ts'
 import { syncWayToNow } from '../../runtime/disk/durable.ts'
+import { removeAtExit } from '../../runtime/disk/remove-at-exit.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 
 /** A key and its value. In the DHT, a key can have several concurrent values. */
@@ -18,6 +21,8 @@ const headerSchema = z.object({
   system: z.string(),
   startedAt: z.iso.datetime(),
   parameters: z.record(z.string(), z.unknown()),
+  /** Virtual nodes per node of a ring. Backups of release 0.3.0 lack it. */
+  tokens: z.int().min(1).max(MOST_TOKENS).optional(),
 })
 const entrySchema = z.tuple([z.string(), z.string()], z.string())
 export type BackupHeader = z.infer<typeof headerSchema>
@@ -40,7 +45,9 @@ export async function writeBackup(
     hash.update(line)
     return line
   }
+  const cancelRemoval = removeAtExit([temporary])
   try {
+    removeAbandoned(file)
     await pipeline(
       async function* () {
         yield lineOf({ format: FORMAT, version: VERSION, ...header })
@@ -57,6 +64,24 @@ export async function writeBackup(
     throw explained(error, `Cannot write ${file}`)
   } finally {
     if (existsSync(temporary)) rmSync(temporary)
+    cancelRemoval()
+  }
+}
+
+/** Removes the temporary files of earlier attempts whose process was killed. */
+function removeAbandoned(file: string): void {
+  const folder = dirname(file)
+  for (const name of readdirSync(folder)) {
+    const [, target, pid] = /^(.*)\.(\d+)\.partial$/s.exec(name) ?? []
+    if (target === basename(file) && !isRunning(Number(pid))) rmSync(join(folder, name), { force: true })
+  }
+}
+
+function isRunning(pid: number): boolean {
+  try {
+    return process.kill(pid, 0)
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code !== 'ESRCH'
   }
 }
 

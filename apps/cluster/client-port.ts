@@ -13,6 +13,7 @@ export function clientPort(
   const http = new HttpEdge({ ...edge, routes })
   let listener: StreamListener | undefined
   return {
+    attach: (host) => http.attach(host),
     start: async (deliver) => {
       await http.start(deliver)
       listener = await listen(address, (socket) => http.accept(socket))

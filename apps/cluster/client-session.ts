@@ -7,6 +7,8 @@ import type { ClientRequest, Shown, System } from './system/system.ts'
 import { temporaryFolder, type TemporaryFolder } from '../../runtime/host/data/temporary-folder.ts'
 import { readClient, readParameters } from './configuration.ts'
 import type { Layout } from './layout.ts'
+import type { KnownCluster } from '../../runtime/net/known-cluster.ts'
+import { knownClusterOf } from './other-cluster.ts'
 import { tlsFor } from './tls.ts'
 
 export interface SessionOptions {
@@ -16,6 +18,8 @@ export interface SessionOptions {
   readonly client: NodeId
   /** Overrides the server addresses in that file. */
   readonly servers?: Readonly<Record<NodeId, Address>> | undefined
+  /** Servers of any other cluster are treated as if they were down. Default: the cluster of `layout`. */
+  readonly cluster?: KnownCluster | undefined
   readonly timeoutMs?: Millis | undefined
   /** Other local peers of the client machine, such as a web server. */
   readonly services?: PeerServices
@@ -49,6 +53,7 @@ export class ClientSession {
         machine: () => system.client.machine({ servers: Object.keys(servers), parameters, timeoutMs }),
         protocol: system.protocol,
         peers: servers,
+        clientOf: options.cluster ?? knownClusterOf(layout),
         ...tlsFor(layout),
         dataDirectory: join(folder.path, 'data'),
         services: {

@@ -136,6 +136,7 @@ export async function* raftEntries(options: SessionOptions, retryForMs: number):
         entries.push(...(page ?? []))
       } while (page?.length)
       if (page !== null) return yield* entries
+      if (options.cluster?.hasAdmitted === false && options.cluster.foreign.size === servers.length) break
       await sleep(RETRY_MS)
     }
   } finally {

@@ -59,6 +59,8 @@ export function restoredRaftDisks(
 /** What is known about the data of a surviving server. */
 export interface Survivor {
   readonly server: NodeId
+  /** True if it is no longer a member, so that the cluster has continued without it. */
+  readonly wasRemoved: boolean
   readonly lastIndex: number
   readonly lastTerm: number
   /** When its journal file was last modified. */
@@ -73,6 +75,7 @@ export interface Survivor {
 export async function readSurvivor(
   server: NodeId,
   dataDirectory: string,
+  isMarkedRemoved = false,
 ): Promise<{ readonly data: Dictionary; readonly survivor: Survivor }> {
   if (!hasDisk(dataDirectory))
     throw new NotDone(`${dataDirectory} holds no data. Run this on the host of a surviving server`)
@@ -81,13 +84,14 @@ export async function readSurvivor(
   })
   try {
     const folder = diskFolderOf(dataDirectory)
-    const { data, log, restoredIndex } = applyWholeLog(server, folder)
+    const { configuration, data, log, restoredIndex } = applyWholeLog(server, folder)
     const last = lastIndex(log)
     const committed = Math.max(restoredIndex, ...readMarks(dataDirectory).values())
     return {
       data,
       survivor: {
         server,
+        wasRemoved: isMarkedRemoved || !configuration.servers.includes(server),
         lastIndex: last,
         lastTerm: termAt(log, last),
         lastWrittenAt: statSync(join(folder, JOURNAL_PATH)).mtime.toISOString(),
@@ -104,6 +108,11 @@ export function describeLoss(survivor: Survivor): readonly string[] {
   const { server, missingEntries, unconfirmedEntries } = survivor
   const entries = (count: number): string => plural(count, 'log entry', 'log entries')
   return [
+    ...(survivor.wasRemoved
+      ? [
+          `Warning: ${server} was removed from the cluster, and has none of the writes since. Use a member if one survives.`,
+        ]
+      : []),
     `The log of ${server} ends at entry ${survivor.lastIndex} of term ${survivor.lastTerm}, and was last written at ${survivor.lastWrittenAt}.`,
     `Acknowledged writes may be lost: any that the other servers committed without ${server}.`,
     ...(missingEntries > 0 ? [`Known to be lost: at least ${entries(missingEntries)}.`] : []),

@@ -1,16 +1,18 @@
-import { existsSync, readdirSync } from 'node:fs'
-import { attempt } from '../../apps/cluster/attempt.ts'
+import { attempt, NotDone } from '../../apps/cluster/attempt.ts'
 import { type BackupEntry, type BackupSummary, readBackup, writeBackup } from '../../apps/cluster/backup-file.ts'
-import { NODE_NAME, rawParameters } from '../../apps/cluster/configuration.ts'
+import { configuredHere, isSetUp, NODE_NAME, rawParameters } from '../../apps/cluster/configuration.ts'
 import { dataDirectoryOf, type Layout } from '../../apps/cluster/layout.ts'
 import { ownUrl } from '../../apps/cluster/node-by-itself.ts'
 import { nodesHere } from '../../apps/cluster/ring/node-files.ts'
-import { operatorFetch } from '../../apps/cluster/ring/ring-nodes.ts'
+import { membersAt, operatorFetch } from '../../apps/cluster/ring/ring-nodes.ts'
+import { isUnused } from '../../apps/cluster/setup/first-set-up.ts'
 import { DEFAULT_TOKENS, type SetUpOptions } from '../../apps/cluster/setup/set-up.ts'
 import type { AnySystem, Shown } from '../../apps/cluster/system/system.ts'
 import { quoted } from '../../reports/text/quoted.ts'
 import { plural } from '../../reports/text/words.ts'
+import { warn } from '../../runner/terminal/output.ts'
 import { nodeUrl } from '../../runtime/net/addresses/node-url.ts'
+import type { KnownCluster } from '../../runtime/net/known-cluster.ts'
 import { schemaWords } from '../../runtime/schema-words.ts'
 import type { Address } from '../../sim/machine/machine.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
@@ -24,6 +26,12 @@ interface Source {
   readonly timeoutMs?: number | undefined
   /** The ring node to contact, instead of the configured ones. */
   readonly address?: Address | undefined
+  readonly cluster?: KnownCluster | undefined
+}
+
+interface Contents {
+  readonly entries: AsyncIterable<BackupEntry> | Iterable<BackupEntry>
+  readonly tokens?: number | undefined
 }
 
 /** Whether the system supports backup files. DistriSearch has checkpoints instead. */
@@ -51,34 +59,32 @@ export function backupWork(
     attempt(async () =>
       action === 'verify'
         ? verified(first, await readBackup(first, system.name))
-        : save(source, first, await entriesOf(source)),
+        : save(source, first, await contentsOf(source)),
     )
 }
 
-async function entriesOf({
-  layout,
-  system,
-  client,
-  address,
-  timeoutMs = DEFAULT_RETRY_MS,
-}: Source): Promise<AsyncIterable<BackupEntry>> {
-  if (system.membership === 'fixed')
-    return (await import('../../apps/raft-kv/backup.ts')).raftEntries({ layout, system, client }, timeoutMs)
+async function contentsOf(source: Source): Promise<Contents> {
+  const { layout, system, client, address, cluster, timeoutMs = DEFAULT_RETRY_MS } = source
+  if (system.membership === 'fixed') {
+    const { raftEntries } = await import('../../apps/raft-kv/backup.ts')
+    return { entries: raftEntries({ layout, system, client, cluster }, timeoutMs) }
+  }
   const { dhtEntries } = await import('../../apps/dht-kv/backup.ts')
-  const urls =
-    address === undefined ? nodesHere(layout, system).map(({ url }) => url) : [nodeUrl(address, system.scheme)]
-  return dhtEntries(
-    { fetch: operatorFetch(system, layout.keyFile), retryForMs: timeoutMs },
-    urls.length > 0 ? urls : [ownUrl(system)],
-  )
+  const nodes = address === undefined ? nodesHere(layout, system) : []
+  const oneUrl = address === undefined ? ownUrl(system) : nodeUrl(address, system.scheme)
+  const urls = nodes.length > 0 ? nodes.map(({ url }) => url) : [oneUrl]
+  const fetch = operatorFetch(system, layout.keyFile, cluster)
+  const views = await Promise.all(urls.map((url) => membersAt(fetch, url)))
+  if (cluster?.hasAdmitted === false && cluster.foreign.size > 0) throw new NotDone('no node of this cluster responds')
+  // A restored ring has other nodes, so they all get the largest number of tokens.
+  const running = views.flatMap((members) => members ?? []).map(({ tokens }) => tokens.length)
+  const counts = running.length > 0 ? running : nodes.map(({ tokens }) => tokens)
+  const tokens = counts.length > 0 ? Math.max(...counts) : undefined
+  return { entries: dhtEntries({ fetch, retryForMs: timeoutMs }, urls), tokens }
 }
 
-async function save(
-  { layout, system }: Source,
-  file: string,
-  entries: Parameters<typeof writeBackup>[2],
-): Promise<Shown> {
-  const header = { system: system.name, startedAt: new Date().toISOString(), parameters: rawParameters(layout) }
+async function save({ layout, system }: Source, file: string, { entries, tokens }: Contents): Promise<Shown> {
+  const header = { system: system.name, startedAt: new Date().toISOString(), parameters: rawParameters(layout), tokens }
   return verified(file, await writeBackup(file, header, entries))
 }
 
@@ -92,13 +98,29 @@ function verified(file: string, { keys, startedAt }: BackupSummary): Shown {
 
 async function recover(source: Source, server: string, file: string): Promise<Shown> {
   const { describeLoss, readSurvivor } = await import('../../apps/raft-kv/recovery.ts')
-  const { data, survivor } = await readSurvivor(server, dataDirectoryOf(source.layout, server))
-  const { text, document } = await save(source, file, data)
+  const { data, survivor } = await readSurvivor(
+    server,
+    dataDirectoryOf(source.layout, server),
+    isMarkedRemoved(source, server),
+  )
+  const { text, document } = await save(source, file, { entries: data })
   const next = `Next: petrel setup raft-kv --restore ${quoted(file)} --directory NEW`
   return {
     outcome: 'yes',
     text: [text, ...describeLoss(survivor), next].join('\n'),
     document: { ...document, ...survivor },
+  }
+}
+
+/** A server that was down at the time has no record of its removal, but its configuration does. */
+function isMarkedRemoved({ layout, system }: Source, server: string): boolean {
+  try {
+    if (system.membership !== 'fixed' || !isSetUp(layout)) return false
+    return configuredHere(layout, system).some(({ node, state }) => node === server && state === 'removed')
+  } catch (error) {
+    // Recovery must work with a damaged configuration.
+    if (error instanceof UsageError) return false
+    throw error
   }
 }
 
@@ -112,10 +134,11 @@ export async function withBackup(
   if (file === undefined) return options
   if (!hasBackupFiles(system))
     throw new UsageError('other-option', `Restore a checkpoint with petrel up ${system.name} --restore FOLDER.`)
-  if ([layout.configuration, layout.data].some((folder) => existsSync(folder) && readdirSync(folder).length > 0))
+  if (!isUnused(layout))
     throw new UsageError('not-empty', `${layout.directory} already holds a cluster. Restore into another --directory.`)
   const entries: BackupEntry[] = []
-  const { TLS, ...saved } = (await readBackup(file, system.name, (entry) => entries.push(entry))).parameters
+  const backup = await readBackup(file, system.name, (entry) => entries.push(entry))
+  const { TLS, ...saved } = backup.parameters
   const parameters = { ...system.defaultParameters, ...saved, ...options.parameters }
   const parsed = system.parameters.safeParse(parameters)
   if (!parsed.success)
@@ -130,6 +153,11 @@ export async function withBackup(
   }
   const { restoredDhtDisks } = await import('../../apps/dht-kv/restore.ts')
   const urls = Object.values(options.addresses).map((address) => nodeUrl(address, tls ? 'https' : 'http'))
-  const disks = restoredDhtDisks(urls, entries, options.tokens ?? DEFAULT_TOKENS, system.replicasOf(parsed.data))
-  return { ...restored, disks: new Map(servers.map((id, index) => [id, disks.get(urls[index]!)!])) }
+  const tokens = options.tokens ?? backup.tokens
+  if (tokens === undefined)
+    warn(
+      `${file} does not record the ring's tokens per node, so each gets ${DEFAULT_TOKENS}. Use --tokens to change that.`,
+    )
+  const disks = restoredDhtDisks(urls, entries, tokens ?? DEFAULT_TOKENS, system.replicasOf(parsed.data))
+  return { ...restored, tokens, disks: new Map(servers.map((id, index) => [id, disks.get(urls[index]!)!])) }
 }

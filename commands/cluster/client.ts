@@ -7,7 +7,7 @@ import { MEMBER_HELP, memberWork } from '../../apps/cluster/members/member-words
 import { Operator } from '../../apps/cluster/members/operator.ts'
 import { splitWords } from '../../apps/cluster/split-words.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
-import { aborted, listenForInterruption } from '../../runner/terminal/interruption.ts'
+import { aborted, exitingOnSignals, listenForInterruption } from '../../runner/terminal/interruption.ts'
 import { print, printJson, warn } from '../../runner/terminal/output.ts'
 import { parseAddress } from '../../runtime/net/addresses/address-book.ts'
 import { systemOf } from '../../apps/index.ts'
@@ -15,6 +15,8 @@ import type { Shown } from '../../apps/cluster/system/system.ts'
 import { clientPage } from './client-page.ts'
 import { ringClient } from './ring-client.ts'
 import { tlsFor, withTlsScheme } from '../../apps/cluster/tls.ts'
+import { readClient } from '../../apps/cluster/configuration.ts'
+import { knownClusterOf, refusalOf, withForeign } from '../../apps/cluster/other-cluster.ts'
 import { backupWork } from './backups.ts'
 
 export interface ClientOptions {
@@ -39,9 +41,16 @@ export async function clientCommand(name: string, words: readonly string[], opti
   const system = withTlsScheme(await systemOf(name), tlsFor(layout).tls !== undefined)
   if (system.membership === 'open') {
     const address = options.address === undefined ? undefined : addressIn(options.address)
-    return ringClient(system, words, { layout, timeout: options.timeout, json: options.json === true, address })
+    const hasDirectory = options.directory !== undefined
+    return ringClient(system, words, {
+      layout,
+      hasDirectory,
+      timeout: options.timeout,
+      json: options.json === true,
+      address,
+    })
   }
-  const place = { layout, system, client: options.name, timeoutMs: options.timeout }
+  const place = { layout, system, client: options.name, timeoutMs: options.timeout, cluster: knownClusterOf(layout) }
   if (options.http !== undefined) {
     if (words.length > 0)
       throw new UsageError('bad-request', `--http cannot be combined with a request ("${words.join(' ')}").`)
@@ -55,18 +64,30 @@ export async function clientCommand(name: string, words: readonly string[], opti
   }
   // These need no session, and `verify` and `recover` must work without a configuration.
   const backup = backupWork(place, words)
-  if (typeof backup === 'function') return report(await backup(), words, options.json === true)
+  if (typeof backup === 'function')
+    return report(withForeign(await exitingOnSignals(backup), place.cluster), words, options.json === true)
   const { signal } = listenForInterruption(['SIGINT', 'SIGTERM', 'SIGHUP'])
   const session = await ClientSession.open(place)
   const done =
     work === undefined
       ? runInteractively(place, session, signal)
-      : work(session).then((shown) => report(shown, words, options.json === true))
+      : runOnce(place, session, work, words).then((shown) => report(shown, words, options.json === true))
   try {
     return await Promise.race([done, interrupted(session, signal)])
   } finally {
     await session.close()
   }
+}
+
+/** Gives up at once if all servers are another cluster's. The session then closes, so the request is never sent. */
+async function runOnce(
+  { layout, system, client, cluster }: SessionOptions,
+  session: ClientSession,
+  work: Work,
+  words: readonly string[],
+): Promise<Shown> {
+  const refusal = refusalOf(cluster, Object.keys(readClient(layout, system, client).servers))
+  return Promise.race([refusal, work(session).then((shown) => withForeign(shown, cluster, words[0] === 'status'))])
 }
 
 /** Parses the arguments into an action on a session, or returns an error message. */
@@ -101,7 +122,8 @@ async function interrupted(session: ClientSession, signal: AbortSignal): Promise
 }
 
 /** Errors go to standard error, so that scripts read only values from standard output. */
-function show({ outcome, text, document }: Shown, words: readonly string[], json: boolean): void {
+function show({ outcome, text, warning, document }: Shown, words: readonly string[], json: boolean): void {
+  if (warning !== undefined && !json) warn(warning)
   if (json) printJson({ schema: 1, command: 'client', request: words, outcome, ...document })
   else if (outcome === 'yes' || words[0] === 'status') print(text)
   else process.stderr.write(`${text}\n`)
@@ -165,7 +187,7 @@ async function runRequest(
     print(work)
     return ExitCode.usage
   }
-  const shown = await work(session)
+  const shown = withForeign(await work(session), place.cluster, words[0] === 'status')
   print(shown.text)
   return exitCodeOf(shown)
 }

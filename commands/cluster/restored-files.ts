@@ -1,8 +1,10 @@
-import { resolve as resolvePath } from 'node:path'
+import { existsSync, rmSync } from 'node:fs'
+import { join, resolve as resolvePath } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { UsageError } from '../../explore/usage-error.ts'
 import type { NodeId } from '../../sim/machine/machine.ts'
 import { isSetUp, readOpenNode } from '../../apps/cluster/configuration.ts'
+import { writeDurably } from '../../runtime/disk/durable.ts'
 import type { Layout } from '../../apps/cluster/layout.ts'
 import type { AnySystem, Shown } from '../../apps/cluster/system/system.ts'
 
@@ -20,13 +22,27 @@ export function restoreFrom(system: AnySystem, layout: Layout, folder: string | 
       'other-option',
       `--restore does not apply to ${system.name} here. Run petrel setup ${system.name} --restore FILE first.`,
     )
-  if (isSetUp(layout)) {
+  if (isSetUp(layout) && !isRestoreUnfinished(layout)) {
     throw new UsageError(
       'not-empty',
       `${layout.directory} is already set up. Use another --directory, or restore into it with petrel client ${system.name} restore.`,
     )
   }
   return work
+}
+
+function markerOf({ directory }: Layout): string {
+  return join(directory, 'restore-unfinished')
+}
+
+/** Whether `petrel up --restore` created this cluster and was stopped before it had restored every file. */
+export function isRestoreUnfinished(layout: Layout): boolean {
+  return existsSync(markerOf(layout))
+}
+
+export function markRestoreUnfinished(layout: Layout, isUnfinished: boolean): void {
+  if (isUnfinished) writeDurably(markerOf(layout), '')
+  else rmSync(markerOf(layout), { force: true })
 }
 
 /** Returns a note listener that runs the restore once the node has joined. */

@@ -12,6 +12,8 @@ import type { OpenSystem, Shown } from '../../apps/cluster/system/system.ts'
 import { clientCredentials } from '../../runtime/tls/node-fetch.ts'
 import { readKey } from '../../runtime/tls/key-file.ts'
 import { printable } from '../../apps/cluster/printable.ts'
+import { knownClusterOf, withForeign } from '../../apps/cluster/other-cluster.ts'
+import { exitingOnSignals } from '../../runner/terminal/interruption.ts'
 import { backupWork } from './backups.ts'
 
 /** A leaving node first hands over its data, which can take a long time. */
@@ -22,6 +24,8 @@ const KEYS =
 
 interface RingClientOptions {
   readonly layout: Layout
+  /** Whether the user named the directory. */
+  readonly hasDirectory: boolean
   readonly timeout?: number | undefined
   readonly json: boolean
   readonly address?: Address | undefined
@@ -31,27 +35,35 @@ interface RingClientOptions {
 export async function ringClient(
   system: OpenSystem,
   words: readonly string[],
-  { layout, timeout, json, address }: RingClientOptions,
+  { layout, hasDirectory, timeout, json, address }: RingClientOptions,
 ): Promise<number> {
-  const backup = backupWork({ layout, system, client: '', timeoutMs: timeout, address }, words)
+  const known = knownClusterOf(layout)
+  // An address without a directory may be that of any cluster, whatever is in the default directory.
+  const cluster = address === undefined || hasDirectory ? known : undefined
+  const finish = async (work: () => Promise<Shown>): Promise<number> =>
+    show(withForeign(await exitingOnSignals(work), known, words[0] === 'status'), words, json)
+  const backup = backupWork({ layout, system, client: '', timeoutMs: timeout, address, cluster }, words)
   if (typeof backup === 'string') throw new UsageError('bad-request', backup)
-  if (backup !== undefined) return show(await backup(), words, json)
-  const operator = new RingOperator({ layout, system, patienceMs: timeout ?? DEFAULT_TIMEOUT_MS, say: warn })
+  if (backup !== undefined) return finish(backup)
+  const operator = new RingOperator({
+    layout,
+    system,
+    cluster: known,
+    patienceMs: timeout ?? DEFAULT_TIMEOUT_MS,
+    say: warn,
+  })
   const wantsCertificate = system.access === undefined && words.join(' ') === 'certificate'
   const own = wantsCertificate
     ? () => clientCertificate(layout)
-    : system.client?.workOf(words, (result) => show(result, words, json))
-  const shown = await (own === undefined
-    ? workOf(system, words, operator, address)
-    : address === undefined
-      ? own(...nodesToAsk(layout, system))
-      : own([nodeUrl(address, system.scheme)]))
-  return show(shown, words, json)
+    : system.client?.workOf(words, (result) => show(withForeign(result, known), words, json))
+  if (own === undefined) return finish(() => workOf(system, words, operator, address))
+  if (address !== undefined) return finish(() => own([nodeUrl(address, system.scheme)], undefined, cluster))
+  return finish(() => own(...nodesToAsk(layout, system), cluster))
 }
 
 function show({ outcome, text: raw, warning, document }: Shown, words: readonly string[], json: boolean): number {
   const text = raw.split('\n').map(printable).join('\n')
-  if (warning !== undefined && !json) warn(printable(warning))
+  if (warning !== undefined && !json) warn(warning.split('\n').map(printable).join('\n'))
   if (json) printJson({ schema: 1, command: 'client', request: words, outcome, ...document })
   else if (text === '') return ExitCode.pass
   else if (outcome === 'yes' || words[0] === 'status') print(text)

@@ -1,5 +1,6 @@
 import { formatAddress } from '../../runtime/net/addresses/address-book.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
+import { exitingOnSignals } from '../../runner/terminal/interruption.ts'
 import { print, printJson } from '../../runner/terminal/output.ts'
 import { quoted } from '../../reports/text/quoted.ts'
 import { defaultDirectory, layoutOf } from '../../apps/cluster/layout.ts'
@@ -44,7 +45,10 @@ export async function setupCommand(name: string, options: SetupOptions): Promise
     force: options.force === true,
     tls: options.tls,
   })
-  const { servers, clients, withoutDisk } = setUp(layout, system, wanted)
+  const { servers, clients, withoutDisk } = await exitingOnSignals(async () =>
+    // A signal cannot interrupt this synchronous call, so the directory is never left half written.
+    setUp(layout, system, wanted),
+  )
   if (options.json === true) {
     const places = Object.fromEntries(Object.entries(addresses).map(([id, at]) => [id, formatAddress(at)]))
     printJson({

@@ -19,7 +19,13 @@ import type { AnySystem } from '../../apps/cluster/system/system.ts'
 import { lockUp } from './lock-up.ts'
 import { tellLoginLink } from './login-link.ts'
 import { type TlsOptions, tlsWishes } from './tls-options.ts'
-import { type Restore, restoreFrom, restoreOnceJoined } from './restored-files.ts'
+import {
+  isRestoreUnfinished,
+  markRestoreUnfinished,
+  type Restore,
+  restoreFrom,
+  restoreOnceJoined,
+} from './restored-files.ts'
 import { refuseFolder } from './watched-folder.ts'
 import { changeWords, tell, tellLine, tellLog, type Words } from './server-lines.ts'
 import { usesTls, withTlsScheme } from '../../apps/cluster/tls.ts'
@@ -58,6 +64,11 @@ export async function upCommand(name: string, options: UpOptions): Promise<numbe
   const { unlock } = await lockUp(layout, useOf(system, layout))
   try {
     const servers = await serversFor(layout, system, options)
+    if (restore === undefined && isRestoreUnfinished(layout))
+      warn(
+        `The restore of this cluster did not finish, so files may be missing. Continue it with petrel client ${system.name} restore FOLDER.`,
+      )
+    markRestoreUnfinished(layout, restore !== undefined)
     const startable = startableHere(layout, system, servers, { ...options, ...tlsWishes(system, options) })
     return await keepUp(layout, system, { ...startable, restore }, options, interruption.signal)
   } finally {
@@ -137,7 +148,6 @@ async function keepUp(
   const left = new Set(servers)
   const width = Math.max(...servers.map((id) => id.length))
   let isEnding = false
-  let hasRestoreFailed = false
   let allDown!: () => void
   const nothingLeft = new Promise<void>((resolve) => {
     allDown = resolve
@@ -159,8 +169,8 @@ async function keepUp(
           tellLoginLink(layout, system, first, (text) => say(first, { colour: 'green', text })),
           restoreOnceJoined(restore, layout, system, first, ({ outcome, text }) => {
             for (const line of text.split('\n')) say(first, { colour: outcome === 'yes' ? 'green' : 'red', text: line })
-            hasRestoreFailed = outcome !== 'yes'
-            if (hasRestoreFailed) allDown()
+            if (outcome === 'yes') markRestoreUnfinished(layout, false)
+            else allDown()
           }),
         ]
   const cluster = new ProcessCluster({
@@ -202,11 +212,13 @@ async function keepUp(
     await cluster.close()
     endWithoutReaders()
   }
-  if (hasRestoreFailed)
+  if (isRestoreUnfinished(layout)) {
     warn(
-      `The restore is incomplete, so the cluster was stopped. Start it without --restore to use what was restored, and continue with petrel client ${system.name} restore.`,
+      'The restore is incomplete, so the cluster was stopped. Repeat the command to finish it, or start the cluster without --restore to use what was restored.',
     )
-  else print(signal.aborted ? 'All servers have ended.' : 'No server is left.')
+    return signal.aborted ? ExitCode.interrupted : ExitCode.unavailable
+  }
+  print(signal.aborted ? 'All servers have ended.' : 'No server is left.')
   return signal.aborted ? ExitCode.pass : ExitCode.unavailable
 }
 

@@ -18,6 +18,7 @@ import { fetchStatus } from '../../apps/pipeline/client/status.ts'
 import { noGateway } from '../../apps/pipeline/client/patience.ts'
 import { UnavailableError } from '../../runner/terminal/unavailable-error.ts'
 import type { PipelineStatus } from '../../nodes/pipeline/gateway/messages.ts'
+import { knownClusterOf } from '../../apps/cluster/other-cluster.ts'
 import { counted } from './counted.ts'
 
 export interface PipelineClientOptions {
@@ -99,8 +100,8 @@ export async function pipelineClientCommand(
 }
 
 async function statusCommand(system: string, options: PipelineClientOptions): Promise<number> {
-  const { gateway, ...tls } = gatewayFor(system, options)
-  const status = await fetchStatus(gateway, tls, options.timeout ?? 5_000)
+  const { gateway, ...access } = gatewayFor(system, options)
+  const status = await fetchStatus(gateway, access, options.timeout ?? 5_000)
   if (status === undefined) throw new UnavailableError(noGateway(system, gateway))
   const { sessions, maxSessions, problems, queues, version } = status
   if (options.json === true)
@@ -121,11 +122,13 @@ async function statusCommand(system: string, options: PipelineClientOptions): Pr
 function gatewayFor(
   system: string,
   { address, directory }: PipelineClientOptions,
-): Pick<SessionRequest, 'gateway' | 'tls'> {
+): Pick<SessionRequest, 'gateway' | 'cluster' | 'tls'> {
   const layout = layoutOf(directory ?? defaultDirectory(system))
   const deployment = readDeployment(layout, system)
   return {
     gateway: address === undefined ? (deployment?.gateway ?? DEFAULT_GATEWAY) : addressIn(address),
+    // An address without a directory may be that of any cluster, whatever is in the default directory.
+    cluster: address === undefined || directory !== undefined ? knownClusterOf(layout) : undefined,
     ...tlsOf(layout, deployment),
   }
 }

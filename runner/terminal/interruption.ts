@@ -1,6 +1,9 @@
+import { constants } from 'node:os'
 import { ExitCode } from './exit-code.ts'
 
 const SIGNALS: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM']
+/** Shells report a process that a signal ended as this plus the signal's number. */
+const SIGNAL_EXIT_BASE = 128
 const MOMENT_MS = 500
 
 /** The first signal aborts the work, so that partial results can be printed. A second one exits the process. */
@@ -14,6 +17,21 @@ export function listenForInterruption(signals: readonly NodeJS.Signals[] = SIGNA
       controller.abort()
     })
   return controller
+}
+
+/**
+ * While `work` runs, a signal ends the process with the code that a shell would report for it. Unlike the default
+ * action, this runs the `exit` listeners, which remove unfinished files.
+ */
+export async function exitingOnSignals<Result>(work: () => Promise<Result>): Promise<Result> {
+  const signals: readonly NodeJS.Signals[] = [...SIGNALS, 'SIGHUP']
+  const exit = (signal: NodeJS.Signals): never => process.exit(SIGNAL_EXIT_BASE + constants.signals[signal])
+  for (const signal of signals) process.on(signal, exit)
+  try {
+    return await work()
+  } finally {
+    for (const signal of signals) process.off(signal, exit)
+  }
 }
 
 /**

@@ -22,7 +22,7 @@ import { plaintextWarning } from '../net/addresses/loopback.ts'
 import { makePrivateFolder } from '../disk/make-folder.ts'
 import { ClusterIdentity, type ClusterOptions, labelAtStart } from './cluster-identity.ts'
 import { labelFileOf, readLabel, writeLabel } from './data/cluster-files.ts'
-import type { ClusterLabel } from '../net/cluster-label.ts'
+import type { ClusterGate, ClusterLabel } from '../net/cluster-label.ts'
 import { Outgoing } from '../net/outgoing.ts'
 
 export interface HostOptions {
@@ -61,6 +61,8 @@ export interface HostOptions {
   readonly tls?: MutualTlsOptions
   /** Gives the cluster an id, and refuses data and peers of other clusters. */
   readonly cluster?: ClusterOptions
+  /** For a client: decides which cluster's nodes it connects to. Default: any. */
+  readonly clientOf?: ClusterGate | undefined
 }
 
 /** A machine that runs in this process. */
@@ -209,6 +211,7 @@ class HostedNode implements HostedMachine {
     for (const [, service] of this.services)
       service.attach?.({
         state: () => this.state(),
+        clusterId: () => (this.identity?.label.status === 'new' ? undefined : this.identity?.label.id),
         send: (to, message) =>
           this.links.send(
             to,
@@ -377,7 +380,7 @@ class HostedNode implements HostedMachine {
         incarnation: host.incarnation.startedAt,
         reserved: new Set([this.self, ...Object.keys(services)]),
         book: this.book,
-        cluster: this.identity,
+        cluster: this.identity ?? this.options.clientOf,
         types,
         dialects: new Dialects(types.hash, this.limits.outsiders),
         limits: this.limits,

@@ -34,6 +34,8 @@ export type PeerServices = Readonly<Record<NodeId, PeerService>>
 export interface ServiceHost {
   /** The machine's state, or undefined before it has started. Do not modify it. */
   readonly state: () => unknown
+  /** The id of the node's cluster, once it has one. */
+  readonly clusterId?: () => string | undefined
   /** Sends a message of the service's protocol to another node. */
   readonly send: (to: NodeId, message: Tagged) => void
   /** Stops the node at once, because it must not run. */

@@ -3,7 +3,8 @@ import type { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import type { Address, Millis, Tagged } from '../../sim/machine/machine.ts'
 import { ANYBODY, type Caller } from './policy.ts'
-import type { PeerService } from '../host/services.ts'
+import { CLUSTER_HEADER } from '../net/known-cluster.ts'
+import type { PeerService, ServiceHost } from '../host/services.ts'
 import { listenError } from '../net/addresses/listen-error.ts'
 import { bodyOf, passOver, type BodyBytes } from './body.ts'
 import { closeWithError } from '../net/close-with-error.ts'
@@ -67,8 +68,8 @@ interface Waiting {
  * An HTTP server that acts as one peer of a machine. Each request becomes a message with an id, and the reply with that
  * id becomes the response. In simulation, a client machine sends the same messages.
  *
- * The server itself responds with 400 (malformed), 403 (cross-site request), 404, 405, 408, 413, 431, 503 (overloaded
- * or stopping) and 504 (no reply in time). Error bodies are `{"error": "message"}`.
+ * The server itself responds with 400 (malformed), 403 (cross-site request), 404, 405, 408, 409 (meant for another
+ * cluster), 413, 431, 503 (overloaded or stopping) and 504 (no reply in time). Error bodies are `{"error": "message"}`.
  */
 export class HttpEdge implements PeerService {
   private readonly options: HttpEdgeOptions
@@ -82,6 +83,7 @@ export class HttpEdge implements PeerService {
   private listening: Address | undefined
   private readonly bodies: BodyBytes
   private connections = 0
+  private host: ServiceHost | undefined
 
   constructor(options: HttpEdgeOptions) {
     this.options = options
@@ -109,6 +111,10 @@ export class HttpEdge implements PeerService {
   /** The bound address. Undefined until the server listens. */
   get address(): Address | undefined {
     return this.listening
+  }
+
+  attach(host: ServiceHost): void {
+    this.host = host
   }
 
   start(deliver: (message: Tagged) => boolean): Promise<void> {
@@ -163,8 +169,16 @@ export class HttpEdge implements PeerService {
   }
 
   private async onRequest(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const answer = await this.ask(request, response)
+    const answer = this.checkCluster(request, response) ?? (await this.ask(request, response))
     if (answer !== undefined) respond(response, answer)
+  }
+
+  /** If the client names the cluster that it expects, tells it this node's, and refuses the request if they differ. */
+  private checkCluster({ headers }: IncomingMessage, response: ServerResponse): HttpAnswer | undefined {
+    const [expected, own] = [headers[CLUSTER_HEADER], this.host?.clusterId?.()]
+    if (expected === undefined || own === undefined) return undefined
+    response.setHeader(CLUSTER_HEADER, own)
+    return expected === own ? undefined : problem(409, `this node belongs to another cluster (${own})`)
   }
 
   /** Handles a request. Returns an immediate response, or undefined if the machine or the route will respond. */

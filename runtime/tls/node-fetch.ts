@@ -22,6 +22,12 @@ export function clusterFetch(keyFile: string): Fetch {
   }
 }
 
+/** Whether a request failed because the node's certificate could not be verified. */
+export function isCertificateError(error: unknown): boolean {
+  const { code = '' } = ((error as Error).cause ?? {}) as NodeJS.ErrnoException
+  return /CERT|SIGNATURE|ISSUER/.test(code)
+}
+
 async function connectOptions(keyFile: string): Promise<Partial<ClientCredentials> & { readonly servername?: string }> {
   const key = readKey(keyFile)
   return key === undefined ? {} : { ...(await clientCredentials(key)), servername: MEMBER }

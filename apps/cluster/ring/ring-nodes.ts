@@ -1,6 +1,8 @@
 import type { Millis } from '../../../sim/machine/machine.ts'
 import type { ShownEvent, ShownMember } from '../../../nodes/dht/messages/requests.ts'
 import { type Fetch, clusterFetch } from '../../../runtime/tls/node-fetch.ts'
+import type { KnownCluster } from '../../../runtime/net/known-cluster.ts'
+import { checkedFetch } from '../other-cluster.ts'
 import type { OpenSystem } from '../system/system.ts'
 
 /** A paused node accepts connections but never responds. */
@@ -53,6 +55,7 @@ export function reasonIn({ body }: HttpReply): string {
 }
 
 /** Sends requests to a ring's nodes with the rights of whoever holds the key. */
-export function operatorFetch({ access, scheme }: OpenSystem, keyFile: string): Fetch {
-  return access?.fetch(keyFile) ?? (scheme === 'https' ? clusterFetch(keyFile) : fetch)
+export function operatorFetch({ access, scheme }: OpenSystem, keyFile: string, cluster?: KnownCluster): Fetch {
+  const fetchFrom = access?.fetch(keyFile) ?? (scheme === 'https' ? clusterFetch(keyFile) : fetch)
+  return checkedFetch(fetchFrom, cluster, keyFile)
 }

@@ -1,5 +1,6 @@
 import type { ShownMember } from '../../../nodes/dht/messages/requests.ts'
 import type { Address, Millis, NodeId } from '../../../sim/machine/machine.ts'
+import type { KnownCluster } from '../../../runtime/net/known-cluster.ts'
 import type { Fetch } from '../../../runtime/tls/node-fetch.ts'
 import type { OpenSystem, Shown } from '../system/system.ts'
 import { attempt, NotDone } from '../attempt.ts'
@@ -11,6 +12,8 @@ import { ask, membersAt, reasonIn, membersAndLeaversAt, operatorFetch } from './
 export interface RingOperatorOptions {
   readonly layout: Layout
   readonly system: OpenSystem
+  /** Nodes of any other cluster are treated as if they were down. */
+  readonly cluster?: KnownCluster | undefined
   /** How long a node may take to join, or to hand over its data. */
   readonly patienceMs: Millis
   /** Receives instructions for the user while an operation runs. */
@@ -35,14 +38,16 @@ export class RingOperator {
 
   constructor(options: RingOperatorOptions) {
     this.options = options
-    const { system, layout } = options
-    this.fetch = operatorFetch(system, layout.keyFile)
+    const { system, layout, cluster } = options
+    this.fetch = operatorFetch(system, layout.keyFile, cluster)
   }
 
   /** Shows the ring as seen by the first configured node that responds. */
   status(): Promise<Shown> {
     return attempt(async () => {
-      const members = await this.fetchMembers()
+      // Every node is asked, so that one of another cluster is noticed.
+      const views = await Promise.all(this.files.map(({ url }) => membersAt(this.fetch, url)))
+      const members = views.find((view) => view !== undefined) ?? this.noneResponds()
       const lines = members.map(({ nodeId, name, uri, tokens, isSuspected }) =>
         [this.nameOf(uri) ?? '-', name, uri, `${tokens.length} tokens`, isSuspected ? 'silent' : 'up', nodeId].join(
           '  ',
@@ -108,6 +113,10 @@ export class RingOperator {
       const result = url === except ? undefined : await question(url)
       if (result !== undefined) return result
     }
+    return this.noneResponds()
+  }
+
+  private noneResponds(): never {
     const { layout, system } = this.options
     throw new NotDone(
       `no other node is responding. Start them with petrel up ${system.name} --directory ${layout.directory}`,

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, renameSync, rmSync } from 'node:fs'
+import { existsSync, renameSync, rmSync } from 'node:fs'
 import { isIPv6 } from 'node:net'
 import { join } from 'node:path'
 import { UsageError } from '../../../explore/usage-error.ts'
@@ -18,6 +18,7 @@ import { createClusterKey } from '../../../runtime/tls/key-file.ts'
 import { usesTls, withTlsScheme } from '../tls.ts'
 import { rawParameters, isSetUp } from '../configuration.ts'
 import { chooseClusterId, drawClusterId, labelNewData } from './cluster-id.ts'
+import { hasFiles, isUnused, refuseUnfinishedRestore, setUpAtomically, stagingOf } from './first-set-up.ts'
 import { FOUNDER_FILE, hasRun } from '../first-start.ts'
 
 export interface SetUpOptions {
@@ -48,34 +49,53 @@ export interface SetUp {
  */
 export function setUp(layout: Layout, plain: AnySystem, options: SetUpOptions): SetUp {
   const system = withTlsScheme(plain, plain.membership === 'open' && (options.tls === true || usesTls(layout)))
-  const { addresses, clients, force = false } = options
+  const { addresses, clients } = options
   const servers = Object.keys(addresses)
   const clientNames = Array.from({ length: clients }, (_, position) => `c${position + 1}`)
   checkDuplicates(layout, addresses, clientNames)
   if (system.membership === 'fixed') refuseMixedFamilies(addresses)
-  const before = system.membership === 'fixed' ? setUpBefore(layout, system) : undefined
-  if (before !== undefined && system.membership === 'fixed') refuseOtherServers(layout, system, before, servers)
-  if (!force) refuseExisting(layout, system)
-  if (options.tls === true) refuseRenaming(layout, plain)
-  if (system.membership === 'open') refuseMovedRing(layout, system, addresses)
+  const kind = options.disks === undefined ? 'setup' : 'restore'
   try {
-    // A ring without voters needs no initial disks, so its configuration alone shows that it exists.
-    const isNew =
-      system.membership === 'fixed'
-        ? before === undefined
-        : !hasFiles(layout.data) && (system.electorate !== undefined || !isSetUp(layout))
-    if (isNew) writeDisks(layout, system, options)
-    else if (!isSetUp(layout)) chooseClusterId(layout)
-    makePrivateFolder(layout.data)
-    writeConfiguration(layout, system, options, clientNames, before?.founders ?? servers)
+    if (kind === 'setup') refuseUnfinishedRestore(layout, system.name)
+    if (isUnused(layout))
+      setUpAtomically(layout, kind, parametersOf(system, options), (pending) => {
+        writeDisks(pending, system, options)
+        writeConfiguration(pending, system, options, clientNames, servers)
+      })
+    else setUpAgain(layout, system, plain, options, clientNames)
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException
-    if (code === undefined) throw error
+    if (code === undefined || error instanceof UsageError) throw error
     throw new UsageError('not-writable', `${layout.directory} can't be set up (${message}).`)
   }
 
   const withoutDisk = servers.filter((id) => system.membership === 'fixed' && !hasDisk(dataDirectoryOf(layout, id)))
   return { servers, clients: clientNames, withoutDisk }
+}
+
+/** Rewrites the configuration of a directory that has one already, or has data. `plain` is the system without TLS. */
+function setUpAgain(
+  layout: Layout,
+  system: AnySystem,
+  plain: AnySystem,
+  options: SetUpOptions,
+  clients: readonly NodeId[],
+): void {
+  const servers = Object.keys(options.addresses)
+  const before = system.membership === 'fixed' ? setUpBefore(layout, system) : undefined
+  if (before !== undefined && system.membership === 'fixed') refuseOtherServers(layout, system, before, servers)
+  if (options.force !== true) refuseExisting(layout, system)
+  if (options.tls === true) refuseRenaming(layout, plain)
+  if (system.membership === 'open') refuseMovedRing(layout, system, options.addresses)
+  // A ring without voters needs no initial disks, so its configuration alone shows that it exists.
+  const isNew =
+    system.membership === 'fixed'
+      ? before === undefined
+      : !hasFiles(layout.data) && (system.electorate !== undefined || !isSetUp(layout))
+  if (isNew) writeDisks(layout, system, options)
+  else if (!isSetUp(layout)) chooseClusterId(layout)
+  makePrivateFolder(layout.data)
+  writeConfiguration(layout, system, options, clients, before?.founders ?? servers)
 }
 
 function refuseRenaming(layout: Layout, system: AnySystem): void {
@@ -120,10 +140,10 @@ export function refuseMixedFamilies(addresses: Addresses): void {
 function refuseExisting({ directory, configuration, data }: Layout, system: DeployedSystem): void {
   const own = `petrel setup ${system.name} --directory ${directory}`
   if (hasFiles(configuration)) {
-    throw new UsageError(
-      'already-set-up',
-      `${directory} is already set up. Use another --directory, or rewrite the configuration and keep the data with ${own} --force.`,
-    )
+    const force = hasFiles(data)
+      ? `, or rewrite the configuration and keep the data with ${own} --force`
+      : `. There is no data here to keep; ${own} --force rewrites the configuration`
+    throw new UsageError('already-set-up', `${directory} is already set up. Use another --directory${force}.`)
   }
   if (hasFiles(data)) {
     throw new UsageError(
@@ -135,10 +155,10 @@ function refuseExisting({ directory, configuration, data }: Layout, system: Depl
 
 /** Builds the disks in a temporary folder and renames it, so that they appear atomically. */
 function writeDisks(layout: Layout, system: AnySystem, { addresses, disks }: SetUpOptions): void {
-  const { data, directory } = layout
+  const { data } = layout
   const servers = Object.keys(addresses)
   drawClusterId(layout)
-  const staging = join(directory, 'data.new')
+  const staging = stagingOf(layout)
   rmSync(staging, { recursive: true, force: true })
   makePrivateFolder(staging)
   for (const id of servers) {
@@ -178,10 +198,11 @@ function votersOf({ electorate, scheme }: OpenSystem, addresses: Addresses): rea
 function writeConfiguration(
   layout: Layout,
   system: AnySystem,
-  { addresses, parameters, tls = false, tokens = DEFAULT_TOKENS }: SetUpOptions,
+  options: SetUpOptions,
   clients: readonly NodeId[],
   founders: readonly NodeId[],
 ): void {
+  const { addresses, tls = false, tokens = DEFAULT_TOKENS } = options
   makeFolder(layout.configuration)
   if (tls || (system.membership === 'open' && system.access !== undefined)) createClusterKey(layout.keyFile)
   const servers = Object.fromEntries(Object.entries(addresses).map(([id, at]) => [id, formatAddress(at)]))
@@ -199,8 +220,12 @@ function writeConfiguration(
   }
   for (const node of clients) writeJson(configurationFile(layout, node), { system: system.name, node, servers })
   if (!existsSync(layout.parametersFile)) {
-    writeJson(layout.parametersFile, { ...system.defaultParameters, ...parameters, ...(tls && { TLS: true }) })
+    writeJson(layout.parametersFile, parametersOf(system, options))
   } else if (tls) writeJson(layout.parametersFile, { ...rawParameters(layout), TLS: true })
+}
+
+function parametersOf(system: AnySystem, { parameters, tls = false }: SetUpOptions): object {
+  return { ...system.defaultParameters, ...parameters, ...(tls && { TLS: true }) }
 }
 
 /** Returns a function that builds a ring node's settings. The first node creates the ring and is everyone's seed. */
@@ -213,7 +238,3 @@ function ringNodes(system: OpenSystem, addresses: Addresses, tokens: number): (a
 
 /** Virtual nodes per node, as in the published design. */
 export const DEFAULT_TOKENS = 2
-
-function hasFiles(folder: string): boolean {
-  return existsSync(folder) && readdirSync(folder).length > 0
-}

@@ -1,6 +1,7 @@
 import type { Address, AnyMachine, Millis, NodeId, PlainData, Tagged } from '../../../sim/machine/machine.ts'
 import type { Protocol, Schema } from '../../../sim/machine/protocol.ts'
 import type { NodeScheme } from '../../../runtime/net/addresses/node-url.ts'
+import type { KnownCluster } from '../../../runtime/net/known-cluster.ts'
 import type { HostLimits } from '../../../runtime/net/limits.ts'
 import type { PeerServices } from '../../../runtime/host/services.ts'
 import type { HttpEdgeOptions } from '../../../runtime/http/http-edge.ts'
@@ -108,7 +109,7 @@ export interface OpenSystemClient {
   readonly workOf: (
     words: readonly string[],
     report?: (shown: Shown) => void,
-  ) => ((urls: readonly string[], keyFile?: string) => Promise<Shown>) | undefined
+  ) => ((urls: readonly string[], keyFile?: string, cluster?: KnownCluster) => Promise<Shown>) | undefined
 }
 
 /** Operator access to a system with accounts, based on the cluster key. */

@@ -31,7 +31,11 @@ export const searchAccess: SystemAccess = {
   headers,
   fetch: (keyFile) => {
     const ask = clusterFetch(keyFile)
-    return async (url, options) => ask(url, { ...options, headers: await headers(keyFile) })
+    return async (url, options) =>
+      ask(url, {
+        ...options,
+        headers: { ...(options?.headers as Record<string, string> | undefined), ...(await headers(keyFile)) },
+      })
   },
   loginLink: async (keyFile, url) =>
     `${url}/#login=${await signToken(keyIn(keyFile), loginPurpose(url), LINK_SECONDS, OPERATOR)}`,

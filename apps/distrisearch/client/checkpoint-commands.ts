@@ -251,6 +251,9 @@ async function forEachChunk(
   const hashes = [...new Set(content?.pieces)]
   for (let first = 0; first < hashes.length; first += CONCURRENT_CHUNKS) {
     const some = hashes.slice(first, first + CONCURRENT_CHUNKS)
-    await Promise.all(some.map((hash) => work(`${upload}/${hash}`, hash)))
+    const transfers = some.map((hash) => work(`${upload}/${hash}`, hash))
+    // After a failure, no transfer may still be writing while the caller cleans up.
+    await Promise.allSettled(transfers)
+    await Promise.all(transfers)
   }
 }

@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path'
 import { type FileVersion, isOfSystem, fileKey } from '../../../nodes/distrisearch/files/version.ts'
 import { syncFolder, syncWayTo } from '../../../runtime/disk/durable.ts'
 import { makeFolder, makePrivateFolder } from '../../../runtime/disk/make-folder.ts'
+import { removeAtExit } from '../../../runtime/disk/remove-at-exit.ts'
 import { lockDataDirectory } from '../../../runtime/host/data/data-lock.ts'
 import { Manifest, writeManifest } from './checkpoint-manifest.ts'
 import { NotDone } from './node-client.ts'
@@ -20,6 +21,8 @@ export class CheckpointFolder {
   private readonly newest: string
   private readonly older: string
   private readonly pieces: string
+  /** The files of the checkpoint being saved that no generation needs yet. */
+  private readonly unfinished = new Set<string>()
 
   constructor(folder: string) {
     this.folder = folder
@@ -49,6 +52,9 @@ export class CheckpointFolder {
     if (sha256(bytes) !== hash) throw new NotDone(`chunk ${hash} arrived damaged; run the command again`)
     const path = this.pathOf(hash)
     makeFolder(dirname(path))
+    this.unfinished.add(`${path}.new`)
+    // A damaged chunk that this one replaces belongs to an earlier generation.
+    if (!existsSync(path)) this.unfinished.add(path)
     await writeFile(`${path}.new`, bytes, { mode: 0o600, flush: true })
     await rename(`${path}.new`, path)
   }
@@ -60,16 +66,21 @@ export class CheckpointFolder {
     for (const folder of [this.older, this.pieces]) makePrivateFolder(folder)
     const lock = await lockDataDirectory(this.older)
     const next = new Manifest(`${this.newest}.new`)
+    this.unfinished.add(next.path)
+    const cancelRemoval = removeAtExit(this.unfinished)
     try {
       const headers = await Promise.all(this.generations().map((manifest) => manifest.header()))
       const owner = headers.find((header) => header?.cluster !== undefined)?.cluster
       if (owner !== undefined && owner !== cluster) throw this.foreign()
       await writeManifest(next.path, cluster, files)
       if (owner === undefined && !(await this.continuesNewest(next))) throw this.foreign()
+      this.unfinished.clear()
       await this.rotate(next)
       await this.prune()
     } finally {
-      await rm(next.path, { force: true })
+      for (const path of [...this.unfinished, next.path]) if (existsSync(path)) await rm(path)
+      this.unfinished.clear()
+      cancelRemoval()
       lock.unlock()
     }
   }

@@ -20,7 +20,9 @@ export const searchClient: OpenSystemClient = {
   help: `search WORDS [type=pdf] [folder=FOLDER] [limit=50], get NODE/PATH [FILE], put FILE [PATH], delete NODE/PATH, nodes, problems, ${CHECKPOINT_HELP}, authority, ${ACCOUNT_HELP}`,
   workOf: (words, report) => {
     const work = checkpointWork(words, report) ?? workOf(words)
-    return work === undefined ? undefined : (urls, keyFile) => work(new NodeClient(urls, keyFile)).catch(shownReason)
+    return work === undefined
+      ? undefined
+      : (urls, keyFile, cluster) => work(new NodeClient(urls, keyFile, cluster)).catch(shownReason)
   },
 }
 

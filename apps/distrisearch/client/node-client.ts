@@ -1,5 +1,7 @@
 import { setTimeout } from 'node:timers/promises'
-import { clusterFetch, type Fetch } from '../../../runtime/tls/node-fetch.ts'
+import { clusterFetch, type Fetch, isCertificateError } from '../../../runtime/tls/node-fetch.ts'
+import type { KnownCluster } from '../../../runtime/net/known-cluster.ts'
+import { checkedFetch } from '../../cluster/other-cluster.ts'
 import { searchAccess } from '../access/operator.ts'
 
 /** How long to wait for a node before trying the next. */
@@ -13,10 +15,10 @@ export class NodeClient {
   private readonly fetch: Fetch
   private url: string | undefined
 
-  constructor(urls: readonly string[], keyFile?: string) {
+  constructor(urls: readonly string[], keyFile?: string, cluster?: KnownCluster) {
     this.urls = urls
     this.keyFile = keyFile
-    this.fetch = keyFile === undefined ? fetch : clusterFetch(keyFile)
+    this.fetch = checkedFetch(keyFile === undefined ? fetch : clusterFetch(keyFile), cluster)
   }
 
   /** Returns the parsed response. Throws {@link NotDone} with the node's error message. */
@@ -82,12 +84,6 @@ export class NotDone extends Error {
     super(reason)
     this.outcome = outcome
   }
-}
-
-/** Whether certificate verification failed. */
-function isCertificateError(error: unknown): boolean {
-  const { code = '' } = ((error as Error).cause ?? {}) as NodeJS.ErrnoException
-  return /CERT|SIGNATURE|ISSUER/.test(code)
 }
 
 function reasonOf(error: unknown): string {

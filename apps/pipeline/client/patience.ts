@@ -1,6 +1,9 @@
 import { UnavailableError } from '../../../runner/terminal/unavailable-error.ts'
 import type { Address, Millis } from '../../../sim/machine/machine.ts'
 import { formatAddress } from '../../../runtime/net/addresses/address-book.ts'
+import type { KnownCluster } from '../../../runtime/net/known-cluster.ts'
+import { refusalOf } from '../../cluster/other-cluster.ts'
+import { GATEWAY } from '../deployment.ts'
 
 /** How long to wait for the first connection to the gateway. */
 const CONNECT_TIMEOUT_MS: Millis = 5_000
@@ -51,4 +54,9 @@ export class Patience {
 
 export function noGateway(system: string, gateway: Address): string {
   return `No gateway answers at ${formatAddress(gateway)}. Start it with petrel up ${system}, or pass --address. If it uses TLS, pass --directory with a copy of its configuration.`
+}
+
+/** Rejects if the gateway belongs to another cluster. */
+export async function foreignGateway(cluster: KnownCluster | undefined): Promise<never> {
+  throw new UnavailableError((await refusalOf(cluster, [GATEWAY])).text)
 }

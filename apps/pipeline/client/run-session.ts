@@ -8,17 +8,20 @@ import { UnavailableError } from '../../../runner/terminal/unavailable-error.ts'
 import type { Address, Millis, Tagged } from '../../../sim/machine/machine.ts'
 import { DataDirectoryInUse } from '../../../runtime/host/data/data-lock.ts'
 import { hostMachine, type HostedMachine, type HostOptions } from '../../../runtime/host/host-machine.ts'
+import type { KnownCluster } from '../../../runtime/net/known-cluster.ts'
 import type { ReadCount, Reading } from '../tables/read-entity.ts'
 import type { PipelineSystem } from '../pipeline-system.ts'
 import { GATEWAY } from '../deployment.ts'
 import { AnswerFiles } from './answer-files.ts'
-import { Patience } from './patience.ts'
+import { foreignGateway, Patience } from './patience.ts'
 import { TableSource, type TableSourceOptions } from './table-source.ts'
 import { giveUp, openUnfinished, publish, type Unfinished } from './unfinished.ts'
 
 export interface SessionRequest extends Pick<HostOptions, 'tls'>, Pick<TableSourceOptions, 'configure' | 'onStatus'> {
   readonly system: PipelineSystem
   readonly gateway: Address
+  /** The gateway of any other cluster is refused. */
+  readonly cluster?: KnownCluster | undefined
   /** The input folder. */
   readonly data: string
   readonly files: ReadonlyMap<string, readonly string[]>
@@ -93,7 +96,7 @@ export async function runSession(request: SessionRequest, attempt = 1): Promise<
  * Returns `taken` if another client resumed the session first.
  */
 async function runUploader(
-  { system, gateway, say, cancelled, stopped, tls }: SessionRequest,
+  { system, gateway, cluster, say, cancelled, stopped, tls }: SessionRequest,
   unfinished: Unfinished,
   source: TableSource,
 ): Promise<UploaderState | 'taken' | undefined> {
@@ -107,12 +110,20 @@ async function runUploader(
         pipelineUploader({ gateway: GATEWAY, source: SOURCE, session, digest: (rows) => hash('sha1', rows) }),
       protocol: pipelineProtocol,
       peers: { [GATEWAY]: gateway },
+      clientOf: cluster,
       dataDirectory: working,
       ...(tls === undefined ? {} : { tls }),
       services: { [SOURCE]: source },
       onNote: (event) => patience.noted(event),
     })
-    const end = await Promise.race([node.ended, source.done, patience.over, aborted(cancelled), aborted(stopped)])
+    const end = await Promise.race([
+      node.ended,
+      source.done,
+      patience.over,
+      foreignGateway(cluster),
+      aborted(cancelled),
+      aborted(stopped),
+    ])
     if (end !== undefined && end.how !== 'exit') throw end.error ?? new Error(end.reason)
     if (end === undefined && source.written === undefined && stopped.aborted) return undefined
     if (end === undefined) await leaveSession(node, session, source.written !== undefined)

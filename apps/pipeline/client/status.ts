@@ -7,12 +7,14 @@ import type { PipelineMessage, PipelineStatus } from '../../../nodes/pipeline/ga
 import { pipelineProtocol } from '../../../nodes/pipeline/gateway/protocol.ts'
 import { hostMachine, type HostOptions } from '../../../runtime/host/host-machine.ts'
 import type { Address, Machine, Millis } from '../../../sim/machine/machine.ts'
+import type { KnownCluster } from '../../../runtime/net/known-cluster.ts'
 import { GATEWAY } from '../deployment.ts'
+import { foreignGateway } from './patience.ts'
 
 /** Requests the gateway's status without taking a session. Undefined if it does not respond in time. */
 export async function fetchStatus(
   gateway: Address,
-  tls: Pick<HostOptions, 'tls'>,
+  { cluster, ...tls }: Pick<HostOptions, 'tls'> & { readonly cluster?: KnownCluster | undefined },
   timeoutMs: Millis,
 ): Promise<PipelineStatus | undefined> {
   const request = { type: 'session.inspect', session: randomUUID() } as const
@@ -39,10 +41,11 @@ export async function fetchStatus(
       protocol: pipelineProtocol,
       peers: { [GATEWAY]: gateway },
       dataDirectory,
+      clientOf: cluster,
       ...tls,
     })
-    await Promise.race([node.ended, setTimeout(timeoutMs, undefined, { ref: false })])
-    await node.stop()
+    const timeout = setTimeout(timeoutMs, undefined, { ref: false })
+    await Promise.race([node.ended, timeout, foreignGateway(cluster)]).finally(() => node.stop())
     return status
   } finally {
     rmSync(dataDirectory, { recursive: true, force: true })

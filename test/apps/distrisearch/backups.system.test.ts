@@ -126,3 +126,23 @@ test('a missing --folder is accepted only if the node has watched that folder be
   expect(() => refuseFolder(distriSearchSystem, { folder }, data)).not.toThrow()
   expect(() => refuseFolder(distriSearchSystem, { folder: `${folder}x` }, data)).toThrow('--folder')
 })
+
+test('a checkpoint that fails halfway removes the chunks that it added, and keeps the others', async () => {
+  const { run, put } = await operatedNode()
+  const folder = temporaryFolder()
+  await put('saved', 'saved')
+  await run('checkpoint', folder)
+  const texts = ['one', 'two', 'three']
+  for (const text of texts) await put(text, text)
+  // Whichever file is saved last, one of the attempts fails after it has added the others.
+  for (const text of texts) {
+    const obstacle = dirname(pieceOf(folder, text))
+    rmSync(obstacle, { recursive: true, force: true })
+    writeFileSync(obstacle, '')
+    expect((await run('checkpoint', folder)).outcome).toBe('failed')
+    rmSync(obstacle)
+    expect(texts.filter((one) => existsSync(pieceOf(folder, one)))).toEqual([])
+  }
+  expect((await run('verify', folder)).outcome).toBe('yes')
+  expect(await run('checkpoint', folder)).toMatchObject({ outcome: 'yes', document: { files: 4 } })
+})

@@ -128,7 +128,11 @@ test('petrel up --restore loads a checkpoint only into a new cluster', { timeout
   await saveCheckpoint(join(folder, 'saved'))(new NodeClient([node!.url]))
   const [port] = await reservePorts(1)
   const words = ['up', 'distrisearch', '--directory', 'ring', '--restore', 'saved']
-  const up = running([...words, '--nodes', '1', '--base-port', String(port)], folder)
+  const interrupted = running([...words, '--nodes', '1', '--base-port', String(port)], folder)
+  await interrupted.says(/is set up/)
+  interrupted.signal('SIGINT')
+  expect([await interrupted.closed, interrupted.text()]).toEqual([130, expect.stringContaining('Repeat the command')])
+  const up = running(words, folder)
   await up.says(/^n1 +1 file \(14 B\) restored from/m)
   const client = ['client', 'distrisearch', 'get', 'uploads/petrel.txt', '-', '--directory', 'ring']
   expect(petrel(folder, client).stdout).toBe(body)

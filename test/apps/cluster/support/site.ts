@@ -19,6 +19,7 @@ export interface SiteNode {
 
 /** A cluster directory. Its nodes and commands run in this process, on real sockets and files. */
 export interface Site {
+  readonly system: AnySystem
   readonly directory: string
   readonly ports: readonly number[]
   readonly data: (id: string) => string
@@ -27,7 +28,15 @@ export interface Site {
 }
 
 export async function site(system: AnySystem, nodes: number, ...setupFlags: string[]): Promise<Site> {
-  const ports = await reservePorts(nodes)
+  return siteAt(system, await reservePorts(nodes), setupFlags)
+}
+
+/** Another cluster at the same addresses. */
+export function twinOf({ system, ports }: Site, ...setupFlags: string[]): Promise<Site> {
+  return siteAt(system, ports, setupFlags)
+}
+
+async function siteAt(system: AnySystem, ports: readonly number[], setupFlags: readonly string[]): Promise<Site> {
   const directory = temporaryFolder({
     addresses: ports.map((port, index) => `n${index + 1} 127.0.0.1:${port}`).join('\n'),
   })
@@ -48,7 +57,7 @@ export async function site(system: AnySystem, nodes: number, ...setupFlags: stri
     const { address } = await serveStatus(node, { host: '127.0.0.1', port: 0 }, options.services)
     return { node, probe: (path) => fetch(`http://127.0.0.1:${address.port}${path}`) }
   }
-  return { directory, ports, data: (id) => join(layout.data, id), start, petrel }
+  return { system, directory, ports, data: (id) => join(layout.data, id), start, petrel }
 }
 
 export function replaceFolder(from: string, to: string): void {

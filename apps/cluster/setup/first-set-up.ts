@@ -1,0 +1,94 @@
+import { existsSync, readdirSync, renameSync, rmdirSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { quoted } from '../../../reports/text/quoted.ts'
+import { syncWayToNow } from '../../../runtime/disk/durable.ts'
+import { makeFolder } from '../../../runtime/disk/make-folder.ts'
+import { labelFileOf, readLabel } from '../../../runtime/host/data/cluster-files.ts'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
+import type { Layout } from '../layout.ts'
+import { writeJson } from './write-json.ts'
+
+export type SetUpKind = 'setup' | 'restore'
+
+/** The folder in which the initial disks are built. */
+export function stagingOf({ directory }: Layout): string {
+  return join(directory, 'data.new')
+}
+
+export function hasFiles(folder: string): boolean {
+  return existsSync(folder) && readdirSync(folder).length > 0
+}
+
+/** Whether the directory has neither configuration nor data, apart from the remains of a first setup that was killed. */
+export function isUnused(layout: Layout): boolean {
+  return unfinishedKind(layout) !== undefined || (!hasFiles(layout.configuration) && !hasFiles(layout.data))
+}
+
+/**
+ * Sets up an unused directory completely or not at all. The parameters file is written first under another name, and
+ * renamed last. No node starts without it, so as long as the other name exists, all files can safely be deleted.
+ */
+export function setUpAtomically(
+  layout: Layout,
+  kind: SetUpKind,
+  parameters: object,
+  write: (pending: Layout) => void,
+): void {
+  const hadDirectory = existsSync(layout.directory)
+  const parametersFile = pendingFileOf(layout, kind)
+  try {
+    discard(layout)
+    makeFolder(layout.configuration)
+    writeJson(parametersFile, parameters)
+    write({ ...layout, parametersFile })
+    renameSync(parametersFile, layout.parametersFile)
+    syncWayToNow(layout.parametersFile)
+  } catch (error) {
+    if (existsSync(layout.configuration)) discard(layout)
+    if (!hadDirectory && existsSync(layout.directory) && !hasFiles(layout.directory)) rmdirSync(layout.directory)
+    throw error
+  }
+}
+
+/** Throws if a restore was killed here, because a plain setup would give an empty cluster in its place. */
+export function refuseUnfinishedRestore(layout: Layout, system: string): void {
+  if (unfinishedKind(layout) !== 'restore') return
+  const directory = quoted(layout.directory)
+  throw new UsageError(
+    'unfinished-restore',
+    `A restore into ${layout.directory} did not finish. Repeat it with petrel setup ${system} --restore FILE --directory ${directory}.`,
+  )
+}
+
+function unfinishedKind(layout: Layout): SetUpKind | undefined {
+  if (!existsSync(layout.configuration) || existsSync(layout.parametersFile)) return undefined
+  if (hasOtherData(layout)) return undefined
+  const pending = (['restore', 'setup'] as const).find((kind) => existsSync(pendingFileOf(layout, kind)))
+  // A failed restore of release 0.3.0 left the cluster id and the staged disks.
+  const hasOnlyId = readdirSync(layout.configuration).every((name) => name === 'cluster.id')
+  return pending ?? (hasOnlyId && existsSync(stagingOf(layout)) && !hasFiles(layout.data) ? 'restore' : undefined)
+}
+
+/** Data that someone has copied here since must never be taken for the remains of a setup. */
+function hasOtherData({ data, idFile }: Layout): boolean {
+  const ownId = readLabel(idFile)?.id
+  const isOwn = (name: string): boolean => ownId !== undefined && readLabel(labelFileOf(join(data, name)))?.id === ownId
+  return hasFiles(data) && !readdirSync(data).every(isOwn)
+}
+
+function pendingFileOf({ parametersFile }: Layout, kind: SetUpKind): string {
+  return `${parametersFile}.${kind}`
+}
+
+/** Empties the folders instead of removing them, if they are mount points or links. The configuration goes last. */
+function discard(layout: Layout): void {
+  rmSync(stagingOf(layout), { recursive: true, force: true })
+  for (const folder of [layout.data, layout.configuration].filter((one) => existsSync(one))) {
+    for (const name of readdirSync(folder)) rmSync(join(folder, name), { recursive: true, force: true })
+    try {
+      rmdirSync(folder)
+    } catch {
+      // An empty folder does no harm.
+    }
+  }
+}
