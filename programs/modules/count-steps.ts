@@ -14,6 +14,8 @@ const MAY_NEED_EDITS = /\b(?:for|while|import)\s*(?:[(/<-]|await\b)|\b(?:async|R
 
 /** Replaces the source from `at` to `until` with `text`. */
 interface Edit {
+  /** Whether the text ends something that an earlier edit began. */
+  readonly closes?: boolean
   readonly at: number
   readonly until: number
   readonly text: string
@@ -37,22 +39,35 @@ export function countSteps(code: string): string {
   }
   let counted = ''
   let from = 0
-  for (const { at, until, text } of edits.sort((a, b) => a.at - b.at)) {
+  for (const { at, until, text } of inSourceOrder(edits)) {
     counted += code.slice(from, at) + text
     from = until
   }
   return counted + code.slice(from)
 }
 
-/** Collects the edits for a subtree. Returns true if it has an `await` outside nested functions. */
-function visit(node: AnyNode, edits: Edit[]): boolean {
+/** Edits are collected from the inside out. At one position, inner ones close first and outer ones open first. */
+function inSourceOrder(edits: readonly Edit[]): readonly Edit[] {
+  const closing = edits.filter(({ closes }) => closes === true)
+  const opening = edits.filter(({ closes }) => closes !== true).reverse()
+  return [...closing, ...opening].sort((a, b) => a.at - b.at)
+}
+
+/**
+ * Collects the edits for a subtree. Returns true if it has an `await` outside nested functions. `inCallee`: the node
+ * begins the operand of `new`, where a call would take the place of the constructor.
+ */
+function visit(node: AnyNode, edits: Edit[], inCallee = false): boolean {
   if (node.type === 'Identifier') return false
   let awaits = node.type === 'AwaitExpression' || (node.type === 'ForOfStatement' && node.await)
   for (const key in node) {
     const value: unknown = node[key as keyof AnyNode]
     if (Array.isArray(value)) {
       for (const child of value) if (isNode(child) && visit(child, edits)) awaits = true
-    } else if (isNode(value) && visit(value, edits)) awaits = true
+    } else if (isNode(value)) {
+      const isCallee = node.type === 'NewExpression' && key === 'callee'
+      if (visit(value, edits, isCallee || (inCallee && value.start === node.start))) awaits = true
+    }
   }
   switch (node.type) {
     case 'ForStatement':
@@ -68,11 +83,11 @@ function visit(node: AnyNode, edits: Edit[]): boolean {
       if (node.async) edits.push(...inFunction(node.body, `${STEP}(${AWAITING})`))
       return false
     case 'Literal':
-      if (node.regex && mayBeEndless(node.regex.pattern)) edits.push(...guarded(node))
+      if (node.regex && !inCallee && mayBeEndless(node.regex.pattern, node.regex.flags)) edits.push(...guarded(node))
       return awaits
     case 'CallExpression':
     case 'NewExpression':
-      if (node.callee.type === 'Identifier' && node.callee.name === 'RegExp') edits.push(...guarded(node))
+      if (!inCallee && node.callee.type === 'Identifier' && node.callee.name === 'RegExp') edits.push(...guarded(node))
       return awaits
     case 'ImportExpression':
       edits.push({ at: node.start, until: node.start + 'import'.length, text: 'jitiImport' })
@@ -85,11 +100,11 @@ function visit(node: AnyNode, edits: Edit[]): boolean {
 function inLoop(body: AnyNode, step: string): readonly Edit[] {
   return body.type === 'BlockStatement'
     ? [insert(body.start + 1, `${step};`)]
-    : [insert(body.start, `{${step};`), insert(body.end, '}')]
+    : [insert(body.start, `{${step};`), close(body.end, '}')]
 }
 
 function inFunction(body: AnyNode, step: string): readonly Edit[] {
-  if (body.type !== 'BlockStatement') return [insert(body.start, `(${step},`), insert(body.end, ')')]
+  if (body.type !== 'BlockStatement') return [insert(body.start, `(${step},`), close(body.end, ')')]
   // Directives such as 'use strict' must stay first.
   const first = body.body.find((statement) => !('directive' in statement))
   return first === undefined ? [] : [insert(first.start, `${step};`)]
@@ -97,11 +112,15 @@ function inFunction(body: AnyNode, step: string): readonly Edit[] {
 
 /** The leading space separates the call from a keyword, as in `return/x/`. */
 function guarded({ start, end }: AnyNode): readonly Edit[] {
-  return [insert(start, ` ${GUARD}(`), insert(end, ')')]
+  return [insert(start, ` ${GUARD}(`), close(end, ')')]
 }
 
 function insert(at: number, text: string): Edit {
   return { at, until: at, text }
+}
+
+function close(at: number, text: string): Edit {
+  return { ...insert(at, text), closes: true }
 }
 
 function isNode(value: unknown): value is AnyNode {

@@ -12,9 +12,12 @@ const known = new Map<string, boolean>()
  * Whether a regular expression may take time that grows exponentially with the text: it repeats what can itself match the
  * same text in several ways, as `(a+)+` and `(a|a)*` do.
  */
-export function mayBeEndless(pattern: string): boolean {
-  let isIt = known.get(pattern)
-  if (isIt === undefined) known.set(pattern, (isIt = repeatsAmbiguously(pattern)))
+export function mayBeEndless(pattern: string, flags = ''): boolean {
+  // Only these flags change how a pattern is read.
+  const syntax = /[uv]/.exec(flags)?.[0] ?? ''
+  const key = `${syntax}/${pattern}`
+  let isIt = known.get(key)
+  if (isIt === undefined) known.set(key, (isIt = repeatsAmbiguously(pattern, syntax)))
   return isIt
 }
 
@@ -22,7 +25,7 @@ export function mayBeEndless(pattern: string): boolean {
 const TOKEN = /\[(?:\\.|[^\]\\])*\]|\\(?:[pPu]\{[^}]*\}|.)|\(\?(?:<?[=!]|:|<\w+>|[-ims]+:)|[^]/g
 const UNBOUNDED = /^(?:[*+]|\{\d+,\}|\{\d*,?\d{2,}\})/
 
-function repeatsAmbiguously(pattern: string): boolean {
+function repeatsAmbiguously(pattern: string, syntax: string): boolean {
   const groups: Group[] = [newGroup()]
   for (const { 0: token, index } of pattern.matchAll(TOKEN)) {
     const group = groups.at(-1)!
@@ -31,7 +34,7 @@ function repeatsAmbiguously(pattern: string): boolean {
     else if (token === '|') group.isAtBeginning = true
     else if (token === ')') {
       groups.pop()
-      if (isRepeated && (group.repeats || overlap(group.beginnings))) return true
+      if (isRepeated && (group.repeats || overlap(group.beginnings, syntax))) return true
       const around = groups.at(-1)
       if (around === undefined) return false
       around.repeats ||= group.repeats || isRepeated
@@ -50,16 +53,25 @@ function newGroup(): Group {
 }
 
 /** Whether a character may begin more than one of the alternatives. */
-function overlap(beginnings: readonly string[]): boolean {
+function overlap(beginnings: readonly string[], syntax: string): boolean {
   const seen = new Set<string>()
   for (const beginning of beginnings) {
-    const expression = new RegExp(`^${/^[*+?{}\])]$/.test(beginning) ? `\\${beginning}` : beginning}$`, 's')
-    for (const character of CHARACTERS.filter((one) => expression.test(one))) {
+    for (const character of charactersOf(beginning, syntax)) {
       if (seen.has(character)) return true
       seen.add(character)
     }
   }
   return false
+}
+
+function charactersOf(token: string, syntax: string): readonly string[] {
+  try {
+    const expression = new RegExp(`^${/^[*+?{}\])]$/.test(token) ? `\\${token}` : token}$`, `s${syntax}`)
+    return CHARACTERS.filter((one) => expression.test(one))
+  } catch {
+    // The token is not a pattern by itself, as with a back reference or half of a nested class. It may match anything.
+    return CHARACTERS
+  }
 }
 
 const CHARACTERS = Array.from({ length: 128 }, (_, code) => String.fromCharCode(code))

@@ -159,8 +159,12 @@ const SETUP = new Script(
     [Symbol.split]: find(split),
     [Symbol.matchAll]: find(function (text) { return [...matchAll.call(this, text)].values() }),
   }
-  const guarded = (expression) =>
-    mayBeEndless(expression.source) ? Object.defineProperties(expression, guards) : expression
+  // A program may have its own function named RegExp, and RegExp(frozen) returns its argument.
+  const RegExpPrototype = RegExp.prototype
+  const isPlain = (value) =>
+    Object(value) === value && Object.getPrototypeOf(value) === RegExpPrototype && Object.isExtensible(value) && !Object.hasOwn(value, 'exec')
+  const guarded = (value) =>
+    isPlain(value) && mayBeEndless(value.source, value.flags) ? Object.defineProperties(value, guards) : value
   Object.defineProperty(globalThis, 'petrelRegExp', { value: guarded })
   // A pattern that is a text becomes an expression in there.
   for (const [name, flags] of [['match', ''], ['matchAll', 'g'], ['search', '']]) {
@@ -224,7 +228,7 @@ const FORGET_LAST_MATCH = new Script(`() => /(?:)/.exec('')`, { filename: 'petre
 type SetUp = (
   clockwork: Clockwork,
   host: unknown,
-  mayBeEndless: (pattern: string) => boolean,
+  mayBeEndless: (pattern: string, flags?: string) => boolean,
   inZone: typeof dateArguments,
   captured: typeof rememberAwaiters,
 ) => Intrinsics
