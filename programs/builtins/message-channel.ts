@@ -88,6 +88,8 @@ export class SimulatedPort extends EventEmitter {
   }
 
   postMessage(value: unknown, transfer?: Transfer): void {
+    // `process.exit` unwinds the stack with an error, which a worker may catch and try to report.
+    if (this.#owner.hasEnded) return
     const parcel = SimulatedPort.pack(value, transfer)
     if (this.#other !== undefined) SimulatedPort.send(this, this.#other, parcel)
   }

@@ -34,6 +34,8 @@ const thread = (source, options) =>
 for (const source of [
   'parentPort.postMessage(1)',
   'process.exit(4)',
+  // As a worker pool does with a task that fails.
+  'try { process.exit(5) } catch (error) { parentPort.postMessage(error) }',
   `throw Object.assign(new Error(), { code: 'X' })`,
 ]) {
   const worker = thread(source)
