@@ -1,4 +1,4 @@
-import { isAbsolute, posix, resolve } from 'node:path'
+import { dirname, isAbsolute, posix, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs'
 import { createRequire } from 'node:module'
@@ -18,25 +18,28 @@ export interface FileUrl {
   readonly href: string
 }
 
-/** Options for starting a program. */
+/**
+ * Options for starting a program. Paths are looked up from the directory of the program's package.json, and then from
+ * that of the test file.
+ */
 export interface NodeProgramOptions {
   /** Environment variables. The host's variables are not inherited. */
   readonly env?: Readonly<Record<string, string>>
   /**
-   * Files to load environment variables from, such as `'.env'`, relative to the directory of the program's package.json.
-   * Later files override earlier ones, and `env` overrides them all. The program can also read these files.
+   * Files to load environment variables from, such as `'.env'`. Later files override earlier ones, and `env` overrides
+   * them all. The program can also read these files.
    */
   readonly envFile?: string | readonly string[]
   /** Modules to run before the program, like `node --import`: packages, or project paths such as `'./src/tracing.ts'`. */
   readonly preload?: readonly string[]
   /**
-   * The working directory, relative to the directory of the program's package.json. One outside that directory, such as
-   * the root of a monorepo, becomes `/app`.
+   * The working directory. One outside the directory of the program's package.json, such as the root of a monorepo,
+   * becomes `/app`.
    */
   readonly cwd?: string
   /**
    * Substitutes for packages, built-in modules or project files: `{ snappy: './test/snappy.ts' }`. With `false`, the
-   * module can be imported, and calling it fails the run. Paths are relative to the directory of the package.json.
+   * module can be imported, and calling it fails the run.
    */
   readonly modules?: Readonly<Record<string, string | false>>
   /** Node.js scripts that stand in for executables: `{ git: './test/git.ts' }`. All others are absent (`ENOENT`). */
@@ -83,10 +86,11 @@ export function specOf(file: string | FileUrl | undefined, options: NodeProgramO
     'the options of a program',
   )
   const base = new Place(given)
-  const folder = hostPath(base, 'cwd', cwd)
+  const bases = [base.root, dirname(callerOf(call))]
+  const folder = hostPath(base, bases, 'cwd', cwd)
   const place = isInside(base.root, folder) ? base : new Place(path, folder)
-  const envPaths = envFile.map((name) => hostPath(base, 'envFile', name))
-  const requested = [...envPaths, ...included.map((name) => hostPath(base, 'projectFiles', name))]
+  const envPaths = envFile.map((name) => hostPath(base, bases, 'envFile', name))
+  const requested = [...envPaths, ...included.map((name) => hostPath(base, bases, 'projectFiles', name))]
   const project = ProjectFiles.of(
     path,
     place,
@@ -104,19 +108,21 @@ export function specOf(file: string | FileUrl | undefined, options: NodeProgramO
     cwd: place.seen(folder),
     modules: new Map(
       entriesOf('modules', options.modules).map(([name, target]) => [
-        name.startsWith('.') || isAbsolute(name) ? scriptPath(base, 'modules', name) : name.replace(/^node:/, ''),
-        target !== false && scriptPath(base, `modules.${name}`, target),
+        name.startsWith('.') || isAbsolute(name) ? scriptPath(bases, 'modules', name) : name.replace(/^node:/, ''),
+        target !== false && scriptPath(bases, `modules.${name}`, target),
       ]),
     ),
     commands: new Map(
       entriesOf('commands', options.commands).map(([name, target]) => [
         name,
-        scriptPath(base, `commands.${name}`, target),
+        scriptPath(bases, `commands.${name}`, target),
       ]),
     ),
     arguments: options.arguments ?? [],
     environment: Object.assign({}, ...envPaths.map(readEnvFile), options.env) as Record<string, string>,
-    preload: preload.map((name) => (name.startsWith('.') ? place.seen(resolve(base.root, name)) : name)),
+    preload: preload.map((name) =>
+      name.startsWith('.') ? place.seen(findScript(bases, name) ?? resolve(base.root, name)) : name,
+    ),
     project,
     listsProject: options.projectFiles !== undefined && projectFiles !== false,
     files,
@@ -137,15 +143,24 @@ function entriesOf(option: string, value: unknown = {}): [string, unknown][] {
   throw new UsageError('bad-option', `${option} must be an object such as { name: './test/substitute.ts' }.`)
 }
 
-function scriptPath(place: Place, option: string, name: unknown): string {
+function scriptPath(bases: readonly string[], option: string, name: unknown): string {
   if (typeof name !== 'string') throw new UsageError('bad-option', `${option} must be the path of a file.`)
-  const path = resolveFile(resolve(place.root, name))
-  if (path === undefined) throw missing(option, `file ${resolve(place.root, name)}`)
+  const path = findScript(bases, name)
+  if (path === undefined) throw missing(option, `file ${resolve(bases[0]!, name)}`)
   return path
 }
 
-function hostPath(place: Place, option: 'cwd' | 'envFile' | 'projectFiles', name: string): string {
-  const path = resolve(place.root, name)
+function findScript(bases: readonly string[], name: string): string | undefined {
+  return bases.map((base) => resolveFile(resolve(base, name))).find((path) => path !== undefined)
+}
+
+function hostPath(
+  place: Place,
+  bases: readonly string[],
+  option: 'cwd' | 'envFile' | 'projectFiles',
+  name: string,
+): string {
+  const path = bases.map((base) => resolve(base, name)).find((one) => existsSync(one)) ?? resolve(place.root, name)
   if (!existsSync(path) || (option !== 'projectFiles' && statSync(path).isFile() === (option === 'cwd')))
     throw missing(option, `${option === 'cwd' ? 'directory' : 'file'} ${path}`)
   if (option === 'projectFiles' && !isInside(place.workspace, path))
@@ -157,7 +172,7 @@ function hostPath(place: Place, option: 'cwd' | 'envFile' | 'projectFiles', name
 }
 
 function missing(option: string, what: string): UsageError {
-  const advice = "Paths are relative to the directory of the program's package.json."
+  const advice = "Paths are relative to the directory of the program's package.json, or to the test file."
   return new UsageError('no-such-file', `${option}: there is no ${what}. ${advice}`)
 }
 
@@ -171,6 +186,9 @@ function pathOf(file: string | FileUrl | undefined, call: Error): string {
   const url = typeof file === 'object' ? file.href : file
   if (url?.startsWith('file:') === true) return fileURLToPath(url)
   if (url !== undefined && isAbsolute(url)) return url
-  const caller = userFrame(call)?.replace(/:\d+:\d+$/, '') ?? resolve('scenario')
-  return url === undefined ? caller : resolve(caller, '..', url)
+  return url === undefined ? callerOf(call) : resolve(callerOf(call), '..', url)
+}
+
+function callerOf(call: Error): string {
+  return userFrame(call)?.replace(/:\d+:\d+$/, '') ?? resolve('scenario')
 }
