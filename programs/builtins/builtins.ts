@@ -49,6 +49,7 @@ import { tlsOf } from './sockets/tls.ts'
 import { threadStreamOf } from './thread-stream.ts'
 import { zlibOf } from './compression/zlib.ts'
 import type { AddonHost } from './addons/adapter.ts'
+import { refusal } from '../host/errors.ts'
 import { ADAPTERS } from './addons/adapters.ts'
 import { nodeSqliteOf } from './addons/sqlite/drivers.ts'
 import { posixPathOf, posixUrlOf } from '../modules/file-urls.ts'
@@ -135,11 +136,16 @@ export class Builtins {
     const addresses = new Addresses(program)
     const network = networkOf(program, timers, addresses, () => this.get('dns') as { lookup: Lookup })
     this.network = network
-    this.host = { program, later, builtin: (name) => this.get(name) }
+    this.host = {
+      program,
+      later,
+      builtin: (name) => this.get(name),
+      requireHostFile: (path) => loader().requireHostFile(path),
+    }
     const performance = performanceOf(now, program.ctx.wallClock)
     const process = processOf(program, place.seen(program.spec.file), outputs, (name) => this.get(name))
     const getActiveResourcesInfo = (): string[] => adopt([...network.handles.values(), ...timers.activeResources()])
-    program.process = Object.assign(process, { getActiveResourcesInfo })
+    program.process = Object.assign(process, { getActiveResourcesInfo, dlopen: this.dlopen.bind(this, place) })
     program.wake = (callback, ms) => {
       const timer = timers.after(ms, callback)
       return () => timers.clear(timer)
@@ -250,6 +256,12 @@ export class Builtins {
   addon(name: string, hostPath: string): unknown {
     const adapter = ADAPTERS.find((one) => (name.startsWith('/') ? one.matches.test(name) : one.binaryPackage === name))
     return adapter?.create(this.host, hostPath)
+  }
+
+  private dlopen(place: Place, module: { exports: unknown }, path: string): void {
+    const addon = path.startsWith('/') ? this.addon(path, place.real(path)) : undefined
+    if (addon === undefined) throw refusal('a native addon', 'Use a package written in JavaScript.')
+    module.exports = addon
   }
 
   /** Releases timers and sockets after the program has ended. */

@@ -10,6 +10,7 @@ import { awaitImport, LINKER, transformEsm } from './esm-transform.ts'
 import { withMimeTables } from './mime-tables.ts'
 import { isEsModule } from './module-format.ts'
 import type { Place } from './place.ts'
+import { withPrismaEngine } from './prisma-runtime.ts'
 import { isInPackage, TYPESCRIPT_OR_JSX } from './resolve-file.ts'
 import { tryResolveModule } from './resolve.ts'
 import { linkedSourceMap, originalPosition, registerSourceMap } from './source-maps.ts'
@@ -97,7 +98,8 @@ function translationOf(file: string, place: Place): Translation {
 }
 
 function translateFile(file: string, place: Place, mustBeEsm: boolean, given?: string): Translation {
-  const source = withMimeTables(file, (given ?? decodeText(readFileSync(file))).replace(/^#!.*/, ''))
+  const text = (given ?? decodeText(readFileSync(file))).replace(/^#!.*/, '')
+  const source = withPrismaEngine(place.seen(file), withMimeTables(file, text))
   const isEsm = mustBeEsm || isEsModule(file, source)
   const options = tsconfigOf(file)?.options ?? {}
   return cached<Translation>(

@@ -57,7 +57,7 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
   },
   programs: {
     project: ['programs', 'scenarios', 'explore', 'checks', 'sim'],
-    packages: ['@ts-morph/common', 'acorn', 'dotenv', 'get-tsconfig', 'ignore', 'jiti'],
+    packages: ['@ts-morph/common', 'acorn', 'dotenv', 'get-tsconfig', 'ignore', 'jiti', 'mysql2', 'pg'],
     node: true,
   },
   services: {

@@ -7,6 +7,8 @@ export interface AddonHost {
   readonly later: Later
   /** One of the program's built-in modules, without `node:`. */
   builtin(name: string): unknown
+  /** Loads a file of the host, such as one of Petrel's dependencies, into the program. */
+  requireHostFile(path: string): unknown
 }
 
 /** Keeps a native addon inside the simulation: away from the real disk, clock, threads and random numbers. */

@@ -1,5 +1,6 @@
 import type { AddonAdapter } from './adapter.ts'
 import { PASSWORD_HASHES } from './password-hashes.ts'
+import { PRISMA } from './prisma/prisma.ts'
 import { SHARP } from './sharp.ts'
 import { BETTER_SQLITE3 } from './sqlite/drivers.ts'
 import { bridge } from './bridge.ts'
@@ -11,4 +12,4 @@ const SNAPPY: AddonAdapter = {
 }
 
 /** The native addons that programs can use. */
-export const ADAPTERS: readonly AddonAdapter[] = [...PASSWORD_HASHES, SHARP, SNAPPY, BETTER_SQLITE3]
+export const ADAPTERS: readonly AddonAdapter[] = [...PASSWORD_HASHES, SHARP, SNAPPY, BETTER_SQLITE3, PRISMA]

@@ -1,5 +1,4 @@
 import real from 'node:process'
-import { refusal } from '../../host/errors.ts'
 import { bindingOf } from '../../host/guards.ts'
 import { adopt } from '../../host/realm/adopt.ts'
 import { refused, simulated } from '../refused.ts'
@@ -95,8 +94,5 @@ export function machineFacts(now: () => number): object {
     // Some packages inspect bindings while they load.
     binding: (name: string) =>
       simulated(`process.binding('${name}')`, bindingOf(name), name === 'util' || name === 'uv' ? bindingOf(name) : {}),
-    dlopen: () => {
-      throw refusal('a native addon', 'Use a package written in JavaScript.')
-    },
   }
 }
