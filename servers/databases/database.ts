@@ -1,13 +1,14 @@
 import type { ClusterView, NodeView } from '../../checks/property.ts'
 import type { AnyMachine } from '../../sim/machine/machine.ts'
+import type { StepReader } from '../../sim/protocols/steps.ts'
 import { aFactor, aFlag, aText, type Fields, fits } from '../../sim/validation/checked.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { QueryContext, ServiceProvider } from '../../services/script/service-provider.ts'
 import { cleanUpAtExit } from './engine/directories.ts'
-import type { Driver } from './engine/driver.ts'
+import type { Channel, Driver, QueryCodec } from './engine/driver.ts'
 import { compiled } from './engine/installation.ts'
 import { type DatabaseContext, DatabaseNode, machineOver } from './engine/node.ts'
-import { leaseServer, RUN_START } from './engine/pool.ts'
+import { createStore, leaseServer, RUN_START } from './engine/pool.ts'
 import { type Query, Session, valueOf } from './engine/session.ts'
 import type { Database, DatabaseOptions } from './types.ts'
 
@@ -48,7 +49,8 @@ export function rejectReservedSettings(
 export function databaseOf<Result>(
   driver: Driver,
   { faults = true }: DatabaseOptions,
-  protocol: Pick<ServiceProvider, 'describeRequest' | 'steps' | 'state'>,
+  /** `steps` creates a reader that knows nothing about the server, for a connection to one that is down. */
+  protocol: Pick<ServiceProvider, 'describeRequest'> & { readonly steps: () => StepReader },
 ): Database<Result> {
   cleanUpAtExit()
   // The nodes, keyed both by machine and by disk. The disk is the only object that lasts for exactly one run.
@@ -84,6 +86,7 @@ export function databaseOf<Result>(
       )
     if (!('name' in source)) return node.session.queryNow(statement, parameters)
     const started = node.session.query(statement, parameters)
+    node.store!.queried?.(statement, parameters)
     node.afterQuery()
     return resultOf(started, source)
   }
@@ -92,6 +95,11 @@ export function databaseOf<Result>(
     machine,
     isAvailable: () => isAvailable(driver),
     ...protocol,
+    steps: (server) => (server && nodes.get(server.machine)?.store!.steps(server.socket)) ?? protocol.steps(),
+    state: (_query, context) => {
+      const node = nodes.get(context.machine)!
+      return node.store!.state((createCodec) => channelTo(node, context, createCodec))
+    },
     query: query as Database<Result>['query'],
   }
 }
@@ -127,7 +135,22 @@ function firstStart(driver: Driver, ctx: DatabaseContext): DatabaseNode {
   const perform = leaseServer(driver, ctx.self)
   const seed = ctx.random.integer(0, 2 ** 31 - 1)
   perform((server) => server.reset(seed, RUN_START))
-  return new DatabaseNode(driver, new Session(driver, perform, () => RUN_START))
+  return new DatabaseNode(driver, new Session(driver, perform, () => RUN_START), perform(createStore))
+}
+
+function channelTo(node: DatabaseNode, context: QueryContext, createCodec: () => QueryCodec): Channel {
+  const connection = node.session.addChannel(createCodec)
+  return {
+    query: <Result>(statement: string, parameters: readonly unknown[] = []) => {
+      const started = node.session.query(statement, parameters, connection)
+      node.afterQuery()
+      return resultOf(started, context) as Promise<Result>
+    },
+    close: () => {
+      node.session.close(connection)
+      node.afterQuery()
+    },
+  }
 }
 
 /** Runs in a test body, where the global timers are virtual. */

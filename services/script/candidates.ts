@@ -2,6 +2,7 @@ import type { ChoiceFault, Fault, FaultNow } from '../../sim/faults/faults.ts'
 import type { NodeId } from '../../sim/machine/machine.ts'
 import { onHostOf, type SimulatedNode } from '../../sim/node/node.ts'
 import type { World } from '../../sim/world.ts'
+import { effectOf } from './data-access.ts'
 import { GRACE_MS, type Injector } from './injector.ts'
 import type { Services } from './services.ts'
 import type { Step } from './step.ts'
@@ -128,8 +129,9 @@ export class Candidates {
     this.groups = new Set(groups.flatMap((group) => (group === 'crash' ? ['kill', 'power-loss'] : [group])))
   }
 
-  at({ kind, node, message }: Step): readonly Candidate[] {
-    if (message !== undefined) return this.atMessage(message)
+  at(step: Step): readonly Candidate[] {
+    const { kind, node, message } = step
+    if (message !== undefined) return this.atMessage(message, kind === 'request' && effectOf(step) === 'commit')
     if (kind === 'sleep') return this.onNode(node, 'process', 'while the test sleeps', this.beginLater)
     // A crash here keeps only some of the writes of the running handler.
     return this.onNode(node, 'process', 'while writing a file', (fault) => {
@@ -138,12 +140,12 @@ export class Candidates {
     })
   }
 
-  private atMessage(message: Message): readonly Candidate[] {
+  private atMessage(message: Message, isCommitRequest: boolean): readonly Candidate[] {
     const { world, injector } = this
     const { flow, isResponse, call } = message
     const [from, to] = [world.node(flow.from.node.id), world.node(flow.to.node.id)]
     const isAnswer = isResponse && !UNPROMPTED.test(call.key)
-    const what = `${message.calls.length === 0 ? 'part of ' : ''}${isAnswer ? 'the response to ' : ''}${call.key}`
+    const what = `${message.calls.length === 0 ? 'part of ' : ''}${isAnswer ? 'the response to ' : ''}${call.name ?? call.key}`
     const subject = `${what} from ${from.id} to ${to.id}`
     const stall = (id: string, text: string, weight: number, inject: Candidate['inject']): Candidate => {
       return { id, description: `${subject} ${text}`, weight, scalesMs: STALLS_MS, inject }
@@ -180,7 +182,7 @@ export class Candidates {
       ...this.onNode(to, 'receiver', `before receiving ${what}`, this.begin),
       ...this.onNode(to, 'handler', `after receiving ${what}`, this.beginLater),
       ...(hasNetwork && to.machine?.database !== undefined ? [{ ...slow, isAfterArrival: true }] : []),
-      ...(hasNetwork && kill !== undefined && !isResponse && call.effect === 'commit' ? [orphan] : []),
+      ...(hasNetwork && kill !== undefined && isCommitRequest ? [orphan] : []),
       ...(hasNetwork && deploy !== undefined && isHandshake ? [{ ...goodbye, scalesMs: STALLS_MS.slice(1, 2) }] : []),
       ...this.httpErrors(message, subject),
     ]

@@ -9,6 +9,7 @@ import { bugBehind, isConnectionFailure, messageOf } from '../../programs/client
 import { adopt } from '../../programs/host/realm/adopt.ts'
 import { FAULT_GROUPS } from './candidates.ts'
 import { toMs } from './duration.ts'
+import { effectOf } from './data-access.ts'
 import { FaultWindow } from './fault-window.ts'
 import { manualFaults } from './manual-faults.ts'
 import type { ScriptRun } from './script-run.ts'
@@ -75,7 +76,12 @@ export class Controls {
       allSettled: (values) => this.allSettled(values),
       steps: () =>
         adopt(
-          run.steps!.map(({ from, to, request }) => ({ from, to, request: request.key, isWrite: isWrite(request) })),
+          run.steps!.map((step) => ({
+            from: step.from,
+            to: step.to,
+            request: step.request.name ?? step.request.key,
+            isWrite: isWrite({ effect: effectOf(step) }),
+          })),
         ),
       service: (name) => serviceHandle(run, name, track),
       ...manualFaults(run, track),

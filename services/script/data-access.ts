@@ -30,13 +30,18 @@ export function accessOf({ request, message }: Step): DataAccess {
   return unionOf(requests.map(accessOfRequest))
 }
 
+/** The effect by which faults are chosen. What the text suggests still counts, as more faults can do no harm. */
+export function effectOf(step: Step): StepRequest['effect'] {
+  return strongest([step.request.effect, accessOf(step).effect])
+}
+
 function accessOfRequest({ access, effect, tables }: StepRequest & Partial<StoreRequest>): DataAccess {
   if (access !== undefined) return access()
   const isRead = effect === 'read' || effect === 'routine'
   return { effect, reads: tables ?? 'all', writes: isRead ? [] : (tables ?? 'all'), changed: isRead ? [] : undefined }
 }
 
-export function strongest(effects: readonly StepRequest['effect'][]): StepRequest['effect'] {
+function strongest(effects: readonly StepRequest['effect'][]): StepRequest['effect'] {
   return effects.reduce((a, b) => (STEP_EFFECTS.indexOf(b) > STEP_EFFECTS.indexOf(a) ? b : a), 'routine')
 }
 

@@ -2,6 +2,7 @@ import type { ChoiceFault } from '../../sim/faults/faults.ts'
 import type { StepRequest } from '../../sim/protocols/steps.ts'
 import { draw, mixText } from '../../sim/random/mix.ts'
 import { type Candidate, choiceOf, type RunParts, STALLS_MS } from './candidates.ts'
+import { accessOf, effectOf } from './data-access.ts'
 import type { Evidence } from './evidence.ts'
 import { isWrite, type Step, stepName } from './step.ts'
 
@@ -121,8 +122,9 @@ export class FaultPoints {
     series.count++
     const contents = series.hashes.size
     if (contents <= MAX_DIFFERENT_WRITES) series.hashes.add(message ? contentHash(message.call.bytes) : series.count)
-    const writes = isWrite(request)
-    const size = writes || (kind === 'response' && request.effect === 'read') ? (message?.sizeBytes ?? 0) : 0
+    const effect = effectOf(step)
+    const writes = isWrite({ effect })
+    const size = writes || (kind === 'response' && effect === 'read') ? (message?.sizeBytes ?? 0) : 0
     const isNovel = !series.sizes.has(size) && series.points < MAX_SIZES[writes ? 'write' : 'read']
     const isDifferent = series.hashes.size > contents
     if (writes && isDifferent && contents === MAX_DIFFERENT_WRITES && kind !== 'response' && evidence.faults === 0)
@@ -140,7 +142,8 @@ export class FaultPoints {
     this.ranks.set(id, rank + 1)
     const isToStore = this.run.services.replicas.some(({ plan }) => plan.name === to && plan.provider !== undefined)
     const faults = this.faultsAt(step, occurrence, isToStore, candidates())
-    const { effect, tables } = request
+    const touched = accessOf(step)[writes ? 'writes' : 'reads']
+    const tables = touched === 'all' ? request.tables : touched
     const point = { id, kind, from, to, effect, tables, name: stepName(step), occurrence, rank, isToStore, faults }
     this.points.push([{ ...point, isAfterFault: evidence.faults > 0 }, series, isNovel])
   }
@@ -152,8 +155,9 @@ export class FaultPoints {
     candidates: readonly Candidate[],
   ): PossibleFault[] {
     const { world } = this.run
-    const link = `${step.kind} ${step.from} ${step.to} ${step.request.effect}`
-    const isMinor = isToStore && step.message !== undefined && !isWrite(step.request) && this.readLinks.has(link)
+    const effect = effectOf(step)
+    const link = `${step.kind} ${step.from} ${step.to} ${effect}`
+    const isMinor = isToStore && step.message !== undefined && !isWrite({ effect }) && this.readLinks.has(link)
     this.readLinks.add(link)
     const stalls = this.stallsMs(step)
     const isLongPoll = isToStore && world.nowMs - (this.arrivalsMs.get(step.request) ?? Infinity) >= LONG_POLL_MS
@@ -184,9 +188,7 @@ export class FaultPoints {
       ['under', timeoutMs === undefined ? STALL_WITHOUT_TIMEOUT_MS : Math.round(0.8 * timeoutMs)],
       ...[...beyondMs].map((ms) => ['over', ms] as const),
       // When a write in a transaction times out, the rollback queues behind it and can time out too.
-      ...(timeoutMs !== undefined && step.request.effect === 'write'
-        ? [['twice', overMs(2 * timeoutMs)] as const]
-        : []),
+      ...(timeoutMs !== undefined && effectOf(step) === 'write' ? [['twice', overMs(2 * timeoutMs)] as const] : []),
       ['long', LONG_STALL_MS],
     ]
   }

@@ -11,6 +11,7 @@ import {
   pickWeighted,
   type RunParts,
 } from './candidates.ts'
+import { effectOf } from './data-access.ts'
 import type { Evidence } from './evidence.ts'
 import type { FaultPoints } from './fault-points.ts'
 import { isWrite, type Step, stepName } from './step.ts'
@@ -75,7 +76,8 @@ export class FaultWindow {
       (listed ??= this.candidates.at(step).filter(({ id }) => !DOUBLE_FAULTS.has(id) || this.faultsLeft > 1))
     if (!this.targets.has(step.kind) && candidates().length > 0) this.targets.add(step.kind)
     if (this.faultsLeft > 0) points?.add(step, occurrence, this.number, candidates)
-    const loss = world.scheduler.made && isWrite(step.request) && candidates().find(({ id }) => id === 'lose')
+    const loss =
+      world.scheduler.made && isWrite({ effect: effectOf(step) }) && candidates().find(({ id }) => id === 'lose')
     if (loss) world.scheduler.losses[step.kind === 'response' ? 0 : 1].push(choiceOf(step, occurrence, [loss, 1], 0))
     const chosen = this.choose(step, occurrence, candidates, weight)
     if (chosen === undefined || this.faultsLeft <= 0) return undefined
@@ -106,7 +108,7 @@ export class FaultWindow {
     const wanted = fault && candidates().find(({ id }) => fault.step!.startsWith(`${id} `))
     if (wanted !== undefined) return [wanted, fault!.value]
     if (script.random !== true || world.options.scheduling === 'fixed' || !this.targets.has(step.kind)) return undefined
-    const weight = (given ?? RANDOM_WEIGHTS[step.request.effect]) / (1 + occurrence / 3)
+    const weight = (given ?? RANDOM_WEIGHTS[effectOf(step)]) / (1 + occurrence / 3)
     this.weightSoFar += weight
     const key = mix(mixText(world.seed, step.id), occurrence)
     let draws = 0

@@ -10,13 +10,20 @@ export interface ServiceProvider {
   /** Set to false to spare its process. Its connections can still fail. */
   readonly faults?: boolean | undefined
   /** Creates the reader that names the steps of one connection. */
-  steps?(): StepReader
+  steps?(server?: ServerSocket): StepReader
   /** Gives `checkOperations` access to the stored data. Called once for each run. */
   state?(query: StoreQuery, context: QueryContext): StoreState
   /** Names a request if there is no `steps` method, and in version 3 tokens. Must be pure. */
   describeRequest?(bytes: Uint8Array): RequestLabel | undefined
   /** Implements `sim.service(name).query()`. It runs in the test's process, on virtual time. */
   query?(context: QueryContext, statement: string, parameters?: readonly unknown[]): unknown
+}
+
+/** The provider's end of a connection. */
+export interface ServerSocket {
+  readonly machine: AnyMachine
+  /** The id that the machine's kernel events have for it. */
+  readonly socket: number
 }
 
 /** How reports and `sim.loseResponse` name a request. */

@@ -47,7 +47,7 @@ export function sleepStep(service: string, node: SimulatedNode): Step {
 
 /** The same for a request and its response, such as `api -> db: INSERT INTO orders`. */
 export function stepName({ from, to, request, message }: Step): string {
-  return `${message === undefined ? from : `${from} -> ${to}`}: ${request.key}`
+  return `${message === undefined ? from : `${from} -> ${to}`}: ${request.name ?? request.key}`
 }
 
 export function isWrite({ effect }: Pick<StepRequest, 'effect'>): boolean {
@@ -76,7 +76,7 @@ export function matcherOf({ request: pattern, from, to, response, nth }: StepFil
     if (response !== undefined && response !== (kind === 'response')) return false
     if (from !== undefined && from !== step.from && from !== (message?.link.client ?? node.id)) return false
     if (to !== undefined && to !== step.to && to !== (message?.link.server ?? node.id)) return false
-    const names = [step.request, ...(message?.calls ?? [])].flatMap(({ label, key }) => [label, key])
+    const names = [step.request, ...(message?.calls ?? [])].flatMap(({ label, key, name = key }) => [label, key, name])
     if (pattern !== undefined && !names.some(isNamed) && !(message?.legacy && isNamed(message.legacy.label)))
       return false
     return nth === undefined || (message?.calls.length !== 0 && ++counts[kind] === nth)

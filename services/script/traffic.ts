@@ -187,6 +187,7 @@ export class Traffic {
     const events = [this.lastInputEvent.get(client) ?? 0, cause] as const
     const call = { bytes, events, source: this.world.io?.lastSource, ...request }
     call.key = this.world.secrets.mask(request.key)
+    if (request.name !== undefined) call.name = this.world.secrets.mask(request.name)
     this.calls.set(request, call)
     return call
   }
@@ -202,12 +203,13 @@ export class Traffic {
     const [client, server] = from.id > 0 ? [from, to] : [to, from]
     let connection = this.connections.get(client)
     if (connection === undefined) {
+      const { machine } = this.world.node(server.node.id)
       connection = {
         client: client.node.id,
         server: server.node.id,
         from: this.services.nameOf(client.node),
         to: this.services.nameOf(server.node),
-        reader: this.services.planOf(server.node)?.provider?.steps?.(),
+        reader: this.services.planOf(server.node)?.provider?.steps?.(machine && { machine, socket: server.id }),
         decoder: undefined,
         last: undefined,
         lastSentUs: 0,

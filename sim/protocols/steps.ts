@@ -18,6 +18,8 @@ export interface StepRequest {
   readonly label: string
   /** The same for all parameter values, such as `POST /orders/:id`. */
   readonly key: string
+  /** Shown in reports instead of `key`, if that is unreadable. */
+  readonly name?: string | undefined
   readonly effect: (typeof STEP_EFFECTS)[number]
   /** The tables, collections or key patterns that it mentions. Undefined if they are not known. */
   readonly tables?: readonly string[] | undefined

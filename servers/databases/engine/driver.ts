@@ -1,4 +1,6 @@
 import type { KeepAliveProbes } from '../../../sim/machine/kernel.ts'
+import type { StepReader } from '../../../sim/protocols/steps.ts'
+import type { StoreQuery, StoreState } from '../../../services/script/service-provider.ts'
 import type { Request, Response, Supervisor, Time } from './supervisor.ts'
 
 export type Shutdown = 'graceful' | 'kill' | 'power-loss'
@@ -41,6 +43,7 @@ export interface Conversation {
   readonly isHolding: boolean
   /** A timer of the server may lead to a message on this connection. */
   readonly needsTimers: boolean
+  close?(): void
 }
 
 /** Negotiates TLS in place of the server, because simulated TLS is not encrypted. */
@@ -56,6 +59,36 @@ export interface QueryCodec {
   encode(text: string, parameters: readonly unknown[]): Uint8Array
   /** Returns the outcomes of the queries that these bytes complete. */
   decode(bytes: Buffer): readonly Outcome[]
+}
+
+/** A connection of Petrel's own. It opens with its first query, and again after it has been closed. */
+export interface Channel {
+  readonly query: StoreQuery
+  close(): void
+}
+
+export type Connect = (createCodec: () => QueryCodec) => Channel
+
+/** What one run knows about the data of a server, and about the requests that touch it. */
+export interface Store {
+  /** Creates the step reader for the client at one of the server's sockets. */
+  steps(socket: number): StepReader
+  state(connect: Connect): StoreState
+  /** Replaces the driver's conversation, in order to see each request when it arrives. */
+  conversation?(): Conversation
+  /** Takes the server's report of what a connection has read and written. */
+  accessed?(connection: number, report: Buffer): void
+  /** Sees each query of the test. */
+  queried?(text: string, parameters: readonly unknown[]): void
+  restarted?(): void
+}
+
+/** A server in its initial state, which is restored afterwards. */
+export interface Inspection {
+  /** Returns undefined if the server refuses the query. */
+  query<Result>(text: string): Result | undefined
+  /** What the server has reported about these queries. */
+  readonly reports: Buffer[]
 }
 
 /** Everything that differs between servers. */
@@ -80,6 +113,8 @@ export interface Driver {
   describe(): string
   /** `name` is the host name that a migration connects to. */
   createServer(supervisor: Supervisor, name: string): Server
+  /** Called once for each server. Returns the function that creates the store of a run. */
+  inspect(server: Inspection): () => Store
   conversation(): Conversation
   gateway?(): Gateway | undefined
   codec(isReadOnly: boolean): QueryCodec

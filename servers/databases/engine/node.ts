@@ -2,7 +2,7 @@ import type { Ending } from '../../../sim/delivery/streams.ts'
 import type { KernelEvent, SignalEvent } from '../../../sim/machine/kernel.ts'
 import type { AnyMachine, Context, NodeId } from '../../../sim/machine/machine.ts'
 import type { ProcessKernel } from '../../../sim/process/process-kernel.ts'
-import type { Conversation, Driver, Gateway, Recovery, Statement } from './driver.ts'
+import type { Conversation, Driver, Gateway, Recovery, Statement, Store } from './driver.ts'
 import type { Session } from './session.ts'
 import type { ServerEvent, Time } from './supervisor.ts'
 
@@ -36,6 +36,8 @@ const OUTGOING: Conversation = { request: () => [], reply: (bytes) => bytes, isH
 /** Connects a real server to the simulated network, and injects the faults that aim at statements. */
 export class DatabaseNode {
   readonly session: Session
+  /** Undefined during a migration. */
+  readonly store: Store | undefined
   private readonly driver: Driver
   private readonly clients = new Map<number, Client>()
   /** The context of the node's latest start. Its clocks keep running while the node is down. */
@@ -46,7 +48,9 @@ export class DatabaseNode {
   private needsTimers = false
   private recovery: Recovery = {}
 
-  constructor(driver: Driver, session: Session) {
+  constructor(driver: Driver, session: Session, store?: Store) {
+    this.store = store
+    session.onAccess = (connection, report) => store?.accessed?.(connection, report)
     this.driver = driver
     this.session = session
     this.monotonicUs = session.now().monotonicUs
@@ -108,7 +112,9 @@ export class DatabaseNode {
   crash(ending: Ending): void {
     if (this.isUp) this.recovery = this.session.restart(ending === 'without power' ? 'power-loss' : 'kill')
     this.isUp = false
+    for (const { conversation } of this.clients.values()) conversation.close?.()
     this.clients.clear()
+    this.store?.restarted?.()
   }
 
   /** A query from outside the node's handlers may have woken clients or set a timer. */
@@ -119,7 +125,8 @@ export class DatabaseNode {
 
   private accept(socket: number, node: NodeId): void {
     const { ctx, driver } = this
-    this.clients.set(socket, { node, conversation: driver.conversation(), gateway: driver.gateway?.() })
+    const conversation = this.store?.conversation?.() ?? driver.conversation()
+    this.clients.set(socket, { node, conversation, gateway: driver.gateway?.() })
     if (driver.keepAlive !== undefined) ctx.kernel.keepAlive(socket, driver.keepAlive.idleMs, driver.keepAlive)
     const hosts = ctx.kernel.hosts()
     this.session.open(socket, (hosts.indexOf(ctx.self) + 1) * MAX_HOSTS + hosts.indexOf(node) + 1)
@@ -182,6 +189,7 @@ export class DatabaseNode {
 
   private disconnect(socket: number, abruptly: boolean): void {
     const isGone = this.clients.get(socket)?.isGone === true
+    this.clients.get(socket)?.conversation.close?.()
     if (!this.clients.delete(socket)) return
     if (!isGone) this.ctx.kernel.close(socket, abruptly)
     this.session.close(socket)

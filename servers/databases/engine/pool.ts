@@ -1,6 +1,6 @@
 import { EPOCH_MS } from '../../../sim/node/clock.ts'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
-import type { Driver, Server } from './driver.ts'
+import type { Driver, Inspection, Server, Store } from './driver.ts'
 import { unavailable } from './installation.ts'
 import { Session } from './session.ts'
 import { Supervisor, type Time } from './supervisor.ts'
@@ -11,6 +11,8 @@ export const SETUP_START: Time = { wallUs: RUN_START.wallUs - RUN_START.monotoni
 
 const MAX_SERVERS = 8
 const MAX_INTERLEAVED_RUNS = 3
+/** Reading a large catalog can take longer than any statement of a run may. */
+const MAX_INSPECTION_CPU_MS = 60_000
 
 interface Entry {
   readonly key: string
@@ -20,6 +22,11 @@ interface Entry {
 
 /** The servers of this thread, least recently leased first. */
 const entries = new Set<Entry>()
+const storeFactories = new WeakMap<Server, () => Store>()
+
+export function createStore(server: Server): Store {
+  return storeFactories.get(server)!()
+}
 
 /**
  * Returns a function that performs a step on the server of one run. Nothing signals that a run is over: a debugger may
@@ -66,11 +73,29 @@ function discard(entry: Entry): void {
   entry.server.supervisor.close()
 }
 
+function inspectionOf(driver: Driver, server: Server): Inspection {
+  server.reset(0, RUN_START)
+  const session = new Session(
+    { ...driver, maxStatementCpuMs: MAX_INSPECTION_CPU_MS },
+    (step) => step(server),
+    () => RUN_START,
+  )
+  const reports: Buffer[] = []
+  session.onAccess = (_, report) => reports.push(report)
+  const query = <Result>(text: string): Result | undefined => {
+    const started = session.query(text)
+    session.hurry()
+    return started.outcome !== undefined && 'value' in started.outcome ? (started.outcome.value as Result) : undefined
+  }
+  return { query, reports }
+}
+
 function createServer(driver: Driver, name: string): Server {
   const description = driver.describe()
   const supervisor = new Supervisor(driver.isThreaded)
   try {
     const server = driver.createServer(supervisor, name)
+    storeFactories.set(server, driver.inspect(inspectionOf(driver, server)))
     const [first, again, other] = [1, 1, 2].map((seed) => {
       server.reset(seed, RUN_START)
       const session = new Session(

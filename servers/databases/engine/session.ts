@@ -17,6 +17,7 @@ export type Perform = <Result>(step: (server: Server) => Result) => Result
 const TEST = 1
 export const PROPERTIES = 2
 const RECOVERY = 3
+const FIRST_CHANNEL = 10
 const MAX_HURRY_MS = 200
 const SIGKILL = 9
 const MAX_SHOWN_LENGTH = 300
@@ -30,11 +31,14 @@ export class Session {
   readonly events: ServerEvent[] = []
   wakeUs = -1
   now: () => Time
+  /** Gets the server's reports of what a connection has read and written, before the replies that they belong to. */
+  onAccess: ((connection: number, report: Buffer) => void) | undefined
   private readonly driver: Driver
   private readonly perform: Perform
   private readonly unsent = new Map<number, Uint8Array>()
   private readonly lastStatements = new Map<number, string>()
   private readonly observers = new Map<number, { readonly codec: QueryCodec; readonly pending: Query[] }>()
+  private readonly channels = new Map<number, () => QueryCodec>()
   private failure: Error | undefined
 
   constructor(driver: Driver, perform: Perform, now: () => Time) {
@@ -44,7 +48,14 @@ export class Session {
   }
 
   get hasPendingQuery(): boolean {
-    return (this.observers.get(TEST)?.pending.length ?? 0) > 0
+    return this.isPending(undefined)
+  }
+
+  /** Returns the id of a further connection for queries. */
+  addChannel(createCodec: () => QueryCodec): number {
+    const connection = FIRST_CHANNEL + this.channels.size
+    this.channels.set(connection, createCodec)
+    return connection
   }
 
   open(connection: number, hosts = 0): void {
@@ -95,10 +106,10 @@ export class Session {
   }
 
   /** Advances a threaded server's clock until a query finishes, for use when simulated time is standing still. */
-  hurry(connection = TEST): void {
+  hurry(connection?: number): void {
     if (this.driver.isThreaded !== true) return
-    for (let ms = 0; ms < MAX_HURRY_MS && this.observers.get(connection)?.pending[0] !== undefined; ms++) {
-      this.send({ kind: 'tick', connection, value: 1000 })
+    for (let ms = 0; ms < MAX_HURRY_MS && this.isPending(connection); ms++) {
+      this.send({ kind: 'tick', connection: connection ?? TEST, value: 1000 })
       this.flush(connection)
     }
   }
@@ -107,7 +118,7 @@ export class Session {
   query(text: string, parameters: readonly unknown[] = [], connection = TEST): Query {
     const isOpen = this.observers.has(connection)
     const observer = this.observers.get(connection) ?? {
-      codec: this.driver.codec(connection === PROPERTIES),
+      codec: this.channels.get(connection)?.() ?? this.driver.codec(connection === PROPERTIES),
       pending: [],
     }
     const bytes = observer.codec.encode(text, parameters)
@@ -130,6 +141,12 @@ export class Session {
 
   closeQueries(): void {
     for (const connection of this.observers.keys()) this.close(connection)
+  }
+
+  /** Without a connection, it looks at those of the test and the channels. */
+  private isPending(connection: number | undefined): boolean {
+    if (connection !== undefined) return this.observers.get(connection)?.pending[0] !== undefined
+    return this.isPending(TEST) || [...this.channels.keys()].some((channel) => this.isPending(channel))
   }
 
   /** Input that did not fit into a socket is offered again whenever the server has made progress. */
@@ -165,7 +182,8 @@ export class Session {
     else
       for (const event of joined(events)) {
         const observer = this.observers.get(event.connection)
-        if (observer === undefined) this.events.push(event)
+        if (event.kind === 'accessed') this.onAccess?.(event.connection, event.bytes)
+        else if (observer === undefined) this.events.push(event)
         else if (event.kind === 'data')
           for (const outcome of observer.codec.decode(event.bytes)) (observer.pending.shift() ?? {}).outcome = outcome
         if (event.kind === 'closed') this.forget(event.connection)

@@ -30,6 +30,7 @@ const REPLY_KINDS = [
   'failed',
   'keep-alive',
   'connect',
+  'accessed',
 ] as const
 const REPLY_BYTES = 32
 const MAX_SETUP_CPU_MS = 120_000
@@ -60,7 +61,7 @@ export interface ServerEvent {
   readonly connection: number
   /** The lock type of `blocked`, the port of `connect`, or the signal of `exited`. */
   readonly value: number
-  /** For `blocked`, the blocking connections, and for `keep-alive` its four settings, as 32-bit integers. */
+  /** For `blocked`, the blocking connections, and for `keep-alive` its four settings, as 32-bit integers. For `accessed`, see native/shared.h. */
   readonly bytes: Buffer
 }
 

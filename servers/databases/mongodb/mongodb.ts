@@ -16,8 +16,8 @@ import { conversationOf } from '../engine/step-conversation.ts'
 import type { Database, DatabaseOptions, SetUpOptions } from '../types.ts'
 import { canonicalText, mongodbCodec } from './codec.ts'
 import { FIXED_SETTINGS, PORT, startMongodb } from './server.ts'
-import { mongodbState } from './state.ts'
 import { MongodbSteps } from './steps.ts'
+import { mongodbStore } from './store.ts'
 
 /** The options of {@link mongodb}. */
 export interface MongodbOptions extends DatabaseOptions, SetUpOptions {
@@ -96,6 +96,7 @@ export function mongodb(options: MongodbOptions = {}): Database {
     describe: () => `MongoDB ${installation().version}, schema ${digest.slice(0, 7)}`,
     createServer: (supervisor, name) =>
       startMongodb(supervisor, driver, name, installation().server, { settings, account, schema, migration }),
+    inspect: () => () => mongodbStore(database, replicaSet !== undefined),
     conversation: () => conversationOf(new MongodbSteps()),
     codec: () => mongodbCodec(database),
     probe: (query) => ({
@@ -105,8 +106,5 @@ export function mongodb(options: MongodbOptions = {}): Database {
       ),
     }),
   }
-  return databaseOf(driver, options, {
-    steps: () => new MongodbSteps(),
-    state: (query) => mongodbState(query, database, replicaSet !== undefined),
-  })
+  return databaseOf(driver, options, { steps: () => new MongodbSteps() })
 }

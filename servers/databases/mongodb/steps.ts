@@ -1,8 +1,19 @@
 import type { Document } from 'bson'
 import { commandOf, mongodbDecoder } from '../../../sim/protocols/mongodb.ts'
 import { shortKey, type StepRequest, type StepResponse, withoutIds } from '../../../sim/protocols/steps.ts'
+import { type DataAccess, type StoreRequest, unionOf } from '../../../services/script/data-access.ts'
+import { isWrite } from '../../../services/script/step.ts'
+import { committing, NO_ACCESS, uncommitted, WRITES_EVERYTHING } from '../data/access.ts'
 import type { DatabaseSteps } from '../engine/step-conversation.ts'
+import { Knowledge } from './knowledge.ts'
 
+interface Pending {
+  readonly step: StepRequest
+  /** Decodes the reply to a write, which is empty until it has been sent. */
+  readonly reply: { decode: () => Document }
+}
+
+/** Saved tokens depend on this guess, which names messages and aims faults. knowledge.ts says what a command does. */
 const WRITE = /^(?:insert|update|delete|findAndModify|bulkWrite|commitTransaction|create\w*|drop\w*|renameCollection)$/i
 
 /** The field names of the filter and the update tell apart commands on the same collection. */
@@ -20,24 +31,47 @@ function shapeOf(body: Document): string {
 export class MongodbSteps implements DatabaseSteps {
   isHolding = false
   private readonly decoder = mongodbDecoder()
-  private readonly pending = new Map<number, StepRequest>()
+  private readonly pending = new Map<number, Pending>()
+  private readonly knowledge: Knowledge
+
+  constructor(knowledge = new Knowledge('')) {
+    this.knowledge = knowledge
+  }
 
   request(bytes: Uint8Array): readonly StepRequest[] {
     return this.decoder.push('client', bytes).map(({ id, moreToCome, document }) => {
-      const step = this.stepOf(document())
-      if (!moreToCome) this.pending.set(id, step)
+      const [body, reply] = [document(), { decode: (): Document => ({}) }]
+      const named = this.stepOf(body)
+      const step: StepRequest | StoreRequest =
+        named.effect === 'routine' ? named : { ...named, access: this.accessOf(body, () => reply.decode()) }
+      if (!moreToCome) this.pending.set(id, { step, reply })
       return step
     })
   }
 
   response(bytes: Uint8Array): readonly StepResponse[] {
-    return this.decoder.push('server', bytes).flatMap(({ id, responseTo, moreToCome }) => {
-      const request = this.pending.get(responseTo)
-      if (request === undefined) return []
+    return this.decoder.push('server', bytes).flatMap(({ id, responseTo, moreToCome, document }) => {
+      const pending = this.pending.get(responseTo)
+      if (pending === undefined) return []
       this.pending.delete(responseTo)
-      if (moreToCome) this.pending.set(id, request)
-      return { request }
+      if (moreToCome) this.pending.set(id, pending)
+      if (isWrite(pending.step)) pending.reply.decode = document
+      return { request: pending.step }
     })
+  }
+
+  private accessOf(body: Document, reply: () => Document): () => DataAccess {
+    const { knowledge } = this
+    const { name, inTransaction } = commandOf(body)
+    const alone = (): DataAccess => knowledge.accessOf(name, body, reply)
+    if (body['autocommit'] !== false) return alone
+    const id = `${JSON.stringify(body['lsid'])} ${body['txnNumber']}`
+    if (body['startTransaction'] === true) knowledge.transactions.set(id, [])
+    // The commands are kept after a commit, because drivers repeat one whose reply is lost.
+    const commands = knowledge.transactions.get(id)
+    if (inTransaction) commands?.push(alone)
+    if (name !== 'commitTransaction') return () => uncommitted(alone())
+    return () => (commands ? unionOf([NO_ACCESS, ...commands.map((one) => committing(one()))]) : WRITES_EVERYTHING)
   }
 
   private stepOf(body: Document): StepRequest {

@@ -73,6 +73,10 @@ function parameterOf(value: unknown): unknown {
   return isJson ? JSON.stringify(value) : value
 }
 
+export function withParameters(sql: string, parameters: readonly unknown[]): string {
+  return parameters.length === 0 ? sql : format(sql, parameterOf(parameters) as SqlValue[], true, 'Z')
+}
+
 /**
  * A query with several statements gives the rows of the last one that returns rows. The test's queries are exempt from
  * the application's timeouts, and its reads take no locks.
@@ -89,8 +93,7 @@ export function mysqlCodec(isReadOnly: boolean, isMariadb: boolean, database: st
   let skipped = greeting.length
   return {
     encode: (sql, parameters) => {
-      const text = parameters.length === 0 ? sql : format(sql, parameterOf(parameters) as SqlValue[], true, 'Z')
-      const bytes = Buffer.concat([...greeting.splice(0), queryPacket(text)])
+      const bytes = Buffer.concat([...greeting.splice(0), queryPacket(withParameters(sql, parameters))])
       decoder.push('client', bytes)
       return bytes
     },

@@ -8,8 +8,8 @@ import type { Database, DatabaseOptions, SetUpOptions } from '../types.ts'
 import { mysqlCodec } from './codec.ts'
 import { MysqlGateway } from './gateway.ts'
 import { FIXED_SETTINGS, isMariadb, PORT, startMysql } from './server.ts'
-import { MysqlState } from './state.ts'
 import { MysqlSteps } from './steps.ts'
+import { inspectMysql } from './store.ts'
 
 /** The options of {@link mysql}. */
 export interface MysqlOptions extends DatabaseOptions, SetUpOptions {
@@ -73,6 +73,7 @@ export function mysql(options: MysqlOptions = {}): Database<Record<string, unkno
     describe: () => `MySQL ${installation().version}, schema ${digest.slice(0, 7)}`,
     createServer: (supervisor, name) =>
       startMysql(supervisor, driver, name, installation(), { settings, account, schema, migration }),
+    inspect: (server) => inspectMysql(server, database, () => driver.codec(false)),
     conversation: () => conversationOf(new MysqlSteps()),
     gateway: () => new MysqlGateway(account),
     codec: (isReadOnly) => mysqlCodec(isReadOnly, isMariadb(installation()), database),
@@ -83,8 +84,5 @@ export function mysql(options: MysqlOptions = {}): Database<Record<string, unkno
         >[]
       )[0]!,
   }
-  return databaseOf(driver, options, {
-    steps: () => new MysqlSteps(),
-    state: (query) => new MysqlState(query, database),
-  })
+  return databaseOf(driver, options, { steps: () => new MysqlSteps() })
 }

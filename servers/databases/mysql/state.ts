@@ -1,151 +1,147 @@
-import type { StoreQuery, StoreSnapshot, StoreState } from '../../../services/script/service-provider.ts'
+import type { StoreQuery } from '../../../services/script/service-provider.ts'
+import { spreadId } from '../data/id-counters.ts'
+import { MirroredState } from '../data/mirrored-state.ts'
+import type { RowWrite } from '../sql/reach.ts'
+import type { SqlRequest } from '../sql/requests.ts'
+import { CATALOG_QUERIES, maxIntegerOf, quoted, type Schema, schemaOf, type Table } from './catalog.ts'
+import type { Knowledge } from './knowledge.ts'
+import { entriesOf, restoration, rowsQuery } from './rows.ts'
+import { type Reading, WrittenRows } from './written-rows.ts'
 
-const NOT_SYSTEM = "NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')"
-const TABLES = `SELECT table_schema AS db, table_name AS name FROM information_schema.tables
-  WHERE table_schema ${NOT_SYSTEM} AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') ORDER BY 1, 2`
-const TRIGGERS = `SELECT trigger_schema AS db, trigger_name AS name, event_object_table AS target
-  FROM information_schema.triggers WHERE trigger_schema ${NOT_SYSTEM} ORDER BY action_order`
 const HOLDERS = 'SELECT trx_mysql_thread_id AS id FROM information_schema.innodb_trx'
-const BINARY = /^(?:\w*(?:binary|blob|point|linestring|polygon)|bit|geom|vector)/
-const NUMERIC = /^(?:(?:tiny|small|medium|big)?int|decimal|float|double|year)/
-const NULL = 'N'
 
-type Column = Readonly<Record<'Field' | 'Type' | 'Key' | 'Extra', string>>
-
-interface Named {
-  readonly db: string
-  readonly name: string
+interface Process {
+  readonly Id: number
+  readonly Command: string
+  /** In seconds. */
+  readonly Time: number
 }
 
-interface Table extends Named {
-  readonly columns: readonly Column[]
-}
-
-function quoted(name: string): string {
-  return `\`${name.replaceAll('`', '``')}\``
-}
-
-function pathOf({ db, name }: Named): string {
-  return `${quoted(db)}.${quoted(name)}`
-}
-
-/** SQL that reads a column as hex, so that one statement can read all tables and values can be restored exactly. */
-function hexOf({ Field, Type }: Column): string {
-  // A FLOAT prints only six digits.
-  const value = quoted(Field) + (Type.startsWith('float') ? ' + 0e0' : '')
-  return `IFNULL(HEX(CAST(${value} AS ${BINARY.test(Type) ? 'BINARY' : 'CHAR'})), '${NULL}')`
-}
-
-function jsonOf(hex: string, { Type }: Column): unknown {
-  if (hex === NULL) return null
-  if (BINARY.test(Type)) return hex.toLowerCase()
-  const text = Buffer.from(hex, 'hex').toString()
-  if (NUMERIC.test(Type)) return text.length < 16 ? Number(text) : text
-  return Type === 'json' ? JSON.parse(text) : /^(?:datetime|timestamp)/.test(Type) ? `${text.replace(' ', 'T')}Z` : text
-}
-
-function refill(table: Table, rows: readonly string[]): string {
-  const isStored = (_: unknown, at: number): boolean => !/(?:VIRTUAL|STORED) GENERATED/.test(table.columns[at]!.Extra)
-  const literal = (hex: string, at: number): string =>
-    hex === NULL ? 'NULL' : BINARY.test(table.columns[at]!.Type) ? `x'${hex}'` : `CONVERT(x'${hex}' USING utf8mb4)`
-  const names = table.columns.filter(isStored).map(({ Field }) => quoted(Field))
-  const values = rows.map((row) => `(${row.split(',').map(literal).filter(isStored).join()})`)
-  const insert = rows.length === 0 ? '' : `INSERT INTO ${pathOf(table)} (${names.join()}) VALUES ${values.join()};`
-  return `DELETE FROM ${pathOf(table)}; ${insert}`
-}
-
-export class MysqlState implements StoreState {
+/** Reads all databases of a server. The statements that have reached it tell which rows may have changed. */
+export class MysqlState extends MirroredState {
+  private readonly knowledge: Knowledge
   private readonly query: StoreQuery
   private readonly database: string
-  private readonly known = new Map<string, Table>()
+  /** The requests whose writes have not been read back since their transactions ended. */
+  private readonly log: SqlRequest[] = []
+  /** Undefined until the log has every write that the copies may lack. */
+  private schema: Schema | undefined
+  private finders: readonly WrittenRows[] = []
+  /** The ids of the entries that a reset has written. */
+  private readonly restored = new Map<Table, readonly string[]>()
 
-  constructor(query: StoreQuery, database: string) {
+  constructor(knowledge: Knowledge, query: StoreQuery, database: string) {
+    super()
+    this.knowledge = knowledge
     this.query = query
     this.database = database
+    knowledge.logs.push(this.log)
+  }
+
+  /** The server has restarted, and may have lost commits. */
+  forget(): void {
+    this.schema = undefined
   }
 
   async spreadIds(firstId: number, spacing: number, ranges: number): Promise<void> {
-    const counted = (await this.tables()).filter(({ columns }) =>
-      columns.some(({ Type, Extra }) => Extra.includes('auto_increment') && /^(?:big)?int/.test(Type)),
-    )
-    const changes = counted.map(
-      (table, at) => `ALTER TABLE ${pathOf(table)} AUTO_INCREMENT = ${firstId + spacing * ((at + 1) % ranges)}`,
-    )
+    const { tables } = await this.readSchema()
+    const counters = tables.flatMap((table) => {
+      const maxId = maxIntegerOf(table.columns.find(({ isCounter }) => isCounter)?.type ?? '')
+      return maxId === undefined ? [] : { table, maxId }
+    })
+    // Large counters come first, so that a small one does not shift their ranges.
+    counters.sort((a, b) => Number(b.maxId > firstId) - Number(a.maxId > firstId))
+    const changes = counters.flatMap(({ table, maxId }, at) => {
+      const start = spreadId({ firstId, spacing, ranges }, at + 1, table.lastId, maxId)
+      return start === undefined ? [] : `ALTER TABLE ${table.path} AUTO_INCREMENT = ${start}`
+    })
     if (changes.length > 0) await this.query(changes.join(';'))
   }
 
-  async snapshot(): Promise<StoreSnapshot> {
-    const tables = Array.from(
-      await this.read(),
-      ([{ db, name, columns }, rows]) =>
-        [
-          db === this.database ? name : `${db}.${name}`,
-          {
-            key: columns.filter(({ Key }) => Key === 'PRI').map(({ Field }) => Field),
-            rows: rows.map((row) =>
-              Object.fromEntries(row.split(',').map((hex, at) => [columns[at]!.Field, jsonOf(hex, columns[at]!)])),
-            ),
-          },
-        ] as const,
-    )
+  protected async refresh(): Promise<number> {
+    const logged = this.log.length
+    const hasBusyClient = [...this.knowledge.clients].some(({ isBusy }) => isBusy)
     const holders = await this.query<{ id: number }[]>(HOLDERS)
-    const sessions =
-      holders.length === 0 ? [] : await this.query<{ Id: number; Command: string; Time: number }[]>('SHOW PROCESSLIST')
-    const idle = sessions.filter(
-      ({ Id, Command, Time }) => Command === 'Sleep' && Time > 1 && holders.some(({ id }) => id === Id),
-    )
-    return { tables: Object.fromEntries(tables), held: idle.length }
+    const processes = await this.query<Process[]>('SHOW PROCESSLIST')
+    // A statement runs on after its client has gone. One of those that are running is this query.
+    const running = processes.filter(({ Command }) => Command === 'Query' || Command === 'Execute')
+    const wasQuiet = !hasBusyClient && running.length <= 1
+    const writes = this.loggedWrites()
+    const schema = writes === undefined ? await this.readSchema() : this.schema!
+    if (writes === undefined)
+      this.finders = schema.tables.map((table) => new WrittenRows(table, this.copyOf(table.name)))
+    const isSettled = (): boolean => wasQuiet && this.log.length === logged
+    await this.readRows(writes, isSettled)
+    this.keepOnly(new Set(schema.tables.map(({ name }) => name)))
+    if (writes === undefined) this.schema = wasQuiet ? schema : undefined
+    if (wasQuiet) this.log.splice(0, logged)
+    const isIdle = ({ Command, Time }: Process): boolean => Command === 'Sleep' && Time > 1
+    return processes.filter((one) => isIdle(one) && holders.some(({ id }) => id === one.Id)).length
   }
 
-  async save(): Promise<() => Promise<void>> {
-    const saved = await this.read()
-    const triggers = await this.query<(Named & { target: string })[]>(TRIGGERS)
-    return async () => {
-      const changed = [...(await this.read())].flatMap(([table, rows]) =>
-        JSON.stringify(rows) === JSON.stringify(saved.get(table) ?? []) ? [] : table,
+  protected async restore(): Promise<void> {
+    const changed = this.finders.flatMap(({ table }) => {
+      const sql = restoration(table, this.copyOf(table.name))
+      return sql === '' ? [] : { table, sql }
+    })
+    if (changed.length === 0) return
+    // Triggers cannot be turned off, so they are dropped and created again.
+    const creations: string[] = []
+    for (const { table } of changed) {
+      const { added, removed } = this.copyOf(table.name)
+      this.restored.set(
+        table,
+        [...added, ...removed].map(({ id }) => id),
       )
-      if (changed.length === 0) return
-      // Triggers cannot be turned off, so they are dropped and created again.
-      const creations: string[] = []
-      for (const trigger of triggers.filter(({ db, target }) =>
-        changed.some((table) => table.db === db && table.name === target),
-      )) {
+      for (const trigger of table.triggers) {
         const [shown] = await this.query<Record<string, string>[]>(
-          `SHOW CREATE TRIGGER ${pathOf(trigger)}; DROP TRIGGER ${pathOf(trigger)}`,
+          `SHOW CREATE TRIGGER ${trigger}; DROP TRIGGER ${trigger}`,
         )
         creations.push(
-          `USE ${quoted(trigger.db)}; SET sql_mode = '${shown!['sql_mode']}'; ${shown!['SQL Original Statement']}\n;`,
+          `USE ${quoted(table.database)}; SET sql_mode = '${shown!['sql_mode']}'; ${shown!['SQL Original Statement']}\n;`,
         )
       }
-      await this.query(`SET @petrel_mode = @@sql_mode, sql_mode = 'NO_AUTO_VALUE_ON_ZERO', foreign_key_checks = 0;
-        BEGIN; ${changed.map((table) => refill(table, saved.get(table) ?? [])).join(' ')} COMMIT; ${creations.join(' ')}
-        SET sql_mode = @petrel_mode, foreign_key_checks = 1; USE ${quoted(this.database)}`)
     }
+    await this.query(`SET @petrel_mode = @@sql_mode, sql_mode = 'NO_AUTO_VALUE_ON_ZERO', foreign_key_checks = 0;
+      BEGIN; ${changed.map(({ sql }) => sql).join(' ')} COMMIT; ${creations.join(' ')}
+      SET sql_mode = @petrel_mode, foreign_key_checks = 1; USE ${quoted(this.database)}`)
   }
 
-  private async tables(): Promise<readonly Table[]> {
-    const names = await this.query<Named[]>(TABLES)
-    for (const table of names)
-      if (!this.known.has(pathOf(table))) {
-        const shown = await this.query<Column[]>(`SHOW COLUMNS FROM ${pathOf(table)}`)
-        this.known.set(pathOf(table), {
-          ...table,
-          columns: shown.map((column) => ({ ...column, Type: String(column.Type) })),
-        })
-      }
-    return names.map((table) => this.known.get(pathOf(table))!)
+  private async readSchema(): Promise<Schema> {
+    const results = await Promise.all(CATALOG_QUERIES.map((query) => this.query<object[]>(query)))
+    return (this.knowledge.schema = schemaOf(results, this.database))
   }
 
-  private async read(): Promise<ReadonlyMap<Table, readonly string[]>> {
-    const tables = await this.tables()
-    const parts = tables.map(
-      (table, at) =>
-        `SELECT ${at} AS position, CONCAT_WS(',', ${table.columns.map(hexOf).join()}) AS cells FROM ${pathOf(table)}`,
+  /** Undefined if anything may have changed, including the schema. */
+  private loggedWrites(): readonly RowWrite[] | undefined {
+    const { schema } = this
+    if (schema === undefined || schema.hasEvents) return undefined
+    const reaches = this.log.map((request) => request.reach(schema.catalog))
+    return reaches.some(({ isOpaque }) => isOpaque) ? undefined : reaches.flatMap(({ rowWrites }) => rowWrites)
+  }
+
+  /** Without `writes`, it reads everything. */
+  private async readRows(writes: readonly RowWrite[] | undefined, isSettled: () => boolean): Promise<void> {
+    const reads = this.finders.flatMap((finder): { finder: WrittenRows; reading?: Reading | undefined }[] => {
+      const own = writes?.filter(({ relation }) => relation.table === finder.table.name)
+      const restored = this.restored.get(finder.table) ?? []
+      if (own === undefined) return [{ finder }]
+      return own.length + restored.length === 0 ? [] : [{ finder, reading: finder.reading(own, restored) }]
+    })
+    this.restored.clear()
+    const queries = reads.flatMap(({ finder, reading }, at) =>
+      (reading?.conditions ?? ['TRUE']).map((condition) => rowsQuery(at, finder.table, condition)),
     )
-    const found =
-      parts.length === 0 ? [] : await this.query<{ position: number; cells: string }[]>(parts.join(' UNION ALL '))
-    const rows = new Map(tables.map((table): [Table, string[]] => [table, []]))
-    for (const { position, cells } of found) rows.get(tables[position]!)!.push(cells)
-    return rows
+    const results =
+      queries.length === 0 ? [] : await this.query<{ position: number; cells: string }[]>(queries.join(' UNION ALL '))
+    const rows = reads.map((): string[] => [])
+    for (const { position, cells } of results) rows[position]!.push(cells)
+    for (const [at, { finder, reading }] of reads.entries()) {
+      const { table } = finder
+      const [copy, entries] = [this.copyOf(table.name), entriesOf(table, rows[at]!)]
+      copy.key = table.columns.filter(({ isKey }) => isKey).map(({ name }) => name)
+      copy.update(reading?.ids ?? copy.entries.keys(), entries)
+      finder.found(entries, reading === undefined, isSettled())
+    }
   }
 }

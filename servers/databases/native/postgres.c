@@ -24,6 +24,10 @@ extern uint32_t *my_wait_event_info __attribute__((weak));
 extern uintptr_t pg_blocking_pids(void *call) __attribute__((weak));
 extern void **GetHeapamTableAmRoutine(void) __attribute__((weak));
 extern void heap_index_delete_tuples(void) __attribute__((weak));
+extern void heap_multi_insert(void) __attribute__((weak));
+extern void heap_beginscan(void) __attribute__((weak));
+extern void table_block_parallelscan_reinitialize(void) __attribute__((weak));
+extern uint32_t MyDatabaseId __attribute__((weak));
 
 enum { WAIT_CLASS_LOCK = 3, WAIT_CLASS_CLIENT = 6 };
 
@@ -63,14 +67,22 @@ static void start_statement(void *query, int flags) {
   standard_ExecutorStart(query, flags);
 }
 
+static void report_once(int kind, uint32_t relation) {
+  for (struct access *earlier = world->accesses + world->access_count; earlier-- > world->accesses;)
+    if (earlier->kind == OVERFLOWED || (earlier->kind == kind && earlier->relation == relation)) return;
+  if (world->access_count == MAX_ACCESSES - 1) kind = OVERFLOWED;
+  world->accesses[world->access_count++] = (struct access){MyDatabaseId, relation, .kind = kind};
+}
+
 // A real commit waits for the disk. Without that wait, two writes outside transactions could never overlap.
 static void on_transaction_event(int event, void *unused) {
-  enum { PRE_COMMIT = 5 };
+  enum { COMMIT = 0, PRE_COMMIT = 5 };
   // PostgreSQL has changed this to a signal that an endless statement would ignore.
   static bool is_tied_to_parent;
   if (!is_tied_to_parent) is_tied_to_parent = !prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (event == PRE_COMMIT && GetTopTransactionIdIfAny() && self->pid < FIRST_OBSERVER_PID && !proc_exit_inprogress)
     stall(world->commit_us);
+  if (event == COMMIT && GetTopTransactionIdIfAny()) report_once(COMMITTED, 0);
 }
 
 void prepare_backend(void) {
@@ -80,34 +92,106 @@ void prepare_backend(void) {
 // ── Rows ──
 
 // The members of TableAmRoutine that follow index_delete_tuples. None has more than ten arguments.
-enum { INSERT_ROW = 1, UPSERT_ROW = 2, DELETE_ROW = 5, UPDATE_ROW, LOCK_ROW, ROW_METHODS };
-#define ROW_ARGUMENTS long a, long b, long c, long d, long e, long f, long g, long h, long i, long j
-static long (*row_methods[ROW_METHODS])(ROW_ARGUMENTS);
+enum { INSERT_ROW = 1, UPSERT_ROW = 2, INSERT_ROWS = 4, DELETE_ROW, UPDATE_ROW, LOCK_ROW, ROW_METHODS };
+#define MORE_ARGUMENTS long d, long e, long f, long g, long h, long i, long j
+#define MORE d, e, f, g, h, i, j
+typedef long method(void *relation, void *b, void *c, MORE_ARGUMENTS);
+static method *row_methods[ROW_METHODS], *begin_scan, *begin_index_fetch;
 static unsigned row_counts[ROW_METHODS];
 
+// Where RelationData has rd_id, and TupleTableSlot has tts_tid. Each new server is tested for this in postgres/reports.ts.
+enum { RELATION_ID_OFFSET = 72, SLOT_POSITION_OFFSET = 48, FIRST_USER_ID = 16384 };
+struct position { uint16_t block_high, block_low, offset; };
+
+static uint32_t id_of(const void *relation) { return *(const uint32_t *)(relation + RELATION_ID_OFFSET); }
+static struct position position_in(const void *slot) { return *(const struct position *)(slot + SLOT_POSITION_OFFSET); }
+
+static void report_read(const void *relation) {
+  if (id_of(relation) >= FIRST_USER_ID) report_once(READ_TABLE, id_of(relation));
+}
+
+static void report_write(const void *relation, struct position at) {
+  uint32_t id = id_of(relation), block = (uint32_t)at.block_high << 16 | at.block_low;
+  if (id < FIRST_USER_ID) return;
+  if (world->access_count >= MAX_ROW_ACCESSES) report_once(WROTE_TABLE, id);
+  else world->accesses[world->access_count++] = (struct access){MyDatabaseId, id, block, at.offset, WROTE_ROW};
+}
+
 // A request pauses before its 2nd, 4th, 8th… row, so that two batches can overlap, and a large one stays cheap.
-#define PAUSING(method)                                                                            \
-  static long pausing_##method(ROW_ARGUMENTS) {                                                    \
-    unsigned count = ++row_counts[method];                                                         \
-    if (count > 1 && !(count & (count - 1)) && self->pid < FIRST_OBSERVER_PID) stall(world->commit_us); \
-    return row_methods[method](a, b, c, d, e, f, g, h, i, j);                                      \
-  }
-PAUSING(INSERT_ROW) PAUSING(UPSERT_ROW) PAUSING(DELETE_ROW) PAUSING(UPDATE_ROW) PAUSING(LOCK_ROW)
+static long call_after_pause(int index, void *relation, void *b, void *c, MORE_ARGUMENTS) {
+  unsigned count = ++row_counts[index];
+  if (count > 1 && !(count & (count - 1)) && self->pid < FIRST_OBSERVER_PID) stall(world->commit_us);
+  return row_methods[index](relation, b, c, MORE);
+}
+
+static long insert_row(void *relation, void *slot, void *c, MORE_ARGUMENTS) {
+  call_after_pause(INSERT_ROW, relation, slot, c, MORE);
+  report_write(relation, position_in(slot));
+  return 0;
+}
+
+static long upsert_row(void *relation, void *slot, void *c, MORE_ARGUMENTS) {
+  call_after_pause(UPSERT_ROW, relation, slot, c, MORE);
+  report_write(relation, position_in(slot));
+  return 0;
+}
+
+static long insert_rows(void *relation, void *slots, void *count, MORE_ARGUMENTS) {
+  row_methods[INSERT_ROWS](relation, slots, count, MORE);
+  for (int index = 0; index < (int)(long)count; index++) report_write(relation, position_in(((void **)slots)[index]));
+  return 0;
+}
+
+// These two return TM_Ok, which is 0, if they have changed the row.
+static long delete_row(void *relation, void *position, void *c, MORE_ARGUMENTS) {
+  struct position old = *(struct position *)position;
+  int result = call_after_pause(DELETE_ROW, relation, position, c, MORE);
+  if (result == 0) report_write(relation, old);
+  return result;
+}
+
+static long update_row(void *relation, void *position, void *slot, MORE_ARGUMENTS) {
+  struct position old = *(struct position *)position;
+  int result = call_after_pause(UPDATE_ROW, relation, position, slot, MORE);
+  if (result == 0) report_write(relation, old), report_write(relation, position_in(slot));
+  return result;
+}
+
+static long lock_row(void *relation, void *b, void *c, MORE_ARGUMENTS) { return call_after_pause(LOCK_ROW, relation, b, c, MORE); }
+
+static long scan_table(void *relation, void *b, void *c, MORE_ARGUMENTS) {
+  report_read(relation);
+  return begin_scan(relation, b, c, MORE);
+}
+
+static long scan_index(void *relation, void *b, void *c, MORE_ARGUMENTS) {
+  report_read(relation);
+  return begin_index_fetch(relation, b, c, MORE);
+}
+
+// Members move between versions, so they are found by the exported functions among them.
+static void **find_member(void **first, void *function) {
+  enum { MAX_MEMBERS = 40 };
+  for (void **member = first; function && member < first + MAX_MEMBERS; member++)
+    if (*member == function) return member;
+  return NULL;
+}
 
 static void wrap_row_methods(void) {
-  enum { MAX_MEMBERS = 40 };
-  if (!GetHeapamTableAmRoutine || !heap_index_delete_tuples) return;
-  void **first = GetHeapamTableAmRoutine(), **methods = first;
-  while (*methods != heap_index_delete_tuples)
-    if (++methods == first + MAX_MEMBERS) return;
-  uintptr_t page = (uintptr_t)methods & -(uintptr_t)getpagesize();
-  if (mprotect((void *)page, (uintptr_t)(methods + ROW_METHODS) - page, PROT_READ | PROT_WRITE)) return;
+  if (!GetHeapamTableAmRoutine) return;
+  void **first = GetHeapamTableAmRoutine(), **methods = find_member(first, heap_index_delete_tuples);
+  void **scan = find_member(first, heap_beginscan), **before_fetch = find_member(first, table_block_parallelscan_reinitialize);
+  uintptr_t page = (uintptr_t)first & -(uintptr_t)getpagesize();
+  if (!methods || mprotect((void *)page, (uintptr_t)(methods + ROW_METHODS) - page, PROT_READ | PROT_WRITE)) return;
   memcpy(row_methods, methods, sizeof row_methods);
-  methods[INSERT_ROW] = pausing_INSERT_ROW;
-  methods[UPSERT_ROW] = pausing_UPSERT_ROW;
-  methods[DELETE_ROW] = pausing_DELETE_ROW;
-  methods[UPDATE_ROW] = pausing_UPDATE_ROW;
-  methods[LOCK_ROW] = pausing_LOCK_ROW;
+  methods[INSERT_ROW] = insert_row;
+  methods[UPSERT_ROW] = upsert_row;
+  methods[DELETE_ROW] = delete_row;
+  methods[UPDATE_ROW] = update_row;
+  methods[LOCK_ROW] = lock_row;
+  if (methods[INSERT_ROWS] == heap_multi_insert) methods[INSERT_ROWS] = insert_rows;
+  if (scan) begin_scan = *scan, *scan = scan_table;
+  if (before_fetch) begin_index_fetch = before_fetch[1], before_fetch[1] = scan_index;
 }
 
 __attribute__((constructor)) static void install_hooks(void) {

@@ -20,7 +20,7 @@ enum { NETWORK = 10 << 24, MAX_HOSTS = 1 << 15 };
 
 // A request or reply is followed by `length` bytes. Keep these in step with engine/supervisor.ts.
 enum { QUIT, RUN, START, KILL, FREEZE, RESTORE, OPEN, WRITE, CLOSE, STALL, END_SESSIONS, TICK, START_THREADED, COPY };
-enum { DONE, DATA, CLOSED, BLOCKED, EXITED, ENDLESS, FAILED, KEEP_ALIVE, CONNECT };
+enum { DONE, DATA, CLOSED, BLOCKED, EXITED, ENDLESS, FAILED, KEEP_ALIVE, CONNECT, ACCESSED };
 struct request { double kind, connection, value, wall_us, monotonic_us, max_cpu_ms, is_observing, length; };
 struct reply { double kind, connection, value, length; };
 
@@ -34,6 +34,12 @@ struct lock_wait {
 };
 
 struct keep_alive { int idle_s, interval_s, count, user_timeout_ms; };
+
+// What a backend of PostgreSQL has done in its turn. Keep this in step with postgres/reports.ts.
+// WROTE_ROW has the position of an old or a new version of a row. When the list is nearly full, WROTE_TABLE replaces it.
+enum { READ_TABLE, WROTE_ROW, WROTE_TABLE, COMMITTED, OVERFLOWED };
+enum { MAX_ROW_ACCESSES = 3000, MAX_ACCESSES = 4000 };
+struct access { uint32_t database, relation, block; uint16_t offset, kind; };
 
 struct process {
   pid_t pid; // 0 marks a free slot
@@ -63,6 +69,8 @@ struct world {
   int crash_signal;
   int slots; // in use so far
   struct process processes[MAX_PROCESSES];
+  int access_count; // in the current turn
+  struct access accesses[MAX_ACCESSES];
 };
 
 static inline uint64_t signal_bit(int signal) { return 1ull << (signal - 1); }

@@ -178,6 +178,9 @@ static void give_turn(int slot) {
     controls[slot] = 0;
     if (slot > 0) send_signal(&world->processes[process->parent], SIGCHLD);
   }
+  if (world->access_count > 0)
+    reply(ACCESSED, connection_of(process->pid), 0, (char *)world->accesses, world->access_count * sizeof *world->accesses);
+  world->access_count = 0;
   collect(slot);
   if (memcmp(&before.lock_wait, &process->lock_wait, sizeof before.lock_wait)) report_lock_wait(process);
   if (slot > 0 && memcmp(&before.keep_alive, &process->keep_alive, sizeof before.keep_alive))

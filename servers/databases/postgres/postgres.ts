@@ -11,8 +11,8 @@ import { postgresGateway } from './gateway.ts'
 import { AFTER_CRASH, FIXED_SETTINGS, PORT, startPostgres } from './server.ts'
 import { setUp } from './set-up.ts'
 import { describePostgresRequest, PostgresConversation } from './statements.ts'
-import { PostgresState } from './state.ts'
 import { postgresSteps } from './steps.ts'
+import { inspectPostgres } from './store.ts'
 
 /** The options of {@link postgres}. */
 export interface PostgresOptions extends DatabaseOptions, SetUpOptions {
@@ -90,6 +90,7 @@ export function postgres(options: PostgresOptions = {}): Database<Record<string,
       startPostgres(supervisor, installation(), { settings, locale, account }, (server) =>
         setUp(driver, server, name, account, schema, migration),
       ),
+    inspect: (server) => inspectPostgres(server, account),
     conversation: () => new PostgresConversation(),
     gateway: () => (/^(?:off|false|no|0)$/i.test(String(settings['ssl'])) ? undefined : postgresGateway()),
     codec: (isReadOnly) => postgresCodec(isReadOnly, account),
@@ -100,11 +101,7 @@ export function postgres(options: PostgresOptions = {}): Database<Record<string,
         ) as ReturnType<Driver['probe']>[]
       )[0]!,
   }
-  return databaseOf(driver, options, {
-    describeRequest: describePostgresRequest,
-    steps: postgresSteps,
-    state: (query) => new PostgresState(query),
-  })
+  return databaseOf(driver, options, { describeRequest: describePostgresRequest, steps: postgresSteps })
 }
 
 /** The newest first. */

@@ -1,110 +1,163 @@
-import type {
-  StoredRow,
-  StoredTable,
-  StoreQuery,
-  StoreSnapshot,
-  StoreState,
-} from '../../../services/script/service-provider.ts'
+import { spreadId } from '../data/id-counters.ts'
+import { MirroredState } from '../data/mirrored-state.ts'
+import type { Channel } from '../engine/driver.ts'
+import { CATALOG_QUERY, type CatalogRow, SCHEMA_VERSION, schemaOf, type Table } from './catalog.ts'
+import type { Knowledge } from './knowledge.ts'
+import type { Access } from './reports.ts'
+import { entriesOf, type RowsResult, rowsQuery, restoration } from './rows.ts'
 
-const USER_TABLES = `pg_class c WHERE relkind = 'r' AND relpersistence <> 't' AND c.oid >= 16384`
-const TABLES = `SELECT c.oid::regclass::text AS name, c.reltype::regtype::text AS type,
-  (SELECT string_agg(quote_ident(attname), ',') FROM pg_attribute
-    WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped AND attgenerated = '') AS columns,
-  (SELECT json_agg(attname ORDER BY attnum)::text FROM pg_index, pg_attribute
-    WHERE indrelid = c.oid AND indisprimary AND attrelid = c.oid AND attnum = ANY(indkey)) AS key
-  FROM ${USER_TABLES} ORDER BY 1`
-/** A hash of the list of tables, and the number of transactions and locks held. */
-const HEAD = `SELECT (SELECT concat(sum(c.oid::bigint)) FROM ${USER_TABLES}) AS version,
+const STATUS = `SELECT ${SCHEMA_VERSION} AS version,
+  (SELECT json_object_agg(datname, oid::text ORDER BY oid) FROM pg_database
+    WHERE (datallowconn AND NOT datistemplate) OR datname = current_database()) AS databases,
+  EXISTS (SELECT FROM pg_locks WHERE locktype = 'transactionid') AS "isWriting",
   (SELECT count(*) FROM pg_stat_get_activity(NULL) WHERE state_change < now() - interval '1s'
     AND (state LIKE 'idle in%' OR pid IN (SELECT pid FROM pg_locks WHERE locktype = 'advisory')))::int AS held`
-const SPREAD = `SELECT setval(seqrelid, start) FROM (
-  SELECT seqrelid, seqmin, seqmax, $1::bigint + $2::bigint * (row_number() OVER (ORDER BY seqrelid) % $3::int) AS start
-  FROM pg_sequence WHERE seqincrement > 0 AND seqstart < $1::bigint) s
-  WHERE start + $2::bigint < seqmax AND start > coalesce(pg_sequence_last_value(seqrelid), seqmin)`
+const SEQUENCES = `SELECT seqrelid::text AS id, coalesce(pg_sequence_last_value(seqrelid), seqstart)::float8 AS last, seqmax::float8 AS max
+  FROM pg_sequence JOIN pg_class c ON c.oid = seqrelid WHERE seqincrement > 0 AND seqstart < $1::bigint AND relpersistence <> 't' ORDER BY seqrelid`
 
-interface Table {
+const UNKNOWN_STATEMENT = '26000'
+
+interface Status {
+  readonly version: string
+  /** The object ids, by name. */
+  readonly databases: Readonly<Record<string, string>>
+  /** Whether a transaction has written something, and not ended. */
+  readonly isWriting: boolean
+  readonly held: number
+}
+
+interface Database {
   readonly name: string
-  readonly type: string
-  readonly columns: string
-  readonly key: string | null
-  /** Changes with every write, so that an unchanged table is not transferred again. */
-  version?: string
-  json?: string
-  stored?: StoredTable
+  readonly id: string
+  readonly channel: Channel
+  version: string
+  tables: readonly Table[]
 }
 
-/** Numbers that a double cannot hold become strings. */
-function parseRows(json: string): StoredRow[] {
-  const exact = json.replaceAll(/"[^"\\]*(?:\\.[^"\\]*)*"|-?[\d.]{16,}(?:e[+-]?\d+)?/gi, (token) =>
-    token.startsWith('"') ? token : `"${token}"`,
-  )
-  return JSON.parse(exact) as StoredRow[]
-}
+/** Reads all databases of a server. The server reports the position of each row that is written. */
+export class PostgresState extends MirroredState {
+  private readonly knowledge: Knowledge
+  private readonly mainName: string
+  private readonly main: Channel
+  private readonly connect: (database: string) => Channel
+  /** By object id. */
+  private readonly databases = new Map<string, Database>()
+  /** The writes that have not been read back since their transactions ended. */
+  private readonly log: Access[] = []
+  /** True until the log has every write that the copies may lack. */
+  private needsEverything = true
+  private isPrepared = false
 
-export class PostgresState implements StoreState {
-  private readonly query: StoreQuery
-  private tables: readonly Table[] = []
-  private schemaVersion: string | undefined
-
-  constructor(query: StoreQuery) {
-    this.query = query
+  constructor(knowledge: Knowledge, database: string, connect: (database: string) => Channel) {
+    super()
+    this.knowledge = knowledge
+    this.mainName = database
+    this.main = connect(database)
+    this.connect = connect
+    knowledge.logs.push(this.log)
   }
 
   async spreadIds(firstId: number, spacing: number, ranges: number): Promise<void> {
-    await this.query(SPREAD, [firstId, spacing, ranges])
+    await this.status()
+    let count = 0
+    for (const { channel } of this.databases.values()) {
+      const sequences = await channel.query<{ id: string; last: number; max: number }[]>(SEQUENCES, [firstId])
+      const moves = sequences.flatMap(({ id, last, max }) => {
+        const start = spreadId({ firstId, spacing, ranges }, ++count, last, max)
+        return start === undefined ? [] : `SELECT setval(${id}, ${start});`
+      })
+      if (moves.length > 0) await channel.query(moves.join(''))
+      this.release(channel)
+    }
   }
 
-  async snapshot(): Promise<StoreSnapshot> {
-    const [head] = await this.query<{ version: string; held: number }[]>(HEAD)
-    if (head!.version !== this.schemaVersion) await this.prepare()
-    this.schemaVersion = head!.version
-    const versions = this.tables.map(({ version }) => version ?? 'none')
-    const changed = await this.query<{ index: number; version: string; json: string | null }[]>(
-      `EXECUTE petrel_snapshot('{${versions.join(',')}}')`,
-    )
-    for (const { index, version, json } of changed) {
-      const table = this.tables[index]!
-      const stored = { rows: parseRows(json ?? '[]'), key: JSON.parse(table.key ?? '[]') as string[] }
-      Object.assign(table, { version }, json === table.json ? {} : { json, stored })
+  protected async refresh(): Promise<number> {
+    const logged = this.log.length
+    const { version, isWriting, held } = await this.status()
+    for (const database of this.databases.values()) {
+      const isMain = database.channel === this.main
+      const isQuiet =
+        !this.needsEverything && database.version !== '' && !this.log.some((one) => one.database === database.id)
+      if (isQuiet && !isMain) continue
+      const [current] = isMain
+        ? [{ version }]
+        : await database.channel.query<Status[]>(`SELECT ${SCHEMA_VERSION} AS version`)
+      const known = database.tables
+      if (current!.version !== database.version) await this.readCatalog(database)
+      await this.readRows(database, known)
+      this.release(database.channel)
     }
-    const tables = Object.fromEntries(this.tables.map(({ name, stored }) => [name.replaceAll('"', ''), stored!]))
-    return { tables, held: head!.held }
+    this.keepOnly(new Set([...this.databases.values()].flatMap(({ tables }) => tables.map(({ name }) => name))))
+    if (!isWriting) this.log.splice(0, logged)
+    this.needsEverything &&= isWriting || !this.knowledge.isObserved
+    return held
   }
 
-  async save(): Promise<() => Promise<void>> {
-    await this.snapshot()
-    const saved = new Map<string, { readonly json: string | undefined; readonly literal: string }>()
-    for (const { name, json, stored } of this.tables) {
-      const dump = `SELECT quote_literal(array_agg(_r)::text) AS literal FROM ONLY ${name} _r`
-      const [row] = stored!.rows.length === 0 ? [] : await this.query<{ literal: string }[]>(dump)
-      saved.set(name, { json, literal: row?.literal ?? 'NULL' })
-    }
-    return async () => {
-      await this.snapshot()
-      const refills = this.tables
-        .filter(({ name, json }) => json !== saved.get(name)?.json)
-        .map(
-          ({
-            name,
-            type,
-            columns,
-          }) => `DELETE FROM ONLY ${name}; INSERT INTO ${name} (${columns}) OVERRIDING SYSTEM VALUE
-            SELECT ${columns} FROM unnest(${saved.get(name)?.literal ?? 'NULL'}::${type}[]);`,
-        )
+  protected async restore(): Promise<void> {
+    for (const { channel, tables } of this.databases.values()) {
+      const sql = tables.map((table) => restoration(table, this.copyOf(table.name))).join('')
+      if (sql === '') continue
       // This role turns off triggers and foreign keys.
-      await this.query(`SET LOCAL session_replication_role = replica; ${refills.join(' ')} SELECT 1`)
+      await channel.query(`SET LOCAL session_replication_role = replica; ${sql}`)
+      this.release(channel)
     }
   }
 
-  private async prepare(): Promise<void> {
-    this.tables = await this.query<Table[]>(TABLES)
-    const parts = this.tables.map(
-      ({ name }, index) => `UNION ALL SELECT ${index}, version, (SELECT json_agg(_r)::text FROM ONLY ${name} _r)
-        FROM (SELECT concat(count(*), '-', sum(xmin::text::bigint)) AS version FROM ONLY ${name}) v
-        WHERE version <> $1[${index + 1}]`,
-    )
-    await this.query(`${this.schemaVersion === undefined ? '' : 'DEALLOCATE petrel_snapshot;'}
-      SET plan_cache_mode = force_generic_plan;
-      PREPARE petrel_snapshot(text[]) AS SELECT 0 AS index, '' AS version, '' AS json WHERE false ${parts.join(' ')}`)
+  /** Also updates the list of databases, in which the main one is first. */
+  private async status(): Promise<Status> {
+    const preparation = this.isPrepared ? '' : `PREPARE petrel_status AS ${STATUS};`
+    this.isPrepared = true
+    const [status] = await this.main.query<Status[]>(`${preparation} EXECUTE petrel_status`).catch((error) => {
+      // A restart of the server has ended the session that prepared it.
+      if ((error as { code?: string }).code !== UNKNOWN_STATEMENT) throw error
+      return this.main.query<Status[]>(`PREPARE petrel_status AS ${STATUS}; EXECUTE petrel_status`)
+    })
+    const ids = new Map(Object.entries(status!.databases))
+    for (const [id, { name }] of this.databases) if (ids.get(name) !== id) this.databases.delete(id)
+    for (const name of new Set([this.mainName, ...ids.keys()])) {
+      const id = ids.get(name)!
+      if (this.databases.has(id)) continue
+      const channel = name === this.mainName ? this.main : this.connect(name)
+      this.databases.set(id, { name, id, channel, version: '', tables: [] })
+    }
+    return status!
+  }
+
+  private async readCatalog(database: Database): Promise<void> {
+    const { knowledge, mainName } = this
+    const [row] = await database.channel.query<CatalogRow[]>(CATALOG_QUERY)
+    // A schema of the main database may have the same name as this database.
+    const isAmbiguous = knowledge.schemas.get(mainName)?.tables.some(({ name }) => name.startsWith(`${database.name}.`))
+    const prefix = database.name === mainName ? '' : database.name + (isAmbiguous === true ? ':' : '.')
+    const schema = schemaOf(row!, prefix, knowledge.isObserved)
+    knowledge.schemas.set(database.name, schema)
+    database.version = row!.version
+    database.tables = schema.tables
+  }
+
+  /** `known` are the tables as they were when their rows were last read. */
+  private async readRows({ id, channel, tables }: Database, known: readonly Table[]): Promise<void> {
+    const writes = this.log.filter(({ database }) => database === id)
+    const needsAll = this.needsEverything || writes.some(({ kind }) => kind === 'overflowed')
+    const isSame = (a: Table, b: Table): boolean => a.name === b.name && a.file === b.file && a.shape === b.shape
+    const reads = tables.flatMap((table): { table: Table; positions?: ReadonlySet<string> }[] => {
+      this.copyOf(table.name).key = table.key
+      const own = writes.filter(({ relation }) => relation === table.id)
+      const isRewritten = known !== tables && !known.some((earlier) => isSame(earlier, table))
+      if (needsAll || isRewritten || own.some(({ kind }) => kind === 'wrote table')) return [{ table }]
+      return own.length === 0 ? [] : [{ table, positions: new Set(own.map(({ position }) => position)) }]
+    })
+    if (reads.length === 0) return
+    const queries = reads.map(({ table, positions }, index) => rowsQuery(index, table, positions))
+    for (const result of await channel.query<RowsResult[]>(queries.join(' UNION ALL '))) {
+      const { table, positions } = reads[result.index]!
+      const copy = this.copyOf(table.name)
+      copy.update(positions ?? copy.entries.keys(), entriesOf(table, result))
+    }
+  }
+
+  /** An idle connection would keep a service from dropping or copying that database. */
+  private release(channel: Channel): void {
+    if (channel !== this.main) channel.close()
   }
 }

@@ -4,7 +4,7 @@ import { redisDecoder, type RedisValue } from '../../../sim/protocols/redis.ts'
 import type { RequestLabel } from '../../../services/script/service-provider.ts'
 import type { Conversation, QueryCodec, Statement } from '../engine/driver.ts'
 
-// These patterns only aim faults, so a wrong guess cannot change a result.
+// Saved tokens depend on these guesses, which name messages and aim faults. command-table.ts says what a command does.
 export const HANDSHAKE = /^(?:HELLO|AUTH|CLIENT|INFO|SELECT|PING|QUIT|COMMAND|CONFIG|SCRIPT)$/
 export const ATOMIC = /^(?:EXEC|EVAL|EVALSHA|FCALL)$/
 export const WRITE =
@@ -106,14 +106,14 @@ function encoded(words: readonly unknown[]): Buffer {
   return Buffer.concat([Buffer.from(`*${words.length}\r\n`), ...parts])
 }
 
-function plain(value: RedisValue): unknown {
-  if (types.isUint8Array(value)) return Buffer.from(value).toString()
+function plain(value: RedisValue, encoding: BufferEncoding): unknown {
+  if (types.isUint8Array(value)) return Buffer.from(value).toString(encoding)
   if (typeof value !== 'object' || value === null) return value
-  return 'error' in value ? new Error(value.error) : value.map(plain)
+  return 'error' in value ? new Error(value.error) : value.map((item) => plain(item, encoding))
 }
 
 /** A query is a command, split at spaces, followed by its parameters. */
-export function redisCodec(password: string | undefined): QueryCodec {
+export function redisCodec(password: string | undefined, encoding: BufferEncoding = 'utf8'): QueryCodec {
   const decoder = redisDecoder()
   const conversation = new RedisConversation()
   const greeting = password ? [encoded(['AUTH', password])] : []
@@ -130,7 +130,7 @@ export function redisCodec(password: string | undefined): QueryCodec {
       decoder
         .push('server', conversation.reply(bytes))
         .filter(() => skipped-- <= 0)
-        .map(({ value }) => plain(value))
+        .map(({ value }) => plain(value, encoding))
         .map((value) => (value instanceof Error ? { error: value } : { value })),
   }
 }

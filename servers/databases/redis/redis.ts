@@ -6,8 +6,8 @@ import { digestOf, findInstallation, type Installation, packageCommands, type Pr
 import type { Database, DatabaseOptions, RedisPersistence } from '../types.ts'
 import { describeRedisRequest, redisCodec, RedisConversation } from './commands.ts'
 import { FIXED_SETTINGS, RedisServer, SOCKET_NAME } from './server.ts'
-import { redisState } from './state.ts'
 import { redisSteps } from './steps.ts'
+import { inspectRedis } from './store.ts'
 
 /** The options of {@link redis}. */
 export interface RedisOptions extends DatabaseOptions {
@@ -61,6 +61,7 @@ export function redis(options: RedisOptions = {}): Database {
     needsTimers: Boolean(settings['save']) || 'timeout' in settings,
     describe: () => `Redis ${installation().version}, settings ${digest.slice(0, 7)}`,
     createServer: (supervisor) => new RedisServer(supervisor, installation().server, persistence, settings),
+    inspect: (server) => inspectRedis(server, settings['requirepass']),
     conversation: () => new RedisConversation(),
     codec: () => redisCodec(settings['requirepass']),
     probe: (query) => ({
@@ -71,7 +72,7 @@ export function redis(options: RedisOptions = {}): Database {
       random: query('ACL GENPASS') as string,
     }),
   }
-  return databaseOf(driver, options, { describeRequest: describeRedisRequest, steps: redisSteps, state: redisState })
+  return databaseOf(driver, options, { describeRequest: describeRedisRequest, steps: redisSteps })
 }
 
 /** The option is a shorthand for Redis's own settings. */

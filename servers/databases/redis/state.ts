@@ -1,73 +1,188 @@
 import { withoutIds } from '../../../sim/protocols/steps.ts'
-import type { StoredRow, StoreQuery, StoreState } from '../../../services/script/service-provider.ts'
+import type { StoredRow, StoredTable } from '../../../services/script/service-provider.ts'
+import { MirroredState } from '../data/mirrored-state.ts'
+import type { Entry } from '../data/table-copy.ts'
+import type { Channel, Connect } from '../engine/driver.ts'
+import { redisCodec } from './commands.ts'
+import { decoded, type Knowledge } from './knowledge.ts'
+import { monitorCodec } from './monitor.ts'
 
-/** Collects what `body` returns for each key of every database, in one atomic step. */
-const forEachKey = (body: string): string => `
-  local function visit(db, key) ${body} end
-  local all = {}
+/** Reads the keys in its arguments, or all if the first is 'all', from every database in one atomic step. */
+const READ = `
+  local reads = { string = { 'MGET' }, list = { 'LRANGE', 0, -1 }, set = { 'SMEMBERS' }, hash = { 'HGETALL' },
+    zset = { 'ZRANGE', 0, -1, 'WITHSCORES' }, stream = { 'XRANGE', '-', '+' } }
+  local found = {}
   for db in string.gmatch(redis.call('INFO', 'keyspace'), 'db(%d+):') do
     redis.call('SELECT', db)
-    for _, key in ipairs(redis.call('KEYS', '*')) do all[#all + 1] = visit(db, key) end
+    local keys, first = ARGV, 2
+    if ARGV[1] == 'all' then keys, first = redis.call('KEYS', '*'), 1 end
+    for at = first, #keys do
+      local key = keys[at]
+      local type = redis.call('TYPE', key).ok
+      if type ~= 'none' then
+        local read, dump = reads[type], redis.call('DUMP', key)
+        local items = read and redis.call(read[1], key, unpack(read, 2)) or { redis.sha1hex(dump) }
+        found[#found + 1] = { db, key, type, redis.call('PTTL', key), dump, items }
+      end
+    end
   end
-  return all`
-
-const READ = forEachKey(`
-  local type = redis.call('TYPE', key).ok
-  local read = ({ string = { 'MGET' }, list = { 'LRANGE', 0, -1 }, set = { 'SMEMBERS' }, hash = { 'HGETALL' },
-    zset = { 'ZRANGE', 0, -1, 'WITHSCORES' }, stream = { 'XRANGE', '-', '+' } })[type]
-  local items = read and redis.call(read[1], key, unpack(read, 2)) or { redis.sha1hex(redis.call('DUMP', key)) }
-  return { db, key, type, redis.call('PTTL', key), items }`)
-// Replies are decoded as UTF-8, so binary data travels as hex.
-const DUMP = forEachKey(`
-  local function hex(text) return (text:gsub('.', function(c) return string.format('%02x', c:byte()) end)) end
-  return { db, hex(key), math.max(0, redis.call('PTTL', key)), hex(redis.call('DUMP', key)) }`)
+  return { string.match(redis.call('INFO', 'stats'), 'evicted_keys:(%d+)'), found }`
+/** Each key has a database, a name, a lifetime, and a dump or one of two words. */
 const RESTORE = `
-  redis.call('FLUSHALL', 'SYNC')
-  for i = 1, #ARGV, 4 do
-    redis.call('SELECT', ARGV[i])
-    redis.call('RESTORE', ARGV[i + 1], ARGV[i + 2], ARGV[i + 3])
+  for at = 1, #ARGV, 4 do
+    local key, ttl, dump = ARGV[at + 1], ARGV[at + 2], ARGV[at + 3]
+    redis.call('SELECT', ARGV[at])
+    if dump == 'delete' then redis.call('DEL', key)
+    elseif dump == 'renew' then redis.call('PEXPIRE', key, ttl)
+    else redis.call('RESTORE', key, ttl, dump, 'REPLACE') end
   end`
+/** MONITOR lists these too. */
+const OWN_SCRIPTS = new Set([READ, RESTORE])
 
-type Entry = readonly [db: string, key: string, type: string, ttlMs: number, items: readonly unknown[]]
+type Found = readonly [db: string, key: string, type: string, ttlMs: number, dump: string, items: readonly unknown[]]
+type Expiry = Pick<StoredTable, 'expires' | 'lifetimeMs'>
+
+/** The id of an entry is its database and its key. */
+function partsOf(id: string): readonly [db: string, key: string] {
+  return [id.slice(0, id.indexOf(' ')), id.slice(id.indexOf(' ') + 1)]
+}
+
+function tableOf(key: string): string {
+  return withoutIds(decoded(key))
+}
+
+function readable(item: unknown): unknown {
+  return Array.isArray(item) ? item.map(readable) : typeof item === 'string' ? decoded(item) : item
+}
 
 function pairs(items: readonly unknown[]): [string, unknown][] {
   return items.flatMap((item, at): [string, unknown][] => (at % 2 === 0 ? [[String(item), items[at + 1]]] : []))
 }
 
-function rowsOf(type: string, items: readonly unknown[]): readonly StoredRow[] {
-  if (type === 'hash') return [{ value: Object.fromEntries(pairs(items)) }]
+function valuesOf(type: string, items: readonly unknown[]): readonly StoredRow[] {
+  if (type === 'hash') return [{ value: Object.fromEntries(pairs(items).sort(([a], [b]) => (a < b ? -1 : 1))) }]
   if (type === 'zset') return pairs(items).map(([value, score]) => ({ value, score }))
   return items.map((item) => ({
     value: type === 'stream' ? Object.fromEntries(pairs((item as string[][])[1]!)) : item,
   }))
 }
 
-/** Presents the keys that share a pattern, such as `cart:*`, as a table. Each item of a collection is a row. */
-export function redisState(query: StoreQuery): StoreState {
-  return {
-    snapshot: async () => {
-      const tables = new Map<string, { rows: StoredRow[]; key: string[]; expires: boolean; lifetimeMs: number }>()
-      const entries = await query<Entry[]>('EVAL', [READ, 0])
-      for (const [db, key, type, ttlMs, items] of entries.sort((a, b) => (a[1] < b[1] ? -1 : 1))) {
-        const [name, expires] = [withoutIds(key), ttlMs >= 0]
-        const table = tables.get(name) ?? { rows: [], key: ['key'], expires, lifetimeMs: 0 }
-        table.lifetimeMs = Math.max(table.lifetimeMs, ttlMs)
-        table.expires &&= expires
-        for (const row of rowsOf(type, items))
-          table.rows.push({ ...(db !== '0' && { db }), key, ...row, ...(expires && { expires }) })
-        tables.set(name, table)
-      }
-      return { tables: Object.fromEntries(tables) }
-    },
-    save: async () => {
-      const dumps = await query<[string, string, number, string][]>('EVAL', [DUMP, 0])
-      const words = dumps.flatMap(([db, key, ttlMs, dump]) => [
-        db,
-        Buffer.from(key, 'hex'),
-        ttlMs,
-        Buffer.from(dump, 'hex'),
-      ])
-      return async () => void (await query('EVAL', [RESTORE, 0, ...words]))
-    },
+function entryOf([db, key, type, ttlMs, dump, items]: Found): Entry {
+  const [id, expires] = [`${db} ${key}`, ttlMs >= 0]
+  const names = { ...(db !== '0' && { db }), key: decoded(key) }
+  const rows = valuesOf(type, items.map(readable)).map((row) => ({ ...names, ...row, ...(expires && { expires }) }))
+  return { id, shape: `${expires} ${id}`, exact: dump, rows }
+}
+
+/**
+ * Presents the keys that share a pattern, such as `cart:*`, as a table. Each item of a collection is a row. MONITOR tells
+ * which keys commands have written. Keys that expire are always read again.
+ */
+export class RedisState extends MirroredState {
+  private readonly knowledge: Knowledge
+  private readonly channel: Channel
+  private readonly monitor: Channel
+  /** Undefined if any key may have changed. */
+  private writtenKeys: Set<string> | undefined
+  private isInOwnScript = false
+  private evictions = '0'
+  private readonly databases = new Set<string>()
+  /** The remaining lifetimes of the keys that expire, by the id of their entry. */
+  private ttlsMs = new Map<string, number>()
+  private baselineTtlsMs = new Map<string, number>()
+  private baselineExpiries = new Map<string, Expiry>()
+
+  constructor(knowledge: Knowledge, connect: Connect, password: string | undefined) {
+    super()
+    this.knowledge = knowledge
+    this.channel = connect(() => redisCodec(password, 'latin1'))
+    this.monitor = connect(() => monitorCodec(password, (words, isFromScript) => this.ran(words, isFromScript)))
+  }
+
+  /** The server has restarted, and may have lost data. */
+  forget(): void {
+    this.writtenKeys = undefined
+  }
+
+  protected async refresh(): Promise<number> {
+    const written = this.writtenKeys
+    const expiring = [...this.ttlsMs.keys()].map((id) => partsOf(id)[1])
+    const keys = written && [...new Set([...written, ...this.knowledge.awaitedKeys, ...expiring])]
+    const [evictions, found] = await (keys === undefined ? this.readAll() : this.readSome(keys))
+    const byTable = new Map<string, { readonly ids: string[]; readonly entries: Entry[] }>()
+    const groupOf = (table: string) => byTable.get(table) ?? byTable.set(table, { ids: [], entries: [] }).get(table)!
+    this.ttlsMs = new Map()
+    for (const one of found.sort((a, b) => (a[1] < b[1] ? -1 : 1))) {
+      const [db, key, , ttlMs] = one
+      groupOf(tableOf(key)).entries.push(entryOf(one))
+      this.databases.add(db)
+      if (ttlMs >= 0) this.ttlsMs.set(`${db} ${key}`, ttlMs)
+    }
+    if (keys === undefined) for (const table of this.copies.keys()) groupOf(table)
+    for (const key of keys ?? []) groupOf(tableOf(key)).ids.push(...Array.from(this.databases, (db) => `${db} ${key}`))
+    for (const [table, { ids, entries }] of byTable) {
+      const copy = this.copyOf(table)
+      copy.update(keys === undefined ? copy.entries.keys() : ids, entries)
+      copy.key = ['key']
+      copy.exists = copy.entries.size > 0
+    }
+    const hasMissedEvictions = keys !== undefined && evictions !== this.evictions
+    this.evictions = evictions
+    if (!hasMissedEvictions) return 0
+    this.forget()
+    return await this.refresh()
+  }
+
+  protected async restore(): Promise<void> {
+    const copies = [...this.copies.values()]
+    const ttlOf = (id: string): number => (this.baselineTtlsMs.has(id) ? Math.max(1, this.baselineTtlsMs.get(id)!) : 0)
+    const actions = [
+      ...copies.flatMap(({ added }) => added.map(({ id }) => [id, 'delete'] as const)),
+      ...copies.flatMap(({ removed }) => removed.map(({ id, exact }) => [id, exact] as const)),
+      ...Array.from(this.baselineTtlsMs.keys(), (id) => [id, 'renew'] as const),
+    ]
+    if (actions.length === 0) return
+    const words = actions.flatMap(([id, action]) => [...partsOf(id), String(ttlOf(id)), action])
+    for (const [id] of actions) this.writtenKeys?.add(partsOf(id)[1])
+    await this.evaluate(RESTORE, words)
+  }
+
+  protected override markBaseline(): void {
+    super.markBaseline()
+    this.baselineTtlsMs = this.ttlsMs
+    this.baselineExpiries = new Map(Array.from(this.copies.keys(), (name) => [name, this.expiryOf(name)]))
+  }
+
+  protected override expiryOf(name: string): Expiry {
+    const { entries } = this.copyOf(name)
+    if (entries.size === 0) return this.baselineExpiries.get(name) ?? {}
+    const [ids, ttls] = [entries.size < this.ttlsMs.size ? entries.keys() : this.ttlsMs.keys(), this.ttlsMs]
+    const ttlsMs = [...ids].filter((id) => entries.has(id) && ttls.has(id)).map((id) => ttls.get(id)!)
+    return { expires: ttlsMs.length === entries.size, lifetimeMs: ttlsMs.reduce((a, b) => Math.max(a, b), 0) }
+  }
+
+  /** The monitor is closed meanwhile, as it would list several commands for each key. All this takes no virtual time. */
+  private async readAll(): Promise<readonly [string, Found[]]> {
+    this.monitor.close()
+    const reading = this.evaluate<[string, Found[]]>(READ, ['all'])
+    this.writtenKeys = new Set()
+    return (await Promise.all([reading, this.monitor.query('MONITOR')]))[0]
+  }
+
+  private readSome(keys: readonly string[]): Promise<readonly [string, Found[]]> {
+    this.writtenKeys = new Set()
+    return this.evaluate(READ, ['some', ...keys])
+  }
+
+  private evaluate<Result>(script: string, words: readonly string[]): Promise<Result> {
+    return this.channel.query('EVAL', [script, 0, ...words.map((word) => Buffer.from(word, 'latin1'))])
+  }
+
+  private ran(words: readonly string[], isFromScript: boolean): void {
+    if (!isFromScript) this.isInOwnScript = OWN_SCRIPTS.has(words[1] ?? '')
+    if (this.isInOwnScript) return
+    const keys = this.knowledge.ran(words, isFromScript)
+    if (keys === undefined) this.forget()
+    for (const key of keys ?? []) this.writtenKeys?.add(key)
   }
 }

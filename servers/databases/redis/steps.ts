@@ -3,7 +3,11 @@ import { types } from 'node:util'
 import { textOf } from '../../../sim/protocols/decoder.ts'
 import { redisDecoder, type RedisValue } from '../../../sim/protocols/redis.ts'
 import { type StepReader, type StepRequest, withoutIds } from '../../../sim/protocols/steps.ts'
+import { type DataAccess, type StoreRequest, unionOf } from '../../../services/script/data-access.ts'
+import { NO_ACCESS, uncommitted } from '../data/access.ts'
+import { CommandTable } from './command-table.ts'
 import { ATOMIC, HANDSHAKE, WRITE } from './commands.ts'
+import { Knowledge } from './knowledge.ts'
 
 const MAX_WORDS = 8
 const MAX_WORD_BYTES = 200
@@ -32,23 +36,44 @@ function stepOf(command: string, value: RedisValue, isInMulti: boolean): StepReq
     label: `${command} ${first}`.trim(),
     key: `${command} ${withoutIds(first)}`.trim(),
     effect,
-    form: /^B[LRZ]/.test(command) ? 'blocking' : undefined,
     tables: WITHOUT_SINGLE_KEY.test(command) ? undefined : [withoutIds(first).toLowerCase()],
     expiresMs: lifetime === undefined ? undefined : Number(lifetime) * (milli === undefined ? 1000 : 1),
   }
 }
 
-export function redisSteps(): StepReader {
+/** One character for each byte, since keys can be binary. */
+function rawWordsOf(value: RedisValue): readonly string[] {
+  const items = value as readonly RedisValue[]
+  return items.map((item) => (types.isUint8Array(item) ? Buffer.from(item).toString('latin1') : ''))
+}
+
+export function redisSteps(knowledge = new Knowledge(new CommandTable([]))): StepReader {
   const decoder = redisDecoder()
   const pending: StepRequest[] = []
-  let isInMulti = false
+  /** The commands since MULTI. */
+  let queued: (() => DataAccess)[] | undefined
   let isSubscriber = false
+  const requestOf = (command: string, value: RedisValue): StepRequest | StoreRequest => {
+    const executed = command === 'EXEC' ? queued : undefined
+    if (/^(?:MULTI|EXEC|DISCARD)$/.test(command)) queued = command === 'MULTI' ? [] : undefined
+    const step = stepOf(command, value, queued !== undefined)
+    if (step.effect === 'routine') return step
+    if (executed !== undefined) return { ...step, access: () => unionOf([NO_ACCESS, ...executed.map((one) => one())]) }
+    const words = rawWordsOf(value)
+    const use = knowledge.sent(words)
+    const access = (): DataAccess => knowledge.accessOf(words, use)
+    queued?.push(access)
+    if (queued !== undefined) return { ...step, access: () => uncommitted(access()) }
+    // The commands that read streams wait only if they have this option.
+    const waits = !command.startsWith('XREAD') || words.some((word) => word.toUpperCase() === 'BLOCK')
+    const isBlocking = use.flags.includes('blocking') && use.keys?.length !== 0 && waits
+    return { ...step, access, ...(isBlocking && { form: 'blocking' }) }
+  }
   return {
     request: (bytes) =>
       decoder.push('client', bytes).map(({ command = '', value }) => {
-        if (/^(?:MULTI|EXEC|DISCARD)$/.test(command)) isInMulti = command === 'MULTI'
         isSubscriber ||= command.endsWith('SUBSCRIBE')
-        pending.push(stepOf(command, value, isInMulti))
+        pending.push(requestOf(command, value))
         return pending.at(-1)!
       }),
     response: (bytes) =>

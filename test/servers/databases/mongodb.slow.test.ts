@@ -1,9 +1,9 @@
 import { Long, ObjectId } from 'mongodb'
 import { describe, expect, test } from 'vitest'
-import { mongodbState } from '../../../servers/databases/mongodb/state.ts'
 import { mongodb, type SimulationBody } from '../../../runner/testing/index.ts'
 import { MONGODB_BIN as binaries } from '../../support/databases.ts'
 import { passes, runOnce } from './support/run.ts'
+import { withStore } from './support/store.ts'
 
 const id = '0123456789abcdef01234567'
 const schema = [{ insert: 't', documents: [{ _id: new ObjectId(id), n: Long.fromInt(1), at: new Date(0) }] }]
@@ -38,18 +38,6 @@ const STORIES: Record<string, SimulationBody> = {
     }
     expect((await db.query('distinct t', [{ key: 'how' }])).values).toEqual(['journaled', 'terminate'])
   },
-  'saves and restores documents with their types': async (sim) => {
-    const db = sim.service('db')
-    const state = mongodbState((text, parameters) => db.query(text, parameters), 'test', false)
-    const restore = await state.save!()
-    await db.query('drop t')
-    await restore()
-    expect(await state.snapshot()).toEqual({
-      held: 0,
-      tables: { t: { key: ['_id'], rows: [{ _id: id, n: 1, at: new Date(0).toISOString() }] } },
-    })
-    expect(await db.query('find t', [{ filter: { n: { $type: 'long' } } }])).toHaveLength(1)
-  },
   'describes a fixed host': async (sim) => {
     expect(await sim.service('db').query('hostInfo')).toMatchObject({
       system: { hostname: 'db', memSizeMB: 4096, numCores: 1 },
@@ -62,6 +50,19 @@ describe.skipIf(binaries === '')('MongoDB', { timeout: 120_000 }, () => {
   test.each(Object.keys(STORIES))('%s', async (name) => {
     expect((await passes(mongodb({ binaries, schema }), STORIES[name]!)).verdict).toBe('ok')
   })
+
+  test('saves and restores documents with their types', () =>
+    withStore(mongodb({ binaries, schema }), async ({ sim, state }) => {
+      const service = sim.service('db')
+      const restore = await state.save!()
+      await service.query('drop t')
+      await restore()
+      expect(await state.snapshot()).toEqual({
+        held: 0,
+        tables: { t: { key: ['_id'], rows: [{ _id: id, n: 1, at: new Date(0).toISOString() }] } },
+      })
+      expect(await service.query('find t', [{ filter: { n: { $type: 'long' } } }])).toHaveLength(1)
+    }))
 
   test.each([
     [{ schema: [{ creat: 't' }] }, /Command 1 in the schema of db failed: no such command/],

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest'
-import { MysqlState } from '../../../servers/databases/mysql/state.ts'
 import { mysql, type SimulationBody } from '../../../runner/testing/index.ts'
 import { MYSQL_BINS } from '../../support/databases.ts'
 import { mysqlSession as session } from './support/mysql.ts'
 import { passes, resultsOfSeeds, runOnce } from './support/run.ts'
+import { withStore } from './support/store.ts'
 
 const schema = `-- MySQL dump
 CREATE TABLE t (k int AUTO_INCREMENT PRIMARY KEY, v int); INSERT INTO t VALUES (1, 0), (2, 0);
@@ -76,31 +76,6 @@ const STORIES: Record<string, SimulationBody> = {
     expect(await (await session(account))(GET)).toBe('0')
     await expect(session({ ...account, password: 'secret' })).rejects.toMatchObject({ code: 'ER_ACCESS_DENIED_ERROR' })
   },
-  'returns, saves and restores values of every kind': async (sim) => {
-    const db = sim.service('db')
-    const row = {
-      s: "?'\\😀",
-      b: Buffer.of(0, 255),
-      d: new Date(1e12 + 1),
-      j: { a: [null] },
-      f: 0.5,
-      n: '9007199254740993',
-    }
-    await db.query('INSERT INTO kinds (s, b, d, j, f, n) VALUES (?)', [Object.values(row)])
-    const state = new MysqlState((sql) => db.query(sql), 'test')
-    await state.spreadIds(1000, 100, 1)
-    const [before, restore] = [await state.snapshot(), await state.save()]
-    await db.query('INSERT INTO kinds () VALUES (); INSERT INTO t () VALUES ()')
-    expect((await state.snapshot()).tables['t']!.rows).toContainEqual({ k: 1000, v: null })
-    await restore()
-    expect(await state.snapshot()).toEqual(before)
-    expect(await db.query('SELECT * FROM kinds')).toEqual([{ ...row, g: 7 }])
-    expect(await db.query(`INSERT INTO kinds () VALUES (); ${GET}`)).toEqual([{ v: 2 }])
-    const a = await session()
-    for (const sql of ['BEGIN', add(1)]) await a(sql)
-    await sim.sleep('3s')
-    expect((await state.snapshot()).held).toBe(1)
-  },
 }
 
 describe.each(MYSQL_BINS)('MySQL in %s', { timeout: 120_000 }, (binaries) => {
@@ -109,6 +84,32 @@ describe.each(MYSQL_BINS)('MySQL in %s', { timeout: 120_000 }, (binaries) => {
   test.each(Object.keys(STORIES))('%s', async (name) => {
     expect((await passes(db, STORIES[name]!)).verdict).toBe('ok')
   })
+
+  test('returns, saves and restores values of every kind', () =>
+    withStore(db, async ({ sim, state }) => {
+      const service = sim.service('db')
+      const row = {
+        s: "?'\\😀",
+        b: Buffer.of(0, 255),
+        d: new Date(1e12 + 1),
+        j: { a: [null] },
+        f: 0.5,
+        n: '9007199254740993',
+      }
+      await service.query('INSERT INTO kinds (s, b, d, j, f, n) VALUES (?)', [Object.values(row)])
+      await state.spreadIds!(1000, 100, 1)
+      const [before, restore] = [await state.snapshot(), await state.save!()]
+      await service.query('INSERT INTO kinds () VALUES (); INSERT INTO t () VALUES ()')
+      expect((await state.snapshot()).tables['t']!.rows).toContainEqual({ k: 1000, v: null })
+      await restore()
+      expect(await state.snapshot()).toEqual(before)
+      expect(await service.query('SELECT * FROM kinds')).toEqual([{ ...row, g: 7 }])
+      expect(await service.query(`INSERT INTO kinds () VALUES (); ${GET}`)).toEqual([{ v: 2 }])
+      const a = await session()
+      for (const sql of ['BEGIN', add(1)]) await a(sql)
+      await sim.sleep('3s')
+      expect((await state.snapshot()).held).toBe(1)
+    }))
 
   test('RAND() returns a different value for each seed', async () => {
     expect(new Set(await resultsOfSeeds(db, 3, async () => (await session())('SELECT RAND()'))).size).toBe(3)

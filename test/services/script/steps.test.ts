@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { sqlSteps } from '../../../servers/databases/engine/sql-steps.ts'
+import { sqlSteps } from '../../../servers/databases/sql/step-keys.ts'
 import { postgresSteps } from '../../../servers/databases/postgres/steps.ts'
 import { redisSteps } from '../../../servers/databases/redis/steps.ts'
 import { httpStep, httpSteps } from '../../../sim/protocols/http-steps.ts'

@@ -1,3 +1,7 @@
+/**
+ * Names SQL statements. Saved tokens contain these keys, and the guessed effect picks the statement that names a message
+ * and its commit, so neither may change. What a statement really does is decided in requests.ts.
+ */
 import { shortKey, type StepRequest } from '../../../sim/protocols/steps.ts'
 
 const TOKEN =

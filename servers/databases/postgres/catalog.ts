@@ -1,0 +1,117 @@
+import { Catalog, type Relation, type Routine } from '../sql/catalog.ts'
+
+/** A table whose rows are compared. */
+export interface Table {
+  readonly id: string
+  /** In snapshots. */
+  readonly name: string
+  /** These three are SQL. `columns` are those that can be written. */
+  readonly path: string
+  readonly type: string
+  readonly columns: string | null
+  readonly key: readonly string[]
+  /** Changes when the text of its rows can have changed without a write. */
+  readonly shape: string
+  /** Changes when its rows have been rewritten or truncated. */
+  readonly file: string
+}
+
+/** One database of a server. */
+export interface Schema {
+  readonly catalog: Catalog
+  readonly tables: readonly Table[]
+}
+
+const USER_OBJECT = 'oid >= 16384'
+const RELATIONS = `pg_class c WHERE c.${USER_OBJECT} AND relpersistence <> 't' AND relkind IN ('r', 'p', 'v', 'm', 'f')`
+const ATTRIBUTES = 'pg_attribute a WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped'
+const IS_EXACT = (collation: string): string =>
+  `NOT EXISTS (SELECT FROM pg_collation WHERE oid = ${collation} AND NOT collisdeterministic)`
+const namesOf = (numbers: string, relation: string): string =>
+  `ARRAY(SELECT attname FROM unnest(${numbers}) WITH ORDINALITY k(n, at) JOIN pg_attribute ON attrelid = ${relation} AND attnum = n ORDER BY at)`
+
+/** An expression that changes with any DDL, since that gives rows of the catalog a new transaction id. */
+export const SCHEMA_VERSION = `concat_ws(' ', ${[
+  RELATIONS,
+  `pg_attribute WHERE attrelid >= 16384 AND attnum > 0 AND attrelid NOT IN (SELECT oid FROM pg_class WHERE ${USER_OBJECT} AND relpersistence = 't')`,
+  'pg_index WHERE indexrelid >= 16384',
+  'pg_inherits',
+  ...['namespace', 'proc', 'trigger', 'rewrite', 'constraint', 'policy', 'attrdef', 'enum'].map(
+    (name) => `pg_${name} WHERE ${USER_OBJECT}`,
+  ),
+]
+  .map((source) => `(SELECT concat(count(*), '-', sum(xmin::text::bigint)) FROM ${source})`)
+  .join()})`
+
+const COLUMNS = `SELECT json_build_object('name', attname,
+    'comparison', CASE WHEN attgenerated <> '' OR NOT ${IS_EXACT('attcollation')} THEN NULL
+      WHEN atttypid = ANY('{int2,int4,int8}'::regtype[]) THEN 'integer'
+      WHEN atttypid = ANY('{text,varchar}'::regtype[]) THEN 'text' WHEN atttypid = 'uuid'::regtype THEN 'uuid' END,
+    'default', CASE WHEN attidentity <> '' OR (SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef WHERE adrelid = c.oid AND adnum = attnum)
+        ~ '^(nextval[(][^()]*[)]|([a-z_]+[.])?(gen_random_uuid|uuid_generate_v4|uuidv[47])[(][)])$' THEN 'fresh'
+      WHEN atthasdef OR atttypid >= 16384 THEN 'other' ELSE 'null' END)
+  FROM ${ATTRIBUTES} ORDER BY attnum`
+
+const UNIQUE_KEYS = `SELECT json_build_object('columns', CASE WHEN isPlain THEN ${namesOf('indkey[0:indnkeyatts - 1]', 'c.oid')} ELSE '{}' END,
+    'isComplete', isPlain AND indpred IS NULL AND indexprs IS NULL
+      AND NOT EXISTS (SELECT FROM ${ATTRIBUTES} AND attnum = ANY(indkey) AND attgenerated <> ''))
+  FROM pg_index, LATERAL (SELECT NOT indisexclusion AND NOT EXISTS (SELECT FROM pg_opclass WHERE oid = ANY(indclass) AND ${USER_OBJECT})
+    AND NOT EXISTS (SELECT FROM pg_collation WHERE oid = ANY(indcollation) AND NOT collisdeterministic) AS isPlain) p
+  WHERE indrelid = c.oid AND (indisunique OR indisexclusion) ORDER BY indexrelid`
+
+const FOREIGN_KEYS = `SELECT json_build_object('columns', ${namesOf('conkey', 'conrelid')},
+    'parent', confrelid::text, 'parentColumns', ${namesOf('confkey', 'confrelid')},
+    'onDelete', CASE WHEN confdeltype = 'c' THEN 'delete' WHEN confdeltype IN ('n', 'd') THEN 'update' ELSE 'nothing' END,
+    'onUpdate', CASE WHEN confupdtype IN ('c', 'n', 'd') THEN 'update' ELSE 'nothing' END)
+  FROM pg_constraint WHERE conrelid = c.oid AND contype = 'f' ORDER BY oid`
+
+const RELATION = `json_build_object('id', c.oid::text, 'name', relname,
+  'schema', (SELECT nspname FROM pg_namespace WHERE oid = relnamespace), 'kind', relkind,
+  'query', CASE WHEN relkind IN ('v', 'm') THEN pg_get_viewdef(c.oid) END,
+  'children', ARRAY(SELECT inhrelid::text FROM pg_inherits WHERE inhparent = c.oid ORDER BY inhrelid),
+  'columns', ARRAY(${COLUMNS}), 'uniqueKeys', ARRAY(${UNIQUE_KEYS}), 'foreignKeys', ARRAY(${FOREIGN_KEYS}),
+  'triggers', ARRAY(SELECT tgfoid::regproc || '()' FROM pg_trigger WHERE tgrelid = c.oid AND NOT tgisinternal
+    UNION SELECT pg_get_ruledef(oid) FROM pg_rewrite WHERE ev_class = c.oid AND ev_type <> '1' ORDER BY 1),
+  'policies', ARRAY(SELECT concat_ws(';', pg_get_expr(polqual, polrelid), pg_get_expr(polwithcheck, polrelid))
+    FROM pg_policy WHERE polrelid = c.oid ORDER BY oid),
+  'expressions', ARRAY(SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef WHERE adrelid = c.oid
+    UNION SELECT pg_get_expr(conbin, conrelid) FROM pg_constraint WHERE conrelid = c.oid AND contype = 'c' ORDER BY 1))`
+
+const TABLE = `json_build_object('id', c.oid::text, 'path', c.oid::regclass::text, 'type', reltype::regtype::text,
+  'columns', (SELECT string_agg(quote_ident(attname), ',' ORDER BY attnum) FROM ${ATTRIBUTES} AND attgenerated = ''),
+  'key', ARRAY(SELECT attname FROM pg_index, ${ATTRIBUTES} AND indrelid = c.oid AND indisprimary
+    AND attnum = ANY(indkey[0:indnkeyatts - 1]) ORDER BY attnum),
+  'file', concat(c.oid, ' ', relfilenode),
+  'shape', md5(concat((SELECT string_agg(concat(attname, ' ', atttypid, ' ', attmissingval), ',' ORDER BY attnum) FROM ${ATTRIBUTES}),
+    (SELECT string_agg(enumlabel, ',' ORDER BY oid) FROM pg_enum),
+    (SELECT string_agg(attname, ',' ORDER BY attrelid, attnum) FROM pg_attribute
+      WHERE attrelid IN (SELECT oid FROM pg_class WHERE ${USER_OBJECT} AND relkind = 'c')))))`
+
+const ROUTINE = `json_build_object('name', proname, 'isNative', lanname IN ('c', 'internal'),
+  'body', CASE WHEN lanname IN ('sql', 'plpgsql') THEN coalesce(pg_get_function_sqlbody(p.oid), prosrc) END)`
+
+export const CATALOG_QUERY = `SELECT ${SCHEMA_VERSION} AS version,
+  to_json(ARRAY(SELECT ${RELATION} FROM ${RELATIONS} ORDER BY c.oid)) AS relations,
+  to_json(ARRAY(SELECT ${TABLE} FROM ${RELATIONS} AND relkind = 'r' ORDER BY c.oid)) AS tables,
+  to_json(ARRAY(SELECT ${ROUTINE} FROM pg_proc p JOIN pg_language l ON l.oid = prolang WHERE p.${USER_OBJECT} ORDER BY p.oid)) AS routines`
+
+/** The only row that {@link CATALOG_QUERY} returns. */
+export interface CatalogRow {
+  readonly version: string
+  readonly relations: readonly (Omit<Relation, 'table'> & { readonly kind: 'r' | 'p' | 'v' | 'm' | 'f' })[]
+  readonly tables: readonly Omit<Table, 'name'>[]
+  readonly routines: readonly (Routine & { readonly isNative: boolean })[]
+}
+
+/** `prefix` goes before the names of tables. If the server `isObserved`, it reports what native code does. */
+export function schemaOf(row: CatalogRow, prefix: string, isObserved: boolean): Schema {
+  const tables = row.tables.map((table) => ({ ...table, name: prefix + table.path.replaceAll('"', '') }))
+  const names = new Map(tables.map(({ id, name }) => [id, name]))
+  const relations = row.relations.map(({ kind, query, ...relation }) => ({
+    ...relation,
+    table: names.get(relation.id) ?? null,
+    query: kind === 'r' || kind === 'p' ? undefined : query,
+  }))
+  const routines = row.routines.filter(({ isNative }) => !(isNative && isObserved))
+  return { catalog: new Catalog('postgres', relations, routines), tables }
+}
