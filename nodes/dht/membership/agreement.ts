@@ -50,14 +50,25 @@ export function settleQuorums(dht: Dht): void {
   recordIdentity(state, ctx.disk)
 }
 
-/** Adds the quorums to a gossip message, unless this node has no ring or the receiver is too old to accept them. */
-export function withQuorums<Message extends GossipSyn | GossipAck>(
-  { quorums, standing, wordless }: DhtState,
+/**
+ * Adds the quorums to a gossip message, unless the receiver is too old to accept them. Events without quorums mark their
+ * sender as that old, and it is then never told the quorums. So a node outside a ring sends both or neither.
+ */
+export function withQuorums(
+  { quorums, hasAgreed, standing, wordless }: DhtState,
   to: NodeId,
-  message: Message,
-): Message {
+  message: GossipSyn | GossipAck,
+): GossipSyn | GossipAck {
+  if (wordless.has(to)) return message
   const isInRing = standing !== 'idle' && standing !== 'joining'
-  return isInRing && !wordless.has(to) ? (extended(message, { quorums }) as Message) : message
+  if (!isInRing && !showsEvents(message)) return message
+  if (isInRing || hasAgreed) return extended(message, { quorums })
+  if (message.type === 'GossipSyn') return { ...message, events: [] }
+  return { ...message, events: [], known: message.known && { ...message.known, events: [] } }
+}
+
+function showsEvents(message: GossipSyn | GossipAck): boolean {
+  return message.events.length > 0 || (message.type === 'GossipAck' && (message.known?.events.length ?? 0) > 0)
 }
 
 /** Reconciles quorum settings with a gossip partner. Returns false if they are incompatible. */

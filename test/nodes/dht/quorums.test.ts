@@ -50,6 +50,19 @@ describe('the replication settings of a ring', () => {
     })
   }
 
+  test('are adopted by a node that learned the membership and restarted before it joined', () => {
+    const optionsOf = (id: string): Partial<DhtOptions> => (id === 'n4' ? { insistsOn: 'nothing' } : TWO_COPIES)
+    const table = new Table({ nodes: [...FOUNDERS, 'n4'], founders: [...FOUNDERS, 'n4'], optionsOf })
+    table.world.inject({ kind: 'kill', node: 'n4', restartAfterMs: 10, disk: 'empty' })
+    table.runFor(2_000)
+    expect([table.state('n4').standing, membersAt(table, 'n4').length]).toEqual(['idle', FOUNDERS.length])
+    table.world.inject({ kind: 'kill', node: 'n4', restartAfterMs: 10 })
+    table.runFor(20)
+    table.begin('n4', { type: 'JOIN' })
+    table.world.run(table.world.nowMs + 2_000, () => table.state('n4').standing === 'member')
+    expect(table.state('n4')).toMatchObject({ standing: 'member', quorums: TWO_COPIES })
+  })
+
   test('prevent two rings with different settings from merging', () => {
     const table = new Table({ nodes: ['n1'] })
     table.join('m1', { seeds: [], ...ONE_COPY })
