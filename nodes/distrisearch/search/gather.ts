@@ -1,9 +1,10 @@
 import type { NodeId } from '../../../sim/machine/machine.ts'
 import type { Answer } from '../../dht/messages/requests.ts'
 import type { Member } from '../../dht/messages/member.ts'
+import { isDoubtful } from '../../dht/membership/doubt.ts'
 import { positionOf } from '../../dht/state/items.ts'
 import { fileKey, isLater, latestOf } from '../files/version.ts'
-import type { Seen } from '../messages/messages.ts'
+import type { Arc, Seen } from '../messages/messages.ts'
 import type { FoundFile, Search } from '../messages/requests.ts'
 import { nodeNameAt } from '../roster/holdings.ts'
 import { askStorage, type SearchNode } from '../state/search-node.ts'
@@ -56,17 +57,25 @@ function advance(node: SearchNode, gathering: Gathering): void {
 }
 
 function query(node: SearchNode, gathering: Gathering, part: Part): void {
-  const { state, ctx } = node
-  const { id, view, search, sections, parts } = gathering
-  const arcs = joined(part.sections.map((place) => sections[place]!.arc))
-  const { id: to, uri } = part.member
+  const { search, parts } = gathering
   parts.push(part)
-  if (to === state.storage.identity.id) {
+  if (part.member.id === node.state.storage.identity.id) {
+    const arcs = arcsOf(gathering, part)
     addResults(node, gathering, part, findHere(node, arcs, search), knowsAll(node, arcs, search))
     return
   }
   noteAsked(node, part.member)
-  ctx.send(uri, { type: 'Look', id, part: parts.length - 1, view, to, arcs, search })
+  sendLook(node, gathering, part)
+}
+
+function sendLook({ ctx }: SearchNode, gathering: Gathering, part: Part): void {
+  const { id, view, search, parts } = gathering
+  const { id: to, uri } = part.member
+  ctx.send(uri, { type: 'Look', id, part: parts.indexOf(part), view, to, arcs: arcsOf(gathering, part), search })
+}
+
+function arcsOf({ sections }: Gathering, part: Part): readonly Arc[] {
+  return joined(part.sections.map((place) => sections[place]!.arc))
 }
 
 function addResults(
@@ -105,11 +114,14 @@ export function onSeen(node: SearchNode, from: NodeId, { id, part: place, view, 
 export function onSearchTimer(node: SearchNode, id: number): void {
   const gathering = node.state.searches.get(id)
   if (gathering === undefined || gathering.lookUps !== null) return
-  giveUp(
-    node,
-    gathering.parts.filter(({ outcome }) => outcome === 'awaited'),
-  )
-  if (node.ctx.now >= gathering.untilMs) conclude(node, gathering)
+  const isOver = node.ctx.now >= gathering.untilMs
+  // No other replica can stand in if all are needed, so a member that seems alive is asked again.
+  const asksAgain = gathering.search.needsAllReplicas === true && !isOver
+  for (const part of gathering.parts.filter(({ outcome }) => outcome === 'awaited')) {
+    if (asksAgain && !isDoubtful(node.dht, part.member)) sendLook(node, gathering, part)
+    else giveUp(node, [part])
+  }
+  if (isOver) conclude(node, gathering)
   else advance(node, gathering)
 }
 

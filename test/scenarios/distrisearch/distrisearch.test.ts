@@ -42,3 +42,8 @@ test('a founding member that loses power during its first start still catches up
   )
   expect(executeRun(distriSearchRecovery, plan).violations).toEqual([])
 })
+
+test('a search that needs all replicas waits for one that is slower than the time after which others would stand in', () => {
+  const plan = planRun(distriSearchRecovery, 5, distriSearchRecovery.defaults)
+  expect(executeRun(distriSearchRecovery, plan).violations).toEqual([])
+})
