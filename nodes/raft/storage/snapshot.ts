@@ -53,7 +53,9 @@ export function restore(raft: Raft, snapshot: Snapshot, { sessions, data }: Snap
   const { state } = raft
   const { lastIndex } = snapshot
   state.snapshot = snapshot
-  state.sessions = raft.options.unopenedSessions ? sortByLastUse(sessions) : sessions
+  const { unopenedSessions, sessionTtlMs } = raft.options
+  // Sessions that never expire stay in order of creation. Sorting them would make this server's snapshots differ.
+  state.sessions = unopenedSessions && sessionTtlMs < Infinity ? sortByLastUse(sessions) : sessions
   state.data = raft.rules.restoredData(state.data, data)
   state.commitIndex = lastIndex
   state.lastApplied = lastIndex
