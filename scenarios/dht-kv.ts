@@ -97,7 +97,12 @@ function drawRequest(random: Random, writeShare: number, keys: readonly string[]
   return random.chance(DELETES) ? { action: 'delete', key, isBlind } : { action: 'put', key, value, isBlind }
 }
 
-function topology(input: ScenarioInput): Topology {
+/** `changed` overrides the options of all nodes, and `ofJoiners` those of the nodes that are not yet members. */
+export function dhtKvTopology(
+  input: ScenarioInput,
+  changed: Partial<DhtOptions> = {},
+  ofJoiners: Partial<DhtOptions> = {},
+): Topology {
   const { settings, operations, timeoutFactor = 1 } = input
   const choose = choicesFor(input)
   const servers = Array.from({ length: settings.nodes }, (_, place) => `n${place + 1}`)
@@ -117,16 +122,18 @@ function topology(input: ScenarioInput): Topology {
     maxItemsPerMessage: choose('items a message', [1, 100]),
     compactAfterBytes: choose('compact after', [2_000, Infinity]),
     collectAfterMs: timeoutFactor * 6_000,
+    ...changed,
   }
   const first = servers.slice(0, choose('first members', [3, 4, settings.nodes]))
   const disks = foundedDisks(first, tokens, choose('ring', RINGS))
+  const optionsOf = (id: string): Partial<DhtOptions> => (disks.has(id) ? options : { ...options, ...ofJoiners })
   const node = (id: string): NodeSpec => ({
     id,
     role: 'server',
-    machine: () => dhtNodeWithBug({ ...options, joinsAtStart: disks.has(id), bug: settings.bug }),
+    machine: () => dhtNodeWithBug({ ...optionsOf(id), joinsAtStart: disks.has(id), bug: settings.bug }),
     upgraded: () =>
       dhtNodeWithBug({
-        ...options,
+        ...optionsOf(id),
         joinsAtStart: disks.has(id),
         maxItemsPerMessage: 3,
         retryMs: timeoutFactor * 70,
@@ -186,7 +193,7 @@ export const dhtKv: Scenario = {
   system: 'dht',
   bugs: describeBugs(dhtBugs),
   workload,
-  topology,
+  topology: dhtKvTopology,
   adjustPlan: (plan, seed) =>
     Object.entries(DEFAULTS).every(([name, size]) => plan.settings[name as keyof Settings] === size)
       ? withHandoverRaces(plan, seed)

@@ -1,4 +1,4 @@
-import type { Scenario } from '../explore/scenario/scenario.ts'
+import type { Scenario, ScenarioInput, Topology } from '../explore/scenario/scenario.ts'
 import { checkpointBugs } from '../nodes/distrisearch/bugs/checkpoints.ts'
 import { checkpointClient, type CheckpointOperation } from '../nodes/distrisearch/client/checkpoint-client.ts'
 import { distriSearchProtocol } from '../nodes/distrisearch/messages/protocol.ts'
@@ -28,26 +28,28 @@ export const distriSearchCheckpoints: Scenario = {
       input: { action: 'checkpoint', node: `n${random.integer(1, settings.nodes)}` },
     }))
   },
-  topology: (input) => {
-    const { operations, settings, timeoutFactor = 1 } = input
-    const topology = distriSearch.topology(input)
-    const administrator = `c${ADMINISTRATOR + 1}`
-    const client = {
-      servers: Array.from({ length: settings.nodes }, (_, place) => `n${place + 1}`),
-      operations: operations.filter((operation) => operation.client === ADMINISTRATOR) as readonly object[],
-      serverTimeoutMs: timeoutFactor * SERVER_TIMEOUT_MS,
-      timeToRetryMs: timeoutFactor * TIME_TO_RETRY_MS,
-    } as { readonly operations: readonly CheckpointOperation[] } & Parameters<typeof checkpointClient>[0]
-    return {
-      ...topology,
-      // Markers need channels that keep their order.
-      protocol: distriSearchProtocol('stream'),
-      nodes: topology.nodes.map((node) =>
-        node.id === administrator ? { ...node, machine: () => checkpointClient(client) } : node,
-      ),
-    }
-  },
+  topology: (input) => withAdministrator(input, distriSearch.topology(input)),
   // The administrator completes fewer operations than the other clients.
   evidence: 0.2,
   properties: (settings) => [...distriSearch.properties(settings), checkpointsAreCuts, ...checkpointSightings],
+}
+
+/** Replaces the first client with one that takes checkpoints. */
+export function withAdministrator(input: ScenarioInput, topology: Topology): Topology {
+  const { operations, settings, timeoutFactor = 1 } = input
+  const administrator = `c${ADMINISTRATOR + 1}`
+  const client = {
+    servers: Array.from({ length: settings.nodes }, (_, place) => `n${place + 1}`),
+    operations: operations.filter((operation) => operation.client === ADMINISTRATOR) as readonly object[],
+    serverTimeoutMs: timeoutFactor * SERVER_TIMEOUT_MS,
+    timeToRetryMs: timeoutFactor * TIME_TO_RETRY_MS,
+  } as { readonly operations: readonly CheckpointOperation[] } & Parameters<typeof checkpointClient>[0]
+  return {
+    ...topology,
+    // Markers need channels that keep their order.
+    protocol: distriSearchProtocol('stream'),
+    nodes: topology.nodes.map((node) =>
+      node.id === administrator ? { ...node, machine: () => checkpointClient(client) } : node,
+    ),
+  }
 }

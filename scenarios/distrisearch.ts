@@ -19,6 +19,7 @@ import { searchBugs, searchNodeWithBug } from '../nodes/distrisearch/bugs/index.
 import { searchClient } from '../nodes/distrisearch/client/client.ts'
 import { PIECE_BYTES, type SearchInput, type SearchOperation } from '../nodes/distrisearch/client/operations.ts'
 import { distriSearchProtocol } from '../nodes/distrisearch/messages/protocol.ts'
+import type { SearchNodeConfiguration } from '../nodes/distrisearch/node.ts'
 import { heedsLatest } from '../nodes/distrisearch/properties/heeds-latest.ts'
 import { indexFollows } from '../nodes/distrisearch/properties/index-follows.ts'
 import {
@@ -40,6 +41,7 @@ import { statusProperties } from '../nodes/distrisearch/properties/statuses.ts'
 import { breakersFollowAnswers } from '../nodes/distrisearch/properties/breakers.ts'
 import { catchesUpFirst, catchUpEnds } from '../nodes/distrisearch/properties/catches-up.ts'
 import { recoveryBugs } from '../nodes/distrisearch/bugs/recovery.ts'
+import { searchNodeWords } from './summaries/distrisearch.ts'
 import { SETTLED_AFTER_MS, withRecoverySearches } from './plans/recovery-searches.ts'
 
 const CALM_AT = 0.36
@@ -98,9 +100,9 @@ function fileOf(random: Random, client: number): string {
   return `c${client + 1}/${random.pick(FILES)}`
 }
 
-function topology(
+export function searchTopology(
   { settings, operations, choose, timeoutFactor = 1 }: ScenarioInput,
-  features: { readonly catchesUp?: boolean; readonly phiThreshold?: number } = {},
+  features: Pick<SearchNodeConfiguration, 'catchesUp' | 'phiThreshold' | 'computer'> = {},
 ): Topology {
   const servers = Array.from({ length: settings.nodes }, (_, place) => `n${place + 1}`)
   const tokens = choose('tokens', [1, 2, 3])
@@ -208,7 +210,7 @@ export const distriSearch: Scenario = {
   calmAt: CALM_AT,
   bugs: describeBugs(searchBugs),
   workload,
-  topology,
+  topology: searchTopology,
   faults: {
     quorumRole: 'server',
     emptyDiskRoles: ['server', 'client'],
@@ -252,9 +254,12 @@ export const distriSearch: Scenario = {
   ],
   // Clients spend much of the fault phase waiting. A threshold near the median, 0.7, would fail short sweeps by chance.
   evidence: 0.4,
+  nodeWords: searchNodeWords,
   // The full-text index lives outside the machine state.
   hiddenState: true,
 }
+
+export const AS_DEPLOYED = { catchesUp: true, phiThreshold: 8 } as const
 
 /** Adds what deployed nodes do: they catch up after an absence, and rate each other by phi-accrual detection. */
 export const distriSearchRecovery: Scenario = {
@@ -263,7 +268,7 @@ export const distriSearchRecovery: Scenario = {
   about: 'Replicated file store whose nodes catch up after a restart before they answer searches',
   bugs: describeBugs(recoveryBugs),
   adjustPlan: withRecoverySearches,
-  topology: (input) => topology(input, { catchesUp: true, phiThreshold: 8 }),
+  topology: (input) => searchTopology(input, AS_DEPLOYED),
   properties: (settings) => [
     // The status checks assume a fixed timeout.
     ...distriSearch.properties(settings).filter((property) => !STATUS_PROPERTIES.includes(property)),

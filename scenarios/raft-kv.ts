@@ -110,7 +110,11 @@ function command(
   }
 }
 
-function topology({ settings, operations, choose, timeless = false, timeoutFactor = 1 }: ScenarioInput): Topology {
+/** `changed` overrides the servers' options. */
+export function raftKvTopology(
+  { settings, operations, choose, timeless = false, timeoutFactor = 1 }: ScenarioInput,
+  changed: Partial<RaftOptions> = {},
+): Topology {
   const servers = Array.from({ length: settings.nodes }, (_, place) => `n${place + 1}`)
   const serverTimeoutMs = timeoutFactor * choose('server timeout', [60, 150, 400])
   const timeToRetryMs = timeoutFactor * choose('time to retry', [400, 2_000])
@@ -150,6 +154,7 @@ function topology({ settings, operations, choose, timeless = false, timeoutFacto
     // Both depend on the time since the last message from a leader.
     preVote: !timeless && !plain,
     checkQuorum: !timeless && !plain,
+    ...changed,
   }
   return {
     protocol: raftProtocol(
@@ -252,7 +257,7 @@ export const raftKv: Scenario = {
     ...(nodes === undefined ? {} : { settings: { nodes } }),
   })),
   workload,
-  topology,
+  topology: raftKvTopology,
   // A server that has lost its disk stays down. Servers never get an old disk, because Raft cannot tolerate forgotten
   // votes and entries.
   faults: {

@@ -129,7 +129,7 @@ export class Viewer {
       ),
       branch: session.current,
       fields: lesson?.fields,
-      nodeWords: lesson?.nodeWords,
+      nodeWords: lesson?.nodeWords ?? (lesson?.fields === undefined ? keeper.scenario.nodeWords : undefined),
       areWordsBeside: lesson?.areWordsBeside,
       propertyLabels: lesson?.propertyLabels,
       foldHeartbeats: this.foldHeartbeats,

@@ -57,6 +57,6 @@ function sparing(entry: Unnumbered, joining: readonly NodeId[]): Unnumbered {
   return when?.spares === undefined ? entry : { ...entry, when: { ...when, spares: [...when.spares, ...joining] } }
 }
 
-function causesPermanentLoss(entry: Unnumbered): boolean {
+export function causesPermanentLoss(entry: Unnumbered): boolean {
   return entry.forGood === true || ('disk' in entry && entry.disk !== undefined && entry.disk !== 'kept')
 }

@@ -148,6 +148,7 @@ const wholeScenario = record({
     hiddenState: aFlag,
     abstraction: aFunction,
     explainTrace: aFunction,
+    nodeWords: aFunction,
     real: aRecord,
     ...common,
   },

@@ -197,6 +197,9 @@ function onAnswer(client: DhtClientConfiguration, state: ClientState, ctx: Ctx, 
     ctx.history.ok(id, { values, isComplete: answer.isComplete === true })
   } else if (answer.status === 200) {
     ctx.history.ok(id, { attempts: state.attempts + (answer.repeats ?? 0) })
+  } else if (answer.status === 413 && state.attempts + (answer.repeats ?? 0) > 1) {
+    // The key had no room for this attempt, but an earlier one may have been stored.
+    ctx.history.info(id, answer.message)
   } else {
     ctx.history.fail(id, answer.message)
   }

@@ -108,7 +108,7 @@ function* scenes(run: ExportedRun, title: string): Generator<Scene> {
       branches: [''],
       branch: 0,
       fields: undefined,
-      nodeWords: undefined,
+      nodeWords: scenario.nodeWords,
       story: told.length > 0 || happened === undefined ? told : [`#${event}  ${eventLine(happened, telling)}`],
       isStoryWhole,
       keys: 'petrel replay --watch steps through this run',

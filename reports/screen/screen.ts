@@ -225,17 +225,24 @@ export function comingAt(frame: Frame): readonly Coming[] {
   return [...messages, ...timers].sort((a, b) => a.atMs - b.atMs)
 }
 
+/** Fits most delays, so that the column rarely moves. */
+const MIN_DELAY_WIDTH = 12
+
 function comingLines(
   { next, trace }: ScreenView,
   frame: Frame,
   roles: ReadonlyMap<string, Role>,
   height: number,
 ): readonly Line[] {
-  const lines = comingAt(frame).map((coming, index): Line => {
+  const pending = comingAt(frame)
+  const delays = pending.map(({ atMs }) =>
+    atMs === Infinity ? 'not yet' : `in ${duration(Math.max(0, atMs - frame.atMs))}`,
+  )
+  const delayWidth = delays.reduce((width, { length }) => Math.max(width, length + 1), MIN_DELAY_WIDTH)
+  const lines = pending.map((coming, index): Line => {
     const isChosen = index === next
-    const inMs = coming.atMs === Infinity ? 'not yet' : `in ${duration(Math.max(0, coming.atMs - frame.atMs))}`
     return {
-      text: `${isChosen ? '>' : ' '}${inMs.padEnd(12)}${comingWords(coming, roles, trace)}`,
+      text: `${isChosen ? '>' : ' '}${delays[index]!.padEnd(delayWidth)}${comingWords(coming, roles, trace)}`,
       tone: isChosen ? 'bold' : undefined,
     }
   })

@@ -6,6 +6,7 @@ import type { Trace } from '../../sim/events/trace.ts'
 import { redactorOf } from '../activity/readable.ts'
 import { detailWords } from '../text/data.ts'
 import { wrap } from '../text/text.ts'
+import { plural } from '../text/words.ts'
 import { type Role, roleWords } from '../trace/roles.ts'
 import type { Line } from './line.ts'
 
@@ -30,6 +31,8 @@ export interface StateView {
 const Rank = { essential: 0, state: 1, client: 2, property: 3, heading: 4, branch: 5, detail: 6 } as const
 const MAIN_FIELDS = 6
 const MAX_FIELDS = 24
+/** More properties than this are counted instead of listed, because they would push the nodes off the screen. */
+const MAX_LISTED_PROPERTIES = 8
 const INDENT = '    '
 
 type RankedLine = Line & { readonly rank: number }
@@ -96,12 +99,15 @@ function propertyLines(view: StateView, { broken }: Frame, width: number): reado
   const others = properties.filter(({ name }) => !violated.some((one) => one === name || one.startsWith(`${name}(`)))
   const label = (name: string): string => propertyLabel(view.propertyLabels, name) ?? name
   const isOver = event === playback.length
+  const waiting = others.filter(({ missing }) => missing !== undefined && !isOver)
+  const summary = { name: plural(others.length - waiting.length, 'property', 'properties'), missing: undefined }
+  const listed = others.length > MAX_LISTED_PROPERTIES ? [summary, ...waiting] : others
   return [
     { text: 'PROPERTIES', tone: 'bold', rank: Rank.heading },
     ...violated
       .flatMap((name) => wrap(` VIOLATED ${label(name)}`, width, INDENT.length))
       .map((text): RankedLine => ({ text, tone: 'red', rank: Rank.essential })),
-    ...others.map(({ name, missing }): RankedLine => {
+    ...listed.map(({ name, missing }): RankedLine => {
       if (missing !== undefined && !isOver) return { text: ` not yet ${label(name)}`, rank: Rank.property }
       return { text: ` ${isOver ? 'ok' : 'so far ok'} ${label(name)}`, tone: 'green', rank: Rank.property }
     }),

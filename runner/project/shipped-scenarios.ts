@@ -12,6 +12,7 @@ const RAFT = ['raft', 'dictionary']
 const DHT = ['dht', 'gossip', 'merkle', 'ring', 'versions']
 const DISTRISEARCH = ['distrisearch', 'full-text']
 const COFFEE_SHOP = ['pipeline', 'coffee-shop']
+const BIKE_RIDES = ['pipeline', 'bike-rides']
 
 /** All scenarios that come with Petrel. */
 export const shippedScenarios: readonly ShippedScenario[] = [
@@ -57,7 +58,7 @@ export const shippedScenarios: readonly ShippedScenario[] = [
   },
   {
     name: 'bike-rides',
-    folders: ['pipeline', 'bike-rides'],
+    folders: BIKE_RIDES,
     load: async () => (await import('../../scenarios/pipelines/bike-rides.ts')).bikeRides,
   },
   {
@@ -69,6 +70,31 @@ export const shippedScenarios: readonly ShippedScenario[] = [
     name: 'distrisearch-recovery',
     folders: DISTRISEARCH,
     load: async () => (await import('../../scenarios/distrisearch.ts')).distriSearchRecovery,
+  },
+  {
+    name: 'raft-kv-overlaps',
+    folders: RAFT,
+    load: async () => (await import('../../scenarios/overlaps/raft-kv.ts')).raftKvOverlaps,
+  },
+  {
+    name: 'dht-kv-overlaps',
+    folders: DHT,
+    load: async () => (await import('../../scenarios/overlaps/dht-kv.ts')).dhtKvOverlaps,
+  },
+  {
+    name: 'distrisearch-overlaps',
+    folders: DISTRISEARCH,
+    load: async () => (await import('../../scenarios/overlaps/distrisearch.ts')).distriSearchOverlaps,
+  },
+  {
+    name: 'coffee-shop-overlaps',
+    folders: COFFEE_SHOP,
+    load: async () => (await import('../../scenarios/overlaps/pipelines.ts')).coffeeShopOverlaps,
+  },
+  {
+    name: 'bike-rides-overlaps',
+    folders: BIKE_RIDES,
+    load: async () => (await import('../../scenarios/overlaps/pipelines.ts')).bikeRidesOverlaps,
   },
 ]
 

@@ -7,7 +7,7 @@ import { gatewayBugs, pipelineBugs } from '../../nodes/pipeline/bugs/index.ts'
 import type { ClientTable } from '../../nodes/pipeline/client/uploads.ts'
 import { clientTable } from '../../nodes/pipeline/trial/plain-computation.ts'
 import { randomStream } from '../../sim/random/random.ts'
-import { pipelineScenario } from './pipeline-scenario.ts'
+import { pipelineScenario, type PipelineTrial } from './pipeline-scenario.ts'
 
 type MadeRides = {
   readonly seed: number
@@ -30,10 +30,7 @@ export function tablesOf({ seed, cities, trips: count, tripsFirst }: MadeRides):
   return tripsFirst ? tables.reverse() : tables
 }
 
-/** The pipeline over bike rides, whose gateway may lose its disk. */
-export const bikeRides: Scenario = pipelineScenario({
-  name: 'bike-rides',
-  about: 'A pipeline of streaming joins that stays exact even if the gateway loses its disk',
+export const bikeRidesTrial: Omit<PipelineTrial<MadeRides>, 'name' | 'about' | 'bugs'> = {
   pipeline: (instances) => bikeRidesPipeline({ instances }),
   computation: () => bikeRidesTally(),
   drawInput: (random) => ({
@@ -43,6 +40,13 @@ export const bikeRides: Scenario = pipelineScenario({
     tripsFirst: random.chance(0.5),
   }),
   tablesOf,
+}
+
+/** The pipeline over bike rides, whose gateway may lose its disk. */
+export const bikeRides: Scenario = pipelineScenario({
+  ...bikeRidesTrial,
+  name: 'bike-rides',
+  about: 'A pipeline of streaming joins that stays exact even if the gateway loses its disk',
   bugs: [...pipelineBugs, ...gatewayBugs].sort((one, other) => (one.id < other.id ? -1 : 1)),
   losesGateway: true,
 })

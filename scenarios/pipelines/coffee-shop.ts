@@ -10,7 +10,7 @@ type Sales = Readonly<Parameters<typeof madeTables>[0] & { seed: number }>
 
 const MONTHS = ['2023-12', '2024-06', '2024-07', '2025-12', '2026-01']
 
-const trial: Omit<PipelineTrial<Sales>, 'name' | 'about' | 'bugs'> = {
+export const coffeeShopTrial: Omit<PipelineTrial<Sales>, 'name' | 'about' | 'bugs'> = {
   pipeline: (instances) => coffeeShopPipeline({ instances }),
   computation: () => new Tally(),
   drawInput: (random) => {
@@ -28,7 +28,7 @@ const trial: Omit<PipelineTrial<Sales>, 'name' | 'about' | 'bugs'> = {
 
 /** The coffee shop's pipeline. */
 export const coffeeShop: Scenario = pipelineScenario({
-  ...trial,
+  ...coffeeShopTrial,
   name: 'coffee-shop',
   about: 'A data pipeline that counts each row exactly once, whichever node crashes',
   bugs: pipelineBugs,
@@ -37,7 +37,7 @@ export const coffeeShop: Scenario = pipelineScenario({
 
 /** The same pipeline with its self-checks on. */
 export const pipelineRecovery: Scenario = pipelineScenario({
-  ...trial,
+  ...coffeeShopTrial,
   name: 'pipeline-recovery',
   about: 'The coffee-shop pipeline restarts its sessions when the broker loses its disk',
   bugs: [],

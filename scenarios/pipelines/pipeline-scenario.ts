@@ -6,18 +6,20 @@ import type {
   Settings,
   Topology,
 } from '../../explore/scenario/scenario.ts'
-import { messageBroker } from '../../nodes/broker/broker.ts'
+import { type BrokerConfiguration, messageBroker } from '../../nodes/broker/broker.ts'
 import { type PipelineBug, pipelineWorkerWithBug, pipelineGatewayWithBug } from '../../nodes/pipeline/bugs/index.ts'
 import { allSent, gatewayLost, pipelineProperties, brokerLost } from '../../nodes/pipeline/checks/properties.ts'
 import { pipelineClient } from '../../nodes/pipeline/client/client.ts'
 import { batchesOf, type ClientTable, type Upload } from '../../nodes/pipeline/client/uploads.ts'
 import type { Pipeline } from '../../nodes/pipeline/declaration/pipeline.ts'
 import { pipelineProtocol } from '../../nodes/pipeline/gateway/protocol.ts'
+import type { GatewayOptions } from '../../nodes/pipeline/gateway/state.ts'
 import { answersRight } from '../../nodes/pipeline/trial/answers-right.ts'
 import type { PlainComputation } from '../../nodes/pipeline/trial/plain-computation.ts'
 import type { PlainData, Random } from '../../sim/machine/machine.ts'
 import { describeBugs } from '../../nodes/planted-bug.ts'
 import { planOf } from '../../nodes/pipeline/declaration/plan.ts'
+import { pipelineNodeWords } from '../summaries/pipeline.ts'
 import { explainTrace } from './explain-trace.ts'
 
 /** The role of all stateful nodes. Their disks are not replicated, so none may be lost permanently. */
@@ -30,6 +32,11 @@ const DURATION_MS = 36_000
 const CALM_AT = 9_000 / DURATION_MS
 /** No session starts after this fraction of the run, so that all can finish. */
 const LAST_OPERATION_AT = 6_900 / DURATION_MS
+
+export interface Tuning {
+  readonly pipeline: Partial<GatewayOptions>
+  readonly broker: BrokerConfiguration
+}
 
 /** A pipeline, and what its clients send. */
 export interface PipelineTrial<Input> extends Pick<Scenario, 'name' | 'about'> {
@@ -45,6 +52,8 @@ export interface PipelineTrial<Input> extends Pick<Scenario, 'name' | 'about'> {
   readonly losesBroker?: boolean
   /** Whether a second copy of a worker may be started, as if the first were wrongly considered dead. */
   readonly copiesWorkers?: boolean
+  /** Overrides options of the workers and the gateway, and of the broker. */
+  readonly tune?: (input: ScenarioInput) => Tuning
 }
 
 /** Concurrent clients while any node can crash. Each must get the same results as a single-process computation. */
@@ -76,6 +85,7 @@ export function pipelineScenario<Input extends { readonly [field: string]: Plain
       ...(trial.losesBroker === true ? [brokerLost] : []),
     ],
     evidence: 0.5,
+    nodeWords: pipelineNodeWords,
     explainTrace: (trace, violation) => explainTrace(planOf(trial.pipeline(1)), trace, violation),
     real: { looksInside: true, clientsFinish: allSent, operations: 60, broker: BROKER },
   }
@@ -98,6 +108,7 @@ function topology<Input>(trial: PipelineTrial<Input>, input: ScenarioInput): Top
   const { settings, operations, choose, timeoutFactor = 1 } = input
   // Each instance needs a worker.
   const pipeline = trial.pipeline(Math.min(settings.nodes, choose('instances', [1, 2])))
+  const tuning = trial.tune?.(input)
   const options = {
     broker: BROKER,
     prefetch: choose('prefetch', [4, 16]),
@@ -110,6 +121,7 @@ function topology<Input>(trial: PipelineTrial<Input>, input: ScenarioInput): Top
     deliveryLimit: 1_000,
     selfChecks: trial.losesBroker === true,
     bug: settings.bug,
+    ...tuning?.pipeline,
   } as const
   const gatewayOptions = {
     ...options,
@@ -132,7 +144,7 @@ function topology<Input>(trial: PipelineTrial<Input>, input: ScenarioInput): Top
   return {
     protocol: pipelineProtocol,
     nodes: [
-      { id: BROKER, role: trial.losesBroker === true ? BROKER : SERVER, machine: () => messageBroker() },
+      { id: BROKER, role: trial.losesBroker === true ? BROKER : SERVER, machine: () => messageBroker(tuning?.broker) },
       { id: GATEWAY, role: trial.losesGateway === true ? GATEWAY : SERVER, machine: () => gateway },
       ...Array.from({ length: settings.nodes }, (_, place) => workerOf(place)),
       ...Array.from({ length: settings.clients }, (_, place): NodeSpec => {

@@ -1,6 +1,8 @@
 import { hasAnswer, type History, type Operation } from '../../../checks/history.ts'
 import { afterwards, type Breach, type ClusterView, type HistoryProperty, inHistory } from '../../../checks/property.ts'
-import type { KeptSiblings } from '../state/kept-value.ts'
+import { crc32 } from '../../../sim/encoding/checksum.ts'
+import { utf8Length, writeUtf8 } from '../../../sim/encoding/utf8.ts'
+import { isFiled, type KeptSiblings, type KeptValue } from '../state/kept-value.ts'
 import type { DhtInput } from '../client.ts'
 import { dhtState } from './dht-state.ts'
 import { isFullyHealed } from '../../failure-detection/ground-truth.ts'
@@ -136,7 +138,7 @@ export const nothingLost: HistoryProperty = afterwards('no acknowledged write is
     const current = copies
       .flatMap(({ versions }) => versions)
       .filter((version) => !copies.some((copy) => hasReplaced(copy, version)))
-    const values = new Set(current.map(({ value }) => value).filter((value) => typeof value === 'string'))
+    const values = new Set(current.flatMap(({ value }) => textOf(value, keyHistory.writes)))
     const lost = keyHistory.writes.find(
       (write) =>
         write.outcome === 'ok' && write.input.action === 'put' && !isAccountedFor(keyHistory, write, values, Infinity),
@@ -149,6 +151,18 @@ export const nothingLost: HistoryProperty = afterwards('no acknowledged write is
   }
   return undefined
 })
+
+/** The text of a stored value. One in a file is recognised by its checksum, unless the node has found the file lost. */
+function textOf(value: KeptValue | null, writes: History<DhtInput>): readonly string[] {
+  if (typeof value === 'string') return [value]
+  if (!isFiled(value) || value.isLost === true) return []
+  const written = writes.flatMap(({ input }) => (input.action === 'put' ? [input.value] : []))
+  return written.filter((text) => {
+    const bytes = new Uint8Array(utf8Length(text))
+    writeUtf8(text, bytes, 0)
+    return crc32(bytes) === value.checksum
+  })
+}
 
 function keptByKey(view: ClusterView): ReadonlyMap<string, readonly KeptSiblings[]> {
   const kept = new Map<string, readonly KeptSiblings[]>()

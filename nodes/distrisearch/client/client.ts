@@ -27,7 +27,7 @@ export interface SearchClientConfiguration {
 
 type ClientTimer = 'next' | 'retry' | 'give up'
 
-interface ClientState {
+export interface SearchClientState {
   /** The index of the next operation in the workload. */
   next: number
   /** The offset from workload time to this incarnation's clock. */
@@ -47,6 +47,8 @@ interface ClientState {
   readonly pieces: Uint8Array[]
   /** The id of the upload for which a chunk was not found. */
   missing: string
+  /** The latest answer to a search, for the terminal viewer. */
+  lastSearch?: { readonly files: number; readonly isWhole: boolean }
 }
 
 type Ctx = ClientContext<SearchNodeMessage, ClientTimer>
@@ -61,7 +63,7 @@ const LATE_MS = 2_500
 /** A client that runs its operations sequentially. Each step goes to a random node and is retried on another. */
 export function searchClient(
   client: SearchClientConfiguration,
-): ClientMachine<ClientState, SearchNodeMessage, ClientTimer> {
+): ClientMachine<SearchClientState, SearchNodeMessage, ClientTimer> {
   return {
     start: (ctx) => start(client, ctx),
     onMessage: (state, ctx, from, message) => {
@@ -86,13 +88,13 @@ export function searchClient(
   }
 }
 
-function start(client: SearchClientConfiguration, ctx: Ctx): ClientState {
+function start(client: SearchClientConfiguration, ctx: Ctx): SearchClientState {
   const { operations } = client
   // Resume after the last operation that was started, so that skipped operations stay skipped.
   let next = operations.length
   while (next > 0 && !ctx.history.begun(operations[next - 1]!.id)) next--
   const shiftMs = next > 0 && next < operations.length ? -operations[next]!.atMs : 0
-  const state: ClientState = {
+  const state: SearchClientState = {
     next,
     shiftMs,
     current: null,
@@ -110,12 +112,12 @@ function start(client: SearchClientConfiguration, ctx: Ctx): ClientState {
   return state
 }
 
-function awaitNext(client: SearchClientConfiguration, state: ClientState, ctx: Ctx): void {
+function awaitNext(client: SearchClientConfiguration, state: SearchClientState, ctx: Ctx): void {
   const operation = client.operations[state.next]
   if (operation !== undefined) ctx.setTimer('next', Math.max(0, operation.atMs + state.shiftMs - ctx.now))
 }
 
-function begin(client: SearchClientConfiguration, state: ClientState, ctx: Ctx): void {
+function begin(client: SearchClientConfiguration, state: SearchClientState, ctx: Ctx): void {
   const { operations } = client
   while (state.next < operations.length && operations[state.next]!.atMs < ctx.now - state.shiftMs - LATE_MS)
     state.next++
@@ -133,14 +135,14 @@ function begin(client: SearchClientConfiguration, state: ClientState, ctx: Ctx):
 }
 
 /** Whether a retry is safe. A write without its own revision number would create a second version. */
-function mayRepeat({ step, isOpen, upload }: ClientState, input: SearchInput): boolean {
+function mayRepeat({ step, isOpen, upload }: SearchClientState, input: SearchInput): boolean {
   const isPiece = upload !== null && step < upload.pieces.length
   return !isOpen || isPiece || !('isNumbered' in input) || input.isNumbered
 }
 
 function sendRequest(
   client: SearchClientConfiguration,
-  state: ClientState,
+  state: SearchClientState,
   ctx: Ctx,
   operation: SearchOperation,
 ): void {
@@ -165,7 +167,7 @@ function sendRequest(
  */
 function serverFor(
   { servers }: SearchClientConfiguration,
-  { server, attempts, silent }: ClientState,
+  { server, attempts, silent }: SearchClientState,
   ctx: Ctx,
   { id, input }: SearchOperation,
 ): NodeId {
@@ -180,7 +182,7 @@ function serverFor(
 
 type FileInput = Exclude<SearchInput, { readonly node: NodeId }>
 
-function requestFor({ step, upload: own, file, pieces }: ClientState, id: number, input: FileInput): FileRequest {
+function requestFor({ step, upload: own, file, pieces }: SearchClientState, id: number, input: FileInput): FileRequest {
   if (input.action === 'search') {
     return {
       type: 'SEARCH',
@@ -204,7 +206,7 @@ function requestFor({ step, upload: own, file, pieces }: ClientState, id: number
 
 function onResponse(
   client: SearchClientConfiguration,
-  state: ClientState,
+  state: SearchClientState,
   ctx: Ctx,
   id: number,
   answer: FileAnswer,
@@ -232,7 +234,11 @@ function onResponse(
 }
 
 /** Returns the operation's output, `goes on` if it has more steps, or undefined if it failed. */
-function outputOf(state: ClientState, { input }: SearchOperation, answer: FileAnswer): object | 'goes on' | undefined {
+function outputOf(
+  state: SearchClientState,
+  { input }: SearchOperation,
+  answer: FileAnswer,
+): object | 'goes on' | undefined {
   const { status } = answer
   switch (input.action) {
     case 'upload':
@@ -243,6 +249,7 @@ function outputOf(state: ClientState, { input }: SearchOperation, answer: FileAn
     case 'search': {
       const { hits = [], isWhole = false } = answer
       const files = hits.map(({ node, path, upload }) => [`${node}/${path}`, operationOf(upload)])
+      state.lastSearch = { files: files.length, isWhole }
       return status === 200 ? { files, isWhole } : undefined
     }
     default:
@@ -250,7 +257,7 @@ function outputOf(state: ClientState, { input }: SearchOperation, answer: FileAn
   }
 }
 
-function downloaded(state: ClientState, { status, file, bytes }: FileAnswer): object | 'goes on' | undefined {
+function downloaded(state: SearchClientState, { status, file, bytes }: FileAnswer): object | 'goes on' | undefined {
   if (state.file === null) {
     if (status === 404) return { upload: null, isWhole: true }
     if (file === undefined) return undefined
@@ -272,14 +279,19 @@ function downloaded(state: ClientState, { status, file, bytes }: FileAnswer): ob
 }
 
 /** Ends an operation that timed out. A read fails, but any other operation may still take effect. */
-function giveUp(client: SearchClientConfiguration, state: ClientState, ctx: Ctx, { id, input }: SearchOperation): void {
+function giveUp(
+  client: SearchClientConfiguration,
+  state: SearchClientState,
+  ctx: Ctx,
+  { id, input }: SearchOperation,
+): void {
   const isReading = input.action === 'search' || input.action === 'download'
   if (isReading) ctx.history.fail(id, 'no answer in time')
   else ctx.history.info(id, 'no answer in time')
   finish(client, state, ctx)
 }
 
-function finish(client: SearchClientConfiguration, state: ClientState, ctx: Ctx): void {
+function finish(client: SearchClientConfiguration, state: SearchClientState, ctx: Ctx): void {
   state.current = null
   ctx.cancelTimer('retry')
   ctx.cancelTimer('give up')

@@ -1,0 +1,15 @@
+import { expect, test } from 'vitest'
+import { SweepMerge, sweepSeeds } from '../../explore/sweep/sweep.ts'
+import { shippedScenarios } from '../../runner/project/shipped-scenarios.ts'
+import { EXTENDED, sized } from '../support/extended.ts'
+
+const OVERLAPS = shippedScenarios.filter(({ name }) => name.endsWith('-overlaps'))
+
+test.each(OVERLAPS)('$name passes, and a long sweep reaches every overlap', { timeout: 600_000 }, async ({ load }) => {
+  const scenario = await load()
+  const merge = new SweepMerge(scenario, scenario.defaults)
+  merge.add(sweepSeeds(scenario, { settings: scenario.defaults }, 1, sized(1, 200)))
+  const { failures, neverSeen } = merge.totals()
+  expect(failures).toEqual([])
+  if (EXTENDED) expect(neverSeen).toEqual([])
+})
