@@ -13,6 +13,9 @@ import { lesson as hashRing } from './11-hash-ring.ts'
 import { lesson as gossip } from './12-gossip.ts'
 import { lesson as replication } from './13-replication.ts'
 import { lesson as circuitBreaker } from './14-circuit-breaker.ts'
+import { lesson as coffeeShop } from './15-coffee-shop.ts'
+import { lesson as bikeRides } from './16-bike-rides.ts'
+import { lesson as distriSearch } from './17-distrisearch.ts'
 
 /** Keyed by the number passed to `petrel learn`. */
 export const lessons: ReadonlyMap<number, Lesson> = new Map([
@@ -30,4 +33,7 @@ export const lessons: ReadonlyMap<number, Lesson> = new Map([
   [12, gossip],
   [13, replication],
   [14, circuitBreaker],
+  [15, coffeeShop],
+  [16, bikeRides],
+  [17, distriSearch],
 ])

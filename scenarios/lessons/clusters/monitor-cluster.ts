@@ -30,7 +30,7 @@ export interface MonitorCluster {
 }
 
 /** Much shorter than in production, but with few enough messages for a class to follow. */
-const TIMES = {
+export const MONITOR_TIMES = {
   heartbeatMs: 100,
   leaderTimeoutMs: 250,
   answerTimeoutMs: 50,
@@ -53,7 +53,7 @@ export function monitorCluster(cluster: MonitorCluster): { readonly scenario: Sc
   })
   const topology = ({ settings, operations }: ScenarioInput): Topology => {
     const nodes = workers.map((node) => ({ node, supervisor: node }))
-    const configuration = { monitors, nodes, ...TIMES, ...variants[settings.bug ?? first!] }
+    const configuration = { monitors, nodes, ...MONITOR_TIMES, ...variants[settings.bug ?? first!] }
     return {
       protocol: trialProtocol,
       nodes: [

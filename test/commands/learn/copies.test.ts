@@ -6,12 +6,15 @@ import { ROOT } from '../../support/compiler.ts'
 
 const FOLDER = join(ROOT, 'scenarios', 'lessons')
 
-test('every lesson compiles with imports from petrel alone, so teachers can copy it', () => {
+const entryOf = (path: string): string =>
+  /(?:coffee-shop|bike-rides|search)-cluster/.test(path) ? 'petrel/lessons' : 'petrel'
+
+test('every lesson compiles with imports from the package alone, so teachers can copy it', () => {
   const copies = readdirSync(FOLDER)
     .filter((name) => /^\d/.test(name))
     .map((fileName) => {
       const own = readFileSync(join(FOLDER, fileName), 'utf8')
-      const code = `${own.replace(/from '\.[^']*'/g, "from 'petrel'")}\nexport default lesson\n`
+      const code = `${own.replace(/from '(\.[^']*)'/g, (_, path: string) => `from '${entryOf(path)}'`)}\nexport default lesson\n`
       return { language: 'ts', options: [], fileName, code, line: 1 }
     })
   expect(copies.length).toBeGreaterThan(5)
