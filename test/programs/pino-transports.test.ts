@@ -37,3 +37,8 @@ test.each(['', 'await sleep(100)'])('lines logged just before process.exit are n
 test('an error in a transport fails the run', async () => {
   expect((await logging(`{ target: './broken.js' }`, '')).findings).toMatchObject([{ summary: 'Error: no sink' }])
 })
+
+test('a fatal error that is logged just before process.exit is printed', async () => {
+  const world = await logging('undefined', `log.fatal('no key'); process.exit(1)`)
+  expect(output(world)).toContain('{"level":60,"text":"no key"}')
+})

@@ -44,8 +44,14 @@ export function onDescriptors(files: FileSystem, descriptors: Descriptors) {
   }
   function* writeFrom(descriptor: number, parts: readonly Uint8Array[], position: number | null): Work<number> {
     const length = parts.reduce((sum, part) => sum + part.length, 0)
-    const write = (open: OpenFile): boolean =>
-      descriptors.write(open, parts.length === 1 ? parts[0]! : Buffer.concat(parts), position)
+    const write = (file: OpenFile): boolean =>
+      descriptors.write(file, parts.length === 1 ? parts[0]! : Buffer.concat(parts), position)
+    const open = descriptors.find(descriptor)
+    // A pool thread prints before `process.exit` has finished. Loggers such as pino rely on that for a fatal error.
+    if (open?.path === '/dev/stdout' || open?.path === '/dev/stderr') {
+      asCall('write', () => write(open))
+      return yield* on(descriptor, 'write', () => length, length)
+    }
     if (yield* on(descriptor, 'write', write, length)) yield* sync(descriptor, 'write')
     return length
   }
