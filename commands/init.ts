@@ -9,7 +9,13 @@ import { devContainerScaffold } from './init-dev-container.ts'
 import { CONFIG, MODULE_FOLDER, PACKAGE, SYSTEM, TEST } from './init-templates.ts'
 import { type PackageFile, readPackage } from './service/package-file.ts'
 import { type Scaffold, serviceScaffold } from './service/scaffold.ts'
-import type { Trial } from './service/trial.ts'
+import type { Trial } from './service/repair.ts'
+
+const SERVICE_ADVICE = [
+  'Edit the request and the last assertion in the test to check something that must hold for your service.',
+  'Add petrel-reports/ to .gitignore: failed tests write their reports there.',
+  '',
+]
 
 /** Adds a starter test and its supporting files to a project. Existing files are never overwritten. */
 export async function initCommand(
@@ -41,13 +47,9 @@ export async function initCommand(
   if (options.json !== true && trial) print(trialText(trial))
   const found = trial && { obstacles: trial.obstacles, notes: [...trial.notes] }
   if (options.json === true) printJson({ schema: 1, command: 'init', written, kept, next, ...found })
-  else print(words(written, kept, next))
+  else print(words(written, kept, trial ? SERVICE_ADVICE : [], next))
   if (options.json !== true && options.service === undefined && project?.scripts?.['start'] !== undefined)
     print('To test your own service, run: npx petrel init --service')
-  if (options.json !== true && options.service !== undefined)
-    print(
-      '\nEdit the request and the last assertion in the test to check something that must hold for your service.\nAdd petrel-reports/ to .gitignore: failed tests write their reports there.',
-    )
   return ExitCode.pass
 }
 
@@ -104,11 +106,17 @@ function write(path: string, text: string): boolean {
   }
 }
 
-function words(written: readonly string[], kept: readonly string[], next: readonly string[]): string {
+function words(
+  written: readonly string[],
+  kept: readonly string[],
+  advice: readonly string[],
+  next: readonly string[],
+): string {
   return [
     ...written.map((path) => `wrote  ${path}`),
     ...kept.map((path) => `kept   ${path} (already exists)`),
     '',
+    ...advice,
     'Next:',
     ...next.map((command) => `  ${command}`),
     '',

@@ -1,60 +1,92 @@
 import { existsSync, readdirSync, statSync } from 'node:fs'
-import { dirname, join, resolve } from 'node:path'
+import { basename, dirname, join, resolve } from 'node:path'
+import { readText } from '../../runner/project/read-text.ts'
 import { readYaml } from './package-file.ts'
+import { expand, type Variables } from './variables.ts'
 
-/** A service of a Compose file. */
+/** A service of a Compose file. Paths are absolute. */
 export interface Container {
   readonly name: string
-  /** Empty for a service that is built from the project. */
+  /** For a service that is built, the image that its Dockerfile starts from. */
   readonly image: string
-  readonly env: Readonly<Record<string, string>>
+  /** The folder from which it is built. */
+  readonly context: string | undefined
+  /** Whether it is built from a file that is simply named Dockerfile. */
+  readonly hasMainDockerfile: boolean
+  readonly env: Readonly<Variables>
+  readonly envFiles: readonly string[]
   /** The ports that it has on localhost. */
   readonly ports: readonly string[]
-  /** The SQL files that initialize a database. */
-  readonly schemaFiles: readonly string[]
+  /** The files that initialize a database, in the order in which its image runs them. */
+  readonly initFiles: readonly string[]
+  /** The settings that affect the service and are not followed. */
+  readonly unread: readonly string[]
 }
 
-type Service = Partial<Record<'image' | 'build' | 'environment' | 'ports' | 'volumes', unknown>>
+type Fields = Readonly<Record<string, unknown>>
 
 const FILES = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml']
+const UNREAD = ['command', 'entrypoint', 'extends', 'secrets', 'configs']
+const INIT_FOLDER = '/docker-entrypoint-initdb.d'
 
-/** Reads the first Compose file in these folders. */
-export function readCompose(
-  folders: readonly string[],
-  variables: Readonly<Record<string, string>>,
-): readonly Container[] {
+/** Reads the first Compose file in these folders, with its override file. */
+export function readCompose(folders: readonly string[], variables: Readonly<Variables>): readonly Container[] {
   const path = folders.flatMap((folder) => FILES.map((name) => join(folder, name))).find((one) => existsSync(one))
   if (path === undefined) return []
-  const expand = (value: unknown): string =>
-    String(value).replaceAll(/\$(?:\$|(\w+)|\{(\w+)(?::?-([^}]*)|[^}]*)\})/g, (all, plain, braced, fallback = '') =>
-      all === '$$' ? '$' : variables[plain ?? braced] || fallback,
-    )
-  // Ports and volumes have a short form and a long one.
-  const pairs = (list: unknown): string[] =>
-    ([list ?? []].flat() as Record<string, unknown>[]).map((item) =>
-      expand(item?.['target'] ? `${item['published'] ?? item['source']}:${item['target']}` : item),
-    )
-  const { services } = readYaml(path) as { readonly services?: Record<string, Service | null> }
-  return Object.entries(services ?? {}).map(([name, service]) => {
-    const { image = '', build, environment, ports, volumes } = service ?? {}
-    const entries = Array.isArray(environment)
-      ? environment.map((line) => String(line).split(/=(.*)/s))
-      : Object.entries(environment ?? {})
-    return {
-      name,
-      image: build ? '' : expand(image),
-      env: Object.fromEntries(entries.map(([key, value]) => [key, expand(value ?? '')]).filter(([, value]) => value)),
-      ports: pairs(ports).flatMap((pair) => pair.split(':').at(-2) ?? []),
-      schemaFiles: pairs(volumes)
-        .filter((pair) => pair.includes(':/docker-entrypoint-initdb.d'))
-        .flatMap((pair) => sqlFilesAt(resolve(dirname(path), pair.split(':')[0]!))),
-    }
+  const overrides = ['yaml', 'yml'].map((extension) => path.replace(/\.ya?ml$/, `.override.${extension}`))
+  const documents = [path, ...overrides.filter((one) => existsSync(one)).slice(0, 1)].map(
+    (file) => (readYaml(file) as { readonly services?: Record<string, Fields | null> }).services ?? {},
+  )
+  const names = new Set(documents.flatMap((services) => Object.keys(services)))
+  return [...names].map((name) => {
+    const layers = documents.map((services) => services[name] ?? {})
+    return containerOf(name, layers, dirname(path), variables)
   })
 }
 
-/** A SQL file, or those below a folder in the order of their names. */
-export function sqlFilesAt(path: string): readonly string[] {
+/** A later layer replaces single values, and adds to lists. */
+function containerOf(name: string, layers: readonly Fields[], folder: string, variables: Variables): Container {
+  const text = (value: unknown): string => expand(String(value ?? ''), variables)
+  const last = (key: string): unknown => Object.assign({}, ...layers)[key]
+  const all = (key: string): Fields[] => layers.flatMap((layer) => (layer[key] ?? []) as Fields[]).filter(Boolean)
+  // Ports and volumes have a short form and a long one.
+  const pairs = (key: string): string[][] =>
+    all(key).map((item) =>
+      text(item['target'] ? `${item['published'] ?? item['source']}:${item['target']}` : item).split(':'),
+    )
+  const entries = all('environment').flatMap((item: Fields | string): unknown[][] =>
+    typeof item === 'string' ? [item.split(/=(.*)/s)] : Object.entries(item),
+  )
+  const given = last('build')
+  const build = (typeof given === 'string' ? { context: given } : given) as Fields | undefined
+  const context = build ? resolve(folder, text(build['context'])) : undefined
+  const dockerfile = text(build?.['dockerfile'] ?? 'Dockerfile')
+  const mounts = pairs('volumes').filter(([, target]) => target?.startsWith(INIT_FOLDER))
+  const initFiles = mounts
+    .flatMap(([source, target]) => filesAt(resolve(folder, source!), target!))
+    .sort((a, b) => (a.name < b.name ? -1 : 1))
+  return {
+    name,
+    image: context ? baseImageOf(resolve(context, dockerfile)) : text(last('image')),
+    context,
+    hasMainDockerfile: basename(dockerfile) === 'Dockerfile',
+    env: Object.fromEntries(entries.map(([key, value]) => [key, text(value)]).filter(([, value]) => value)),
+    envFiles: all('env_file').map((item) => resolve(folder, text(item['path'] ?? item))),
+    ports: pairs('ports').flatMap((parts) => parts.at(-2) ?? []),
+    initFiles: initFiles.map(({ path }) => path),
+    unread: UNREAD.filter((key) => last(key) !== undefined),
+  }
+}
+
+function baseImageOf(dockerfile: string): string {
+  if (!existsSync(dockerfile)) return ''
+  return [...readText(dockerfile).matchAll(/^\s*FROM\s+(?:--\S+\s+)*(\S+)/gim)].at(-1)?.[1] ?? ''
+}
+
+/** The files of a mount, with their names in the container. Database images do not look into subfolders. */
+function filesAt(path: string, target: string): readonly { readonly name: string; readonly path: string }[] {
   if (!existsSync(path)) return []
-  const names = statSync(path).isDirectory() ? readdirSync(path, { recursive: true, encoding: 'utf8' }).sort() : ['']
-  return names.map((name) => join(path, name)).filter((file) => file.endsWith('.sql'))
+  if (!statSync(path).isDirectory()) return [{ name: basename(target), path }]
+  const files = readdirSync(path).map((name) => ({ name, path: join(path, name) }))
+  return files.filter((file) => /\.(?:sql|sh)(?:\.\w+)?$/.test(file.name) && statSync(file.path).isFile())
 }

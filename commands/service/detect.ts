@@ -1,116 +1,70 @@
-import { existsSync } from 'node:fs'
-import { basename, join, relative, resolve, sep } from 'node:path'
-import { unescape } from 'node:querystring'
+import { existsSync, readdirSync, statSync } from 'node:fs'
+import { basename, join, posix, relative, resolve, sep } from 'node:path'
 import { UsageError } from '../../explore/usage-error.ts'
-import { Place } from '../../programs/modules/place.ts'
+import { isInside, Place } from '../../programs/modules/place.ts'
 import { resolveFile } from '../../programs/modules/resolve-file.ts'
 import { type NodeProgramOptions, readEnvFile } from '../../programs/program-options.ts'
-import { type Container, readCompose, sqlFilesAt } from './compose.ts'
+import { type Container, readCompose } from './compose.ts'
 import { dependenciesOf, startablePackages } from './package-file.ts'
-import { type Command, migrationCommand, startCommand } from './scripts.ts'
-
-type Variables = Record<string, string>
+import { readPrisma } from './prisma-project.ts'
+import { type Command, generatingScripts, migrationCommands, startCommands } from './scripts.ts'
+import { hasSchema, isServer, type Server, wireServers } from './servers.ts'
+import type { Variables } from './variables.ts'
 
 /** `run` is absolute. */
-export type DetectedProgram = NodeProgramOptions & { readonly run: string }
-
-export interface DetectedServer {
-  readonly host: string
-  /** An export of `petrel/testing`. */
-  readonly factory: string
-  readonly options: Readonly<Record<string, string | undefined>>
-  readonly schemaFiles: readonly string[]
-  migrate?: DetectedProgram
-}
+export type DetectedProgram = Omit<NodeProgramOptions, 'env'> & { readonly run: string }
 
 /** The services of a first test. */
 export interface Detected {
   readonly api: DetectedProgram
-  readonly servers: readonly DetectedServer[]
+  /** The variables of the service and of its migrations, beyond those in their env files. */
+  readonly env: Readonly<Variables>
+  /** The variables in the env files. */
+  readonly fromFiles: Readonly<Variables>
+  /** The variables that point the service at its servers. */
+  readonly wired: readonly string[]
+  readonly servers: readonly (Server & { readonly migrate?: DetectedProgram })[]
+  /** Outside hosts, for which the test has a fake. */
+  readonly fakes: readonly string[]
   readonly notes: readonly string[]
+  /** Edits to the project that may be needed if the service does not come up. */
+  readonly advice: readonly string[]
+  /** How many candidates the project has for each choice. */
+  readonly candidates: Choices
 }
 
-/** `.env` comes last, because it holds real credentials and is missing in CI. */
-const ENV_FILES = ['.env.test', '.env.example', '.env.sample', '.env.template', '.example.env', 'example.env', '.env']
-const LOCAL = /^(?:localhost|127\.0\.0\.1|\[?::1\]?|host\.docker\.internal)$/
-const KINDS = [
-  {
-    factory: 'postgres',
-    host: 'db',
-    port: '5432',
-    name: /^(?:postg|pg(?!admin|bouncer|web)|timescale)/i,
-    clients: ['pg', 'postgres', 'pg-promise'],
-    usual: 'DATABASE_URL=postgres://postgres@localhost/postgres',
-  },
-  {
-    factory: 'mysql',
-    host: 'mysql',
-    port: '3306',
-    name: /^(?:mysql|mariadb)/i,
-    clients: ['mysql', 'mysql2', 'mariadb'],
-    usual: 'DATABASE_URL=mysql://root@localhost/test',
-  },
-  {
-    factory: 'mongodb',
-    host: 'mongo',
-    port: '27017',
-    name: /^mongo(?!-express)/i,
-    clients: ['mongodb', 'mongoose'],
-    usual: 'MONGODB_URI=mongodb://localhost/test',
-  },
-  {
-    factory: 'redis',
-    host: 'redis',
-    port: '6379',
-    name: /^(?:redis(?!insight|-commander)|valkey)/i,
-    clients: ['ioredis', 'redis', 'bullmq', 'bull'],
-    usual: 'REDIS_URL=redis://localhost',
-  },
-  {
-    factory: 'rabbitmq',
-    host: 'rabbitmq',
-    port: '5672',
-    name: /^(?:rabbit|amqp)/i,
-    clients: ['amqplib', 'rabbitmq-client'],
-    usual: 'AMQP_URL=amqp://localhost',
-  },
-] as const
+/** Which candidate to take, counting from the likeliest. */
+export type Choices = Readonly<Record<'entry' | 'envFile' | 'migration', number>>
 
-type Kind = (typeof KINDS)[number]
+export const LIKELIEST: Choices = { entry: 0, envFile: 0, migration: 0 }
 
-/** Reads a project's scripts, env files and Compose file. */
-export function detect(top: string, given: string | true): Detected {
-  const [root, command] = entryOf(top, given)
-  const folders = [root, new Place(join(root, 'package.json')).workspace]
-  const usual = folders
-    .flatMap((folder) => ENV_FILES.map((name) => join(folder, name)))
-    .find((path) => existsSync(path))
-  const named = (command.envFiles ?? []).filter((path) => basename(path) !== '.env')
-  const envFiles = named.length > 0 ? named : [usual ?? command.envFiles ?? []].flat()
+/** In order of preference. `.env` comes after all examples, because it holds real credentials and is missing in CI. */
+const ENV_FILES = ['.env.test', '.env.example', '.env.sample', '.env.template', '.example.env', 'example.env']
+const EXAMPLE_MARK = /[.-](?:example|sample|template|dist)(?=\.|$)/
+const OTHER_EXAMPLE = /^\.?env[.-].*(?:example|sample|template|dist)|^\.env\.dev(?:elopment)?$/
+
+/** Reads a project's scripts, env files, Prisma schema and Compose file. */
+export function detect(top: string, given: string | true, choices: Choices = LIKELIEST): Detected {
+  const [root, commands] = entryOf(top, given)
+  const command = commands[choices.entry]!
+  const folders = [...new Set([root, new Place(join(root, 'package.json')).workspace])]
+  const envCandidates = envCandidatesOf(folders, command, ownContainer(readCompose(folders, {}), root))
+  const envFiles = envCandidates[choices.envFile] ?? []
   const fromFiles = Object.assign({}, ...envFiles.map((path) => readEnvFile(path))) as Variables
   // Values from .env must not end up in a file that is committed.
-  const isPrivate = envFiles.some((path) => /(?<!example)\.(?:env|local)$/.test(path))
+  const isPrivate = envFiles.some(isPrivateFile)
   const shareable = Object.entries(fromFiles).filter(
     ([key]) => !isPrivate || /(?:PORT|HOST|USER|NAME|DB|DATABASE)$/.test(key),
   )
   const containers = readCompose(folders, Object.fromEntries(shareable))
-  const built = containers.filter(({ image }) => image === '')
-  const own = built.find(({ name }) => name === basename(root)) ?? built[0]
-  const env: Variables = { ...('PORT' in fromFiles ? {} : { PORT: '3000' }), ...own?.env, ...command.env }
-  const variables = { ...fromFiles, ...env }
-  const dependencies = dependenciesOf(root)
-  const containerOf = (kind: Kind): Container | undefined =>
-    containers.find(({ image }) => kind.name.test(basename(image)))
-  const isConfigured = (kind: Kind): boolean =>
-    containerOf(kind) !== undefined ||
-    Object.values(variables).some((value) => urlOf(kind, value) || kind.clients.some((name) => name === value))
-  const kinds = KINDS.filter((kind) => isConfigured(kind) || kind.clients.some((name) => dependencies.has(name)))
-  // A project that supports several SQL databases installs all their drivers, and uses one.
-  const sql = kinds.filter(hasSchema).find(isConfigured) ?? kinds.find(hasSchema)
-  const unused = kinds.filter((kind) => hasSchema(kind) && kind !== sql && !isConfigured(kind))
-  const servers = kinds
-    .filter((kind) => !unused.includes(kind))
-    .map((kind) => serverOf(kind, containerOf(kind), variables, env, root))
+  const own = ownContainer(containers, root)
+  const settings: Variables = { ...(fromFiles['PORT'] ? {} : { PORT: '3000' }), ...own?.env, ...command.env }
+  const wiring = wireServers({
+    variables: { ...fromFiles, ...settings },
+    containers: containers.filter((container) => container !== own),
+    dependencies: dependenciesOf(root),
+    prisma: readPrisma(root),
+  })
   const programOf = ({ file, arguments: items = [], preload = [] }: Command): DetectedProgram => {
     const from = (path: string): string => relative(new Place(file).root, path).replaceAll(sep, '/')
     return {
@@ -119,28 +73,106 @@ export function detect(top: string, given: string | true): Detected {
       ...(from(root) !== '' && { cwd: from(root) }),
       ...(preload.length > 0 && { preload }),
       ...(envFiles.length > 0 && { envFile: envFiles.length === 1 ? from(envFiles[0]!) : envFiles.map(from) }),
-      env,
     }
   }
-  const migration = migrationCommand(root)
-  if (migration && servers[0] && hasSchema(servers[0])) servers[0].migrate = programOf(migration)
-  const notes = containers
-    .filter((container) => container !== own && !servers.some(({ host }) => host === container.name))
-    .map(
-      ({ name }) =>
-        `The Compose service ${JSON.stringify(name)} is not in the test. If it is needed, add it, or a fake, to "services".`,
-    )
-  if (unused.length > 0)
-    notes.push(`The project has several SQL drivers. The test uses ${sql!.factory}(): check that "env" selects it.`)
-  if (isPrivate)
-    notes.push('The test loads your local env file, which CI will not have. Copy what it needs to .env.test.')
-  return { api: programOf(command), servers, notes }
+  const migrated = wiring.servers.find(hasSchema)
+  const migrations = migrated === undefined ? [] : migrationCommands(root)
+  const migration = migrations[choices.migration]
+  return {
+    api: programOf(command),
+    env: { ...settings, ...wiring.env },
+    fromFiles,
+    wired: Object.keys(wiring.env),
+    servers: wiring.servers.map((server) =>
+      server === migrated && migration ? { ...server, migrate: programOf(migration) } : server,
+    ),
+    fakes: [],
+    notes: [
+      ...composeNotes(containers, own, wiring.servers),
+      ...wiring.notes,
+      ...(isPrivate
+        ? ['The test loads your local env file, which CI will not have. Copy what it needs to .env.test.']
+        : []),
+    ],
+    advice: [
+      ...copiesToMake(root),
+      ...generatingScripts(root).map((name) => `If a generated file is missing, run: npm run ${name}`),
+      ...wiring.advice,
+    ],
+    candidates: { entry: commands.length, envFile: envCandidates.length, migration: migrations.length },
+  }
 }
 
-function entryOf(root: string, given: string | true): readonly [root: string, command: Command] {
+function isPrivateFile(path: string): boolean {
+  return /(?<!example)\.(?:env|local)$/.test(path)
+}
+
+/** The Compose service that is built from the project, or else from a folder around it. */
+function ownContainer(containers: readonly Container[], root: string): Container | undefined {
+  const built = containers.filter((one) => one.context !== undefined && isInside(one.context, root) && !isServer(one))
+  const inRoot = built.filter(({ context }) => context === root)
+  const candidates = inRoot.length > 0 ? inRoot : built
+  return (
+    built.find(({ name }) => name === basename(root)) ??
+    candidates.find((one) => one.hasMainDockerfile) ??
+    candidates[0]
+  )
+}
+
+/** The sets of env files that the service may need. */
+function envCandidatesOf(
+  folders: readonly string[],
+  command: Command,
+  own: Container | undefined,
+): readonly (readonly string[])[] {
+  const isFile = (path: string): boolean => existsSync(path) && statSync(path).isFile()
+  const named = [command.envFiles ?? [], own?.envFiles ?? []].map((paths) =>
+    paths.filter((path) => isFile(path) && basename(path) !== '.env'),
+  )
+  const usual = folders.flatMap((folder) => {
+    const others = readdirSync(folder)
+      .filter((name) => OTHER_EXAMPLE.test(name))
+      .sort()
+    return [...ENV_FILES, ...others, '.env'].map((name) => [join(folder, name)].filter(isFile))
+  })
+  const sets = [...named, ...usual, command.envFiles ?? []].filter((paths) => paths.length > 0)
+  return [...new Map(sets.map((paths) => [JSON.stringify(paths), paths])).values()]
+}
+
+/** Projects ship a configuration module as an example, and have Git ignore the copy. */
+function copiesToMake(root: string): readonly string[] {
+  const folders = ['.', 'src', 'config', 'src/config'].filter((folder) =>
+    statSync(join(root, folder), { throwIfNoEntry: false })?.isDirectory(),
+  )
+  return folders.flatMap((folder) =>
+    readdirSync(join(root, folder)).flatMap((name) => {
+      const [example, copy] = [posix.join(folder, name), posix.join(folder, name.replace(EXAMPLE_MARK, ''))]
+      const isMissing = /\.(?:[cm]?[jt]s|json)$/.test(copy) && !existsSync(join(root, copy))
+      return isMissing ? `${copy} does not exist. Copy ${example} to it.` : []
+    }),
+  )
+}
+
+function composeNotes(
+  containers: readonly Container[],
+  own: Container | undefined,
+  servers: readonly Server[],
+): readonly string[] {
+  return containers.flatMap((container) => {
+    const name = JSON.stringify(container.name)
+    if (container !== own && !servers.some(({ host }) => host === container.name))
+      return `The Compose service ${name} is not in the test. If it is needed, add it, or a fake, to "services".`
+    const { unread } = container
+    return unread.length === 0
+      ? []
+      : `The test does not follow these settings of the Compose service ${name}: ${unread.join(', ')}.`
+  })
+}
+
+function entryOf(root: string, given: string | true): readonly [root: string, commands: readonly Command[]] {
   const file = given === true ? undefined : resolveFile(resolve(root, given))
-  const command = given === true || file ? startCommand(root, file) : undefined
-  if (command) return [root, command]
+  const commands = given === true || file ? startCommands(root, file) : []
+  if (commands.length > 0) return [root, commands]
   const packages = given === true ? startablePackages(root).filter((folder) => folder !== root) : []
   if (packages.length === 1) return entryOf(packages[0]!, true)
   const choices = packages.map((folder) => `\n  petrel init ${relative(process.cwd(), folder)} --service`).join('')
@@ -151,53 +183,4 @@ function entryOf(root: string, given: string | true): readonly [root: string, co
       ? `This workspace has several services. Choose one:${choices}`
       : `${problem}. Name the file that starts your service: petrel init --service src/server.ts`,
   )
-}
-
-function hasSchema({ factory }: Pick<DetectedServer, 'factory'>): boolean {
-  return factory === 'postgres' || factory === 'mysql'
-}
-
-function urlOf(kind: Kind, value: string): URL | undefined {
-  return value.includes('://') && kind.name.test(value) && URL.canParse(value) ? new URL(value) : undefined
-}
-
-/** Adds to `env` the variables that point the service at the simulated server. */
-function serverOf(
-  kind: Kind,
-  container: Container | undefined,
-  variables: Variables,
-  env: Variables,
-  root: string,
-): DetectedServer {
-  const host = container?.name ?? kind.host
-  const options: Record<string, string | undefined> = {}
-  const redirect = ([key, value]: readonly [string, string]): boolean => {
-    const url = urlOf(kind, value)
-    if (url !== undefined) {
-      // Without a password of their own, the simulated SQL servers accept any.
-      const user = hasSchema(kind) && url.username ? `${url.username}@` : ''
-      env[key] = `${url.protocol.replace('+srv', '')}//${user}${host}${url.pathname}`
-      options['user'] ||= unescape(url.username)
-      options['database'] ||= unescape(url.pathname.slice(1))
-      return true
-    }
-    const prefix = /^(.*)HOST(?:NAME)?$/.exec(key)?.[1]
-    if (prefix === undefined) return false
-    const setting = (...names: string[]): string | undefined =>
-      names.map((name) => variables[prefix + name]).find(Boolean)
-    const hasPort = [kind.port, ...(container?.ports ?? [])].includes(setting('PORT') ?? '')
-    const isNamed = kind.name.test(prefix) || (hasSchema(kind) && /^(?:DB|DATABASE)_$/.test(prefix))
-    if (!isNamed && value !== host && !(hasPort && LOCAL.test(value))) return false
-    Object.assign(env, { [key]: host }, setting('PORT') && { [`${prefix}PORT`]: kind.port })
-    options['user'] ||= setting('USER', 'USERNAME')
-    options['database'] ||= setting('DATABASE', 'NAME', 'DB')
-    return true
-  }
-  if (Object.entries(variables).filter(redirect).length === 0) redirect(kind.usual.split('=') as [string, string])
-  const custom = Object.entries(options).filter(([, value]) => value && hasSchema(kind))
-  const isDefault = custom.every(([, value]) => value === 'postgres')
-  const schemaFiles = hasSchema(kind)
-    ? [...(container?.schemaFiles ?? []), ...sqlFilesAt(join(root, 'prisma/migrations'))]
-    : []
-  return { host, factory: kind.factory, options: isDefault ? {} : Object.fromEntries(custom), schemaFiles }
 }

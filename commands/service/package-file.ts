@@ -13,6 +13,7 @@ export interface PackageFile {
   readonly scripts?: Readonly<Record<string, string>>
   readonly dependencies?: Readonly<Record<string, string>>
   readonly devDependencies?: Readonly<Record<string, string>>
+  readonly prisma?: { readonly schema?: string }
   readonly jest?: { readonly rootDir?: string; readonly testRegex?: unknown }
 }
 

@@ -1,8 +1,10 @@
-import { join, posix, relative, sep } from 'node:path'
+import { join, relative, sep } from 'node:path'
 import { inspect } from 'node:util'
-import { detect, type Detected, type DetectedProgram } from './detect.ts'
+import type { Detected, DetectedProgram } from './detect.ts'
 import type { PackageFile } from './package-file.ts'
-import { type Trial, tryService } from './trial.ts'
+import { bringUp, type Trial } from './repair.ts'
+import { placeTest, type Runner } from './test-runner.ts'
+import { FAKE_HOST } from './trial.ts'
 
 /** What `petrel init` writes, and how to run it. */
 export interface Scaffold {
@@ -12,32 +14,20 @@ export interface Scaffold {
   readonly trial?: Trial
 }
 
-type Runner = 'vitest' | 'jest' | 'node'
+const FAKE_FILE = 'fake-host.mjs'
 
 /** A script test for the project's own service, in the test runner that the project has. */
 export async function serviceScaffold(root: string, project: PackageFile, given: string | true): Promise<Scaffold> {
-  const detected = detect(root, given)
-  const trial = await tryService(detected)
-  const packages = { ...project.dependencies, ...project.devDependencies }
-  // Jest needs flags and settings to run ES modules, which node:test does not.
-  // Old versions cannot resolve the exports of a package.
-  const hasJest = 'jest' in packages && !(Number(/\d+/.exec(String(packages['jest']))?.[0]) < 29)
-  const runner = 'vitest' in packages ? 'vitest' : hasJest && project.type !== 'module' ? 'jest' : 'node'
-  const isTyped =
-    /\.[cm]?tsx?$/.test(detected.api.run) && (runner === 'vitest' || 'ts-jest' in packages || '@swc/jest' in packages)
-  const suffix = /^(?!.*test).*spec/.test(String(project.jest?.testRegex)) ? 'spec' : 'test'
-  const { path, command } = {
-    vitest: { path: `test/simulation.test.${isTyped ? 'ts' : 'mjs'}`, command: 'npx vitest run' },
-    jest: {
-      path: posix.join(project.jest?.rootDir ?? 'test', `simulation.${suffix}.${isTyped ? 'ts' : 'js'}`),
-      command: 'npx jest',
-    },
-    node: { path: 'test/simulation.test.mjs', command: 'node --test' },
-  }[runner]
-  const services = servicesText(detected, trial, root, join(root, path, '..'))
-  const imports = importsText(runner, path.endsWith('.js'), detected)
+  const { detected, trial } = await bringUp(root, given)
+  const { runner, path, command, notes } = placeTest(root, project, /\.[cm]?tsx?$/.test(detected.api.run))
+  for (const note of notes) trial.notes.add(note)
+  // Beside the test, a fake could be taken for a test itself.
+  const fakePath = `test/${FAKE_FILE}`
+  const services = servicesText(detected, trial, root, join(root, path, '..'), join(root, fakePath))
+  const imports = importsText(runner, /\.c?js$/.test(path), detected)
   const text = `${imports}\n\n${services}\n\n${testsText(runner, trial)}`
-  return { files: [[path, text]], packages: ['petrel'], commands: [`${command} ${path}`], trial }
+  const fakes = detected.fakes.length > 0 ? [[fakePath, FAKE_HOST] as const] : []
+  return { files: [[path, text], ...fakes], packages: ['petrel'], commands: [command], trial }
 }
 
 function importsText(runner: Runner, isCommonJs: boolean, { servers }: Detected): string {
@@ -61,7 +51,17 @@ function literal(value: unknown, breakLength = Infinity): string {
   return inspect(value, { breakLength, maxStringLength: null, maxArrayLength: null })
 }
 
-function servicesText({ api, servers }: Detected, { port }: Trial, root: string, testFolder: string): string {
+function keyOf(host: string): string {
+  return /^[a-z]\w*$/i.test(host) ? host : literal(host)
+}
+
+function servicesText(
+  { api, env, servers, fakes }: Detected,
+  { port }: Trial,
+  root: string,
+  testFolder: string,
+  fakeFile: string,
+): string {
   const pathFrom = (folder: string, file: string): string =>
     literal(
       relative(folder, file)
@@ -70,20 +70,23 @@ function servicesText({ api, servers }: Detected, { port }: Trial, root: string,
     )
   const fields = (options: object): string[] =>
     Object.entries(options).map(([name, value]) => `${name}: ${literal(value)}`)
-  const program = ({ run, env: _env, ...others }: DetectedProgram): string =>
+  const program = ({ run, ...others }: DetectedProgram): string =>
     `{ ${[`run: ${pathFrom(testFolder, run)}`, ...fields(others), 'env'].join(', ')} }`
-  const lines = servers.map(({ host, factory, options, schemaFiles, migrate }) => {
+  const lines = servers.map(({ host, factory, options, preamble, schemaFiles, migrate }) => {
     const parts = fields(options)
-    const schema = schemaFiles.map((file) => `readFileSync(${pathFrom(root, file)}, 'utf8')`).join(', ')
+    const files = schemaFiles.map((file) => `readFileSync(${pathFrom(root, file)}, 'utf8')`)
+    const items = [...(preamble === undefined ? [] : [literal(preamble)]), ...files]
+    const schema = items.length > 1 ? `\n${items.map((item) => `    ${item},\n`).join('')}  ` : items[0]
     if (schema || (!migrate && /postgres|mysql/.test(factory)))
       parts.push(`schema: [${schema || '/* SQL text, such as your CREATE TABLE statements */'}]`)
     if (migrate) parts.push(`migrate: ${program(migrate)}`)
-    return `  ${/^[a-z]\w*$/i.test(host) ? host : literal(host)}: ${factory}(${parts.length > 0 ? `{ ${parts.join(', ')} }` : ''}),\n`
+    return `  ${keyOf(host)}: ${factory}(${parts.length > 0 ? `{ ${parts.join(', ')} }` : ''}),\n`
   })
-  return `const env = ${literal(api.env, 100)}
+  const fakeLines = fakes.map((host) => `  ${keyOf(host)}: { run: ${pathFrom(testFolder, fakeFile)} },\n`)
+  return `const env = ${literal(env, 100)}
 const services = {
   api: ${program({ ...api, ...(port !== undefined && { ready: port }) })},
-${lines.join('')}}`
+${[...lines, ...fakeLines].join('')}}`
 }
 
 function testsText(runner: Runner, { port }: Trial): string {

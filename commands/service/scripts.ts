@@ -13,8 +13,10 @@ export interface Command {
   readonly env?: Readonly<Record<string, string>>
 }
 
+const START_SCRIPTS = ['start', 'start:prod', 'prod', 'dev', 'start:dev', 'serve']
 const USUAL_ENTRIES = ['src/main', 'src/server', 'server', 'src/index', 'index', 'src/app', 'app']
 const MIGRATION_SCRIPT = /^(?:db:)?migrat(?:e|ions?)(?::(?:up|run|latest|deploy))?$|^bootstrap$/
+const GENERATING_SCRIPT = /^(?:pre(?:build|dev|start)|postinstall|codegen|(?:(?:prisma|db):)?generate)$/
 /** Commands that run the file among their arguments. */
 const RUNNER = /^(?:node|nodemon|tsx|ts-node(?:-dev|-esm)?|tsnd|babel-node|vite-node|pm2(?:-runtime)?)$/
 const WRAPPER = /^(?:cross-env|env|exec|npx|dotenvx?|env-cmd|npm|pnpm|yarn|run|--)$/
@@ -23,24 +25,35 @@ const TOOL =
   /^(?:nest|tsc|turbo|nx|lerna|concurrently|npm-run-all|run-[ps]|rimraf|vite|webpack|tsup|esbuild|pino-pretty|prisma)$/
 const FLAG_WITH_VALUE = /^(?:-[rwePC]|--(?:require|import|loader|config|project|tsconfig|env-file|ignore|ext))$/
 
-/** The command that starts a package's service, or that runs the given file. */
-export function startCommand(root: string, given?: string): Command | undefined {
-  const scripted = ['start', 'start:prod', 'dev', 'start:dev', 'serve'].flatMap((name) =>
-    commandsOf(root, name).slice(-1),
-  )
-  if (given !== undefined) return scripted.find(({ file }) => file === given) ?? { file: given }
-  const files = [readPackage(root)?.main ?? [], ...USUAL_ENTRIES].flat().flatMap((path) => sourceOf(root, path) ?? [])
-  const file = files.find((path) => /\b(?:listen|serve)\(/.test(readFileSync(path, 'utf8'))) ?? files[0]
-  return scripted[0] ?? (file === undefined ? undefined : { file })
+/** The commands that may start a package's service, likeliest first, or the one that runs the given file. */
+export function startCommands(root: string, given?: string): readonly Command[] {
+  const scripted = START_SCRIPTS.flatMap((name) => commandsOf(root, name).slice(-1))
+  if (given !== undefined) return [scripted.find(({ file }) => file === given) ?? { file: given }]
+  const sourcesOf = (paths: readonly string[]): string[] => paths.flatMap((path) => sourceOf(root, path) ?? [])
+  const usual = sourcesOf(USUAL_ENTRIES)
+  const listening = usual.filter((path) => /\b(?:listen|serve)\(/.test(readFileSync(path, 'utf8')))
+  const files = [...sourcesOf([readPackage(root)?.main ?? []].flat()), ...listening, ...usual]
+  return distinct([...scripted, ...files.map((file) => ({ file }))])
 }
 
-export function migrationCommand(root: string): Command | undefined {
+/** The commands that may create the schema, likeliest first. */
+export function migrationCommands(root: string): readonly Command[] {
   const named = Object.keys(readPackage(root)?.scripts ?? {}).filter((name) => MIGRATION_SCRIPT.test(name))
   const before = [...commandsOf(root, 'prestart'), ...commandsOf(root, 'start').slice(0, -1)]
-  return (
-    named.flatMap((name) => commandsOf(root, name).slice(-1))[0] ??
-    before.find((command) => /migrat|bootstrap/.test(`${basename(command.file)} ${command.arguments}`))
-  )
+  return distinct([
+    ...named.flatMap((name) => commandsOf(root, name).slice(-1)),
+    ...before.filter((command) => /migrat|bootstrap/.test(`${basename(command.file)} ${command.arguments}`)),
+  ])
+}
+
+/** The scripts that may create source files which the service imports. */
+export function generatingScripts(root: string): readonly string[] {
+  return Object.keys(readPackage(root)?.scripts ?? {}).filter((name) => GENERATING_SCRIPT.test(name))
+}
+
+function distinct(commands: readonly Command[]): readonly Command[] {
+  const keys = commands.map(({ file, arguments: items = [] }) => JSON.stringify([file, items]))
+  return commands.filter((_command, index) => keys.indexOf(keys[index]!) === index)
 }
 
 function commandsOf(

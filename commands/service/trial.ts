@@ -1,93 +1,137 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { stripVTControlCharacters } from 'node:util'
 import { planRun } from '../../explore/plan/plan-run.ts'
 import { executeRun } from '../../explore/run/run.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { UsageError } from '../../explore/usage-error.ts'
+import { unknownHosts } from '../../programs/builtins/sockets/unknown-hosts.ts'
 import { outsidePromises } from '../../programs/host/microtasks.ts'
 import { readText } from '../../runner/project/read-text.ts'
 import * as testing from '../../runner/testing/index.ts'
 import type { World } from '../../sim/world.ts'
 import type { Detected } from './detect.ts'
 
-/** What happened when the service was started in simulation. */
-export interface Trial {
+/** What happened in one start of the service in simulation. */
+export interface Start {
   /** Known if the service listened. */
   port?: number
   /** Known if the service answered a request for `/`. */
   status?: number
-  readonly obstacles: string[]
-  readonly notes: Set<string>
+  /** Undefined if the service came up. */
+  failure?: Failure
+  /** The host names that it looked up in vain. */
+  readonly unknownHosts: Set<string>
+  readonly notices: string[]
 }
 
-const MAX_STARTS = 6
-const SHOWN_LINES = 10
+export interface Failure {
+  /** `servers`: they could not be prepared, so the service never ran. */
+  readonly of: 'servers' | 'service'
+  readonly text: string
+}
+
+/** The source of the service that stands in for an outside host. */
+export const FAKE_HOST = `// Stands in for an outside system. Give it the responses that your service expects.
+import http from 'node:http'
+import https from 'node:https'
+
+const respond = (_request, response) => response.setHeader('content-type', 'application/json').end('{}')
+
+http.createServer(respond).listen(80)
+https.createServer(respond).listen(443)
+`
 /** The source of a stub module that accepts any use. It replaces an unsupported package, to reveal the next problem. */
 const ANYTHING = `const anything = () => new Proxy(function () {}, { apply: anything, construct: anything,
   get: (target, key) => key === Symbol.toPrimitive ? () => '' : key === 'then' || typeof key === 'symbol' || key in target ? target[key] : anything() })
 module.exports = anything()`
+const SHOWN_LINES = 10
 
-export async function tryService(detected: Detected): Promise<Trial> {
-  const trial: Trial = { obstacles: [], notes: new Set(detected.notes) }
-  const folder = mkdtempSync(join(tmpdir(), 'petrel-init-'))
-  const modules: Record<string, string> = {}
-  try {
-    writeFileSync(join(folder, 'anything.cjs'), ANYTHING)
-    for (let count = 0; count < MAX_STARTS; count++) {
-      const obstacle = await start(detected, modules, trial).catch((error: unknown) => {
-        if (error instanceof UsageError) return error.message
-        throw error
-      })
-      if (obstacle === undefined || trial.obstacles.includes(obstacle)) break
-      trial.obstacles.push(obstacle)
-      const refused = /modules: \{ '([^']+)'/.exec(obstacle)?.[1]
-      if (refused === undefined || refused === 'name' || refused in modules) break
-      modules[refused] = join(folder, 'anything.cjs')
-    }
-  } finally {
-    rmSync(folder, { recursive: true })
-  }
-  return trial
-}
-
-/** Returns the first obstacle. */
-async function start(
-  { api, servers }: Detected,
-  modules: Record<string, string>,
-  trial: Trial,
-): Promise<string | undefined> {
-  const services: Record<string, testing.ServiceOptions | testing.ServiceProvider> = { api: { ...api, modules } }
-  for (const { host, factory, options, schemaFiles, migrate } of servers)
-    services[host] = (Reflect.get(testing, factory) as typeof testing.postgres)({
-      ...options,
-      ...(schemaFiles.length > 0 && { schema: schemaFiles.map((path) => readText(path)) }),
-      ...(migrate && { migrate: { ...migrate, modules } }),
-    })
-  const script = testing.defineSimulation({ name: 'init', services }, async (sim) => {
+/** Starts the service once, with stubs for some packages. `scratch` is a folder for temporary files. */
+export async function startService(detected: Detected, stubbed: readonly string[], scratch: string): Promise<Start> {
+  const start: Start = { unknownHosts: new Set(), notices: [] }
+  const onUnknownHost = (name: unknown): void => void start.unknownHosts.add(name as string)
+  let world!: World
+  const body: testing.SimulationBody = async (sim) => {
     await sim.eventually(() => sim.service('api').port(), { timeout: '2m' })
     // The first port may be for metrics, or a random one for the service's own workers.
     const ports = (): number[] => [...world.kernels.connections.portsOf(world.node('api'))]
-    const wanted = Number(api.env?.['PORT'])
+    const wanted = Number(detected.env['PORT'] ?? detected.fromFiles['PORT'])
     if (!ports().includes(wanted)) await sim.sleep('10s')
-    trial.port = ports().includes(wanted) ? wanted : (ports().sort((a, b) => a - b)[0] ?? sim.service('api').port())
-    trial.status = (await fetch(`http://api:${trial.port}/`, { redirect: 'manual' })).status
-  })
-  let world!: World
-  const scenario: Scenario = {
+    start.port = ports().includes(wanted) ? wanted : (ports().sort((a, b) => a - b)[0] ?? sim.service('api').port())
+    start.status = (await fetch(`http://api:${start.port}/`, { redirect: 'manual' })).status
+    // Clients such as Prisma start in the background, and may fail only now.
+    await sim.sleep('5s')
+  }
+  unknownHosts.subscribe(onUnknownHost)
+  try {
+    const script = testing.defineSimulation({ name: 'init', services: servicesOf(detected, stubbed, scratch) }, body)
+    const scenario = showingWorld(script, (given) => (world = given))
+    await scenario.prepare?.()
+    const { violations } = await outsidePromises(() => executeRun(scenario, planRun(scenario, 1, scenario.defaults)))
+    const { notices, output } = world.node('api')
+    start.notices.push(...notices)
+    const [violation] = violations
+    if (violation === undefined && start.status! < 500) return start
+    const lines = violation
+      ? [violation.summary, ...violation.because]
+      : [`GET / gave ${start.status ?? 'no response'}.`]
+    return { ...start, failure: { of: 'service', text: world.secrets.mask(failureText(lines, output)) } }
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error
+    return { ...start, failure: { of: 'servers', text: withoutRepeats(error.message.split('\n')).join('\n') } }
+  } finally {
+    unknownHosts.unsubscribe(onUnknownHost)
+  }
+}
+
+function servicesOf(
+  { api, env, servers, fakes }: Detected,
+  stubbed: readonly string[],
+  scratch: string,
+): Record<string, testing.ServiceOptions | testing.ServiceProvider> {
+  const [stub, fake] = [join(scratch, 'anything.cjs'), join(scratch, 'fake.mjs')]
+  writeFileSync(stub, ANYTHING)
+  writeFileSync(fake, FAKE_HOST)
+  const common = { env, modules: Object.fromEntries(stubbed.map((name) => [name, stub])) }
+  const services: Record<string, testing.ServiceOptions | testing.ServiceProvider> = { api: { ...api, ...common } }
+  for (const { host, factory, options, preamble, schemaFiles, migrate } of servers) {
+    const schema = [preamble ?? [], schemaFiles.map((path) => readText(path))].flat()
+    services[host] = (Reflect.get(testing, factory) as typeof testing.postgres)({
+      ...options,
+      ...(schema.length > 0 && { schema }),
+      ...(migrate && { migrate: { ...migrate, ...common } }),
+    })
+  }
+  for (const host of fakes) services[host] = { run: fake }
+  return services
+}
+
+function showingWorld(script: Scenario, show: (world: World) => World): Scenario {
+  return {
     ...script,
     topology: (...items) => {
       const topology = script.topology(...items)
-      return { ...topology, direct: (given, plan) => topology.direct!((world = given), plan) }
+      return { ...topology, direct: (world, plan) => topology.direct!(show(world), plan) }
     },
   }
-  await scenario.prepare?.()
-  const { violations } = await outsidePromises(() => executeRun(scenario, planRun(scenario, 1, scenario.defaults)))
-  const { notices, output } = world.node('api')
-  for (const notice of notices) trial.notes.add(notice)
-  const [violation] = violations
-  if (violation === undefined && trial.status! < 500) return undefined
-  const lines = violation ? [violation.summary, ...violation.because] : [`GET / gave ${trial.status ?? 'no response'}.`]
-  const printed = output.filter((line) => !/^\s+at /.test(line) && !lines.some((shown) => shown.includes(line)))
-  return world.secrets.mask([...lines, ...printed.slice(-SHOWN_LINES).map((line) => `api printed: ${line}`)].join('\n'))
+}
+
+function failureText(report: readonly string[], output: readonly string[]): string {
+  const lines = withoutRepeats(report.flatMap((text) => text.split('\n')))
+  const shapes = lines.map(shapeOf)
+  const printed = withoutRepeats(output).filter(
+    (line) => !/^\s+at /.test(line) && !shapes.some((shown) => shown.includes(shapeOf(line))),
+  )
+  return [...lines, ...printed.slice(-SHOWN_LINES).map((line) => `api printed: ${line}`)].join('\n')
+}
+
+/** A service that is restarted prints its error each time, with another process id and time. */
+export function shapeOf(text: string): string {
+  return stripVTControlCharacters(text).replaceAll(/\d+/g, '0').trim()
+}
+
+function withoutRepeats(lines: readonly string[]): readonly string[] {
+  const seen = new Set<string>()
+  return lines.filter((line) => !seen.has(shapeOf(line)) && seen.add(shapeOf(line)))
 }

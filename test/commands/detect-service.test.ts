@@ -1,7 +1,9 @@
 import { join } from 'node:path'
+import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { detect } from '../../commands/service/detect.ts'
-import { tryService } from '../../commands/service/trial.ts'
+import { bringUp } from '../../commands/service/repair.ts'
+import { expand } from '../../commands/service/variables.ts'
 import { project } from '../programs/support/programs.ts'
 
 const manifest = (scripts: object, more: object = {}): string => JSON.stringify({ scripts, ...more })
@@ -14,14 +16,14 @@ test.each([
     { run: 'src/web.ts', envFile: 'a.env', preload: ['dotenv/config'] },
   ],
   ['dotenv -e a.env -- tsx watch src/web.ts', { run: 'src/web.ts', envFile: 'a.env' }],
-])('reads the start script %s', (start, { run, ...options }) => {
+])('reads the start script %s', (start, { run, env = {}, ...options }: { run: string; env?: object }) => {
   const folder = project({
     'package.json': manifest({ start, web: 'node dist/web' }),
     'src/web.ts': '',
     'a.env': '',
     'node_modules/.bin/next': '',
   })
-  expect(detect(folder, true).api).toMatchObject({ run: join(folder, run), ...options })
+  expect(detect(folder, true)).toMatchObject({ api: { run: join(folder, run), ...options }, env })
 })
 
 test('finds the service of a workspace, points it at the servers of the Compose file, and copies no password', () => {
@@ -38,8 +40,8 @@ test('finds the service of a workspace, points it at the servers of the Compose 
       cache: { image: valkey/valkey, ports: ['7000:6379'] }
       search: { image: elasticsearch }`,
   })
-  const { api, servers, notes } = detect(folder, true)
-  expect(api.env).toEqual({
+  const { env, servers, notes } = detect(folder, true)
+  expect(env).toEqual({
     PORT: '3000',
     URL: 'postgres://shop@store/orders',
     CACHE_HOST: 'cache',
@@ -70,7 +72,7 @@ test('a trial start of the service reports all of its startup problems together'
     'node_modules/one/index.node': '',
     'node_modules/two/index.node': '',
   })
-  const { obstacles, notes } = await tryService(detect(folder, true))
+  const { obstacles, notes } = (await bringUp(folder, true)).trial
   expect(obstacles).toEqual(["{ 'one':", "{ 'two':", 'SIGNING_KEY'].map((text) => expect.stringContaining(text)))
   expect([...notes].join()).toContain('no executable "ffmpeg"')
 })
@@ -87,5 +89,81 @@ test.each([
   expect(detect(project(files), true)).toMatchObject({
     servers: [{ factory }],
     notes: [expect.stringContaining('several SQL drivers')],
+  })
+})
+
+const withPg = (files: Readonly<Record<string, string>>): string =>
+  project({ 'package.json': manifest({}, { dependencies: { pg: '*' } }), 'server.js': '', ...files })
+
+test('keeps the parameters of a database URL, and names those that it drops', () => {
+  const url = 'postgres://app@localhost/shop?schema=billing&sslmode=require&statement_timeout=2000&password=hunter2'
+  const { env, notes } = detect(withPg({ '.env.example': `DATABASE_URL=${url}` }), true)
+  expect(env['DATABASE_URL']).toBe('postgres://app@db/shop?schema=billing&statement_timeout=2000')
+  expect(notes).toEqual([expect.stringContaining('DATABASE_URL: sslmode, password')])
+})
+
+test('expands the variables in a database URL, and names those that are not set', () => {
+  const text =
+    'DB_USER=app\nDATABASE_URL=postgres://${DB_USER}:${SECRET}@${HOST:-localhost}:${DB_PORT}/${DB_NAME:-shop}'
+  const { env, servers, notes } = detect(withPg({ '.env.example': text }), true)
+  expect(env['DATABASE_URL']).toBe('postgres://app@db/shop')
+  expect(servers).toMatchObject([{ options: { user: 'app', database: 'shop' } }])
+  expect(notes).toEqual([expect.stringContaining('SECRET, DB_PORT')])
+})
+
+test('expansion ends on any text, and leaves text without a dollar sign alone', () => {
+  const text = fc.array(fc.constantFrom('$', '{', '}', 'A', 'B', ':-', '+', '?', 'x')).map((parts) => parts.join(''))
+  fc.assert(
+    fc.property(text, text, text, (given, A, B) => {
+      expect(expand(given, { A, B })).toEqual(given.includes('$') ? expect.any(String) : given)
+    }),
+  )
+})
+
+test('fills the blank settings of a database', () => {
+  const { env } = detect(withPg({ '.env.example': 'DB_HOST=\nDB_PORT=\nDB_USER=\nDB_NAME=' }), true)
+  expect(env).toEqual({ PORT: '3000', DB_HOST: 'db', DB_PORT: '5432', DB_USER: 'postgres', DB_NAME: 'postgres' })
+})
+
+test('reads a Compose file as Compose does', () => {
+  const folder = withPg({
+    'compose.yaml': `services:
+      store: { build: ./db, environment: { POSTGRES_PASSWORD: example }, volumes: ['./init:/docker-entrypoint-initdb.d'] }
+      mail: { build: { context: ., dockerfile: mail.Dockerfile } }
+      web: { build: ., env_file: [{ path: config/api.env }], environment: { GREETING: hello }, command: node other.js }`,
+    'compose.override.yaml': 'services: { web: { environment: [MODE=local] } }',
+    'db/Dockerfile': 'FROM postgres:16',
+    'config/api.env': 'DATABASE_URL=postgres://app@store/shop',
+    'init/01.sql': '',
+    'init/02.sh': '',
+    'init/undo/01.sql': '',
+  })
+  const { api, env, servers, notes } = detect(folder, true)
+  expect(api.envFile).toBe('config/api.env')
+  expect(env).toEqual({ PORT: '3000', GREETING: 'hello', MODE: 'local', DATABASE_URL: 'postgres://app@store/shop' })
+  expect(servers).toMatchObject([{ host: 'store', schemaFiles: [join(folder, 'init/01.sql')] }])
+  expect(notes).toEqual([
+    expect.stringContaining('"mail" is not in the test'),
+    expect.stringContaining('"web": command'),
+    expect.stringContaining('02.sh'),
+    expect.stringContaining('local env file'),
+  ])
+})
+
+test.each([
+  ['prisma', {}],
+  ['db', { 'package.json': manifest({}, { prisma: { schema: 'db/schema.prisma' } }) }],
+  ['data', { 'prisma.config.ts': "export default defineConfig({ schema: 'data' })" }],
+])('takes the database and its migrations from the Prisma schema in %s/', (place, files) => {
+  const folder = project({
+    'server.js': '',
+    [`${place}/schema.prisma`]: 'datasource db {\n provider = "mysql"\n url = env("SHOP_URL")\n}',
+    [`${place}/migrations/1_init/migration.sql`]: '',
+    [`${place}/migrations/1_init/down.sql`]: '',
+    ...files,
+  })
+  expect(detect(folder, true)).toMatchObject({
+    env: { SHOP_URL: 'mysql://root@mysql/test' },
+    servers: [{ factory: 'mysql', schemaFiles: [join(folder, place, 'migrations/1_init/migration.sql')] }],
   })
 })

@@ -3,6 +3,7 @@ import { isIP } from 'node:net'
 import { promisify } from 'node:util'
 import { mustBeFunction } from '../../host/arguments.ts'
 import { codedError, socketError } from '../../host/errors.ts'
+import { unknownHosts } from './unknown-hosts.ts'
 import type { Later, Work } from '../later.ts'
 import { simulated } from '../refused.ts'
 import type { Addresses } from './addresses.ts'
@@ -28,10 +29,12 @@ function* query(addresses: Addresses, { program }: Later, hostname: string, sysc
     yield { wait: (resume) => void program.wake(resume, RETRY_MS), isOnMainThread: true }
     state = kernel.nameServer()
   }
-  if (state === 'up' && isLookup && addresses.find(hostname) === undefined)
+  if (state === 'up' && isLookup && addresses.find(hostname) === undefined) {
+    unknownHosts.publish(hostname)
     program.notice(
       `found no host ${JSON.stringify(hostname)} (ENOTFOUND). To answer its requests, add a service with that name.`,
     )
+  }
   if (state === 'up') return addresses.lookUp(hostname)
   throw socketError(isLookup ? 'EAI_AGAIN' : state === 'failing' ? 'ESERVFAIL' : 'ETIMEOUT', syscall, { hostname })
 }
