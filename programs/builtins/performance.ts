@@ -84,10 +84,32 @@ export class PerformanceObserver {
   }
 }
 
-/** `node:perf_hooks`. The event loop delay histogram is always empty. */
+/**
+ * Shows an event loop that is never late: while it is enabled, it has one sample of its resolution. An empty one has a
+ * mean of NaN, which load shedders such as @fastify/under-pressure take for a blocked loop.
+ */
+function monitorEventLoopDelay({ resolution: resolutionMs = 10 } = {}): object {
+  const histogram = real.createHistogram()
+  const clear = histogram.reset.bind(histogram)
+  let isEnabled = false
+  const sample = (): void => {
+    if (isEnabled) histogram.record(resolutionMs * 1_000_000)
+  }
+  const switchTo = (wanted: boolean): boolean => {
+    if (isEnabled === wanted) return false
+    isEnabled = wanted
+    sample()
+    return true
+  }
+  const reset = (): void => {
+    clear()
+    sample()
+  }
+  return Object.assign(histogram, { enable: () => switchTo(true), disable: () => switchTo(false), reset })
+}
+
+/** `node:perf_hooks`. */
 export function perfHooksOf(performance: object): object {
-  const monitorEventLoopDelay = (): object =>
-    Object.assign(real.createHistogram(), { enable: () => true, disable: () => true })
   const { timerify, eventLoopUtilization } = performance as typeof real.performance
   const own = { performance, PerformanceObserver, monitorEventLoopDelay, timerify, eventLoopUtilization }
   return simulated('perf_hooks', real, own, [

@@ -24,3 +24,9 @@ console.log(histogram.max, performance.timerify(() => 7)(), typeof performance.e
 const observer = new PerformanceObserver(() => {})
 observer.observe({ entryTypes: ['gc'] })
 observer.disconnect()
+
+const monitor = monitorEventLoopDelay({ resolution: 10 })
+console.log(monitor.enable(), monitor.enable())
+monitor.reset()
+for (let tries = 0; tries < 100 && monitor.count === 0; tries++) await new Promise((resolve) => setTimeout(resolve, 50))
+console.log(monitor.mean > 0, monitor.disable(), monitor.disable())
