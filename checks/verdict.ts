@@ -1,3 +1,5 @@
+import type { OperationFinding } from './operation-results.ts'
+
 /** A violated property, with a minimal counterexample and an explanation. */
 export interface Violation {
   /** The property that does not hold: `linearizable(x)`, `election safety`. */
@@ -31,6 +33,8 @@ export interface Violation {
   readonly actual?: string | undefined
   /** The position of the failed assertion, as `file:line:column`. */
   readonly source?: string | undefined
+  /** The finding of `checkOperations` that this violation describes. */
+  readonly finding?: OperationFinding | undefined
   /** The first operation that fits into no valid order. */
   readonly blocked?: number | undefined
   /** A few of the longest valid partial orders, longest first. */

@@ -1,4 +1,5 @@
 import { counted } from '../checks/judges/finding.ts'
+import type { OperationsResult } from '../checks/operation-results.ts'
 import type { Facts } from './scenario/directed-search.ts'
 
 /** What the runs of a script test exercised. */
@@ -19,6 +20,8 @@ export interface SimulationSummary {
   readonly notes: readonly string[]
   /** Reasons to doubt the pass. */
   readonly warnings: readonly string[]
+  /** For `checkOperations`: its trials, and what it did not compare. */
+  readonly operations?: OperationsResult
 }
 
 /**
@@ -31,7 +34,7 @@ export type FactKind =
   | 'status' | 'server' | 'called' | 'exit' | 'unprovoked exit' | 'timer'
   | 'window' | 'target' | 'succeeded' | 'refused' | 'watched' | 'examined' | 'status read' | 'requests read'
   | 'matched' | 'unmatched' | 'swallowed' | 'known' | 'notice' | 'warning' | 'unknown' | 'complete'
-  | 'trial' | 'finding'
+  | 'operations'
 
 const SEPARATOR = '\u001f'
 const MAX_EXAMPLES = 3
@@ -73,6 +76,7 @@ export class Coverage {
 
   summary(): SimulationSummary {
     const writes = new Set([...this.list('write'), ...this.list('late write')].map(([step]) => step))
+    const operations = this.list('operations')[0]?.[0]
     return {
       runs: this.runs,
       faults: { tried: this.count('tried'), possible: Number(this.list('possible')[0]?.[0] ?? 0) },
@@ -95,6 +99,7 @@ export class Coverage {
       known: Object.fromEntries(this.list('known').map(([entry]) => [entry, this.count('known', entry)])),
       notes: this.list('notice').map(([notice]) => notice),
       warnings: this.warnings(),
+      ...(operations !== undefined && { operations: JSON.parse(operations) as OperationsResult }),
     }
   }
 

@@ -23,7 +23,7 @@ import { SimulatedNode, OutputKind, type NodeSpec } from './node/node.ts'
 import { Outputs } from './process/outputs.ts'
 import { Processes } from './process/processes.ts'
 import { Scheduler } from './process/scheduler.ts'
-import { nodeStream } from './random/random.ts'
+import { flippedNodeStream, nodeStream } from './random/random.ts'
 import { HistoryBook, TraceHash, TraceRecorder, type EventDetails } from './events/run-record.ts'
 import type { Packet, RuleVerdict } from './delivery/rules.ts'
 import { endStandstill, MOST_EVENTS_AT_ONCE } from './standstill.ts'
@@ -400,7 +400,13 @@ export class World implements ContextHost {
   }
 
   randomOf(node: SimulatedNode): Random {
+    if (this.director?.randomMaskOf !== undefined)
+      return flippedNodeStream(this.options.seed, node.id, node.luck, this.randomMaskOf.bind(this, node))
     return nodeStream(this.options.seed, node.id, node.luck, this.options.relatedStreams)
+  }
+
+  private randomMaskOf(node: SimulatedNode): number {
+    return this.director!.randomMaskOf!(node)
   }
 
   buggify(node: SimulatedNode, label: string): boolean {

@@ -7,7 +7,7 @@ import { writeReport } from '../../runner/terminal/output-file.ts'
 import { saying } from '../../runner/terminal/progress.ts'
 import { runPage } from '../report/page.ts'
 import type { ScenarioOutcome } from './scenario-outcome.ts'
-import { operationsPage } from '../../reports/operations.ts'
+import { operationsPage } from '../../reports/operations/page.ts'
 import { failurePage } from '../../reports/run-page/page.ts'
 import { operationsReportOf } from './operations-report.ts'
 

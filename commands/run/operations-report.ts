@@ -1,7 +1,6 @@
 import { Coverage } from '../../explore/coverage.ts'
-import { worstFirst } from '../../services/operations/explain/findings.ts'
 import { storyOf } from '../../reports/failure/story.ts'
-import type { OperationsReport } from '../../reports/operations.ts'
+import { type OperationsReport, worstFirst } from '../../reports/operations/report.ts'
 import type { Catalogue } from '../../runner/project/catalogue.ts'
 import { shownToken } from '../../runner/project/token-run.ts'
 import type { ScenarioOutcome } from './scenario-outcome.ts'

@@ -4,8 +4,7 @@ import { thinCheckpoints, writeToken } from '../../explore/run/token.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { Coverage } from '../../explore/coverage.ts'
 import { SweepMerge, type SweepPart, type SweepRequest } from '../../explore/sweep/sweep.ts'
-import { worstFirst } from '../../services/operations/explain/findings.ts'
-import type { Experiment } from '../../services/operations/trial.ts'
+import type { Experiment } from '../../services/operations/data/trial.ts'
 import type { Story } from '../../reports/failure/story.ts'
 import { quoted } from '../../reports/text/quoted.ts'
 import { plural } from '../../reports/text/words.ts'
@@ -28,7 +27,7 @@ export async function sweepOperations(job: Job, codeHash: string): Promise<void>
   const stories = new Map<string, Story>()
   const run = async (planned: SweepRequest, position: number): Promise<SweepPart> => {
     const plan = planRun(scenario, position, request.settings, planned)
-    const trace = (plan.script!.experiment as Experiment).judge !== undefined
+    const trace = (plan.script!.experiment as Experiment).confirms !== undefined
     const first = await turns.run(scenario, plan, { trace }, () =>
       progress.show(() => `${plan.script!.progress}, ${plural(stories.size, 'finding')} confirmed`),
     )
@@ -63,14 +62,15 @@ export async function sweepOperations(job: Job, codeHash: string): Promise<void>
   // The services or the setup have failed, so there is no grid to show.
   if (coverage.count('complete') === 0) await fail(job, ...stories.values())
   await passSummary(job, summary)
-  throw new SimulationFailure(await reportFindings(scenario, worstFirst([...stories.values()]), coverage), site)
+  throw new SimulationFailure(await reportFindings(scenario, [...stories.values()], coverage), site)
 }
 
 async function reportFindings(scenario: Scenario, stories: readonly Story[], coverage: Coverage): Promise<string> {
   const { writeHtml, writePage } = await import('../vitest/report.ts')
-  const { operationsPage, operationsText } = await import('../../reports/operations.ts')
+  const { operationsPage } = await import('../../reports/operations/page.ts')
+  const { operationsText, worstFirst } = await import('../../reports/operations/report.ts')
   const findings: Story[] = []
-  for (const story of stories) findings.push({ ...story, reportPath: await writePage(scenario, story) })
+  for (const story of worstFirst(stories)) findings.push({ ...story, reportPath: await writePage(scenario, story) })
   const report = { name: scenario.name, findings, coverage }
   const reportPath = await writeHtml(scenario, `findings ${findings[0]!.token}`, () => operationsPage(report))
   return operationsText({ ...report, reportPath }, { colour: 0, unicode: styleFor({}).unicode })

@@ -7,6 +7,7 @@ export type {
   OperationResponse,
   OperationsSetup,
 } from '../../services/operations/types.ts'
+export type { OperationFinding, OperationsResult } from '../../checks/operation-results.ts'
 export { checkOperations, defineOperations, defineSimulation, simulation, type RunOptions } from './simulation.ts'
 export { mongodb, type MongodbOptions } from '../../servers/databases/mongodb/mongodb.ts'
 export { mysql, type MysqlOptions } from '../../servers/databases/mysql/mysql.ts'

@@ -14,6 +14,9 @@ import type { Database, DatabaseOptions } from './types.ts'
 
 export const DEFAULT_MAX_STATEMENT_CPU_MS = 5000
 
+/** A server takes its schedule from the low 32 bits and the last three digits of its seed, which this leaves alone. */
+const RANDOM_VARIANT_STEP = 1000 * 2 ** 32
+
 export const DATABASE_OPTIONS: Fields = {
   binaries: aText,
   faults: aFlag,
@@ -133,7 +136,8 @@ function firstStart(driver: Driver, ctx: DatabaseContext): DatabaseNode {
   // Locate the server's installation now, because code in a test body cannot access the host.
   driver.describe()
   const perform = leaseServer(driver, ctx.self)
-  const seed = ctx.random.integer(0, 2 ** 31 - 1)
+  const randomVariant = (ctx.kernel.randomMask?.() ?? 0) & 0xff
+  const seed = ctx.random.integer(0, 2 ** 31 - 1) + randomVariant * RANDOM_VARIANT_STEP
   perform((server) => server.reset(seed, RUN_START))
   return new DatabaseNode(driver, new Session(driver, perform, () => RUN_START), perform(createStore))
 }

@@ -1,197 +1,105 @@
-import { planRun } from '../../explore/plan/plan-run.ts'
-import { executeRun } from '../../explore/run/run.ts'
-import type { ScriptPlan } from '../../explore/scenario/directed-search.ts'
+/** Presents a check of operations as a scenario, so that test runners, workers and replays treat it like any other. */
+import type { DirectedRuns, ScriptPlan } from '../../explore/scenario/directed-search.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
-import { UsageError } from '../../explore/usage-error.ts'
-import {
-  aFlag,
-  aFunction,
-  aRecord,
-  aText,
-  type Check,
-  type Fields,
-  fits,
-  listOf,
-  mustPass,
-  oneOf,
-  record,
-} from '../../sim/validation/checked.ts'
-import { toMs } from '../script/duration.ts'
+import { violationOf } from '../../reports/operations/finding.ts'
+import { factsOf } from '../../reports/operations/notes.ts'
 import type { ScriptRun } from '../script/script-run.ts'
 import { scriptScenario } from '../script/script-scenario.ts'
-import { aPattern } from '../script/step.ts'
-import type { Duration, Simulation } from '../script/types.ts'
-import { failureOf, knownEntryOf } from './explain/findings.ts'
-import { Judge } from './judge/judge.ts'
-import { aloneTrial, randomIn } from './learn.ts'
-import { Model } from './judge/model.ts'
-import { TrialRun } from './run/run-trial.ts'
-import { type Confirmation, searchOperations } from './search.ts'
-import { Stores } from './run/stores.ts'
-import { type Experiment, type ExperimentResult, hasMissed, type Spec, type TrialResult } from './trial.ts'
+import type { Simulation } from '../script/types.ts'
+import type { Evidence } from './confirm.ts'
+import type { Spec } from './data/spec.ts'
+import {
+  type Confirmation,
+  type Experiment,
+  type ExperimentResult,
+  hasMissed,
+  serialTrial,
+  type TrialResult,
+} from './data/trial.ts'
+import { findingOf } from './explain/finding.ts'
+import { acceptingEntry } from './explain/known.ts'
+import { idOf } from './judge/anomaly.ts'
+import { judge } from './judge/judge.ts'
+import { SerialRuns } from './judge/serial-runs.ts'
+import { checkFakes, specOf } from './options.ts'
+import { evidenceFor, experimentOf } from './replay.ts'
+import { prepareWorld, runExperiment, specFor } from './run/experiment.ts'
+import { mayBreakSetup } from './run/variation.ts'
+import { searchOperations } from './search.ts'
 import type { OperationsSetup } from './types.ts'
 
-const MAX_OPERATIONS = 50
-const AFTER_RESET_MS = 2000
-const SHIFT = { ms: 1234, ids: 1000 }
-/**
- * The virtual time limit for reusing a simulation. Timestamps are compared in whole days, so it must be under a day.
- */
-const MAX_WORLD_MS = 18 * 3_600_000
-
-const OPERATION = record({ required: { run: aFunction }, optional: { retryable: aFlag, read: aFlag } })
-const someOperations: Check = (value) =>
-  fits(`an object with 1 to ${MAX_OPERATIONS} operations`, (given) => {
-    const { length } = Object.keys(Object(given) as object)
-    return typeof given === 'object' && !Array.isArray(given) && length >= 1 && length <= MAX_OPERATIONS
-  })(value)
-
-export const OPERATIONS_FIELDS: Readonly<Record<'required' | 'optional', Fields>> = {
-  required: { services: aRecord, operations: someOperations },
-  optional: {
-    setup: aFunction,
-    observe: aFunction,
-    outcome: aFunction,
-    fakes: listOf(aText),
-    ignore: listOf(aText),
-    strict: listOf(aText),
-    atLeastOnce: listOf(aText),
-    known: listOf(aPattern),
-    settle: fits('a duration of at least 2 s', (value) => toMs(value as Duration) >= 2000),
-  },
-}
-
-/** A check of operations as a scenario. Relative paths start at `testFile`. */
+/** Relative paths start at `testFile`. */
 export function operationsScenario(name: string, setup: OperationsSetup<unknown>, testFile: string): Scenario {
-  const { services, fakes = [], ignore = [], strict = [], atLeastOnce = [], known = [], settle = '2m' } = setup
-  const operations = Object.entries(setup.operations).map(([key, given]) => {
-    const operation = typeof given === 'function' ? { run: given } : given
-    mustPass(OPERATION, operation, 'bad-option', `the operation ${key}`)
-    return [key, operation] as const
-  })
-  const spec: Spec = {
-    ...setup,
-    fakes,
-    ignore,
-    strict,
-    atLeastOnce,
-    known,
-    operations: Object.fromEntries(operations),
-    settleMs: toMs(settle),
+  const spec = specOf(setup)
+  const userCode = Object.values(spec.operations)[0]!.run
+  const base = scriptScenario(name, { services: spec.services }, (sim, run) => body(spec, sim, run), testFile, userCode)
+  checkFakes(spec)
+
+  const replays = new Map<string, Evidence>()
+  const withEvidence = (script: ScriptPlan | undefined): ScriptPlan | undefined => {
+    if (script?.experiment === undefined) return script
+    const experiment = experimentOf(script.experiment)
+    if (experiment.confirms === undefined || script.cached !== undefined) return script
+    const key = JSON.stringify(experiment)
+    if (!replays.has(key)) replays.set(key, evidenceFor(scenario, spec, experiment))
+    return { experiment, cached: replays.get(key) }
   }
-  const base = scriptScenario(
-    name,
-    { services },
-    (sim, run) => runExperiment(spec, sim, run),
-    testFile,
-    operations[0]![1].run,
-  )
-  mustPass(listOf(oneOf(Object.keys(services).filter((key) => 'run' in services[key]!))), fakes, 'bad-option', 'fakes')
-  const replays = new Map<string, ScriptPlan>()
-  return {
+  const scenario: Scenario = {
     ...base,
-    about: `A check of the operations ${Object.keys(spec.operations).join(', ')}`,
-    search: { start: (seed) => searchOperations(spec, seed), isFinite: true },
+    about: `A check of the operations ${Object.keys(setup.operations).join(', ')}`,
+    search: { start: (seed) => search(spec, seed), isFinite: true },
     topology: (input) => {
       const topology = base.topology(input)
-      const completed = (script: ScriptPlan | undefined): ScriptPlan | undefined => {
-        const experiment = script?.experiment as Experiment | undefined
-        if (experiment?.judge === undefined || script!.cached !== undefined) return script
-        const key = JSON.stringify(experiment)
-        if (!replays.has(key)) replays.set(key, withReferences(base, experiment))
-        return replays.get(key)
+      return {
+        ...topology,
+        direct: (world, script) => {
+          const run = topology.direct!(world, withEvidence(script)) as ScriptRun
+          prepareWorld(run, experimentFor(spec, run))
+          return run
+        },
       }
-      return { ...topology, direct: (world, script) => topology.direct!(world, completed(script)) }
     },
   }
+  return scenario
 }
 
-/** Computes the serial outcomes before a replay. Tokens do not store them, because a fix may change them. */
-function withReferences(scenario: Scenario, experiment: Experiment): ScriptPlan {
-  const judge = experiment.judge!
-  const runAll = (isShifted: boolean): TrialResult[] =>
-    judge.references.map((trial) => {
-      const script = { experiment: { ...experiment, judge: undefined, isShifted, trials: [trial] } }
-      const { lesson, violations } = executeRun(scenario, {
-        ...planRun(scenario, judge.seed + Number(isShifted), scenario.defaults),
-        script,
-      })
-      const result = (lesson as ExperimentResult | undefined)?.results[0]
-      const [call] = result?.calls ?? []
-      if (result !== undefined && (call?.outcome ?? 'ok') === 'ok') return result
-      const reason = violations[0]?.summary ?? `${call?.operation} got ${call?.text}`
-      throw new UsageError(
-        'bad-token',
-        `${scenario.name} cannot be replayed, because it now fails without faults: ${reason}`,
-      )
-    })
-  const references = runAll(false)
-  const masks = { ...judge.masks, random: [...judge.masks.random, ...randomIn(references, runAll(true))] }
-  return { experiment: { ...experiment, judge: { ...judge, masks } }, cached: { references } }
+function* search(spec: Spec, seed: number): DirectedRuns {
+  const result = yield* searchOperations(spec, seed)
+  return result === undefined ? {} : factsOf(result)
 }
 
-async function runExperiment(given: Spec, sim: Simulation, run: ScriptRun): Promise<void> {
-  const experiment = (run.script?.experiment ?? {
-    idleMs: 0,
-    trials: [aloneTrial(...Object.keys(given.operations))],
-  }) as Experiment
-  const { trials, idleMs, isShifted = false, judge, settleMs = given.settleMs } = experiment
-  const spec = { ...given, settleMs }
-  mustPass(
-    listOf(oneOf(Object.keys(spec.operations))),
-    trials.flatMap(({ operations }) => operations),
-    'bad-token',
-    'the operations of the token',
+/** A run that no search has planned calls each operation once. */
+function experimentFor({ operations }: Spec, { script }: ScriptRun): Experiment {
+  return (
+    (script?.experiment as Experiment | undefined) ?? { idleMs: 0, trials: [serialTrial(...Object.keys(operations))] }
   )
-  if (isShifted) await run.sleep(SHIFT.ms)
-  const context = await spec.setup?.(sim)
-  const setupEvents = run.world.hash.events
-  await sim.sleep(idleMs)
-  const stores = new Stores(run, spec)
-  const start = await stores.begin(isShifted ? SHIFT.ids : 0, trials.length > 1)
-  const results: TrialResult[] = []
-  for (const trial of trials) {
-    if (results.length > 0) {
-      // A reset can deadlock with a background job. The remaining trials then get another world.
-      const [reset] = await Promise.allSettled([stores.reset()])
-      if (reset.status === 'rejected') break
-      await sim.sleep(experiment.resetIdleMs ?? AFTER_RESET_MS)
-    }
-    const result = await new TrialRun({ run, sim, spec, stores, context }, trial).execute()
-    results.push(result)
-    const isStuck =
-      result.holdsLock ||
-      result.outage !== undefined ||
-      [...result.calls, result.later?.call].some((call) => call?.hangs)
-    if (isStuck || run.world.nowMs > MAX_WORLD_MS) break
+}
+
+async function body(spec: Spec, sim: Simulation, run: ScriptRun): Promise<void> {
+  const experiment = experimentFor(spec, run)
+  const { confirms, variation } = experiment
+  let lesson: ExperimentResult
+  try {
+    lesson = await runExperiment(spec, experiment, sim, run)
+  } catch (error) {
+    // The same code has worked without the variation. The search goes on with a smaller one, or without this twin.
+    if (!mayBreakSetup(variation)) throw error
+    lesson = { start: undefined, results: [] }
   }
-  const isConfirmed = judge !== undefined && failIfAnomalous(spec, run, judge, results[0]!)
-  run.lesson = {
-    ...start,
-    results,
-    setupEvents,
-    isConfirmed,
-    canReset: stores.canReset,
-    isComplete: true,
-  } satisfies ExperimentResult
+  const isConfirmed =
+    confirms !== undefined && failIfAnomalous(specFor(spec, experiment), run, confirms, lesson.results[0]!)
+  run.lesson = { ...lesson, isConfirmed } satisfies ExperimentResult
   run.isOver = true
 }
 
-function failIfAnomalous(
-  spec: Spec,
-  run: ScriptRun,
-  { finding, masks }: NonNullable<Experiment['judge']>,
-  result: TrialResult,
-): boolean {
-  const { references, related } = run.script!.cached as Confirmation
-  const anomalies = new Judge(spec, new Model(spec, masks), references)
-    .anomaliesOf(result)
-    .filter((one) => !knownEntryOf(spec, one))
-  const anomaly = anomalies.find(({ id }) => id === finding) ?? anomalies[0]
-  if (anomaly !== undefined)
-    run.fail(
-      failureOf(spec, anomaly, anomaly.id === finding ? related : undefined, (text) => run.world.secrets.mask(text)),
-    )
+/** Returns true if the trial shows the expected finding. Another one fails the run too. */
+function failIfAnomalous(spec: Spec, run: ScriptRun, { finding, excuses }: Confirmation, result: TrialResult): boolean {
+  const { references, origins, facts } = run.script!.cached as Evidence
+  const { anomalies } = judge(result, new SerialRuns(spec, { origins, excuses }, references))
+  const open = anomalies.filter((anomaly) => acceptingEntry(spec, anomaly) === undefined)
+  const expected = open.find((anomaly) => idOf(spec, anomaly) === finding)
+  const anomaly = expected ?? open[0]
+  if (anomaly !== undefined) run.fail(violationOf(findingOf(spec, anomaly, expected && facts)))
   else if (hasMissed(result)) run.world.scheduler.missed++
-  return anomaly?.id === finding
+  return expected !== undefined
 }

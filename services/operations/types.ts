@@ -12,6 +12,8 @@ export interface OperationResponse {
   readonly body: any
 }
 
+export type FailureValue = string | number | boolean
+
 /** One request that succeeds directly after `setup`. */
 export interface OperationOptions<Context> {
   readonly run: (context: Context) => unknown
@@ -19,6 +21,12 @@ export interface OperationOptions<Context> {
   readonly retryable?: boolean
   /** Marks a read, which need not change any data. Its response is compared instead. */
   readonly read?: boolean
+  /** Set this on operations that must end alike whichever of them comes first, such as webhooks. */
+  readonly anyOrder?: boolean
+  /** Further requests to the same endpoint, with other arguments. They replace the ones that Petrel would derive. */
+  readonly alternatives?: readonly ((context: Context) => unknown)[]
+  /** Overrides the option of the same name for this operation. */
+  readonly deriveArguments?: boolean
 }
 
 /**
@@ -38,10 +46,18 @@ export interface OperationsSetup<Context> {
   readonly observe?: (context: Context, sim: Simulation) => unknown
   /** Data that is not compared, such as `'audit_log'` or `'jobs.attempts'`. */
   readonly ignore?: readonly string[]
-  /** Data that must match even though it behaves like a cache or like bookkeeping. */
+  /** Data that must match even though it behaves like a cache or like bookkeeping. Name a column to unmask its values. */
   readonly strict?: readonly string[]
   /** Tables, lists and fakes in which duplicates are harmless. */
   readonly atLeastOnce?: readonly string[]
+  /** Further headers, query parameters and body fields by which a fake recognises a repeated call. */
+  readonly idempotencyKeys?: readonly string[]
+  /** Values that mark the row of a failed operation, such as `{ 'orders.status': 'failed' }`. Such a row may remain. */
+  readonly failureStates?: Readonly<Record<string, FailureValue | readonly FailureValue[]>>
+  /** Calls or rows that undo others after a failure, such as `{ 'bank/POST /charges': 'bank/POST /refunds' }`. */
+  readonly compensations?: Readonly<Record<string, string>>
+  /** Also races each operation with a copy of its request that changes other values or fields. Default: true. */
+  readonly deriveArguments?: boolean
   /** Classifies responses, for APIs that report errors with status 200. Return undefined to go by the status. */
   readonly outcome?: (response: OperationResponse, operation: string) => OperationOutcome | undefined
   /** Findings that do not fail the test, as the report names them. */

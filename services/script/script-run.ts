@@ -68,6 +68,8 @@ export class ScriptRun implements Director {
   watcher: ((step: Step) => Interception | undefined) | undefined
   /** Makes every service restart after an uncaught error, and is told about it. */
   onCrash: ((node: SimulatedNode, error: unknown) => void) | undefined
+  randomMaskOf: Director['randomMaskOf']
+  rewrite: Director['rewrite']
   /** What the run reports to its search, instead of its fault points. */
   lesson: unknown
   /** The last time at which data was sent or received, or a file written. */

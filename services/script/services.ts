@@ -35,6 +35,7 @@ export class Services {
   chooseReplica: ((service: string) => number) | undefined
   private readonly world: World
   private readonly waiting: Set<Replica>
+  private startsInTurn = false
   private readonly routed = new Map<string, number>()
 
   constructor(world: World, plans: readonly ServicePlan[]) {
@@ -43,6 +44,16 @@ export class Services {
     this.replicas = plans.flatMap((plan) => plan.nodes.map((id) => ({ plan, node: world.node(id), ...unstarted })))
     this.waiting = new Set(this.replicas.filter(({ plan }) => plan.dependsOn.length > 0))
     for (const { node } of this.waiting) node.lost = true
+  }
+
+  /** Makes each replica wait until the previous one of its service is ready. Call it before the run starts. */
+  startInTurn(): void {
+    this.startsInTurn = true
+    for (const replica of this.replicas) {
+      if (this.predecessorOf(replica) === undefined) continue
+      this.waiting.add(replica)
+      replica.node.lost = true
+    }
   }
 
   /** The replicas of a service, or one replica. Throws if the name is neither. */
@@ -88,6 +99,8 @@ export class Services {
     for (const replica of this.replicas) this.follow(replica)
     for (const replica of this.waiting) {
       if (!replica.plan.dependsOn.every((name) => this.named(name).every((other) => this.isReady(other)))) continue
+      const predecessor = this.predecessorOf(replica)
+      if (predecessor !== undefined && !this.isReady(predecessor)) continue
       this.waiting.delete(replica)
       this.start(replica)
     }
@@ -120,6 +133,12 @@ export class Services {
       ...lastOutput(node.id, node.output),
       ...(plan.lacksEnvFile ? ["Your .env file is not loaded unless you set envFile: '.env'."] : []),
     ]
+  }
+
+  private predecessorOf({ plan, node }: Replica): Replica | undefined {
+    if (!this.startsInTurn) return undefined
+    const previous = plan.nodes[plan.nodes.indexOf(node.id) - 1]
+    return this.replicas.find((replica) => replica.node.id === previous)
   }
 
   private follow(replica: Replica): void {

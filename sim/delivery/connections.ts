@@ -97,8 +97,11 @@ export class Connections {
   write(node: Endpoint, id: number, bytes: Uint8Array, waits: boolean, cause: number): void {
     const out = this.socketOf(node, id)?.flows?.out
     if (out === undefined || out.isEnded) return
+    const rewrite = this.host.director?.rewrite
+    const sent = rewrite === undefined ? bytes : rewrite(out, bytes)
+    if (sent === undefined) return
     out.isFull ||= waits
-    this.put(out, 'data', cause, bytes)
+    this.put(out, 'data', cause, sent)
     this.host.director?.sent(out, out.segments.at(-1)!)
   }
 

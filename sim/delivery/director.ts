@@ -9,6 +9,10 @@ export interface Director {
   readonly aliases: readonly NodeId[]
   /** The node that a new connection to a host name reaches. */
   route(from: Endpoint, host: NodeId, port: number): NodeId
+  /** The bits to flip in a program's random numbers. It changes what programs draw, but not the schedule. */
+  readonly randomMaskOf?: ((node: Endpoint) => number) | undefined
+  /** Replaces what a process writes to a connection. Returns undefined to keep the bytes back for a later write. */
+  readonly rewrite?: ((flow: Flow, bytes: Uint8Array) => Uint8Array | undefined) | undefined
   sent(flow: Flow, segment: Segment): void
   /** Called before a flow's next segment is delivered. Returns false if a fault has delayed or removed the segment. */
   admits(flow: Flow): boolean

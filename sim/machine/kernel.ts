@@ -25,6 +25,8 @@ export interface Kernel {
   syncFileBlocking(path: string, openFile?: object): boolean
   /** Marks the end of a transaction in an embedded database, as a place where a test can crash the process. */
   committed?(path: string): void
+  /** The bits that this run flips in random numbers, to find out which values depend on them. Usually 0. */
+  randomMask?(): number
   /** Whether a DNS query would be answered now, answered with a failure, or get no answer. */
   nameServer(): 'up' | 'failing' | 'unreachable'
   /** Accepts connections on a port, on all interfaces unless `only` is given. */

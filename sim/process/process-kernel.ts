@@ -38,7 +38,11 @@ export interface KernelCaller {
   readonly secrets: SecretVariables
   readonly scheduler: Scheduler
   readonly director?:
-    | { readonly aliases: readonly NodeId[]; committed?(node: SimulatedNode, path: string): void }
+    | {
+        readonly aliases: readonly NodeId[]
+        committed?(node: SimulatedNode, path: string): void
+        readonly randomMaskOf?: ((node: SimulatedNode) => number) | undefined
+      }
     | undefined
   readonly nodes: readonly SimulatedNode[]
   readonly hash: { readonly events: number }
@@ -72,6 +76,10 @@ export class ProcessKernel implements Kernel {
 
   hosts(): readonly NodeId[] {
     return [...this.host.nodes.map(({ id }) => id), ...(this.host.director?.aliases ?? [])]
+  }
+
+  randomMask(): number {
+    return this.host.director?.randomMaskOf?.(this.node) ?? 0
   }
 
   get incarnation(): number {

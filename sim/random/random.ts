@@ -29,6 +29,18 @@ export function nodeStream(seed: number, node: NodeId, luck: number, isRelated =
   return streamOf(`${seed}/node/${node}/${luck}`, isRelated ? joinedNames : hashedNames, rewindable)
 }
 
+/**
+ * Like `nodeStream`, but its named streams, from which programs draw, have the bits of `mask()` flipped. The root stream,
+ * which seeds schedules, stays as it is.
+ */
+export function flippedNodeStream(seed: number, node: NodeId, luck: number, mask: () => number): Random {
+  const rootKey = `${seed}/node/${node}/${luck}`
+  return streamOf(rootKey, hashedNames, (key) => {
+    const generator = rewindable(key)
+    return key === rootKey ? generator : { int32: () => generator.int32() ^ mask() }
+  })
+}
+
 interface Generator {
   int32(): number
 }

@@ -61,7 +61,7 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
     node: true,
   },
   services: {
-    project: ['services', 'programs', 'reports/operations', 'explore', 'checks', 'sim'],
+    project: ['services', 'programs', 'reports/operations', 'reports/activity/secrets.ts', 'explore', 'checks', 'sim'],
     packages: ['dotenv'],
     node: true,
   },

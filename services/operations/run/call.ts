@@ -2,12 +2,12 @@ import { STATUS_CODES } from 'node:http'
 import { mustPass, oneOf } from '../../../sim/validation/checked.ts'
 import { bugBehind, messageOf } from '../../../programs/client-errors.ts'
 import type { ScriptRun } from '../../script/script-run.ts'
-import type { CallResult, Spec } from '../trial.ts'
+import type { Spec } from '../data/spec.ts'
+import { type CallResult, HANG_MS } from '../data/trial.ts'
 import type { OperationOutcome, OperationResponse } from '../types.ts'
-import { parsedIfJson, toJson } from '../values.ts'
+import { parsedIfJson, toJson } from '../data/values.ts'
+import { MAX_MESSAGE_LENGTH } from './bench.ts'
 
-export const HANG_MS = 90_000
-const MAX_MESSAGE_LENGTH = 200
 const anOutcome = oneOf(['ok', 'refused', 'unknown'])
 
 function isStatus(value: unknown): value is number {
@@ -94,5 +94,5 @@ export async function callOperation(
   mustPass(anOutcome, outcome, 'bad-option', 'the result of "outcome"')
   const text =
     response.status === undefined ? outcome : `${status}${status < 400 && outcome !== 'ok' ? ` (${outcome})` : ''}`
-  return { ...common, outcome, text, body: response.body }
+  return { ...common, outcome, status: response.status, text, body: response.body }
 }

@@ -1,47 +1,60 @@
-import { withoutNames } from '../../../explore/run/fingerprint.ts'
-import type { SimulatedNode } from '../../../sim/node/node.ts'
-import { userFrame } from '../../../sim/process/user-frame.ts'
-import { isConnectionFailure, messageOf } from '../../../programs/client-errors.ts'
 import { processOf } from '../../../programs/machine.ts'
+import type { SimulatedNode } from '../../../sim/node/node.ts'
 import { Candidates } from '../../script/candidates.ts'
 import type { Interception } from '../../script/fault-window.ts'
-import type { ScriptRun } from '../../script/script-run.ts'
 import { DRAIN_MS } from '../../script/service-handle.ts'
 import { TEST_NODE } from '../../script/service-plan.ts'
 import { type Step, stepName } from '../../script/step.ts'
-import type { Simulation } from '../../script/types.ts'
-import { callOperation, HANG_MS, responseOf, within } from './call.ts'
-import type { Stores } from './stores.ts'
-import type { CallResult, Changes, SeenStep, Spec, Trial, TrialResult } from '../trial.ts'
+import {
+  type CallResult,
+  type Changes,
+  HANG_MS,
+  LEAK_REPEATS,
+  STALL_MS,
+  type Trial,
+  type TrialResult,
+} from '../data/trial.ts'
+import type { Bench } from './bench.ts'
+import { callOperation } from './call.ts'
+import { Recorder } from './recorder.ts'
+import { editNextRequest } from './request-editor.ts'
 
-/** A world in which `setup` has run. */
-export interface Bench {
-  readonly run: ScriptRun
-  readonly sim: Simulation
-  readonly spec: Spec
-  readonly stores: Stores
-  readonly context: unknown
-}
-
-/**
- * How often a fault is repeated to expose a leak. It exceeds the default pool size of pg, mysql2, Knex and Sequelize.
- */
-export const LEAK_REPEATS = 12
-export const STALL_MS = 40_000
+/** How long a killed process stays down. */
 const RESTART_MS = 100
 const FIRST_RETRY_MS = 500
 /** A pooled connection that a fault has broken may fail one more request. */
 const LATER_ATTEMPTS = 3
-const MAX_STEPS = 20_000
-const MAX_MESSAGE_LENGTH = 200
+/** The most waits in one trial: for its step, its retries, and before each reading of the state. */
+const MAX_SETTLES = 8
+const HOLDING_KINDS = new Set<Trial['kind']>(['race', 'background', 'delay'])
 
-/** Carries out one trial. */
-export class TrialRun {
+/** Carries out one trial, from the state after `setup`. */
+export async function runTrial(bench: Bench, trial: Trial): Promise<TrialResult> {
+  const { run, spec } = bench
+  const longestWaitMs = Math.max(spec.settleMs, trial.waitMs ?? 0)
+  run.extendTimeLimit(MAX_SETTLES * longestWaitMs + (LEAK_REPEATS + 2 * LATER_ATTEMPTS) * HANG_MS)
+  run.followPromises()
+  const turns = new Map<string, number>()
+  run.services.chooseReplica = (service) => {
+    const turn = turns.get(service) ?? 0
+    turns.set(service, turn + 1)
+    return trial.isSpread === true ? turn : 0
+  }
+  await disconnect(bench)
+  return await new TrialRun(bench, trial).execute()
+}
+
+/** Closes idle HTTP connections, which would otherwise decide which replica gets the next call. */
+async function disconnect({ run }: Bench): Promise<void> {
+  if (run.aliases.length === 0) return
+  await run.act(() => run.traffic.closeIdleHttp())
+  await run.sleep(DRAIN_MS)
+}
+
+class TrialRun {
   private readonly bench: Bench
   private readonly trial: Trial
-  private beganMs = 0
-  private readonly steps: SeenStep[] = []
-  private readonly crashes: TrialResult['crashes'][number][] = []
+  private readonly recorder: Recorder
   /** The occurrences of the target that are still to pass. Negative once it has been hit. */
   private countdown: number
   private hit: Step | undefined
@@ -51,87 +64,91 @@ export class TrialRun {
   constructor(bench: Bench, trial: Trial) {
     this.bench = bench
     this.trial = trial
+    this.recorder = new Recorder(bench, trial)
     this.countdown = trial.target?.occurrence ?? 0
   }
 
   async execute(): Promise<TrialResult> {
-    const { trial, steps, crashes } = this
-    const { run, spec } = this.bench
-    const { kind, operations } = trial
-    run.extendTimeLimit(8 * spec.settleMs + (LEAK_REPEATS + 2 * LATER_ATTEMPTS) * HANG_MS)
-    run.onCrash = (node, error) => this.crashed(node, error)
-    run.followPromises()
-    const turns = new Map<string, number>()
-    run.services.chooseReplica = (service) =>
-      trial.isSpread === true ? turns.set(service, (turns.get(service) ?? -1) + 1).get(service)! : 0
-    await this.disconnect()
-    this.beganMs = run.world.nowMs
+    const { trial, recorder } = this
+    const { run } = this.bench
+    run.onCrash = (node, error) => recorder.crashed(node, error)
     run.watcher = (step) => this.at(step)
     const calls = await this.act()
     await this.settle()
-    const { changes, holdsLock } = await this.read(calls)
+    const { changes, holdsLock } = await recorder.read(calls)
+    const { hasLateWrites } = recorder.recorded()
+    const timers = recorder.timers()
     this.countdown = -1
-    let later: TrialResult['later']
-    // The call that lost a race may have run error handling that no serial run reaches.
-    const loser = kind === 'race' ? calls.find(({ outcome, hangs }) => outcome !== 'ok' && hangs !== true) : undefined
-    if (loser !== undefined) {
-      later = { call: await this.call(loser.operation), changes }
-      await this.settle()
-    } else if (
-      this.outage === undefined &&
-      kind !== 'restart' &&
-      (operations.length === 0 || (trial.target !== undefined && kind !== 'race'))
-    ) {
-      const call = operations.length === 0 ? undefined : await this.callAgain()
-      await this.settle(trial.laterWaitMs)
-      later = { call, changes: (await this.read([])).changes }
-    }
+    const later = await this.followUp(calls, changes)
     run.watcher = undefined
-    const { hit } = this
-    const step = hit && `${hit.kind === 'response' ? 'the response to ' : ''}${stepName(hit)}`
-    const source = hit?.source && `${hit.source.file}:${hit.source.line}`
+    const { outage } = this
     return {
+      ...recorder.recorded(),
       trial,
       calls,
       changes,
       later,
-      steps,
-      crashes,
       holdsLock,
-      outage: this.outage,
-      hit: step === undefined ? undefined : { step, source },
+      hasLateWrites,
+      timers,
+      outage,
+      hit: this.describeHit(),
     }
+  }
+
+  private describeHit(): TrialResult['hit'] {
+    if (this.hit === undefined) return undefined
+    const { kind, to, source } = this.hit
+    const step = `${kind === 'response' ? 'the response to ' : ''}${stepName(this.hit)}`
+    return { step, service: to, source: source && `${source.file}:${source.line}` }
   }
 
   private async act(): Promise<readonly CallResult[]> {
     const { run, spec } = this.bench
-    const { kind, operations, gapMs = 0, target } = this.trial
-    if (kind === 'race') return await this.race()
+    const { kind, operations, target, pauseMs } = this.trial
+    if (pauseMs !== undefined) await run.sleep(pauseMs)
+    if (kind === 'race' || kind === 'delay') return await this.holdFirstCall()
+    if (kind === 'background') return await this.callDuringHold()
     if (kind === 'restart') await run.act(() => this.restartPrograms())
+    const calls = await this.callInTurn()
+    if (kind === 'leak') return await this.repeatFault(calls)
+    const isRetried = target !== undefined && spec.operations[operations[0]!]!.isRetryable
+    return isRetried ? await this.retry(calls) : calls
+  }
+
+  private async callInTurn(): Promise<CallResult[]> {
+    const { operations, gapMs = 0 } = this.trial
     const calls: CallResult[] = []
     for (const operation of operations) {
-      if (calls.length > 0) await run.sleep(gapMs)
-      if (calls.length > 0) await this.disconnect()
+      if (calls.length > 0) {
+        await this.bench.run.sleep(gapMs)
+        await disconnect(this.bench)
+      }
       calls.push(await this.call(operation))
     }
-    if (kind === 'leak')
-      while (
-        calls.length < LEAK_REPEATS &&
-        this.countdown < 0 &&
-        this.crashes.length === 0 &&
-        calls.at(-1)!.hangs !== true
-      ) {
-        this.countdown = target!.occurrence
-        calls.push(await this.call(operations[0]!))
-      }
-    else if (target !== undefined && spec.operations[operations[0]!]!.retryable === true)
-      // A refusal can mean that the first attempt is still in progress.
-      for (let waitMs = FIRST_RETRY_MS; waitMs < spec.settleMs; waitMs *= 2) {
-        if (calls.at(-1)!.outcome === 'ok' || calls[0]!.outcome === 'refused') break
-        await run.sleep(waitMs)
-        await this.disconnect()
-        calls.push(await this.call(operations[0]!))
-      }
+    return calls
+  }
+
+  private async repeatFault(calls: CallResult[]): Promise<readonly CallResult[]> {
+    const { operations, target } = this.trial
+    const canContinue = (): boolean =>
+      this.countdown < 0 && this.recorder.crashes.length === 0 && calls.at(-1)!.hangs !== true
+    while (calls.length < LEAK_REPEATS && canContinue()) {
+      this.countdown = target!.occurrence
+      calls.push(await this.call(operations[0]!))
+    }
+    return calls
+  }
+
+  private async retry(calls: CallResult[]): Promise<readonly CallResult[]> {
+    const { run, spec } = this.bench
+    // Only a refusal of the first attempt is final. A later one can mean that the first is still in progress.
+    for (let waitMs = FIRST_RETRY_MS; waitMs < spec.settleMs; waitMs *= 2) {
+      if (calls.at(-1)!.outcome === 'ok' || calls[0]!.outcome === 'refused') break
+      await run.sleep(waitMs)
+      await disconnect(this.bench)
+      calls.push(await this.call(this.trial.operations[0]!))
+    }
     return calls
   }
 
@@ -142,17 +159,49 @@ export class TrialRun {
         run.injector.begin({ kind: 'kill', node: node.id, restartAfterMs: RESTART_MS })
   }
 
-  private async race(): Promise<readonly CallResult[]> {
+  /** Holds the first operation at the target, and meanwhile calls the second, if there is one. */
+  private async holdFirstCall(): Promise<readonly CallResult[]> {
     const { run, spec } = this.bench
-    const { operations, gapMs = 0, waitMs = spec.settleMs } = this.trial
+    const { operations, waitMs = spec.settleMs } = this.trial
     let giveUpUs = Infinity
     const first = this.call(operations[0]!).finally(() => (giveUpUs = run.world.nowUs + 1000 * waitMs))
     await run.until(() => (this.countdown < 0 ? 0 : giveUpUs))
+    return await Promise.all([first, ...(await this.whileHeld(operations.slice(1)))])
+  }
+
+  private async callDuringHold(): Promise<readonly CallResult[]> {
+    const { run, spec } = this.bench
+    const giveUpUs = run.world.nowUs + 1000 * spec.settleMs
+    await run.until(() => (this.countdown < 0 ? 0 : giveUpUs))
+    return await Promise.all(await this.whileHeld(this.trial.operations))
+  }
+
+  /** Starts the calls, and releases the held step after the gap, because they may be waiting for its locks. */
+  private async whileHeld(operations: readonly string[]): Promise<readonly Promise<CallResult>[]> {
     this.countdown = -1
-    const second = this.call(operations[1]!)
-    await run.sleep(gapMs)
+    const calls = operations.map((operation) => this.call(operation))
+    await this.bench.run.sleep(this.trial.gapMs ?? 0)
     this.release?.()
-    return await Promise.all([first, second])
+    return calls
+  }
+
+  /** Checks that the services still work, or reads an idle system a second time. */
+  private async followUp(calls: readonly CallResult[], changes: Changes): Promise<TrialResult['later']> {
+    const { kind, operations, target, laterWaitMs } = this.trial
+    if (kind === 'race') {
+      // The call that lost a race may have run error handling that no serial run reaches.
+      const loser = calls.find(({ outcome, hangs }) => outcome !== 'ok' && hangs !== true)
+      if (loser === undefined) return undefined
+      const call = await this.call(loser.operation)
+      await this.settle()
+      return { call, changes }
+    }
+    const isIdle = kind === 'serial' && operations.length === 0
+    const hadFault = target !== undefined && !HOLDING_KINDS.has(kind)
+    if (this.outage !== undefined || (!isIdle && !hadFault)) return undefined
+    const call = isIdle ? undefined : await this.callAgain()
+    await this.settle(laterWaitMs)
+    return { call, changes: (await this.recorder.read([])).changes }
   }
 
   private async callAgain(): Promise<CallResult> {
@@ -163,81 +212,43 @@ export class TrialRun {
     }
   }
 
-  private call(operation: string): Promise<CallResult> {
+  private async call(label: string): Promise<CallResult> {
     const { run, spec, context } = this.bench
-    run.world.note(run.test, 'step', `operation ${operation}`)
-    return callOperation(run, spec, operation, context)
+    const { edit } = spec.operations[label]!
+    run.world.note(run.test, 'step', `operation ${label}`)
+    const cancelEdit = edit && editNextRequest(run, edit)
+    const result = await callOperation(run, spec, label, context)
+    cancelEdit?.()
+    this.recorder.callEnded()
+    return result
   }
 
   private at(step: Step): Interception | undefined {
-    const { run } = this.bench
-    const { kind, target, operations } = this.trial
-    const sizeBytes = step.message?.sizeBytes ?? 0
-    const { key, effect, tables, expiresMs } = step.request
-    if (effect === 'routine') return undefined
-    if (
-      kind === 'serial' &&
-      operations.length < 2 &&
-      this.steps.length < MAX_STEPS &&
-      step.message?.calls.length !== 0
-    ) {
-      const { id, from, to } = step
-      const all = step.message?.calls.every((call) => call.tables)
-        ? step.message.calls.flatMap((call) => call.tables!)
-        : undefined
-      this.steps.push({
-        id,
-        kind: step.kind,
-        from,
-        to,
-        key,
-        effect,
-        tables: tables && all,
-        expiresMs,
-        sizeBytes,
-        atMs: run.world.nowMs - this.beganMs,
-      })
-    }
+    const { kind, target } = this.trial
+    if (step.request.effect === 'routine') return undefined
+    this.recorder.saw(step)
     // Without a target, the first request waits for the second, so that both arrive in the same instant.
     const isArrival = kind === 'race' && target === undefined && step.from === TEST_NODE && step.kind === 'request'
     if (isArrival) this.release?.()
-    const isTarget = isArrival || (step.id === target?.step && target.idleSizes?.includes(sizeBytes) !== true)
+    const isPoll = target?.idleSizes?.includes(step.message?.sizeBytes ?? 0) === true
+    const isTarget = isArrival || (step.id === target?.step && !isPoll)
     if (!isTarget || this.countdown-- !== 0) return undefined
     return () => {
       this.hit = step
-      const victim = step.kind === 'file' ? 'process' : step.from === TEST_NODE ? 'sender' : 'receiver'
-      const id = kind === 'kill' ? `kill:${victim}` : kind === 'stall' ? 'delay' : 'lose'
-      if (kind === 'race') this.release = run.hold(step)
-      else {
-        const fault = new Candidates(run, ['network', 'kill']).at(step).find((candidate) => candidate.id === id)
-        fault?.inject(kind === 'stall' ? STALL_MS : RESTART_MS)
-        run.evidence.injected(stepName(step))
-      }
+      if (HOLDING_KINDS.has(kind)) this.release = this.bench.run.hold(step)
+      else this.injectAt(step)
       return false
     }
   }
 
-  private crashed(node: SimulatedNode, error: unknown): void {
-    const service = this.bench.run.services.nameOf(node)
-    const message = messageOf(error).split('\n')[0]!.slice(0, MAX_MESSAGE_LENGTH)
-    const frame = userFrame(error)?.replace(`${processOf(node.machine)!.program.place.root}/`, '')
-    const shape = withoutNames(message)
-      .replaceAll(/'[^']*'|"[^"]*"/g, '·')
-      .slice(0, 60)
-      .trim()
-    const place = frame === undefined ? `${service}: ${shape}` : `${service} at ${frame.replace(/:\d+$/, '')}`
-    this.crashes.push({
-      place,
-      text: `${service} crashes with an uncaught error: ${message}${frame ? ` (${frame})` : ''}`,
-    })
-  }
-
-  /** Closes idle HTTP connections, which would otherwise decide which replica gets the next call. */
-  private async disconnect(): Promise<void> {
+  private injectAt(step: Step): void {
     const { run } = this.bench
-    if (run.aliases.length === 0) return
-    await run.act(() => run.traffic.closeIdleHttp())
-    await run.sleep(DRAIN_MS)
+    const { kind } = this.trial
+    const victim = step.kind === 'file' ? 'process' : step.from === TEST_NODE ? 'sender' : 'receiver'
+    const id = kind === 'kill' ? `kill:${victim}` : kind === 'stall' ? 'delay' : 'lose'
+    const fault = new Candidates(run, ['network', 'kill']).at(step).find((candidate) => candidate.id === id)
+    fault?.inject(kind === 'stall' ? STALL_MS : RESTART_MS)
+    run.evidence.injected(stepName(step))
   }
 
   private async settle(shortWaitMs?: number): Promise<void> {
@@ -246,42 +257,13 @@ export class TrialRun {
     await run.until(() => run.injector.lateUntilUs)
     await run.sleep(shortWaitMs ?? waitMs)
     const isAfterFault = kind !== 'serial' && kind !== 'race' && shortWaitMs === undefined
-    const mayRetry = ({ machine, up }: SimulatedNode): boolean =>
-      up &&
-      processOf(machine)?.timers.timeouts.some(
-        (timer) => timer._repeat === null && timer._idleTimeout <= spec.settleMs,
-      ) === true
+    const mayRetry = ({ machine, up }: SimulatedNode): boolean => {
+      const timeouts = up ? (processOf(machine)?.timers.timeouts ?? []) : []
+      return timeouts.some((timer) => timer._repeat === null && timer._idleTimeout <= spec.settleMs)
+    }
     if (isAfterFault && run.services.replicas.some(({ node }) => mayRetry(node)))
       await run.sleep(Math.max(0, spec.settleMs - waitMs))
     const [late] = await run.untilReady(() => run.services.replicas.filter(({ node }) => !node.lost))
     this.outage ??= late && run.services.explain(late)[0]
-  }
-
-  private read(calls: readonly CallResult[]): ReturnType<Stores['changes']> {
-    return this.bench.stores.changes(
-      () => this.observe(),
-      calls.map(({ body }) => body),
-    )
-  }
-
-  /** Calls the user's `observe`. Never do so before a trial: it would fill caches and hide races on them. */
-  private async observe(): Promise<Changes['tables']> {
-    const { run, spec, sim, context } = this.bench
-    if (spec.observe === undefined) return {}
-    const look = async (): Promise<object> => {
-      const result = await spec.observe!(context, sim)
-      if (typeof result !== 'object') return { value: String(result) }
-      const { status = 200, body } = await responseOf(result)
-      return { ...(status >= 400 && { status }), ...(body?.constructor?.name === 'Object' ? body : { value: body }) }
-    }
-    const failed = (error: unknown): object => {
-      if (this.trial.kind === 'serial' || (error as Error | undefined)?.name === 'ReferenceError') throw error
-      return { [isConnectionFailure(error) ? 'failed' : 'threw']: messageOf(error).slice(0, MAX_MESSAGE_LENGTH) }
-    }
-    const { watcher } = run
-    run.watcher = undefined
-    const row = (await within(run, HANG_MS, look().catch(failed))) ?? failed(new Error('observe did not finish'))
-    run.watcher = watcher
-    return { observe: { key: [], removed: [], added: [{ ...row }] } }
   }
 }

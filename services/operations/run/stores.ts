@@ -1,31 +1,34 @@
-import { httpStep } from '../../../sim/protocols/http-steps.ts'
 import { mixText } from '../../../sim/random/mix.ts'
-import { SqliteState } from './sqlite-state.ts'
+import { type StoreTracker, trackerOf } from '../../script/change-tracker.ts'
 import type { ScriptRun } from '../../script/script-run.ts'
 import { queryContext } from '../../script/service-handle.ts'
-import type { StoredRow, StoredTable, StoreQuery, StoreState } from '../../script/service-provider.ts'
-import type { ServiceRequest } from '../../script/types.ts'
-import { type Changes, minus, type Spec, type TableChanges } from '../trial.ts'
-import { ID_RANGES, parsedIfJson, valuesIn } from '../values.ts'
+import type { StoreQuery, StoreState } from '../../script/service-provider.ts'
+import { groupBy } from '../data/lists.ts'
+import { ID_RANGES } from '../data/masks.ts'
+import type { Spec } from '../data/spec.ts'
+import type { TableChanges } from '../data/trial.ts'
+import { valuesIn } from '../data/values.ts'
+import { fakeEffects } from './fake-effects.ts'
+import { SqliteState } from './sqlite-state.ts'
 
-interface Snapshot {
-  /** By `service/table`. */
-  readonly tables: ReadonlyMap<string, StoredTable>
+interface TrackedStore {
+  readonly service: string
+  readonly tracker: StoreTracker
+  /** The locks that were held at the start. */
   readonly held: number
 }
 
-const IDEMPOTENCY_KEY = /idempoten|^paypal-request-id$/i
+/** The values in the latest starting state. Almost all worlds of a check have the same, and it may be large. */
+let latestStart: { readonly digest: number; readonly values: ReadonlySet<string> } | undefined
 
 /** Presents the databases and fakes of a run alike, as tables of rows. */
 export class Stores {
   private readonly run: ScriptRun
   private readonly spec: Spec
   private readonly states: readonly (readonly [name: string, StoreState])[]
-  private base: Snapshot = { tables: new Map(), held: 0 }
-  private oldValues = new Set<string>()
-  private restorers: (() => Promise<void>)[] = []
+  private readonly tracked: TrackedStore[] = []
+  private oldValues: ReadonlySet<string> = new Set()
   private requestsBefore = 0
-  private startMs = 0
 
   constructor(run: ScriptRun, spec: Spec) {
     this.run = run
@@ -45,91 +48,62 @@ export class Stores {
   get canReset(): boolean {
     // An operation that writes to SQLite has file steps, which rule out resets anyway.
     const servers = this.states.filter(([, state]) => !(state instanceof SqliteState))
-    return servers.length > 0 && servers.every(([, state]) => state.save !== undefined)
+    return servers.length > 0 && servers.every(([, state]) => (state.track ?? state.save) !== undefined)
   }
 
-  /** Takes the current state as the start of all trials. Returns its tables and a hash of their rows. */
-  async begin(idOffset: number, needsReset: boolean): Promise<{ tables: string[]; digest: number }> {
-    for (const [, state] of this.states)
+  /** Takes the current state as the start of all trials. Returns a hash of its rows. */
+  async begin(idOffset: number): Promise<number> {
+    const tables: (readonly object[])[] = []
+    for (const [service, state] of this.states) {
       await state.spreadIds?.(ID_RANGES.firstId + idOffset, ID_RANGES.spacing, ID_RANGES.count)
-    this.base = await this.snapshot()
-    this.startMs = Date.now()
+      const base = await state.snapshot()
+      this.tracked.push({ service, tracker: await trackerOf(state, base), held: base.held ?? 0 })
+      for (const { rows } of Object.values(base.tables)) tables.push(rows)
+    }
     this.requestsBefore = this.run.traffic.requests().length
-    const rows = [...this.base.tables.values()].map((table) => table.rows)
-    this.oldValues = valuesIn(rows)
-    if (needsReset && this.canReset)
-      for (const [, state] of this.states) if (state.save) this.restorers.push(await state.save())
-    return { tables: [...this.base.tables.keys()], digest: mixText(0, [...this.oldValues].sort().join()) }
+    const rows = tables.flat()
+    // A sum does not depend on the order of the rows.
+    const digest = rows.reduce((sum, row) => sum + (mixText(0, JSON.stringify(row)) >>> 0), 0)
+    if (latestStart?.digest !== digest) latestStart = { digest, values: valuesIn(rows) }
+    this.oldValues = latestStart.values
+    return digest
   }
 
   async reset(): Promise<void> {
-    for (const restore of this.restorers) await restore()
+    for (const { tracker } of this.tracked) await tracker.reset?.()
     this.requestsBefore = this.run.traffic.requests().length
   }
 
-  /** `more` returns further tables once the stores have been read, and `responses` may contain old values too. */
-  async changes(
-    more: () => Promise<Changes['tables']>,
-    responses: unknown,
-  ): Promise<{ changes: Changes; holdsLock: boolean }> {
-    const now = await this.snapshot()
+  /** The rows that differ from those at the start, and whether more locks are held than then. */
+  async changes(): Promise<{ tables: Record<string, TableChanges>; holdsLock: boolean }> {
     const tables: Record<string, TableChanges> = {}
-    for (const [name, { key = [], expires }] of new Map([...this.base.tables, ...now.tables])) {
-      const [was, is] = [this.base.tables.get(name)?.rows ?? [], now.tables.get(name)?.rows ?? []]
-      if (was === is) continue
-      const [removed, added] = [minus(was, is), minus(is, was)]
-      if (removed.length + added.length > 0) tables[name] = { key, removed, added, canExpire: expires !== undefined }
+    let holdsLock = false
+    for (const { service, tracker, held } of this.tracked) {
+      const now = await tracker.changes()
+      holdsLock ||= now.held > held
+      for (const [name, { key, removed, added, expires, lifetimeMs }] of Object.entries(now.tables))
+        tables[`${service}/${name}`] = { key, removed, added, canExpire: expires !== undefined, lifetimeMs }
     }
+    return { tables: { ...tables, ...this.callsToFakes() }, holdsLock }
+  }
+
+  /** The values within `data` that were in the stores at the start. */
+  oldValuesIn(data: unknown): string[] {
+    return [...valuesIn(data)].filter((value) => this.oldValues.has(value))
+  }
+
+  private callsToFakes(): Record<string, TableChanges> {
+    const tables: Record<string, TableChanges> = {}
     for (const fake of this.spec.fakes) {
       const nodes = new Set(this.run.services.named(fake).map(({ node }) => node.id))
       const requests = this.run.traffic.requests().slice(this.requestsBefore)
-      for (const [route, row] of effectsOf(requests.filter(({ to }) => nodes.has(to))))
-        tables[`${fake}/${route}`] = {
-          key: [],
-          removed: [],
-          added: [...(tables[`${fake}/${route}`]?.added ?? []), row],
-        }
+      const effects = fakeEffects(
+        requests.filter(({ to }) => nodes.has(to)),
+        this.spec.idempotencyKeys,
+      )
+      for (const [route, group] of groupBy(effects, (effect) => effect.route))
+        tables[`${fake}/${route}`] = { key: [], removed: [], added: group.map(({ row }) => row) }
     }
-    Object.assign(tables, await more())
-    const oldValues = [...valuesIn([tables, responses])].filter((value) => this.oldValues.has(value))
-    return { changes: { tables, oldValues, startMs: this.startMs }, holdsLock: now.held > this.base.held }
+    return tables
   }
-
-  private async snapshot(): Promise<Snapshot> {
-    const tables = new Map<string, StoredTable>()
-    let held = 0
-    for (const [service, state] of this.states) {
-      const snapshot = await state.snapshot()
-      for (const [name, table] of Object.entries(snapshot.tables)) tables.set(`${service}/${name}`, table)
-      held += snapshot.held ?? 0
-    }
-    return { tables, held }
-  }
-}
-
-/**
- * The side effects of the requests to a fake service. Reads and 4xx responses have none. Calls that share an
- * idempotency key count once, as do identical PUT or DELETE calls.
- */
-function effectsOf(requests: readonly ServiceRequest[]): readonly (readonly [route: string, StoredRow])[] {
-  const effects = new Map<string | number, readonly [string, StoredRow]>()
-  for (const [index, { method, path, headers, body: text, status = 200 }] of requests.entries()) {
-    if (/^(?:GET|HEAD|OPTIONS)$/.test(method) || (status >= 400 && status < 500)) continue
-    const [route, search] = path.split(/\?(.*)/s)
-    const isForm = headers['content-type']?.includes('x-www-form-urlencoded') === true
-    const body = isForm ? Object.fromEntries(new URLSearchParams(text)) : parsedIfJson(text)
-    const fields = [...Object.entries(headers), ...(typeof body === 'object' ? Object.entries(body ?? {}) : [])]
-    const key =
-      fields.find(([name, value]) => IDEMPOTENCY_KEY.test(name) && value)?.[1] ??
-      (/^(?:PUT|DELETE)$/.test(method) ? text : undefined)
-    const identity = key === undefined ? index : `${method} ${path} ${String(key)}`
-    const query = search === undefined ? {} : { query: Object.fromEntries(new URLSearchParams(search)) }
-    const step = httpStep(method, path)
-    if (!effects.has(identity))
-      effects.set(identity, [
-        step.key,
-        { ...(step.key !== step.label && { path: route }), ...query, ...(text !== '' && { body }) },
-      ])
-  }
-  return [...effects.values()]
 }

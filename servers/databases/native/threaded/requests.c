@@ -67,7 +67,7 @@ static long handle(int kind, const char *bytes) {
   else last_activity = now;
   if (kind == START_THREADED || kind == RESTORE) {
     seed_randomness(request.value);
-    seed_threads(request.value);
+    seed_threads((uint32_t)(uint64_t)request.value); // The higher bits vary only the random numbers.
   } else if (kind == OPEN) open_connection(request.connection);
   else if (kind == CLOSE) close_connection(request.connection);
   long written = kind == WRITE ? write_to_connection(request.connection, bytes, request.length) : 0;

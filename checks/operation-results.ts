@@ -1,0 +1,226 @@
+/**
+ * What `checkOperations` finds, as plain data. `reports/operations` turns it into sentences. A path names data as the
+ * options do: `orders`, `orders.status` or `bank/POST /charges`.
+ */
+
+/** The kinds of finding, worst first. */
+export const OPERATION_CHECKS = ['repeated', 'lost', 'race', 'order', 'half done', 'crash', 'stuck'] as const
+export type OperationCheck = (typeof OPERATION_CHECKS)[number]
+
+/**
+ * - `serial`: the operations run one after another, which defines the allowed outcomes.
+ * - `race`: the second runs while the first is held at a step, or both arrive together.
+ * - `background`: the operation runs while a timer or worker is held at a step.
+ * - `delay`: one is held at a step, so that the background work that it has started overtakes it.
+ * - `retry`: one is called twice.
+ * - `lose`, `stall`, `kill`: one meets that fault at a step.
+ * - `leak`: it loses a step many times, which exhausts a pool that leaks.
+ * - `restart`: the services restart without any operation, which shows what they write when they start.
+ */
+export type TrialKind =
+  | 'serial'
+  | 'race'
+  | 'background'
+  | 'delay'
+  | 'retry'
+  | 'lose'
+  | 'stall'
+  | 'kill'
+  | 'leak'
+  | 'restart'
+
+/** The rule that a trial has broken. A `response` is a status or an error message. */
+export type Symptom =
+  | { readonly kind: 'no serial order' | 'both succeed' | 'depends on order' }
+  | { readonly kind: 'overwritten by background' | 'depends on schedule' | 'start-up' }
+  | { readonly kind: 'server error'; readonly operation: string; readonly status: number }
+  | { readonly kind: 'same response' | 'wrong response'; readonly operation: string }
+  | { readonly kind: 'repeated' | 'lost' | 'half done' | 'refused but done' }
+  | ({ readonly kind: 'crash' } & Crash)
+  | { readonly kind: 'outage'; readonly reason: string }
+  | { readonly kind: 'hang'; readonly operation: string; readonly limitMs: number }
+  | { readonly kind: 'open transaction' }
+  | { readonly kind: 'keeps failing' | 'no effect afterwards'; readonly response: string }
+
+/** An uncaught error. */
+export interface Crash {
+  readonly service: string
+  readonly message: string
+  /** The message without the names and numbers that change from run to run. */
+  readonly shape: string
+  /** The first frame in the application's own code, as `file:line:column`. */
+  readonly frame: string | undefined
+}
+
+/** A column or a whole row in which a trial differs from a serial run. Values are JSON, with generated parts masked. */
+export interface Difference {
+  readonly table: string
+  /** Undefined for a row that only one side has. */
+  readonly column?: string | undefined
+  /** The key of the row. */
+  readonly row?: string | undefined
+  readonly before?: string | undefined
+  readonly now: string | undefined
+  readonly serial: string | undefined
+  /** True for an extra row that repeats a row of the serial run. */
+  readonly isDuplicate?: boolean | undefined
+  /** True if the values are alike, but a new id connects other rows than it does in the serial run. */
+  readonly isReference?: boolean | undefined
+}
+
+/** What made a value change although the requests were the same. */
+export type ValueSource = 'random' | 'ids' | 'clock' | 'elapsed'
+
+/** Why differences in a table or column do not count. `recorded` comes from a token that does not store the reason. */
+export type ExcuseReason =
+  | 'idle'
+  | 'restart'
+  | 'reads'
+  | 'refusals'
+  | 'id counter'
+  | 'job queue'
+  | 'expires'
+  | 'recorded'
+
+/** The observation that suggests that data is a side effect rather than what an operation is for. */
+export type SideEffectEvidence =
+  | 'best effort'
+  | 'shared log'
+  | 'written when refused'
+  | 'touch'
+  | 'attempt counter'
+  | 'total'
+
+/** An option with which the trials of a finding pass. Whether it is right for the service is the user's decision. */
+export type Hint =
+  | { readonly option: 'ignore'; readonly path: string; readonly evidence: SideEffectEvidence }
+  | { readonly option: 'atLeastOnce'; readonly path: string }
+  | { readonly option: 'failureStates'; readonly path: string; readonly value: string | number | boolean }
+  | { readonly option: 'compensations'; readonly path: string; readonly undoneBy: string }
+  | { readonly option: 'settle'; readonly settleMs: number }
+
+/** How Petrel derives another request from that of an operation. A field is a path such as `['body', 'name']`. */
+export interface ArgumentEdit {
+  /** Fields that get another value. */
+  readonly change?: readonly (readonly string[])[]
+  readonly remove?: readonly (readonly string[])[]
+  readonly add?: { readonly field: readonly string[]; readonly value: string | number | boolean }
+}
+
+/** One call, as a report shows it. */
+export interface CallSummary {
+  readonly operation: string
+  /** The status or the error message. */
+  readonly response: string
+}
+
+/** The trial that shows a finding. */
+export interface FindingTrial {
+  readonly kind: TrialKind
+  readonly operations: readonly string[]
+  /** Set if the trial aims at a step. `name` is undefined if it was not reached, and `source` is `file:line`. */
+  readonly step: { readonly name: string | undefined; readonly source: string | undefined } | undefined
+  readonly isOnTwoReplicas: boolean
+  readonly calls: readonly CallSummary[]
+  /** The operations whose arguments Petrel has derived. */
+  readonly edits: Readonly<Record<string, ArgumentEdit>>
+  /** How long a stall lasts. */
+  readonly stallMs?: number | undefined
+  /** How many calls in a row meet the fault. */
+  readonly repeats?: number | undefined
+}
+
+/** A confirmed bug. */
+export interface OperationFinding {
+  /** Such as `race: add || pay`. In `known`, it accepts all findings of this kind in these operations. */
+  readonly id: string
+  readonly check: OperationCheck
+  readonly symptom: Symptom
+  readonly trial: FindingTrial
+  /** The calls of the most similar serial run. */
+  readonly serialCalls: readonly CallSummary[] | undefined
+  readonly differences: readonly (Difference & { readonly isCall: boolean })[]
+  /** The tables that a failed operation has changed. */
+  readonly remains: readonly string[] | undefined
+  /** What calling the operation again did. */
+  readonly retry: { readonly response: string; readonly repairs: boolean; readonly isUndeclared: boolean } | undefined
+  /** The trials with the same cause, including this one: their number, their ids and the data in which they differ. */
+  readonly related: { readonly trials: number; readonly ids: readonly string[]; readonly paths: readonly string[] }
+  readonly hints: readonly Hint[]
+  /** True if all its trials differ only in data that looks like a side effect. */
+  readonly isPossiblyHarmless: boolean
+  /** The entries of `known` that accept exactly this finding. */
+  readonly known: readonly string[]
+}
+
+/** Something that a check did not compare or try. */
+export type Omission =
+  | { readonly kind: 'masked'; readonly path: string; readonly source: ValueSource | 'replica' }
+  | { readonly kind: 'time' | 'id' | 'ignored' | 'idle rows' | 'drift'; readonly path: string }
+  | { readonly kind: 'excused'; readonly path: string; readonly reason: ExcuseReason }
+  | { readonly kind: 'pair'; readonly operations: readonly [string, string] }
+  | { readonly kind: 'memory' | 'opaque service'; readonly service: string }
+  | { readonly kind: 'same arguments' | 'last write wins'; readonly operation: string }
+  | { readonly kind: 'later work'; readonly path: string }
+  | { readonly kind: 'timer'; readonly service: string; readonly dueMs: number }
+
+/** Something unusual in a trial that has passed. */
+export interface Remark {
+  readonly kind: 'double deletion' | 'response differs'
+  readonly operations: readonly string[]
+}
+
+/** Why a check cannot give a pass. */
+export type UnknownReason =
+  | { readonly kind: 'setup varies' | 'only reads' }
+  | {
+      readonly kind: 'fails alone'
+      readonly operation: string
+      readonly response: string
+      readonly body: unknown
+      readonly crash: Crash | undefined
+      /** True if Petrel let the data settle after `setup`, so that it may have expired. */
+      readonly hasWaited: boolean
+    }
+  | {
+      readonly kind: 'no effect'
+      readonly operation: string
+      readonly excused: { readonly path: string; readonly reason: ExcuseReason } | undefined
+    }
+  | {
+      readonly kind: 'steps missed'
+      readonly operation: string
+      readonly missed: number
+      readonly trials: number
+      readonly step: string
+    }
+  | { readonly kind: 'unconfirmed'; readonly id: string }
+
+/** The trials of one operation against one rival or one kind of fault. */
+export interface TrialCount {
+  readonly operation: string
+  readonly kind: TrialKind
+  readonly rival: string | undefined
+  readonly trials: number
+  /** The ids of the findings that these trials belong to. */
+  readonly findings: readonly string[]
+  readonly hasKnownFinding: boolean
+}
+
+/** What a check tried, and what it left out. */
+export interface OperationsResult {
+  readonly trials: readonly TrialCount[]
+  /** The number of trials that did not reach their step. */
+  readonly missedSteps: number
+  readonly settleMs: number
+  /** How each trial got back to the state after `setup`. */
+  readonly reset: 'data' | 'data and wait' | 'new world'
+  /** How many trials each entry of `known` accepted. */
+  readonly known: Readonly<Record<string, number>>
+  /** The ids of anomalies that were gone after the full wait, so that background work has probably repaired them. */
+  readonly repaired: readonly string[]
+  readonly omissions: readonly Omission[]
+  readonly remarks: readonly Remark[]
+  /** If there is any reason and no finding, the verdict is UNKNOWN. */
+  readonly unknown: readonly UnknownReason[]
+}

@@ -1,0 +1,62 @@
+/** Shows how the data of a trial differs from that of a serial run. */
+import type { OperationFinding } from '../../checks/operation-results.ts'
+import { isSecretName, Secrets } from '../activity/secrets.ts'
+
+type ShownDifference = OperationFinding['differences'][number]
+
+const MAX_VALUE_LENGTH = 150
+/** An id of more than 20 characters, of which the ends are enough to recognise it. */
+const LONG_ID = /(?<=")([\da-z]{6})(?=[\w-]*\d)[\da-z-]{12,}([\da-z]{3})(?=")/gi
+/** A generated value that has been masked already. */
+const PLACEHOLDER = /^"<[^"]*>"$/
+
+/** Masks the columns and fields whose names say that they hold credentials. Equal values get equal masks. */
+export function withoutCredentials(differences: readonly ShownDifference[]): readonly ShownDifference[] {
+  const secrets = new Secrets()
+  const maskValue = (json: string): string =>
+    json.startsWith('"') && !PLACEHOLDER.test(json) ? JSON.stringify(secrets.mask(json.slice(1, -1))) : json
+  const maskFields = (json: string): string =>
+    json.replaceAll(/"([^"\\]*)"[: ]("(?:[^"\\]|\\.)*")/g, (field, name: string, value: string) =>
+      isSecretName(name) ? field.slice(0, -value.length) + maskValue(value) : field,
+    )
+  const maskKey = (row: string): string =>
+    row.replaceAll(/([^\s,]+) ("(?:[^"\\]|\\.)*")/g, (part, name: string, value: string) =>
+      isSecretName(name) ? `${name} ${maskValue(value)}` : part,
+    )
+  return differences.map((difference) => {
+    const isSecret = difference.isReference !== true && difference.column?.split('.').some(isSecretName) === true
+    const mask = (json: string | undefined): string | undefined =>
+      json && (isSecret ? maskValue(json) : maskFields(json))
+    const { row, before, now, serial } = difference
+    return { ...difference, row: row && maskKey(row), before: mask(before), now: mask(now), serial: mask(serial) }
+  })
+}
+
+/** Shortens JSON for reading. In a whole row, null and the current time say nothing. */
+function brief(json: string | undefined, isRow: boolean): string {
+  const text = (json ?? 'absent')
+    .replaceAll(/"[^"]*":(?:null|"<time>"),?/g, (field) => (isRow ? '' : field))
+    .replaceAll(',}', '}')
+    .replaceAll(LONG_ID, '$1…$2')
+    .replaceAll(/"(<[^"]*>)"/g, '$1')
+    .replaceAll(/(,?)"(\w+)":/g, (_, comma: string, name: string) => `${comma && ', '}${name}: `)
+  return text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH)}…` : text
+}
+
+export function pathText({ table, column }: Pick<ShownDifference, 'table' | 'column'>): string {
+  return column === undefined || column === '' ? table : `${table}.${column}`
+}
+
+export function differenceText(difference: ShownDifference): string {
+  const { column, row, before, now, serial, isCall, isReference } = difference
+  const path = pathText(difference)
+  if (isReference === true)
+    return `${path}: has the same new id as ${brief(now, true)}${serial === undefined || serial === now ? ', which it has in no serial order' : `, serially as ${brief(serial, true)}`}`
+  if (column === undefined)
+    return `${path}: ${now === undefined ? 'missing' : 'extra'} ${isCall ? 'call' : 'row'} ${brief(now ?? serial, true)}`.replace(
+      / \{\}$/,
+      '',
+    )
+  const earlier = before === undefined ? '' : `before ${brief(before, false)}, `
+  return `${path}${row ? ` (${brief(row, false)})` : ''}: ${earlier}now ${brief(now, false)}, serially ${brief(serial, false)}`
+}

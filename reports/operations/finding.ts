@@ -1,0 +1,124 @@
+/** Words one finding of `checkOperations`. */
+import type { ArgumentEdit, CallSummary, FindingTrial, OperationFinding } from '../../checks/operation-results.ts'
+import type { Violation } from '../../checks/verdict.ts'
+import { differenceText, pathText, withoutCredentials } from './differences.ts'
+import { offersOf } from './hints.ts'
+import { crashText, literal } from './words.ts'
+
+const MAX_DIFFERENCES = 8
+
+/** The finding as the failure of the run that shows it. */
+export function violationOf(given: OperationFinding): Omit<Violation, 'atMs' | 'operations'> {
+  const finding = { ...given, differences: withoutCredentials(given.differences) }
+  const offers = offersOf(finding).map(({ sentence, code }) => `${sentence} ${code}`)
+  const because = [...explanationOf(finding), ...offers]
+  return { property: finding.id, shape: finding.id, summary: headlineOf(finding), because, wholeRun: true, finding }
+}
+
+function headlineOf({ symptom, trial: { operations, calls } }: OperationFinding): string {
+  const [a, b] = operations
+  const both = a === b ? `Two concurrent calls of ${a}` : `Concurrent calls of ${a} and ${b}`
+  const subject = calls.length > 1 ? `${a}, when retried,` : a
+  switch (symptom.kind) {
+    case 'no serial order':
+      return `${both} end like no serial order`
+    case 'both succeed':
+      return `${both} both succeed, although serially one is refused`
+    case 'server error':
+      return `${both} make ${symptom.operation} fail with ${symptom.status}, which it does in no serial order`
+    case 'same response':
+      return `Two concurrent calls of ${symptom.operation} both get the response of the first`
+    case 'wrong response':
+      return `${symptom.operation} returns something that it returns in no serial order`
+    case 'overwritten by background':
+      return `Background work overwrites what ${a} has written`
+    case 'depends on schedule':
+      return `One call of ${a} has different effects, depending on the timing of its background work`
+    case 'start-up':
+      return `${a} fails if the replicas start together, and works if they start in turn`
+    case 'depends on order':
+      return `${a} and ${b} end differently, depending on which comes first`
+    case 'repeated':
+      return `${subject} takes effect more than once`
+    case 'lost':
+      return `${subject} is acknowledged, but its effect is missing or wrong`
+    case 'half done':
+      return `${subject} fails, but part of its effect remains`
+    case 'refused but done':
+      return `${subject} is refused, but takes effect`
+    case 'crash':
+      return crashText(symptom)
+    case 'outage':
+      return `A service does not come back: ${symptom.reason.replace(/\.$/, '')}`
+    case 'hang':
+      return `${symptom.operation} gets no response within ${symptom.limitMs / 1000} s`
+    case 'open transaction':
+      return 'A transaction or lock stays open after the calls have ended'
+    case 'keeps failing':
+      return `${a} keeps failing after the fault has ended (${symptom.response})`
+    case 'no effect afterwards':
+      return `After the fault has ended, another call of ${a} (${symptom.response}) does not have its usual effect`
+  }
+}
+
+/** The lines between the headline and the offered options. */
+export function explanationOf(finding: OperationFinding): readonly string[] {
+  const { id, symptom, trial, serialCalls, differences, remains, retry, related } = finding
+  const lines = differences.map(differenceText)
+  const counted = [...new Set(lines)].map((line) => {
+    const times = lines.filter((other) => other === line).length
+    return times === 1 ? line : `${line} (${times} times)`
+  })
+  const ownPaths = differences.map(pathText)
+  const otherPaths = related.paths.filter((path) => !ownPaths.includes(path)).slice(0, MAX_DIFFERENCES)
+  const source = trial.step?.source === undefined ? '' : ` (${trial.step.source})`
+  const all = [
+    `When: ${circumstancesOf(trial)}${source}`,
+    ...Object.entries(trial.edits).map(([label, edit]) => `${label} is the same request ${editText(edit)}`),
+    `Responses: ${callsText(trial.calls)}${serialCalls ? `. Nearest serial run: ${callsText(serialCalls)}` : ''}`,
+    remains !== undefined && `Already changed: ${remains.join(', ')}`,
+    ...counted.slice(0, MAX_DIFFERENCES),
+    counted.length > MAX_DIFFERENCES && `and ${counted.length - MAX_DIFFERENCES} more differences`,
+    retry !== undefined &&
+      `Calling it again (${retry.response}) ${retry.repairs ? 'repairs' : 'does not repair'} this.${retry.isUndeclared ? ' If clients always retry, declare it retryable.' : ''}`,
+    symptom.kind === 'server error' &&
+      'Handle the conflict, or answer 409 or 503 so that the client knows to try again.',
+    differences.some(({ isCall, isDuplicate }) => isCall && isDuplicate === true) &&
+      'If the other system recognises a repeated call by a header or field, name that in "idempotencyKeys".',
+    related.ids.length > 1 && `Probably the same cause: ${related.ids.filter((other) => other !== id).join('; ')}.`,
+    related.trials > 1 &&
+      `Seen in ${related.trials} trials${otherPaths.length === 0 ? '' : `, some of which also differ in ${otherPaths.join(', ')}`}.`,
+  ]
+  return all.filter((line) => typeof line === 'string')
+}
+
+function circumstancesOf({ kind, operations, step, isOnTwoReplicas, stallMs = 0, repeats }: FindingTrial): string {
+  const [a, b] = operations
+  const at = step?.name ?? 'a step that was not reached'
+  const replicas = isOnTwoReplicas ? ' on another replica' : ''
+  const [second, first] = a === b ? [`the second ${b}`, 'the first'] : [b, a]
+  return {
+    serial: `${operations.join(' and then ') || 'nothing'} is called, without faults`,
+    race: `${second} ${step ? `runs${replicas} while ${first} waits at ${at}` : `arrives${replicas} together with ${first}`}`,
+    background: `${a} runs while background work waits at ${at}`,
+    delay: `everything else goes on while ${at} is delayed`,
+    retry: `the client repeats ${a}${replicas}, as after a lost response`,
+    lose: `the connection is lost at ${at}`,
+    stall: `the network stalls for ${stallMs / 1000} s at ${at}`,
+    kill: `the process is killed at ${at}`,
+    restart: 'the services restart',
+    leak: `up to ${repeats} calls in a row lose their connection at ${at}`,
+  }[kind]
+}
+
+function editText({ change = [], remove = [], add }: ArgumentEdit): string {
+  const names = (fields: readonly (readonly string[])[]): string =>
+    fields.map(([part, ...rest]) => (part === 'path' ? 'the end of the path' : rest.join('.'))).join(', ')
+  if (add === undefined) return `with another value for ${names(change)}`
+  return `with ${names([add.field])}: ${literal(add.value)} instead of ${names(remove)}`
+}
+
+function callsText(calls: readonly CallSummary[]): string {
+  const texts = calls.map(({ operation, response }) => `${operation} ${response}`)
+  return (texts.length > 2 ? [...new Set(texts)] : texts).join(', ') || 'none'
+}

@@ -1,0 +1,163 @@
+/** Words what a check of operations tried, what it left out, and why it has no verdict. */
+import type { Omission, OperationsResult, Remark, UnknownReason } from '../../checks/operation-results.ts'
+import { factKey } from '../../explore/coverage.ts'
+import type { Facts } from '../../explore/scenario/directed-search.ts'
+import { Secrets } from '../activity/secrets.ts'
+import { plural } from '../text/words.ts'
+import { crashText, durationText, EXCUSES, literalList } from './words.ts'
+
+const MAX_BODY_LENGTH = 200
+/** The typed result lists all of them. */
+const MAX_LISTED_PAIRS = 30
+const RACE_KINDS = new Set(['race', 'background', 'delay'])
+
+const MASKED: Readonly<Record<Extract<Omission, { kind: 'masked' }>['source'], string>> = {
+  random: 'random values',
+  clock: 'values computed from the clock',
+  ids: 'values computed from new ids',
+  elapsed: 'measurements of elapsed time',
+  replica: 'names of replicas',
+}
+const REMARKS: Readonly<Record<Remark['kind'], string>> = {
+  'double deletion': 'Both calls of a deletion can succeed',
+  'response differs': 'The data is right, but a response body matches no serial order',
+}
+const RESETS: Readonly<Record<OperationsResult['reset'], readonly string[]>> = {
+  data: [],
+  'data and wait': [
+    'A service caches data in memory, so trials waited for that to expire. A pass needs a new world for each.',
+  ],
+  'new world': ['Each trial had a new world, because there is state that cannot be reset, in memory or elsewhere.'],
+}
+
+/** The result as the facts from which summaries are made. The typed result is one of them. */
+export function factsOf(given: OperationsResult): Facts {
+  const result = { ...given, unknown: new Secrets().redactData(given.unknown) }
+  const warnings = result.repaired.map((id) => `${unconfirmedText(id)} Background work probably repairs it.`)
+  const keys = [
+    factKey('complete'),
+    factKey('operations', JSON.stringify(result)),
+    ...(result.trials.length === 0 ? [] : notesOf(result)).map((note) => factKey('notice', note)),
+    ...warnings.map((warning) => factKey('warning', warning)),
+    ...result.unknown.map((reason) => factKey('unknown', unknownText(reason))),
+  ]
+  const known = Object.entries(result.known).map(([entry, trials]) => [factKey('known', entry), trials] as const)
+  return Object.fromEntries([...keys.map((key) => [key, 1] as const), ...known])
+}
+
+function notesOf({ trials, missedSteps, settleMs, reset, omissions, remarks }: OperationsResult): readonly string[] {
+  const total = (isRace: boolean): number =>
+    trials.filter(({ kind }) => RACE_KINDS.has(kind) === isRace).reduce((sum, count) => sum + count.trials, 0)
+  const items = [
+    ...omissions.map(omissionItem),
+    ...remarks.map(({ kind, operations }): Item => ({ before: `${REMARKS[kind]}:`, name: operations.join(' || ') })),
+  ]
+  return [
+    `Checked ${plural(total(true), 'race')} and ${plural(total(false), 'fault')}, with up to ${settleMs / 1000} s to settle. Steps not reached: ${missedSteps}.`,
+    ...RESETS[reset],
+    ...[...new Set(items.map(({ before }) => before))].map((before) =>
+      listText(items.filter((item) => item.before === before)),
+    ),
+  ]
+}
+
+/** One name in a note. The items with the same beginning share a note. */
+interface Item {
+  readonly before: string
+  readonly name: string
+  readonly after?: string
+  readonly max?: number
+}
+
+function listText(items: readonly Item[]): string {
+  const { before, after, max = Infinity } = items[0]!
+  const rest = items.length > max ? ` and ${items.length - max} more, which onSummary lists` : ''
+  const names = items.slice(0, max).map(({ name }) => name)
+  return `${before} ${names.join(', ')}${rest}.${after === undefined ? '' : ` ${after}`}`
+}
+
+function omissionItem(omission: Omission): Item {
+  switch (omission.kind) {
+    case 'masked':
+      return { before: `Not compared: ${MASKED[omission.source]} in`, name: omission.path }
+    case 'id':
+      return { before: 'Compared up to renaming: new ids in', name: omission.path }
+    case 'time':
+      return { before: 'Compared by their distance from the clock: times in', name: omission.path }
+    case 'ignored':
+      return { before: 'Ignored:', name: omission.path }
+    case 'idle rows':
+      return { before: 'Left out: the rows that an idle or restarting system adds to', name: omission.path }
+    case 'drift':
+      return { before: 'Compared only up to the changes that an idle system makes:', name: omission.path }
+    case 'excused':
+      return {
+        before: `Not compared unless listed in "strict", because it ${EXCUSES[omission.reason]}:`,
+        name: omission.path,
+      }
+    case 'pair':
+      return {
+        before: 'Not raced, for lack of common data:',
+        name: omission.operations.join(' || '),
+        max: MAX_LISTED_PAIRS,
+      }
+    case 'memory':
+      return { before: 'Not compared unless "observe" returns it: the memory and the files of', name: omission.service }
+    case 'opaque service':
+      return { before: 'Not compared, because its provider does not expose it: the data of', name: omission.service }
+    case 'same arguments':
+      return {
+        before: 'Raced only with the same arguments, which hides a lost update:',
+        name: omission.operation,
+        after: 'Give other requests in "alternatives".',
+      }
+    case 'last write wins':
+      return {
+        before: 'The last write wins, and also resends values that it does not change:',
+        name: omission.operation,
+        after: 'Saving a stale form undoes an earlier edit even serially, which this check accepts.',
+      }
+    case 'later work':
+      return {
+        before: 'Polled in the background, but nothing came of a call within "settle":',
+        name: omission.path,
+        after: 'Work that is due later was not checked.',
+      }
+    case 'timer':
+      return {
+        before: 'Timers that never fired, because they are longer than "settle":',
+        name: `${omission.service} (${durationText(omission.dueMs)})`,
+      }
+  }
+}
+
+function unconfirmedText(id: string): string {
+  return `"${id}" was seen, but not again in a new world with the full wait.`
+}
+
+export function unknownText(reason: UnknownReason): string {
+  switch (reason.kind) {
+    case 'setup varies':
+      return 'setup is not deterministic: it left different data in two worlds. Keep its counters and clients inside it.'
+    case 'only reads':
+      return 'every operation is a read, so there is nothing to compare. Add one that writes.'
+    case 'fails alone': {
+      const { operation, response, body, crash, hasWaited } = reason
+      const answer = body ? `${response} ${JSON.stringify(body).slice(0, MAX_BODY_LENGTH)}` : response
+      const waited =
+        ' The data kept changing after setup, so it was left to settle first. If it expires, shorten "settle".'
+      return `${operation} fails on its own, without faults: ${crash ? crashText(crash) : answer}. Each operation must succeed directly after setup.${hasWaited ? waited : ''}`
+    }
+    case 'no effect': {
+      const { operation, excused } = reason
+      const except =
+        excused &&
+        `, except on ${excused.path}, which ${EXCUSES[excused.reason]} (strict: ${literalList([excused.path])} compares it)`
+      return `${operation} has no visible effect${except ?? ''}. Declare a read with { run, read: true }, show other state with "observe" or "fakes", or classify errors with "outcome".`
+    }
+    case 'steps missed':
+      return `${reason.missed} of ${reason.trials} trials of ${reason.operation} did not reach their step, such as ${reason.step}. It must take the same steps each time.`
+    case 'unconfirmed':
+      return `${unconfirmedText(reason.id)} Try another seed, or accept it with known: ${literalList([reason.id])}.`
+  }
+}

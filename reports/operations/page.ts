@@ -1,0 +1,84 @@
+/** The HTML report of `checkOperations`: a grid of all trials, then the findings. */
+import type { TrialKind } from '../../checks/operation-results.ts'
+import { htmlFile } from '../charts/html-file.ts'
+import { escapeMarkup } from '../charts/markup.ts'
+import type { Story } from '../failure/story.ts'
+import { type OperationsReport, partsOf, reportTitle } from './report.ts'
+
+/** The columns that follow those of the operations. */
+const BACKGROUND_KINDS: readonly TrialKind[] = ['background', 'delay']
+const FAULT_COLUMNS: readonly (readonly [TrialKind, title: string])[] = [
+  ['lose', 'lost message'],
+  ['stall', 'stall'],
+  ['kill', 'kill'],
+  ['retry', 'retry'],
+  ['leak', 'repeated loss'],
+]
+
+const STYLE = `
+:root { color-scheme: light dark; --paper: #fff; --ink: #1c2024; --muted: #60646c; --line: #d9dbe0; --bad: #ffdbdc;
+  --good: #e6f6eb; --known: #fff3c2; --link: #0d5cb6 }
+@media (prefers-color-scheme: dark) { :root { --paper: #15171a; --ink: #edeef0; --muted: #a0a5ad; --line: #363a3f;
+  --bad: #611623; --good: #132d21; --known: #3f2700; --link: #8cc4ff } }
+body { margin: 0 auto; padding: 16px 20px; max-width: 1200px; background: var(--paper); color: var(--ink);
+  font: 14px/1.5 system-ui, sans-serif; overflow-wrap: anywhere }
+h1 { font-size: 20px } h2 { font-size: 16px; margin: 24px 0 4px } p { margin: 4px 0 } a { color: var(--link) }
+.scroll { overflow-x: auto } table { border-collapse: collapse; white-space: nowrap }
+th, td { border: 1px solid var(--line); padding: 4px 10px; text-align: center } tbody th { text-align: left }
+.bad { background: var(--bad); font-weight: 600 } .good { background: var(--good) } .known { background: var(--known) }
+.muted { color: var(--muted) } ul { margin: 4px 0; padding-left: 20px } pre { white-space: pre-wrap; user-select: all }
+code { user-select: all }
+`
+
+function timelineOf({ reportPath }: Story): string | undefined {
+  return reportPath && encodeURIComponent(reportPath.split(/[\\/]/).at(-1)!)
+}
+
+function grid({ coverage, findings }: OperationsReport): string {
+  const counts = coverage.summary().operations?.trials ?? []
+  const names = [...new Set(counts.map(({ operation }) => operation))]
+  const row = (name: string): string => {
+    const own = counts.filter(({ operation }) => operation === name)
+    const cell = (kinds: readonly TrialKind[], rival?: string): string => {
+      const cellCounts = own.filter((count) => kinds.includes(count.kind) && count.rival === rival)
+      const ids = cellCounts.flatMap((count) => count.findings)
+      const links = findings.flatMap((story, index) => {
+        const id = story.violation.property
+        const target = timelineOf(story) ?? `#finding-${index + 1}`
+        return ids.includes(id) ? `<a href="${target}" title="${escapeMarkup(id)}">#${index + 1}</a>` : []
+      })
+      if (links.length > 0) return `<td class="bad">${links.join(' ')}</td>`
+      if (cellCounts.some(({ hasKnownFinding }) => hasKnownFinding)) return '<td class="known">known</td>'
+      const trials = cellCounts.reduce((sum, count) => sum + count.trials, 0)
+      return trials === 0 ? '<td class="muted">–</td>' : `<td class="good">${trials} ok</td>`
+    }
+    const races = [...names.map((rival) => cell(['race'], rival)), cell(BACKGROUND_KINDS)]
+    const faults = FAULT_COLUMNS.map(([kind]) => cell([kind]))
+    return `<tr><th scope="row">${escapeMarkup(name)}</th>${[...races, ...faults].join('')}</tr>`
+  }
+  const titles = [...names, 'background work', ...FAULT_COLUMNS.map(([, title]) => title)]
+  const heads = titles.map((title) => `<th scope="col">${escapeMarkup(title)}</th>`)
+  return `<div class="scroll"><table><thead><tr><th rowspan="2">Operation</th><th colspan="${names.length + 1}">is overtaken by</th>
+<th colspan="${FAULT_COLUMNS.length}">meets a fault</th></tr><tr>${heads.join('')}</tr></thead><tbody>${names.map(row).join('\n')}</tbody></table></div>
+<p class="muted">A finding links to its timeline. A dash means that there was nothing to try.</p>`
+}
+
+function list(items: readonly string[]): string {
+  return `<ul>${items.map((item) => `<li>${item}</li>`).join('')}</ul>`
+}
+
+function section(story: Story, index: number): string {
+  const { id, headline, lines, offers } = partsOf(story)
+  const link = story.reportPath === undefined ? '' : ` <a href="${timelineOf(story)}">Timeline</a>`
+  const offered = offers.map(({ sentence, code }) => `${escapeMarkup(sentence)} <code>${escapeMarkup(code)}</code>`)
+  return `<h2 id="finding-${index + 1}">#${index + 1} ${escapeMarkup(id)}</h2><p>${escapeMarkup(headline)}${link}</p>
+${list([...lines.map(escapeMarkup), ...offered])}<details><summary>Replay command</summary><pre>${escapeMarkup(story.replay ?? '')}</pre></details>`
+}
+
+export function operationsPage(report: OperationsReport): string {
+  const { notes, warnings } = report.coverage.summary()
+  const title = reportTitle(report)
+  const body = `<body><h1>${escapeMarkup(title)}</h1>${grid(report)}${report.findings.map(section).join('\n')}
+<h2>What was checked</h2>${list([...report.coverage.gaps(), ...warnings, ...notes].map(escapeMarkup))}</body>`
+  return htmlFile({ title, policy: "default-src 'none'; style-src 'unsafe-inline'", style: STYLE, body })
+}

@@ -1,0 +1,200 @@
+/** Judges the trials, settles doubts about their values, and repeats each anomaly in a new world. */
+import { distinct, unique } from './data/lists.ts'
+import type { Masks, Origin } from './data/masks.ts'
+import { type Experiment, serialTrial, type Trial, type TrialResult } from './data/trial.ts'
+import { type GroupFacts, groupFactsOf } from './explain/finding.ts'
+import { type Group, groupByCause } from './explain/groups.ts'
+import { type Advice, Adviser } from './explain/hints.ts'
+import { acceptingEntry } from './explain/known.ts'
+import type { Outcome } from './explain/result.ts'
+import { type Anomaly, checkOf, idOf } from './judge/anomaly.ts'
+import { judge, type Judgement } from './judge/judge.ts'
+import { SerialRuns } from './judge/serial-runs.ts'
+import { type Knowledge, masksOf } from './learn/learn.ts'
+import { lateSingle, serialPairs } from './learn/serial-trials.ts'
+import type { Planning, Worlds } from './run/worlds.ts'
+
+/** What a confirming run is given, so that it need not repeat the serial runs. */
+export interface Evidence {
+  readonly references: readonly TrialResult[]
+  readonly origins: readonly Origin[]
+  readonly facts?: GroupFacts
+}
+
+/** All trials, judged with the masks that are known at one time. */
+interface Verdicts {
+  readonly masks: Masks
+  readonly serial: SerialRuns
+  readonly judgements: ReadonlyMap<TrialResult, Judgement>
+  readonly anomalies: readonly Anomaly[]
+  readonly adviser: Adviser
+}
+
+/** The first trial of a group in a new world, compared with serial runs in new worlds. */
+interface Repeat {
+  readonly group: Group
+  readonly references: readonly TrialResult[]
+  /** Undefined if the anomaly has vanished. */
+  readonly anomaly: Anomaly | undefined
+}
+
+const MINUTE_MS = 60_000
+/** The waits after which a slow reconciler may have repaired a fault: for timers of up to a quarter, and a whole hour. */
+const LONG_SETTLES = [
+  { maxTimerMs: 15 * MINUTE_MS, settleMs: 35 * MINUTE_MS },
+  { maxTimerMs: 60 * MINUTE_MS, settleMs: 130 * MINUTE_MS },
+]
+
+export class Confirmer {
+  private readonly worlds: Worlds
+  private readonly knowledge: Knowledge
+  private readonly results: readonly TrialResult[]
+  /** By trial and id of an anomaly: the id of its finding, or undefined if it has vanished. */
+  private readonly settled = new Map<TrialResult, Map<string, string | undefined>>()
+  private verdicts: Verdicts
+
+  constructor(worlds: Worlds, knowledge: Knowledge, results: readonly TrialResult[]) {
+    const { profile, startUpRuns } = knowledge
+    this.worlds = worlds
+    this.knowledge = knowledge
+    this.results = [profile.idle, ...profile.singles, ...startUpRuns, ...results]
+    this.verdicts = this.judgeAll()
+  }
+
+  *confirmAll(): Planning<Pick<Outcome, 'masks' | 'serial' | 'judgements' | 'findingOf'>> {
+    for (let groups = this.openGroups(); groups.length > 0; groups = this.openGroups()) {
+      this.worlds.phase = 'confirming in new worlds'
+      yield* this.confirm(groups)
+    }
+    return { ...this.verdicts, findingOf: (anomaly) => this.settled.get(anomaly.result)?.get(this.idOf(anomaly)) }
+  }
+
+  private idOf(anomaly: Anomaly): string {
+    return idOf(this.knowledge.profile.spec, anomaly)
+  }
+
+  private judgeAll(): Verdicts {
+    const { profile } = this.knowledge
+    const masks = masksOf(this.knowledge, this.results)
+    const serial = new SerialRuns(
+      profile.spec,
+      masks,
+      this.results.filter(({ trial }) => trial.kind === 'serial'),
+    )
+    const judged = this.results.filter(({ trial }) => trial.kind !== 'restart')
+    const judgements = new Map(judged.map((result) => [result, judge(result, serial)]))
+    const anomalies = [...judgements.values()].flatMap((judgement) => judgement.anomalies)
+    return { masks, serial, judgements, anomalies, adviser: new Adviser(profile, serial, masks, anomalies) }
+  }
+
+  private openGroups(): readonly Group[] {
+    const { spec } = this.knowledge.profile
+    const { anomalies, adviser } = this.verdicts
+    const isOpen = (anomaly: Anomaly): boolean =>
+      this.settled.get(anomaly.result)?.has(this.idOf(anomaly)) !== true && acceptingEntry(spec, anomaly) === undefined
+    return groupByCause(spec, adviser, anomalies.filter(isOpen))
+  }
+
+  private settle(anomaly: Anomaly, finding: string | undefined): void {
+    this.settled.set(anomaly.result, (this.settled.get(anomaly.result) ?? new Map()).set(this.idOf(anomaly), finding))
+  }
+
+  /** Settles each group, unless more has been learned about the values. All trials are then judged again. */
+  private *confirm(groups: readonly Group[]): Planning<void> {
+    const { preparation, learner } = this.knowledge
+    const trialsOf = ([first]: Group): readonly Trial[] => [
+      withFullWait(first.result.trial),
+      ...this.referencesOf(first),
+    ]
+    // Ask for all worlds in one batch, so that they can run in parallel.
+    yield* this.worlds.separately(groups.flatMap(trialsOf), preparation)
+    const repeats: Repeat[] = []
+    for (const group of groups) {
+      const [result, ...references] = yield* this.worlds.separately(trialsOf(group), preparation)
+      const serial = new SerialRuns(this.knowledge.profile.spec, this.verdicts.masks, references)
+      const anomaly = judge(result!, serial).anomalies.find((one) => this.idOf(one) === this.idOf(group[0]))
+      repeats.push({ group, references, anomaly })
+    }
+
+    // A value that no serial run had may be generated on a path that only this trial takes. Twins of it can tell.
+    const doubtful = repeats.flatMap(({ group: [first], anomaly = first }) =>
+      anomaly.differences.some(({ isUnexplained }) => isUnexplained) ? anomaly : [],
+    )
+    const twinned = doubtful.flatMap(({ result, serial }) => [result.trial, ...(serial ? [serial.trial] : [])])
+    if (yield* learner.examine(twinned.map(withFullWait))) {
+      this.verdicts = this.judgeAll()
+      return
+    }
+
+    for (const { group, anomaly } of repeats) if (anomaly === undefined) this.settle(group[0], undefined)
+    yield* this.report(repeats.filter(({ anomaly }) => anomaly !== undefined))
+  }
+
+  /** Runs each trial once more, as a run that fails with its finding and can be replayed. */
+  private *report(repeats: readonly Repeat[]): Planning<void> {
+    const { preparation, profile } = this.knowledge
+    const { masks, adviser } = this.verdicts
+    const experiments: Experiment[] = []
+    const evidence: Evidence[] = []
+    for (const { group, references, anomaly } of repeats) {
+      const confirms = {
+        finding: this.idOf(group[0]),
+        seed: this.worlds.seed,
+        references: references.map(({ trial }) => trial),
+        excuses: masks.excuses,
+      }
+      experiments.push({ ...preparation, trials: [anomaly!.result.trial], confirms })
+      const advice = [...group.map((one) => adviser.adviceFor(one)), ...(yield* this.adviceToWait(anomaly!))]
+      const facts = groupFactsOf(profile.spec, [...group, anomaly!], group.length, advice)
+      evidence.push({
+        references: references.map((result) => ({ ...result, steps: [] })),
+        origins: masks.origins,
+        facts,
+      })
+    }
+    const runs = yield* this.worlds.run(experiments, evidence)
+    for (const [index, { group }] of repeats.entries()) {
+      if (runs[index]!.isConfirmed === true) for (const anomaly of group) this.settle(anomaly, this.idOf(group[0]))
+      else this.settle(group[0], undefined)
+    }
+  }
+
+  /** Repeats a fault with a much longer wait, if a timer or a worker might still repair it. */
+  private *adviceToWait(anomaly: Anomaly): Planning<readonly Advice[]> {
+    const { profile, preparation } = this.knowledge
+    const { result, differences, remains = [] } = anomaly
+    const slowTimers = result.timers.filter(({ delayMs }) => delayMs >= profile.spec.settleMs / 2)
+    const isPolled = [...differences, ...remains].some(({ table }) => profile.isPolled(table))
+    const mayBeRepaired = ['half done', 'lost'].includes(checkOf(anomaly)) && (isPolled || slowTimers.length > 0)
+    const shortestMs = isPolled ? 0 : Math.min(...slowTimers.map(({ delayMs }) => delayMs))
+    const { settleMs } =
+      LONG_SETTLES.find((wait) => shortestMs <= wait.maxTimerMs && wait.settleMs > profile.spec.settleMs) ?? {}
+    if (!mayBeRepaired || settleMs === undefined) return []
+    const [patient] = yield* this.worlds.separately([{ ...result.trial, waitMs: settleMs }], preparation)
+    const isRepaired = patient!.hit !== undefined && judge(patient!, this.verdicts.serial).anomalies.length === 0
+    return isRepaired ? [{ hints: [{ option: 'settle', settleMs }], isPossiblyHarmless: false }] : []
+  }
+
+  private referencesOf(anomaly: Anomaly): readonly Trial[] {
+    const { profile } = this.knowledge
+    const { trial } = anomaly.result
+    const [a, b = a] = trial.operations
+    if (a === undefined) return [serialTrial()]
+    if (anomaly.symptom.kind === 'start-up') return [serialTrial(), { ...serialTrial(a), startsInTurn: true }]
+    const labels = unique(trial.operations)
+    // A retry after a fault comes late and may behave differently, so also compare with a late second call.
+    const isRetried = checkOf(anomaly) === 'stuck' && trial.operations.length === 1
+    const needsLateCall = trial.kind === 'background' || profile.observations.hasPendingWork
+    return distinct([
+      serialTrial(),
+      ...labels.map((label) => serialTrial(label)),
+      ...(needsLateCall ? labels.map((label) => lateSingle(profile, label)) : []),
+      ...serialPairs(profile, a, b!, 'full'),
+      ...(isRetried ? [{ ...serialTrial(a, a), gapMs: profile.spec.settleMs }] : []),
+    ])
+  }
+}
+
+function withFullWait(trial: Trial): Trial {
+  return { ...trial, waitMs: undefined, laterWaitMs: undefined }
+}

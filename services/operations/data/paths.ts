@@ -1,0 +1,54 @@
+/** A path names data: `service/table`, then `.column` and the fields of a JSON value. */
+import type { Difference } from '../../../checks/operation-results.ts'
+import { isProgram, type Spec } from './spec.ts'
+
+/** The table that holds the result of the user's `observe` function. */
+export const OBSERVED = 'observe'
+/** Stands for the service in the path of a response body. */
+export const RESPONSE = 'response'
+
+export function pathOf({ table, column }: Pick<Difference, 'table' | 'column'>): string {
+  return column === undefined || column === '' ? table : `${table}.${column}`
+}
+
+export function responsePath(operationName: string): string {
+  return `${RESPONSE}/${operationName}`
+}
+
+/** The path of the keys of an object that is keyed by generated values. */
+export function keysPath(path: string): string {
+  return `${path}.(key)`
+}
+
+export function serviceOf(path: string): string {
+  return path.split('/', 1)[0]!
+}
+
+/** Returns a test for the paths that entries such as `jobs.attempts` or `cache/lock:*` cover. */
+export function coveredBy(entries: readonly string[]): (path: string) => boolean {
+  return matcherOf(entries, '(?:$|[.:/])')
+}
+
+/** Like `coveredBy`, but without the paths below an entry. */
+export function namedBy(entries: readonly string[]): (path: string) => boolean {
+  return matcherOf(entries, '$')
+}
+
+function matcherOf(entries: readonly string[], end: string): (path: string) => boolean {
+  if (entries.length === 0) return () => false
+  const patterns = entries.map((entry) =>
+    entry
+      .replace(/^public\./, '')
+      .replaceAll(/[\\^$.+?()[\]{}|]/g, '\\$&')
+      .replaceAll('*', '.*'),
+  )
+  const pattern = new RegExp(`^(?:[^/]+/)?(?:${patterns.join('|')})${end}`, 'is')
+  return (path) => pattern.test(path)
+}
+
+/** A path as a user would write it: without its service, if only one service stores data. */
+export function shortPath(spec: Pick<Spec, 'services'>, path: string): string {
+  const stores = Object.keys(spec.services).filter((name) => !isProgram(spec, name))
+  const prefix = `${stores[0]}/`
+  return stores.length === 1 && path.startsWith(prefix) ? path.slice(prefix.length) : path
+}

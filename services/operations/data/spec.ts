@@ -1,0 +1,47 @@
+import type { ArgumentEdit } from '../../../checks/operation-results.ts'
+import type { OperationsSetup } from '../types.ts'
+
+type Options = Required<OperationsSetup<unknown>>
+
+/** One request of an operation. An operation has several if it has alternative or derived arguments. */
+export interface Operation {
+  /** The name that the test gave to the operation, which all its requests share. */
+  readonly name: string
+  readonly run: (context: unknown) => unknown
+  readonly isRead: boolean
+  readonly isRetryable: boolean
+  readonly isOrderFree: boolean
+  readonly derivesArguments: boolean
+  /** Set if Petrel derives this request from the one that `run` sends. */
+  readonly edit?: ArgumentEdit | undefined
+}
+
+/** The options that decide how states are compared. */
+export type Rules = Pick<Options, 'ignore' | 'strict' | 'atLeastOnce' | 'failureStates' | 'compensations'>
+
+/** Validated options, with their defaults. */
+export interface Spec
+  extends
+    Rules,
+    Pick<OperationsSetup<unknown>, 'services' | 'setup' | 'observe' | 'outcome'>,
+    Pick<Options, 'fakes' | 'known' | 'idempotencyKeys'> {
+  /** By the label that trials use. The first request of an operation has the operation's name as its label. */
+  readonly operations: Readonly<Record<string, Operation>>
+  readonly settleMs: number
+}
+
+/** The requests that Petrel has derived, by label. */
+export type Derivations = Readonly<Record<string, { readonly from: string; readonly edit: ArgumentEdit }>>
+
+export function withDerivations(spec: Spec, derivations: Derivations = {}): Spec {
+  const derived = Object.entries(derivations).flatMap(([label, { from, edit }]) => {
+    const original = spec.operations[from]
+    return original === undefined ? [] : [[label, { ...original, edit, isOrderFree: false }] as const]
+  })
+  return { ...spec, operations: { ...spec.operations, ...Object.fromEntries(derived) } }
+}
+
+/** Whether a service is a Node.js program, rather than a database or another provider. */
+export function isProgram({ services }: Pick<Spec, 'services'>, service: string): boolean {
+  return 'run' in (services[service] ?? {})
+}

@@ -1,0 +1,178 @@
+/** The plain data that passes between the runs of `checkOperations` and the search that plans them. */
+import type { Crash, TrialKind, ValueSource } from '../../../checks/operation-results.ts'
+import type { StepRequest } from '../../../sim/protocols/steps.ts'
+import type { DataAccess } from '../../script/data-access.ts'
+import type { StoredRow } from '../../script/service-provider.ts'
+import type { Step } from '../../script/step.ts'
+import type { OperationOutcome } from '../types.ts'
+import type { Period } from './instants.ts'
+import type { Excuses } from './masks.ts'
+import type { Derivations } from './spec.ts'
+
+/** A call without a response for this long hangs. It exceeds the timeouts of common clients and proxies. */
+export const HANG_MS = 90_000
+/** Exceeds timeouts of up to 30 s. */
+export const STALL_MS = 40_000
+/** How often a fault is repeated to expose a leak. It exceeds the default pool size of pg, mysql2, Knex and Sequelize. */
+export const LEAK_REPEATS = 12
+
+/** One occurrence of a step. Messages of the sizes that it has in an idle system are polls, and are not counted. */
+export interface Target {
+  readonly step: string
+  readonly occurrence: number
+  readonly idleSizes?: readonly number[]
+}
+
+/** Something to try, starting from the state after `setup`. Tokens store it. */
+export interface Trial {
+  readonly kind: TrialKind
+  /** Labels of `Spec.operations`. */
+  readonly operations: readonly string[]
+  readonly target?: Target | undefined
+  /** The wait before the first call, in which background work runs. */
+  readonly pauseMs?: number | undefined
+  /** The longest hold of a step, or the pause between serial operations. */
+  readonly gapMs?: number
+  /** The wait before the state is read. Default: `settle`. */
+  readonly waitMs?: number | undefined
+  /** Replaces `waitMs` for the call that follows a fault, which has nothing to recover from. */
+  readonly laterWaitMs?: number | undefined
+  /** Each call goes to the next replica, instead of the first. */
+  readonly isSpread?: boolean
+  /** The replicas of its world start one after another, instead of together. */
+  readonly startsInTurn?: boolean
+}
+
+/** How much a world differs from the usual one in each source of values. `run/variation.ts` defines the units. */
+export type Variation = Readonly<Partial<Record<ValueSource, number>>>
+
+/** How a world prepares for its trials. */
+export interface Preparation {
+  /** Idle time after `setup`. */
+  readonly idleMs: number
+  /** Idle time after each reset of the stores, if it must outlast caches. */
+  readonly resetIdleMs?: number
+  /** Replaces `settle`, if the data would expire within that. */
+  readonly settleMs?: number | undefined
+  readonly variation?: Variation | undefined
+}
+
+/** Makes a run compare its only trial with serial ones, and fail if they disagree. */
+export interface Confirmation {
+  /** The id of the expected finding. */
+  readonly finding: string
+  readonly seed: number
+  readonly references: readonly Trial[]
+  readonly excuses: Excuses
+}
+
+/** What one run does. The stores are reset between its trials. */
+export interface Experiment extends Preparation {
+  readonly trials: readonly Trial[]
+  readonly derivations?: Derivations | undefined
+  readonly confirms?: Confirmation | undefined
+}
+
+/** The parts of an HTTP request that can be arguments. `body` is undefined unless it is JSON or a form. */
+export interface RequestArguments {
+  readonly path: readonly string[]
+  readonly query: Readonly<Record<string, string>>
+  readonly body?: unknown
+}
+
+export interface SentRequest {
+  readonly method: string
+  readonly arguments: RequestArguments
+}
+
+export interface CallResult {
+  /** A label of `Spec.operations`. */
+  readonly operation: string
+  readonly outcome: OperationOutcome
+  readonly status?: number | undefined
+  /** The status or the error message. */
+  readonly text: string
+  readonly body?: unknown
+  readonly hangs?: boolean
+  readonly durationMs: number
+}
+
+export interface TableChanges {
+  readonly key: readonly string[]
+  readonly removed: readonly StoredRow[]
+  readonly added: readonly StoredRow[]
+  /** True if rows with `expires: true` expire. */
+  readonly canExpire?: boolean
+  /** The longest remaining lifetime among them. */
+  readonly lifetimeMs?: number | undefined
+}
+
+/** The difference from the state after `setup`. */
+export interface Changes {
+  readonly tables: Readonly<Record<string, TableChanges>>
+  /** The longer values in the changed rows and the responses that were already in the stores before the trial. */
+  readonly oldValues: readonly string[]
+  /** When the trial was active. */
+  readonly period: Period
+  /** When the data that was there before the trial was written. */
+  readonly setupPeriods: readonly Period[]
+}
+
+export interface SeenStep
+  extends Pick<Step, 'id' | 'kind' | 'from' | 'to'>, Pick<StepRequest, 'key' | 'form' | 'expiresMs'>, DataAccess {
+  readonly sizeBytes: number
+  /** Since the trial began. */
+  readonly atMs: number
+}
+
+export interface TrialResult {
+  readonly trial: Trial
+  readonly calls: readonly CallResult[]
+  readonly changes: Changes
+  /** The result of one more call after recovery from a fault. A trial without operations has only the later state. */
+  readonly later?: { readonly call?: CallResult | undefined; readonly changes: Changes } | undefined
+  /** Recorded in serial trials of at most one operation, as are `requests` and `setsCookie`. */
+  readonly steps: readonly SeenStep[]
+  readonly requests: readonly SentRequest[]
+  readonly setsCookie: boolean
+  /** A hash of the order of all writes. It is equal in two runs that had the same interleaving. */
+  readonly order: number
+  /** Undefined if the target was not reached. */
+  readonly hit?: { readonly step: string; readonly service: string; readonly source?: string | undefined } | undefined
+  /** Whether any service wrote after the calls had ended. */
+  readonly hasLateWrites: boolean
+  /** The timers that were still pending when the state was read, with their whole delay. */
+  readonly timers: readonly { readonly service: string; readonly delayMs: number }[]
+  readonly crashes: readonly Crash[]
+  readonly holdsLock: boolean
+  /** Why a service has not come back. */
+  readonly outage?: string | undefined
+}
+
+/** What a world is like after `setup`. */
+export interface WorldStart {
+  readonly canReset: boolean
+  /** A hash of the rows of all stores. */
+  readonly digest: number
+  /** The events that starting and `setup` took, as a measure of what a world costs. */
+  readonly setupEvents: number
+  readonly setupRequests: readonly SentRequest[]
+  /** The node ids of each service that has several. */
+  readonly replicas: readonly (readonly string[])[]
+}
+
+/** What a run reports. It may have stopped before its last trial. */
+export interface ExperimentResult {
+  /** Undefined if `setup` failed under a variation. */
+  readonly start: WorldStart | undefined
+  readonly results: readonly TrialResult[]
+  readonly isConfirmed?: boolean
+}
+
+export function serialTrial(...operations: readonly string[]): Trial {
+  return { kind: 'serial', operations }
+}
+
+export function hasMissed({ trial, hit }: TrialResult): boolean {
+  return trial.target !== undefined && hit === undefined
+}

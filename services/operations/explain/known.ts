@@ -1,0 +1,58 @@
+/**
+ * The entries of `known`. An id such as `half done: pay` accepts every finding of that kind in that operation. The
+ * entries that reports offer add the cause and the data, so that they do not accept the next bug.
+ */
+import { groupBy, unique } from '../data/lists.ts'
+import { pathOf, shortPath } from '../data/paths.ts'
+import type { Spec } from '../data/spec.ts'
+import type { TrialResult } from '../data/trial.ts'
+import { type Anomaly, checkOf, idOf, namesIn } from '../judge/anomaly.ts'
+
+type KnownSpec = Pick<Spec, 'operations' | 'services'>
+
+const BEFORE_PATHS = ' in '
+const BETWEEN_PATHS = ', '
+
+function causeOf({ trial: { kind }, hit }: TrialResult): readonly string[] {
+  if (kind === 'lose' || kind === 'stall') return [`${kind === 'lose' ? 'loss' : 'stall'} at ${hit?.service}`]
+  return kind === 'kill' || kind === 'retry' || kind === 'leak' ? [kind] : []
+}
+
+/** The entry without its paths. It has no line numbers, which move. */
+function headOf(spec: KnownSpec, anomaly: Anomaly): string {
+  const { symptom, result } = anomaly
+  if (symptom.kind === 'crash') {
+    const operations = unique(namesIn(spec, result)).sort().join(', ')
+    return `crash: ${symptom.service}${operations === '' ? '' : ` during ${operations}`} (${symptom.shape})`
+  }
+  const isPlain = symptom.kind === checkOf(anomaly) || symptom.kind === 'no serial order'
+  const details = [...(isPlain ? [] : [symptom.kind]), ...causeOf(result)]
+  return `${idOf(spec, anomaly)}${details.length === 0 ? '' : ` (${details.join(', ')})`}`
+}
+
+function pathsOf(spec: KnownSpec, { differences }: Anomaly): string[] {
+  return unique(differences.map((difference) => shortPath(spec, pathOf(difference))))
+}
+
+/** The entries that accept exactly these anomalies. */
+export function knownEntriesFor(spec: KnownSpec, anomalies: readonly Anomaly[]): string[] {
+  return Array.from(
+    groupBy(anomalies, (anomaly) => headOf(spec, anomaly)),
+    ([head, group]) => {
+      const paths = unique(group.flatMap((anomaly) => pathsOf(spec, anomaly))).sort()
+      return paths.length === 0 ? head : head + BEFORE_PATHS + paths.join(BETWEEN_PATHS)
+    },
+  )
+}
+
+/** The entry of `known` that accepts the anomaly. A regular expression is tested against its id. */
+export function acceptingEntry(spec: KnownSpec & Pick<Spec, 'known'>, anomaly: Anomaly): string | RegExp | undefined {
+  const [id, head, paths] = [idOf(spec, anomaly), headOf(spec, anomaly), pathsOf(spec, anomaly)]
+  return spec.known.find((entry) => {
+    if (typeof entry !== 'string') return id.search(entry) >= 0
+    if (entry === id || (entry === head && paths.length === 0)) return true
+    if (!entry.startsWith(head + BEFORE_PATHS)) return false
+    const listed = entry.slice(head.length + BEFORE_PATHS.length).split(BETWEEN_PATHS)
+    return paths.every((path) => listed.includes(path))
+  })
+}

@@ -1,0 +1,98 @@
+/** Decides which data may be offered for `ignore`. That needs evidence: data that nobody reads may still be the point. */
+import type { Difference, SideEffectEvidence } from '../../../checks/operation-results.ts'
+import { listArguments } from '../data/arguments.ts'
+import { unique } from '../data/lists.ts'
+import { pathOf, serviceOf } from '../data/paths.ts'
+import type { Anomaly } from '../judge/anomaly.ts'
+import { numberIn } from '../judge/comparer.ts'
+import type { SerialRuns } from '../judge/serial-runs.ts'
+import { amountsIn, isReferredTo, mirrorsAChange } from '../learn/main-effect.ts'
+import type { Profile } from '../learn/profile.ts'
+
+export interface SideEffect {
+  readonly path: string
+  readonly evidence: SideEffectEvidence
+  /** False if it could still be money, or an action in another system. */
+  readonly looksHarmless: boolean
+}
+
+/** The JSON of a column that holds nothing but a time. */
+const TIME_COLUMN = /^"<time[^>]*>"$/
+
+export class SideEffects {
+  private readonly profile: Profile
+  private readonly serial: SerialRuns
+  /** The tables without which an operation was acknowledged after a lost message. */
+  private readonly bestEffort: ReadonlySet<string>
+
+  constructor(profile: Profile, serial: SerialRuns, anomalies: readonly Anomaly[]) {
+    this.profile = profile
+    this.serial = serial
+    const tolerated = anomalies.filter(({ symptom, result }) => symptom.kind === 'lost' && result.trial.kind === 'lose')
+    this.bestEffort = new Set(tolerated.flatMap(({ differences }) => differences.map(({ table }) => table)))
+  }
+
+  /** `labels` are the operations of the trial in which the difference was seen. */
+  of(difference: Difference, labels: readonly string[]): SideEffect | undefined {
+    const path = pathOf(difference)
+    if (difference.column === undefined) return this.ofRows(difference.table, labels)
+    if (this.isAttemptCounter(difference)) return { path, evidence: 'attempt counter', looksHarmless: true }
+    return labels.some((label) => this.isTouch(path, label))
+      ? { path, evidence: 'touch', looksHarmless: true }
+      : undefined
+  }
+
+  /** A number in a new row of a table that a worker polls, which is higher than usual. */
+  private isAttemptCounter({ table, before, now, serial }: Difference): boolean {
+    return (
+      before === undefined && numberIn(now) > numberIn(serial) && numberIn(serial) <= 1 && this.profile.isPolled(table)
+    )
+  }
+
+  /** A time that each call refreshes, besides changing something else. */
+  private isTouch(path: string, label: string): boolean {
+    const effect = this.serial.effectOf(label)
+    const isTime = ({ now = '' }: Difference): boolean => TIME_COLUMN.test(now)
+    const isRepeatable = this.serial.of(label, label).some(({ calls }) => calls[1]!.outcome === 'ok')
+    return isRepeatable && effect.some((one) => pathOf(one) === path && isTime(one)) && !effect.every(isTime)
+  }
+
+  private ofRows(table: string, labels: readonly string[]): SideEffect | undefined {
+    const { profile, serial } = this
+    const isFake = profile.spec.fakes.includes(serviceOf(table))
+    const writers = profile.labels.filter((label) => serial.effectOf(label).some((one) => one.table === table))
+    const isAppendOnly = profile.singles.every(({ changes }) => (changes.tables[table]?.removed.length ?? 0) === 0)
+    const hasOtherEffect = (label: string): boolean =>
+      profile.spec.operations[label]!.isRead || serial.effectOf(label).some((one) => one.table !== table)
+    const isIdentified = (label: string): boolean =>
+      isReferredTo(profile, serial.comparer, profile.single(label), table)
+    const isCandidate = isAppendOnly && (isFake || profile.isUnread(table)) && writers.every(hasOtherEffect)
+    if (!isCandidate || writers.some(isIdentified)) return undefined
+
+    const holdsAmount = writers.some((label) => this.holdsAmount(label, table, isFake))
+    if (!isFake && labels.some((label) => this.writesWhenRefused(label, table)))
+      return { path: table, evidence: 'written when refused', looksHarmless: !holdsAmount }
+    if (holdsAmount) return undefined
+    if (this.bestEffort.has(table)) return { path: table, evidence: 'best effort', looksHarmless: !isFake }
+    const isShared = unique(writers.map((label) => profile.spec.operations[label]!.name)).length > 1
+    return isShared && !isFake ? { path: table, evidence: 'shared log', looksHarmless: false } : undefined
+  }
+
+  /** Whether the rows hold a number from the request or one by which it changes other data. In a call, any number counts. */
+  private holdsAmount(label: string, table: string, isFake: boolean): boolean {
+    const { comparer } = this.serial
+    const single = this.profile.single(label)
+    const amounts = amountsIn(comparer, single.changes, table)
+    const sent = single.requests.flatMap((request) => listArguments(request.arguments.body))
+    const isSent = sent.some(({ value }) => amounts.includes(Math.abs(Number(value))))
+    return isFake ? amounts.length > 0 : isSent || mirrorsAChange(this.profile, comparer, single, table)
+  }
+
+  private writesWhenRefused(label: string, table: string): boolean {
+    const refused = this.serial.of(label, label).filter(({ calls }) => calls[1]!.outcome === 'refused')
+    const once = this.profile.single(label).changes
+    return refused.some(({ changes }) =>
+      this.serial.comparer.differences(changes, once).some((one) => one.table === table),
+    )
+  }
+}

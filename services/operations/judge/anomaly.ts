@@ -1,0 +1,77 @@
+import type {
+  Difference,
+  OperationCheck,
+  OperationFinding,
+  Remark,
+  Symptom,
+} from '../../../checks/operation-results.ts'
+import { unique } from '../data/lists.ts'
+import type { Spec } from '../data/spec.ts'
+import type { TrialResult } from '../data/trial.ts'
+import type { FoundDifference } from './comparer.ts'
+
+/** Something in a trial that no serial run explains. */
+export interface Anomaly {
+  readonly symptom: Symptom
+  readonly result: TrialResult
+  /** The nearest serial run, and how the trial differs from it. */
+  readonly serial?: TrialResult | undefined
+  readonly differences: readonly FoundDifference[]
+  /** How the state after a failed operation differs from the one before it. */
+  readonly remains?: readonly Difference[] | undefined
+  readonly retry?: OperationFinding['retry']
+}
+
+/** What one rule says about a trial. An empty ruling is a plain pass. */
+export interface Ruling {
+  readonly anomaly?: Anomaly | undefined
+  readonly remark?: Remark | undefined
+  /** The differences from the matching serial run that did not count. */
+  readonly excused?: readonly FoundDifference[] | undefined
+}
+
+const CHECK_OF: Readonly<Record<Symptom['kind'], OperationCheck>> = {
+  'no serial order': 'race',
+  'both succeed': 'race',
+  'server error': 'race',
+  'same response': 'race',
+  'wrong response': 'race',
+  'overwritten by background': 'race',
+  'depends on schedule': 'race',
+  'start-up': 'race',
+  'depends on order': 'order',
+  repeated: 'repeated',
+  lost: 'lost',
+  'half done': 'half done',
+  'refused but done': 'half done',
+  crash: 'crash',
+  outage: 'stuck',
+  hang: 'stuck',
+  'open transaction': 'stuck',
+  'keeps failing': 'stuck',
+  'no effect afterwards': 'stuck',
+}
+
+export function checkOf({ symptom }: Anomaly): OperationCheck {
+  return CHECK_OF[symptom.kind]
+}
+
+/** The names that the test gave to the operations of a trial. */
+export function namesIn({ operations }: Pick<Spec, 'operations'>, { trial }: TrialResult): string[] {
+  return trial.operations.map((label) => operations[label]!.name)
+}
+
+/** Names a finding in reports, tokens and `known`. Released tests depend on these strings. */
+export function idOf(spec: Pick<Spec, 'operations'>, anomaly: Anomaly): string {
+  const { symptom, result } = anomaly
+  if (symptom.kind === 'crash') {
+    const { service, frame, shape } = symptom
+    return frame === undefined ? `crash: ${service}: ${shape}` : `crash: ${service} at ${frame.replace(/:\d+$/, '')}`
+  }
+  if (symptom.kind === 'start-up') return 'race: start-up'
+  const names = namesIn(spec, result)
+  const check = checkOf(anomaly)
+  if (result.trial.kind === 'race') return `${check}: ${names.sort().join(' || ')}`
+  if (check === 'race') return `race: ${names[0]} || background`
+  return `${check}: ${unique(check === 'order' ? names.sort() : names).join(', ')}`
+}

@@ -1,0 +1,47 @@
+/** Under a fault, an acknowledged operation happens once, a refused one not at all, and any other does either. */
+import type { Difference } from '../../../checks/operation-results.ts'
+import type { TrialResult } from '../data/trial.ts'
+import type { Anomaly, Ruling } from './anomaly.ts'
+import { numberIn } from './comparer.ts'
+import type { SerialRuns } from './serial-runs.ts'
+
+export function judgeFault(result: TrialResult, serial: SerialRuns): Ruling {
+  const { calls, changes, trial } = result
+  const label = trial.operations[0]!
+  const { isRead } = serial.spec.operations[label]!
+  const [once, never] = [serial.once(label), serial.of()]
+  const isAcknowledged = calls.some(({ outcome }) => outcome === 'ok')
+  // A refusal that follows an unknown outcome may be the answer to a duplicate.
+  const isRefused = calls.every(({ outcome }) => outcome === 'refused')
+  const allowed = isRead || (!isAcknowledged && !isRefused) ? [...once, ...never] : isAcknowledged ? once : never
+  const nearest = serial.matches(result, allowed)[0]!
+  if (nearest.differences.length === 0) return { excused: nearest.excused }
+
+  const remains = serial.comparer.differences(changes, serial.untouched)
+  const { serial: run, differences } = serial.matches(result, once)[0]!
+  if (differences.length === 0) {
+    const symptom = { kind: 'refused but done' } as const
+    return { anomaly: { symptom, result, serial: nearest.serial, differences: nearest.differences, remains } }
+  }
+
+  const isRepeated =
+    differences.some((difference) => difference.isDuplicate === true || isOvershoot(difference)) ||
+    serial.explains(result, serial.of(label, label))
+  const kind = isRepeated ? 'repeated' : isAcknowledged ? 'lost' : 'half done'
+  const anomaly = { symptom: { kind }, result, serial: run, differences, retry: retryOf(result, serial) } as const
+  return { anomaly: kind === 'half done' ? { ...anomaly, remains } : anomaly }
+}
+
+function retryOf(result: TrialResult, serial: SerialRuns): Anomaly['retry'] {
+  const { later, calls, trial } = result
+  if (later?.call === undefined) return undefined
+  const repairs = serial.explains(result, serial.once(trial.operations[0]!), later.changes)
+  const isUndeclared = repairs && calls.length === 1 && calls[0]!.outcome !== 'ok'
+  return { response: later.call.text, repairs, isUndeclared }
+}
+
+/** Whether a number has changed by a multiple of the change that one call makes. */
+function isOvershoot({ before, now, serial }: Difference): boolean {
+  const times = (numberIn(now) - numberIn(before)) / (numberIn(serial) - numberIn(before))
+  return Number.isInteger(times) && times > 1
+}

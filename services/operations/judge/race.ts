@@ -1,0 +1,84 @@
+/** Two concurrent operations must end like some serial order, and get responses that it could give. */
+import type { Symptom } from '../../../checks/operation-results.ts'
+import { minus, unique } from '../data/lists.ts'
+import type { CallResult, TrialResult } from '../data/trial.ts'
+import type { OperationOutcome } from '../types.ts'
+import { namesIn, type Ruling } from './anomaly.ts'
+import { isPlainDeletion } from './deletion.ts'
+import { judgeResponses } from './responses.ts'
+import type { Match, SerialRuns } from './serial-runs.ts'
+
+/** The status with which a service asks its client to retry, as after a serialization failure. */
+const TRY_AGAIN = 503
+/** A wrong value in a cache is tolerated because it expires. One that lives longer than this is there to stay. */
+const MAX_STALE_MS = 3_600_000
+
+export function judgeRace(result: TrialResult, serial: SerialRuns): Ruling {
+  const [a, b] = result.trial.operations as [string, string]
+  const orders = unique([...serial.of(a, b), ...serial.of(b, a)])
+  const shorter = unique([...serial.of(a), ...serial.of(b), ...serial.of()])
+  const allowed = [...orders, ...shorter].filter((run) => hasSameWinners(result, run))
+  const matches = serial.matches(result, allowed)
+  const equal = matches.filter(({ differences }) => differences.length === 0)
+  const fail = (symptom: Symptom, match: Pick<Match, 'serial' | 'differences'>): Ruling => ({
+    anomaly: { symptom, result, serial: match.serial, differences: match.differences },
+  })
+
+  if (equal.length === 0) {
+    const nearestOrder = serial.matches(result, orders)[0]!
+    if (matches.length > 0 || nearestOrder.differences.length > 0)
+      return fail({ kind: 'no serial order' }, matches[0] ?? nearestOrder)
+    // The data is right, but no serial order lets both calls succeed.
+    if (!isPlainDeletion(a, serial) || !isPlainDeletion(b, serial)) return fail({ kind: 'both succeed' }, nearestOrder)
+    return { remark: { kind: 'double deletion', operations: namesIn(serial.spec, result) } }
+  }
+
+  const stale = lastingStaleData(result, equal)
+  if (stale !== undefined) return fail({ kind: 'no serial order' }, stale)
+
+  const failed = result.calls.find((call) => isServerError(call) && !failsSerially(call, orders))
+  if (failed !== undefined) {
+    const { name } = serial.spec.operations[failed.operation]!
+    return fail(
+      { kind: 'server error', operation: name, status: failed.status! },
+      { serial: orders[0]!, differences: [] },
+    )
+  }
+
+  const matchingRuns = equal.map((match) => match.serial)
+  return { ...judgeResponses(result, matchingRuns, serial), excused: equal[0]!.excused }
+}
+
+/** An operation that was refused or failed may be left out of the order, but an acknowledged one may not. */
+export function hasSameWinners(result: TrialResult, run: TrialResult): boolean {
+  const withOutcome = ({ calls }: TrialResult, ...outcomes: OperationOutcome[]): string[] =>
+    calls.filter(({ outcome }) => outcomes.includes(outcome)).map(({ operation }) => operation)
+  const serialWinners = withOutcome(run, 'ok')
+  const isMissingOne = minus(withOutcome(result, 'ok'), serialWinners).length > 0
+  const includesRefused = minus(serialWinners, withOutcome(result, 'ok', 'unknown')).length > 0
+  return !isMissingOne && !includesRefused
+}
+
+function isServerError({ status = 0 }: CallResult): boolean {
+  return status >= 500 && status !== TRY_AGAIN
+}
+
+function failsSerially({ operation }: CallResult, orders: readonly TrialResult[]): boolean {
+  return orders.some(({ calls }) => calls.some((call) => call.operation === operation && isServerError(call)))
+}
+
+/** Finds a long-lived key whose value is wrong for every matching order. A missing key is only a cache miss. */
+function lastingStaleData({ calls, changes }: TrialResult, equal: readonly Match[]): Match | undefined {
+  if (calls.some(({ outcome }) => outcome !== 'ok')) return undefined
+  const wrongIn = ({ excused }: Match): Match['differences'] =>
+    excused.filter(({ excuse, table, now }) => {
+      const lifetimeMs = changes.tables[table]?.lifetimeMs ?? 0
+      return excuse === 'expires' && now !== undefined && lifetimeMs > MAX_STALE_MS
+    })
+  const isAlwaysWrong = (table: string): boolean =>
+    equal.every((match) => wrongIn(match).some((difference) => difference.table === table))
+  // A run that has the key with another value explains more than one that lacks it.
+  const match = equal.find((one) => wrongIn(one).some(({ column }) => column !== undefined)) ?? equal[0]!
+  const differences = wrongIn(match).filter(({ table }) => isAlwaysWrong(table))
+  return differences.length === 0 ? undefined : { ...match, differences }
+}

@@ -1,0 +1,60 @@
+/** Judges the responses of a race whose data is right. */
+import { minus, unique } from '../data/lists.ts'
+import { responsePath } from '../data/paths.ts'
+import type { TrialResult } from '../data/trial.ts'
+import { namesIn, type Ruling } from './anomaly.ts'
+import { isPlainDeletion } from './deletion.ts'
+import type { SerialRuns } from './serial-runs.ts'
+
+/** Statuses with which a service may reject a read while a write is in progress. */
+const BUSY_STATUSES = new Set([409, 423, 429, 503])
+
+interface Response {
+  readonly text: string
+  readonly isUnexplained: boolean
+}
+
+function responsesTo(label: string, { calls, changes }: TrialResult, { spec, comparer }: SerialRuns): Response[] {
+  const { name, isRead } = spec.operations[label]!
+  return calls.flatMap(({ operation, outcome, status = 0, text, body }): Response[] => {
+    if (operation !== label) return []
+    if (outcome !== 'ok') return isRead && !BUSY_STATUSES.has(status) ? [{ text, isUnexplained: false }] : []
+    const masked = comparer.maskedResponse(name, body, changes)
+    return [{ text: `${text} ${masked.text}`, isUnexplained: masked.unexplained.length > 0 }]
+  })
+}
+
+/** `matchingRuns` are the serial runs that end with the same data. */
+export function judgeResponses(result: TrialResult, matchingRuns: readonly TrialResult[], serial: SerialRuns): Ruling {
+  const { operations } = result.trial
+  let ruling: Ruling = {}
+  for (const label of unique(operations)) {
+    const own = responsesTo(label, result, serial)
+    const unmatched = matchingRuns.map((run) => minus(own, responsesTo(label, run, serial), ({ text }) => text)[0])
+    const [wrong] = unmatched
+    if (wrong === undefined || unmatched.includes(undefined)) continue
+
+    const { name, isRead, isRetryable } = serial.spec.operations[label]!
+    // Equal responses are harmless if both show the final state, but not if both match that of the first serial call.
+    const [firstSerial] = responsesTo(label, matchingRuns[0]!, serial)
+    const hasTwoWinners = own.length === 2 && own.every(({ text }) => text === firstSerial?.text)
+    const mayHaveTwoWinners = isRetryable || isPlainDeletion(label, serial)
+    if (!isRead && (!hasTwoWinners || mayHaveTwoWinners)) {
+      ruling = { remark: { kind: 'response differs', operations: namesIn(serial.spec, result) } }
+      continue
+    }
+
+    const relatedRuns = serial.all.filter(({ trial }) => minus(trial.operations, operations).length === 0)
+    const possible = relatedRuns.flatMap((run) => responsesTo(label, run, serial))
+    const difference = {
+      table: responsePath(name),
+      column: '',
+      now: wrong.text,
+      serial: unique(possible.map(({ text }) => text)).join(hasTwoWinners ? ', then ' : ' or '),
+      isUnexplained: [wrong, ...possible].some(({ isUnexplained }) => isUnexplained),
+    }
+    const symptom = { kind: hasTwoWinners ? 'same response' : 'wrong response', operation: name } as const
+    return { anomaly: { symptom, result, serial: matchingRuns[0], differences: [difference] } }
+  }
+  return ruling
+}

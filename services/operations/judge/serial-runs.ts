@@ -1,0 +1,94 @@
+import { groupBy, sortedBy } from '../data/lists.ts'
+import type { Masks } from '../data/masks.ts'
+import { OBSERVED, pathOf } from '../data/paths.ts'
+import type { Rules, Spec } from '../data/spec.ts'
+import type { Changes, TrialResult } from '../data/trial.ts'
+import { Comparer, type FoundDifference, MIN_SLACK_MS } from './comparer.ts'
+import { withoutDeclaredFailures } from './declared-failures.ts'
+
+/** The options that the judge needs. */
+export type JudgeSpec = Rules & Pick<Spec, 'operations' | 'settleMs'>
+
+/** How a state compares with that of one serial run. */
+export interface Match {
+  readonly serial: TrialResult
+  readonly differences: readonly FoundDifference[]
+  readonly excused: readonly FoundDifference[]
+}
+
+/** A retry with exponential backoff schedules its next attempt several times further ahead than the first one did. */
+const SETTLES_OF_SLACK_AFTER_FAULT = 4
+
+/** The serial runs, which define the allowed outcomes, and the means to compare a trial with them. */
+export class SerialRuns {
+  readonly spec: JudgeSpec
+  readonly comparer: Comparer
+  readonly all: readonly TrialResult[]
+  private readonly byOperations: ReadonlyMap<string, readonly TrialResult[]>
+
+  constructor(spec: JudgeSpec, masks: Masks, all: readonly TrialResult[]) {
+    this.spec = spec
+    this.comparer = new Comparer(spec, masks)
+    this.all = all
+    this.byOperations = groupBy(all, ({ trial }) => JSON.stringify(trial.operations))
+  }
+
+  /** The runs of exactly these operations, in this order. They differ in their pauses. */
+  of(...operations: readonly string[]): readonly TrialResult[] {
+    return this.byOperations.get(JSON.stringify(operations)) ?? []
+  }
+
+  /** The runs in which the operation succeeds on its own. */
+  once(operation: string): readonly TrialResult[] {
+    return this.of(operation).filter(({ calls }) => calls[0]!.outcome === 'ok')
+  }
+
+  /** The state when nothing is called. */
+  get untouched(): Changes {
+    return this.of()[0]!.changes
+  }
+
+  /** Compares a state of a trial with serial runs, and returns the closest first. */
+  matches(result: TrialResult, candidates: readonly TrialResult[], changes = result.changes): readonly Match[] {
+    const { kind } = result.trial
+    const isFault = kind !== 'race' && kind !== 'serial'
+    const slackMs = isFault ? SETTLES_OF_SLACK_AFTER_FAULT * this.spec.settleMs : MIN_SLACK_MS
+    const matches = this.readingsOf(result, changes).flatMap((reading) =>
+      candidates.map((serial): Match => {
+        const all = this.comparer.allDifferences(reading, serial.changes, slackMs)
+        return {
+          serial,
+          differences: all.filter(({ excuse }) => excuse === undefined).map((one) => this.withBefore(one, reading)),
+          excused: all.filter(({ excuse }) => excuse !== undefined),
+        }
+      }),
+    )
+    return sortedBy(matches, ({ differences, excused }) => [differences.length, excused.length])
+  }
+
+  /** Whether a state of a trial is that of one of these serial runs. */
+  explains(result: TrialResult, candidates: readonly TrialResult[], changes = result.changes): boolean {
+    return this.matches(result, candidates, changes)[0]?.differences.length === 0
+  }
+
+  /** What an operation changes when it runs alone. */
+  effectOf(operation: string): readonly FoundDifference[] {
+    return this.once(operation).flatMap(({ changes }) => this.comparer.differences(changes, this.untouched))
+  }
+
+  /** The state as it is, and also without the remains that the test allows if a call has failed. */
+  private readingsOf({ calls }: TrialResult, changes: Changes): readonly Changes[] {
+    const { failureStates, compensations } = this.spec
+    const isDeclared = Object.keys({ ...failureStates, ...compensations }).length > 0
+    const hasFailed = calls.some(({ outcome }) => outcome !== 'ok')
+    return isDeclared && hasFailed ? [withoutDeclaredFailures(changes, this.spec), changes] : [changes]
+  }
+
+  /** `observe` is not called before a trial, so its earlier value comes from the run without operations. */
+  private withBefore(difference: FoundDifference, changes: Changes): FoundDifference {
+    if (difference.table !== OBSERVED) return difference
+    const sinceStart = this.comparer.allDifferences(changes, this.untouched)
+    const change = sinceStart.find((one) => pathOf(one) === pathOf(difference))
+    return { ...difference, before: change === undefined ? difference.now : change.serial }
+  }
+}

@@ -1,0 +1,140 @@
+/** Learns from serial runs what each operation does, where its values come from, and whether worlds can be reused. */
+import type { UnknownReason } from '../../../checks/operation-results.ts'
+import { type Masks, NO_EXCUSES } from '../data/masks.ts'
+import { pathOf, shortPath } from '../data/paths.ts'
+import type { Spec } from '../data/spec.ts'
+import { type Preparation, serialTrial, type TrialResult } from '../data/trial.ts'
+import { Comparer } from '../judge/comparer.ts'
+import type { Planning, Worlds } from '../run/worlds.ts'
+import { type AloneRuns, failsAlone, runAlone, succeeded } from './alone.ts'
+import { excusesOf } from './excuses.ts'
+import type { OriginLearner } from './origins.ts'
+import { Profile } from './profile.ts'
+import { resetCheckOf } from './reset-check.ts'
+import { quickSingle, serialPairs } from './serial-trials.ts'
+
+/** What the serial runs have shown. */
+export interface Knowledge {
+  /** Has only the operations that can be checked. */
+  readonly profile: Profile
+  readonly preparation: Preparation
+  readonly learner: OriginLearner
+  /** True if resetting the databases is equivalent to restarting the whole simulation. */
+  readonly isStateless: boolean
+  /** Why the other operations cannot be checked. */
+  readonly unchecked: readonly UnknownReason[]
+  /** For each operation that fails only if the replicas start together: that run, and the one in which they do not. */
+  readonly startUpRuns: readonly TrialResult[]
+}
+
+/** The most waits for `settle` before the last state of a trial is read. Compared data must outlive them. */
+const WAITS_PER_TRIAL = 6
+/** With the shift of the clock, a longer sample would pass midnight in its twin. */
+const MAX_SAMPLE_MS = 40 * 60_000
+
+export function masksOf(
+  { profile, learner }: Pick<Knowledge, 'profile' | 'learner'>,
+  results: readonly TrialResult[] = [],
+): Masks {
+  return { origins: learner.origins, excuses: excusesOf(profile, learner.origins, results) }
+}
+
+export function canReset(worlds: Worlds, { singles, observations }: Profile): boolean {
+  const writesFiles = singles.some(({ steps }) => steps.some(({ kind }) => kind === 'file'))
+  // A reset brings back the row of a pending job, but not the moment at which its worker picks it up.
+  return worlds.start.canReset && !writesFiles && !observations.hasPendingWork
+}
+
+export function* learn(given: Spec, worlds: Worlds, shorterSettleMs?: number): Planning<Knowledge> {
+  const spec = { ...given, settleMs: shorterSettleMs ?? given.settleMs }
+  const alone = yield* runAlone(spec, worlds, shorterSettleMs)
+  const { preparation, learner, idle, hasPendingWork } = alone
+  const lifetimeMs = shortestLifetimeMs(spec, alone)
+  if (shorterSettleMs === undefined && lifetimeMs < WAITS_PER_TRIAL * spec.settleMs)
+    return yield* learn(given, worlds, Math.ceil(lifetimeMs / WAITS_PER_TRIAL))
+
+  const failed = alone.singles.filter((single) => !succeeded(single))
+  const startUpRuns = yield* runsWithReplicasInTurn(worlds, failed, preparation)
+  const observations = { idle, singles: alone.singles.filter(succeeded), hasPendingWork }
+  const working = new Profile(spec, observations)
+  const isStateless = yield* learnOrigins(worlds, { profile: working, learner, preparation })
+
+  const invisible = withoutVisibleEffect(working, masksOf({ profile: working, learner }))
+  const singles = observations.singles.filter(
+    ({ calls }) => !invisible.some((one) => one.operation === calls[0]!.operation),
+  )
+  const hasWriter = Object.values(spec.operations).some(({ isRead }) => !isRead)
+  const unchecked: UnknownReason[] = [
+    ...failed.map((single) => failsAlone(single, preparation)),
+    ...invisible,
+    ...(hasWriter ? [] : [{ kind: 'only reads' } as const]),
+  ]
+  const profile = new Profile(spec, { ...observations, singles })
+  return { profile, preparation, learner, isStateless, unchecked, startUpRuns }
+}
+
+/** Runs each operation once and twice in twin worlds. Returns true if these runs could share a world. */
+function* learnOrigins(
+  worlds: Worlds,
+  known: Pick<Knowledge, 'profile' | 'learner' | 'preparation'>,
+): Planning<boolean> {
+  const { profile, learner, preparation } = known
+  const { labels } = profile
+  if (labels.length === 0) return false
+  if (canReset(worlds, profile)) {
+    // Twins repeat the same sequence of trials, so they are comparable even if a reset leaves state behind.
+    const twice = labels.map((label) => serialPairs(profile, label, label, 'quick').at(-1)!)
+    const groups = worlds.groupsOf([...twice, ...labels.map((label) => quickSingle(profile, label))], MAX_SAMPLE_MS)
+    const runs = yield* worlds.run(groups.map((trials) => ({ ...preparation, trials })))
+    yield* learner.learn(groups.map((trials, index) => ({ trials, results: runs[index]!.results })))
+    const results = runs.flatMap((run) => run.results)
+    const repeats = results.filter(({ trial }) => trial.operations.length === 1)
+    if (repeats.length === labels.length && repeats.every(resetCheckOf(profile, masksOf(known, results)).passes))
+      return true
+  }
+  const twice = labels.map((label) => serialPairs(profile, label, label, 'full').at(-1)!)
+  yield* learner.examine([...twice, ...labels.map((label) => serialTrial(label))])
+  return false
+}
+
+/** The shortest lifetime among compared keys. An expiring key is compared if it is `strict` or is all that changed. */
+function shortestLifetimeMs(spec: Spec, { idle, singles, learner }: AloneRuns): number {
+  const comparer = new Comparer(spec, { origins: learner.origins, excuses: NO_EXCUSES })
+  const lifetimesMs = singles.filter(succeeded).flatMap(({ trial, steps, changes }) => {
+    const hasNothingElse =
+      !spec.operations[trial.operations[0]!]!.isRead && comparer.differences(changes, idle.changes).length === 0
+    return steps.flatMap(({ to, writes, expiresMs }) => {
+      const isStrict = writes !== 'all' && writes.some((table) => comparer.isStrict(`${to}/${table}`))
+      return expiresMs && (hasNothingElse || isStrict) ? expiresMs : []
+    })
+  })
+  return lifetimesMs.reduce((least, lifetimeMs) => Math.min(least, lifetimeMs), Infinity)
+}
+
+function* runsWithReplicasInTurn(
+  worlds: Worlds,
+  failed: readonly TrialResult[],
+  preparation: Preparation,
+): Planning<readonly TrialResult[]> {
+  if (worlds.start.replicas.length === 0) return []
+  const inTurn = yield* worlds.separately(
+    failed.map(({ trial }) => ({ ...trial, startsInTurn: true })),
+    preparation,
+  )
+  return inTurn.flatMap((result, index) => (succeeded(result) ? [failed[index]!, result] : []))
+}
+
+function withoutVisibleEffect(profile: Profile, masks: Masks): Extract<UnknownReason, { kind: 'no effect' }>[] {
+  const { spec, idle, labels } = profile
+  const comparer = new Comparer(spec, masks)
+  return labels.flatMap((operation) => {
+    const effect = comparer.allDifferences(profile.single(operation).changes, idle.changes)
+    if (spec.operations[operation]!.isRead || effect.some(({ excuse }) => excuse === undefined)) return []
+    const [first] = effect
+    return {
+      kind: 'no effect',
+      operation,
+      excused: first && { path: shortPath(spec, pathOf(first)), reason: first.excuse! },
+    }
+  })
+}

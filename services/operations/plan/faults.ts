@@ -1,0 +1,66 @@
+/** Plans the faults of one operation. */
+import { TEST_NODE } from '../../script/service-plan.ts'
+import { isWrite } from '../../script/step.ts'
+import { unique } from '../data/lists.ts'
+import { isProgram } from '../data/spec.ts'
+import type { Target, Trial } from '../data/trial.ts'
+import type { Profile } from '../learn/profile.ts'
+import { isTried, triesReads } from './steps.ts'
+
+/** Outlasts the idle timeouts of pools, after which a pending timer suggests a retry. */
+const RECOVERY_MS = 15_000
+
+/** `isSpread`: a retry goes to another replica. */
+export function faultTrials(profile: Profile, label: string, isSpread: boolean): readonly Trial[] {
+  const { spec, idle } = profile
+  const laterWaitMs = profile.waitMs([label])
+  // A background job may repair the damage, or cause it, at any time.
+  const waitMs = idle.steps.length > 0 ? undefined : Math.min(spec.settleMs, Math.max(RECOVERY_MS, laterWaitMs))
+  const trialsAt = (kind: Trial['kind'], steps: readonly ({ readonly target: Target } | undefined)[]): Trial[] =>
+    unique(steps)
+      .filter((step) => step !== undefined)
+      .map(({ target }) => ({
+        kind,
+        operations: [label],
+        target,
+        waitMs,
+        laterWaitMs,
+        isSpread: isSpread && kind !== 'leak',
+      }))
+
+  const steps = profile.stepsOf(label).filter((step) => !spec.fakes.includes(step.from) && isTried(step))
+  const requests = steps.filter(({ kind }) => kind === 'request')
+  const calls = requests.filter(({ to }) => isProgram(spec, to))
+  const commits = steps.filter(({ kind, effect }) => kind !== 'request' && effect === 'commit')
+  const begin = requests.find(({ form }) => form === 'begin')
+  const retry: Trial = { kind: 'retry', operations: [label, label], waitMs, isSpread }
+  return [
+    ...(spec.operations[label]!.isRetryable ? [retry, { ...retry, gapMs: Math.min(RECOVERY_MS, laterWaitMs) }] : []),
+    ...trialsAt('lose', [...(triesReads(profile, label) ? requests : requests.filter(isWrite)), ...calls]),
+    ...trialsAt(
+      'lose',
+      commits.filter(({ kind }) => kind === 'response'),
+    ),
+    ...trialsAt('stall', calls.filter(isWrite)),
+    ...trialsAt(
+      'kill',
+      commits.filter(({ from }) => spec.services[from]?.faults !== false),
+    ),
+    ...trialsAt('kill', [earlyAcknowledgement(profile, label)]),
+    ...trialsAt('leak', [begin, requests.find(isWrite) ?? requests[0], calls[0]]),
+  ]
+}
+
+/** The response of a service that still has work to do. That work may exist only in memory, where a kill loses it. */
+function earlyAcknowledgement(profile: Profile, label: string): { readonly target: Target } | undefined {
+  const { steps, calls } = profile.single(label)
+  const writesLater = (service: string): boolean =>
+    profile.stepsOf(label).some((step) => step.from === service && isWrite(step) && step.atMs > calls[0]!.durationMs)
+  const response = steps
+    .filter(
+      ({ kind, from, to }) => kind === 'response' && from === TEST_NODE && profile.spec.services[to]?.faults !== false,
+    )
+    .filter(({ to }) => writesLater(to))
+    .at(-1)
+  return response && { target: { step: response.id, occurrence: 0 } }
+}

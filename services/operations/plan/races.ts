@@ -1,0 +1,80 @@
+/** Plans the races of two operations. */
+import { isWrite } from '../../script/step.ts'
+import { unique } from '../data/lists.ts'
+import type { Trial } from '../data/trial.ts'
+import { overlaps, type Profile, type ProfiledStep } from '../learn/profile.ts'
+import { isTried, triesReads } from './steps.ts'
+
+/** A hold lasts this many times as long as the other call does alone, plus a margin for new connections. */
+const HOLD_FACTOR = 1.5
+const HOLD_MARGIN_MS = 100
+/** A longer hold would run into timeouts and expire leases, which makes it a fault rather than a race. */
+export const MAX_BACKGROUND_HOLD_MS = 1500
+
+export function shareData(profile: Profile, a: string, b: string): boolean {
+  return overlaps(profile.writes(a), profile.touches(b)) || overlaps(profile.writes(b), profile.touches(a))
+}
+
+/** How long to hold a step so that this operation can run to its end. */
+export function holdMs(profile: Profile, label: string): number {
+  const backgroundMs = profile.backgroundMs(label) === 0 ? 0 : MAX_BACKGROUND_HOLD_MS
+  return Math.round(HOLD_FACTOR * profile.single(label).calls[0]!.durationMs + HOLD_MARGIN_MS + backgroundMs)
+}
+
+/** `isStateless`: the services keep nothing in memory, so their steps show all the data that operations share. */
+export function raceTrials(profile: Profile, a: string, b: string, isStateless: boolean): readonly Trial[] {
+  const race = (first: string, second: string, step?: ProfiledStep): Trial => {
+    const operations = [first, second]
+    return {
+      kind: 'race',
+      operations,
+      target: step?.target,
+      gapMs: holdMs(profile, second),
+      waitMs: profile.waitMs(operations),
+    }
+  }
+  const held = unique([a, b]).flatMap((first) => {
+    const second = first === a ? b : a
+    return holdsOf(profile, first, second, isStateless).map((step) => race(first, second, step))
+  })
+  return [...held, race(a, b)]
+}
+
+function isSql({ form }: ProfiledStep): boolean {
+  return form === 'sql' || form === 'begin'
+}
+
+/**
+ * The steps of `first` at which to pause it while `second` runs. A race needs a pause between two steps that both
+ * conflict with `second`.
+ */
+function holdsOf(profile: Profile, first: string, second: string, isStateless: boolean): readonly ProfiledStep[] {
+  const [written, touched] = [profile.writes(second), profile.touches(second)]
+  const holdsReads = triesReads(profile, first) || profile.spec.operations[first]!.isRead
+  const steps = profile.stepsOf(first)
+  const holds: ProfiledStep[] = []
+  let hasConflicted = !isStateless
+  let hasCommitted = false
+  let previousResponse: ProfiledStep | undefined
+  for (const step of steps) {
+    const conflicts = !isStateless || overlaps(step.writtenData, touched) || overlaps(step.readData, written)
+    if (step.kind === 'response') previousResponse = step
+    else if (step.kind === 'request' && conflicts) {
+      if (hasConflicted && (isWrite(step) || hasCommitted || holdsReads)) {
+        holds.push(step)
+        // Outside SQL pools, both operations often share a connection, and a held request would hold them both.
+        if (previousResponse !== undefined && isWrite(step) && !isSql(step)) holds.push(previousResponse)
+      }
+      hasCommitted = step.effect === 'commit'
+    }
+    hasConflicted ||= conflicts
+  }
+  // The last response may still change something in memory.
+  if (!isStateless && previousResponse !== undefined) holds.push(previousResponse)
+  // On a single shared connection no hold lets the second operation overtake, but from here they take turns.
+  const firstQuery = steps.find(
+    (step) => step.kind === 'request' && step.form === 'sql' && step.readData.length + step.writtenData.length > 0,
+  )
+  if (firstQuery !== undefined && (triesReads(profile, first) || first === second)) holds.push(firstQuery)
+  return unique(holds).filter(isTried)
+}

@@ -1,0 +1,18 @@
+import type { ScriptRun } from '../../script/script-run.ts'
+import type { Simulation } from '../../script/types.ts'
+import type { Period } from '../data/instants.ts'
+import type { Spec } from '../data/spec.ts'
+import type { Stores } from './stores.ts'
+
+/** A world in which `setup` has run. */
+export interface Bench {
+  readonly run: ScriptRun
+  readonly sim: Simulation
+  readonly spec: Spec
+  readonly stores: Stores
+  readonly context: unknown
+  readonly setupPeriods: readonly Period[]
+}
+
+/** Longer messages are cut, because an error may quote a whole page. */
+export const MAX_MESSAGE_LENGTH = 200

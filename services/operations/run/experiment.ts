@@ -1,0 +1,85 @@
+/** The body of one run: `setup`, then trials with a reset between them. */
+import { listOf, mustPass, oneOf } from '../../../sim/validation/checked.ts'
+import type { ScriptRun } from '../../script/script-run.ts'
+import type { Simulation } from '../../script/types.ts'
+import type { Period } from '../data/instants.ts'
+import { unique } from '../data/lists.ts'
+import { type Spec, withDerivations } from '../data/spec.ts'
+import type { Experiment, ExperimentResult, TrialResult } from '../data/trial.ts'
+import { isTree } from '../data/values.ts'
+import { sentRequests } from './recorder.ts'
+import { runTrial } from './run-trial.ts'
+import { Stores } from './stores.ts'
+import { varyAfterSetup, varyFromStart } from './variation.ts'
+
+/** Lets the connections that a reset has disturbed recover. */
+const AFTER_RESET_MS = 2000
+/** The schema and the migrations of a database run this long before the simulation starts, and finish within a minute. */
+const MIGRATION: Period = [-3_600_000, -3_540_000]
+
+/** The options as they apply in one run. */
+export function specFor(spec: Spec, { derivations, settleMs = spec.settleMs }: Experiment): Spec {
+  return withDerivations({ ...spec, settleMs }, derivations)
+}
+
+/** Call this before the world starts. */
+export function prepareWorld(run: ScriptRun, { variation = {}, trials }: Experiment): void {
+  varyFromStart(run, variation)
+  if (trials[0]?.startsInTurn === true) run.services.startInTurn()
+}
+
+export async function runExperiment(
+  given: Spec,
+  experiment: Experiment,
+  sim: Simulation,
+  run: ScriptRun,
+): Promise<ExperimentResult> {
+  const { trials, idleMs, resetIdleMs = AFTER_RESET_MS, variation = {} } = experiment
+  const spec = specFor(given, experiment)
+  const labels = trials.flatMap(({ operations }) => operations)
+  mustPass(listOf(oneOf(Object.keys(spec.operations))), labels, 'bad-token', 'the operations of the token')
+
+  const worldStartMs = Date.now() - run.world.nowMs
+  const context = await spec.setup?.(sim)
+  const setupEvents = run.world.hash.events
+  const setupRequests = sentRequests(run, 0)
+  await sim.sleep(idleMs)
+  await varyAfterSetup(run, variation)
+  const stores = new Stores(run, spec)
+  const digest = await stores.begin(variation.ids ?? 0)
+  const migratedMs = worldStartMs - (variation.clock ?? 0)
+  const setupPeriods: Period[] = [
+    [worldStartMs, Date.now()],
+    [migratedMs + MIGRATION[0], migratedMs + MIGRATION[1]],
+  ]
+
+  const results: TrialResult[] = []
+  for (const trial of trials) {
+    if (results.length > 0) {
+      // A reset can deadlock with a background job. The remaining trials then get another world.
+      const [reset] = await Promise.allSettled([stores.reset()])
+      if (reset.status === 'rejected') break
+      await sim.sleep(resetIdleMs)
+    }
+    const result = await runTrial({ run, sim, spec, stores, context, setupPeriods }, trial)
+    results.push(result)
+    if (isStuck(result)) break
+  }
+  const plans = unique(run.services.replicas.map(({ plan }) => plan))
+  const replicas = plans.map(({ nodes }) => nodes).filter(({ length }) => length > 1)
+  const start = { canReset: stores.canReset, digest, setupEvents, setupRequests, replicas }
+  const { secrets } = run.world
+  // Everything that reports and tokens know about the services leaves the run here.
+  return secrets.isEmpty ? { start, results } : mapTexts({ start, results }, (text) => secrets.mask(text))
+}
+
+function isStuck({ holdsLock, outage, calls, later }: TrialResult): boolean {
+  return holdsLock || outage !== undefined || [...calls, later?.call].some((call) => call?.hangs === true)
+}
+
+function mapTexts<Data>(data: Data, map: (text: string) => string): Data {
+  if (typeof data === 'string') return map(data) as Data
+  if (Array.isArray(data)) return data.map((item: unknown) => mapTexts(item, map)) as Data
+  if (!isTree(data)) return data
+  return Object.fromEntries(Object.entries(data).map(([key, item]) => [key, mapTexts(item, map)])) as Data
+}

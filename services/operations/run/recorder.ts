@@ -1,0 +1,177 @@
+import type { Crash } from '../../../checks/operation-results.ts'
+import { withoutNames } from '../../../explore/run/fingerprint.ts'
+import { isConnectionFailure, messageOf } from '../../../programs/client-errors.ts'
+import { processOf } from '../../../programs/machine.ts'
+import type { SimulatedNode } from '../../../sim/node/node.ts'
+import { userFrame } from '../../../sim/process/user-frame.ts'
+import { mixText } from '../../../sim/random/mix.ts'
+import { accessOf } from '../../script/data-access.ts'
+import type { ScriptRun } from '../../script/script-run.ts'
+import { TEST_NODE } from '../../script/service-plan.ts'
+import { isWrite, type Step } from '../../script/step.ts'
+import { argumentsOf } from '../data/arguments.ts'
+import { distinct } from '../data/lists.ts'
+import { OBSERVED } from '../data/paths.ts'
+import {
+  type CallResult,
+  type Changes,
+  HANG_MS,
+  type SeenStep,
+  type SentRequest,
+  type Trial,
+  type TrialResult,
+} from '../data/trial.ts'
+import { type Bench, MAX_MESSAGE_LENGTH } from './bench.ts'
+import { responseOf, within } from './call.ts'
+
+/** Bounds the memory that a service with a busy loop can take. */
+const MAX_STEPS = 20_000
+/** Released `known` entries contain this many characters of a message. */
+const SHAPE_LENGTH = 60
+/** The end of a write that a server has just received, including its commit. */
+const WRITE_MS = 100
+/** A larger body is likely to be a file, and a client may wait for the connection to drain while it sends one. */
+const MAX_EDITED_BODY_LENGTH = 8192
+/** A cookie with a value, unless it is one that deletes. */
+const SET_COOKIE = /^set-cookie: *[^=\r]+=[^;\r](?![^\r]*(?:max-age=0|1970))/im
+
+type Recorded = Pick<TrialResult, 'steps' | 'requests' | 'setsCookie' | 'order' | 'hasLateWrites' | 'crashes'>
+
+/** The HTTP requests that the test has sent, from the one with this index among all requests of the run. */
+export function sentRequests(run: ScriptRun, firstIndex: number): readonly SentRequest[] {
+  const own = run.traffic
+    .requests()
+    .slice(firstIndex)
+    .filter(({ from }) => from === TEST_NODE)
+  return own.map(({ method, path, headers, body }) => {
+    const isEditable = body.length <= MAX_EDITED_BODY_LENGTH && headers['expect'] === undefined
+    return {
+      method,
+      arguments: isEditable ? argumentsOf(path, headers['content-type'], body) : { path: [], query: {} },
+    }
+  })
+}
+
+/** Records what happens during one trial. */
+export class Recorder {
+  readonly crashes: Crash[] = []
+  private readonly bench: Bench
+  private readonly trial: Trial
+  /** Only the runs that the planner learns from need their steps and requests. */
+  private readonly isDetailed: boolean
+  private readonly seen: { readonly step: Step; readonly atMs: number }[] = []
+  private readonly beganMs: number
+  private readonly beganWallMs = Date.now()
+  private readonly firstRequest: number
+  private lastStepMs = 0
+  private callsEndedMs = 0
+  private setsCookie = false
+
+  constructor(bench: Bench, trial: Trial) {
+    this.bench = bench
+    this.trial = trial
+    this.isDetailed = trial.kind === 'serial' && trial.operations.length < 2
+    this.beganMs = bench.run.world.nowMs
+    this.firstRequest = this.isDetailed ? bench.run.traffic.requests().length : 0
+  }
+
+  private get elapsedMs(): number {
+    return this.bench.run.world.nowMs - this.beganMs
+  }
+
+  saw(step: Step): void {
+    const { message } = step
+    this.lastStepMs = this.elapsedMs
+    // A message without calls continues an earlier one.
+    if (message?.calls.length !== 0 && this.seen.length < MAX_STEPS) this.seen.push({ step, atMs: this.elapsedMs })
+    if (this.isDetailed && step.from === TEST_NODE && message?.status !== undefined)
+      this.setsCookie ||= message.flow.segments.some(({ bytes }) =>
+        SET_COOKIE.test(Buffer.from(bytes).toString('latin1')),
+      )
+  }
+
+  callEnded(): void {
+    this.callsEndedMs = this.elapsedMs
+  }
+
+  crashed(node: SimulatedNode, error: unknown): void {
+    const service = this.bench.run.services.nameOf(node)
+    const message = messageOf(error).split('\n')[0]!.slice(0, MAX_MESSAGE_LENGTH)
+    const frame = userFrame(error)?.replace(`${processOf(node.machine)!.program.place.root}/`, '')
+    const shape = withoutNames(message)
+      .replaceAll(/'[^']*'|"[^"]*"/g, '·')
+      .slice(0, SHAPE_LENGTH)
+      .trim()
+    this.crashes.push({ service, message, shape, frame })
+  }
+
+  /** What has been recorded so far. Call it after `read`, when the servers have reported what each step did. */
+  recorded(): Recorded {
+    const steps = this.seen.map(({ step, atMs }): SeenStep => {
+      const { id, kind, from, to, request, message } = step
+      const { key, form, expiresMs } = request
+      return { id, kind, from, to, key, form, expiresMs, ...accessOf(step), sizeBytes: message?.sizeBytes ?? 0, atMs }
+    })
+    const writes = steps.filter((step) => isWrite(step) && step.from !== TEST_NODE)
+    return {
+      steps: this.isDetailed ? steps : [],
+      requests: this.isDetailed ? sentRequests(this.bench.run, this.firstRequest) : [],
+      setsCookie: this.setsCookie,
+      order: writes.reduce((hash, { id, changed }) => mixText(hash, JSON.stringify([id, changed])), 0),
+      hasLateWrites: writes.some(({ atMs, changed }) => atMs > this.callsEndedMs && changed?.length !== 0),
+      crashes: [...this.crashes],
+    }
+  }
+
+  /** The timers that keep the services' programs running. */
+  timers(): TrialResult['timers'] {
+    const { run, spec } = this.bench
+    const timers = run.services.replicas.flatMap(({ node, plan }) => {
+      const timeouts = node.up && !spec.fakes.includes(plan.name) ? processOf(node.machine)?.timers.timeouts : undefined
+      const active = (timeouts ?? []).filter((timer) => timer.hasRef())
+      return active.map((timer) => ({ service: plan.name, delayMs: Math.round(timer._idleTimeout) }))
+    })
+    return distinct(timers)
+  }
+
+  async read(calls: readonly CallResult[]): Promise<{ changes: Changes; holdsLock: boolean }> {
+    const { stores, spec, setupPeriods } = this.bench
+    const { tables, holdsLock } = await stores.changes()
+    if (spec.observe !== undefined) tables[OBSERVED] = { key: [], removed: [], added: [await this.observe()] }
+    const oldValues = stores.oldValuesIn([tables, calls.map(({ body }) => body)])
+    const period = [this.beganWallMs, this.beganWallMs + Math.ceil(this.activeUntilMs())] as const
+    return { changes: { tables, oldValues, period, setupPeriods }, holdsLock }
+  }
+
+  /** The last moment at which a program can have read a time that ended up in the state. */
+  private activeUntilMs(): number {
+    // Writes to memory have no steps.
+    if (this.bench.spec.observe !== undefined) return this.elapsedMs
+    if (this.seen.length === MAX_STEPS) return this.lastStepMs + WRITE_MS
+    const writes = this.seen.filter(({ step }) => {
+      const access = accessOf(step)
+      return isWrite(access) && access.changed?.length !== 0
+    })
+    return Math.max(this.callsEndedMs, writes.at(-1)?.atMs ?? 0) + WRITE_MS
+  }
+
+  /** Calls the user's `observe`. Never do so before a trial: it would fill caches and hide races on them. */
+  private async observe(): Promise<Record<string, unknown>> {
+    const { run, spec, sim, context } = this.bench
+    const look = async (): Promise<object> => {
+      const result = await spec.observe!(context, sim)
+      if (typeof result !== 'object') return { value: String(result) }
+      const { status = 200, body } = await responseOf(result)
+      return { ...(status >= 400 && { status }), ...(body?.constructor?.name === 'Object' ? body : { value: body }) }
+    }
+    const failed = (error: unknown): object => {
+      if (this.trial.kind === 'serial' || (error as Error | undefined)?.name === 'ReferenceError') throw error
+      return { [isConnectionFailure(error) ? 'failed' : 'threw']: messageOf(error).slice(0, MAX_MESSAGE_LENGTH) }
+    }
+    const { watcher } = run
+    run.watcher = undefined
+    const row = (await within(run, HANG_MS, look().catch(failed))) ?? failed(new Error('observe did not finish'))
+    run.watcher = watcher
+    return { ...row }
+  }
+}
