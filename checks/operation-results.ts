@@ -195,6 +195,16 @@ export type UnknownReason =
       readonly step: string
     }
   | { readonly kind: 'unconfirmed'; readonly id: string }
+  /** The check was interrupted or ran out of time. `untried` is undefined if it had not planned its trials yet. */
+  | { readonly kind: 'stopped'; readonly untried: number | undefined; readonly operations: readonly string[] }
+
+/** Why trials needed more than a reset of the data. `response` is what the operation got after such a reset. */
+export type ResetCost =
+  | { readonly kind: 'memory'; readonly operations: readonly string[] }
+  | { readonly kind: 'leftover' | 'setup in memory'; readonly operation: string; readonly response: string }
+  | { readonly kind: 'cache' | 'files' | 'no reset' | 'pending work' }
+  | { readonly kind: 'rate limit'; readonly operation: string; readonly remedy: 'wait' | 'restart' }
+  | { readonly kind: 'expiry'; readonly operation: string; readonly status: number; readonly afterMs: number }
 
 /** The trials of one operation against one rival or one kind of fault. */
 export interface TrialCount {
@@ -213,8 +223,9 @@ export interface OperationsResult {
   /** The number of trials that did not reach their step. */
   readonly missedSteps: number
   readonly settleMs: number
-  /** How each trial got back to the state after `setup`. */
-  readonly reset: 'data' | 'data and wait' | 'new world'
+  /** The trials that were not planned, because their operations use the same tables but not the same rows. */
+  readonly prunedTrials: number
+  readonly resetCosts: readonly ResetCost[]
   /** How many trials each entry of `known` accepted. */
   readonly known: Readonly<Record<string, number>>
   /** The ids of anomalies that were gone after the full wait, so that background work has probably repaired them. */

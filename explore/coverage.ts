@@ -76,7 +76,7 @@ export class Coverage {
 
   summary(): SimulationSummary {
     const writes = new Set([...this.list('write'), ...this.list('late write')].map(([step]) => step))
-    const operations = this.list('operations')[0]?.[0]
+    const operations = this.list('operations').map(([json]) => JSON.parse(json) as OperationsResult)
     return {
       runs: this.runs,
       faults: { tried: this.count('tried'), possible: Number(this.list('possible')[0]?.[0] ?? 0) },
@@ -99,7 +99,7 @@ export class Coverage {
       known: Object.fromEntries(this.list('known').map(([entry]) => [entry, this.count('known', entry)])),
       notes: this.list('notice').map(([notice]) => notice),
       warnings: this.warnings(),
-      ...(operations !== undefined && { operations: JSON.parse(operations) as OperationsResult }),
+      ...(operations.length > 0 && { operations: operations.reduce(joinShards) }),
     }
   }
 
@@ -168,5 +168,24 @@ export class Coverage {
       ...unseen.map(([entry]) => `The known failure "${entry}" did not occur. If it is fixed, remove it from "known".`),
       ...this.list('warning').map(([warning]) => warning),
     ]
+  }
+}
+
+/** The results of two shards of one check of operations, which have different trials and may have equal remarks. */
+function joinShards(one: OperationsResult, other: OperationsResult): OperationsResult {
+  const union = <Item>(ours: readonly Item[], theirs: readonly Item[]): Item[] => [
+    ...new Map([...ours, ...theirs].map((item) => [JSON.stringify(item), item])).values(),
+  ]
+  const known = Object.entries(one.known).map(([entry, trials]) => [entry, trials + (other.known[entry] ?? 0)] as const)
+  return {
+    ...one,
+    trials: [...one.trials, ...other.trials],
+    missedSteps: one.missedSteps + other.missedSteps,
+    known: Object.fromEntries(known),
+    resetCosts: union(one.resetCosts, other.resetCosts),
+    repaired: union(one.repaired, other.repaired),
+    omissions: union(one.omissions, other.omissions),
+    remarks: union(one.remarks, other.remarks),
+    unknown: union(one.unknown, other.unknown),
   }
 }

@@ -1,4 +1,5 @@
 import { availableParallelism } from 'node:os'
+import { Coverage } from '../../explore/coverage.ts'
 import { SweepMerge } from '../../explore/sweep/sweep.ts'
 import { UsageError } from '../../explore/usage-error.ts'
 import { codeOf, findScenario, loadCatalogue, type Catalogue } from '../../runner/project/catalogue.ts'
@@ -61,13 +62,23 @@ function mergeScenario(catalogue: Catalogue, files: readonly ShardFile[], index:
   for (const file of files) {
     const entry = file.shard.scenarios[index]!
     const bailed = request.bail === true && entry.part.failures.length > 0
-    checkRange(file, entry, bailed)
+    if (scenario.search?.isFinite === true) checkFinished(file, entry)
+    else checkRange(file, entry, bailed)
     merge.add(entry.part)
     // A single process would also have stopped here.
     if (bailed) break
   }
   const wallMs = Math.max(...files.map(({ shard }) => shard.scenarios[index]!.wallMs))
   return { scenario, request, merge, wallMs, isOwnCode: code === here }
+}
+
+/** A check of operations decides its own number of runs, and says at its end what it has left untried. */
+function checkFinished({ path }: ShardFile, { scenario, part }: ScenarioShard): void {
+  if (part.failures.length > 0 || new Coverage(part.facts ?? {}, part.runs).count('complete') > 0) return
+  throw new UsageError(
+    'shards-missing',
+    `${path} ended before its part of ${scenario} had finished. Run that shard again.`,
+  )
 }
 
 /** Throws unless the shard ran its assigned seeds. */

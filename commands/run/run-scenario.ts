@@ -5,6 +5,9 @@ import { writeToken } from '../../explore/run/token.ts'
 import { progressLine } from '../../reports/progress.ts'
 import { type Catalogue, codeOf } from '../../runner/project/catalogue.ts'
 import { describeFailures } from '../../runner/sweep/failures.ts'
+import { safe } from '../../reports/text/text.ts'
+import { warn } from '../../runner/terminal/output.ts'
+import { styleFor } from '../../runner/terminal/style-for.ts'
 import { ProgressLine } from '../../runner/terminal/progress.ts'
 import { sweep, type SweepRange } from '../../runner/sweep/sweep.ts'
 import type { OpenRunner } from '../../runner/sweep/task.ts'
@@ -62,6 +65,10 @@ async function runScenario(job: ScenarioJob): Promise<ScenarioOutcome> {
   const merge = await sweep({
     ...job,
     openRunner: job.openSweepRunner ?? job.openRunner,
+    onFinding: (text) => {
+      progress.clear()
+      warn(safe(`${job.scenario.name}: ${text}`, styleFor(process.stderr)))
+    },
     onProgress: (soFar, text) =>
       progress.draw(
         (style, columns) => text ?? lineOf(soFar(), job.range, performance.now() - startedMs, style, columns),

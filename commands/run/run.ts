@@ -34,13 +34,7 @@ export async function runChosen(
     return (await import('../learn/watch.ts')).watchRun(catalogue, scenario!, plan)
   }
   if (options.strategy === 'guided' && options.shard !== undefined) throw learnsInOrder()
-  const finite = scenarios.find(({ search }) => search?.isFinite === true)
-  if (finite !== undefined && options.shard !== undefined)
-    throw new UsageError(
-      'bad-shard',
-      `${finite.name} compares its runs, so it cannot be sharded. Use --jobs or petrel fleet.`,
-    )
-  const range = options.shard === undefined ? whole : shardOf(whole, options.shard)
+  const range = options.shard === undefined ? whole : { ...shardOf(whole, options.shard), shard: options.shard }
   checkOutputFile(options.outputFile)
   checkOutputFile(options.html, '--html')
   const { signal } = listenForInterruption()

@@ -24,6 +24,22 @@ export interface DirectedRun {
   readonly faults?: readonly ChoiceFault[]
   /** True for the runs after all single faults have been planned. An exhaustive sweep skips them. */
   readonly isOptional?: boolean
+  /** True if the search can do without this run when it is asked to stop. Its lesson is then {@link SKIPPED}. */
+  readonly isSkippable?: boolean
+}
+
+export const SKIPPED = 'skipped'
+
+/** Connects a finite search with the process that drives it. */
+export interface SearchControl {
+  /** The part of the work to do. `index` counts from 1. */
+  readonly shard?: { readonly index: number; readonly of: number } | undefined
+  /** The real time since the search began. */
+  readonly elapsedMs: () => number
+  /** True once the search should wind down and report what it has. */
+  readonly isStopping: () => boolean
+  /** Tells the user of a finding before the search has ended. */
+  readonly announce: (text: string) => void
 }
 
 /** Named counters of what a run exercised. They are summed over all runs. */
@@ -34,7 +50,9 @@ export type DirectedRuns = Generator<readonly DirectedRun[], Facts, readonly unk
 
 /** A search in which later runs depend on earlier ones. */
 export interface DirectedSearch {
-  readonly start: (firstSeed: number) => DirectedRuns
+  readonly start: (firstSeed: number, control?: SearchControl) => DirectedRuns
   /** True if it ends by itself, and has no verdict before then. */
   readonly isFinite?: boolean
+  /** The real time after which a finite search is asked to stop. */
+  readonly timeBudgetMs?: number | undefined
 }

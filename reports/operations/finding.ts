@@ -15,7 +15,7 @@ export function violationOf(given: OperationFinding): Omit<Violation, 'atMs' | '
   return { property: finding.id, shape: finding.id, summary: headlineOf(finding), because, wholeRun: true, finding }
 }
 
-function headlineOf({ symptom, trial: { operations, calls } }: OperationFinding): string {
+export function headlineOf({ symptom, trial: { operations, calls } }: OperationFinding): string {
   const [a, b] = operations
   const both = a === b ? `Two concurrent calls of ${a}` : `Concurrent calls of ${a} and ${b}`
   const subject = calls.length > 1 ? `${a}, when retried,` : a
@@ -69,8 +69,8 @@ export function explanationOf(finding: OperationFinding): readonly string[] {
     const times = lines.filter((other) => other === line).length
     return times === 1 ? line : `${line} (${times} times)`
   })
-  const ownPaths = differences.map(pathText)
-  const otherPaths = related.paths.filter((path) => !ownPaths.includes(path)).slice(0, MAX_DIFFERENCES)
+  const ownPaths = new Set(differences.map(pathText))
+  const otherPaths = related.paths.filter((path) => !ownPaths.has(path)).slice(0, MAX_DIFFERENCES)
   const source = trial.step?.source === undefined ? '' : ` (${trial.step.source})`
   const all = [
     `When: ${circumstancesOf(trial)}${source}`,

@@ -4,6 +4,7 @@ import { factKey } from '../../explore/coverage.ts'
 import type { Facts } from '../../explore/scenario/directed-search.ts'
 import { Secrets } from '../activity/secrets.ts'
 import { plural } from '../text/words.ts'
+import { resetCostText } from './progress.ts'
 import { crashText, durationText, EXCUSES, literalList } from './words.ts'
 
 const MAX_BODY_LENGTH = 200
@@ -22,13 +23,6 @@ const REMARKS: Readonly<Record<Remark['kind'], string>> = {
   'double deletion': 'Both calls of a deletion can succeed',
   'response differs': 'The data is right, but a response body matches no serial order',
 }
-const RESETS: Readonly<Record<OperationsResult['reset'], readonly string[]>> = {
-  data: [],
-  'data and wait': [
-    'A service caches data in memory, so trials waited for that to expire. A pass needs a new world for each.',
-  ],
-  'new world': ['Each trial had a new world, because there is state that cannot be reset, in memory or elsewhere.'],
-}
 
 /** The result as the facts from which summaries are made. The typed result is one of them. */
 export function factsOf(given: OperationsResult): Facts {
@@ -45,7 +39,15 @@ export function factsOf(given: OperationsResult): Facts {
   return Object.fromEntries([...keys.map((key) => [key, 1] as const), ...known])
 }
 
-function notesOf({ trials, missedSteps, settleMs, reset, omissions, remarks }: OperationsResult): readonly string[] {
+function notesOf({
+  trials,
+  missedSteps,
+  settleMs,
+  prunedTrials,
+  resetCosts,
+  omissions,
+  remarks,
+}: OperationsResult): readonly string[] {
   const total = (isRace: boolean): number =>
     trials.filter(({ kind }) => RACE_KINDS.has(kind) === isRace).reduce((sum, count) => sum + count.trials, 0)
   const items = [
@@ -54,7 +56,12 @@ function notesOf({ trials, missedSteps, settleMs, reset, omissions, remarks }: O
   ]
   return [
     `Checked ${plural(total(true), 'race')} and ${plural(total(false), 'fault')}, with up to ${settleMs / 1000} s to settle. Steps not reached: ${missedSteps}.`,
-    ...RESETS[reset],
+    ...(prunedTrials === 0
+      ? []
+      : [
+          `Left out ${plural(prunedTrials, 'race')} whose steps share a table but no row. To run them too, set prune: false.`,
+        ]),
+    ...resetCosts.map(resetCostText),
     ...[...new Set(items.map(({ before }) => before))].map((before) =>
       listText(items.filter((item) => item.before === before)),
     ),
@@ -157,6 +164,9 @@ export function unknownText(reason: UnknownReason): string {
     }
     case 'steps missed':
       return `${reason.missed} of ${reason.trials} trials of ${reason.operation} did not reach their step, such as ${reason.step}. It must take the same steps each time.`
+    case 'stopped':
+      if (reason.untried === undefined) return 'the check was stopped before it had begun its trials.'
+      return `the check was stopped, and has not run ${plural(reason.untried, 'trial')} of ${reason.operations.join(', ')}.`
     case 'unconfirmed':
       return `${unconfirmedText(reason.id)} Try another seed, or accept it with known: ${literalList([reason.id])}.`
   }

@@ -41,11 +41,11 @@ function grid({ coverage, findings }: OperationsReport): string {
     const own = counts.filter(({ operation }) => operation === name)
     const cell = (kinds: readonly TrialKind[], rival?: string): string => {
       const cellCounts = own.filter((count) => kinds.includes(count.kind) && count.rival === rival)
-      const ids = cellCounts.flatMap((count) => count.findings)
+      const ids = new Set(cellCounts.flatMap((count) => count.findings))
       const links = findings.flatMap((story, index) => {
         const id = story.violation.property
         const target = timelineOf(story) ?? `#finding-${index + 1}`
-        return ids.includes(id) ? `<a href="${target}" title="${escapeMarkup(id)}">#${index + 1}</a>` : []
+        return ids.has(id) ? `<a href="${target}" title="${escapeMarkup(id)}">#${index + 1}</a>` : []
       })
       if (links.length > 0) return `<td class="bad">${links.join(' ')}</td>`
       if (cellCounts.some(({ hasKnownFinding }) => hasKnownFinding)) return '<td class="known">known</td>'

@@ -1,7 +1,8 @@
+import { performance } from 'node:perf_hooks'
 import { type Recipe, recipeOf } from '../../explore/guided/recipe.ts'
 import { planRun } from '../../explore/plan/plan-run.ts'
 import type { RunPlan } from '../../explore/result.ts'
-import type { DirectedRun, Facts } from '../../explore/scenario/directed-search.ts'
+import { type DirectedRun, type Facts, type SearchControl, SKIPPED } from '../../explore/scenario/directed-search.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { type FactKind, factKey } from '../../explore/coverage.ts'
 import { withoutKnown } from '../../explore/sweep/known.ts'
@@ -19,6 +20,8 @@ export interface SweepRange {
   readonly wholeFirstSeed?: number | undefined
   /** Stop once every single fault has been tried. */
   readonly isExhaustive?: boolean | undefined
+  /** For a shard of a finite search, which divides its own work instead of the seeds. */
+  readonly shard?: SearchControl['shard']
 }
 
 export interface DirectedJob {
@@ -30,6 +33,12 @@ export interface DirectedJob {
   readonly run: (request: SweepRequest, position: number) => Promise<SweepPart>
   /** Called after each run has been merged, in order. Returns false to stop. */
   readonly continues: (part: SweepPart | undefined) => boolean
+}
+
+/** A finite search is never cut off: it is asked to stop, and then reports what it has. */
+export interface FiniteJob extends Omit<DirectedJob, 'continues'> {
+  readonly isInterrupted: () => boolean
+  readonly announce: SearchControl['announce']
 }
 
 /**
@@ -44,9 +53,9 @@ export async function directedSweep(job: DirectedJob, merge: SweepMerge): Promis
   const { scenario, range } = job
   const search = scenario.search!
   const origin = range.wholeFirstSeed ?? range.firstSeed
-  const isSingle = range.runs === 1 && range.wholeFirstSeed === undefined && search.isFinite !== true
+  const isSingle = range.runs === 1 && range.wholeFirstSeed === undefined
   const from = isSingle ? Math.max(0, Math.floor(origin / SEEDS) - 1) : range.firstSeed - origin
-  const to = search.isFinite === true ? Infinity : from + range.runs
+  const to = from + range.runs
   const execute = (run: DirectedRun, index: number): Promise<SweepPart> => {
     const position = index < from ? index : range.firstSeed + index - from
     return job.run({ ...job.request, recipes: { [position]: recipeFor(job, run, origin % SEEDS, index) } }, position)
@@ -85,6 +94,46 @@ export async function directedSweep(job: DirectedJob, merge: SweepMerge): Promis
   merge.addFacts(factsOf(await execute({ seed: origin % SEEDS, script: { role: 'locate' } }, from + 1), 'source'))
 }
 
+/** Runs a search that ends by itself, with the same result however many runs are in progress at once. */
+export async function finiteSweep(job: FiniteJob, merge: SweepMerge): Promise<void> {
+  const { scenario, range, request } = job
+  const search = scenario.search!
+  const seed = (range.wholeFirstSeed ?? range.firstSeed) % SEEDS
+  const startedMs = performance.now()
+  const budgetMs = Math.min(range.timeLimitMs ?? Infinity, search.timeBudgetMs ?? Infinity)
+  let hasFinding = false
+  const control: SearchControl = {
+    shard: range.shard,
+    elapsedMs: () => performance.now() - startedMs,
+    isStopping: () => job.isInterrupted() || control.elapsedMs() >= budgetMs || (hasFinding && request.bail === true),
+    announce: (text) => {
+      hasFinding = true
+      job.announce(text)
+    },
+  }
+  const batches = search.start(seed, control)
+  let count = 0
+  let batch = batches.next([])
+  while (batch.done !== true) {
+    const tasks = batch.value.map((run) => {
+      const index = count++
+      const recipes = { [seed + index]: recipeFor(job, run, seed, index) }
+      return async (): Promise<SweepPart | undefined> =>
+        run.isSkippable === true && control.isStopping()
+          ? undefined
+          : await job.run({ ...request, recipes }, seed + index)
+    })
+    const lessons: unknown[] = []
+    await inOrder(tasks, job.parallel, (part) => {
+      lessons.push(part === undefined ? SKIPPED : part.lesson)
+      if (part !== undefined) merge.add(part)
+      return true
+    })
+    batch = batches.next(lessons)
+  }
+  merge.addFacts(batch.value)
+}
+
 function factsOf(part: SweepPart | undefined, kind: FactKind): Facts {
   return Object.fromEntries(Object.entries(part?.facts ?? {}).filter(([key]) => key.startsWith(factKey(kind, ''))))
 }
@@ -101,7 +150,12 @@ export async function planOfSeed(scenario: Scenario, seed: number, request: Swee
   return planRun(scenario, seed, request.settings, last)
 }
 
-function recipeFor({ scenario, request }: DirectedJob, run: DirectedRun, firstSeed: number, index: number): Recipe {
+function recipeFor(
+  { scenario, request }: Pick<DirectedJob, 'scenario' | 'request'>,
+  run: DirectedRun,
+  firstSeed: number,
+  index: number,
+): Recipe {
   const random = recipeOf(planRun(scenario, run.seed % SEEDS, request.settings))
   if (run.script.random === true || index > MAX_INDEX) return random
   const seed = scenario.search!.isFinite === true ? firstSeed : (index + 1) * SEEDS + firstSeed

@@ -5,7 +5,7 @@ import { firstDifference } from '../../explore/sweep/verify.ts'
 import type { DivergedSeed } from '../../explore/result.ts'
 import { aborted } from '../terminal/interruption.ts'
 import type { OpenRunner, Runner, TaskResults, Tasks } from './task.ts'
-import { directedSweep, type SweepRange } from './directed.ts'
+import { directedSweep, finiteSweep, type SweepRange } from './directed.ts'
 
 export type { SweepRange }
 
@@ -18,6 +18,8 @@ export interface SweepJob {
   readonly signal: AbortSignal
   /** Called as parts come in. */
   readonly onProgress: (totals: () => SweepTotals, text?: string) => void
+  /** Called with each finding of a check of operations, as soon as it is confirmed. */
+  readonly onFinding?: (text: string) => void
 }
 
 /**
@@ -100,6 +102,10 @@ class SweepDriver {
   private async driveOn(): Promise<SweepMerge> {
     const guided = this.job.request.strategy === 'guided'
     const stopped = Promise.race([this.job.signal, this.bailed.signal, this.late.signal].map(aborted))
+    if (this.job.scenario.search?.isFinite === true) {
+      await this.finish()
+      return this.merge
+    }
     if (this.job.scenario.search !== undefined) {
       await Promise.race([this.direct(), stopped])
       return this.merge
@@ -113,10 +119,23 @@ class SweepDriver {
     return this.merge
   }
 
+  private finish(): Promise<void> {
+    const { job, merge } = this
+    const run = (request: SweepRequest, firstSeed: number): Promise<SweepPart> => {
+      job.onProgress(() => merge.totals(), request.recipes?.[firstSeed]?.script?.progress)
+      return this.part({ firstSeed, count: 1 }, request)
+    }
+    const announce = (text: string): void => job.onFinding?.(text)
+    return finiteSweep(
+      { ...job, parallel: this.runner.parallel, run, announce, isInterrupted: () => job.signal.aborted },
+      merge,
+    )
+  }
+
   private direct(): Promise<void> {
     const { job, merge } = this
     const run = async (request: SweepRequest, firstSeed: number): Promise<SweepPart> => {
-      job.onProgress(() => merge.totals(), request.recipes?.[firstSeed]?.script?.progress)
+      job.onProgress(() => merge.totals())
       const part = await this.part({ firstSeed, count: 1 }, request)
       // If the sweep has already returned its result, never resolve, so that this late part cannot change it.
       return this.over() ? await new Promise(() => {}) : part

@@ -7,8 +7,9 @@ import { SweepMerge, type SweepPart, type SweepRequest } from '../../explore/swe
 import type { Experiment } from '../../services/operations/data/trial.ts'
 import type { Story } from '../../reports/failure/story.ts'
 import { quoted } from '../../reports/text/quoted.ts'
-import { plural } from '../../reports/text/words.ts'
-import { directedSweep } from '../sweep/directed.ts'
+import { safe } from '../../reports/text/text.ts'
+import { finiteSweep } from '../sweep/directed.ts'
+import { warn } from '../terminal/output.ts'
 import { TestProgress } from '../terminal/progress.ts'
 import { styleFor } from '../terminal/style-for.ts'
 import { SimulationFailure } from '../vitest/failure.ts'
@@ -28,9 +29,7 @@ export async function sweepOperations(job: Job, codeHash: string): Promise<void>
   const run = async (planned: SweepRequest, position: number): Promise<SweepPart> => {
     const plan = planRun(scenario, position, request.settings, planned)
     const trace = (plan.script!.experiment as Experiment).confirms !== undefined
-    const first = await turns.run(scenario, plan, { trace }, () =>
-      progress.show(() => `${plan.script!.progress}, ${plural(stories.size, 'finding')} confirmed`),
-    )
+    const first = await turns.run(scenario, plan, { trace }, () => progress.show(() => plan.script!.progress!))
     const part = partOf(first, position, plan)
     const [failure] = part.failures
     if (failure === undefined || stories.has(failure.fingerprint)) return part
@@ -55,7 +54,10 @@ export async function sweepOperations(job: Job, codeHash: string): Promise<void>
     return part
   }
   await scenario.prepare?.()
-  await directedSweep({ scenario, request, range: seedRange(options), parallel: 1, run, continues: () => true }, merge)
+  const announce = (text: string): void => warn(safe(`${scenario.name}: ${text}`, styleFor({})))
+  // A test runner that aborts a test no longer waits for its report, so `turns` then throws.
+  const isInterrupted = (): boolean => false
+  await finiteSweep({ scenario, request, range: seedRange(options), parallel: 1, run, announce, isInterrupted }, merge)
   const summary = { ...merge.totals(), failures: [], wallMs: performance.now() - startedMs }
   if (stories.size === 0) return await conclude(job, summary, codeHash)
   const coverage = new Coverage(merge.part().facts ?? {}, summary.runs)

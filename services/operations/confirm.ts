@@ -48,24 +48,41 @@ const LONG_SETTLES = [
 export class Confirmer {
   private readonly worlds: Worlds
   private readonly knowledge: Knowledge
-  private readonly results: readonly TrialResult[]
+  private readonly results: TrialResult[]
+  /** The ids of the findings that the user has been told of. */
+  private readonly announced = new Set<string>()
   /** By trial and id of an anomaly: the id of its finding, or undefined if it has vanished. */
   private readonly settled = new Map<TrialResult, Map<string, string | undefined>>()
+  private readonly announce: (anomaly: Anomaly) => void
   private verdicts: Verdicts
 
-  constructor(worlds: Worlds, knowledge: Knowledge, results: readonly TrialResult[]) {
+  /** `results` must include all serial trials and the restart, from which the masks are made. */
+  constructor(
+    worlds: Worlds,
+    knowledge: Knowledge,
+    results: readonly TrialResult[],
+    announce: (anomaly: Anomaly) => void,
+  ) {
     const { profile, startUpRuns } = knowledge
     this.worlds = worlds
+    this.announce = announce
     this.knowledge = knowledge
     this.results = [profile.idle, ...profile.singles, ...startUpRuns, ...results]
     this.verdicts = this.judgeAll()
   }
 
-  *confirmAll(): Planning<Pick<Outcome, 'masks' | 'serial' | 'judgements' | 'findingOf'>> {
-    for (let groups = this.openGroups(); groups.length > 0; groups = this.openGroups()) {
-      this.worlds.phase = 'confirming in new worlds'
-      yield* this.confirm(groups)
-    }
+  /** Judges further trials, and announces each new finding. Reports wait for the end, when all its trials are known. */
+  *add(results: readonly TrialResult[]): Planning<void> {
+    this.results.push(...results)
+    this.verdicts = this.judgeAll(this.verdicts)
+    const isNews = (group: Group): boolean => !group.some((anomaly) => this.announced.has(this.idOf(anomaly)))
+    for (let groups = this.openGroups().filter(isNews); groups.length > 0; groups = this.openGroups().filter(isNews))
+      yield* this.repeat(groups)
+  }
+
+  *reportAll(): Planning<Pick<Outcome, 'masks' | 'serial' | 'judgements' | 'findingOf'>> {
+    for (let groups = this.openGroups(); groups.length > 0; groups = this.openGroups())
+      yield* this.report(yield* this.repeat(groups))
     return { ...this.verdicts, findingOf: (anomaly) => this.settled.get(anomaly.result)?.get(this.idOf(anomaly)) }
   }
 
@@ -73,16 +90,21 @@ export class Confirmer {
     return idOf(this.knowledge.profile.spec, anomaly)
   }
 
-  private judgeAll(): Verdicts {
+  /** Keeps the masks and the judgements of `previous`, if given. */
+  private judgeAll(previous?: Verdicts): Verdicts {
     const { profile } = this.knowledge
-    const masks = masksOf(this.knowledge, this.results)
-    const serial = new SerialRuns(
-      profile.spec,
-      masks,
-      this.results.filter(({ trial }) => trial.kind === 'serial'),
-    )
+    const masks = previous?.masks ?? masksOf(this.knowledge, this.results)
+    const serial =
+      previous?.serial ??
+      new SerialRuns(
+        profile.spec,
+        masks,
+        this.results.filter(({ trial }) => trial.kind === 'serial'),
+      )
     const judged = this.results.filter(({ trial }) => trial.kind !== 'restart')
-    const judgements = new Map(judged.map((result) => [result, judge(result, serial)]))
+    const judgements = new Map(
+      judged.map((result) => [result, previous?.judgements.get(result) ?? judge(result, serial)]),
+    )
     const anomalies = [...judgements.values()].flatMap((judgement) => judgement.anomalies)
     return { masks, serial, judgements, anomalies, adviser: new Adviser(profile, serial, masks, anomalies) }
   }
@@ -99,8 +121,11 @@ export class Confirmer {
     this.settled.set(anomaly.result, (this.settled.get(anomaly.result) ?? new Map()).set(this.idOf(anomaly), finding))
   }
 
-  /** Settles each group, unless more has been learned about the values. All trials are then judged again. */
-  private *confirm(groups: readonly Group[]): Planning<void> {
+  /**
+   * Repeats the first trial of each group in a new world, and returns those that show their anomaly again. If that has
+   * taught more about the values, it returns none, and all trials are judged again.
+   */
+  private *repeat(groups: readonly Group[]): Planning<readonly Repeat[]> {
     const { preparation, learner } = this.knowledge
     const trialsOf = ([first]: Group): readonly Trial[] => [
       withFullWait(first.result.trial),
@@ -123,11 +148,17 @@ export class Confirmer {
     const twinned = doubtful.flatMap(({ result, serial }) => [result.trial, ...(serial ? [serial.trial] : [])])
     if (yield* learner.examine(twinned.map(withFullWait))) {
       this.verdicts = this.judgeAll()
-      return
+      return []
     }
 
-    for (const { group, anomaly } of repeats) if (anomaly === undefined) this.settle(group[0], undefined)
-    yield* this.report(repeats.filter(({ anomaly }) => anomaly !== undefined))
+    for (const { group, anomaly } of repeats) {
+      if (anomaly === undefined) this.settle(group[0], undefined)
+      else if (!this.announced.has(this.idOf(anomaly))) {
+        this.announced.add(this.idOf(anomaly))
+        this.announce(anomaly)
+      }
+    }
+    return repeats.filter(({ anomaly }) => anomaly !== undefined)
   }
 
   /** Runs each trial once more, as a run that fails with its finding and can be replayed. */

@@ -1,8 +1,9 @@
 /** Presents a check of operations as a scenario, so that test runners, workers and replays treat it like any other. */
-import type { DirectedRuns, ScriptPlan } from '../../explore/scenario/directed-search.ts'
+import type { DirectedRuns, ScriptPlan, SearchControl } from '../../explore/scenario/directed-search.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { violationOf } from '../../reports/operations/finding.ts'
 import { factsOf } from '../../reports/operations/notes.ts'
+import { toMs } from '../script/duration.ts'
 import type { ScriptRun } from '../script/script-run.ts'
 import { scriptScenario } from '../script/script-scenario.ts'
 import type { Simulation } from '../script/types.ts'
@@ -47,7 +48,11 @@ export function operationsScenario(name: string, setup: OperationsSetup<unknown>
   const scenario: Scenario = {
     ...base,
     about: `A check of the operations ${Object.keys(setup.operations).join(', ')}`,
-    search: { start: (seed) => search(spec, seed), isFinite: true },
+    search: {
+      start: (seed, control) => search(spec, seed, control),
+      isFinite: true,
+      timeBudgetMs: setup.timeBudget === undefined ? undefined : toMs(setup.timeBudget),
+    },
     topology: (input) => {
       const topology = base.topology(input)
       return {
@@ -63,8 +68,8 @@ export function operationsScenario(name: string, setup: OperationsSetup<unknown>
   return scenario
 }
 
-function* search(spec: Spec, seed: number): DirectedRuns {
-  const result = yield* searchOperations(spec, seed)
+function* search(spec: Spec, seed: number, control: SearchControl | undefined): DirectedRuns {
+  const result = yield* searchOperations(spec, seed, control)
   return result === undefined ? {} : factsOf(result)
 }
 
@@ -84,7 +89,7 @@ async function body(spec: Spec, sim: Simulation, run: ScriptRun): Promise<void> 
   } catch (error) {
     // The same code has worked without the variation. The search goes on with a smaller one, or without this twin.
     if (!mayBreakSetup(variation)) throw error
-    lesson = { start: undefined, results: [] }
+    lesson = { start: undefined, results: [], checks: [], costs: [] }
   }
   const isConfirmed =
     confirms !== undefined && failIfAnomalous(specFor(spec, experiment), run, confirms, lesson.results[0]!)

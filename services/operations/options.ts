@@ -19,7 +19,7 @@ import { isProgram, type Operation, type Spec } from './data/spec.ts'
 import { isTree } from './data/values.ts'
 import type { OperationOptions, OperationsSetup } from './types.ts'
 
-const MAX_OPERATIONS = 50
+const MAX_OPERATIONS = 500
 /** The shortest wait after a trial, which `settle` must cover. */
 const MIN_SETTLE_MS = 2000
 
@@ -56,6 +56,8 @@ export const OPERATIONS_FIELDS: Readonly<Record<'required' | 'optional', Fields>
       values.every((value) => typeof value === 'string'),
     ),
     deriveArguments: aFlag,
+    prune: aFlag,
+    timeBudget: fits('a duration', (value) => toMs(value as Duration) > 0),
     known: listOf(aPattern),
     settle: fits('a duration of at least 2 s', (value) => toMs(value as Duration) >= MIN_SETTLE_MS),
   },
@@ -63,7 +65,7 @@ export const OPERATIONS_FIELDS: Readonly<Record<'required' | 'optional', Fields>
 
 export function specOf(setup: OperationsSetup<unknown>): Spec {
   const { fakes = [], ignore = [], strict = [], atLeastOnce = [], known = [], idempotencyKeys = [] } = setup
-  const { failureStates = {}, compensations = {}, deriveArguments = true, settle = '2m' } = setup
+  const { failureStates = {}, compensations = {}, deriveArguments = true, settle = '2m', prune = true } = setup
   const operations = Object.entries(setup.operations).flatMap(([name, given]) =>
     requestsOf(name, typeof given === 'function' ? { run: given } : given, deriveArguments),
   )
@@ -71,6 +73,7 @@ export function specOf(setup: OperationsSetup<unknown>): Spec {
   return {
     ...setup,
     ...lists,
+    prune,
     failureStates,
     compensations,
     operations: Object.fromEntries(operations),

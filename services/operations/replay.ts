@@ -75,7 +75,7 @@ function* gatherEvidence(
   spec: Spec,
   { trials, confirms, derivations = {}, ...preparation }: Experiment,
 ): Planning<Evidence> {
-  const worlds = new Worlds(confirms!.seed, spec.settleMs)
+  const worlds = new Worlds(confirms!.seed)
   worlds.derivations = derivations
   const references = yield* worlds.separately(confirms!.references, preparation)
   const learner = new OriginLearner(spec, worlds, preparation)

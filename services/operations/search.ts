@@ -1,44 +1,80 @@
 /** Learns from serial runs, tries races and faults, and confirms what it finds. See docs/internals/verdicts.md. */
-import type { OperationsResult } from '../../checks/operation-results.ts'
+import type { OperationsResult, ResetCost, UnknownReason } from '../../checks/operation-results.ts'
+import type { SearchControl } from '../../explore/scenario/directed-search.ts'
+import { announcementOf, progressText } from '../../reports/operations/progress.ts'
 import { Confirmer } from './confirm.ts'
+import { minus, unique } from './data/lists.ts'
 import type { Spec } from './data/spec.ts'
+import type { Preparation, Trial } from './data/trial.ts'
+import { findingOf } from './explain/finding.ts'
 import { resultOf } from './explain/result.ts'
-import { deriveRequests, type RunTrials } from './learn/derive.ts'
-import { canReset, type Knowledge, learn, masksOf } from './learn/learn.ts'
+import { deriveRequests } from './learn/derive.ts'
+import { type Knowledge, learn, masksOf } from './learn/learn.ts'
+import { obstacleToReset, resetFor } from './learn/memory.ts'
 import { resetCheckOf } from './learn/reset-check.ts'
-import { planTrials } from './plan/plan.ts'
-import { Inconclusive, type Planning, Worlds } from './run/worlds.ts'
+import { type Plan, planTrials } from './plan/plan.ts'
+import { Scheduler } from './run/scheduler.ts'
+import { Inconclusive, type Planning, STOPPED_EARLY, Worlds } from './run/worlds.ts'
 
 /** A simulation that takes more events than this to start and run `setup` counts as expensive to restart. */
 const MANY_SETUP_EVENTS = 1500
 /** Outlasts the five minutes for which many caches keep their entries. */
 const CACHE_EXPIRY_MS = 330_000
+/**
+ * The trials after which findings are confirmed. Small waves report early, and large ones keep many cores busy. The sizes
+ * do not depend on the machine, so that the result does not either.
+ */
+const FIRST_WAVE_TRIALS = 192
+const MAX_WAVE_TRIALS = 1536
+
+const UNATTENDED: SearchControl = { elapsedMs: () => 0, isStopping: () => false, announce: () => {} }
 
 /** Returns undefined if a run has failed before the trials could be judged. That run reports the failure. */
-export function* searchOperations(spec: Spec, seed: number): Planning<OperationsResult | undefined> {
-  const worlds = new Worlds(seed, spec.settleMs)
+export function* searchOperations(
+  spec: Spec,
+  seed: number,
+  control = UNATTENDED,
+): Planning<OperationsResult | undefined> {
+  const worlds = new Worlds(seed)
   try {
     const knowledge = yield* learn(spec, worlds)
-    const { isStateless, preparation } = knowledge
-    const check = resetCheckOf(knowledge.profile, masksOf(knowledge))
-    if (isStateless)
-      return yield* checkAll(worlds, knowledge, 'data', (trials) => worlds.together(trials, preparation, check))
-    const early = yield* checkWithExpiredCaches(worlds, knowledge)
-    return (
-      early ?? (yield* checkAll(worlds, knowledge, 'new world', (trials) => worlds.separately(trials, preparation)))
+    const { memory, preparation } = knowledge
+    const early = yield* checkWithExpiredCaches(worlds, knowledge, control)
+    if (early !== undefined) return early
+    const dirty = memory.kind === 'some' ? [{ kind: 'memory', operations: memory.dirty } as const] : []
+    return yield* checkAll(
+      worlds,
+      knowledge,
+      preparation,
+      memory.kind === 'everywhere' ? [memory.cause] : dirty,
+      control,
     )
   } catch (error) {
     if (!(error instanceof Inconclusive)) throw error
     if (error.reasons.length === 0) return undefined
-    const empty = { trials: [], missedSteps: 0, known: {}, repaired: [], omissions: [], remarks: [] }
-    return { ...empty, settleMs: spec.settleMs, reset: 'new world', unknown: error.reasons }
+    const nothing = {
+      trials: [],
+      missedSteps: 0,
+      prunedTrials: 0,
+      resetCosts: [],
+      known: {},
+      repaired: [],
+      omissions: [],
+      remarks: [],
+    }
+    return { ...nothing, settleMs: spec.settleMs, unknown: error.reasons }
   }
 }
 
 /** A shortcut for expensive worlds whose memory is only a cache. It may find a bug sooner, but cannot give a pass. */
-function* checkWithExpiredCaches(worlds: Worlds, knowledge: Knowledge): Planning<OperationsResult | undefined> {
-  const { profile, preparation } = knowledge
-  if (!canReset(worlds, profile) || worlds.start.setupEvents <= MANY_SETUP_EVENTS) return undefined
+function* checkWithExpiredCaches(
+  worlds: Worlds,
+  knowledge: Knowledge,
+  control: SearchControl,
+): Planning<OperationsResult | undefined> {
+  const { profile, preparation, memory } = knowledge
+  const isWorthwhile = memory.kind !== 'none' && worlds.start.setupEvents > MANY_SETUP_EVENTS
+  if (!isWorthwhile || obstacleToReset(worlds, profile) !== undefined) return undefined
   const check = resetCheckOf(profile, masksOf(knowledge))
   const expired = {
     ...preparation,
@@ -48,23 +84,81 @@ function* checkWithExpiredCaches(worlds: Worlds, knowledge: Knowledge): Planning
   const probes = [...profile.labels, ...profile.labels].map(check.trialOf)
   const [probe] = yield* worlds.run([{ ...expired, trials: probes }])
   if (probe!.results.length < probes.length || !probe!.results.every(check.passes)) return undefined
-  const result = yield* checkAll(worlds, knowledge, 'data and wait', (trials) =>
-    worlds.together(trials, expired, check),
-  )
+  const costs = [{ kind: 'cache' } as const]
+  const result = yield* checkAll(worlds, { ...knowledge, memory: { kind: 'none' } }, expired, costs, control)
   return result.trials.some(({ findings }) => findings.length > 0) ? result : undefined
 }
 
+/** `preparation` applies to the trials. Findings are always confirmed with that of the serial runs. */
 function* checkAll(
   worlds: Worlds,
   learned: Knowledge,
-  reset: OperationsResult['reset'],
-  runTrials: RunTrials,
+  preparation: Preparation,
+  knownCosts: readonly ResetCost[],
+  control: SearchControl,
 ): Planning<OperationsResult> {
-  worlds.phase = 'deriving other arguments'
-  const profile = yield* deriveRequests(worlds, learned, runTrials)
-  const { trials, skippedPairs } = planTrials(profile, worlds.derivations, reset !== 'new world')
-  worlds.phase = `running ${trials.filter(({ kind }) => kind !== 'serial' && kind !== 'restart').length} trials`
-  const results = yield* runTrials(trials)
-  const confirmed = yield* new Confirmer(worlds, { ...learned, profile }, results).confirmAll()
-  return resultOf({ ...confirmed, profile, skippedPairs, reset, unchecked: learned.unchecked })
+  const { memory } = learned
+  const scheduler = new Scheduler(worlds, {
+    preparation,
+    settleMs: learned.profile.spec.settleMs,
+    check: resetCheckOf(learned.profile, masksOf(learned)),
+    resetFor: (operations) => resetFor(memory, operations),
+  })
+  const profile = yield* deriveRequests(worlds, learned, (trials) =>
+    scheduler.run(trials, () => 'deriving other arguments'),
+  )
+  const plan = planTrials(profile, worlds.derivations, memory)
+  const trials = trialsOfShard(plan, control.shard)
+
+  const total = plan.references.length + trials.length
+  const beganMs = control.elapsedMs()
+  const progressFrom = (before: number): ((done: number) => string) => {
+    const msPerTrial = before === 0 ? undefined : (control.elapsedMs() - beganMs) / before
+    return (done) => progressText(before + done, total, msPerTrial && msPerTrial * (total - before - done))
+  }
+  const references = yield* scheduler.run(plan.references, progressFrom(0))
+  if (references.length < plan.references.length) throw new Inconclusive([STOPPED_EARLY])
+
+  const confirmer = new Confirmer(worlds, { ...learned, profile }, references, (anomaly) =>
+    control.announce(announcementOf(findingOf(profile.spec, anomaly))),
+  )
+  let triedCount = 0
+  const untried: Trial[] = []
+  for (const wave of wavesOf(trials)) {
+    const results = yield* scheduler.run(wave, progressFrom(references.length + triedCount))
+    triedCount += results.length
+    if (results.length < wave.length)
+      untried.push(
+        ...minus(
+          wave,
+          results.map(({ trial }) => trial),
+        ),
+      )
+    yield* worlds.confirming(confirmer.add(results))
+  }
+  const confirmed = yield* worlds.confirming(confirmer.reportAll())
+
+  const operations = unique(
+    untried.flatMap((trial) => trial.operations.map((label) => profile.spec.operations[label]!.name)),
+  )
+  const stopped: UnknownReason[] =
+    untried.length === 0 ? [] : [{ kind: 'stopped', untried: untried.length, operations }]
+  const resetCosts = [...knownCosts, ...scheduler.costs]
+  return resultOf({ ...confirmed, ...plan, profile, resetCosts, unchecked: [...learned.unchecked, ...stopped] })
+}
+
+/** Every shard runs all references, so that all judge alike. */
+function trialsOfShard({ units }: Plan, { index, of }: SearchControl['shard'] = { index: 1, of: 1 }): readonly Trial[] {
+  return units.filter((_, position) => position % of === index - 1).flat()
+}
+
+function wavesOf(trials: readonly Trial[]): (readonly Trial[])[] {
+  const waves: (readonly Trial[])[] = []
+  for (
+    let start = 0, size = FIRST_WAVE_TRIALS;
+    start < trials.length;
+    start += size, size = Math.min(2 * size, MAX_WAVE_TRIALS)
+  )
+    waves.push(trials.slice(start, start + size))
+  return waves
 }

@@ -64,4 +64,8 @@ export interface OperationsSetup<Context> {
   readonly known?: readonly (string | RegExp)[]
   /** How long background workers get to finish or repair an operation. Default: 2 minutes of virtual time. */
   readonly settle?: Duration
+  /** Set to false to also race operations that use the same tables but, when they run alone, not the same rows. */
+  readonly prune?: boolean
+  /** The real time after which the check stops and reports what it has found. Without a finding, it is then UNKNOWN. */
+  readonly timeBudget?: Duration
 }

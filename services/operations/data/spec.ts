@@ -24,7 +24,7 @@ export interface Spec
   extends
     Rules,
     Pick<OperationsSetup<unknown>, 'services' | 'setup' | 'observe' | 'outcome'>,
-    Pick<Options, 'fakes' | 'known' | 'idempotencyKeys'> {
+    Pick<Options, 'fakes' | 'known' | 'idempotencyKeys' | 'prune'> {
   /** By the label that trials use. The first request of an operation has the operation's name as its label. */
   readonly operations: Readonly<Record<string, Operation>>
   readonly settleMs: number

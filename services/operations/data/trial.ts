@@ -1,5 +1,5 @@
 /** The plain data that passes between the runs of `checkOperations` and the search that plans them. */
-import type { Crash, TrialKind, ValueSource } from '../../../checks/operation-results.ts'
+import type { Crash, ResetCost, TrialKind, ValueSource } from '../../../checks/operation-results.ts'
 import type { StepRequest } from '../../../sim/protocols/steps.ts'
 import type { DataAccess } from '../../script/data-access.ts'
 import type { StoredRow } from '../../script/service-provider.ts'
@@ -69,6 +69,12 @@ export interface Confirmation {
 /** What one run does. The stores are reset between its trials. */
 export interface Experiment extends Preparation {
   readonly trials: readonly Trial[]
+  /** Serial trials that run last, to show that the world still behaves like a new one. */
+  readonly checks?: readonly Trial[] | undefined
+  /** The trials before which the programs restart too, by their index. */
+  readonly restartsBefore?: 'all' | readonly number[] | undefined
+  /** Whether to work around a rate limit, and to end the world when a login has expired. */
+  readonly recovers?: boolean | undefined
   readonly derivations?: Derivations | undefined
   readonly confirms?: Confirmation | undefined
 }
@@ -125,6 +131,16 @@ export interface SeenStep
   readonly atMs: number
 }
 
+/** The step at which a trial held a message or injected its fault. */
+export interface Hit {
+  readonly step: string
+  /** The service that answers the step. */
+  readonly service: string
+  readonly source?: string | undefined
+  /** True if the first call already had its response, so that the step belongs to background work. */
+  readonly isAfterResponse: boolean
+}
+
 export interface TrialResult {
   readonly trial: Trial
   readonly calls: readonly CallResult[]
@@ -138,7 +154,7 @@ export interface TrialResult {
   /** A hash of the order of all writes. It is equal in two runs that had the same interleaving. */
   readonly order: number
   /** Undefined if the target was not reached. */
-  readonly hit?: { readonly step: string; readonly service: string; readonly source?: string | undefined } | undefined
+  readonly hit?: Hit | undefined
   /** Whether any service wrote after the calls had ended. */
   readonly hasLateWrites: boolean
   /** The timers that were still pending when the state was read, with their whole delay. */
@@ -166,6 +182,9 @@ export interface ExperimentResult {
   /** Undefined if `setup` failed under a variation. */
   readonly start: WorldStart | undefined
   readonly results: readonly TrialResult[]
+  readonly checks: readonly TrialResult[]
+  /** The rate limits and expired logins that the run has met. */
+  readonly costs: readonly ResetCost[]
   readonly isConfirmed?: boolean
 }
 

@@ -3,6 +3,7 @@ import type { Difference, Hint } from '../../../checks/operation-results.ts'
 import { distinct, unique } from '../data/lists.ts'
 import type { Masks } from '../data/masks.ts'
 import { pathOf, responsePath } from '../data/paths.ts'
+import type { TrialResult } from '../data/trial.ts'
 import { isTree } from '../data/values.ts'
 import { type Anomaly, checkOf } from '../judge/anomaly.ts'
 import { judge } from '../judge/judge.ts'
@@ -19,6 +20,7 @@ export interface Advice {
 const NO_ADVICE: Advice = { hints: [], isPossiblyHarmless: false }
 
 export class Adviser {
+  private readonly profile: Profile
   private readonly serial: SerialRuns
   private readonly masks: Masks
   private readonly sideEffects: SideEffects
@@ -26,6 +28,7 @@ export class Adviser {
   private readonly advice = new Map<Anomaly, Advice>()
 
   constructor(profile: Profile, serial: SerialRuns, masks: Masks, anomalies: readonly Anomaly[]) {
+    this.profile = profile
     this.serial = serial
     this.masks = masks
     this.sideEffects = new SideEffects(profile, serial, anomalies)
@@ -59,8 +62,9 @@ export class Adviser {
     if (symptom.kind === 'refused but done') return NO_ADVICE
     const found = differences.map((difference): { hint: Hint | undefined; side: SideEffect | undefined } => {
       const side = this.sideEffects.of(difference, result.trial.operations)
-      // After a fault a duplicate is a redelivery. In a race it is more likely to be a missing lock.
-      const isRedelivery = difference.isDuplicate === true && (symptom.kind === 'repeated' || side === undefined)
+      // After a fault a duplicate is a redelivery. In a race of two calls it is a missing lock.
+      const isRedelivery =
+        difference.isDuplicate === true && (symptom.kind === 'repeated' || this.hasBackgroundWork(result))
       if (isRedelivery) return { hint: { option: 'atLeastOnce', path: difference.table }, side }
       return { hint: side && { option: 'ignore', path: side.path, evidence: side.evidence }, side }
     })
@@ -68,6 +72,11 @@ export class Adviser {
       hints: distinct(found.flatMap(({ hint }) => hint ?? [])),
       isPossiblyHarmless: found.every(({ side }) => side?.looksHarmless === true),
     }
+  }
+
+  /** Whether background work finishes one of the operations, as with an outbox. Two workers may deliver it twice. */
+  private hasBackgroundWork({ trial }: TrialResult): boolean {
+    return trial.operations.some((label) => this.profile.backgroundMs(label) > 0)
   }
 
   /** If a service has worked on a failed operation afterwards, it may have marked it as failed and undone its calls. */
@@ -122,19 +131,12 @@ function countsIn(value: unknown, path: string, pageSize: number): string[] {
 }
 
 function applied(spec: JudgeSpec, hints: readonly Hint[]): JudgeSpec {
-  return hints.reduce((result, hint) => {
-    switch (hint.option) {
-      case 'ignore':
-      case 'atLeastOnce':
-        return { ...result, [hint.option]: [...result[hint.option], hint.path] }
-      case 'failureStates': {
-        const values = [result.failureStates[hint.path] ?? [], hint.value].flat()
-        return { ...result, failureStates: { ...result.failureStates, [hint.path]: values } }
-      }
-      case 'compensations':
-        return { ...result, compensations: { ...result.compensations, [hint.path]: hint.undoneBy } }
-      default:
-        return result
-    }
-  }, spec)
+  const lists = { ignore: [...spec.ignore], atLeastOnce: [...spec.atLeastOnce] }
+  const [failureStates, compensations] = [{ ...spec.failureStates }, { ...spec.compensations }]
+  for (const hint of hints) {
+    if (hint.option === 'ignore' || hint.option === 'atLeastOnce') lists[hint.option].push(hint.path)
+    if (hint.option === 'failureStates') failureStates[hint.path] = [failureStates[hint.path] ?? [], hint.value].flat()
+    if (hint.option === 'compensations') compensations[hint.path] = hint.undoneBy
+  }
+  return { ...spec, ...lists, failureStates, compensations }
 }

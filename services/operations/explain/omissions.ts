@@ -81,7 +81,7 @@ function unseenState({ spec }: Profile): Omission[] {
 /** Background work that may be due after `settle`. */
 function unseenWork(profile: Profile): Omission[] {
   const { spec, idle, labels, singles } = profile
-  const quiet = labels.filter((label) => profile.backgroundMs(label) === 0)
+  const quiet = labels.filter((label) => profile.backgroundMs(label) === 0 && !profile.spec.operations[label]!.edit)
   const polled = unique(quiet.flatMap((label) => profile.changedTables(label))).filter((table) =>
     profile.isPolled(table),
   )

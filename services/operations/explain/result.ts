@@ -13,7 +13,8 @@ export interface Outcome extends Omit<Checked, 'excused'> {
   readonly judgements: ReadonlyMap<TrialResult, Judgement>
   /** The id of the finding to which an anomaly belongs. Undefined if it was not confirmed. */
   readonly findingOf: (anomaly: Anomaly) => string | undefined
-  readonly reset: OperationsResult['reset']
+  readonly prunedTrials: number
+  readonly resetCosts: OperationsResult['resetCosts']
   readonly unchecked: readonly UnknownReason[]
 }
 
@@ -21,7 +22,7 @@ export interface Outcome extends Omit<Checked, 'excused'> {
 const MAX_MISSED_SHARE = 0.2
 
 export function resultOf(outcome: Outcome): OperationsResult {
-  const { profile, judgements, findingOf, reset, unchecked } = outcome
+  const { profile, judgements, findingOf, prunedTrials, resetCosts, unchecked } = outcome
   const { spec } = profile
   const anomalies = [...judgements.values()].flatMap((judgement) => judgement.anomalies)
   const tried = [...judgements.keys()].filter(({ trial }) => trial.kind !== 'serial')
@@ -44,7 +45,8 @@ export function resultOf(outcome: Outcome): OperationsResult {
     trials: trialCounts(outcome, tried),
     missedSteps: tried.filter(hasMissed).length,
     settleMs: spec.settleMs,
-    reset,
+    prunedTrials,
+    resetCosts,
     known,
     repaired,
     omissions: omissionsOf({ ...outcome, excused: [...judgements.values()].flatMap(({ excused = [] }) => excused) }),

@@ -10,11 +10,11 @@ export function withoutDeclaredFailures(changes: Changes, { failureStates, compe
   const tables = new Map(Object.entries(changes.tables))
   for (const [entry, values] of Object.entries(failureStates)) {
     const isDeclared = namedBy([entry])
-    const texts = [values].flat().map(String)
+    const texts = new Set([values].flat().map(String))
     for (const [table, rows] of tables) {
       const hasFailed = (row: StoredRow): boolean => {
         let found = false
-        forEachLeaf(row, table, (leaf, path) => (found ||= texts.includes(String(leaf)) && isDeclared(path)))
+        forEachLeaf(row, table, (leaf, path) => (found ||= texts.has(String(leaf)) && isDeclared(path)))
         return found
       }
       tables.set(table, withoutRows(rows, rows.added.filter(hasFailed)))

@@ -39,7 +39,9 @@ export function judgeResponses(result: TrialResult, matchingRuns: readonly Trial
     const [firstSerial] = responsesTo(label, matchingRuns[0]!, serial)
     const hasTwoWinners = own.length === 2 && own.every(({ text }) => text === firstSerial?.text)
     const mayHaveTwoWinners = isRetryable || isPlainDeletion(label, serial)
-    if (!isRead && (!hasTwoWinners || mayHaveTwoWinners)) {
+    // A read may see a job that is in progress, which no serial run stops halfway.
+    const seesJob = result.hit?.isAfterResponse === true && result.calls.every(({ outcome }) => outcome === 'ok')
+    if (isRead ? seesJob : !hasTwoWinners || mayHaveTwoWinners) {
       ruling = { remark: { kind: 'response differs', operations: namesIn(serial.spec, result) } }
       continue
     }

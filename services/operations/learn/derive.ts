@@ -10,7 +10,7 @@ import { pathOf } from '../data/paths.ts'
 import { withDerivations } from '../data/spec.ts'
 import { serialTrial, type Trial, type TrialResult } from '../data/trial.ts'
 import { Comparer } from '../judge/comparer.ts'
-import type { Planning, Worlds } from '../run/worlds.ts'
+import { Inconclusive, type Planning, STOPPED_EARLY, type Worlds } from '../run/worlds.ts'
 import { succeeded } from './alone.ts'
 import { type Knowledge, masksOf } from './learn.ts'
 import { Profile } from './profile.ts'
@@ -41,6 +41,7 @@ export function* deriveRequests(worlds: Worlds, knowledge: Knowledge, runTrials:
     const results = yield* runTrials(
       candidates.map(({ label, from }) => ({ ...serialTrial(label), waitMs: profile.waitMs([from]) })),
     )
+    if (results.length < candidates.length) throw new Inconclusive([STOPPED_EARLY])
     const tried = candidates.map((candidate, index) => ({ ...candidate, single: results[index]! }))
     return tried.filter(({ from, edit, single }) => isUseful(profile, comparer, profile.single(from), single, edit))
   }
@@ -139,8 +140,11 @@ function otherFields(profile: Profile, from: string, sentFields: readonly Argume
   if (remove.length === 0) return []
 
   const parent = remove[0]!.slice(0, -1)
+  const isStoredAsObject = changed.some(({ field }) => field.at(-2) === parent.at(-1))
   const known = [...sentFields, ...listArguments(single.calls[0]!.body), ...kept].filter((field) => isIn(kept, field))
-  const siblings = known.map(({ field, value }) => ({ name: field.at(-1)!, value }))
+  // An object that is stored whole accepts any field, so only those that it already has are used.
+  const isSibling = ({ field }: Argument): boolean => !isStoredAsObject || field.at(-2) === parent.at(-1)
+  const siblings = known.filter(isSibling).map(({ field, value }) => ({ name: field.at(-1)!, value }))
   // The new value is stored in tokens and shown in reports.
   const unused = siblings.filter(({ name }) => !isSecretName(name) && !own.some(({ field }) => field.at(-1) === name))
   const names = distinct(unused.map(({ name }) => name)).slice(0, MAX_OTHER_FIELDS)

@@ -5,9 +5,11 @@ import { pathOf, shortPath } from '../data/paths.ts'
 import type { Spec } from '../data/spec.ts'
 import { type Preparation, serialTrial, type TrialResult } from '../data/trial.ts'
 import { Comparer } from '../judge/comparer.ts'
+import { groupsOf } from '../run/scheduler.ts'
 import type { Planning, Worlds } from '../run/worlds.ts'
 import { type AloneRuns, failsAlone, runAlone, succeeded } from './alone.ts'
 import { excusesOf } from './excuses.ts'
+import { learnMemory, type Memory, obstacleToReset } from './memory.ts'
 import type { OriginLearner } from './origins.ts'
 import { Profile } from './profile.ts'
 import { resetCheckOf } from './reset-check.ts'
@@ -19,8 +21,7 @@ export interface Knowledge {
   readonly profile: Profile
   readonly preparation: Preparation
   readonly learner: OriginLearner
-  /** True if resetting the databases is equivalent to restarting the whole simulation. */
-  readonly isStateless: boolean
+  readonly memory: Memory
   /** Why the other operations cannot be checked. */
   readonly unchecked: readonly UnknownReason[]
   /** For each operation that fails only if the replicas start together: that run, and the one in which they do not. */
@@ -39,12 +40,6 @@ export function masksOf(
   return { origins: learner.origins, excuses: excusesOf(profile, learner.origins, results) }
 }
 
-export function canReset(worlds: Worlds, { singles, observations }: Profile): boolean {
-  const writesFiles = singles.some(({ steps }) => steps.some(({ kind }) => kind === 'file'))
-  // A reset brings back the row of a pending job, but not the moment at which its worker picks it up.
-  return worlds.start.canReset && !writesFiles && !observations.hasPendingWork
-}
-
 export function* learn(given: Spec, worlds: Worlds, shorterSettleMs?: number): Planning<Knowledge> {
   const spec = { ...given, settleMs: shorterSettleMs ?? given.settleMs }
   const alone = yield* runAlone(spec, worlds, shorterSettleMs)
@@ -56,8 +51,8 @@ export function* learn(given: Spec, worlds: Worlds, shorterSettleMs?: number): P
   const failed = alone.singles.filter((single) => !succeeded(single))
   const startUpRuns = yield* runsWithReplicasInTurn(worlds, failed, preparation)
   const observations = { idle, singles: alone.singles.filter(succeeded), hasPendingWork }
-  const working = new Profile(spec, observations)
-  const isStateless = yield* learnOrigins(worlds, { profile: working, learner, preparation })
+  const first = { profile: new Profile(spec, observations), learner, preparation }
+  const { profile: working, memory } = yield* learnFromRepeats(worlds, first)
 
   const invisible = withoutVisibleEffect(working, masksOf({ profile: working, learner }))
   const singles = observations.singles.filter(
@@ -69,32 +64,68 @@ export function* learn(given: Spec, worlds: Worlds, shorterSettleMs?: number): P
     ...invisible,
     ...(hasWriter ? [] : [{ kind: 'only reads' } as const]),
   ]
-  const profile = new Profile(spec, { ...observations, singles })
-  return { profile, preparation, learner, isStateless, unchecked, startUpRuns }
+  const profile = new Profile(spec, { ...working.observations, singles })
+  return { profile, preparation, learner, memory, unchecked, startUpRuns }
 }
 
-/** Runs each operation once and twice in twin worlds. Returns true if these runs could share a world. */
-function* learnOrigins(
+/** Runs each operation once and twice in twin worlds, which also shows what a reset of the data leaves behind. */
+function* learnFromRepeats(
   worlds: Worlds,
   known: Pick<Knowledge, 'profile' | 'learner' | 'preparation'>,
-): Planning<boolean> {
+): Planning<Pick<Knowledge, 'profile' | 'memory'>> {
   const { profile, learner, preparation } = known
-  const { labels } = profile
-  if (labels.length === 0) return false
-  if (canReset(worlds, profile)) {
-    // Twins repeat the same sequence of trials, so they are comparable even if a reset leaves state behind.
-    const twice = labels.map((label) => serialPairs(profile, label, label, 'quick').at(-1)!)
-    const groups = worlds.groupsOf([...twice, ...labels.map((label) => quickSingle(profile, label))], MAX_SAMPLE_MS)
-    const runs = yield* worlds.run(groups.map((trials) => ({ ...preparation, trials })))
-    yield* learner.learn(groups.map((trials, index) => ({ trials, results: runs[index]!.results })))
-    const results = runs.flatMap((run) => run.results)
-    const repeats = results.filter(({ trial }) => trial.operations.length === 1)
-    if (repeats.length === labels.length && repeats.every(resetCheckOf(profile, masksOf(known, results)).passes))
-      return true
+  const { labels, spec } = profile
+  function* learnInNewWorlds(some: readonly string[]): Planning<void> {
+    const twice = some.map((label) => serialPairs(profile, label, label, 'full').at(-1)!)
+    yield* learner.examine([...twice, ...some.map((label) => serialTrial(label))])
   }
-  const twice = labels.map((label) => serialPairs(profile, label, label, 'full').at(-1)!)
-  yield* learner.examine([...twice, ...labels.map((label) => serialTrial(label))])
-  return false
+  const obstacle = obstacleToReset(worlds, profile)
+  if (obstacle !== undefined) {
+    yield* learnInNewWorlds(labels)
+    return { profile, memory: { kind: 'everywhere', cause: obstacle } }
+  }
+
+  // Twins repeat the same sequence of trials, so they are comparable even if a reset leaves state behind.
+  const twice = labels.map((label) => serialPairs(profile, label, label, 'quick').at(-1)!)
+  const groups = groupsOf(
+    [...twice, ...labels.map((label) => quickSingle(profile, label))],
+    spec.settleMs,
+    MAX_SAMPLE_MS,
+  )
+  const runs = yield* worlds.run(groups.map((trials) => ({ ...preparation, trials, recovers: true })))
+  yield* learner.learn(groups.map((trials, index) => ({ trials, results: runs[index]!.results })))
+  const results = runs.flatMap((run) => run.results)
+  const { passes } = resetCheckOf(profile, masksOf(known, results))
+  const repeatable = results.filter((result) => result.calls.length === 1 && passes(result))
+  const suspects = labels.filter((label) => !repeatable.some(({ trial }) => trial.operations[0] === label))
+  if (suspects.length === 0) return { profile, memory: { kind: 'none' } }
+
+  const completedLater = suspects.filter((label) => awaitsPeriodicJob(known, results, label))
+  if (completedLater.length > 0 && profile.observations.completedLater === undefined)
+    return yield* learnFromRepeats(worlds, {
+      ...known,
+      profile: new Profile(spec, { ...profile.observations, completedLater }),
+    })
+
+  yield* learnInNewWorlds(suspects)
+  const check = resetCheckOf(profile, masksOf(known, results))
+  return { profile, memory: yield* learnMemory(worlds, profile, preparation, check) }
+}
+
+/** Whether a call with a short wait differs from one with the full wait only in tables that a job works on. */
+function awaitsPeriodicJob(
+  known: Pick<Knowledge, 'profile' | 'learner'>,
+  results: readonly TrialResult[],
+  label: string,
+): boolean {
+  const { profile } = known
+  const quick = results.find(({ calls }) => calls.length === 1 && calls[0]!.operation === label)
+  if (quick === undefined || profile.idleSteps.length === 0) return false
+  const differences = new Comparer(profile.spec, masksOf(known, results)).differences(
+    quick.changes,
+    profile.single(label).changes,
+  )
+  return differences.length > 0 && differences.every(({ table }) => profile.isPolled(table))
 }
 
 /** The shortest lifetime among compared keys. An expiring key is compared if it is `strict` or is all that changed. */

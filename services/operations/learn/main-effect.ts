@@ -9,12 +9,12 @@ export function isReferredTo(profile: Profile, comparer: Comparer, single: Trial
   const { changes, calls } = single
   const { key } = changes.tables[table] ?? { key: [] as readonly string[] }
   const ownNames = comparer.maskedRows(changes, table).flatMap(({ names }) => names)
-  const ids = ownNames.filter(({ column }) => key.includes(column)).map(({ name }) => name)
+  const ids = new Set(ownNames.filter(({ column }) => key.includes(column)).map(({ name }) => name))
   const otherRows = Object.keys(changes.tables).flatMap((other) =>
     other === table ? [] : comparer.maskedRows(changes, other),
   )
   const response = comparer.maskedResponse(profile.spec.operations[calls[0]!.operation]!.name, calls[0]!.body, changes)
-  return [response, ...otherRows].some(({ names }) => names.some(({ name }) => ids.includes(name)))
+  return [response, ...otherRows].some(({ names }) => names.some(({ name }) => ids.has(name)))
 }
 
 /** The numbers in the new rows of a table, except those that are generated, and 0 and 1, which match by chance. */

@@ -3,7 +3,7 @@ import type { ValueSource } from '../../../checks/operation-results.ts'
 import { distinct, unique } from '../data/lists.ts'
 import type { Origin } from '../data/masks.ts'
 import { type Spec, withDerivations } from '../data/spec.ts'
-import type { Preparation, Trial, TrialResult, Variation } from '../data/trial.ts'
+import type { Experiment, Preparation, Trial, TrialResult, Variation } from '../data/trial.ts'
 import { tokensOf } from '../data/values.ts'
 import { Masker, OriginIndex } from '../judge/masker.ts'
 import { AMOUNTS, SHORT_CLOCK_SHIFTS_MS } from '../run/variation.ts'
@@ -58,7 +58,7 @@ export class OriginLearner {
     if (isFirst) yield* this.learnBySource(first)
     const others = isFirst ? rest : samples
     const variation = Object.fromEntries(SOURCES.map((source) => [source, this.amountOf(source, 0)]))
-    const runs = yield* this.worlds.run(others.map(({ trials }) => ({ ...this.preparation, variation, trials })))
+    const runs = yield* this.worlds.run(others.map(({ trials }) => this.twinOf(trials, variation)))
     for (const [index, sample] of others.entries()) {
       const data = this.dataIfExplained(sample, runs[index]!.results)
       if (data === undefined) yield* this.learnBySource(sample)
@@ -94,8 +94,12 @@ export class OriginLearner {
   ): Planning<readonly TwinWorld[]> {
     const twins = sources.map((source) => ({ source, amount: this.amountOf(source, opinion) }))
     const variations = twins.map(({ source, amount }): Variation => ({ [source]: amount }))
-    const runs = yield* this.worlds.run(variations.map((variation) => ({ ...this.preparation, variation, trials })))
+    const runs = yield* this.worlds.run(variations.map((variation) => this.twinOf(trials, variation)))
     return twins.map((twin, index) => ({ ...twin, results: runs[index]!.results }))
+  }
+
+  private twinOf(trials: readonly Trial[], variation: Variation): Experiment {
+    return { ...this.preparation, variation, trials, recovers: true }
   }
 
   private amountOf(source: ValueSource, opinion: 0 | 1): number {

@@ -24,6 +24,8 @@ export interface Observations {
   readonly singles: readonly TrialResult[]
   /** True if trials start while a job that `setup` has caused is still to run. */
   readonly hasPendingWork: boolean
+  /** The operations that a periodic job completes, with steps that look like those of an idle system. */
+  readonly completedLater?: readonly string[]
 }
 
 /** A step that an idle system repeats this often is a poll. */
@@ -115,7 +117,8 @@ export class Profile {
 
   /** How long the writes of an operation continue after its response. */
   backgroundMs(label: string): number {
-    const lastWriteMs = this.stepsOf(label).filter(isWrite).at(-1)?.atMs ?? 0
+    if (this.observations.completedLater?.includes(label) === true) return this.spec.settleMs
+    const lastWriteMs = this.stepsOf(label).reduce((atMs, step) => (isWrite(step) ? step.atMs : atMs), 0)
     return Math.max(0, Math.round(lastWriteMs - this.single(label).calls[0]!.durationMs))
   }
 

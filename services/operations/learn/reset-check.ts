@@ -2,7 +2,7 @@ import { isWrite } from '../../script/step.ts'
 import type { Masks } from '../data/masks.ts'
 import type { TrialResult } from '../data/trial.ts'
 import { Comparer } from '../judge/comparer.ts'
-import type { ResetCheck } from '../run/worlds.ts'
+import type { ResetCheck } from '../run/scheduler.ts'
 import { overlaps, type Profile } from './profile.ts'
 import { quickSingle } from './serial-trials.ts'
 
@@ -23,18 +23,27 @@ export function resetCheckOf(profile: Profile, masks: Masks): ResetCheck {
   }
   const responseOf = ({ calls: [call], changes }: TrialResult): string =>
     comparer.maskedResponse(profile.spec.operations[call!.operation]!.name, call!.body, changes).text
+  const passes = (result: TrialResult): boolean => {
+    const label = result.trial.operations[0]!
+    const fresh = profile.single(label)
+    const taken = new Set(result.steps.map(({ id }) => id))
+    return (
+      result.calls[0]!.outcome === 'ok' &&
+      responseOf(result) === responseOf(fresh) &&
+      comparer.differences(result.changes, fresh.changes).length === 0 &&
+      requiredSteps(label).every((id) => taken.has(id))
+    )
+  }
+  // A further read of data that an operation changes means that `setup` had left it in a cache, where it could go stale.
+  const hasLostCache = (result: TrialResult): boolean => {
+    const usual = new Set(profile.stepsOf(result.trial.operations[0]!).map(({ id }) => id))
+    return profile
+      .ownSteps(result)
+      .some(({ id, effect, readData }) => !usual.has(id) && effect === 'read' && overlaps(readData, written))
+  }
   return {
     trialOf: (label) => quickSingle(profile, label),
-    passes: (result) => {
-      const label = result.trial.operations[0]!
-      const fresh = profile.single(label)
-      const taken = new Set(result.steps.map(({ id }) => id))
-      return (
-        result.calls[0]!.outcome === 'ok' &&
-        responseOf(result) === responseOf(fresh) &&
-        comparer.differences(result.changes, fresh.changes).length === 0 &&
-        requiredSteps(label).every((id) => taken.has(id))
-      )
-    },
+    passes,
+    passesAfterRestart: (result) => passes(result) && !hasLostCache(result),
   }
 }

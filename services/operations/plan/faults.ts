@@ -56,11 +56,8 @@ function earlyAcknowledgement(profile: Profile, label: string): { readonly targe
   const { steps, calls } = profile.single(label)
   const writesLater = (service: string): boolean =>
     profile.stepsOf(label).some((step) => step.from === service && isWrite(step) && step.atMs > calls[0]!.durationMs)
-  const response = steps
-    .filter(
-      ({ kind, from, to }) => kind === 'response' && from === TEST_NODE && profile.spec.services[to]?.faults !== false,
-    )
-    .filter(({ to }) => writesLater(to))
-    .at(-1)
+  const isKillable = (service: string): boolean => profile.spec.services[service]?.faults !== false
+  const responses = steps.filter(({ kind, from }) => kind === 'response' && from === TEST_NODE)
+  const response = responses.reverse().find(({ to }) => isKillable(to) && writesLater(to))
   return response && { target: { step: response.id, occurrence: 0 } }
 }

@@ -1,46 +1,70 @@
 import type { ServiceOptions } from '../../script/types.ts'
 import type { Derivations } from '../data/spec.ts'
 import type { Trial } from '../data/trial.ts'
+import { type Memory, sharesMemory } from '../learn/memory.ts'
 import type { Profile } from '../learn/profile.ts'
 import { lateSingle, serialPairs } from '../learn/serial-trials.ts'
 import { backgroundTrials, delayTrials } from './background.ts'
+import { type Conflicts, rowConflicts, tableConflicts } from './conflicts.ts'
 import { faultTrials } from './faults.ts'
-import { raceTrials, shareData } from './races.ts'
+import { raceTrials } from './races.ts'
 
 export type Pair = readonly [string, string]
 
 export interface Plan {
-  /** Includes the serial trials with which the others are compared. */
-  readonly trials: readonly Trial[]
-  /** The pairs of operations that have no data in common. */
+  /** The serial trials and the restart, with which the others are compared. */
+  readonly references: readonly Trial[]
+  /** The races and faults, the most promising first. The trials of one pair or one operation stay together. */
+  readonly units: readonly (readonly Trial[])[]
+  /** The pairs of operations that cannot affect each other. */
   readonly skippedPairs: readonly Pair[]
+  /** The races that only a comparison by table would add. */
+  readonly prunedTrials: number
 }
 
-/** `isStateless`: the services keep nothing in memory, so their steps show all the data that operations share. */
-export function planTrials(profile: Profile, derivations: Derivations, isStateless: boolean): Plan {
+export function planTrials(profile: Profile, derivations: Derivations, memory: Memory): Plan {
   const { spec, observations } = profile
   const own = profile.labels.filter((label) => derivations[label] === undefined)
   const hasReplicas = Object.values(spec.services).some((service) => ((service as ServiceOptions).replicas ?? 1) > 1)
 
-  const allPairs = own.flatMap((a, index) => own.slice(index).map((b): Pair => [a, b]))
-  const isRaced = ([a, b]: Pair): boolean => !isStateless || a === b || shareData(profile, a, b)
-  const derivedPairs = Object.entries(derivations).map(([label, { from }]): Pair => [from, label])
-  const races = [...allPairs.filter(isRaced), ...derivedPairs].flatMap(([a, b]) => {
-    const trials = raceTrials(profile, a, b, isStateless)
-    const spread = hasReplicas ? trials.map((trial) => ({ ...trial, isSpread: true })) : []
-    return [...serialPairs(profile, a, b, 'quick'), ...trials, ...spread]
-  })
+  const originalOf = (label: string): string => derivations[label]?.from ?? label
+  const racesOf = ([a, b]: Pair, conflicts: Conflicts, knownMemory: Memory): readonly Trial[] => {
+    const isOneOperation = originalOf(a) === originalOf(b)
+    const isOrderFree = spec.operations[a]!.isOrderFree && spec.operations[b]!.isOrderFree
+    const sharesData = isOneOperation || isOrderFree || conflicts.between(a, b)
+    const isShared = sharesMemory(knownMemory, originalOf(a), originalOf(b), sharesData)
+    if (!sharesData && !isShared) return []
+    const trials = raceTrials(profile, a, b, isShared ? undefined : conflicts)
+    return hasReplicas ? [...trials, ...trials.map((trial) => ({ ...trial, isSpread: true }))] : trials
+  }
+  const selfPairs = profile.labels.map((label): Pair => [originalOf(label), label])
+  const otherPairs = own.flatMap((a, index) => own.slice(index + 1).map((b): Pair => [a, b]))
+  const pairs = [...selfPairs, ...otherPairs]
+  const byTable = tableConflicts(profile)
+  const anyMemory: Memory = memory.kind === 'some' ? { ...memory, dirty: own } : memory
+  const unpruned = pairs.map((pair) => racesOf(pair, byTable, anyMemory))
+  const byRow = rowConflicts(profile)
+  const races = spec.prune ? pairs.map((pair) => racesOf(pair, byRow, memory)) : unpruned
 
-  const background = own.flatMap((label) => {
-    const trials = spec.operations[label]!.isRead ? [] : backgroundTrials(profile, label)
-    const needsLateCall = trials.length > 0 || observations.hasPendingWork
-    return [...(needsLateCall ? [lateSingle(profile, label)] : []), ...trials, ...delayTrials(profile, label)]
-  })
-
-  const faults = own.flatMap((label) => faultTrials(profile, label, hasReplicas))
-  const restart: Trial[] = faults.some(({ kind }) => kind === 'kill') ? [{ kind: 'restart', operations: [] }] : []
+  const withBackground = own.map((label) => (spec.operations[label]!.isRead ? [] : backgroundTrials(profile, label)))
+  const alone = own.map((label, index) => [
+    ...faultTrials(profile, label, hasReplicas),
+    ...delayTrials(profile, label),
+    ...withBackground[index]!,
+  ])
+  const lateCalls = own.filter((_, index) => withBackground[index]!.length > 0 || observations.hasPendingWork)
+  const hasKills = alone.some((trials) => trials.some(({ kind }) => kind === 'kill'))
   return {
-    trials: [...races, ...background, ...faults, ...restart],
-    skippedPairs: allPairs.filter((pair) => !isRaced(pair)),
+    references: [
+      ...pairs.flatMap(([a, b], index) => (races[index]!.length === 0 ? [] : serialPairs(profile, a, b, 'quick'))),
+      ...lateCalls.map((label) => lateSingle(profile, label)),
+      ...(hasKills ? [{ kind: 'restart', operations: [] } as const] : []),
+    ],
+    // Most bugs are races of an operation with itself, and most of the rest need only one fault.
+    units: [...races.slice(0, selfPairs.length), ...alone, ...races.slice(selfPairs.length)].filter(
+      ({ length }) => length > 0,
+    ),
+    skippedPairs: pairs.filter((_, index) => races[index]!.length === 0),
+    prunedTrials: Math.max(0, unpruned.flat().length - races.flat().length),
   }
 }

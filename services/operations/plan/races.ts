@@ -2,7 +2,8 @@
 import { isWrite } from '../../script/step.ts'
 import { unique } from '../data/lists.ts'
 import type { Trial } from '../data/trial.ts'
-import { overlaps, type Profile, type ProfiledStep } from '../learn/profile.ts'
+import type { Profile, ProfiledStep } from '../learn/profile.ts'
+import type { Conflicts } from './conflicts.ts'
 import { isTried, triesReads } from './steps.ts'
 
 /** A hold lasts this many times as long as the other call does alone, plus a margin for new connections. */
@@ -11,18 +12,14 @@ const HOLD_MARGIN_MS = 100
 /** A longer hold would run into timeouts and expire leases, which makes it a fault rather than a race. */
 export const MAX_BACKGROUND_HOLD_MS = 1500
 
-export function shareData(profile: Profile, a: string, b: string): boolean {
-  return overlaps(profile.writes(a), profile.touches(b)) || overlaps(profile.writes(b), profile.touches(a))
-}
-
 /** How long to hold a step so that this operation can run to its end. */
 export function holdMs(profile: Profile, label: string): number {
   const backgroundMs = profile.backgroundMs(label) === 0 ? 0 : MAX_BACKGROUND_HOLD_MS
   return Math.round(HOLD_FACTOR * profile.single(label).calls[0]!.durationMs + HOLD_MARGIN_MS + backgroundMs)
 }
 
-/** `isStateless`: the services keep nothing in memory, so their steps show all the data that operations share. */
-export function raceTrials(profile: Profile, a: string, b: string, isStateless: boolean): readonly Trial[] {
+/** `conflicts` is undefined if the operations may share memory, so that any step can matter. */
+export function raceTrials(profile: Profile, a: string, b: string, conflicts: Conflicts | undefined): readonly Trial[] {
   const race = (first: string, second: string, step?: ProfiledStep): Trial => {
     const operations = [first, second]
     return {
@@ -35,7 +32,7 @@ export function raceTrials(profile: Profile, a: string, b: string, isStateless: 
   }
   const held = unique([a, b]).flatMap((first) => {
     const second = first === a ? b : a
-    return holdsOf(profile, first, second, isStateless).map((step) => race(first, second, step))
+    return holdsOf(profile, first, second, conflicts).map((step) => race(first, second, step))
   })
   return [...held, race(a, b)]
 }
@@ -48,18 +45,23 @@ function isSql({ form }: ProfiledStep): boolean {
  * The steps of `first` at which to pause it while `second` runs. A race needs a pause between two steps that both
  * conflict with `second`.
  */
-function holdsOf(profile: Profile, first: string, second: string, isStateless: boolean): readonly ProfiledStep[] {
-  const [written, touched] = [profile.writes(second), profile.touches(second)]
+function holdsOf(
+  profile: Profile,
+  first: string,
+  second: string,
+  conflicts: Conflicts | undefined,
+): readonly ProfiledStep[] {
+  const sharesMemory = conflicts === undefined
   const holdsReads = triesReads(profile, first) || profile.spec.operations[first]!.isRead
   const steps = profile.stepsOf(first)
   const holds: ProfiledStep[] = []
-  let hasConflicted = !isStateless
+  let hasConflicted = sharesMemory
   let hasCommitted = false
   let previousResponse: ProfiledStep | undefined
   for (const step of steps) {
-    const conflicts = !isStateless || overlaps(step.writtenData, touched) || overlaps(step.readData, written)
+    const isConflict = sharesMemory || conflicts.atStep(step, first, second)
     if (step.kind === 'response') previousResponse = step
-    else if (step.kind === 'request' && conflicts) {
+    else if (step.kind === 'request' && isConflict) {
       if (hasConflicted && (isWrite(step) || hasCommitted || holdsReads)) {
         holds.push(step)
         // Outside SQL pools, both operations often share a connection, and a held request would hold them both.
@@ -67,10 +69,10 @@ function holdsOf(profile: Profile, first: string, second: string, isStateless: b
       }
       hasCommitted = step.effect === 'commit'
     }
-    hasConflicted ||= conflicts
+    hasConflicted ||= isConflict
   }
   // The last response may still change something in memory.
-  if (!isStateless && previousResponse !== undefined) holds.push(previousResponse)
+  if (sharesMemory && previousResponse !== undefined) holds.push(previousResponse)
   // On a single shared connection no hold lets the second operation overtake, but from here they take turns.
   const firstQuery = steps.find(
     (step) => step.kind === 'request' && step.form === 'sql' && step.readData.length + step.writtenData.length > 0,

@@ -5,15 +5,13 @@ import type { Simulation } from '../../script/types.ts'
 import type { Period } from '../data/instants.ts'
 import { unique } from '../data/lists.ts'
 import { type Spec, withDerivations } from '../data/spec.ts'
-import type { Experiment, ExperimentResult, TrialResult } from '../data/trial.ts'
+import type { Experiment, ExperimentResult } from '../data/trial.ts'
 import { isTree } from '../data/values.ts'
 import { sentRequests } from './recorder.ts'
-import { runTrial } from './run-trial.ts'
+import { TrialSequence } from './sequence.ts'
 import { Stores } from './stores.ts'
 import { varyAfterSetup, varyFromStart } from './variation.ts'
 
-/** Lets the connections that a reset has disturbed recover. */
-const AFTER_RESET_MS = 2000
 /** The schema and the migrations of a database run this long before the simulation starts, and finish within a minute. */
 const MIGRATION: Period = [-3_600_000, -3_540_000]
 
@@ -34,7 +32,7 @@ export async function runExperiment(
   sim: Simulation,
   run: ScriptRun,
 ): Promise<ExperimentResult> {
-  const { trials, idleMs, resetIdleMs = AFTER_RESET_MS, variation = {} } = experiment
+  const { trials, idleMs, variation = {} } = experiment
   const spec = specFor(given, experiment)
   const labels = trials.flatMap(({ operations }) => operations)
   mustPass(listOf(oneOf(Object.keys(spec.operations))), labels, 'bad-token', 'the operations of the token')
@@ -53,28 +51,13 @@ export async function runExperiment(
     [migratedMs + MIGRATION[0], migratedMs + MIGRATION[1]],
   ]
 
-  const results: TrialResult[] = []
-  for (const trial of trials) {
-    if (results.length > 0) {
-      // A reset can deadlock with a background job. The remaining trials then get another world.
-      const [reset] = await Promise.allSettled([stores.reset()])
-      if (reset.status === 'rejected') break
-      await sim.sleep(resetIdleMs)
-    }
-    const result = await runTrial({ run, sim, spec, stores, context, setupPeriods }, trial)
-    results.push(result)
-    if (isStuck(result)) break
-  }
+  const outcome = await new TrialSequence({ run, sim, spec, stores, context, setupPeriods }, experiment).execute()
   const plans = unique(run.services.replicas.map(({ plan }) => plan))
   const replicas = plans.map(({ nodes }) => nodes).filter(({ length }) => length > 1)
   const start = { canReset: stores.canReset, digest, setupEvents, setupRequests, replicas }
   const { secrets } = run.world
   // Everything that reports and tokens know about the services leaves the run here.
-  return secrets.isEmpty ? { start, results } : mapTexts({ start, results }, (text) => secrets.mask(text))
-}
-
-function isStuck({ holdsLock, outage, calls, later }: TrialResult): boolean {
-  return holdsLock || outage !== undefined || [...calls, later?.call].some((call) => call?.hangs === true)
+  return secrets.isEmpty ? { start, ...outcome } : mapTexts({ start, ...outcome }, (text) => secrets.mask(text))
 }
 
 function mapTexts<Data>(data: Data, map: (text: string) => string): Data {

@@ -23,7 +23,7 @@ const KEY_NAMES = [
   'webhookid',
   'svixid',
 ]
-const QUERY_KEY_NAMES = ['requestid']
+const QUERY_KEY_NAME = 'requestid'
 const READING_METHODS = new Set(['GET', 'HEAD', 'OPTIONS'])
 const OVERWRITING_METHODS = new Set(['PUT', 'DELETE'])
 
@@ -46,7 +46,7 @@ export function fakeEffects(
     const { path, query, body } = argumentsOf(target, headers['content-type'], text)
     const keys = listArguments({ headers, query, body }).filter(({ field, value }) => {
       const name = normalized(field.at(-1)!)
-      const isQueryKey = field[0] === 'query' && QUERY_KEY_NAMES.includes(name)
+      const isQueryKey = field[0] === 'query' && name === QUERY_KEY_NAME
       return value !== '' && (name.includes('idempoten') || keyNames.has(name) || isQueryKey)
     })
     const step = httpStep(method, target)

@@ -2,6 +2,7 @@ import { processOf } from '../../../programs/machine.ts'
 import type { SimulatedNode } from '../../../sim/node/node.ts'
 import { Candidates } from '../../script/candidates.ts'
 import type { Interception } from '../../script/fault-window.ts'
+import type { ScriptRun } from '../../script/script-run.ts'
 import { DRAIN_MS } from '../../script/service-handle.ts'
 import { TEST_NODE } from '../../script/service-plan.ts'
 import { type Step, stepName } from '../../script/step.ts'
@@ -44,6 +45,13 @@ export async function runTrial(bench: Bench, trial: Trial): Promise<TrialResult>
   return await new TrialRun(bench, trial).execute()
 }
 
+/** Kills each program that may be killed, except the `spared` ones. They start again shortly. */
+export function restartPrograms(run: ScriptRun, spared: readonly string[]): void {
+  for (const { node, plan } of run.services.replicas)
+    if (plan.provider === undefined && !plan.isSpared && !spared.includes(plan.name))
+      run.injector.begin({ kind: 'kill', node: node.id, restartAfterMs: RESTART_MS })
+}
+
 /** Closes idle HTTP connections, which would otherwise decide which replica gets the next call. */
 async function disconnect({ run }: Bench): Promise<void> {
   if (run.aliases.length === 0) return
@@ -58,6 +66,8 @@ class TrialRun {
   /** The occurrences of the target that are still to pass. Negative once it has been hit. */
   private countdown: number
   private hit: Step | undefined
+  private hasResponse = false
+  private isHitAfterResponse = false
   private outage: string | undefined
   private release: (() => void) | undefined
 
@@ -100,7 +110,12 @@ class TrialRun {
     if (this.hit === undefined) return undefined
     const { kind, to, source } = this.hit
     const step = `${kind === 'response' ? 'the response to ' : ''}${stepName(this.hit)}`
-    return { step, service: to, source: source && `${source.file}:${source.line}` }
+    return {
+      step,
+      service: to,
+      isAfterResponse: this.isHitAfterResponse,
+      source: source && `${source.file}:${source.line}`,
+    }
   }
 
   private async act(): Promise<readonly CallResult[]> {
@@ -109,7 +124,7 @@ class TrialRun {
     if (pauseMs !== undefined) await run.sleep(pauseMs)
     if (kind === 'race' || kind === 'delay') return await this.holdFirstCall()
     if (kind === 'background') return await this.callDuringHold()
-    if (kind === 'restart') await run.act(() => this.restartPrograms())
+    if (kind === 'restart') await run.act(() => restartPrograms(run, spec.fakes))
     const calls = await this.callInTurn()
     if (kind === 'leak') return await this.repeatFault(calls)
     const isRetried = target !== undefined && spec.operations[operations[0]!]!.isRetryable
@@ -150,13 +165,6 @@ class TrialRun {
       calls.push(await this.call(this.trial.operations[0]!))
     }
     return calls
-  }
-
-  private restartPrograms(): void {
-    const { run, spec } = this.bench
-    for (const { node, plan } of run.services.replicas)
-      if (plan.provider === undefined && !plan.isSpared && !spec.fakes.includes(plan.name))
-        run.injector.begin({ kind: 'kill', node: node.id, restartAfterMs: RESTART_MS })
   }
 
   /** Holds the first operation at the target, and meanwhile calls the second, if there is one. */
@@ -219,6 +227,7 @@ class TrialRun {
     const cancelEdit = edit && editNextRequest(run, edit)
     const result = await callOperation(run, spec, label, context)
     cancelEdit?.()
+    this.hasResponse = true
     this.recorder.callEnded()
     return result
   }
@@ -235,6 +244,7 @@ class TrialRun {
     if (!isTarget || this.countdown-- !== 0) return undefined
     return () => {
       this.hit = step
+      this.isHitAfterResponse = this.hasResponse
       if (HOLDING_KINDS.has(kind)) this.release = this.bench.run.hold(step)
       else this.injectAt(step)
       return false

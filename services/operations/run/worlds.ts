@@ -1,16 +1,7 @@
 import type { UnknownReason } from '../../../checks/operation-results.ts'
-import type { DirectedRun } from '../../../explore/scenario/directed-search.ts'
-import { unique } from '../data/lists.ts'
+import { type DirectedRun, SKIPPED } from '../../../explore/scenario/directed-search.ts'
 import type { Derivations } from '../data/spec.ts'
-import {
-  type Experiment,
-  type ExperimentResult,
-  hasMissed,
-  type Preparation,
-  type Trial,
-  type TrialResult,
-  type WorldStart,
-} from '../data/trial.ts'
+import type { Experiment, ExperimentResult, Preparation, Trial, TrialResult, WorldStart } from '../data/trial.ts'
 
 /** Part of a search: it yields batches of runs, and receives their results. */
 export type Planning<Result> = Generator<readonly DirectedRun[], Result, readonly unknown[]>
@@ -25,55 +16,60 @@ export class Inconclusive extends Error {
   }
 }
 
-/** Shows that a world whose stores were reset still behaves like a new one. */
-export interface ResetCheck {
-  readonly trialOf: (operation: string) => Trial
-  readonly passes: (result: TrialResult) => boolean
-}
+/** The reason for a stop that comes before the races and faults. */
+export const STOPPED_EARLY: UnknownReason = { kind: 'stopped', untried: undefined, operations: [] }
 
-/** A failed reset check repeats all trials of its world, so a world should not hold too many. */
-const MAX_TRIALS_PER_WORLD = 96
-/** Clocks start 106 minutes before midnight, after which data that is kept by the day would differ. */
-const MAX_WAITING_PER_WORLD_MS = 70 * 60_000
-/** The parts into which a group is split after its reset check has failed. */
-const SPLIT_PARTS = 4
-/** With its reset check, a smaller group would cost as much as a world for each trial. */
-const MIN_GROUP_SIZE = 3
-
-/** Distributes trials over runs. */
+/** Asks for the runs of a search, and remembers the results of trials that had a world of their own. */
 export class Worlds {
   readonly seed: number
   /** What the latest run without a variation found after `setup`. */
   start!: WorldStart
   /** The derived requests that trials may name. */
   derivations: Derivations = {}
-  phase = 'learning from serial runs'
-  private readonly settleMs: number
+  private isConfirming = false
   private readonly digests = new Map<number, number>()
   private readonly fresh = new Map<string, TrialResult>()
 
-  constructor(seed: number, settleMs: number) {
-    this.settleMs = settleMs
+  constructor(seed: number) {
     this.seed = seed
   }
 
   /** `cached` gives each run results that it needs from other runs. */
   *run(experiments: readonly Experiment[], cached: readonly unknown[] = []): Planning<readonly ExperimentResult[]> {
+    const lessons = yield* this.runUnlessStopped(experiments, (index) => ({
+      cached: cached[index],
+      progress: `${this.isConfirming ? 'confirming findings' : 'learning from serial runs'}, world ${index + 1} of ${experiments.length}`,
+    }))
+    if (lessons.includes(undefined)) throw new Inconclusive([STOPPED_EARLY])
+    return lessons as readonly ExperimentResult[]
+  }
+
+  /** Has undefined for the runs that were skipped because the search is stopping. */
+  *runUnlessStopped(
+    experiments: readonly Experiment[],
+    scriptOf: (index: number) => Pick<DirectedRun['script'], 'cached' | 'progress'>,
+  ): Planning<readonly (ExperimentResult | undefined)[]> {
     if (experiments.length === 0) return []
     const lessons = (yield experiments.map((experiment, index) => ({
       seed: this.seed,
-      script: {
-        experiment: this.withDerivations(experiment),
-        cached: cached[index],
-        progress: `${this.phase}, world ${index + 1} of ${experiments.length}`,
-      },
-    }))) as readonly (ExperimentResult | undefined)[]
+      isSkippable: !this.isConfirming,
+      script: { ...scriptOf(index), experiment: this.withDerivations(experiment) },
+    }))) as readonly (ExperimentResult | typeof SKIPPED | undefined)[]
     return lessons.map((lesson, index) => {
+      if (lesson === SKIPPED) return undefined
       if (lesson?.results === undefined) throw new Inconclusive([])
       const { idleMs, variation, trials } = experiments[index]!
       if (variation === undefined && trials[0]?.startsInTurn !== true) this.noteStart(lesson.start!, idleMs)
       return lesson
     })
+  }
+
+  /** Findings are confirmed even after the search has been asked to stop. */
+  *confirming<Result>(work: Planning<Result>): Planning<Result> {
+    this.isConfirming = true
+    const result = yield* work
+    this.isConfirming = false
+    return result
   }
 
   /** Runs each trial in a new world, unless that has been done before. */
@@ -83,53 +79,6 @@ export class Worlds {
     const runs = yield* this.run(needed.map(([, trial]) => ({ ...preparation, trials: [trial] })))
     for (const [index, [key]] of needed.entries()) this.fresh.set(key, runs[index]!.results[0]!)
     return trials.map((trial) => this.fresh.get(keyOf(trial))!)
-  }
-
-  /** Runs many trials per world, and repeats them in smaller groups if state has leaked from one to another. */
-  *together(trials: readonly Trial[], preparation: Preparation, check: ResetCheck): Planning<readonly TrialResult[]> {
-    const done = new Map<Trial, TrialResult>()
-    const withChecks = (group: readonly Trial[]): readonly Trial[] => {
-      const labels = group.flatMap(({ operations }) => operations)
-      return [...group, ...unique(labels.map((label) => this.derivations[label]?.from ?? label)).map(check.trialOf)]
-    }
-    for (let groups = this.groupsOf(trials); groups.length > 0;) {
-      const runs = yield* this.run(groups.map((group) => ({ ...preparation, trials: withChecks(group) })))
-      const remaining = groups.flatMap((group, index) => {
-        const { results } = runs[index]!
-        if (!results.slice(group.length).every(check.passes)) return split(group, SPLIT_PARTS)
-        // A step that only a new world takes, such as filling a cache, is missed by all trials but the first.
-        for (const [at, result] of results.slice(0, group.length).entries())
-          if (at === 0 || !hasMissed(result)) done.set(group[at]!, result)
-        return [group.slice(results.length)]
-      })
-      groups = remaining.filter(({ length }) => length >= MIN_GROUP_SIZE)
-      if (groups.length > 0) this.phase = `repeating ${trials.length - done.size} trials in smaller groups`
-    }
-    const rest = trials.filter((trial) => !done.has(trial))
-    for (const [index, result] of (yield* this.separately(rest, preparation)).entries()) done.set(rest[index]!, result)
-    return trials.map((trial) => done.get(trial)!)
-  }
-
-  /** Divides trials into groups that each fit into one world. */
-  groupsOf(trials: readonly Trial[], maxWaitingMs = MAX_WAITING_PER_WORLD_MS): (readonly Trial[])[] {
-    const groups: Trial[][] = []
-    let leftMs = 0
-    for (const trial of trials) {
-      const trialMs = this.durationMsOf(trial)
-      if (leftMs < trialMs || groups.length === 0 || groups.at(-1)!.length === MAX_TRIALS_PER_WORLD) {
-        groups.push([])
-        leftMs = maxWaitingMs
-      }
-      groups.at(-1)!.push(trial)
-      leftMs -= trialMs
-    }
-    return groups
-  }
-
-  /** An estimate of the virtual time that a trial takes. */
-  private durationMsOf({ kind, waitMs = this.settleMs, pauseMs = 0, gapMs = 0, laterWaitMs = 0 }: Trial): number {
-    const settleMs = kind === 'serial' || kind === 'race' ? waitMs : this.settleMs
-    return (kind === 'background' ? this.settleMs : pauseMs) + gapMs + settleMs + laterWaitMs
   }
 
   private withDerivations(experiment: Experiment): Experiment {
@@ -144,9 +93,4 @@ export class Worlds {
     this.digests.set(idleMs, start.digest)
     this.start = start
   }
-}
-
-function split(trials: readonly Trial[], parts: number): (readonly Trial[])[] {
-  const size = Math.ceil(trials.length / parts)
-  return Array.from({ length: parts }, (_, index) => trials.slice(index * size, (index + 1) * size))
 }

@@ -90,7 +90,7 @@ test.each<[RegExp, Parameters<typeof check>[0]]>([
   [/lost: a.*killed at the response to test/, { operations: { a: post('/queue') } }],
   [/both get the response of the first/, { operations: { a: post('/claim') } }],
   [/did you mean bank/, { fakes: ['bnak'] }],
-  [/1 to 50 operations/, { operations: {} }],
+  [/1 to 500 operations/, { operations: {} }],
 ])('a buggy service or invalid configuration fails with an explanation (case %#)', async (message, options) => {
   expect(await reportOf(check(options))).toMatch(message)
 })

@@ -43,7 +43,7 @@ describe.runIf(POSTGRES_BINS.length > 0 && REDIS_BIN)('with PostgreSQL and Redis
 
   test('a race is found in a service that also keeps state in memory', async () => {
     expect(await check('', { operations: { pay: post('/pay') } })).toMatch(
-      /race: pay \|\| pay.*Each trial had a new world/,
+      /race: pay \|\| pay.*restarted before each trial of pay/,
     )
   })
 

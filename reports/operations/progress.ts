@@ -1,0 +1,41 @@
+/** Words how far a check of operations is, and what has made it slow. */
+import type { OperationFinding, ResetCost } from '../../checks/operation-results.ts'
+import { Secrets } from '../activity/secrets.ts'
+import { plural } from '../text/words.ts'
+import { headlineOf } from './finding.ts'
+import { durationText } from './words.ts'
+
+const NEW_WORLDS = 'Each trial had a new world, which is slow, because'
+
+/** `remainingMs` is undefined until some trials have been timed. */
+export function progressText(done: number, total: number, remainingMs: number | undefined): string {
+  const estimate = remainingMs === undefined ? '' : `, about ${durationText(remainingMs)} left`
+  return `${done} of ${plural(total, 'trial')} done${estimate}`
+}
+
+export function announcementOf(finding: OperationFinding): string {
+  return new Secrets().redact(`found ${finding.id}. ${headlineOf(finding)}.`)
+}
+
+export function resetCostText(cost: ResetCost): string {
+  switch (cost.kind) {
+    case 'memory':
+      return `The services restarted before each trial of ${cost.operations.join(', ')}, which leave something in memory. Turning off in-process caches for the test avoids that.`
+    case 'cache':
+      return 'A service caches data in memory, so trials waited for that to expire. A pass needs a restart for each.'
+    case 'leftover':
+      return `Some trials were repeated, because ${cost.operation} (${cost.response}) behaved differently after others although the data was reset.`
+    case 'setup in memory':
+      return `${NEW_WORLDS} ${cost.operation} (${cost.response}) behaves differently after a restart. Setup leaves something in memory, or a service has faults: false. Keeping that state in a database avoids this.`
+    case 'files':
+      return `${NEW_WORLDS} an operation writes files, which cannot be reset.`
+    case 'no reset':
+      return `${NEW_WORLDS} there is no database, or one of the stores cannot be reset.`
+    case 'pending work':
+      return `${NEW_WORLDS} setup leaves a job pending that an operation needs.`
+    case 'rate limit':
+      return `${cost.operation} ran into a rate limit, so ${cost.remedy === 'wait' ? 'Petrel waited a minute' : 'the services restarted'} and the trial was repeated. A higher limit for the test avoids that.`
+    case 'expiry':
+      return `${cost.operation} got ${cost.status} after ${durationText(cost.afterMs)} of virtual time, so worlds were kept shorter. A login that lasts two hours avoids that.`
+  }
+}
