@@ -49,6 +49,8 @@ const DEFAULT_SETTINGS: Settings = {
 }
 const MARIADB_SETTINGS: Settings = {
   ssl: 0,
+  // MariaDB decrements this before it tests it, so with 0 a thread would spin forever on a contended lock.
+  innodb_sync_spin_loops: 1,
   secure_file_priv: DATA_DIRECTORY,
   innodb_log_file_size: '4M',
   aria_pagecache_buffer_size: '1M',

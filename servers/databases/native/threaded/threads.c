@@ -5,11 +5,11 @@
 #include <linux/futex.h>
 #include <pthread.h>
 
-enum { MAX_THREADS = 2048, LOCKS_PER_TIME_SLICE = 5000 };
+enum { MAX_THREADS = 2048, LOCKS_PER_TIME_SLICE = 5000, FUTEX_CALLS_PER_TIME_SLICE = 200 };
 
 struct thread *self;
 static struct thread threads[MAX_THREADS];
-static int thread_count = 1, next_id = FIRST_PID + 1, pause_odds, locks_in_turn;
+static int thread_count = 1, next_id = FIRST_PID + 1, pause_odds, locks_in_turn, futex_calls_in_turn;
 static uint64_t schedule_state;
 static void *scheduler_stack;
 #define EACH_THREAD(name) for (struct thread *name = threads; name < threads + thread_count; name++)
@@ -63,7 +63,7 @@ void run_threads(void) {
     EACH_THREAD(thread) if (thread->deadline <= now) runnable[count++] = thread;
     if (count == 0) return;
     self = runnable[next_random(&schedule_state) % count];
-    locks_in_turn = 0;
+    locks_in_turn = futex_calls_in_turn = 0;
     set_tls(self->tls);
     swap_stacks(&scheduler_stack, self->stack);
     set_tls(threads->tls);
@@ -185,6 +185,8 @@ static long send_signal(int id, int signal) {
 
 static long futex(int *word, int flags, int value, const struct timespec *timeout) {
   int operation = flags & FUTEX_CMD_MASK, clock = flags & FUTEX_CLOCK_REALTIME ? CLOCK_REALTIME : CLOCK_MONOTONIC;
+  // A reader of InnoDB can take and release a latch in a loop, until the writer that it keeps waking has had a turn.
+  if (++futex_calls_in_turn > FUTEX_CALLS_PER_TIME_SLICE) work_for(500 * MICROSECOND);
   if (operation == FUTEX_WAKE || operation == FUTEX_WAKE_BITSET) return wake(word, value);
   if (operation != FUTEX_WAIT && operation != FUTEX_WAIT_BITSET) return -ENOSYS;
   if (*word != value) return -EAGAIN;
