@@ -6,7 +6,7 @@ export interface IdRanges {
 }
 
 /** A small counter follows only the last four digits of `firstId`. */
-const SMALL_OFFSETS = 10_000
+export const SMALL_OFFSETS = 10_000
 const SMALL_RANGES = 10
 /** Leaves room for the offset and the ranges in a `smallint`, and for nearly 4,000 new ids. */
 const SMALL_START_SHARE = 0.4

@@ -81,7 +81,7 @@ function isFile(path: string): boolean {
 
 const NATIVE_INPUTS = {
   supervisor: ['supervisor.c'],
-  preload: ['-shared', '-fPIC', 'turns.c', 'host.c', 'postgres.c', '-ldl', '-lpthread'],
+  preload: ['-shared', '-fPIC', 'turns.c', 'host.c', 'postgres.c', 'confinement.c', '-ldl', '-lpthread'],
   threaded: [
     '-shared',
     '-fPIC',

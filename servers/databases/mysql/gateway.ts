@@ -8,6 +8,8 @@ import { packetOf } from './codec.ts'
 
 const ACCESS_DENIED = 1045
 const SHA1_BYTES = 20
+const HEAD_BYTES = 4
+const COM_CHANGE_USER = 17
 
 /** Checks the response of mysql_native_password (SHA-1) or caching_sha2_password. */
 function proves(proof: Uint8Array, password: string, nonce: Uint8Array): boolean {
@@ -21,6 +23,13 @@ function proves(proof: Uint8Array, password: string, nonce: Uint8Array): boolean
   return once.every((byte, at) => (byte ^ mask[at]!) === proof[at])
 }
 
+/** Clients write this command as one packet, on its own. */
+function isChangeOfUser(bytes: Uint8Array): boolean {
+  return (
+    bytes[HEAD_BYTES] === COM_CHANGE_USER && new MysqlFields(bytes).integer(HEAD_BYTES) === bytes.length - HEAD_BYTES
+  )
+}
+
 /**
  * Offers TLS, and withholds compression so that reports can read the traffic. It also checks the password of the
  * configured user, who has none in the server: MySQL would accept one only over real TLS or with RSA.
@@ -28,7 +37,7 @@ function proves(proof: Uint8Array, password: string, nonce: Uint8Array): boolean
 export class MysqlGateway implements Gateway {
   private readonly account: Account
   private readonly packets = new Decoder<{ sequence: number; body: Uint8Array }>(mysqlPacket)
-  private phase: 'greeting' | 'login' | 'authentication' | 'done' = 'greeting'
+  private phase: 'greeting' | 'login' | 'authentication' | 'changing user' | 'done' = 'greeting'
   /** The difference between the client's and the server's packet numbers. The server never sees the TLS request. */
   private shift = 0
   private nonce: Uint8Array = new Uint8Array(0)
@@ -39,7 +48,10 @@ export class MysqlGateway implements Gateway {
   }
 
   request(bytes: Uint8Array): ReturnType<Gateway['request']> {
-    if (this.phase === 'done') return { toServer: bytes }
+    if (this.phase === 'done')
+      return isChangeOfUser(bytes) ? this.changeUser(bytes.subarray(HEAD_BYTES)) : { toServer: bytes }
+    // The server asks for the password once more, which has been checked already.
+    if (this.phase === 'changing user') return { toServer: packetOf(bytes[HEAD_BYTES - 1]!, new Uint8Array(0)) }
     const forwarded: Buffer[] = []
     for (const { sequence, body } of this.packets.push('client', bytes)) {
       if (this.phase !== 'login' || body.length < LOGIN_HEAD_BYTES)
@@ -94,6 +106,27 @@ export class MysqlGateway implements Gateway {
       texts.push(this.plugin)
     }
     return Buffer.concat([head, Buffer.from(`${texts.join('\0')}\0`), fields.rest])
+  }
+
+  /** This command logs in again, with the nonce of the greeting. */
+  private changeUser(body: Uint8Array): ReturnType<Gateway['request']> {
+    const { user, password } = this.account
+    const fields = new MysqlFields(body.subarray(1))
+    const [name, proof, database, charset] = [fields.string(), fields.value(), fields.string(), fields.bytes(2)]
+    if (name !== user && name !== 'root') return { toServer: packetOf(0, body) }
+    if (name === user && password && !proves(proof, password, this.nonce))
+      return { toClient: packetOf(1, this.refusal()) }
+    this.phase = 'changing user'
+    this.shift = 0
+    const plugin = fields.string() === '' ? '' : `${this.plugin}\0`
+    const parts = [
+      Buffer.of(COM_CHANGE_USER),
+      Buffer.from(`${name}\0\0${database}\0`),
+      charset,
+      Buffer.from(plugin),
+      fields.rest,
+    ]
+    return { toServer: packetOf(0, Buffer.concat(parts)) }
   }
 
   private refusal(): Buffer {

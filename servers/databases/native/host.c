@@ -92,6 +92,7 @@ static int open_random_device(void) {
 
 int open(const char *path, int flags, ...) {
   if (is_random_device(path)) return open_random_device();
+  if (is_refused(path, (flags & O_ACCMODE) != O_RDONLY || flags & (O_CREAT | O_TRUNC))) return -1;
   va_list rest;
   va_start(rest, flags);
   mode_t mode = flags & O_CREAT || (flags & O_TMPFILE) == O_TMPFILE ? va_arg(rest, mode_t) : 0;
@@ -99,10 +100,13 @@ int open(const char *path, int flags, ...) {
   return openat(AT_FDCWD, path, flags, mode);
 }
 
+int open64(const char *path, int flags, ...) __attribute__((alias("open")));
+
 FILE *fopen64(const char *path, const char *mode) {
   // Without this file, Redis does not switch to the processor's clock.
   if (strcmp(path, "/proc/cpuinfo") == 0) return errno = ENOENT, NULL;
-  return is_random_device(path) ? fdopen(open_random_device(), "r") : REAL(fopen64)(path, mode);
+  if (is_random_device(path)) return fdopen(open_random_device(), "r");
+  return is_refused(path, strpbrk(mode, "wa+")) ? NULL : REAL(fopen64)(path, mode);
 }
 
 FILE *fopen(const char *path, const char *mode) { return fopen64(path, mode); }

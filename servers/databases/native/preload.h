@@ -20,6 +20,8 @@ extern uint64_t random_state;
 // Ends this turn. The next one comes with a signal, with input, or at the deadline.
 void park(int64_t deadline_us);
 bool is_postgres(void);
+// Whether a path is closed to this process. If so, it sets errno.
+bool is_refused(const char *path, bool writes);
 void prepare_backend(void);
 void publish_backend_state(void);
 #pragma GCC visibility pop

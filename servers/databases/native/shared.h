@@ -2,6 +2,7 @@
 // locks. docs/internals/databases.md explains the design.
 #include <stdbool.h>
 #include <stdint.h>
+#include <string.h>
 #include <sys/types.h>
 
 // The descriptors that a server inherits. It reaches its files through them, because it may run as a user who cannot
@@ -63,6 +64,7 @@ struct world {
   int64_t commit_us; // how long a commit takes in this run
   uint64_t seed;
   pid_t next_pid, next_observer_pid;
+  bool is_in_run;    // the set-up is over
   bool is_observing; // a property is querying, which must not shift the ids and times that programs see
   int newest;        // the slot of the last fork
   uint32_t client_address, server_address; // of the connection being opened; 0 for Petrel's own
@@ -74,6 +76,13 @@ struct world {
 };
 
 static inline uint64_t signal_bit(int signal) { return 1ull << (signal - 1); }
+
+// Whether a path has a ".." in it.
+static inline bool leaves_directory(const char *path) {
+  for (const char *dots = path; (dots = strstr(dots, "..")); dots++)
+    if ((dots == path || dots[-1] == '/') && (dots[2] == '/' || dots[2] == 0)) return true;
+  return false;
+}
 
 // SplitMix64.
 static inline uint64_t next_random(uint64_t *state) {

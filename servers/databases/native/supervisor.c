@@ -345,6 +345,7 @@ static void restore(void) {
   disconnect();
   copy_memory(memory, frozen_memory);
   *world = frozen_world;
+  world->is_in_run = true;
   world->seed = request.value;
   const int commit_us[] = {200, 1000, 3000, 10000};
   world->commit_us = commit_us[world->seed % 4];

@@ -1,4 +1,4 @@
-import { spreadId } from '../data/id-counters.ts'
+import { SMALL_OFFSETS, spreadId } from '../data/id-counters.ts'
 import { MirroredState } from '../data/mirrored-state.ts'
 import type { Channel } from '../engine/driver.ts'
 import { CATALOG_QUERY, type CatalogRow, SCHEMA_VERSION, schemaOf, type Table } from './catalog.ts'
@@ -16,6 +16,11 @@ const SEQUENCES = `SELECT seqrelid::text AS id, coalesce(pg_sequence_last_value(
   FROM pg_sequence JOIN pg_class c ON c.oid = seqrelid WHERE seqincrement > 0 AND seqstart < $1::bigint AND relpersistence <> 't' ORDER BY seqrelid`
 
 const UNKNOWN_STATEMENT = '26000'
+
+/** Transaction ids cannot be set, only used up. The pause lets virtual time catch up with the readings of the clock. */
+function skipTransactionIds(count: number): string {
+  return `DO $$ BEGIN FOR n IN 1..${count} LOOP PERFORM pg_current_xact_id(); ROLLBACK; END LOOP; PERFORM pg_sleep(0.05); END $$`
+}
 
 interface Status {
   readonly version: string
@@ -58,6 +63,7 @@ export class PostgresState extends MirroredState {
   }
 
   async spreadIds(firstId: number, spacing: number, ranges: number): Promise<void> {
+    await this.main.query(skipTransactionIds(firstId % SMALL_OFFSETS))
     await this.status()
     let count = 0
     for (const { channel } of this.databases.values()) {

@@ -119,6 +119,15 @@ describe.each(POSTGRES_BINS)('PostgreSQL in %s', (binaries) => {
       expect(await query('SELECT count(*) FROM accounts')).toBe('1')
     }))
 
+  test('transaction ids move with the first id', async () => {
+    const nextId = (firstId: number) =>
+      withStore(db, async ({ state }) => {
+        await state.spreadIds!(firstId, 100_000, 800)
+        return Number(await (await session())('SELECT txid_current()'))
+      })
+    expect(await nextId(710_001_237)).toBe((await nextId(710_000_000)) + 1237)
+  })
+
   test('a step touches only the rows that its conditions and parameters allow', () =>
     withStore(db, async (bench) => {
       const client = new Client('postgres://postgres@db/postgres')

@@ -1,3 +1,4 @@
+import { createConnection } from 'mysql2/promise'
 import { describe, expect, test } from 'vitest'
 import { mysql, type SimulationBody } from '../../../runner/testing/index.ts'
 import { MYSQL_BINS } from '../../support/databases.ts'
@@ -71,6 +72,15 @@ const STORIES: Record<string, SimulationBody> = {
       expect([await a(add(1)), await a('COMMIT')]).toEqual(['affected 1', 'ECONNRESET'])
       expect(await sim.service('db').query(GET)).toEqual([{ v }])
     }
+  },
+  'checks the password again when a client changes its user': async () => {
+    const connection = await createConnection({ host: 'db', ...account })
+    connection.on('error', () => {})
+    await connection.changeUser({ database: 'test' })
+    expect((await connection.query(GET))[0]).toEqual([{ v: 0 }])
+    await expect(connection.changeUser({ password: 'secret' })).rejects.toMatchObject({
+      code: 'ER_ACCESS_DENIED_ERROR',
+    })
   },
   'checks the password': async () => {
     expect(await (await session(account))(GET)).toBe('0')

@@ -267,16 +267,30 @@ describe('tracked changes equal the difference of snapshots, and steps account f
 })
 
 describe('a trial reads and restores only the rows that it has changed', { timeout: 120_000 }, () => {
-  const sql = ["UPDATE users SET n = 1 WHERE email = 'u7'", "INSERT INTO users (email) VALUES ('new')", 'DELETE FROM users WHERE id = 9']
+  const sql = [
+    "UPDATE users SET n = 1 WHERE email = 'u7'",
+    "INSERT INTO users (email) VALUES ('new')",
+    'DELETE FROM users WHERE id = 9',
+  ]
   const fill = ['EVAL', `for n = 1, ${ROWS} do redis.call('SET', 'user:' .. n, 0) end`, 0]
   const documents = Array.from({ length: ROWS }, (_, at) => ({ _id: at }))
   type Query = readonly [text: string, ...parameters: unknown[]]
   const inSql = sql.map((text): Query => [text])
   const cases: (readonly [name: string, () => Database, setup: readonly Query[], trial: readonly Query[]])[] = [
-    ...POSTGRES_BINS.map((binaries) => [binaries, () => postgres({ binaries, schema: sqlSchema('serial') }), [], inSql] as const),
-    ...MYSQL_BINS.map((binaries) => [binaries, () => mysql({ binaries, schema: sqlSchema('int AUTO_INCREMENT') }), [], inSql] as const),
+    ...POSTGRES_BINS.map(
+      (binaries) => [binaries, () => postgres({ binaries, schema: sqlSchema('serial') }), [], inSql] as const,
+    ),
+    ...MYSQL_BINS.map(
+      (binaries) => [binaries, () => mysql({ binaries, schema: sqlSchema('int AUTO_INCREMENT') }), [], inSql] as const,
+    ),
   ]
-  if (REDIS_BIN) cases.push(['Redis', () => redis({ binaries: REDIS_BIN }), [fill as unknown as Query], [['INCR user:7'], ['DEL user:9']]])
+  if (REDIS_BIN)
+    cases.push([
+      'Redis',
+      () => redis({ binaries: REDIS_BIN }),
+      [fill as unknown as Query],
+      [['INCR user:7'], ['DEL user:9']],
+    ])
   if (MONGODB_BIN) {
     const create = () => mongodb({ binaries: MONGODB_BIN, schema: [{ insert: 'users', documents }] })
     cases.push(['MongoDB', create, [], [['delete users', { deletes: [{ q: { _id: 9 }, limit: 1 }] }]]])

@@ -59,6 +59,12 @@ static bool is_hidden(const char *path) {
   return starts_with(path, "/proc/") || starts_with(path, "/sys/") || starts_with(path, "/etc/");
 }
 
+// A client could otherwise write anywhere, for example with general_log_file or DATA DIRECTORY.
+static bool is_outside(const char *path) {
+  bool is_own = *path != '/' || starts_with(path, DATA_DIRECTORY) || starts_with(path, "/proc/self/fd/");
+  return leaves_directory(path) || !(is_own || !strcmp(path, "/dev/null"));
+}
+
 static long open_text(const char *text) {
   long fd = KERNEL(memfd_create, "");
   KERNEL(pwrite64, fd, text, strlen(text));
@@ -81,6 +87,7 @@ static long open_file(int directory, const char *path, long flags, long mode) {
     if (!strcmp(path, FIXED_FILES[index][0])) return open_text(FIXED_FILES[index][1]);
   if (is_hidden(path)) return -ENOENT;
   if ((flags & O_TMPFILE) == O_TMPFILE) return -EOPNOTSUPP;
+  if (((flags & O_ACCMODE) != O_RDONLY || flags & O_CREAT) && is_outside(path)) return -EACCES;
   // MariaDB refuses to follow links, and the path of the data directory has two.
   long fd = KERNEL(openat, directory, path, flags & ~(O_DIRECT | O_SYNC | O_NOFOLLOW), mode);
   highest_fd = MIN(MAX(highest_fd, fd), MAX_FILES - 1);
@@ -125,6 +132,7 @@ long file_call(struct call call) {
   switch (call.number) {
   case SYS_open: return open_file(AT_FDCWD, a, call.b, call.c);
   case SYS_openat: return open_file(fd, b, call.c, call.d);
+  case SYS_mkdir: return is_outside(a) && KERNEL(access, a, F_OK) ? -EACCES : UNHANDLED;
   case SYS_close:
     if (is_ignored) ignores_writes[fd] = false;
     return UNHANDLED;

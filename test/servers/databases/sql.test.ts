@@ -1,0 +1,116 @@
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { passesSelfTest } from '../../../servers/databases/postgres/reports.ts'
+import { Catalog, type Relation } from '../../../servers/databases/sql/catalog.ts'
+import { SqlRequest } from '../../../servers/databases/sql/requests.ts'
+import { type Dialect, tokenize } from '../../../servers/databases/sql/tokens.ts'
+import { mayRead } from '../../../services/script/data-access.ts'
+import { sized } from '../../support/extended.ts'
+
+const table: Relation = {
+  id: '1',
+  schema: 'public',
+  name: 't',
+  table: 't',
+  children: [],
+  columns: ['a', 'b'].map((name) => ({ name, comparison: 'integer', default: 'null' })),
+  uniqueKeys: [{ columns: ['a'], isComplete: true }],
+  foreignKeys: [{ columns: ['b'], parent: '1', parentColumns: ['a'], onDelete: 'delete', onUpdate: 'update' }],
+  triggers: [],
+  policies: [],
+  expressions: [],
+}
+const accessOf = (sql: string, dialect: Dialect) =>
+  new SqlRequest(dialect, sql).access(new Catalog(dialect, [table], []))
+const dialects = fc.constantFrom<Dialect>('postgres', 'mysql')
+
+test.each<[Dialect, sql: string, texts: string]>([
+  ['postgres', `SELECT /* a /* b */ ' */ 'it''s', "A""b" -- '`, `select|it's|,|A"b`],
+  ['postgres', "$q$ $$ ' $q$ E'\\'' '\\' $12", " $$ ' |\\'|\\|11"],
+  ['mysql', "1--1 -- '\n`a``b` # '\n'\\'' ? ?", "1|-|-|1|a`b|\\'|0|1"],
+  ['mysql', '/*!50000 DROP */ 1st /* /* */ x', 'drop|1st|x'],
+])('%s reads %j', (dialect, sql, texts) => {
+  expect(tokenize(sql, dialect)!.map(({ text }) => text)).toEqual(texts.split('|'))
+})
+
+test.each(["SELECT 'a", 'SELECT (1', 'SELECT 1)', 'SELECT /*', `SELECT ${'('.repeat(9999)}`, 'FROBNICATE'])(
+  'what cannot be parsed writes to everything: case %#',
+  (sql) => {
+    expect(accessOf(sql, 'postgres')).toMatchObject({ effect: 'commit', reads: 'all', writes: 'all' })
+  },
+)
+
+test('any sequence of tokens gives an access in plain JSON', () => {
+  const vocabulary = `select insert into update delete set values from join using where and or in any between case end as on
+    conflict do default truncate begin commit t t t a b = = , , . ; ( ) ( ) (a) (1,2) [ ' " \` -- /* */ /*! $1 $$ ? :: 1 'x' null é \0`
+  const word = fc.oneof(
+    { arbitrary: fc.constantFrom(...vocabulary.split(/\s+/)), weight: 30 },
+    fc.string(),
+  )
+  const start = fc.constantFrom('', 'SELECT * FROM t WHERE', 'UPDATE t SET', 'INSERT INTO t', 'DELETE FROM t')
+  const property = fc.property(dialects, start, fc.array(word, { maxLength: 14 }), (dialect, first, rest) => {
+    const access = accessOf([first, ...rest].join(' '), dialect)
+    expect(JSON.parse(JSON.stringify(access))).toEqual(access)
+  })
+  fc.assert(property, { numRuns: sized(500, 50_000) })
+})
+
+test('a row that satisfies a condition is never ruled out', () => {
+  type Row = Readonly<Record<'a' | 'b', number>>
+  /** `rank` is how tightly its operator binds. */
+  type Condition = { readonly sql: string; readonly rank: number; readonly holds: (row: Row) => boolean }
+  const [column, value] = [fc.constantFrom('a', 'b'), fc.nat(2)]
+  const inside = ({ sql, rank }: Condition, outer: number): string => (rank < outer ? `(${sql})` : sql)
+  const { condition } = fc.letrec<{ condition: Condition }>((tie) => {
+    const pair = fc.tuple(tie('condition'), tie('condition'))
+    const leaf = fc.tuple(column, value, value, fc.nat(3)).map(([name, x, y, form]): Condition => {
+      const sql = [
+        `t.${name} = ${x}`,
+        `${name} IN (${x}, ${y})`,
+        `${name} NOT BETWEEN ${x} AND ${y}`,
+        `${name} = ${x} + ${y}`,
+      ][form]!
+      const holds = ({ [name]: n }: Row) => [n === x, n === x || n === y, n < x || n > y, n === x + y][form]!
+      return { sql, rank: 4, holds }
+    })
+    return {
+      condition: fc.oneof(
+        { maxDepth: 4 },
+        leaf,
+        pair.map(([p, q]) => ({
+          sql: `${p.sql} OR ${q.sql}`,
+          rank: 1,
+          holds: (row: Row) => p.holds(row) || q.holds(row),
+        })),
+        pair.map(([p, q]) => ({
+          sql: `${inside(p, 2)} AND ${inside(q, 2)}`,
+          rank: 2,
+          holds: (row: Row) => p.holds(row) && q.holds(row),
+        })),
+        pair.map(([p]) => ({ sql: `NOT ${inside(p, 3)}`, rank: 3, holds: (row: Row) => !p.holds(row) })),
+        pair.map(([p]) => ({
+          sql: `CASE WHEN ${p.sql} THEN false ELSE true END`,
+          rank: 4,
+          holds: (row: Row) => !p.holds(row),
+        })),
+      ),
+    }
+  })
+  let ruledOut = 0
+  const property = fc.property(
+    dialects,
+    condition,
+    fc.record({ a: value, b: value }),
+    (dialect, { sql, holds }, row) => {
+      const isPossible = mayRead(accessOf(`SELECT * FROM t WHERE ${sql}`, dialect), 't', row)
+      ruledOut += Number(!isPossible)
+      return isPossible || !holds(row)
+    },
+  )
+  fc.assert(property, { numRuns: sized(1000, 50_000) })
+  expect(ruledOut).toBeGreaterThan(20)
+})
+
+test('a PostgreSQL server that reports nothing fails its self-test', () => {
+  expect(passesSelfTest({ query: () => undefined, reports: [] })).toBe(false)
+})
