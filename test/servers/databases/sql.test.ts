@@ -43,10 +43,7 @@ test.each(["SELECT 'a", 'SELECT (1', 'SELECT 1)', 'SELECT /*', `SELECT ${'('.rep
 test('any sequence of tokens gives an access in plain JSON', () => {
   const vocabulary = `select insert into update delete set values from join using where and or in any between case end as on
     conflict do default truncate begin commit t t t a b = = , , . ; ( ) ( ) (a) (1,2) [ ' " \` -- /* */ /*! $1 $$ ? :: 1 'x' null é \0`
-  const word = fc.oneof(
-    { arbitrary: fc.constantFrom(...vocabulary.split(/\s+/)), weight: 30 },
-    fc.string(),
-  )
+  const word = fc.oneof({ arbitrary: fc.constantFrom(...vocabulary.split(/\s+/)), weight: 30 }, fc.string())
   const start = fc.constantFrom('', 'SELECT * FROM t WHERE', 'UPDATE t SET', 'INSERT INTO t', 'DELETE FROM t')
   const property = fc.property(dialects, start, fc.array(word, { maxLength: 14 }), (dialect, first, rest) => {
     const access = accessOf([first, ...rest].join(' '), dialect)
