@@ -38,7 +38,7 @@ export type Symptom =
   | { readonly kind: 'repeated' | 'lost' | 'half done' | 'refused but done' }
   | ({ readonly kind: 'crash' } & Crash)
   | { readonly kind: 'outage'; readonly reason: string }
-  | { readonly kind: 'hang'; readonly operation: string; readonly limitMs: number }
+  | { readonly kind: 'hang'; readonly operation: string; readonly limitMs: number; readonly isAfterwards: boolean }
   | { readonly kind: 'open transaction' }
   | { readonly kind: 'keeps failing' | 'no effect afterwards'; readonly response: string }
 
@@ -223,7 +223,7 @@ export interface OperationsResult {
   /** The number of trials that did not reach their step. */
   readonly missedSteps: number
   readonly settleMs: number
-  /** The trials that were not planned, because their operations use the same tables but not the same rows. */
+  /** The trials that `prune: false` would add, such as races of operations that share a table but no row. */
   readonly prunedTrials: number
   readonly resetCosts: readonly ResetCost[]
   /** How many trials each entry of `known` accepted. */

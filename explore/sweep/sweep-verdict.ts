@@ -26,7 +26,8 @@ export function verdictWithoutViolations(
   settings: Settings,
   evidence: Evidence,
 ): Pick<SweepSummary, 'verdict' | 'reason' | 'warnings'> {
-  if (evidence.runs === 0) return { verdict: 'unknown', reason: 'no run has ended' }
+  if (evidence.runs === 0 && scenario.search?.isFinite !== true)
+    return { verdict: 'unknown', reason: 'no run has ended' }
   if (evidence.unknown > 0) {
     const [first] = ofKind(evidence, 'undecided')
     const seed = first === undefined ? '' : ` ${seedOf(first)}`

@@ -51,7 +51,7 @@ export function headlineOf({ symptom, trial: { operations, calls } }: OperationF
     case 'outage':
       return `A service does not come back: ${symptom.reason.replace(/\.$/, '')}`
     case 'hang':
-      return `${symptom.operation} gets no response within ${symptom.limitMs / 1000} s`
+      return `${symptom.isAfterwards ? 'Afterwards, another call of ' : ''}${symptom.operation} gets no response within ${symptom.limitMs / 1000} s`
     case 'open transaction':
       return 'A transaction or lock stays open after the calls have ended'
     case 'keeps failing':

@@ -59,7 +59,7 @@ function notesOf({
     ...(prunedTrials === 0
       ? []
       : [
-          `Left out ${plural(prunedTrials, 'race')} whose steps share a table but no row. To run them too, set prune: false.`,
+          `Left out ${plural(prunedTrials, 'trial')} that should show nothing new, such as races on other rows. To run them too, set prune: false.`,
         ]),
     ...resetCosts.map(resetCostText),
     ...[...new Set(items.map(({ before }) => before))].map((before) =>

@@ -8,9 +8,14 @@ import { durationText } from './words.ts'
 const NEW_WORLDS = 'Each trial had a new world, which is slow, because'
 
 /** `remainingMs` is undefined until some trials have been timed. */
-export function progressText(done: number, total: number, remainingMs: number | undefined): string {
+export function progressText(
+  done: number,
+  total: number,
+  isRepeating: boolean,
+  remainingMs: number | undefined,
+): string {
   const estimate = remainingMs === undefined ? '' : `, about ${durationText(remainingMs)} left`
-  return `${done} of ${plural(total, 'trial')} done${estimate}`
+  return `${done} of ${plural(total, 'trial')} done${estimate}${isRepeating ? ' (repeating some with a fuller reset)' : ''}`
 }
 
 export function announcementOf(finding: OperationFinding): string {

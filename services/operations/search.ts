@@ -107,14 +107,15 @@ function* checkAll(
   const profile = yield* deriveRequests(worlds, learned, (trials) =>
     scheduler.run(trials, () => 'deriving other arguments'),
   )
-  const plan = planTrials(profile, worlds.derivations, memory)
+  const plan = planTrials(profile, worlds.derivations, memory, learned.learner.origins)
   const trials = trialsOfShard(plan, control.shard)
 
   const total = plan.references.length + trials.length
   const beganMs = control.elapsedMs()
-  const progressFrom = (before: number): ((done: number) => string) => {
+  const progressFrom = (before: number): ((done: number, isRepeating: boolean) => string) => {
     const msPerTrial = before === 0 ? undefined : (control.elapsedMs() - beganMs) / before
-    return (done) => progressText(before + done, total, msPerTrial && msPerTrial * (total - before - done))
+    return (done, isRepeating) =>
+      progressText(before + done, total, isRepeating, msPerTrial && msPerTrial * (total - before - done))
   }
   const references = yield* scheduler.run(plan.references, progressFrom(0))
   if (references.length < plan.references.length) throw new Inconclusive([STOPPED_EARLY])

@@ -126,6 +126,8 @@ export interface Changes {
 
 export interface SeenStep
   extends Pick<Step, 'id' | 'kind' | 'from' | 'to'>, Pick<StepRequest, 'key' | 'form' | 'expiresMs'>, DataAccess {
+  /** Equal for the steps on one connection. */
+  readonly connection: number
   readonly sizeBytes: number
   /** Since the trial began. */
   readonly atMs: number

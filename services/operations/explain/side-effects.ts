@@ -28,7 +28,10 @@ export class SideEffects {
   constructor(profile: Profile, serial: SerialRuns, anomalies: readonly Anomaly[]) {
     this.profile = profile
     this.serial = serial
-    const tolerated = anomalies.filter(({ symptom, result }) => symptom.kind === 'lost' && result.trial.kind === 'lose')
+    // A success that took a retry shows no tolerance: the first call has failed for lack of the write.
+    const tolerated = anomalies.filter(
+      ({ symptom, result }) => symptom.kind === 'lost' && result.trial.kind === 'lose' && result.calls.length === 1,
+    )
     this.bestEffort = new Set(tolerated.flatMap(({ differences }) => differences.map(({ table }) => table)))
   }
 

@@ -12,7 +12,12 @@ export function judgeRecovery(result: TrialResult, serial: SerialRuns, isDataRig
   if (outage !== undefined) return stuck({ kind: 'outage', reason: outage })
   const hung = [...calls, later?.call].find((call) => call?.hangs === true)
   if (hung !== undefined)
-    return stuck({ kind: 'hang', operation: serial.spec.operations[hung.operation]!.name, limitMs: HANG_MS })
+    return stuck({
+      kind: 'hang',
+      operation: serial.spec.operations[hung.operation]!.name,
+      limitMs: HANG_MS,
+      isAfterwards: hung === later?.call,
+    })
   if (holdsLock && !serial.all.some((run) => run.holdsLock)) return stuck({ kind: 'open transaction' })
   if (later?.call === undefined || !isDataRight || trial.kind === 'race') return undefined
   return judgeLaterCall(result, later.call, later.changes, serial)

@@ -4,9 +4,8 @@
  */
 import type { ArgumentEdit } from '../../../checks/operation-results.ts'
 import { isSecretName } from '../../../reports/activity/secrets.ts'
-import { type Argument, listArguments, otherValue } from '../data/arguments.ts'
-import { distinct, minus, unique } from '../data/lists.ts'
-import { pathOf } from '../data/paths.ts'
+import { type Argument, listArguments, otherValue, type Scalar } from '../data/arguments.ts'
+import { distinct, minus } from '../data/lists.ts'
 import { withDerivations } from '../data/spec.ts'
 import { serialTrial, type Trial, type TrialResult } from '../data/trial.ts'
 import { Comparer } from '../judge/comparer.ts'
@@ -46,11 +45,11 @@ export function* deriveRequests(worlds: Worlds, knowledge: Knowledge, runTrials:
     return tried.filter(({ from, edit, single }) => isUseful(profile, comparer, profile.single(from), single, edit))
   }
 
-  const sentFields = [...worlds.start.setupRequests, ...profile.singles.flatMap(({ requests }) => requests)].flatMap(
+  const sentBodies = [...worlds.start.setupRequests, ...profile.singles.flatMap(({ requests }) => requests)].map(
     (request) => listArguments(request.arguments.body, ['body']),
   )
   const first = yield* attempt(
-    labels.flatMap((label) => [...changeAll(profile, label), ...otherFields(profile, label, sentFields)]),
+    labels.flatMap((label) => [...changeAll(profile, label), ...otherFields(profile, label, sentBodies)]),
   )
   const unchanged = labels.filter((label) => !first.some(({ from, edit }) => from === label && edit.change))
   const second = yield* attempt(unchanged.flatMap((label) => changeEach(profile, label)))
@@ -65,24 +64,29 @@ export function* deriveRequests(worlds: Worlds, knowledge: Knowledge, runTrials:
   return new Profile(withDerivations(profile.spec, worlds.derivations), { ...profile.observations, singles })
 }
 
-/** It must succeed, have an effect of its own, and change one of the rows that the original changes, if there are any. */
+/** It must succeed and have an effect of its own, close enough to that of the original for the two to conflict. */
 function isUseful(
   profile: Profile,
   comparer: Comparer,
   original: TrialResult,
   derived: TrialResult,
-  edit: ArgumentEdit,
+  { add }: ArgumentEdit,
 ): boolean {
   if (!succeeded(derived) || derived.crashes.length > 0) return false
-  const [ownPaths, originalPaths] = [derived, original].map(({ changes }) =>
-    comparer.differences(changes, profile.idle.changes).map(pathOf),
-  )
-  if (ownPaths!.length === 0 || comparer.differences(derived.changes, original.changes).length === 0) return false
-  if (edit.add !== undefined && minus(unique(ownPaths!), originalPaths!).length === 0) return false
+  if ([profile.idle, original].some(({ changes }) => comparer.differences(derived.changes, changes).length === 0))
+    return false
+  // A service may ignore a field that it does not know.
+  if (add !== undefined) return updatedColumns(derived).changed.some(({ value }) => isSameValue(value, add.value))
   const [ownRows, originalRows] = [derived, original].map(({ changes }) =>
     Object.values(changes.tables).flatMap(({ removed }) => removed),
   )
   return originalRows!.length === 0 || minus(originalRows!, ownRows!).length < originalRows!.length
+}
+
+/** Databases return some numbers as text, and booleans as 0 and 1. */
+function isSameValue(one: Scalar, other: Scalar): boolean {
+  const [ours, theirs] = [one, other].map((value) => (typeof value === 'boolean' ? Number(value) : value))
+  return String(ours) === String(theirs) || (ours !== '' && theirs !== '' && Number(ours) === Number(theirs))
 }
 
 function argumentsOf(profile: Profile, label: string): readonly Argument[] {
@@ -127,21 +131,31 @@ export function updatedColumns({ changes }: TrialResult): { changed: readonly Ar
 }
 
 /**
- * Requests that update another field of the same row. A field belongs to that row if another request sent, or the
- * response shows, a value that the row holds.
+ * Requests that update another field of the same row. A field belongs to that row if the row holds its value, or if
+ * another request has sent it together with the field that this one changes.
  */
-function otherFields(profile: Profile, from: string, sentFields: readonly Argument[]): Candidate[] {
+function otherFields(profile: Profile, from: string, sentBodies: readonly (readonly Argument[])[]): Candidate[] {
   const single = profile.single(from)
   const own = listArguments(single.requests[0]!.arguments.body, ['body'])
   const { changed, kept } = updatedColumns(single)
   const isIn = (columns: readonly Argument[], { value }: Argument): boolean =>
-    columns.some((column) => String(column.value) === String(value))
+    columns.some((column) => isSameValue(column.value, value))
   const remove = own.filter((argument) => isIn(changed, argument)).map(({ field }) => field)
   if (remove.length === 0) return []
 
   const parent = remove[0]!.slice(0, -1)
   const isStoredAsObject = changed.some(({ field }) => field.at(-2) === parent.at(-1))
-  const known = [...sentFields, ...listArguments(single.calls[0]!.body), ...kept].filter((field) => isIn(kept, field))
+  const stored = [...sentBodies.flat(), ...listArguments(single.calls[0]!.body), ...kept].filter((field) =>
+    isIn(kept, field),
+  )
+  const companions = sentBodies.filter(
+    (body) =>
+      minus(
+        remove,
+        body.map(({ field }) => field),
+      ).length < remove.length,
+  )
+  const known = [...stored, ...companions.flat()]
   // An object that is stored whole accepts any field, so only those that it already has are used.
   const isSibling = ({ field }: Argument): boolean => !isStoredAsObject || field.at(-2) === parent.at(-1)
   const siblings = known.filter(isSibling).map(({ field, value }) => ({ name: field.at(-1)!, value }))

@@ -95,10 +95,17 @@ function writtenByRefusals(profile: Profile, comparer: Comparer, pairs: readonly
     const success = profile.single(second.operation)
     const isMainEffect = ({ table, now }: FoundDifference): boolean =>
       comparer.maskedRows(success.changes, table).some(({ text }) => text === now) &&
-      (mirrorsAChange(profile, comparer, success, table) || isReferredTo(profile, comparer, success, table))
+      (!isOnlyAppendedTo(success, table) ||
+        mirrorsAChange(profile, comparer, success, table) ||
+        isReferredTo(profile, comparer, success, table))
     const written = comparer.differences(changes, profile.single(first.operation).changes)
     return written.filter((difference) => profile.isUnread(difference.table) && !isMainEffect(difference)).map(pathOf)
   })
+}
+
+/** Whether the table could be a log: the call only adds rows to it, and changes something else too. */
+function isOnlyAppendedTo({ changes: { tables } }: TrialResult, table: string): boolean {
+  return tables[table]?.removed.length === 0 && Object.keys(tables).length > 1
 }
 
 /** A job queue in Redis blocks on one key of its namespace, and changes the others only in scripts. */

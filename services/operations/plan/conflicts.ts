@@ -2,6 +2,7 @@
 import { hasTable, isSameTable, mayRead, mayWrite } from '../../script/data-access.ts'
 import type { StoredRow } from '../../script/service-provider.ts'
 import { unique } from '../data/lists.ts'
+import { ID_RANGES, type Origin } from '../data/masks.ts'
 import { serviceOf } from '../data/paths.ts'
 import { type DataSet, overlaps, type Profile, type ProfiledStep, shortName } from '../learn/profile.ts'
 
@@ -9,6 +10,8 @@ export interface Conflicts {
   /** Whether this step of `own` and any step of `other` can see or undo each other's writes. */
   atStep(step: ProfiledStep, own: string, other: string): boolean
   between(a: string, b: string): boolean
+  /** Whether reads count that follow the last write of an operation. They can change only its response. */
+  readonly includesFinalReads: boolean
 }
 
 /** The old and the new version of a row that an operation changes. */
@@ -16,6 +19,8 @@ interface ChangedRow {
   readonly service: string
   readonly table: string
   readonly row: StoredRow
+  /** True if its table has only gained rows. */
+  readonly isInserted: boolean
 }
 
 /** What an operation writes. */
@@ -38,22 +43,27 @@ export function tableConflicts(profile: Profile): Conflicts {
   const touches = memoized((label) => profile.touches(label))
   return {
     atStep: (step, _own, other) => overlaps(step.writtenData, touches(other)) || overlaps(step.readData, writes(other)),
+    includesFinalReads: true,
     between: (a, b) => overlaps(writes(a), touches(b)) || overlaps(writes(b), touches(a)),
   }
 }
 
 /** Narrows the conflicts by table to those in which one operation's conditions match a row that the other changes. */
-export function rowConflicts(profile: Profile): Conflicts {
+export function rowConflicts(profile: Profile, origins: readonly Origin[]): Conflicts {
   const byTable = tableConflicts(profile)
+  const idPaths = new Set(origins.flatMap(({ kind, path }) => (kind === 'id' ? path : [])))
   const footprintOf = memoized((label) => footprint(profile, label))
+  const asOthersSeeIt = memoized((label) => withOtherIds(footprintOf(label), idPaths))
   const requestsOf = memoized((label) => profile.stepsOf(label).filter(({ kind }) => kind !== 'response'))
   const notices = (label: string, written: Footprint): boolean =>
     requestsOf(label).some((step) => isAffected(step, written))
   return {
     atStep: (step, own, other) =>
       byTable.atStep(step, own, other) &&
-      (isAffected(step, footprintOf(other)) || notices(other, partWrittenBy(step, footprintOf(own)))),
-    between: (a, b) => byTable.between(a, b) && (notices(a, footprintOf(b)) || notices(b, footprintOf(a))),
+      (isAffected(step, asOthersSeeIt(other)) ||
+        notices(other, withOtherIds(partWrittenBy(step, footprintOf(own)), idPaths))),
+    includesFinalReads: false,
+    between: (a, b) => byTable.between(a, b) && (notices(a, asOthersSeeIt(b)) || notices(b, asOthersSeeIt(a))),
   }
 }
 
@@ -63,7 +73,12 @@ function footprint(profile: Profile, label: string): Footprint {
   const rows = changed.flatMap((path) => {
     const service = serviceOf(path)
     const { removed, added } = tables[path]!
-    return [...removed, ...added].map((row) => ({ service, table: path.slice(service.length + 1), row }))
+    return [...removed, ...added].map((row) => ({
+      service,
+      table: path.slice(service.length + 1),
+      row,
+      isInserted: removed.length === 0,
+    }))
   })
   const requests = profile.stepsOf(label).filter(({ kind }) => kind !== 'response')
   const written = unique(requests.flatMap(({ writtenData }) => writtenData))
@@ -74,6 +89,22 @@ function footprint(profile: Profile, label: string): Footprint {
     requests.filter(({ effect, writtenData }) => effect === 'commit' && writtenData.includes(table)).length > 1
   const changedWithoutStep = changedData.filter((table) => !written.includes(table))
   return { rows, wholeTables: [...written.filter(isUnpredictable), ...changedWithoutStep] }
+}
+
+/** Serial runs in new worlds all get the same new ids, but two calls in one world never do. */
+function withOtherIds({ rows, wholeTables }: Footprint, idPaths: ReadonlySet<string>): Footprint {
+  const { firstId, spacing, count } = ID_RANGES
+  const isIssued = (id: number): boolean => id >= firstId && id < firstId + spacing * count
+  const renumber = (changed: ChangedRow): ChangedRow => {
+    const { service, table, row } = changed
+    const columns = Object.entries(row).map(([column, value]) => {
+      const isNewId = idPaths.has(`${service}/${table}.${column}`) && isIssued(Number(value))
+      return [column, isNewId ? Number(value) + spacing / 2 : value] as const
+    })
+    return { ...changed, row: Object.fromEntries(columns) }
+  }
+  // A row that existed before keeps its ids, however large they are.
+  return { rows: rows.map((changed) => (changed.isInserted ? renumber(changed) : changed)), wholeTables }
 }
 
 function partWrittenBy(step: ProfiledStep, { rows, wholeTables }: Footprint): Footprint {

@@ -5,13 +5,13 @@ import { unique } from '../data/lists.ts'
 import { isProgram } from '../data/spec.ts'
 import type { Target, Trial } from '../data/trial.ts'
 import type { Profile } from '../learn/profile.ts'
-import { isTried, triesReads } from './steps.ts'
+import { isTried, readsInTransactions, triesReads } from './steps.ts'
 
 /** Outlasts the idle timeouts of pools, after which a pending timer suggests a retry. */
 const RECOVERY_MS = 15_000
 
 /** `isSpread`: a retry goes to another replica. */
-export function faultTrials(profile: Profile, label: string, isSpread: boolean): readonly Trial[] {
+export function faultTrials(profile: Profile, label: string, isSpread: boolean, prunes: boolean): readonly Trial[] {
   const { spec, idle } = profile
   const laterWaitMs = profile.waitMs([label])
   // A background job may repair the damage, or cause it, at any time.
@@ -33,10 +33,12 @@ export function faultTrials(profile: Profile, label: string, isSpread: boolean):
   const calls = requests.filter(({ to }) => isProgram(spec, to))
   const commits = steps.filter(({ kind, effect }) => kind !== 'request' && effect === 'commit')
   const begin = requests.find(({ form }) => form === 'begin')
+  const redundant = readsInTransactions(prunes ? profile.stepsOf(label).filter(({ kind }) => kind === 'request') : [])
+  const lost = requests.filter((step) => isWrite(step) || (triesReads(profile, label) && !redundant.has(step)))
   const retry: Trial = { kind: 'retry', operations: [label, label], waitMs, isSpread }
   return [
     ...(spec.operations[label]!.isRetryable ? [retry, { ...retry, gapMs: Math.min(RECOVERY_MS, laterWaitMs) }] : []),
-    ...trialsAt('lose', [...(triesReads(profile, label) ? requests : requests.filter(isWrite)), ...calls]),
+    ...trialsAt('lose', [...lost, ...calls]),
     ...trialsAt(
       'lose',
       commits.filter(({ kind }) => kind === 'response'),

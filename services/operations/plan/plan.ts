@@ -1,4 +1,5 @@
 import type { ServiceOptions } from '../../script/types.ts'
+import type { Origin } from '../data/masks.ts'
 import type { Derivations } from '../data/spec.ts'
 import type { Trial } from '../data/trial.ts'
 import { type Memory, sharesMemory } from '../learn/memory.ts'
@@ -18,11 +19,16 @@ export interface Plan {
   readonly units: readonly (readonly Trial[])[]
   /** The pairs of operations that cannot affect each other. */
   readonly skippedPairs: readonly Pair[]
-  /** The races that only a comparison by table would add. */
+  /** The trials that `prune: false` would add. */
   readonly prunedTrials: number
 }
 
-export function planTrials(profile: Profile, derivations: Derivations, memory: Memory): Plan {
+export function planTrials(
+  profile: Profile,
+  derivations: Derivations,
+  memory: Memory,
+  origins: readonly Origin[] = [],
+): Plan {
   const { spec, observations } = profile
   const own = profile.labels.filter((label) => derivations[label] === undefined)
   const hasReplicas = Object.values(spec.services).some((service) => ((service as ServiceOptions).replicas ?? 1) > 1)
@@ -43,16 +49,18 @@ export function planTrials(profile: Profile, derivations: Derivations, memory: M
   const byTable = tableConflicts(profile)
   const anyMemory: Memory = memory.kind === 'some' ? { ...memory, dirty: own } : memory
   const unpruned = pairs.map((pair) => racesOf(pair, byTable, anyMemory))
-  const byRow = rowConflicts(profile)
+  const byRow = rowConflicts(profile, origins)
   const races = spec.prune ? pairs.map((pair) => racesOf(pair, byRow, memory)) : unpruned
 
   const withBackground = own.map((label) => (spec.operations[label]!.isRead ? [] : backgroundTrials(profile, label)))
   const alone = own.map((label, index) => [
-    ...faultTrials(profile, label, hasReplicas),
+    ...faultTrials(profile, label, hasReplicas, spec.prune),
     ...delayTrials(profile, label),
     ...withBackground[index]!,
   ])
   const lateCalls = own.filter((_, index) => withBackground[index]!.length > 0 || observations.hasPendingWork)
+  const faultCount = (prunes: boolean): number =>
+    own.flatMap((label) => faultTrials(profile, label, hasReplicas, prunes)).length
   const hasKills = alone.some((trials) => trials.some(({ kind }) => kind === 'kill'))
   return {
     references: [
@@ -65,6 +73,7 @@ export function planTrials(profile: Profile, derivations: Derivations, memory: M
       ({ length }) => length > 0,
     ),
     skippedPairs: pairs.filter((_, index) => races[index]!.length === 0),
-    prunedTrials: Math.max(0, unpruned.flat().length - races.flat().length),
+    prunedTrials:
+      Math.max(0, unpruned.flat().length - races.flat().length) + faultCount(false) - faultCount(spec.prune),
   }
 }

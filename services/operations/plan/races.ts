@@ -52,8 +52,11 @@ function holdsOf(
   conflicts: Conflicts | undefined,
 ): readonly ProfiledStep[] {
   const sharesMemory = conflicts === undefined
-  const holdsReads = triesReads(profile, first) || profile.spec.operations[first]!.isRead
-  const steps = profile.stepsOf(first)
+  const { isRead } = profile.spec.operations[first]!
+  const holdsReads = triesReads(profile, first) || isRead
+  const all = profile.stepsOf(first)
+  const endsWithWrites = !isRead && conflicts?.includesFinalReads === false
+  const steps = endsWithWrites ? all.slice(0, all.map(isWrite).lastIndexOf(true) + 1) : all
   const holds: ProfiledStep[] = []
   let hasConflicted = sharesMemory
   let hasCommitted = false

@@ -1,4 +1,5 @@
 /** Which steps of an operation are worth a trial. None of this depends on the other operations of a test. */
+import { groupBy } from '../data/lists.ts'
 import type { Profile, ProfiledStep } from '../learn/profile.ts'
 
 /** A step in a loop is tried at its first occurrences and its last one. */
@@ -12,4 +13,19 @@ export function isTried({ target, isLast }: ProfiledStep): boolean {
 
 export function triesReads(profile: Profile, label: string): boolean {
   return profile.stepsOf(label).filter(({ kind }) => kind !== 'response').length <= FEW_STEPS
+}
+
+/** The reads between the start of a transaction and its last write. A lost connection there ends it like one at a write. */
+export function readsInTransactions(requests: readonly ProfiledStep[]): ReadonlySet<ProfiledStep> {
+  const found = new Set<ProfiledStep>()
+  for (const steps of groupBy(requests, ({ connection }) => connection).values()) {
+    let reads: ProfiledStep[] | undefined
+    for (const step of steps) {
+      if (step.form === 'begin') reads = []
+      else if (step.effect === 'read') reads?.push(step)
+      else if (step.effect === 'write') for (const read of reads ?? []) found.add(read)
+      else reads = undefined
+    }
+  }
+  return found
 }

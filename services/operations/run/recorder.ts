@@ -10,7 +10,7 @@ import type { ScriptRun } from '../../script/script-run.ts'
 import { TEST_NODE } from '../../script/service-plan.ts'
 import { isWrite, type Step } from '../../script/step.ts'
 import { argumentsOf } from '../data/arguments.ts'
-import { distinct } from '../data/lists.ts'
+import { distinct, unique } from '../data/lists.ts'
 import { OBSERVED } from '../data/paths.ts'
 import {
   type CallResult,
@@ -107,10 +107,24 @@ export class Recorder {
 
   /** What has been recorded so far. Call it after `read`, when the servers have reported what each step did. */
   recorded(): Recorded {
+    const links = new Map(unique(this.seen.map(({ step }) => step.message?.link)).map((link, index) => [link, index]))
     const steps = this.seen.map(({ step, atMs }): SeenStep => {
       const { id, kind, from, to, request, message } = step
       const { key, form, expiresMs } = request
-      return { id, kind, from, to, key, form, expiresMs, ...accessOf(step), sizeBytes: message?.sizeBytes ?? 0, atMs }
+      const connection = links.get(message?.link)!
+      return {
+        id,
+        kind,
+        from,
+        to,
+        key,
+        form,
+        expiresMs,
+        connection,
+        ...accessOf(step),
+        sizeBytes: message?.sizeBytes ?? 0,
+        atMs,
+      }
     })
     const writes = steps.filter((step) => isWrite(step) && step.from !== TEST_NODE)
     return {

@@ -60,16 +60,19 @@ export class Scheduler {
   }
 
   /** Returns the results in order, without those that a stop has prevented. `progressAt` gets the number that are done. */
-  *run(trials: readonly Trial[], progressAt: (done: number) => string): Planning<readonly TrialResult[]> {
+  *run(
+    trials: readonly Trial[],
+    progressAt: (done: number, isRepeating: boolean) => string,
+  ): Planning<readonly TrialResult[]> {
     const done = new Map<Trial, TrialResult>()
     const byReset = groupBy(trials, (trial) => this.resetOf(trial))
     let batches = [...byReset].flatMap(([reset, some]) => this.batchesOf(some, reset))
-    while (batches.length > 0) {
+    for (let round = 0; batches.length > 0; round++) {
       const current = batches
       let started = done.size
       const runs = yield* this.worlds.runUnlessStopped(
         current.map((batch) => this.experimentOf(batch)),
-        (index) => ({ progress: progressAt((started += current[index - 1]?.trials.length ?? 0)) }),
+        (index) => ({ progress: progressAt((started += current[index - 1]?.trials.length ?? 0), round > 0) }),
       )
       batches = current.flatMap((batch, index) => (runs[index] ? this.accept(batch, runs[index], done) : []))
     }

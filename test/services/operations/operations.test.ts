@@ -1,7 +1,14 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
-import { checkOperations, type SimulationSummary } from '../../../runner/testing/index.ts'
+import { planRun } from '../../../explore/plan/plan-run.ts'
+import { executeRun } from '../../../explore/run/run.ts'
+import { SweepMerge, type SweepRequest } from '../../../explore/sweep/sweep.ts'
+import { outsidePromises } from '../../../programs/host/microtasks.ts'
+import { finiteSweep } from '../../../runner/sweep/directed.ts'
+import { checkOperations, defineOperations, type SimulationSummary } from '../../../runner/testing/index.ts'
+import { partOf } from '../../../runner/vitest/simulate.ts'
+import type { Experiment } from '../../../services/operations/data/trial.ts'
 import { reportOf, useTemporaryReports } from '../script/support.ts'
 
 const post = (path: string) => () => fetch(`http://api${path}`, { method: 'POST' })
@@ -79,6 +86,34 @@ test('an operation marked `read: true` passes without changing any state', async
   expect(await reportOf(check({ operations: both }, 'yes'))).toBe('it passed')
 })
 
+test('an operation that cannot be checked does not hide the finding of another', async () => {
+  const report = await reportOf(check({ operations: { typo: post('/typo'), book: operations.book } }))
+  expect(report).toMatch(/1\. race: book \|\| book.*typo fails on its own/)
+})
+
+test('a search that is stopped reports its findings, and the trials that it has not run', async () => {
+  const scenario = defineOperations({
+    name: 'stopped',
+    services: { api: { run: './apps/tickets.mjs' } },
+    operations: { book: operations.book, claim: post('/claim') },
+    observe: post('/state'),
+  })
+  let trialsBegun = 0
+  const run = async (request: SweepRequest, seed: number) => {
+    const plan = planRun(scenario, seed, scenario.defaults, request)
+    if ((plan.script!.experiment as Experiment).trials[0]!.kind === 'race') trialsBegun++
+    return partOf(await outsidePromises(() => executeRun(scenario, plan)), seed, plan)
+  }
+  const merge = new SweepMerge(scenario, scenario.defaults)
+  const announced: string[] = []
+  const job = { scenario, request: { settings: scenario.defaults }, range: { firstSeed: 1, runs: 1 }, parallel: 1, run }
+  await finiteSweep({ ...job, isInterrupted: () => trialsBegun > 0, announce: (text) => announced.push(text) }, merge)
+  const { failures, coverage } = merge.totals()
+  expect(announced).toEqual([expect.stringContaining('race: book || book')])
+  expect(failures.map(({ violation }) => violation.finding!.id)).toEqual(['race: book || book'])
+  expect(coverage!.operations!.unknown).toMatchObject([{ kind: 'stopped', untried: 2, operations: ['claim', 'book'] }])
+})
+
 test.each<[RegExp, Parameters<typeof check>[0]]>([
   [/unknown: a fails on its own.*500/, { operations: { a: post('/typo') } }],
   [/unknown: a has no visible effect/, { operations: { a: post('/state') } }],
@@ -89,6 +124,7 @@ test.each<[RegExp, Parameters<typeof check>[0]]>([
   [/VIOLATED.*no cart/, { setup: () => Promise.reject(new Error('no cart')) }],
   [/lost: a.*killed at the response to test/, { operations: { a: post('/queue') } }],
   [/both get the response of the first/, { operations: { a: post('/claim') } }],
+  [/unknown: the check was stopped before/, { timeBudget: 1e-6 }],
   [/did you mean bank/, { fakes: ['bnak'] }],
   [/1 to 500 operations/, { operations: {} }],
 ])('a buggy service or invalid configuration fails with an explanation (case %#)', async (message, options) => {

@@ -134,3 +134,18 @@ test('petrel run spreads the trials over workers, and petrel replay repeats a fi
   const replay = petrel(folder, ['replay', /petrel replay (\S+)/.exec(stdout)![1]!])
   expect(replay).toMatchObject({ status: 1, stdout: expect.stringContaining('takes effect more than once') })
 })
+
+test('two shards together find what one process finds', () => {
+  const folder = operationsProject()
+  const idsIn = (text: string) =>
+    text
+      .match(/^\d+\. .*/gm)
+      ?.map((line) => line.replace(/^\S+ /, ''))
+      .sort()
+  for (const index of [1, 2])
+    petrel(folder, ['run', '--shard', `${index}/2`, '--json', '--output-file', `${index}.json`])
+  const [merged, whole] = [petrel(folder, ['merge', '1.json', '2.json']), petrel(folder, ['run'])]
+  expect([merged.status, idsIn(merged.stdout)]).toEqual([1, idsIn(whole.stdout)])
+  expect(/in \d+ trials/.exec(merged.stdout)![0]).toBe(/in \d+ trials/.exec(whole.stdout)![0])
+  expect(whole.stderr).toContain('payment: found repeated: pay.')
+})
