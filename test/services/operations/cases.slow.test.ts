@@ -1,0 +1,169 @@
+import { describe, expect, test } from 'vitest'
+import { postgres } from '../../../runner/testing/index.ts'
+import { POSTGRES_BINS } from '../../support/databases.ts'
+import { EXTENDED, sample } from '../../support/extended.ts'
+import { useTemporaryReports } from '../script/support.ts'
+import { check, checkCase, HAS_DATABASES, offeredIn, pathOf } from './support/cases.ts'
+
+useTemporaryReports()
+
+/** The case, a finding of its bug, and the findings of the real bugs that its fix leaves. */
+type Bug = [name: string, finding: string, remaining?: string[]]
+
+const BUGS: Bug[] = [
+  ['masked/big-number', 'race: upload || upload'],
+  ['masked/idle-column', 'race: topUp || topUp'],
+  ['masked/next-slot', 'race: book || book'],
+  ['masked/one-time-code', 'race: redeem || redeem'],
+  ['masked/random-column', 'race: spend || spend'],
+  ['masked/refused-but-done', 'half done: pay'],
+  ['masked/refused-writes', 'half done: withdraw'],
+  ['masked/schema-partition-view', 'race: sell || sell'],
+  ['masked/second-database', 'race: call || call', ['half done: call']],
+  ['masked/stale-for-a-day', 'race: reprice || show', ['race: reprice || show']],
+  ['masked/trigger-check', 'race: book || close'],
+  ['masked/ttl-quota', 'race: send || send'],
+  ['masked/wrong-parent', 'race: first || second'],
+  ['real/consent', 'race: consent || consent'],
+  ['real/find-or-create', 'race: create || create'],
+  ['real/not-awaited', 'lost: publish'],
+  ['real/order-cleanup', 'half done: create'],
+  ['real/periodic-vs-finish', 'race: stop || background'],
+  ['real/provision', 'half done: provision', ['race: provision || provision']],
+  ['real/save-all-columns', 'race: update || update'],
+  ['real/startup-row', 'race: start-up'],
+  ['values/extend', 'race: extend || extend'],
+  ['values/slot-from-now', 'race: book || book'],
+  ['effects/attributes', 'race: update || update'],
+  ['effects/enqueue-in-tx', 'race: upload || background'],
+  ['effects/hidden-write', 'repeated: deposit'],
+  ['effects/put-order', 'race: sync || sync'],
+  ['effects/single-use', 'race: reset || reset'],
+  ['effects/webhook-order', 'order: event'],
+]
+const ON_OTHER_STORES: Bug[] = [
+  ['real/bit-list', 'race: revoke || revoke'],
+  ['real/user-and-git', 'half done: create', ['half done: create']],
+]
+
+/** With the options that its report must offer. */
+const CORRECT: [name: string, offered: string[], isFixed?: boolean][] = [
+  ['correct/audit-after', ['ignore']],
+  ['correct/best-effort-mail', ['ignore']],
+  ['correct/cache-aside', []],
+  ['correct/id-kinds', []],
+  ['correct/idempotency-key', []],
+  ['correct/limiter-session', ['ignore']],
+  ['correct/optimistic', []],
+  ['correct/order-numbers', []],
+  ['correct/outbox', ['atLeastOnce', 'ignore']],
+  ['correct/pagination', []],
+  ['correct/pagination', ['ignore'], false],
+  ['correct/queue-202', []],
+  ['correct/reconciler', []],
+  ['correct/reconciler', ['settle'], false],
+  ['correct/saga', ['failureStates', 'compensations']],
+  ['correct/serializable', []],
+  ['correct/serializable', [], false],
+  ['correct/soft-delete', []],
+  ['values/coins', []],
+  ['values/derived', []],
+  ['values/jitter', []],
+]
+
+const { default: PRUNING, schema: PRUNING_SCHEMA } = await import(pathOf('pruning/checks'))
+
+describe.runIf(HAS_DATABASES)('checkOperations', { timeout: 600_000 }, () => {
+  test.for([...sample(BUGS, 1), ...sample(ON_OTHER_STORES, 1)])(
+    '%s has the finding %s, and its fix does not',
+    async ([name, finding, remaining = []]) => {
+      const bug = await checkCase(name, false)
+      expect(bug).toMatchObject({ ids: expect.arrayContaining([finding]) })
+      expect(bug.report).not.toContain('Possibly harmless')
+      const fix = await checkCase(name, true)
+      expect(fix).toMatchObject({ verdict: remaining.length === 0 ? 'PASS' : 'FAIL', ids: remaining })
+    },
+  )
+
+  test.for(sample(CORRECT, 1))('%s passes with the offered options %j', async ([name, offered, isFixed = true]) => {
+    const first = await checkCase(name, isFixed)
+    const options = offeredIn(first.report)
+    expect(Object.keys(options)).toEqual(offered)
+    const { verdict, report } = offered.length === 0 ? first : await checkCase(name, isFixed, options)
+    expect(verdict).toBe('PASS')
+  })
+
+  test.runIf(EXTENDED).for([
+    ['masked/in-memory', { kind: 'memory', service: 'api' }],
+    ['real/digest-mail', { kind: 'later work', path: 'unread' }],
+    ['real/stale-form', { kind: 'last write wins', operation: 'edit' }],
+  ] as const)('%s is a limit that the result names', async ([name, omission]) => {
+    expect((await checkCase(name, false)).summary.operations!.omissions).toContainEqual(omission)
+  })
+
+  // Each trial needs a new world, and the published fix still reads before it writes.
+  test.runIf(EXTENDED)('an operation races with a job that setup has left pending', async () => {
+    expect((await checkCase('real/cancel-vs-worker', false)).ids).toEqual([
+      'race: cancel || background',
+      'race: cancel || start',
+    ])
+  })
+
+  test.runIf(EXTENDED)('the offered known entries accept four bugs, also after a line has moved', async () => {
+    const { report, ids } = await checkCase('stable/shop', false)
+    expect(ids).toHaveLength(4)
+    const known = Array.from(
+      report.matchAll(/known: (.*)/g),
+      ([, list]) => JSON.parse(list!.replaceAll("'", '"')) as string[],
+    ).flat()
+    expect(known.join()).not.toContain('.mjs')
+    expect((await checkCase('stable/shop', false, { known })).verdict).toBe('PASS')
+  })
+
+  test.for(
+    sample(
+      [
+        ['wait', false],
+        ['restart', true],
+      ] as const,
+      1,
+    ),
+  )('a rate limit is met with a %s, and hides no race', async ([remedy, isLong]) => {
+    const { ids, summary } = await checkCase('memory/rate-limit', isLong)
+    expect(ids).toEqual(['race: like || like'])
+    expect(summary.operations!.resetCosts).toEqual([{ kind: 'rate limit', operation: 'like', remedy }])
+  })
+
+  test('a login that expires shortens the worlds, and discards no results', async () => {
+    const { verdict, summary } = await checkCase('memory/short-login', true)
+    expect([verdict, summary.operations!.resetCosts]).toMatchObject([
+      'PASS',
+      [{ kind: 'expiry', operation: 'like', status: 401 }],
+    ])
+  })
+
+  describe('finds the same with and without pruning', () => {
+    test.runIf(EXTENDED).for([
+      ['pruning/caseless', 'race: lower || upper'],
+      ['pruning/exclusion', 'race: first || second'],
+      ['pruning/row-security', 'race: book || close'],
+    ] as const)('in %s', async ([name, finding]) => {
+      const [pruned, whole] = [await checkCase(name, false), await checkCase(name, false, { prune: false })]
+      expect(pruned).toMatchObject({ ids: expect.arrayContaining([finding]) })
+      expect(pruned.ids).toEqual(whole.ids)
+    })
+
+    test.for(sample(Object.keys(PRUNING), 1))('in %s', async (name) => {
+      const { env, ...options } = PRUNING[name]
+      const services = {
+        db: postgres({ schema: PRUNING_SCHEMA, binaries: POSTGRES_BINS[0] }),
+        api: { run: pathOf('pruning/server'), ...(env && { env }) },
+      }
+      const pruned = await check({ services, ...options })
+      expect(pruned.verdict).toBe('FAIL')
+      // With nothing left out, both plans are the same.
+      if (pruned.summary.operations!.prunedTrials > 0)
+        expect(pruned.ids).toEqual((await check({ services, ...options, prune: false })).ids)
+    })
+  })
+})

@@ -1,0 +1,100 @@
+/** Runs the small services in `cases`. Each has a bug, and the variable FIXED removes it. */
+import { fileURLToPath } from 'node:url'
+import {
+  checkOperations,
+  mongodb,
+  mysql,
+  postgres,
+  redis,
+  SimulationFailure,
+  type SimulationSummary,
+} from '../../../../runner/testing/index.ts'
+import { MONGODB_BIN, MYSQL_BINS, POSTGRES_BINS, REDIS_BIN } from '../../../support/databases.ts'
+
+export type Options = Parameters<typeof checkOperations>[0]
+
+export const HAS_DATABASES = POSTGRES_BINS.length > 0 && MYSQL_BINS.length > 0 && REDIS_BIN !== '' && MONGODB_BIN !== ''
+export const pathOf = (name: string) => fileURLToPath(new URL(`../cases/${name}.mjs`, import.meta.url))
+
+export interface Checked {
+  readonly verdict: 'PASS' | 'FAIL' | 'UNKNOWN'
+  /** The ids of all trials that belong to a finding, and not only of those that head one. */
+  readonly ids: readonly string[]
+  readonly report: string
+  readonly summary: SimulationSummary
+}
+
+const request = (method: string) => (path: string, body?: unknown, headers?: Record<string, string>) =>
+  fetch(`http://api:3000${path}`, {
+    method,
+    ...(headers && { headers }),
+    ...(body !== undefined && { body: JSON.stringify(body) }),
+  })
+const post = request('POST')
+const HTTP = {
+  post,
+  get: request('GET'),
+  put: request('PUT'),
+  patch: request('PATCH'),
+  del: request('DELETE'),
+  make: async (...args: Parameters<typeof post>) => (await post(...args)).json(),
+  read: (run: unknown) => ({ run, read: true }),
+  retry: (run: unknown) => ({ run, retryable: true }),
+}
+
+export async function check(options: Options): Promise<Checked> {
+  let summary!: SimulationSummary
+  const error: unknown = await checkOperations({ ...options, onSummary: (given) => (summary = given) }).catch(
+    (thrown) => thrown,
+  )
+  if (error !== undefined && !(error instanceof SimulationFailure)) throw error
+  const report = error?.message ?? ''
+  const heads = Array.from(report.matchAll(/^\d+\. (.*)/gm), ([, id]) => id!)
+  const related = Array.from(report.replaceAll(/\n {5}/g, ' ').matchAll(/same cause: (.*)\.$/gm), ([, ids]) =>
+    ids!.split('; '),
+  )
+  const verdict = error === undefined ? 'PASS' : report.includes('verdict is unknown') ? 'UNKNOWN' : 'FAIL'
+  return { verdict, ids: [...heads, ...related.flat()].sort(), report, summary }
+}
+
+/** `description` is given to a case that builds its service from one. */
+export async function checkCase(
+  name: string,
+  isFixed: boolean,
+  more: Partial<Options> = {},
+  description = {},
+): Promise<Checked> {
+  const { default: spec } = await import(pathOf(name))
+  const { uses = ['pg'], replicas = 2 } = spec
+  const schema = typeof spec.schema === 'function' ? spec.schema(isFixed, description) : spec.schema
+  const [run, env] = [
+    pathOf('service'),
+    { CASE: name, FIXED: isFixed ? '1' : '0', SERVICE: JSON.stringify(description) },
+  ]
+  const services = {
+    api: { run, replicas, env },
+    ...(uses.includes('pg') && { db: postgres({ schema, binaries: POSTGRES_BINS[0], ...spec.db }) }),
+    ...(uses.includes('mysql') && { db: mysql({ schema, binaries: MYSQL_BINS[0] }) }),
+    ...(uses.includes('mongo') && { db: mongodb({ schema, binaries: MONGODB_BIN }) }),
+    ...(uses.includes('redis') && { cache: redis({ binaries: REDIS_BIN }) }),
+    ...(uses.includes('ext') && { ext: { run: pathOf('ext') } }),
+    ...(spec.worker && { worker: { run, env: { ...env, ROLE: 'worker' }, ready: /ready/ } }),
+  }
+  return await check({
+    name: name.replace('/', '-'),
+    services,
+    fakes: services.ext ? ['ext'] : [],
+    ...spec.test(HTTP, description),
+    ...more,
+  })
+}
+
+/** The options that a report offers, apart from `known`. */
+export function offeredIn(report: string): Partial<Options> {
+  const options: Record<string, unknown> = {}
+  for (const [, name, code] of report.matchAll(/: (ignore|atLeastOnce|settle|failureStates|compensations): (.*)/g)) {
+    const value: unknown = JSON.parse(code!.replaceAll("'", '"'))
+    options[name!] = Array.isArray(value) ? [...((options[name!] as string[] | undefined) ?? []), ...value] : value
+  }
+  return options
+}
