@@ -33,6 +33,7 @@ export function benchmarks(histories: string | undefined): readonly Benchmark[] 
     { name: 'programs', run: async () => (await import('./programs/programs.ts')).programs() },
     { name: 'service-express', run: async () => (await import('./programs/services.ts')).service('express') },
     { name: 'service-nestjs', run: async () => (await import('./programs/services.ts')).service('nestjs') },
+    { name: 'operations', run: async () => (await import('./operations/operations.ts')).operations() },
     { name: 'chord-hops', isDrawn: true, run: async () => (await import('./simulation/chord.ts')).chord() },
     {
       name: 'distrisearch',

@@ -22,7 +22,7 @@ export interface PostgresOptions extends DatabaseOptions, SetUpOptions {
   readonly locale?: string | undefined
 }
 
-const PRODUCT: Product = {
+export const PRODUCT: Product = {
   name: 'PostgreSQL',
   servers: ['postgres'],
   tools: ['initdb'],
