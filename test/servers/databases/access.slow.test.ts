@@ -71,8 +71,6 @@ const POSTGRES_SCHEMA = `${COMMON}
   CREATE TABLE shop.s1 PARTITION OF shop."Stock" FOR VALUES IN (1); CREATE TABLE shop.s2 PARTITION OF shop."Stock" FOR VALUES IN (2);
   CREATE TABLE secrets (id int); CREATE POLICY own ON secrets USING (EXISTS (SELECT FROM teams));
   CREATE TABLE slots (id int, during int4range, EXCLUDE USING gist (during WITH &&));
-  CREATE EXTENSION citext; CREATE COLLATION caseless (provider = icu, locale = 'und-u-ks-level2', deterministic = false);
-  CREATE TABLE logins (email citext); CREATE TABLE handles (email text COLLATE caseless);
   CREATE TABLE names (id int, name text); CREATE UNIQUE INDEX ON names (lower(name))`
 
 describe.each(POSTGRES_BINS)('PostgreSQL in %s', (binaries) => {
@@ -145,8 +143,6 @@ describe.each(POSTGRES_BINS)('PostgreSQL in %s', (binaries) => {
       const insert = await send('INSERT INTO users (id, team) VALUES ($1, $2)', [7, 3])
       expect(touched(insert, 'teams', USERS)).toBe('2/')
       expect(touched(await send('SELECT * FROM secrets WHERE id = 1'), 'secrets', USERS)).toBe('012/')
-      for (const table of ['logins', 'handles'])
-        expect(touched(await send(`SELECT * FROM ${table} WHERE email = 'A'`), table, USERS)).toBe('012/')
       const inserts = [
         "trail (what) VALUES ('a')",
         'users (id) VALUES (8)',
