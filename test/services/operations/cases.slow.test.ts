@@ -89,7 +89,7 @@ describe.runIf(HAS_DATABASES)('checkOperations', { timeout: 600_000 }, () => {
     const first = await checkCase(name, isFixed)
     const options = offeredIn(first.report)
     expect(Object.keys(options)).toEqual(offered)
-    const { verdict, report } = offered.length === 0 ? first : await checkCase(name, isFixed, options)
+    const { verdict } = offered.length === 0 ? first : await checkCase(name, isFixed, options)
     expect(verdict).toBe('PASS')
   })
 
