@@ -110,10 +110,10 @@ function command(
   }
 }
 
-/** `changed` overrides the servers' options. */
+/** `changed` overrides a server's options. */
 export function raftKvTopology(
   { settings, operations, choose, timeless = false, timeoutFactor = 1 }: ScenarioInput,
-  changed: Partial<RaftOptions> = {},
+  changed?: (server: NodeId) => Partial<RaftOptions>,
 ): Topology {
   const servers = Array.from({ length: settings.nodes }, (_, place) => `n${place + 1}`)
   const serverTimeoutMs = timeoutFactor * choose('server timeout', [60, 150, 400])
@@ -154,8 +154,9 @@ export function raftKvTopology(
     // Both depend on the time since the last message from a leader.
     preVote: !timeless && !plain,
     checkQuorum: !timeless && !plain,
-    ...changed,
   }
+  const serverOf = (id: NodeId): NodeSpec =>
+    server(id, changed === undefined ? configuration : { ...configuration, ...changed(id) })
   return {
     protocol: raftProtocol(
       choose('client transport', ['datagram', 'datagram', 'datagram', 'stream'] as const),
@@ -163,7 +164,7 @@ export function raftKvTopology(
       dictionary,
     ),
     nodes: [
-      ...servers.map((id) => server(id, configuration)),
+      ...servers.map(serverOf),
       ...Array.from({ length: settings.clients }, (_, place) => client(place, operationsOf(operations, place))),
     ],
     // The cluster can shrink to any three members, which tolerate only one loss.
@@ -181,7 +182,7 @@ export function raftKvTopology(
         timeToRetryMs,
       })
       return [
-        ...(change === 'add' || change === 'replace' ? [server(added, configuration)] : []),
+        ...(change === 'add' || change === 'replace' ? [serverOf(added)] : []),
         { id: `operator${index + 1}`, role: 'operator', machine: () => operator },
       ]
     },

@@ -21,7 +21,6 @@ const MAX_SYNC_MS = 15
 
 const CHOICES = {
   'snapshot after': [5, 15],
-  'bytes of a snapshot at a time': [60, 150],
   'entries behind a snapshot': [0, 0, 5],
   // Plain Raft is disrupted forever by a server that never learns of its removal.
   'leader checks': ['both'],
@@ -95,12 +94,14 @@ export const raftKvOverlaps: Scenario = {
       .map((one) => ({ ...one, input: varied(one.input, random) })),
   topology: (input) => {
     const { choose, settings } = input
-    const topology = raftKvTopology(withChoices(input, CHOICES), {
+    const topology = raftKvTopology(withChoices(input, CHOICES), (server) => ({
+      // A leader with large slices can send a whole snapshot while a follower with small ones still writes its own.
+      snapshotSliceBytes: choose(`bytes of a snapshot at a time on ${server}`, [15, 60, Infinity]),
       maxBytesPerMessage: choose('bytes a message', [200, 32_768]),
       maxWaitingReads: choose('waiting reads', [1, 1_000]),
       maxUncommittedEntries: choose('uncommitted entries', [4, 1_000]),
       unopenedSessions: choose('unopened sessions', [false, true]),
-    })
+    }))
     return withDashboard(topology, serversOf(settings), (_random, serial) => ({
       type: 'Status',
       serial,

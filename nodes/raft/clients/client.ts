@@ -148,8 +148,7 @@ function awaitNext(client: Configuration, state: RaftClientState, ctx: Ctx): voi
 }
 
 function beginNext(client: Configuration, state: RaftClientState, ctx: Ctx): void {
-  const operation = client.operations[state.next++]
-  if (operation !== undefined) begin(client, state, ctx, operation)
+  begin(client, state, ctx, client.operations[state.next++]!)
 }
 
 function begin(client: Configuration, state: RaftClientState, ctx: Ctx, operation: ClientOperation): void {
@@ -205,12 +204,7 @@ function tryAnotherServer(client: Configuration, state: RaftClientState, ctx: Ct
   )
   state.leader = null
   state.redirected = false
-  sendRequest(
-    client,
-    state,
-    ctx,
-    others.length === 0 || state.current === null ? client.servers[0]! : pick(client, ctx, state.current, others),
-  )
+  sendRequest(client, state, ctx, others.length === 0 ? client.servers[0]! : pick(client, ctx, state.current!, others))
 }
 
 function onReply(client: Configuration, state: RaftClientState, ctx: Ctx, from: NodeId, reply: ClientReply): void {

@@ -86,12 +86,12 @@ function startRead(raft: Raft, leadership: Leadership, read: Omit<Read, 'index' 
   confirmReads(raft, leadership)
 }
 
-/** Releases reads whose round a majority has acknowledged. Starts a round if one is needed and none is in flight. */
+/** Releases the waiting reads whose round a majority has acknowledged. Starts a round if needed and none is in flight. */
 export function confirmReads(raft: Raft, leadership: Leadership): void {
   const { ctx } = raft
   const { reads } = leadership
   let confirmed = confirmedRound(raft, leadership)
-  const lastRound = reads[reads.length - 1]?.round ?? 0
+  const lastRound = reads[reads.length - 1]!.round
   if (lastRound > leadership.round && confirmed === leadership.round) {
     broadcastAppendEntries(raft, leadership)
     confirmed = confirmedRound(raft, leadership)
