@@ -1,4 +1,5 @@
 /** Presents a check of operations as a scenario, so that test runners, workers and replays treat it like any other. */
+import type { OperationFinding } from '../../checks/operation-results.ts'
 import type { DirectedRuns, ScriptPlan, SearchControl } from '../../explore/scenario/directed-search.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { violationOf } from '../../reports/operations/finding.ts'
@@ -33,18 +34,14 @@ import type { OperationsSetup } from './types.ts'
 export function operationsScenario(name: string, setup: OperationsSetup<unknown>, testFile: string): Scenario {
   const spec = specOf(setup)
   const userCode = Object.values(spec.operations)[0]!.run
-  const base = scriptScenario(name, { services: spec.services }, (sim, run) => body(spec, sim, run), testFile, userCode)
-  checkFakes(spec)
-
-  const replays = new Map<string, Evidence>()
-  const withEvidence = (script: ScriptPlan | undefined): ScriptPlan | undefined => {
-    if (script?.experiment === undefined) return script
-    const experiment = experimentOf(script.experiment)
-    if (experiment.confirms === undefined || script.cached !== undefined) return script
-    const key = JSON.stringify(experiment)
-    if (!replays.has(key)) replays.set(key, evidenceFor(scenario, spec, experiment))
-    return { experiment, cached: replays.get(key) }
+  const body = async (sim: Simulation, run: ScriptRun): Promise<void> => {
+    const { lesson, finding } = await runTrials(spec, experimentFor(spec, run), sim, run)
+    if (finding !== undefined) run.fail(violationOf(finding))
+    run.lesson = lesson
+    run.isOver = true
   }
+  const base = scriptScenario(name, { services: spec.services }, body, testFile, userCode)
+  checkFakes(spec)
   const scenario: Scenario = {
     ...base,
     about: `A check of the operations ${Object.keys(setup.operations).join(', ')}`,
@@ -53,13 +50,40 @@ export function operationsScenario(name: string, setup: OperationsSetup<unknown>
       isFinite: true,
       timeBudgetMs: setup.timeBudget === undefined ? undefined : toMs(setup.timeBudget),
     },
+  }
+  return withExperiments(scenario, {
+    specOf: () => spec,
+    prepare: (run) => prepareWorld(run, experimentFor(spec, run)),
+  })
+}
+
+interface ExperimentHooks {
+  /** The options of the check to which an experiment belongs. */
+  readonly specOf: (experiment: Experiment) => Spec
+  /** Called before the world starts. */
+  readonly prepare: (run: ScriptRun) => void
+}
+
+/** Prepares each world of a script scenario, and gives a replayed finding the serial runs that its token lacks. */
+export function withExperiments(base: Scenario, hooks: ExperimentHooks): Scenario {
+  const replays = new Map<string, Evidence>()
+  const withEvidence = (script: ScriptPlan | undefined): ScriptPlan | undefined => {
+    if (script?.experiment === undefined) return script
+    const experiment = experimentOf(script.experiment)
+    if (experiment.confirms === undefined || script.cached !== undefined) return script
+    const key = JSON.stringify(experiment)
+    if (!replays.has(key)) replays.set(key, evidenceFor(scenario, hooks.specOf(experiment), experiment))
+    return { experiment, cached: replays.get(key) }
+  }
+  const scenario: Scenario = {
+    ...base,
     topology: (input) => {
       const topology = base.topology(input)
       return {
         ...topology,
         direct: (world, script) => {
           const run = topology.direct!(world, withEvidence(script)) as ScriptRun
-          prepareWorld(run, experimentFor(spec, run))
+          hooks.prepare(run)
           return run
         },
       }
@@ -80,8 +104,13 @@ function experimentFor({ operations }: Spec, { script }: ScriptRun): Experiment 
   )
 }
 
-async function body(spec: Spec, sim: Simulation, run: ScriptRun): Promise<void> {
-  const experiment = experimentFor(spec, run)
+/** Carries out an experiment. One that confirms a finding also returns what it has found. */
+export async function runTrials(
+  spec: Spec,
+  experiment: Experiment,
+  sim: Simulation,
+  run: ScriptRun,
+): Promise<{ lesson: ExperimentResult; finding: OperationFinding | undefined }> {
   const { confirms, variation } = experiment
   let lesson: ExperimentResult
   try {
@@ -91,20 +120,23 @@ async function body(spec: Spec, sim: Simulation, run: ScriptRun): Promise<void> 
     if (!mayBreakSetup(variation)) throw error
     lesson = { start: undefined, results: [], checks: [], costs: [] }
   }
-  const isConfirmed =
-    confirms !== undefined && failIfAnomalous(specFor(spec, experiment), run, confirms, lesson.results[0]!)
-  run.lesson = { ...lesson, isConfirmed } satisfies ExperimentResult
-  run.isOver = true
+  const finding = confirms && findingIn(specFor(spec, experiment), run, confirms, lesson.results[0]!)
+  const isConfirmed = finding !== undefined && finding.id === confirms!.finding
+  return { lesson: { ...lesson, isConfirmed }, finding }
 }
 
-/** Returns true if the trial shows the expected finding. Another one fails the run too. */
-function failIfAnomalous(spec: Spec, run: ScriptRun, { finding, excuses }: Confirmation, result: TrialResult): boolean {
+/** The expected finding if the trial shows it, or else any other. */
+function findingIn(
+  spec: Spec,
+  run: ScriptRun,
+  { finding, excuses }: Confirmation,
+  result: TrialResult,
+): OperationFinding | undefined {
   const { references, origins, facts } = run.script!.cached as Evidence
   const { anomalies } = judge(result, new SerialRuns(spec, { origins, excuses }, references))
   const open = anomalies.filter((anomaly) => acceptingEntry(spec, anomaly) === undefined)
   const expected = open.find((anomaly) => idOf(spec, anomaly) === finding)
   const anomaly = expected ?? open[0]
-  if (anomaly !== undefined) run.fail(violationOf(findingOf(spec, anomaly, expected && facts)))
-  else if (hasMissed(result)) run.world.scheduler.missed++
-  return expected !== undefined
+  if (anomaly === undefined && hasMissed(result)) run.world.scheduler.missed++
+  return anomaly && findingOf(spec, anomaly, expected && facts)
 }

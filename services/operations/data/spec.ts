@@ -28,6 +28,8 @@ export interface Spec
   /** By the label that trials use. The first request of an operation has the operation's name as its label. */
   readonly operations: Readonly<Record<string, Operation>>
   readonly settleMs: number
+  /** Limits the plan, because other checks cover the rest: the labels to try on their own, and the pairs to race. */
+  readonly scope?: { readonly alone: readonly string[]; readonly pairs: readonly (readonly [string, string])[] }
 }
 
 /** The requests that Petrel has derived, by label. */

@@ -43,8 +43,11 @@ export function planTrials(
     const trials = raceTrials(profile, a, b, isShared ? undefined : conflicts)
     return hasReplicas ? [...trials, ...trials.map((trial) => ({ ...trial, isSpread: true }))] : trials
   }
-  const selfPairs = profile.labels.map((label): Pair => [originalOf(label), label])
-  const otherPairs = own.flatMap((a, index) => own.slice(index + 1).map((b): Pair => [a, b]))
+  const isTriedAlone = (label: string): boolean => spec.scope?.alone.includes(originalOf(label)) ?? true
+  const isInScope = ([a, b]: Pair): boolean =>
+    spec.scope?.pairs.some((pair) => pair.includes(a) && pair.includes(b)) ?? true
+  const selfPairs = profile.labels.filter(isTriedAlone).map((label): Pair => [originalOf(label), label])
+  const otherPairs = own.flatMap((a, index) => own.slice(index + 1).map((b): Pair => [a, b])).filter(isInScope)
   const pairs = [...selfPairs, ...otherPairs]
   const byTable = tableConflicts(profile)
   const anyMemory: Memory = memory.kind === 'some' ? { ...memory, dirty: own } : memory
@@ -52,15 +55,18 @@ export function planTrials(
   const byRow = rowConflicts(profile, origins)
   const races = spec.prune ? pairs.map((pair) => racesOf(pair, byRow, memory)) : unpruned
 
-  const withBackground = own.map((label) => (spec.operations[label]!.isRead ? [] : backgroundTrials(profile, label)))
-  const alone = own.map((label, index) => [
+  const singles = own.filter(isTriedAlone)
+  const withBackground = singles.map((label) =>
+    spec.operations[label]!.isRead ? [] : backgroundTrials(profile, label),
+  )
+  const alone = singles.map((label, index) => [
     ...faultTrials(profile, label, hasReplicas, spec.prune),
     ...delayTrials(profile, label),
     ...withBackground[index]!,
   ])
-  const lateCalls = own.filter((_, index) => withBackground[index]!.length > 0 || observations.hasPendingWork)
+  const lateCalls = observations.hasPendingWork ? own : singles.filter((_, index) => withBackground[index]!.length > 0)
   const faultCount = (prunes: boolean): number =>
-    own.flatMap((label) => faultTrials(profile, label, hasReplicas, prunes)).length
+    singles.flatMap((label) => faultTrials(profile, label, hasReplicas, prunes)).length
   const hasKills = alone.some((trials) => trials.some(({ kind }) => kind === 'kill'))
   return {
     references: [

@@ -1,4 +1,5 @@
 /** The body of one run: `setup`, then trials with a reset between them. */
+import { EPOCH_MS } from '../../../sim/node/clock.ts'
 import { listOf, mustPass, oneOf } from '../../../sim/validation/checked.ts'
 import type { ScriptRun } from '../../script/script-run.ts'
 import type { Simulation } from '../../script/types.ts'
@@ -45,10 +46,9 @@ export async function runExperiment(
   await varyAfterSetup(run, variation)
   const stores = new Stores(run, spec)
   const digest = await stores.begin(variation.ids ?? 0)
-  const migratedMs = worldStartMs - (variation.clock ?? 0)
   const setupPeriods: Period[] = [
     [worldStartMs, Date.now()],
-    [migratedMs + MIGRATION[0], migratedMs + MIGRATION[1]],
+    [EPOCH_MS + MIGRATION[0], EPOCH_MS + MIGRATION[1]],
   ]
 
   const outcome = await new TrialSequence({ run, sim, spec, stores, context, setupPeriods }, experiment).execute()
