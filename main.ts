@@ -17,6 +17,7 @@ import { addCluster } from './commands/cluster/cluster-options.ts'
 import { addChaos } from './commands/chaos/chaos-options.ts'
 import { addBench } from './bench/options.ts'
 import { addInit } from './commands/init-options.ts'
+import { addRecord } from './commands/record/record-options.ts'
 import { addMaelstrom } from './commands/maelstrom/maelstrom-options.ts'
 import { addLab } from './commands/lab/lab-options.ts'
 import { addMaelstromTest } from './commands/maelstrom/maelstrom-test-options.ts'
@@ -77,6 +78,9 @@ function addCommands(program: Command): void {
     refuseBounds(options)
     return end((await import('./commands/run/run.ts')).runCommand(scenarios, options))
   })
+  addRecord(program).action(async (command, options) =>
+    end((await import('./commands/record/record.ts')).recordCommand(command, options)),
+  )
   addList(program).action(async (options) => end((await import('./commands/list.ts')).listCommand(options)))
   addLearn(program).action(async (lesson, options) =>
     end((await import('./commands/learn/learn.ts')).learnCommand(lesson, options)),

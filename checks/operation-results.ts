@@ -2,6 +2,7 @@
  * What `checkOperations` finds, as plain data. `reports/operations` turns it into sentences. A path names data as the
  * options do: `orders`, `orders.status` or `bank/POST /charges`.
  */
+import type { FindingJourney } from './journey-results.ts'
 
 /** The kinds of finding, worst first. */
 export const OPERATION_CHECKS = ['repeated', 'lost', 'race', 'order', 'half done', 'crash', 'stuck'] as const
@@ -151,6 +152,8 @@ export interface OperationFinding {
   readonly isPossiblyHarmless: boolean
   /** The entries of `known` that accept exactly this finding. */
   readonly known: readonly string[]
+  /** Set by `checkJourneys`. */
+  readonly journey?: FindingJourney
 }
 
 /** Something that a check did not compare or try. */

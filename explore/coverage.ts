@@ -1,4 +1,5 @@
 import { counted } from '../checks/judges/finding.ts'
+import type { JourneysResult } from '../checks/journey-results.ts'
 import type { OperationsResult } from '../checks/operation-results.ts'
 import type { Facts } from './scenario/directed-search.ts'
 
@@ -22,6 +23,8 @@ export interface SimulationSummary {
   readonly warnings: readonly string[]
   /** For `checkOperations`: its trials, and what it did not compare. */
   readonly operations?: OperationsResult
+  /** For `checkJourneys`: the routes that it checked, and the journeys that no longer replay. */
+  readonly journeys?: JourneysResult
 }
 
 /**
@@ -34,7 +37,7 @@ export type FactKind =
   | 'status' | 'server' | 'called' | 'exit' | 'unprovoked exit' | 'timer'
   | 'window' | 'target' | 'succeeded' | 'refused' | 'watched' | 'examined' | 'status read' | 'requests read'
   | 'matched' | 'unmatched' | 'swallowed' | 'known' | 'notice' | 'warning' | 'unknown' | 'complete'
-  | 'operations'
+  | 'operations' | 'journeys'
 
 const SEPARATOR = '\u001f'
 const MAX_EXAMPLES = 3
@@ -77,6 +80,7 @@ export class Coverage {
   summary(): SimulationSummary {
     const writes = new Set([...this.list('write'), ...this.list('late write')].map(([step]) => step))
     const operations = this.list('operations').map(([json]) => JSON.parse(json) as OperationsResult)
+    const journeys = this.list('journeys')[0]?.[0]
     return {
       runs: this.runs,
       faults: { tried: this.count('tried'), possible: Number(this.list('possible')[0]?.[0] ?? 0) },
@@ -100,6 +104,7 @@ export class Coverage {
       notes: this.list('notice').map(([notice]) => notice),
       warnings: this.warnings(),
       ...(operations.length > 0 && { operations: operations.reduce(joinShards) }),
+      ...(journeys !== undefined && { journeys: JSON.parse(journeys) as JourneysResult }),
     }
   }
 

@@ -5,7 +5,9 @@ import { runInThisContext } from 'node:vm'
 const isSandboxed = runInThisContext('globalThis') !== globalThis
 
 export const {
+  checkJourneys,
   checkOperations,
+  defineJourneys,
   defineOperations,
   defineSimulation,
   mongodb,

@@ -1,6 +1,7 @@
 /** Words one finding of `checkOperations`. */
 import type { ArgumentEdit, CallSummary, FindingTrial, OperationFinding } from '../../checks/operation-results.ts'
 import type { Violation } from '../../checks/verdict.ts'
+import { journeyLines } from '../journeys/finding.ts'
 import { differenceText, pathText, withoutCredentials } from './differences.ts'
 import { offersOf } from './hints.ts'
 import { crashText, literal } from './words.ts'
@@ -73,6 +74,7 @@ export function explanationOf(finding: OperationFinding): readonly string[] {
   const otherPaths = related.paths.filter((path) => !ownPaths.has(path)).slice(0, MAX_DIFFERENCES)
   const source = trial.step?.source === undefined ? '' : ` (${trial.step.source})`
   const all = [
+    ...(finding.journey === undefined ? [] : journeyLines(finding.journey)),
     `When: ${circumstancesOf(trial)}${source}`,
     ...Object.entries(trial.edits).map(([label, edit]) => `${label} is the same request ${editText(edit)}`),
     `Responses: ${callsText(trial.calls)}${serialCalls ? `. Nearest serial run: ${callsText(serialCalls)}` : ''}`,

@@ -8,7 +8,17 @@ export type {
   OperationsSetup,
 } from '../../services/operations/types.ts'
 export type { OperationFinding, OperationsResult } from '../../checks/operation-results.ts'
-export { checkOperations, defineOperations, defineSimulation, simulation, type RunOptions } from './simulation.ts'
+export type { JourneysSetup } from '../../services/journeys/check/types.ts'
+export type { JourneysResult } from '../../checks/journey-results.ts'
+export {
+  checkJourneys,
+  checkOperations,
+  defineJourneys,
+  defineOperations,
+  defineSimulation,
+  simulation,
+  type RunOptions,
+} from './simulation.ts'
 export { mongodb, type MongodbOptions } from '../../servers/databases/mongodb/mongodb.ts'
 export { mysql, type MysqlOptions } from '../../servers/databases/mysql/mysql.ts'
 export { postgres, type PostgresOptions } from '../../servers/databases/postgres/postgres.ts'

@@ -4,6 +4,8 @@ import { isRegExp } from 'node:util/types'
 import { checkScenario, someProperties } from '../../explore/scenario/checked-scenario.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import type { SimulationSummary } from '../../explore/coverage.ts'
+import { JOURNEYS_FIELDS, journeysScenario } from '../../services/journeys/check/journeys-scenario.ts'
+import type { JourneysSetup } from '../../services/journeys/check/types.ts'
 import { operationsScenario } from '../../services/operations/operations-scenario.ts'
 import { OPERATIONS_FIELDS } from '../../services/operations/options.ts'
 import type { OperationsSetup } from '../../services/operations/types.ts'
@@ -141,6 +143,40 @@ export function defineOperations<Context = undefined>(
     'the options of defineOperations',
   )
   return operationsScenario(setup.name, setup as OperationsSetup<unknown>, fileOf(callSite(defineOperations)))
+}
+
+/**
+ * Like `checkOperations`, but takes the operations and the states in which to try them from the journeys that
+ * `petrel record` has written.
+ */
+export async function checkJourneys<Context = undefined>(
+  options: JourneysSetup<Context> & Pick<RunOptions, 'seed' | 'regressions' | 'onSummary'>,
+): Promise<void> {
+  const site = callSite(checkJourneys)
+  const { required, optional } = JOURNEYS_FIELDS
+  mustPass(
+    record({ required, optional: { name: aText, ...optional, ...CHECK_FIELDS } }),
+    options,
+    'bad-option',
+    'the options of checkJourneys',
+  )
+  const test = currentTest(fileOf(site))
+  const scenario = journeysScenario(options.name ?? nameOf(test), options as JourneysSetup<unknown>, fileOf(site))
+  return runTest({ scenario, options, site, test }, sweepOperations)
+}
+
+/** Creates a scenario from the options of `checkJourneys`, for `petrel.config.ts` or `simulation`. */
+export function defineJourneys<Context = undefined>(
+  setup: JourneysSetup<Context> & { readonly name: string },
+): Scenario {
+  const { required, optional } = JOURNEYS_FIELDS
+  mustPass(
+    record({ required: { name: aText, ...required }, optional }),
+    setup,
+    'bad-option',
+    'the options of defineJourneys',
+  )
+  return journeysScenario(setup.name, setup as JourneysSetup<unknown>, fileOf(callSite(defineJourneys)))
 }
 
 function scenarioOf(name: string, setup: SimulationSetup, body: SimulationBody, site: CallSite): Scenario {

@@ -61,8 +61,17 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
     node: true,
   },
   services: {
-    project: ['services', 'programs', 'reports/operations', 'reports/activity/secrets.ts', 'explore', 'checks', 'sim'],
-    packages: ['dotenv'],
+    project: [
+      'services',
+      'programs',
+      'reports/journeys',
+      'reports/operations',
+      'reports/activity/secrets.ts',
+      'explore',
+      'checks',
+      'sim',
+    ],
+    packages: ['bson', 'dotenv', 'yaml'],
     node: true,
   },
   servers: {
@@ -128,7 +137,7 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
       'sim',
       'index.ts',
     ],
-    packages: ['chalk', 'commander', 'yaml', 'zod'],
+    packages: ['chalk', 'commander', 'dotenv', 'mongodb', 'mysql2/promise', 'pg', 'yaml', 'zod'],
     node: true,
   },
   labs: { project: ['labs'], packages: ['petrel'] },

@@ -1,0 +1,61 @@
+/** What `checkJourneys` covers, as plain data. `reports/journeys` turns it into sentences. */
+
+/** The most likely reason why a request no longer gets its recorded status. */
+export type MismatchCause =
+  | { readonly kind: 'missing secret'; readonly name: string }
+  | { readonly kind: 'missing value'; readonly reference: string }
+  | { readonly kind: 'fixture'; readonly message: string }
+  | { readonly kind: 'crash'; readonly message: string }
+  /** What the simulation noted about a service during the request, such as a host that it could not find. */
+  | { readonly kind: 'notice'; readonly message: string }
+  | { readonly kind: 'stand-in'; readonly names: readonly string[] }
+  | { readonly kind: 'unauthorized' | 'not found' | 'rate limit' | 'server error' | 'now accepted' | 'other' }
+
+/** A journey that no longer replays, with the first request that differs. */
+export interface BrokenJourney {
+  readonly journey: string
+  /** Counts from 1. */
+  readonly position: number
+  readonly route: string
+  readonly recordedStatus: number
+  /** The status or the error, and the beginning of the body. Undefined if the request could not be sent. */
+  readonly response: string | undefined
+  readonly cause: MismatchCause
+}
+
+/** Why a route that may write was not checked. */
+export type UncheckedReason =
+  | 'never succeeded'
+  | 'does not replay'
+  | 'fails alone'
+  | 'no effect'
+  | 'steps missed'
+  | 'not finished'
+
+/** What a check of journeys covered. A route is named like `POST /orders/:id/lines`. */
+export interface JourneysResult {
+  readonly journeys: number
+  readonly requests: number
+  /** The requests that got their recorded status again. */
+  readonly replayed: number
+  /** The states from which races and faults were tried. */
+  readonly states: number
+  readonly checked: readonly string[]
+  readonly unchecked: readonly { readonly route: string; readonly reason: UncheckedReason }[]
+  /** The routes whose method may write, but that changed no data. They count as neither checked nor unchecked. */
+  readonly unchanging: readonly string[]
+  readonly broken: readonly BrokenJourney[]
+  /** The requests that crashed a service in a state in which they were not recorded. */
+  readonly crashes: readonly { readonly route: string; readonly journey: string; readonly message: string }[]
+  /** The routes of the OpenAPI document that no journey has. Undefined without that option. */
+  readonly unreached: readonly string[] | undefined
+}
+
+/** How to reach the state in which a finding shows. */
+export interface FindingJourney {
+  readonly journey: string
+  readonly hasFixture: boolean
+  /** The requests before the state, and those of the finding. `position` counts from 1. */
+  readonly before: readonly { readonly route: string; readonly position: number }[]
+  readonly operations: readonly { readonly label: string; readonly journey: string; readonly position: number }[]
+}

@@ -1,0 +1,137 @@
+import { basename } from 'node:path'
+import { UsageError } from '../../explore/usage-error.ts'
+import { safe } from '../../reports/text/text.ts'
+import { plural } from '../../reports/text/words.ts'
+import { ExitCode } from '../../runner/terminal/exit-code.ts'
+import { warn } from '../../runner/terminal/output.ts'
+import { styleFor } from '../../runner/terminal/style-for.ts'
+import { type Journey, LIMITS } from '../../services/journeys/format/journey.ts'
+import { readLimitedFile } from '../../services/journeys/format/read.ts'
+import { routeNameOf } from '../../services/journeys/format/routes.ts'
+import { parseHar } from '../../services/journeys/import/har.ts'
+import { slugOf } from '../../services/journeys/import/identity.ts'
+import { journeysOf, type Recording } from '../../services/journeys/import/journeys-of.ts'
+import { groupBy, unique } from '../../services/operations/data/lists.ts'
+import { isLoopback, parseDatabaseUrl } from './capture/addresses.ts'
+import type { DatabaseAddress, Problem } from './capture/protocol.ts'
+import { environmentFiles, passwordHashers } from './project.ts'
+import type { RecordOptions } from './record-options.ts'
+import { captureCommand } from './run-command.ts'
+import { saveJourneys } from './save.ts'
+
+/** Later arguments vary, and may be secret. */
+const WORDS_IN_NAME = 3
+
+/** All messages go to standard error, so that standard output is that of the command alone. */
+function say(message: string): void {
+  warn(safe(message, styleFor({})))
+}
+
+export async function recordCommand(command: readonly string[], options: RecordOptions): Promise<number> {
+  const { from, host, database } = options
+  if ((from === undefined) === (command.length === 0))
+    throw new UsageError('bad-option', 'Give either a command, as in petrel record -- npm test, or --from FILE.har.')
+  if (from === undefined && host !== undefined) throw new UsageError('bad-option', '--host applies only to --from.')
+  if (database !== undefined && (from !== undefined || !options.fixtures))
+    throw new UsageError('bad-option', '--database cannot be combined with --from or --no-fixtures.')
+  return from === undefined ? await recordProcesses(command, options) : await importHar(from, options)
+}
+
+export function databasesOf({ database, allowRemoteDatabase, fixtures }: RecordOptions): DatabaseAddress[] | undefined {
+  if (!fixtures) return []
+  return database?.map((url) => {
+    const address = parseDatabaseUrl(url)
+    if (address === undefined)
+      throw new UsageError(
+        'bad-option',
+        '--database needs a postgres://, mysql:// or mongodb:// URL with one host and the name of a database.',
+      )
+    if (!isLoopback(address.host) && allowRemoteDatabase !== true)
+      throw new UsageError('bad-option', remoteText(address.host))
+    return address
+  })
+}
+
+async function recordProcesses(command: readonly string[], options: RecordOptions): Promise<number> {
+  const files = environmentFiles('.')
+  const settings = {
+    databases: databasesOf(options),
+    allowsRemote: options.allowRemoteDatabase === true,
+    environments: files,
+  }
+  const { exitCode, streams, environments, problems } = await captureCommand(command, settings)
+  for (const message of unique(problems.map(problemText))) say(message)
+  if (streams.flat().length === 0) {
+    say(
+      'no requests were recorded. They must reach an HTTP/1 server in a Node.js process that the command starts, which calls such as fastify.inject() bypass.',
+    )
+    return exitCode
+  }
+  if (options.fixtures && problems.length === 0 && !streams.flat().some(({ fixtures }) => fixtures !== undefined))
+    say('no database was seen, so the journeys have no fixtures. If the tests insert rows, pass --database URL.')
+  const words = command.slice(0, WORDS_IN_NAME).map((word) => basename(word))
+  const firstOption = words.findIndex((word) => !/^\w[\w:.-]*$/.test(word))
+  const name =
+    options.name ?? (slugOf(words.slice(0, firstOption < 0 ? undefined : firstOption).join(' ')) || 'command')
+  const recording = { name, streams, environments: [...environments, process.env, ...files] }
+  // A run that failed or was interrupted may not have reached all tests.
+  await save({ ...recording, hashers: passwordHashers(process.cwd()) }, options.output, exitCode === 0)
+  return exitCode
+}
+
+async function importHar(path: string, options: RecordOptions): Promise<number> {
+  const har = parseHar(readLimitedFile(path, LIMITS.harBytes), path, options.host)
+  const counts = Array.from(groupBy(har.skipped, String), ([reason, { length }]) => `${reason} (${length})`)
+  if (counts.length > 0) say(`kept the requests to ${har.host}. Left out: ${counts.join(', ')}.`)
+  if (har.lacksCredentials)
+    say(
+      `${path} has no cookies or Authorization headers, so requests that need a login will not replay. Chrome and Edge omit them unless you export the HAR with sensitive data.`,
+    )
+  if (har.lacksResponseBodies)
+    say(`${path} has no response bodies, so new ids cannot become references. Export the HAR with content.`)
+  const name = options.name ?? (slugOf(basename(path)) || 'har')
+  await save(
+    { name, streams: [har.exchanges], environments: [process.env, ...environmentFiles('.')] },
+    options.output,
+    true,
+  )
+  return ExitCode.pass
+}
+
+async function save(recording: Recording, folder: string, isComplete: boolean): Promise<void> {
+  const { journeys, overLimit } = await journeysOf(recording)
+  const { written, unchanged, removed, rejected } = saveJourneys(folder, recording.name, journeys, isComplete)
+  const requests = journeys.flatMap((journey) => journey.requests)
+  const routes = unique(requests.map(routeNameOf))
+  say(
+    `recorded ${plural(requests.length, 'request')} to ${plural(routes.length, 'route')} in ${folder}: ${plural(written, 'journey')} written, ${unchanged} unchanged, ${removed} removed.`,
+  )
+  if (overLimit > 0)
+    say(`left out ${plural(overLimit, 'request')}: a journey has at most ${LIMITS.requestsPerJourney}.`)
+  for (const reason of rejected) say(`left out a journey: ${reason}`)
+  const required = unique(journeys.flatMap(requiredSecrets))
+  if (required.length > 0) say(`the check needs these secrets from its environment: ${required.join(', ')}.`)
+  if (journeys.some(({ fixtures }) => fixtures !== undefined))
+    say("fixtures hold the test database's rows. Review the files before you commit them.")
+}
+
+function requiredSecrets({ secrets = {} }: Journey): string[] {
+  return Object.keys(secrets).filter((name) => secrets[name]!.standIn === undefined && secrets[name]!.jwt === undefined)
+}
+
+function remoteText(host: string): string {
+  return `the database at ${host} is not on a loopback address, so it is not read. To copy its rows into the journeys, pass --allow-remote-database.`
+}
+
+function problemText(problem: Problem): string {
+  switch (problem.kind) {
+    case 'large body':
+      return `left out requests with a body of more than ${LIMITS.bodyBytes / 2 ** 20} MiB.`
+    case 'undecodable body':
+      return 'left out requests whose target or compression could not be read.'
+    case 'remote database':
+      return remoteText(problem.host)
+    case 'unreadable database':
+      return `fixtures are missing, because the database ${problem.database} could not be read: ${problem.reason}. If it needs a password, pass --database URL.`
+  }
+}

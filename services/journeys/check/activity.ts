@@ -1,0 +1,69 @@
+/** Observes what the services do during one request. */
+import { messageOf } from '../../../programs/client-errors.ts'
+import { unique } from '../../operations/data/lists.ts'
+import { accessOf, type DataAccess, unionOf } from '../../script/data-access.ts'
+import type { ScriptRun } from '../../script/script-run.ts'
+import { TEST_NODE } from '../../script/service-plan.ts'
+import { isWrite, type Step } from '../../script/step.ts'
+
+export interface Activity {
+  /** The ids of the steps that changed data or called a fake, sorted. */
+  readonly writes: readonly string[]
+  /** By service. */
+  readonly access: ReadonlyMap<string, DataAccess>
+  readonly crash: string | undefined
+  readonly notice: string | undefined
+}
+
+/** Long enough to see the polls and heartbeats of an idle system. */
+const IDLE_WATCH_MS = 5000
+
+export class ActivityWatcher {
+  private readonly run: ScriptRun
+  private readonly fakes: readonly string[]
+  private idleWrites: readonly string[] = []
+
+  constructor(run: ScriptRun, fakes: readonly string[] = []) {
+    this.run = run
+    this.fakes = fakes
+  }
+
+  async learnIdleWrites(): Promise<void> {
+    this.idleWrites = (await this.during(() => this.run.sleep(IDLE_WATCH_MS))).activity.writes
+  }
+
+  async during<Result>(work: () => Promise<Result>): Promise<{ result: Result; activity: Activity }> {
+    const { run } = this
+    const steps: Step[] = []
+    const noticesOf = (): string[] => run.world.nodes.flatMap(({ notices }) => [...notices])
+    const earlierNotices = noticesOf()
+    let crash: string | undefined
+    run.onCrash = (_node, error) => void (crash ??= messageOf(error).split('\n')[0])
+    run.watcher = (step) => void (step.from !== TEST_NODE && step.kind !== 'response' && steps.push(step))
+    try {
+      const result = await work()
+      const notice = noticesOf().find((one) => !earlierNotices.includes(one))
+      return { result, activity: { ...this.summaryOf(steps), crash, notice } }
+    } finally {
+      run.watcher = undefined
+    }
+  }
+
+  private summaryOf(steps: readonly Step[]): Pick<Activity, 'writes' | 'access'> {
+    const isStore = (service: string): boolean => this.run.services.named(service)[0]!.plan.provider !== undefined
+    // Of the files, only SQLite's commits are data that a check compares.
+    const relevant = steps.filter(({ kind, to, request }) =>
+      kind === 'file' ? request.key.startsWith('COMMIT ') : this.fakes.includes(to) || isStore(to),
+    )
+    const writes = relevant.filter((step) => isWrite(accessOf(step)) && accessOf(step).changed?.length !== 0)
+    const services = unique(relevant.map(({ to }) => to))
+    return {
+      writes: unique(writes.map(({ id }) => id))
+        .filter((id) => !this.idleWrites.includes(id))
+        .sort(),
+      access: new Map(
+        services.map((service) => [service, unionOf(relevant.filter(({ to }) => to === service).map(accessOf))]),
+      ),
+    }
+  }
+}

@@ -1,0 +1,150 @@
+/** Picks few states in which each kind of write, and each conflicting pair of writes, is checked once. */
+import { unique } from '../../operations/data/lists.ts'
+import type { Choice } from './catalogue.ts'
+import type { ExploredState, Option } from './explore.ts'
+import type { State, Survey } from './stops.ts'
+
+export interface PlannedOperation {
+  readonly label: string
+  readonly choice: Choice
+  /** True if it meets faults and races with itself here. Otherwise it is only here for its pairs. */
+  readonly isCheckedAlone: boolean
+  /** False if the recorded requests to its route give other arguments. */
+  readonly derivesArguments: boolean
+}
+
+/** What to check in one state. Tokens store it. */
+export interface StatePlan extends State {
+  readonly operations: readonly PlannedOperation[]
+  /** Of labels. */
+  readonly pairs: readonly (readonly [string, string])[]
+}
+
+/** One way to reach a goal, with one option or two. */
+interface Way {
+  readonly goal: string
+  readonly options: readonly Option[]
+}
+
+/** Each operation of a state adds to the cost of learning there. */
+const MAX_OPERATIONS = 10
+/** A prefix of this many requests doubles the cost of a world. */
+const COSTLY_PREFIX_LENGTH = 30
+/** How often a goal is planned again after one of its requests has failed in a new world. */
+const MAX_RETRIES = 1
+
+/** The states in which the writes were recorded, for those that no exploration has found. */
+export function recordedStates(survey: Survey, explored: readonly ExploredState[]): ExploredState[] {
+  const shapes = new Set(explored.flatMap(({ options }) => options.map(({ shape }) => shape)))
+  return [...survey.played].flatMap(([journey, requests]) => {
+    const writes = requests.filter(({ shape }) => shape !== undefined)
+    return writes.flatMap((write, at) => {
+      if (shapes.has(write.shape!)) return []
+      shapes.add(write.shape!)
+      // The next write may work here too. If it does not, the check of the state leaves it out.
+      const rivals = writes.slice(at + 1, at + 2).filter(({ needs }) => needs.every((need) => need < write.index))
+      const options = [write, ...rivals].map(({ index, route, shape }) => ({
+        choice: { journey, index },
+        route,
+        shape: shape!,
+        isRepeatable: undefined,
+      }))
+      const conflicts = rivals.map(() => ({ options: [0, 1] as const, isOnSameRow: false }))
+      return { ...survey.stateBefore(journey, write.index), options, conflicts }
+    })
+  })
+}
+
+export class Cover {
+  private readonly ways = new Map<State, Way[]>()
+  private readonly done = new Set<string>()
+  private readonly retries = new Map<string, number>()
+  private readonly routesWithArguments = new Set<string>()
+  private latest:
+    | { readonly state: State; readonly ways: readonly Way[]; readonly labels: Map<Option, string> }
+    | undefined
+
+  constructor(states: readonly ExploredState[]) {
+    const pairsOf = ({ options, conflicts }: ExploredState): (Way & { isOnSameRow: boolean })[] =>
+      conflicts.map(({ options: [a, b], isOnSameRow }) => {
+        const pair = [options[a]!, options[b]!]
+        return { goal: JSON.stringify(pair.map(({ shape }) => shape).sort()), options: pair, isOnSameRow }
+      })
+    // A pair that can meet on one row is checked where it does. Elsewhere it would be a weaker test.
+    const onSameRow = states.flatMap(pairsOf).filter(({ isOnSameRow }) => isOnSameRow)
+    const strongGoals = new Set(onSameRow.map(({ goal }) => goal))
+    for (const {
+      options: [a, b],
+    } of onSameRow)
+      if (a!.route === b!.route) this.routesWithArguments.add(a!.route)
+    for (const state of states) {
+      const singles = state.options.map((option) => ({
+        goal: JSON.stringify([option.shape, option.isRepeatable]),
+        options: [option],
+      }))
+      const pairs = pairsOf(state).filter(({ goal, isOnSameRow }) => isOnSameRow || !strongGoals.has(goal))
+      this.ways.set(state, [...singles, ...pairs])
+    }
+  }
+
+  /** The plan for the state that reaches the most open goals for its cost. Undefined if there are none. */
+  next(): StatePlan | undefined {
+    let best: { state: State; ways: Way[]; score: number } | undefined
+    for (const [state, all] of this.ways) {
+      const ways = this.openWays(all)
+      const score = ways.length / (1 + state.prefix.length / COSTLY_PREFIX_LENGTH)
+      if (score > (best?.score ?? 0)) best = { state, ways, score }
+    }
+    if (best === undefined) return undefined
+    const { state, ways } = best
+    for (const { goal } of ways) this.done.add(goal)
+    const labels = labelsOf(unique(ways.flatMap(({ options }) => options)))
+    this.latest = { state, ways, labels }
+    const operations = Array.from(labels, ([option, label]): PlannedOperation => {
+      const isCheckedAlone = ways.some(({ options }) => options.length === 1 && options[0] === option)
+      const derivesArguments = isCheckedAlone && !this.routesWithArguments.has(option.route)
+      return { label, choice: option.choice, isCheckedAlone, derivesArguments }
+    })
+    const pairs = ways.flatMap(({ options: [a, b] }) =>
+      b === undefined ? [] : [[labels.get(a!)!, labels.get(b)!] as const],
+    )
+    return { journey: state.journey, prefix: state.prefix, operations, pairs }
+  }
+
+  /** Reopens the goals of the operations of the latest plan that did not work in a new world. */
+  failed(failedLabels: readonly string[]): void {
+    const { state, ways, labels } = this.latest!
+    const hasFailed = ({ options }: Way): boolean =>
+      options.some((option) => failedLabels.includes(labels.get(option) ?? ''))
+    this.ways.set(
+      state,
+      this.ways.get(state)!.filter((way) => !hasFailed(way)),
+    )
+    for (const { goal } of ways.filter(hasFailed)) {
+      const retries = this.retries.get(goal) ?? 0
+      if (retries < MAX_RETRIES) this.done.delete(goal)
+      this.retries.set(goal, retries + 1)
+    }
+  }
+
+  private openWays(all: readonly Way[]): Way[] {
+    const chosen = new Map<string, Way>()
+    const members = new Set<Option>()
+    for (const way of all) {
+      if (this.done.has(way.goal) || chosen.has(way.goal)) continue
+      if (new Set([...members, ...way.options]).size > MAX_OPERATIONS) continue
+      chosen.set(way.goal, way)
+      for (const option of way.options) members.add(option)
+    }
+    return [...chosen.values()]
+  }
+}
+
+function labelsOf(options: readonly Option[]): Map<Option, string> {
+  return new Map(
+    options.map((option, at) => {
+      const earlier = options.slice(0, at).filter(({ route }) => route === option.route).length
+      return [option, earlier === 0 ? option.route : `${option.route} (alternative ${earlier})`]
+    }),
+  )
+}

@@ -1,0 +1,51 @@
+import { createRequire } from 'node:module'
+import type * as yaml from 'yaml'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
+import { LIMITS } from '../format/journey.ts'
+import { isObject } from '../format/leaves.ts'
+import { readLimitedFile } from '../format/read.ts'
+import { defaultRouteOf, matchesRoute, PARAMETER } from '../format/routes.ts'
+import type { Catalogue } from './catalogue.ts'
+
+const METHODS = ['get', 'put', 'post', 'delete', 'patch']
+
+/** Most tests need no YAML parser, so it is loaded on demand. */
+const require = createRequire(import.meta.url)
+
+function documentAt(path: string): Readonly<Record<string, unknown>> {
+  const text = readLimitedFile(path, LIMITS.fileBytes)
+  let document: unknown
+  try {
+    document = path.endsWith('.json') ? JSON.parse(text) : (require('yaml') as typeof yaml).parse(text)
+  } catch (error) {
+    throw new UsageError('bad-option', `${path} cannot be parsed: ${(error as Error).message}`)
+  }
+  if (isObject(document) && isObject(document['paths'])) return document
+  throw new UsageError('bad-option', `${path} is not an OpenAPI document: it has no "paths".`)
+}
+
+/** The operations of an OpenAPI or Swagger document to which no journey sends a request. */
+export function unreachedRoutes(path: string, { entries }: Catalogue): string[] {
+  const { paths, servers, basePath } = documentAt(path)
+  const urls = [basePath, ...(Array.isArray(servers) ? servers.map((server) => server?.url) : [])]
+  const prefixes = ['', ...urls.map((url) => String(url ?? '').replace(/^[^/]*\/\/[^/]*|\/$/g, ''))]
+  const operations = Object.entries(paths as object).flatMap(([template, item]) =>
+    METHODS.filter((method) => isObject(item) && method in item).map((method) => ({
+      method: method.toUpperCase(),
+      template,
+    })),
+  )
+  const reached = new Set(
+    entries.flatMap(({ request: { method, path: sent } }) => {
+      const fitting = operations.filter(({ method: own, template }) => {
+        const route = template.replaceAll(/[^/]*\{[^/]*/g, PARAMETER)
+        return own === method && prefixes.some((prefix) => matchesRoute(defaultRouteOf(sent), prefix + route))
+      })
+      // As in OpenAPI, /users/me is matched before /users/{id}.
+      return fitting.sort((a, b) => a.template.split('{').length - b.template.split('{').length).slice(0, 1)
+    }),
+  )
+  return operations
+    .filter((operation) => !reached.has(operation))
+    .map(({ method, template }) => `${method} ${template}`)
+}

@@ -1,0 +1,197 @@
+/** Plays one journey in one world. */
+import { messageOf } from '../../../programs/client-errors.ts'
+import { processOf } from '../../../programs/machine.ts'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
+import { HANG_MS } from '../../operations/data/trial.ts'
+import { within } from '../../operations/run/call.ts'
+import type { ScriptRun } from '../../script/script-run.ts'
+import { queryContext } from '../../script/service-handle.ts'
+import type { StoreQuery } from '../../script/service-provider.ts'
+import type { Replica } from '../../script/services.ts'
+import type { Simulation } from '../../script/types.ts'
+import { DIALECTS } from '../fixtures/dialects.ts'
+import { DATABASE_KINDS, type Message } from '../format/journey.ts'
+import { type Leaf, mapFixtures, mapMessage } from '../format/leaves.ts'
+import { filling, referenceText, type Resolver, SECRET } from '../format/references.ts'
+import { hasGraphqlErrors, responseValues } from '../format/response-values.ts'
+import { graphqlOperationOf } from '../format/routes.ts'
+import type { Variables } from '../import/secret-table.ts'
+import { aimAt } from './aim.ts'
+import type { Catalogue, Choice } from './catalogue.ts'
+import { SecretValues, Unresolved } from './secrets.ts'
+import { send } from './send.ts'
+import type { JourneysSetup } from './types.ts'
+
+/** What all runs of a check share. */
+export interface Subject {
+  readonly setup: JourneysSetup<unknown>
+  readonly catalogue: Catalogue
+  /** The variables of the test's process that journeys name. */
+  readonly variables: Variables
+}
+
+export interface Answer {
+  /** Undefined if there was no response. `text` is then the error. */
+  readonly status: number | undefined
+  readonly hasErrors: boolean
+  readonly isOk: boolean
+  readonly text: string
+  readonly values: ReadonlyMap<string, Leaf>
+}
+
+/** Lets a service finish what it does right after a response. */
+const AFTER_REQUEST_MS = 200
+/** Lets a service connect, and create its indexes or tables, before its data is replaced. */
+export const WARM_UP_MS = 2000
+
+export function queryOf(run: ScriptRun, { plan: { name, provider } }: Replica): StoreQuery {
+  return async <Result>(statement: string, parameters?: readonly unknown[]) =>
+    (await provider!.query!(queryContext(run, name), statement, parameters)) as Result
+}
+
+function targetOf(
+  { services, world }: ScriptRun,
+  { baseUrl, fakes = [] }: JourneysSetup<unknown>,
+): { url: string; replica: Replica } {
+  if (baseUrl !== undefined)
+    return { url: baseUrl.replace(/\/$/, ''), replica: services.named(new URL(baseUrl).hostname)[0]! }
+  const programs = services.replicas.filter(
+    ({ plan, node }) => plan.provider === undefined && node.id === plan.nodes[0],
+  )
+  const targets = programs
+    .filter(({ plan }) => !fakes.includes(plan.name))
+    .flatMap((replica) =>
+      world.kernels.connections
+        .portsOf(replica.node)
+        .map((port) => ({ url: `http://${replica.plan.name}:${port}`, replica })),
+    )
+  if (targets.length === 1) return targets[0]!
+  throw new UsageError(
+    'bad-option',
+    targets.length === 0
+      ? 'No service listens for the requests of the journeys. If it starts slowly, set its "ready" to its port.'
+      : `Set "baseUrl" to the service that the journeys call: ${targets.map(({ url }) => url).join(' or ')}.`,
+  )
+}
+
+export class Player {
+  readonly secrets: SecretValues
+  private readonly subject: Subject
+  private readonly run: ScriptRun
+  private readonly name: string
+  private readonly baseUrl: string
+  /** By the `as` of their requests, the latest last. */
+  private readonly responses = new Map<string, ReadonlyMap<string, Leaf>>()
+
+  constructor(subject: Subject, run: ScriptRun, journey: string) {
+    const { url, replica } = targetOf(run, subject.setup)
+    const serviceVariables = { ...processOf(replica.node.machine)?.program.process.env }
+    this.subject = subject
+    this.run = run
+    this.name = journey
+    this.baseUrl = url
+    this.secrets = new SecretValues(subject.setup.secrets ?? {}, serviceVariables, subject.variables)
+  }
+
+  /** Replaces the rows of each database for which the journey has a fixture. */
+  async loadFixtures(): Promise<void> {
+    const { run, name } = this
+    const fixtures = mapFixtures(this.subject.catalogue.journey(name).fixtures ?? {}, filling(this.resolverFor(name)))
+    for (const kind of DATABASE_KINDS.filter((one) => fixtures[one] !== undefined)) {
+      const database = run.services.replicas.find(
+        ({ plan, node }) =>
+          plan.provider?.query && run.world.kernels.connections.isListening(node, DIALECTS[kind].port),
+      )
+      if (database === undefined) throw new Error(`"services" has no ${kind}()`)
+      await DIALECTS[kind].load(queryOf(run, database), fixtures[kind]!)
+    }
+  }
+
+  /** Throws `Unresolved`. */
+  messageOf(choice: Choice): Message {
+    const { catalogue } = this.subject
+    const { request } = catalogue.entry(choice)
+    if (choice.anchor === undefined) return mapMessage(request, filling(this.resolverFor(choice.journey)))
+    const anchor = catalogue.entry({ journey: this.name, index: choice.anchor }).request
+    const filledAnchor = mapMessage(anchor, filling(this.resolverFor(this.name)))
+    return aimAt(request, filledAnchor, anchor, filling(this.resolverFor(choice.journey, true)))
+  }
+
+  send(message: Message): Promise<Response> {
+    return send(this.baseUrl, message)
+  }
+
+  /** Sends a message, and waits for the work that follows its response. */
+  async call(message: Message): Promise<Answer> {
+    const failed = (text: string): Answer => ({
+      status: undefined,
+      hasErrors: false,
+      isOk: false,
+      text,
+      values: new Map(),
+    })
+    const exchange = async (): Promise<Answer> => {
+      const response = await this.send(message)
+      const { status } = response
+      const text = await response.text()
+      const hasErrors = graphqlOperationOf(message) !== undefined && hasGraphqlErrors(text)
+      const values = responseValues([...response.headers], text)
+      return { status, hasErrors, isOk: status < 400 && !hasErrors, text, values }
+    }
+    const answer = await within(
+      this.run,
+      HANG_MS,
+      exchange().catch((error) => failed(messageOf(error))),
+    )
+    await this.run.sleep(AFTER_REQUEST_MS)
+    await this.run.untilReady(() => this.run.services.replicas.filter(({ node }) => !node.lost))
+    return answer ?? failed('no response')
+  }
+
+  /** Sends a request of this journey, and keeps its response for later ones. Throws `Unresolved`. */
+  async play(index: number): Promise<Answer> {
+    const id = { journey: this.name, index }
+    const answer = await this.call(this.messageOf(id))
+    const { as } = this.subject.catalogue.entry(id).request
+    if (as !== undefined) this.responses.set(as, answer.values)
+    return answer
+  }
+
+  /** Leaves out the requests that cannot be built. The operations that depend on them then fail, and are reported. */
+  async playAll(indexes: readonly number[]): Promise<void> {
+    this.run.extendTimeLimit(indexes.length * HANG_MS)
+    for (const index of indexes) {
+      try {
+        await this.play(index)
+      } catch (error) {
+        if (!(error instanceof Unresolved)) throw error
+      }
+    }
+  }
+
+  /** Loads the fixtures and runs the user's `setup`, whose result it returns. */
+  async begin(sim: Simulation): Promise<unknown> {
+    await this.loadFixtures()
+    return await this.subject.setup.setup?.(sim)
+  }
+
+  /** `isBorrowed`: the request was recorded elsewhere, so `orders7` may stand for the latest `orders` of this journey. */
+  private resolverFor(journey: string, isBorrowed = false): Resolver {
+    const baseOf = (name: string): string => name.replace(/\d+$/, '')
+    const resolve: Resolver = (reference) => {
+      const { source, path } = reference
+      if (source === SECRET) {
+        const given = this.secrets.given(path)
+        if (given !== undefined) this.run.world.secrets.addVariable(path, given)
+        return this.secrets.valueOf(this.subject.catalogue.journey(journey), path, resolve)
+      }
+      const name = isBorrowed
+        ? [...this.responses.keys()].reverse().find((one) => baseOf(one) === baseOf(source))
+        : source
+      const value = this.responses.get(name ?? source)?.get(path)
+      if (value === undefined) throw new Unresolved({ kind: 'missing value', reference: referenceText(reference) })
+      return value
+    }
+    return resolve
+  }
+}

@@ -1,0 +1,130 @@
+/** Replays journeys as they were recorded, to see which still work and what each request writes. */
+import type { BrokenJourney, MismatchCause } from '../../../checks/journey-results.ts'
+import { messageOf } from '../../../programs/client-errors.ts'
+import { Secrets } from '../../../reports/activity/secrets.ts'
+import { unique } from '../../operations/data/lists.ts'
+import { HANG_MS } from '../../operations/data/trial.ts'
+import type { TableSet } from '../../script/data-access.ts'
+import type { ScriptRun } from '../../script/script-run.ts'
+import type { Simulation } from '../../script/types.ts'
+import { succeeded } from '../format/journey.ts'
+import { referencesOf, SECRET } from '../format/references.ts'
+import { type Activity, ActivityWatcher } from './activity.ts'
+import type { Entry } from './catalogue.ts'
+import { type Answer, Player, type Subject, WARM_UP_MS } from './player.ts'
+import { Unresolved } from './secrets.ts'
+
+/** What a request did. Tables are named `service/table`, and `service/` stands for all of them. */
+export interface Observation {
+  readonly matches: boolean
+  readonly isOk: boolean
+  readonly writes: readonly string[]
+  readonly writtenTables: readonly string[]
+  readonly usedTables: readonly string[]
+}
+
+export interface Replay {
+  readonly journey: string
+  /** Empty if the fixture could not be loaded. */
+  readonly observations: readonly Observation[]
+  readonly broken: BrokenJourney | undefined
+}
+
+const MAX_QUOTE_LENGTH = 160
+const NOT_SENT: Observation = { matches: false, isOk: false, writes: [], writtenTables: [], usedTables: [] }
+
+/** Text from a service, as it may appear in a report. */
+export function quote(run: ScriptRun, text: string): string {
+  const masked = new Secrets().redact(run.world.secrets.mask(text))
+  return masked.replaceAll(/\s+/g, ' ').trim().slice(0, MAX_QUOTE_LENGTH)
+}
+
+export async function replayJourneys(
+  subject: Subject,
+  names: readonly string[],
+  sim: Simulation,
+  run: ScriptRun,
+): Promise<Replay[]> {
+  await sim.sleep(WARM_UP_MS)
+  const watcher = new ActivityWatcher(run, subject.setup.fakes)
+  await watcher.learnIdleWrites()
+  const replays: Replay[] = []
+  for (const name of names) replays.push(await replayOne(subject, name, watcher, sim, run))
+  return replays
+}
+
+async function replayOne(
+  subject: Subject,
+  journey: string,
+  watcher: ActivityWatcher,
+  sim: Simulation,
+  run: ScriptRun,
+): Promise<Replay> {
+  const entries = subject.catalogue.entriesOf(journey)
+  const player = new Player(subject, run, journey)
+  let broken: BrokenJourney | undefined
+  const breakAt = ({ index, route, request }: Entry, cause: MismatchCause, response?: string): void => {
+    broken ??= { journey, position: index + 1, route, recordedStatus: request.status, response, cause }
+  }
+  run.extendTimeLimit((entries.length + 1) * HANG_MS)
+  try {
+    await player.loadFixtures()
+  } catch (error) {
+    const cause = error instanceof Unresolved ? error.missing : undefined
+    breakAt(entries[0]!, cause ?? { kind: 'fixture', message: quote(run, messageOf(error)) })
+    return { journey, observations: [], broken }
+  }
+  await subject.setup.setup?.(sim)
+
+  const observations: Observation[] = []
+  for (const entry of entries) {
+    try {
+      const { result: answer, activity } = await watcher.during(() => player.play(entry.index))
+      const { status, hasErrors = false } = entry.request
+      const matches = answer.status === status && answer.hasErrors === hasErrors
+      observations.push({ matches, isOk: answer.isOk, writes: activity.writes, ...tablesOf(activity) })
+      if (matches) continue
+      const cause = causeOf(entry, answer, activity, standInsOf(subject, player, entry))
+      const masked = 'message' in cause ? { ...cause, message: quote(run, cause.message) } : cause
+      breakAt(entry, masked, quote(run, `${answer.status ?? ''} ${answer.text}`))
+    } catch (error) {
+      if (!(error instanceof Unresolved)) throw error
+      observations.push(NOT_SENT)
+      breakAt(entry, error.missing)
+    }
+  }
+  return { journey, observations, broken }
+}
+
+function tablesOf({ access }: Activity): Pick<Observation, 'writtenTables' | 'usedTables'> {
+  const named = (service: string, tables: TableSet): string[] =>
+    tables === 'all' ? [`${service}/`] : tables.map((table) => `${service}/${table.toLowerCase()}`)
+  const writtenTables = [...access].flatMap(([service, { writes }]) => named(service, writes))
+  const readTables = [...access].flatMap(([service, { reads }]) => named(service, reads))
+  return { writtenTables, usedTables: unique([...writtenTables, ...readTables]) }
+}
+
+function standInsOf({ catalogue }: Subject, player: Player, { journey, request }: Entry): string[] {
+  const { secrets = {} } = catalogue.journey(journey)
+  const names = referencesOf(request).flatMap(({ source, path }) => (source === SECRET ? path : []))
+  return unique(names).filter(
+    (name) => secrets[name]!.standIn !== undefined && player.secrets.given(name) === undefined,
+  )
+}
+
+function causeOf(
+  { request }: Entry,
+  answer: Answer,
+  { crash, notice }: Activity,
+  standIns: readonly string[],
+): MismatchCause {
+  const { status = 500, isOk } = answer
+  if (crash !== undefined) return { kind: 'crash', message: crash }
+  if (notice !== undefined && !isOk) return { kind: 'notice', message: notice }
+  if (status >= 500) return { kind: 'server error' }
+  if (status === 429) return { kind: 'rate limit' }
+  if (isOk && !succeeded(request)) return { kind: 'now accepted' }
+  if (standIns.length > 0) return { kind: 'stand-in', names: standIns }
+  if (status === 401 || status === 403) return { kind: 'unauthorized' }
+  return { kind: status === 404 ? 'not found' : 'other' }
+}

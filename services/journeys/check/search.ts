@@ -1,0 +1,176 @@
+/** Replays the journeys, explores their states, checks a few of those, and reports each cause once. */
+import type { JourneysResult } from '../../../checks/journey-results.ts'
+import type { OperationFinding, OperationsResult } from '../../../checks/operation-results.ts'
+import type { DirectedRun, SearchControl } from '../../../explore/scenario/directed-search.ts'
+import type { Evidence } from '../../operations/confirm.ts'
+import { distinct, groupBy, sortedBy } from '../../operations/data/lists.ts'
+import type { Experiment } from '../../operations/data/trial.ts'
+import { type Planning, STOPPED_EARLY } from '../../operations/run/worlds.ts'
+import { searchOperations } from '../../operations/search.ts'
+import { factsOfCause, groupSightings, type Sighting } from './causes.ts'
+import { Cover, recordedStates, type StatePlan } from './cover.ts'
+import type { Exploration } from './explore.ts'
+import type { Subject } from './player.ts'
+import type { Replay } from './replay.ts'
+import { startMsOf } from './secrets.ts'
+import { commonSpec, stateSpec } from './state-spec.ts'
+import { type Stop, Survey } from './stops.ts'
+import { type CheckedState, isAboutOneOperation, mergeResults, routeCoverage } from './tally.ts'
+
+export interface StateExperiment extends Experiment {
+  readonly state: StatePlan
+  /** Return a finding instead of failing with it, because other states may have the same cause. */
+  readonly defersFinding?: boolean
+}
+
+/** What one run does. */
+export type Task = { readonly replay: readonly string[] } | { readonly explore: readonly Stop[] } | StateExperiment
+
+export interface Outcome {
+  readonly operations: OperationsResult
+  readonly journeys: Omit<JourneysResult, 'unreached'>
+}
+
+/** Smaller worlds can run in parallel, and keep their clocks close to those of their journeys. */
+const MAX_JOURNEYS_PER_WORLD = 25
+const MAX_SPAN_PER_WORLD_MS = 5 * 60_000
+/** If more journeys than this fail in shared worlds, sharing is not the cause. */
+const MAX_REPLAYS_ALONE = 20
+
+export class JourneySearch {
+  private readonly subject: Subject
+  private readonly seed: number
+  private readonly control: SearchControl | undefined
+  private readonly sightings: Sighting[] = []
+
+  constructor(subject: Subject, seed: number, control: SearchControl | undefined) {
+    const announced = new Set<string>()
+    this.subject = subject
+    this.seed = seed
+    this.control = control && {
+      ...control,
+      announce: (text) => void (announced.has(text) || (announced.add(text), control.announce(text))),
+    }
+  }
+
+  /** Returns undefined if a run has failed, which then reports why. */
+  *run(): Planning<Outcome | undefined> {
+    const { catalogue, setup } = this.subject
+    const replays = yield* this.replay()
+    if (replays === undefined) return undefined
+    const survey = new Survey(catalogue, replays, setup.observe !== undefined)
+    const stops = groupBy(survey.stops(), ({ journey }) => journey)
+    const tasks = this.worldsOf([...stops.keys()]).map((names) => ({
+      explore: names.flatMap((name) => stops.get(name)!),
+    }))
+    const explorations = yield* this.perform<Exploration>(tasks, 'trying requests in other states')
+    if (explorations === undefined) return undefined
+    const explored = explorations.flatMap(({ states }) => states)
+
+    const cover = new Cover([...explored, ...recordedStates(survey, explored)])
+    const states: CheckedState[] = []
+    let plan = cover.next()
+    for (; plan !== undefined && this.control?.isStopping() !== true; plan = cover.next()) {
+      const result = yield* this.check(plan, states.length + 1)
+      if (result === undefined) break
+      states.push({ plan, result })
+      const failures = result.unknown.filter(isAboutOneOperation).filter(({ kind }) => kind === 'fails alone')
+      cover.failed(failures.map(({ operation }) => operation))
+    }
+
+    const causes = groupSightings(this.sightings)
+    if (causes.length > 0) yield causes.map((cause) => reportingRun(cause[0].run, factsOfCause(cause)))
+    const merged = mergeResults(commonSpec(this.subject).settleMs, states, causes)
+    const isCutShort = plan !== undefined && !merged.unknown.some(({ kind }) => kind === 'stopped')
+    const journeys = {
+      journeys: catalogue.files.length,
+      requests: catalogue.entries.length,
+      replayed: replays.flatMap(({ observations }) => observations).filter(({ matches }) => matches).length,
+      states: states.length,
+      ...routeCoverage(catalogue, survey, states),
+      broken: replays.flatMap(({ broken }) => broken ?? []),
+      crashes: distinct(explorations.flatMap(({ crashes }) => crashes)),
+    }
+    return { operations: { ...merged, unknown: [...merged.unknown, ...(isCutShort ? [STOPPED_EARLY] : [])] }, journeys }
+  }
+
+  private *replay(): Planning<readonly Replay[] | undefined> {
+    const names = this.subject.catalogue.files
+      .filter(({ journey }) => journey.requests.length > 0)
+      .map(({ name }) => name)
+    const worlds = this.worldsOf(names)
+    const shared = yield* this.perform<Replay[]>(
+      worlds.map((replay) => ({ replay })),
+      'replaying the journeys',
+    )
+    if (shared === undefined) return undefined
+    // An earlier journey may have left something behind, in memory or in a store without a fixture.
+    const suspects = shared.flatMap((replays) => replays.slice(1)).filter(({ broken }) => broken !== undefined)
+    const tasks = suspects.slice(0, MAX_REPLAYS_ALONE).map(({ journey }) => ({ replay: [journey] }))
+    const alone = yield* this.perform<Replay[]>(tasks, 'replaying journeys on their own')
+    if (alone === undefined) return undefined
+    const latest = new Map([...shared, ...alone].flat().map((replay) => [replay.journey, replay]))
+    return names.map((name) => latest.get(name)!)
+  }
+
+  /** Journeys can follow each other in one world if their fixtures replace all rows. */
+  private worldsOf(names: readonly string[]): string[][] {
+    const { catalogue } = this.subject
+    const timeOf = (name: string): number => startMsOf(catalogue.journey(name))
+    const kindsOf = (name: string): string => Object.keys(catalogue.journey(name).fixtures ?? {}).join()
+    const worlds: string[][] = []
+    for (const name of sortedBy(names, (one) => [timeOf(one)])) {
+      const last = worlds.at(-1)
+      const fits =
+        last !== undefined &&
+        last.length < MAX_JOURNEYS_PER_WORLD &&
+        kindsOf(name) !== '' &&
+        kindsOf(name) === kindsOf(last[0]!) &&
+        timeOf(name) - timeOf(last[0]!) <= MAX_SPAN_PER_WORLD_MS
+      if (fits) last.push(name)
+      else worlds.push([name])
+    }
+    return worlds
+  }
+
+  private *perform<Lesson>(tasks: readonly Task[], phase: string): Planning<readonly Lesson[] | undefined> {
+    if (tasks.length === 0) return []
+    const lessons = yield tasks.map((experiment, index) => ({
+      seed: this.seed,
+      script: { experiment, progress: `${phase}, world ${index + 1} of ${tasks.length}` },
+    }))
+    return lessons.includes(undefined) ? undefined : (lessons as readonly Lesson[])
+  }
+
+  /** Runs the search of `checkOperations` from one state. */
+  private *check(state: StatePlan, number: number): Planning<OperationsResult | undefined> {
+    const spec = stateSpec(this.subject, state)
+    const search = searchOperations(spec, this.seed, this.control)
+    let batch = search.next([])
+    while (batch.done !== true) {
+      const runs = batch.value.map(({ script, ...run }): DirectedRun => {
+        const experiment: StateExperiment = { ...(script.experiment as Experiment), state, defersFinding: true }
+        return { ...run, script: { ...script, experiment, progress: `state ${number}: ${script.progress}` } }
+      })
+      const lessons = yield runs
+      for (const [index, run] of runs.entries()) {
+        const { finding } = Object(lessons[index]) as { finding?: OperationFinding }
+        if (finding === undefined) continue
+        const { derivations } = run.script.experiment as Experiment
+        const routes = finding.trial.operations.map(
+          (label) => spec.operations[derivations?.[label]?.from ?? label]!.name,
+        )
+        this.sightings.push({ finding, routes, run })
+      }
+      batch = search.next(lessons)
+    }
+    return batch.value
+  }
+}
+
+/** Repeats the run that confirmed a finding, as one that fails with it. */
+function reportingRun({ seed, script }: DirectedRun, facts: Evidence['facts']): DirectedRun {
+  const { defersFinding: _defers, ...experiment } = script.experiment as StateExperiment
+  const cached = { ...(script.cached as Evidence), facts }
+  return { seed, script: { ...script, experiment, cached, progress: 'writing the findings' } }
+}

@@ -1,0 +1,69 @@
+/** Presents one state of a journey as a check of operations. */
+import type { FindingJourney } from '../../../checks/journey-results.ts'
+import type { Operation, Spec } from '../../operations/data/spec.ts'
+import { specOf } from '../../operations/options.ts'
+import type { ScriptRun } from '../../script/script-run.ts'
+import type { Simulation } from '../../script/types.ts'
+import type { Catalogue } from './catalogue.ts'
+import type { StatePlan } from './cover.ts'
+import { Player, type Subject, WARM_UP_MS } from './player.ts'
+
+interface Context {
+  readonly player: Player
+  /** What the user's `setup` returned. */
+  readonly own: unknown
+}
+
+/** The options that are the same in all states. */
+export function commonSpec({ setup }: Pick<Subject, 'setup'>): Spec {
+  return specOf({ ...setup, operations: {} })
+}
+
+/** Planning needs no `run`, because it does not call `setup`. */
+export function stateSpec(subject: Subject, plan: StatePlan, run?: ScriptRun): Spec {
+  const { observe, retryable = [], deriveArguments = true } = subject.setup
+  const operations = plan.operations.map(({ label, choice, derivesArguments }): [string, Operation] => {
+    const { route, request } = subject.catalogue.entry(choice)
+    const hasKey = Object.keys(request.headers ?? {}).some((name) => /^(?:x-)?idempotency-key$/i.test(name))
+    const operation: Operation = {
+      name: route,
+      run: (context) => {
+        const { player } = context as Context
+        return player.send(player.messageOf(choice))
+      },
+      isRead: false,
+      isRetryable: hasKey || retryable.includes(route),
+      isOrderFree: false,
+      derivesArguments: deriveArguments && derivesArguments,
+    }
+    return [label, operation]
+  })
+  const setup = async (sim: Simulation): Promise<Context> => {
+    await sim.sleep(WARM_UP_MS)
+    const player = new Player(subject, run!, plan.journey)
+    const own = await player.begin(sim)
+    await player.playAll(plan.prefix)
+    return { player, own }
+  }
+  const alone = plan.operations.filter(({ isCheckedAlone }) => isCheckedAlone).map(({ label }) => label)
+  return {
+    ...commonSpec(subject),
+    setup,
+    ...(observe && { observe: (context: unknown, sim: Simulation) => observe((context as Context).own, sim) }),
+    operations: Object.fromEntries(operations),
+    scope: { alone, pairs: plan.pairs },
+  }
+}
+
+/** `labels` are those of a finding's trial. */
+export function findingJourneyOf(catalogue: Catalogue, plan: StatePlan, labels: readonly string[]): FindingJourney {
+  const { journey, prefix, operations } = plan
+  return {
+    journey,
+    hasFixture: catalogue.journey(journey).fixtures !== undefined,
+    before: prefix.map((index) => ({ route: catalogue.entry({ journey, index }).route, position: index + 1 })),
+    operations: operations
+      .filter(({ label }) => labels.includes(label))
+      .map(({ label, choice }) => ({ label, journey: choice.journey, position: choice.index + 1 })),
+  }
+}

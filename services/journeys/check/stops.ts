@@ -1,0 +1,143 @@
+/** Chooses the states in which to try other requests, and those requests. Their number depends on the routes only. */
+import { groupBy, sortedBy, unique } from '../../operations/data/lists.ts'
+import { isDeclaredRead } from '../format/routes.ts'
+import type { Catalogue, Choice, Entry } from './catalogue.ts'
+import type { Observation, Replay } from './replay.ts'
+
+/** A state: the fixture of a journey, and some of its requests. */
+export interface State {
+  readonly journey: string
+  /** The indexes of the requests that lead to it. */
+  readonly prefix: readonly number[]
+}
+
+export interface Stop extends State {
+  /** For each route, the requests to try, the most promising first. The route of the recorded request is first. */
+  readonly candidates: readonly (readonly Choice[])[]
+}
+
+/** A recorded request with what it did when it was replayed. */
+export interface Played extends Entry, Observation {
+  /** Its route and its writes. Undefined unless it succeeded and wrote. */
+  readonly shape: string | undefined
+}
+
+/** A write is examined after this many different ones. */
+const MAX_STATES_PER_SHAPE = 3
+const MAX_OWN_CANDIDATES = 3
+const MAX_DONORS = 2
+
+export function shapeOf(route: string, writes: readonly string[]): string {
+  return JSON.stringify([route, writes])
+}
+
+function overlaps(one: readonly string[], other: readonly string[]): boolean {
+  const covers = (a: string, b: string): boolean => a === b || (a.endsWith('/') && b.startsWith(a))
+  return one.some((a) => other.some((b) => covers(a, b) || covers(b, a)))
+}
+
+/** What the replays have shown. */
+export class Survey {
+  /** By journey. */
+  readonly played: ReadonlyMap<string, readonly Played[]>
+  /** The requests that may write, by route. */
+  readonly writers: ReadonlyMap<string, readonly Played[]>
+  private readonly catalogue: Catalogue
+  private readonly tables = new Map<string, Pick<Observation, 'writtenTables' | 'usedTables'>>()
+
+  /** `hasOtherState`: the test observes data whose writes are not visible as steps. */
+  constructor(catalogue: Catalogue, replays: readonly Replay[], hasOtherState: boolean) {
+    const all = replays.flatMap(({ journey, observations }) =>
+      observations.map((observation, index) => ({ ...catalogue.entry({ journey, index }), ...observation })),
+    )
+    // What several reads write alike is bookkeeping, such as the time of a session's last use.
+    const reads = all.filter(({ request }) => isDeclaredRead(request))
+    const readsByWrite = groupBy(
+      reads.flatMap(({ route, writes }) => writes.map((write) => ({ route, write }))),
+      ({ write }) => write,
+    )
+    const isOwnWrite = (write: string): boolean =>
+      unique(readsByWrite.get(write)!.map(({ route }) => route)).length === 1
+    const ownWrites = new Set([...readsByWrite.keys()].filter(isOwnWrite))
+    const played = all.map((one): Played => {
+      const { request, route, writes, isOk } = one
+      const wrote = isDeclaredRead(request)
+        ? writes.some((write) => ownWrites.has(write))
+        : writes.length > 0 || hasOtherState
+      return { ...one, shape: isOk && wrote ? shapeOf(route, writes) : undefined }
+    })
+    this.catalogue = catalogue
+    this.played = groupBy(played, ({ journey }) => journey)
+    this.writers = groupBy(
+      played.filter(({ request, shape }) => shape !== undefined || !isDeclaredRead(request)),
+      ({ route }) => route,
+    )
+    for (const [route, requests] of this.writers)
+      this.tables.set(route, {
+        writtenTables: unique(requests.flatMap(({ writtenTables }) => writtenTables)),
+        usedTables: unique(requests.flatMap(({ usedTables }) => usedTables)),
+      })
+  }
+
+  /** The state before the request with this index. Reads are left out, unless their responses are needed. */
+  stateBefore(journey: string, position: number): State {
+    const matters = ({ request, writes, isOk }: Played): boolean =>
+      request.as !== undefined || writes.length > 0 || (isOk && !isDeclaredRead(request))
+    const earlier = this.played.get(journey)!.slice(0, position)
+    return { journey, prefix: earlier.filter(matters).map(({ index }) => index) }
+  }
+
+  /** A route that has never written may do so in any state. */
+  areRelated(a: string, b: string): boolean {
+    const [one, other] = [this.tables.get(a)!, this.tables.get(b)!]
+    if (a === b || !this.writers.get(b)!.some(({ isOk }) => isOk)) return true
+    return overlaps(one.writtenTables, other.usedTables) || overlaps(other.writtenTables, one.usedTables)
+  }
+
+  stops(): Stop[] {
+    const contexts = new Map<string, Set<string>>()
+    const isNovel = (shape: string, context: string, max: number): boolean => {
+      const known = contexts.get(shape) ?? new Set()
+      return known.size < max && !known.has(context) && contexts.set(shape, known.add(context)) !== undefined
+    }
+    return [...this.played].flatMap(([journey, requests]) => {
+      const writes = requests.filter(({ shape }) => shape !== undefined)
+      const fixtures = Object.values(this.catalogue.journey(journey).fixtures ?? {})
+      const filledTables = fixtures.flatMap(({ tables }) => Object.keys(tables)).join()
+      const before = writes.filter(({ shape }, at) =>
+        isNovel(shape!, writes[at - 1]?.shape ?? filledTables, MAX_STATES_PER_SHAPE),
+      )
+      const last = writes.slice(-1).filter(({ shape }) => isNovel(`after ${shape}`, '', 1))
+      return [
+        ...before.map((anchor) => this.stopAt(anchor, anchor.index)),
+        ...last.map((anchor) => this.stopAt(anchor, requests.length)),
+      ]
+    })
+  }
+
+  private stopAt(anchor: Played, position: number): Stop {
+    const routes = unique([anchor.route, ...this.writers.keys()]).filter((route) =>
+      this.areRelated(anchor.route, route),
+    )
+    const candidates = routes.map((route) => this.candidatesOf(this.writers.get(route)!, anchor, position))
+    return { ...this.stateBefore(anchor.journey, position), candidates: candidates.filter(({ length }) => length > 0) }
+  }
+
+  private candidatesOf(requests: readonly Played[], anchor: Played, position: number): Choice[] {
+    // Succeeding without a write, as a login does, is all that this route has ever done.
+    if (requests.some(({ isOk }) => isOk) && requests.every(({ shape }) => shape === undefined)) return []
+    const isUsable = ({ journey, needs }: Played): boolean =>
+      journey === anchor.journey && needs.every((need) => need < position)
+    const nearest = sortedBy(requests.filter(isUsable), ({ index }) => [Math.abs(index - position + 0.25)])
+    const own = nearest.slice(0, MAX_OWN_CANDIDATES).map(({ journey, index }) => ({ journey, index }))
+    const others = requests.filter((one) => !isUsable(one))
+    const byShape = groupBy(others, ({ shape }) => shape)
+    const working = [...byShape].flatMap(([shape, group]) => (shape === undefined ? [] : group.slice(0, 1)))
+    const donors = unique([...working, ...others.filter(({ isOk }) => isOk), ...others]).slice(0, MAX_DONORS)
+    const aimed = donors.map(({ journey, index }) => ({ journey, index, anchor: anchor.index }))
+    const asRecorded = donors
+      .filter(({ needs }) => needs.length === 0)
+      .map(({ journey, index }) => ({ journey, index }))
+    return [...own.slice(0, 1), ...aimed.slice(0, 1), ...own.slice(1), ...aimed.slice(1), ...asRecorded]
+  }
+}

@@ -1,0 +1,94 @@
+/** Sums up the checks of all states. */
+import type { JourneysResult, UncheckedReason } from '../../../checks/journey-results.ts'
+import type { OperationsResult, TrialCount, UnknownReason } from '../../../checks/operation-results.ts'
+import { distinct, groupBy, unique } from '../../operations/data/lists.ts'
+import { succeeded } from '../format/journey.ts'
+import { isDeclaredRead } from '../format/routes.ts'
+import type { Catalogue } from './catalogue.ts'
+import type { Cause } from './causes.ts'
+import type { StatePlan } from './cover.ts'
+import type { Survey } from './stops.ts'
+
+export interface CheckedState {
+  readonly plan: StatePlan
+  readonly result: OperationsResult
+}
+
+type OperationProblem = Extract<UnknownReason, { operation: string }>
+
+/** These leave one operation unchecked in one state. The other reasons make the whole check UNKNOWN. */
+export function isAboutOneOperation(reason: UnknownReason): reason is OperationProblem {
+  return reason.kind === 'fails alone' || reason.kind === 'no effect' || reason.kind === 'steps missed'
+}
+
+export function mergeResults(
+  settleMs: number,
+  states: readonly CheckedState[],
+  causes: readonly Cause[],
+): OperationsResult {
+  const results = states.map(({ result }) => result)
+  const sum = (count: (result: OperationsResult) => number): number =>
+    results.reduce((total, one) => total + count(one), 0)
+  const reportedIds = new Map(causes.flatMap((cause) => cause.map(({ finding }) => [finding.id, cause[0].finding.id])))
+  const cells = groupBy(
+    results.flatMap(({ trials }) => trials),
+    ({ operation, kind, rival }) => JSON.stringify([operation, kind, rival]),
+  )
+  const trials = Array.from(cells.values(), (counts): TrialCount => ({
+    ...counts[0]!,
+    trials: counts.reduce((total, count) => total + count.trials, 0),
+    findings: unique(counts.flatMap(({ findings }) => findings.map((id) => reportedIds.get(id) ?? id))),
+    hasKnownFinding: counts.some(({ hasKnownFinding }) => hasKnownFinding),
+  }))
+  const entries = unique(results.flatMap(({ known }) => Object.keys(known)))
+  return {
+    trials,
+    missedSteps: sum(({ missedSteps }) => missedSteps),
+    prunedTrials: sum(({ prunedTrials }) => prunedTrials),
+    settleMs: Math.min(settleMs, ...results.map((result) => result.settleMs)),
+    resetCosts: distinct(results.flatMap(({ resetCosts }) => resetCosts)),
+    known: Object.fromEntries(entries.map((entry) => [entry, sum(({ known }) => known[entry] ?? 0)])),
+    repaired: unique(results.flatMap(({ repaired }) => repaired)),
+    omissions: distinct(results.flatMap(({ omissions }) => omissions)),
+    remarks: distinct(results.flatMap(({ remarks }) => remarks)),
+    unknown: distinct(results.flatMap(({ unknown }) => unknown.filter((reason) => !isAboutOneOperation(reason)))),
+  }
+}
+
+export function routeCoverage(
+  catalogue: Catalogue,
+  survey: Survey,
+  states: readonly CheckedState[],
+): Pick<JourneysResult, 'checked' | 'unchecked' | 'unchanging'> {
+  const attempts = states.flatMap(({ plan, result: { unknown } }) =>
+    plan.operations
+      .filter(({ isCheckedAlone }) => isCheckedAlone)
+      .map(({ label, choice }): { route: string; problem: UncheckedReason | undefined } => {
+        const own = unknown.filter(isAboutOneOperation).find(({ operation }) => operation === label)
+        const isCutShort = unknown.some(({ kind }) => kind === 'stopped' || kind === 'setup varies')
+        return { route: catalogue.entry(choice).route, problem: own?.kind ?? (isCutShort ? 'not finished' : undefined) }
+      }),
+  )
+  const checked = unique(attempts.filter(({ problem }) => problem === undefined).map(({ route }) => route)).sort()
+  const declared = catalogue.entries.filter(({ request }) => !isDeclaredRead(request))
+  const reasonOf = (route: string): UncheckedReason | undefined => {
+    const problem = attempts.find((attempt) => attempt.route === route)?.problem
+    const played = survey.writers.get(route) ?? []
+    if (problem !== undefined) return problem
+    if (played.some(({ shape }) => shape !== undefined)) return 'not finished'
+    const recorded = declared.filter((entry) => entry.route === route && succeeded(entry.request))
+    if (recorded.length === 0) return 'never succeeded'
+    return played.filter(({ isOk, matches }) => isOk && matches).length < recorded.length
+      ? 'does not replay'
+      : undefined
+  }
+  const others = unique([...declared.map(({ route }) => route), ...survey.writers.keys()])
+    .filter((route) => !checked.includes(route))
+    .sort()
+    .map((route) => ({ route, reason: reasonOf(route) }))
+  return {
+    checked,
+    unchecked: others.flatMap(({ route, reason }) => (reason === undefined ? [] : { route, reason })),
+    unchanging: others.filter(({ reason }) => reason === undefined).map(({ route }) => route),
+  }
+}

@@ -1,0 +1,98 @@
+/** The contents of a journey file. docs/guides/journeys.md describes them for users. */
+
+export const JOURNEY_VERSION = 1
+
+const MIB = 1024 * 1024
+
+export const LIMITS = {
+  fileBytes: 32 * MIB,
+  harBytes: 256 * MIB,
+  bodyBytes: MIB,
+  requestsPerJourney: 10_000,
+  rowsPerFixture: 20_000,
+  files: 5000,
+  /** Of JSON values. Real data stays far below it, and recursion over it is safe. */
+  depth: 100,
+} as const
+
+export const DATABASE_KINDS = ['postgres', 'mysql', 'mongodb'] as const
+export type DatabaseKind = (typeof DATABASE_KINDS)[number]
+
+export type Row = Readonly<Record<string, unknown>>
+
+/** All rows of a database. A table that is not listed is empty. */
+export interface Fixture {
+  readonly tables: Readonly<Record<string, readonly Row[]>>
+  /** The last value of each PostgreSQL sequence that has been used. */
+  readonly sequences?: Readonly<Record<string, number>> | undefined
+}
+
+export type Fixtures = Readonly<Partial<Record<DatabaseKind, Fixture>>>
+
+/** A query string or a form. A repeated name has a list. */
+export type FormFields = Readonly<Record<string, string | readonly string[]>>
+
+/** A field or a file of a multipart form, with either `text` or `base64`. */
+export interface Part {
+  readonly name: string
+  readonly filename?: string | undefined
+  readonly type?: string | undefined
+  readonly text?: string | undefined
+  readonly base64?: string | undefined
+}
+
+/** What a client sends. It has at most one kind of body. In a journey, its strings may contain references. */
+export interface Message {
+  readonly method: string
+  /** Percent-encoded, without the query. */
+  readonly path: string
+  readonly query?: FormFields | undefined
+  readonly headers?: Readonly<Record<string, string>> | undefined
+  readonly cookies?: Readonly<Record<string, string>> | undefined
+  readonly basicAuth?: { readonly user: string; readonly password: string } | undefined
+  readonly json?: unknown
+  readonly form?: FormFields | undefined
+  readonly multipart?: readonly Part[] | undefined
+  readonly text?: string | undefined
+  readonly base64?: string | undefined
+}
+
+export interface JourneyRequest extends Message {
+  /** The name by which later requests refer to its response. */
+  readonly as?: string | undefined
+  /** The path with `:id` for each parameter. Default: the path, with `:id` for each segment that has a reference. */
+  readonly route?: string | undefined
+  readonly status: number
+  /** True if the response reported GraphQL errors. */
+  readonly hasErrors?: boolean | undefined
+}
+
+/** A JSON Web Token that is signed again for each run. */
+export interface TokenRecipe {
+  readonly header: Row
+  readonly claims: Row
+  /** The name of the secret that signs it. */
+  readonly key: string
+}
+
+/** Without either field, the value must come from the environment. */
+export interface SecretDeclaration {
+  /** The value to use unless the environment has one. */
+  readonly standIn?: string | undefined
+  readonly jwt?: TokenRecipe | undefined
+}
+
+export interface Journey {
+  readonly version: number
+  /** Recording again under this name replaces the file. */
+  readonly recording?: string | undefined
+  /** An ISO time, at which the simulated clocks start. */
+  readonly recordedAt?: string | undefined
+  readonly secrets?: Readonly<Record<string, SecretDeclaration>> | undefined
+  readonly fixtures?: Fixtures | undefined
+  readonly requests: readonly JourneyRequest[]
+}
+
+export function succeeded({ status, hasErrors }: Pick<JourneyRequest, 'status' | 'hasErrors'>): boolean {
+  return status < 400 && hasErrors !== true
+}

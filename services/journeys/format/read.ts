@@ -1,0 +1,194 @@
+/** Reads and validates journey files, which users may have edited. */
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
+import { basename, join } from 'node:path'
+import { aFlag, anyText, aText, type Check, fits, listOf, mustPass, record } from '../../../sim/validation/checked.ts'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
+import { DATABASE_KINDS, type Journey, JOURNEY_VERSION, LIMITS } from './journey.ts'
+import { JWT_ALGORITHM } from './jwt.ts'
+import { isObject, isTooDeep, type LeafMapper, leavesOf, mapFixtures, mapLeaves, mapMessage } from './leaves.ts'
+import { hasMalformedReference, referencesIn, SECRET, SOURCE_NAME } from './references.ts'
+
+export interface JourneyFile {
+  /** The path within the folder of journeys. */
+  readonly name: string
+  readonly path: string
+  readonly journey: Journey
+}
+
+const BODY_FIELDS = ['json', 'form', 'multipart', 'text', 'base64'] as const
+export const HEADER_NAME = /^[\w!#$%&'*+.^`|~-]+$/
+/** The levels of the file itself, around a body or a row. */
+const FILE_DEPTH = 6
+
+const anObject = fits('an object', isObject)
+
+function matching(pattern: RegExp, allowed: string): Check {
+  return fits(allowed, (value) => typeof value === 'string' && pattern.test(value))
+}
+
+function objectOf(check: Check): Check {
+  return (value) => {
+    if (!isObject(value)) return anObject(value)
+    for (const [key, item] of Object.entries(value)) {
+      const mistake = check(item)
+      if (mistake !== undefined) return { ...mistake, at: mistake.at === '' ? key : `${key}.${mistake.at}` }
+    }
+    return undefined
+  }
+}
+
+const someFields = objectOf((value) => (Array.isArray(value) ? listOf(anyText) : anyText)(value))
+const aPath = matching(/^\/[^?#]*$/, 'a path that starts with a slash, without a query')
+const someBase64 = matching(/^[\w+/=-]*$/, 'base64')
+const someHeaders = fits(
+  'an object of header names and single-line strings',
+  (value) =>
+    isObject(value) &&
+    Object.entries(value).every(
+      ([name, text]) => HEADER_NAME.test(name) && typeof text === 'string' && !/[\r\n\0]/.test(text),
+    ),
+)
+
+const REQUEST = record({
+  required: {
+    method: matching(/^[A-Z-]+$/, 'a method in upper case'),
+    path: aPath,
+    status: fits('an HTTP status', (value) => Number.isInteger(value) && Number(value) >= 200 && Number(value) < 600),
+  },
+  optional: {
+    as: fits(
+      'a name such as order',
+      (value) => typeof value === 'string' && SOURCE_NAME.test(value) && value !== SECRET,
+    ),
+    route: aPath,
+    query: someFields,
+    headers: someHeaders,
+    cookies: objectOf(anyText),
+    basicAuth: record({ required: { user: anyText, password: anyText } }),
+    json: () => undefined,
+    form: someFields,
+    multipart: listOf(
+      record({
+        required: { name: anyText },
+        optional: { filename: anyText, type: anyText, text: anyText, base64: someBase64 },
+      }),
+    ),
+    text: anyText,
+    base64: someBase64,
+    hasErrors: aFlag,
+  },
+})
+
+const FIXTURE = record({
+  required: { tables: objectOf(listOf(anObject)) },
+  optional: { sequences: objectOf(fits('an integer', Number.isSafeInteger)) },
+})
+
+const TOKEN = record({
+  required: {
+    header: fits(
+      'an object whose alg is HS256, HS384, HS512, RS256, RS384 or RS512',
+      (value) => isObject(value) && typeof value['alg'] === 'string' && JWT_ALGORITHM.test(value['alg']),
+    ),
+    claims: anObject,
+    key: aText,
+  },
+})
+
+const JOURNEY = record({
+  required: { version: fits(String(JOURNEY_VERSION), (value) => value === JOURNEY_VERSION), requests: listOf(REQUEST) },
+  optional: {
+    recording: aText,
+    recordedAt: fits(
+      'a time in UTC between 2000 and 2099, such as 2026-01-31T12:00:00Z',
+      (value) => typeof value === 'string' && /^20\d\d-\d\d-\d\dT[\d:.]+Z$/.test(value) && Date.parse(value) > 0,
+    ),
+    secrets: objectOf(record({ optional: { standIn: anyText, jwt: TOKEN } })),
+    fixtures: record({ optional: Object.fromEntries(DATABASE_KINDS.map((kind) => [kind, FIXTURE])) }),
+  },
+})
+
+export function parseJourney(text: string, name: string): Journey {
+  const fail = (problem: string): never => {
+    throw new UsageError('bad-journey', `${name} ${problem}`)
+  }
+  let data: unknown
+  try {
+    data = JSON.parse(text.replace(/^\uFEFF/, ''))
+  } catch (error) {
+    fail(`is not JSON: ${(error as Error).message}`)
+  }
+  if (isTooDeep(data, LIMITS.depth + FILE_DEPTH)) fail(`has data that is nested more than ${LIMITS.depth} levels deep.`)
+  if (isObject(data) && 'log' in data) fail('is a HAR file. Import it with petrel record --from.')
+  if (isObject(data) && typeof data['version'] === 'number' && data['version'] > JOURNEY_VERSION)
+    fail(`has format ${data['version']}, and this version of Petrel reads format ${JOURNEY_VERSION}. Upgrade Petrel.`)
+  mustPass(JOURNEY, data, 'bad-journey', name)
+  const problem = sizeProblem(data as Journey) ?? referenceProblem(data as Journey)
+  return problem === undefined ? (data as Journey) : fail(problem)
+}
+
+function sizeProblem({ requests, fixtures = {} }: Journey): string | undefined {
+  if (requests.length > LIMITS.requestsPerJourney) return `has more than ${LIMITS.requestsPerJourney} requests.`
+  const index = requests.findIndex((request) => BODY_FIELDS.filter((field) => request[field] !== undefined).length > 1)
+  if (index >= 0) return `has several bodies in request ${index + 1}. Keep one of ${BODY_FIELDS.join(', ')}.`
+  const isLarge = Object.values(fixtures).some(
+    ({ tables }) => Object.values(tables).flat().length > LIMITS.rowsPerFixture,
+  )
+  return isLarge ? `has a fixture of more than ${LIMITS.rowsPerFixture} rows.` : undefined
+}
+
+function referenceProblem({ requests, secrets = {}, fixtures = {} }: Journey): string | undefined {
+  const names = new Set<string>()
+  const problemIn = (owner: string, visit: (map: LeafMapper) => unknown, allowsTokens = true): string | undefined => {
+    for (const [value] of leavesOf(visit)) {
+      if (hasMalformedReference(value))
+        return `has a malformed reference in ${owner}. Write {{name.body.field}}, or {{braces}} for two braces.`
+      for (const { source, path } of referencesIn(value)) {
+        if (source !== SECRET && !names.has(source))
+          return `refers to ${source} in ${owner}, but no earlier request has "as": "${source}".`
+        if (source === SECRET && !Object.hasOwn(secrets, path))
+          return `uses the secret ${path} in ${owner}, but does not list it in "secrets".`
+        if (source === SECRET && !allowsTokens && secrets[path]!.jwt !== undefined)
+          return `uses the token ${path} inside ${owner}.`
+      }
+    }
+    return undefined
+  }
+  const problems = [problemIn('a fixture', (map) => mapFixtures(fixtures, map))]
+  for (const [index, request] of requests.entries()) {
+    problems.push(problemIn(`request ${index + 1}`, (map) => mapMessage(request, map)))
+    if (request.as === undefined) continue
+    if (names.has(request.as)) problems.push(`has two requests with "as": "${request.as}".`)
+    names.add(request.as)
+  }
+  for (const [name, { jwt }] of Object.entries(secrets)) {
+    if (jwt === undefined) continue
+    problems.push(problemIn(`the token ${name}`, (map) => mapLeaves(jwt.claims, 'json', map), false))
+    if (!Object.hasOwn(secrets, jwt.key) || secrets[jwt.key]!.jwt !== undefined)
+      problems.push(`signs ${name} with ${jwt.key}, but does not list such a key in "secrets".`)
+  }
+  return problems.find((problem) => problem !== undefined)
+}
+
+export function readLimitedFile(path: string, maxBytes: number): string {
+  const stats = statSync(path, { throwIfNoEntry: false })
+  if (stats?.isFile() !== true) throw new UsageError('no-such-file', `${path} is not a file.`)
+  if (stats.size > maxBytes) throw new UsageError('too-large', `${path} is larger than ${maxBytes / 2 ** 20} MiB.`)
+  return readFileSync(path, 'utf8')
+}
+
+/** Reads one file, or all JSON files in a folder and its subfolders. */
+export function readJourneys(location: string): JourneyFile[] {
+  const read = (name: string, path: string): JourneyFile => ({
+    name,
+    path,
+    journey: parseJourney(readLimitedFile(path, LIMITS.fileBytes), path),
+  })
+  if (existsSync(location) && !statSync(location).isDirectory()) return [read(basename(location), location)]
+  const entries = existsSync(location) ? readdirSync(location, { recursive: true, encoding: 'utf8' }) : []
+  const names = entries.filter((name) => name.endsWith('.json')).map((name) => name.replaceAll('\\', '/'))
+  if (names.length === 0)
+    throw new UsageError('no-such-file', `There are no journeys in ${location}. Run petrel record -- npm test.`)
+  if (names.length > LIMITS.files) throw new UsageError('too-large', `${location} has over ${LIMITS.files} journeys.`)
+  return names.sort().map((name) => read(name, join(location, name)))
+}

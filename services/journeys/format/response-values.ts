@@ -1,0 +1,55 @@
+import { isObject, type Leaf, leavesOf, mapLeaves, parseJson, percentDecoded } from './leaves.ts'
+import { VALUE_PATH } from './references.ts'
+
+export type HeaderList = readonly (readonly [name: string, value: string])[]
+
+/** A longer response that is not JSON is a page rather than a value. */
+const MAX_PLAIN_LENGTH = 2000
+const HEADER_WITH_VALUE = /^(?:etag|authorization|x-.*|.*token.*)$/
+
+/** Everything that a client can take from a response, by the path that a reference gives. Header names are in lower case. */
+export function responseValues(headers: HeaderList, text: string): Map<string, Leaf> {
+  const entries: (readonly [string, Leaf])[] = [...bodyValues(text)]
+  for (const [name, value] of headers) {
+    if (name === 'set-cookie') entries.push(...cookieValues(value))
+    else if (name === 'location') entries.push(...locationValues(value))
+    else if (HEADER_WITH_VALUE.test(name)) entries.push([`header.${name}`, value.replace(/^Bearer /, '')])
+  }
+  return new Map(entries.filter(([path, value]) => VALUE_PATH.test(path) && value !== ''))
+}
+
+export function hasGraphqlErrors(text: string): boolean {
+  const body = text.includes('"errors"') ? parseJson(text) : undefined
+  return isObject(body) && Array.isArray(body['errors']) && body['errors'][0]?.message !== undefined
+}
+
+function bodyValues(text: string): (readonly [string, Leaf])[] {
+  const json = parseJson(text)
+  if (json !== undefined)
+    return leavesOf((map) => mapLeaves(json, 'json', map)).map(([value, { keys }]) => [
+      ['body', ...keys].join('.'),
+      value,
+    ])
+  const fields = [...text.matchAll(/<(?:input|meta)\b[^<>]*>/gi)].flatMap(([tag]) => {
+    const name = /\sname=["']([^"']*)/i.exec(tag)?.[1]
+    const value = /\s(?:value|content)=["']([^"']*)/i.exec(tag)?.[1]
+    return name === undefined || value === undefined ? [] : [[`html.${name}`, value] as const]
+  })
+  return text.length <= MAX_PLAIN_LENGTH ? [...fields, ['body', text.trim()]] : fields
+}
+
+function cookieValues(header: string): (readonly [string, Leaf])[] {
+  const [, name = '', value = ''] = /^([^=;]*)=([^;]*)/.exec(header) ?? []
+  // A page copies a CSRF cookie into a header, decoded.
+  return [
+    [`cookie.${name.trim()}`, value],
+    [`decodedCookie.${name.trim()}`, percentDecoded(value)],
+  ]
+}
+
+function locationValues(location: string): (readonly [string, Leaf])[] {
+  const [path = '', query = ''] = location.split(/[?#]/)
+  const parameters = [...new URLSearchParams(query)].map(([key, value]) => [`location.query.${key}`, value] as const)
+  const id = path.split('/').filter((segment) => /\d/.test(segment) && !segment.includes(':'))
+  return [['location.id', percentDecoded(id.at(-1) ?? path.split('/').at(-1)!)], ...parameters]
+}

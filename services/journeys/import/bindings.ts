@@ -1,0 +1,102 @@
+/** Decides which values of a request came from earlier responses. */
+import { type Fixtures, succeeded } from '../format/journey.ts'
+import { type Leaf, leavesOf, mapFixtures, mapMessage, percentDecoded, type Place } from '../format/leaves.ts'
+import { isDeclaredRead, PARAMETER } from '../format/routes.ts'
+import type { Draft } from './exchange.ts'
+
+/** A value of an earlier response. */
+export interface Source {
+  readonly index: number
+  readonly path: string
+  readonly value: Leaf
+  /** What it belongs to, such as `orders` for the `id` in a response of `POST /orders`. */
+  readonly owner: string
+  readonly isFromWrite: boolean
+}
+
+const ID_NAME = /(?:^|[._-])(?:[iI]ds?|IDs?|uuid|pk)(?:\.\d+)?$|[a-z](?:Ids?|IDs?)(?:\.\d+)?$|^body$/
+const VERSION_NAME = /(?:version|revision|etag|if-match|^__v)$/i
+/** The fields whose values appear in paths although they are words. */
+const HANDLE_NAME = /(?:slug|user_?name|login|handle|code|key|sku|id|token)$/i
+const SMALL_NUMBER = /^\d{1,7}$/
+/** The objects that only wrap a result. */
+const WRAPPERS = /^(?:body|location|data|results?|items|rows|edges|node|\d+)$/
+const MIN_GENERATED_LENGTH = 8
+
+/** `productId`, `products` and `product_ids` all give `product`. */
+function nounOf(name: string): string {
+  return name
+    .replace(/[._-]?ids?$/i, '')
+    .toLowerCase()
+    .replace(/(?:ies|y|s)$/, '')
+}
+
+function findLast<Item>(items: readonly Item[], test: (item: Item) => boolean): Item | undefined {
+  return [...items].reverse().find(test)
+}
+
+/** Follows one journey, request by request. */
+export class Bindings {
+  private readonly sources = new Map<string, Source[]>()
+  /** The values that the client had before any response contained them. */
+  private readonly own = new Set<string>()
+  private readonly stored = new Set<string>()
+  private readonly handles = new Set<string>()
+
+  constructor(fixtures: Fixtures = {}) {
+    for (const [value, { name }] of leavesOf((map) => mapFixtures(fixtures, map))) {
+      this.stored.add(String(value))
+      if (HANDLE_NAME.test(name)) this.handles.add(String(value))
+    }
+  }
+
+  /** Call this after the request's own values have been looked up. */
+  add(index: number, { request, values }: Draft, route: string): void {
+    for (const [value, { name, part }] of leavesOf((map) => mapMessage(request, map))) {
+      if (!this.sources.has(String(value))) this.own.add(String(value))
+      if (part !== 'path' && HANDLE_NAME.test(name)) this.handles.add(String(value))
+    }
+    const resource = route.split('/').filter((segment) => segment !== PARAMETER && segment !== '')
+    const isFromWrite = succeeded(request) && !isDeclaredRead(request)
+    for (const [path, value] of values) {
+      const names = path.split('.').filter((key) => !WRAPPERS.test(key))
+      const owner = findLast(names.map(nounOf), Boolean) ?? nounOf(resource.at(-1) ?? '')
+      const text = String(value)
+      if (!this.sources.has(text)) this.sources.set(text, [])
+      this.sources.get(text)!.push({ index, path, value, owner, isFromWrite })
+      if (HANDLE_NAME.test(path) && !path.startsWith('location')) this.handles.add(text)
+    }
+  }
+
+  /** Whether a segment of a path is a value rather than a part of its route. */
+  isParameter(segment: string): boolean {
+    const text = percentDecoded(segment)
+    const looksGenerated = /^\d+$|@/.test(text) || (/\d/.test(text) && text.length >= 12)
+    return looksGenerated || (text.length >= 3 && this.handles.has(text))
+  }
+
+  sourceOf(value: Leaf, place: Place): Source | undefined {
+    const text = place.part === 'path' ? percentDecoded(String(value)) : String(value)
+    const sources = this.sources.get(text)
+    if (sources === undefined) return undefined
+    if (VERSION_NAME.test(place.name)) return findLast(sources, ({ path }) => VERSION_NAME.test(path))
+    if (place.part === 'cookie') return findLast(sources, ({ path }) => path === `cookie.${place.name}`)
+    if (SMALL_NUMBER.test(text)) return this.sourceOfId(text, place, sources)
+    if (this.own.has(text) || this.stored.has(text)) return undefined
+    const looksGenerated = text.length >= MIN_GENERATED_LENGTH && /\d|[a-z][A-Z].*[A-Z]/.test(text)
+    return looksGenerated || this.handles.has(text) || place.part === 'path' ? sources[0] : undefined
+  }
+
+  /** A small number is an id only where names say so, and order 1 must not become user 1. */
+  private sourceOfId(text: string, { part, name }: Place, sources: readonly Source[]): Source | undefined {
+    const isStored = this.stored.has(text)
+    const ids = sources.filter(({ path, isFromWrite }) => ID_NAME.test(path) && (isFromWrite || !isStored))
+    const noun = name === 'sub' ? 'user' : nounOf(name)
+    const named = ids.filter(({ owner }) => noun !== '' && owner !== '' && owner.endsWith(noun))
+    if (named.length > 0) return named.find(({ isFromWrite }) => isFromWrite) ?? named[0]
+    if (isStored || !(part === 'path' || name === 'sub' || ID_NAME.test(name))) return undefined
+    // A plain `id` most likely means what was made last. Another noun counts only if nothing else had this number.
+    if (noun === '') return findLast(ids, ({ isFromWrite }) => isFromWrite) ?? ids[0]
+    return new Set(ids.map(({ owner }) => owner)).size === 1 ? ids[0] : undefined
+  }
+}

@@ -1,0 +1,47 @@
+/** Recognises a journey that has been recorded before, although its generated values differ. */
+import { createHash } from 'node:crypto'
+import type { Journey } from '../format/journey.ts'
+import { type LeafMapper, mapFixtures, mapLeaves, mapMessage, mapValues } from '../format/leaves.ts'
+import { isDeclaredRead, routeNameOf } from '../format/routes.ts'
+
+const GENERATED = [
+  /\d{4}-\d\d-\d\d[T ][\d:.]+(?:Z|[+-]\d\d(?::\d\d)?)?/g,
+  /^\$[\w-]+\$.{20,}/g,
+  /eyJ[\w-]+\.[\w.-]+/g,
+  /\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b|[\da-f]{16,}|\d{10,}/gi,
+  /\b(?=[\w-]{0,99}\d)(?=[\w-]{0,99}[A-Z])(?=[\w-]{0,99}[a-z])[\w-]{20,}/g,
+  /(?<=JOURNEY_[A-Z]+_)\d+/g,
+  /(?<=(?:localhost|127\.0\.0\.1):)\d+/g,
+]
+const COUNTER_NAME = /(?:^|_)id$|[a-z]Id$|^(?:sub|iat|nbf|exp)$/
+const MAX_SLUG_LENGTH = 50
+
+const masked: LeafMapper = (value, { part, name }) => {
+  if (/^-?\d+$/.test(String(value)) && (part === 'path' || COUNTER_NAME.test(name))) return '*'
+  return GENERATED.reduce((text, pattern) => text.replaceAll(pattern, '*'), String(value))
+}
+
+/** Equal for two recordings of the same test. */
+export function identityOf({ requests, fixtures = {}, secrets = {} }: Journey): string {
+  const rows = mapValues(mapFixtures(fixtures, masked), ({ tables }) =>
+    mapValues(tables, (table) => table.map((row) => JSON.stringify(row)).sort()),
+  )
+  const tokens = Object.values(secrets).flatMap(({ jwt }) => {
+    const isExpired = Number(jwt?.claims['exp']) <= 0
+    return jwt === undefined ? [] : JSON.stringify([mapLeaves(jwt, 'json', masked), isExpired])
+  })
+  const standIns = Object.values(secrets).flatMap(({ standIn }) => standIn?.length ?? [])
+  const messages = requests.map((request) => mapMessage(request, masked))
+  return JSON.stringify([messages, rows, tokens.sort(), standIns.sort()])
+}
+
+export function slugOf(text: string): string {
+  return (text.toLowerCase().match(/[a-z\d]+/g) ?? []).join('-').slice(0, MAX_SLUG_LENGTH)
+}
+
+/** Depends only on the routes and statuses, so that a test with random arguments keeps its file. */
+export function fileStemOf({ requests, recording }: Journey): string {
+  const main = [...requests].reverse().find((request) => !isDeclaredRead(request)) ?? requests.at(-1)!
+  const outline = JSON.stringify([recording, requests.map((request) => [routeNameOf(request), request.status])])
+  return `${slugOf(routeNameOf(main))}-${createHash('sha256').update(outline).digest('hex').slice(0, 6)}`
+}

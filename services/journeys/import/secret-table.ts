@@ -1,0 +1,186 @@
+/** Finds the secrets of a whole recording, and replaces them wherever they occur. */
+import { createHash } from 'node:crypto'
+import { secretValues, spellingsOf } from '../../../sim/process/secret-variables.ts'
+import { succeeded } from '../format/journey.ts'
+import { decodeJwt, isSignedWith } from '../format/jwt.ts'
+import { type Leaf, leavesOf, mapFixtures, mapMessage, percentDecoded, percentEncoded } from '../format/leaves.ts'
+import type { Place } from '../format/leaves.ts'
+import { escapeBraces, type Filter } from '../format/references.ts'
+import { type Credential, credentialsIn, standInFor } from './credentials.ts'
+import type { Draft } from './exchange.ts'
+
+export type Variables = Readonly<Record<string, string | undefined>>
+
+export interface Secret extends Credential {
+  readonly name: string
+  /** Undefined for a variable of the environment, and for a token. */
+  readonly standIn?: string | undefined
+  /** Set for a JSON Web Token. `key` is undefined if no variable holds the key that signed it. */
+  readonly token?: { readonly key: Secret | undefined } | undefined
+}
+
+interface Spelling {
+  readonly text: string
+  readonly secret: Secret
+  readonly filter?: Filter | undefined
+}
+
+/** Writes the reference to a secret. */
+export type Mention = (secret: Secret, filter: Filter | undefined) => string
+
+const PREFIX_LENGTH = 6
+const DIGESTS = ['md5', 'sha1', 'sha256', 'sha512']
+/** A part of a signed cookie that is at least this long may be the id in a table of sessions. */
+const SESSION_ID = /[\w-]{16,}/g
+const REPEATED_PASSWORD_NAME = /confirm|repeat|again|verif/i
+
+/** A word or a short value also occurs by coincidence, so it is replaced only where it is named as a secret. */
+function isDistinctive(value: string): boolean {
+  return value.length >= PREFIX_LENGTH && !/^[a-z]{1,11}$/i.test(value)
+}
+
+function digestsOf(value: string): string[] {
+  return DIGESTS.map((algorithm) => createHash(algorithm).update(value).digest('hex'))
+}
+
+export class SecretTable {
+  /** The hashes in fixtures that must change with the secrets that they were made from. */
+  readonly newHashes = new Map<string, string>()
+  private readonly secrets = new Map<string, Secret>()
+  private readonly signingKeys: Secret[] = []
+  /** By their first characters, longest first. */
+  private readonly spellings = new Map<string, Spelling[]>()
+  /** The values that first appeared in a response, with their hashes. */
+  private readonly created = new Set<string>()
+  private readonly seen = new Set<string>()
+  private readonly accepted = new Set<string>()
+  private readonly counts = new Map<string, number>()
+
+  /** `drafts` are in the order of time. */
+  constructor(environments: readonly Variables[], drafts: readonly Draft[]) {
+    for (const variables of environments) this.addEnvironment(variables)
+    for (const draft of drafts) this.scan(draft)
+  }
+
+  /** Whether a request with this secret has ever got past authentication. */
+  wasAccepted({ value }: Secret): boolean {
+    return this.accepted.has(value)
+  }
+
+  secretOf(value: string): Secret | undefined {
+    return this.secrets.get(value)
+  }
+
+  private addEnvironment(variables: Variables): void {
+    const nameOf = (variable: string): string => variable.replaceAll(/[^\w.-]/g, '_')
+    for (const [value, variable] of secretValues(variables)) {
+      // The password in a URL, or one key of a list, is not the value of its variable.
+      const name = variables[variable] === value ? nameOf(variable) : this.nextName(nameOf(variable))
+      if (!this.secrets.has(value)) this.add({ value, name, isPassword: false })
+    }
+    for (const [variable, value = ''] of Object.entries(variables))
+      if (value !== '' && /secret|key|jwt/i.test(variable))
+        this.signingKeys.push({ value, name: nameOf(variable), isPassword: false })
+  }
+
+  private scan({ fixtures = {}, request, values }: Draft): void {
+    const rows = leavesOf((map) => mapFixtures(fixtures, map))
+    const sent = leavesOf((map) => mapMessage(request, map))
+    for (const [leaf, place] of [...rows, ...sent]) {
+      this.seen.add(String(leaf))
+      for (const credential of credentialsIn(leaf, place)) {
+        this.note(credential)
+        if (place.part !== 'row' && succeeded(request)) this.accepted.add(credential.value)
+      }
+    }
+    for (const value of values.values()) {
+      if (typeof value !== 'string' || !isDistinctive(value) || this.seen.has(value)) continue
+      this.seen.add(value)
+      const forms = [value, ...(percentDecoded(value).match(SESSION_ID) ?? []), ...digestsOf(value)]
+      for (const form of forms) if (!this.secrets.has(form)) this.created.add(form)
+    }
+  }
+
+  private note(credential: Credential): void {
+    const { value, isPassword } = credential
+    if (this.secrets.has(value)) return
+    const jwt = decodeJwt(value)
+    const key = jwt && this.signingKeys.find((one) => isSignedWith(value, jwt.header, one.value))
+    if (this.created.has(value) && key === undefined) return
+    if (jwt !== undefined) return this.add({ ...credential, name: this.nextName('JOURNEY_TOKEN'), token: { key } })
+    const name = this.nextName(isPassword ? 'JOURNEY_PASSWORD' : 'JOURNEY_SECRET')
+    const standIn = standInFor(credential, name)
+    this.add({ ...credential, name, standIn })
+    const replacements = digestsOf(standIn)
+    for (const [index, digest] of digestsOf(value).entries()) this.newHashes.set(digest, replacements[index]!)
+  }
+
+  private nextName(prefix: string): string {
+    this.counts.set(prefix, (this.counts.get(prefix) ?? 0) + 1)
+    return `${prefix}_${this.counts.get(prefix)}`
+  }
+
+  private add(secret: Secret): void {
+    const { value } = secret
+    this.secrets.set(value, secret)
+    if (!isDistinctive(value)) return
+    const spellings: Spelling[] = [
+      { text: value, secret },
+      { text: percentEncoded(value), secret, filter: 'url' },
+      { text: Buffer.from(value).toString('base64'), secret, filter: 'base64' },
+      ...[...spellingsOf(value), Buffer.from(value).toString('base64url')].map((text) => ({ text, secret })),
+    ]
+    for (const spelling of spellings.filter(({ text }) => text.length >= PREFIX_LENGTH)) {
+      const prefix = spelling.text.slice(0, PREFIX_LENGTH)
+      const others = this.spellings.get(prefix) ?? []
+      if (others.some(({ text }) => text === spelling.text)) continue
+      this.spellings.set(
+        prefix,
+        [...others, spelling].sort((a, b) => b.text.length - a.text.length),
+      )
+    }
+  }
+
+  /** The value as a journey file has it: with references for its secrets, and with its braces escaped. */
+  conceal(leaf: Leaf, place: Place, mention: Mention): Leaf {
+    const text = String(leaf)
+    const newHash = place.part === 'row' ? this.newHashes.get(text) : undefined
+    if (newHash !== undefined) return newHash
+    const named = credentialsIn(leaf, place).map(({ value }) => value)
+    const own = [...named, ...(REPEATED_PASSWORD_NAME.test(place.name) ? [text] : [])].flatMap(
+      (value) => this.secrets.get(value) ?? [],
+    )
+    if (typeof leaf === 'number') {
+      const secret = isDistinctive(text) ? this.secrets.get(text) : own[0]
+      return secret === undefined ? leaf : mention(secret, 'number')
+    }
+    const whole = place.part === 'path' ? own.find(({ value }) => value === percentDecoded(text)) : undefined
+    if (whole !== undefined) return mention(whole, undefined)
+    const words = own.filter(({ value }) => !isDistinctive(value)).map((secret) => ({ text: secret.value, secret }))
+    return this.replace(text, words, escapeBraces, ({ secret, filter }) => mention(secret, filter))
+  }
+
+  /** Overwrites the secrets in text that cannot hold references, such as a key, a file name or binary data. */
+  blank(text: string): string {
+    return this.replace(text, [], String, (spelling) => 'x'.repeat(spelling.text.length))
+  }
+
+  private replace(
+    text: string,
+    words: readonly Spelling[],
+    plain: (text: string) => string,
+    replacement: (spelling: Spelling) => string,
+  ): string {
+    let result = ''
+    let copied = 0
+    for (let at = 0; at < text.length; at++) {
+      const isHere = (spelling: Spelling): boolean => text.startsWith(spelling.text, at)
+      const found = this.spellings.get(text.slice(at, at + PREFIX_LENGTH))?.find(isHere) ?? words.find(isHere)
+      if (found === undefined) continue
+      result += plain(text.slice(copied, at)) + replacement(found)
+      copied = at + found.text.length
+      at = copied - 1
+    }
+    return result + plain(text.slice(copied))
+  }
+}

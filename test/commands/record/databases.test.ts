@@ -1,0 +1,71 @@
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { parseDatabaseUrl, withPassword } from '../../../commands/record/capture/addresses.ts'
+import {
+  isMongodbMessage,
+  mongodbLogin,
+  mysqlLogin,
+  postgresLogin,
+} from '../../../commands/record/capture/handshakes.ts'
+import { databasesOf } from '../../../commands/record/record.ts'
+
+// These tests only parse addresses. Nothing connects to them.
+const options = (url: string) => ({ output: 'journeys', fixtures: true, database: [url] })
+
+test.each(['postgres://db.example/app', 'mysql://127.0.0.1.example/app', 'mongodb://localhost@db.example/app'])(
+  '%s is read only with --allow-remote-database',
+  (url) => {
+    expect(() => databasesOf(options(url))).toThrow(/not on a loopback address/)
+    expect(databasesOf({ ...options(url), allowRemoteDatabase: true })).toHaveLength(1)
+  },
+)
+
+test.each([
+  ['postgres://localhost/app?host=db.example', 'localhost'],
+  ['mysql://root@[::1]:3307/app', '::1'],
+  ['postgres://%2Frun%2Fpostgresql/app', '/run/postgresql'],
+])('%s is read at %s', (url, host) => {
+  expect(databasesOf(options(url))).toMatchObject([{ host, database: 'app' }])
+})
+
+test.each(['mongodb+srv://user:hunter22@db.example/app', 'postgres://user:hunter22@localhost'])(
+  '%s is refused without repeating its password',
+  (url) => {
+    expect(() => databasesOf(options(url))).toThrow(/^--database needs(?!.*hunter22)/)
+  },
+)
+
+test('a connection gets the password that is configured for its server and user', () => {
+  const address = parseDatabaseUrl('postgres://app@127.0.0.1/app_test_2')!
+  const variables = {
+    PRODUCTION: 'postgres://app:remote@db.example/app',
+    ADMIN: 'postgres://admin:other@localhost/app',
+  }
+  expect(withPassword(address, [variables]).password).toBeUndefined()
+  expect(withPassword(address, [variables, { URL: 'postgres://app:local@localhost/app' }])).toMatchObject({
+    password: 'local',
+    database: 'app_test_2',
+  })
+})
+
+test('no bytes that a program sends make the search for a login throw', () => {
+  const framed = fc.tuple(fc.uint8Array({ maxLength: 80, size: 'max' }), fc.nat(2)).map(([body, kind]) => {
+    const bytes = Buffer.concat([Buffer.alloc(40), body])
+    if (kind === 0) bytes.writeBigUInt64BE((BigInt(bytes.length) << 32n) + (3n << 16n))
+    if (kind === 1) bytes.writeBigUInt64LE(BigInt(bytes.length - 4) + (0x208n << 32n))
+    return kind === 2 ? Buffer.concat([body, Buffer.from('\x02$db\0'), body.subarray(0, 3)]) : bytes
+  })
+  fc.assert(
+    fc.property(
+      fc.oneof(
+        framed,
+        fc.uint8Array().map((bytes) => Buffer.from(bytes)),
+      ),
+      (bytes) => {
+        expect(() =>
+          [postgresLogin, mysqlLogin, mongodbLogin, isMongodbMessage].map((read) => read(bytes)),
+        ).not.toThrow()
+      },
+    ),
+  )
+})

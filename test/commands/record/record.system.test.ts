@@ -1,0 +1,186 @@
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { createConnection } from 'mysql2/promise'
+import { Client } from 'pg'
+import { describe, expect, test } from 'vitest'
+import { checkJourneys, type Database, mongodb, mysql, postgres } from '../../../runner/testing/index.ts'
+import { endedBy, petrel } from '../../cli/support/petrel.ts'
+import { reportOf, useTemporaryReports } from '../../services/script/support.ts'
+import { ROOT } from '../../support/compiler.ts'
+import { MONGODB_BIN, MYSQL_BINS, POSTGRES_BINS } from '../../support/databases.ts'
+import { EXTENDED } from '../../support/extended.ts'
+import { startMongodb, startMysql, startPostgres } from '../../support/real-databases.ts'
+import { temporaryFolder } from '../../support/temp-folder.ts'
+
+const APPS = join(ROOT, 'test/services/journeys/apps')
+const NODE = process.execPath
+
+function journeysIn(folder: string): Record<string, string> {
+  const path = join(folder, 'journeys')
+  return Object.fromEntries(readdirSync(path).map((name) => [name, readFileSync(join(path, name), 'utf8')]))
+}
+
+/** A program that serves, sends its own requests with `post`, and then runs `end`. */
+function program(requests: string, end = 'server.close()'): string {
+  return `const server = require('node:http').createServer((request, response) => {
+      request.resume().on('end', () => response.writeHead(201, { 'content-encoding': 'gzip' }).end(require('node:zlib').gzipSync('{"id":"a1b2c3d4e5"}')))
+    }).listen(0, '127.0.0.1', async () => {
+      const post = (path, body) => fetch('http://127.0.0.1:' + server.address().port + path, { method: 'POST', body }).then((one) => one.text())
+      ${requests}
+      server.closeAllConnections()
+      ${end}
+    })`
+}
+
+describe('petrel record', () => {
+  test("keeps the command's output and exit code, and no raw recording", () => {
+    const requests =
+      "await post('/notes'); await post('/notes/a1b2c3d4e5/stars'); await post('/large', 'x'.repeat(2 ** 21))"
+    const folder = temporaryFolder({ 'a.cjs': program(requests, "console.log('done'); process.exit(7)") })
+    const temporary = temporaryFolder()
+    const { status, stdout, stderr } = petrel(folder, ['record', '--', NODE, 'a.cjs'], { TMPDIR: temporary })
+    expect([status, stdout]).toEqual([7, 'done\n'])
+    expect(stderr).toMatch(/body of more than 1 MiB.*recorded 2 requests to 2 routes/s)
+    expect(Object.values(journeysIn(folder)).join()).toContain('"path": "/notes/{{notes.body.id}}/stars"')
+    expect(readdirSync(temporary).filter((name) => name.startsWith('petrel-record'))).toEqual([])
+  })
+
+  test('writes the journeys of a server that is interrupted', async () => {
+    const end = "require('node:fs').writeFileSync('ready', '')"
+    const folder = temporaryFolder({ 'a.cjs': program("await post('/notes')", end) })
+    const { status } = await endedBy(folder, ['record', '--', NODE, 'a.cjs'], {}, ['SIGINT'], () =>
+      readdirSync(folder).includes('ready'),
+    )
+    expect(status).toBe(130)
+    expect(Object.keys(journeysIn(folder))).toEqual([expect.stringMatching(/^post-notes-/)])
+  })
+
+  test('replaces only the files of the same recording', () => {
+    const folder = temporaryFolder({ 'a.cjs': program('await post(process.env.TARGET)'), 'journeys/mine.json': '{}' })
+    for (const [name, TARGET] of [
+      ['one', '/a'],
+      ['two', '/b'],
+      ['one', '/c'],
+    ] as const)
+      petrel(folder, ['record', '--name', name, '--', NODE, 'a.cjs'], { TARGET })
+    expect(Object.keys(journeysIn(folder)).map((name) => name.slice(0, 6))).toEqual(['mine.j', 'post-b', 'post-c'])
+  })
+
+  test('imports a HAR file, and says what it lacks', () => {
+    const entries = [{ request: { method: 'POST', url: 'https://api.example/notes' }, response: { status: 201 } }]
+    const folder = temporaryFolder({ 'a.har': JSON.stringify({ log: { entries } }) })
+    const { status, stderr } = petrel(folder, ['record', '--from', 'a.har'])
+    expect([status, Object.keys(journeysIn(folder)).length]).toEqual([0, 1])
+    expect(stderr).toMatch(/no cookies or Authorization headers.*no response bodies/s)
+  })
+})
+
+interface Setting {
+  readonly serverUrl: string
+  readonly simulatedUrl: string
+  readonly db: Database
+}
+
+const schemaWith = (binary: string, time: string): string =>
+  `CREATE TABLE accounts (id serial PRIMARY KEY, name text, password text, credits int, avatar ${binary}, ends ${time})`
+
+async function withPostgres(): Promise<Setting> {
+  const serverUrl = await startPostgres('planted-database-password')
+  const schema = schemaWith('bytea', 'timestamptz')
+  for (const [database, sql] of [
+    ['postgres', 'CREATE DATABASE one'],
+    ['postgres', 'CREATE DATABASE two'],
+    ['one', schema],
+    ['two', schema],
+  ]) {
+    const client = new Client(`${serverUrl}/${database}`)
+    await client.connect()
+    await client.query(sql!)
+    await client.end()
+  }
+  return {
+    serverUrl,
+    simulatedUrl: 'postgres://postgres@db/postgres',
+    db: postgres({ schema, binaries: POSTGRES_BINS[0] }),
+  }
+}
+
+async function withMysql(): Promise<Setting> {
+  const serverUrl = await startMysql()
+  const schema = schemaWith('blob', 'datetime(3)')
+  const connection = await createConnection({ uri: serverUrl, multipleStatements: true })
+  for (const name of ['one', 'two']) await connection.query(`CREATE DATABASE ${name}; USE ${name}; ${schema}`)
+  await connection.end()
+  return { serverUrl, simulatedUrl: 'mysql://root@db/test', db: mysql({ schema, binaries: MYSQL_BINS[0] }) }
+}
+
+async function withMongodb(): Promise<Setting> {
+  return { serverUrl: await startMongodb(), simulatedUrl: 'mongodb://db/test', db: mongodb({ binaries: MONGODB_BIN }) }
+}
+
+/** Two test files, which run in parallel with a database each. */
+function suiteFor(testImport: string): Record<string, string> {
+  const head = `${testImport}
+    import { withService } from '${pathToFileURL(join(APPS, 'credits-suite.mjs')).href}'
+    const service = (database, name, body) => () => withService(process.env.DATABASE_URL.replace(/one$/, database), name, body)`
+  return {
+    'one.test.mjs': `${head}
+      test('logs in', service('one', "o'hara", (expect) => expect(200, '/login', { name: "o'hara", password: 'planted-password-1' })))
+      test('spends', service('one', 'ada', (expect, token) => expect(200, '/spendings', { amount: 1 }, token('ada', 600))))`,
+    'two.test.mjs': `${head}
+      test('refuses', service('two', 'bob', async (expect, token) => {
+        await expect(401, '/spendings', { amount: 2 }, token('bob', -60))
+        await expect(403, '/spendings', { amount: 2 }, token('former', 600))
+      }))
+      test('invites', service('two', 'eve', (expect, token) => expect(200, '/invitations', {}, token('eve', 600))))`,
+  }
+}
+
+const NODE_TEST = { files: suiteFor("import { test } from 'node:test'"), command: [NODE, '--test'] }
+const VITEST = {
+  files: suiteFor(''),
+  command: [NODE, join(ROOT, 'node_modules/vitest/vitest.mjs'), 'run', '--globals', '--maxWorkers=2'],
+}
+const VITEST_THREADS = { ...VITEST, command: [...VITEST.command, '--pool=threads'] }
+
+describe('a recorded suite', () => {
+  useTemporaryReports()
+
+  const cases = [
+    { name: 'PostgreSQL and node:test', start: withPostgres, runner: NODE_TEST, runs: POSTGRES_BINS.length > 0 },
+    { name: 'MySQL and vitest', start: withMysql, runner: VITEST, runs: EXTENDED && MYSQL_BINS.length > 0 },
+    {
+      name: "MongoDB and vitest's threads",
+      start: withMongodb,
+      runner: VITEST_THREADS,
+      runs: EXTENDED && MONGODB_BIN !== '',
+    },
+  ]
+  for (const { name, start, runner, runs } of cases)
+    test.runIf(runs)(
+      `with ${name} has stable files without secrets, and shows its race`,
+      { timeout: 300_000 },
+      async () => {
+        const { serverUrl, simulatedUrl, db } = await start()
+        const folder = temporaryFolder(runner.files)
+        const variables = { DATABASE_URL: `${serverUrl}/one`, JWT_SECRET: 'planted-signing-key' }
+        const record = (): string => petrel(folder, ['record', '--', ...runner.command], variables).stderr
+        expect(record()).toContain('recorded 5 requests to 3 routes in journeys: 4 journeys written')
+        const files = journeysIn(folder)
+        expect(Object.values(files).join()).not.toMatch(/planted|eyJ/)
+        expect(record()).toContain('0 journeys written, 4 unchanged, 0 removed')
+        expect(journeysIn(folder)).toEqual(files)
+
+        const api = {
+          run: join(APPS, 'credits-server.mjs'),
+          env: { DATABASE_URL: simulatedUrl, JWT_SECRET: 'another-key' },
+        }
+        const report = await reportOf(checkJourneys({ services: { db, api }, journeys: join(folder, 'journeys') }))
+        expect(report).toMatch(/1 finding.*race: POST \/spendings \|\| POST \/spendings.*after its fixture/)
+        expect(report).toContain('4 of 5 requests in 4 journeys replay')
+        expect(report).toMatch(/POST \/invitations, got "500 \{\}" instead of 200. Meanwhile api found no host "mail"/)
+        expect(report).toContain('Changed no data: POST /login.')
+      },
+    )
+})

@@ -1,0 +1,151 @@
+import { createHash } from 'node:crypto'
+import { describe, expect, test } from 'vitest'
+import { signJwt } from '../../../services/journeys/format/jwt.ts'
+import type { Exchange } from '../../../services/journeys/import/exchange.ts'
+import type { PasswordHasher } from '../../../services/journeys/import/password-hashes.ts'
+import { exchange, imported, RECORDED_MS } from './support.ts'
+
+const base64 = (text: string): string => Buffer.from(text).toString('base64')
+const hex = (text: string): string => Buffer.from(text).toString('hex')
+const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex')
+const withRow = (row: Record<string, unknown>): Pick<Exchange, 'fixtures'> => ({
+  fixtures: { postgres: { tables: { users: [row] } } },
+})
+const FORM = { 'content-type': 'application/x-www-form-urlencoded' }
+const multipart = (head: string, content: string): Exchange =>
+  exchange('POST /a', {
+    headers: { 'content-type': 'multipart/form-data; boundary=b' },
+    body: `--b\r\nContent-Disposition: form-data; ${head}\r\n\r\n${content}\r\n--b--\r\n`,
+  })
+
+/** Everything that a reader of the files could decode. */
+async function readable(exchanges: readonly Exchange[], environments: Record<string, string>[] = []): Promise<string> {
+  const text = JSON.stringify(await imported(exchanges, { environments }))
+  const decoded = (text.match(/[\w+/-]{8,}/g) ?? []).flatMap((word) => [
+    Buffer.from(word, 'base64'),
+    Buffer.from(word.replace(/^0?x/, ''), 'hex'),
+  ])
+  return [text, ...decoded].join('\n')
+}
+
+const NAMED: Readonly<Record<string, (secret: string) => Exchange>> = {
+  'a bearer token': (secret) => exchange('POST /a', { headers: { authorization: `Bearer ${secret}` } }),
+  'basic authentication': (secret) =>
+    exchange('POST /a', { headers: { authorization: `Basic ${base64(`ada:${secret}`)}` } }),
+  'the user of basic authentication': (secret) =>
+    exchange('POST /a', { headers: { authorization: `Basic ${base64(`${secret}:`)}` } }),
+  'a header': (secret) => exchange('POST /a', { headers: { 'x-api-key': secret } }),
+  'a cookie': (secret) => exchange('POST /a', { headers: { cookie: `lang=en; visitor=${secret}` } }),
+  'a query': (secret) => exchange(`POST /a?access_token=${encodeURIComponent(secret)}`),
+  'a path': (secret) => exchange(`POST /reset-token/${encodeURIComponent(secret)}`),
+  'a JSON body': (secret) => exchange('POST /a', { json: { user: [{ newPassword: secret, again: secret }] } }),
+  'a form': (secret) => exchange('POST /a', { headers: FORM, body: `user[password]=${encodeURIComponent(secret)}` }),
+  'a multipart form': (secret) => multipart('name="secret"', secret),
+  'a GraphQL argument': (secret) =>
+    exchange('POST /a', { json: { query: `mutation { login(password: "${secret}") }` } }),
+  XML: (secret) => exchange('POST /a', { body: `<login><password>${secret}</password></login>` }),
+  'a URL in a body': (secret) => exchange('POST /a', { json: { hook: `https://h.example/x?token=${secret}` } }),
+  'a row': (secret) => exchange('POST /a', withRow({ api_key: secret })),
+  'JSON in a row': (secret) => exchange('POST /a', withRow({ settings: JSON.stringify({ clientSecret: secret }) })),
+  'a row that a response repeats': (secret) =>
+    exchange('GET /a', { ...withRow({ token: secret }), answer: { token: secret } }),
+}
+
+const UNNAMED: typeof NAMED = {
+  'any header': (secret) => exchange('POST /a', { headers: { 'x-note': `of ${secret}!` } }),
+  'any path': (secret) => exchange(`POST /a/${encodeURIComponent(secret)}`),
+  'any field': (secret) => exchange('POST /a', { json: { note: `see ${secret}`, encoded: base64(secret) } }),
+  'a key of a body': (secret) => exchange('POST /a', { json: { [secret]: 1 } }),
+  'a file name': (secret) => multipart(`name="file"; filename="${secret}"`, 'text'),
+  'a binary upload': (secret) => multipart('name="file"; filename="a"', `\0${secret}`),
+  'any column': (secret) => exchange('POST /a', withRow({ note: secret, bytes: `\\x${hex(secret)}` })),
+  'the claims of a token': (secret) =>
+    exchange('POST /a', { headers: { authorization: `Bearer ${signJwt({ alg: 'HS256' }, { note: secret }, 'k')}` } }),
+}
+
+describe.each(['Zq7planted9value', 'pl4nted/va+lue=x9'])('the secret %s', (secret) => {
+  test.each(Object.entries(NAMED))('stays out of the files if it is in %s', async (_place, plant) => {
+    expect(await readable([plant(secret)])).not.toMatch(/pl.nted/)
+  })
+
+  test.each(Object.entries({ ...NAMED, ...UNNAMED }))(
+    'of the environment stays out if it is in %s',
+    async (_place, plant) => {
+      expect(await readable([plant(secret)], [{ PARTNER_API_KEY: secret }])).not.toMatch(/pl.nted/)
+    },
+  )
+})
+
+test('a variable is read from the environment, and any other secret has a stand-in of the same form', async () => {
+  const json = { password: 'Hunter-22', key: 'from-the-environment' }
+  const [journey] = await imported([exchange('POST /a', { json })], { environments: [{ API_KEY: json.key }] })
+  expect(journey!.requests[0]!.json).toEqual({ password: '{{secret.JOURNEY_PASSWORD_1}}', key: '{{secret.API_KEY}}' })
+  expect(journey!.secrets).toEqual({
+    API_KEY: {},
+    JOURNEY_PASSWORD_1: { standIn: expect.stringMatching(/^(?=.*[a-z])(?=.*[A-Z])(?=.*\d)(?=.*\W).{9}$/) },
+  })
+})
+
+test('a password that is a word does not change the path or other fields', async () => {
+  const [journey] = await imported([
+    exchange('POST /password', { json: { grant_type: 'password', password: 'password' } }),
+  ])
+  expect(journey!.requests[0]).toMatchObject({
+    path: '/password',
+    json: { grant_type: 'password', password: '{{secret.JOURNEY_PASSWORD_1}}' },
+  })
+})
+
+test('the hashes in a fixture accept the stand-ins', async () => {
+  const salted = (password: string): string => `$test$salt$${sha256(`salt${password}`)}`
+  const hasher: PasswordHasher = {
+    recognises: (hash) => hash.startsWith('$test$'),
+    matches: async (hash, password) => hash === salted(password),
+    rehash: async (_hash, password) => salted(password),
+  }
+  const row = withRow({ password: salted('password1'), token: sha256('reset0123456') })
+  const [journey] = await imported(
+    [exchange('POST /a', { ...row, json: { password: 'password1', token: 'reset0123456' } })],
+    {
+      hashers: [hasher],
+    },
+  )
+  const [password, token] = Object.values(journey!.secrets!).map(({ standIn }) => standIn!)
+  expect(journey!.fixtures!.postgres!.tables['users']).toEqual([{ password: salted(password!), token: sha256(token!) }])
+})
+
+test('a session that an earlier test was given stays usable', async () => {
+  const cookie = 's%3Asession0123456789ab.signature42'
+  const [, journey] = await imported([
+    exchange('POST /login', { responseHeaders: [['set-cookie', `sid=${cookie}`]] }),
+    exchange('POST /a', { ...withRow({ sid: 'session0123456789ab' }), headers: { cookie: `sid=${cookie}` } }),
+  ])
+  expect(journey).toMatchObject({
+    ...withRow({ sid: 'session0123456789ab' }),
+    requests: [{ cookies: { sid: cookie } }],
+  })
+})
+
+test('a token that a test signed becomes its claims, with the name of its key', async () => {
+  const call = (key: string, lifetimeSeconds: number, status: number): Exchange => {
+    const token = signJwt({ alg: 'HS256' }, { sub: 3, exp: RECORDED_MS / 1000 + lifetimeSeconds }, key)
+    return exchange('POST /a', { headers: { authorization: `Bearer ${token}` }, status })
+  }
+  const exchanges = [
+    call('secret', 60, 200),
+    call('secret', -60, 401),
+    call('wrong', 60, 401),
+    call('in the source', 60, 200),
+  ]
+  const [journey] = await imported(exchanges, { environments: [{ JWT_SECRET: 'secret' }] })
+  const tokens = Object.values(journey!.secrets!).flatMap(({ jwt }) =>
+    jwt === undefined ? [] : [[jwt.key, jwt.claims['exp']]],
+  )
+  expect(tokens).toEqual([
+    ['JWT_SECRET', 60],
+    ['JWT_SECRET', -60],
+    ['JOURNEY_WRONG_KEY', 60],
+    ['JOURNEY_SIGNING_KEY', 60],
+  ])
+  expect(JSON.stringify(journey)).not.toContain('eyJ')
+})

@@ -1,0 +1,81 @@
+/** Private database servers on loopback, outside any simulation. Each stops when its test ends. */
+import { once } from 'node:events'
+import { chmodSync, existsSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { onTestFinished } from 'vitest'
+import { execFileSync, spawn } from './child-process.ts'
+import { MONGODB_BIN, MYSQL_BINS, POSTGRES_BINS } from './databases.ts'
+import { reservePorts } from './ports.ts'
+import { temporaryFolder } from './temp-folder.ts'
+
+const NOBODY = 65_534
+/** PostgreSQL and MySQL refuse to run as root. */
+const AS_USER = process.getuid?.() === 0 ? { uid: NOBODY, gid: NOBODY } : {}
+
+async function serve(command: string, args: readonly string[], readyLine: RegExp, options: object = {}): Promise<void> {
+  const server = spawn(command, args, { ...options, stdio: ['ignore', 'pipe', 'pipe'] })
+  const exited = once(server, 'exit')
+  onTestFinished(async () => {
+    server.kill('SIGTERM')
+    await exited
+  })
+  let output = ''
+  await new Promise<void>((resolve, reject) => {
+    for (const stream of [server.stdout, server.stderr])
+      stream.on('data', (text: Buffer) => void (readyLine.test((output += text.toString())) && resolve()))
+    void exited.then(() => reject(new Error(`${command} has exited:\n${output}`)))
+  })
+}
+
+function sharedFolder(): string {
+  const folder = temporaryFolder()
+  chmodSync(folder, 0o777)
+  return folder
+}
+
+/** Returns the URL of the server, without a database. Its password is checked. */
+export async function startPostgres(password: string): Promise<string> {
+  const [port] = await reservePorts(1)
+  const folder = sharedFolder()
+  const [data, passwordFile] = [join(folder, 'data'), join(folder, 'password')]
+  writeFileSync(passwordFile, password)
+  const options = { ...AS_USER, cwd: folder }
+  const initdb = [
+    '-D',
+    data,
+    '-U',
+    'postgres',
+    '-A',
+    'scram-sha-256',
+    '--pwfile',
+    passwordFile,
+    '--no-sync',
+    '--locale=C',
+  ]
+  execFileSync(join(POSTGRES_BINS[0]!, 'initdb'), initdb, options)
+  const args = ['-D', data, '-h', '127.0.0.1', '-p', String(port), '-k', folder, '-F']
+  await serve(join(POSTGRES_BINS[0]!, 'postgres'), args, /ready to accept connections/, options)
+  return `postgres://postgres:${password}@127.0.0.1:${port}`
+}
+
+/** For MariaDB, an empty data directory suffices if it skips its table of users. */
+export async function startMysql(): Promise<string> {
+  const [port] = await reservePorts(1)
+  const folder = sharedFolder()
+  const options = { ...AS_USER, cwd: folder }
+  const mariadb = join(MYSQL_BINS[0]!, 'mariadbd')
+  const command = existsSync(mariadb) ? mariadb : join(MYSQL_BINS[0]!, 'mysqld')
+  const common = ['--no-defaults', `--datadir=${folder}`]
+  if (command !== mariadb) execFileSync(command, [...common, '--initialize-insecure'], options)
+  const args = [...common, '--bind-address=127.0.0.1', `--port=${port}`, `--socket=${folder}/socket`]
+  const own = command === mariadb ? '--skip-grant-tables' : '--mysqlx=off'
+  await serve(command, [...args, own], /ready for connections/, options)
+  return `mysql://root@127.0.0.1:${port}`
+}
+
+export async function startMongodb(): Promise<string> {
+  const [port] = await reservePorts(1)
+  const args = ['--dbpath', temporaryFolder(), '--bind_ip', '127.0.0.1', '--port', String(port), '--nounixsocket']
+  await serve(join(MONGODB_BIN, 'mongod'), args, /Waiting for connections/)
+  return `mongodb://127.0.0.1:${port}`
+}
