@@ -108,7 +108,7 @@ describe.runIf(POSTGRES_BINS.length > 0)('checkJourneys', { timeout: 600_000 }, 
 
   test.runIf(EXTENDED)('reports each of the five bugs of the shop once', async () => {
     const { report, result } = await check('./apps/shop.json')
-    const ids = Array.from(report.matchAll(/ \d\. (\w[\w ]+: POST \S+(?: \|\| POST \S+)?)/g), ([, id]) =>
+    const ids = Array.from(report.matchAll(/ \d\. ([a-z ]+: POST \S+(?: \|\| POST \S+)?)/g), ([, id]) =>
       id!.replaceAll('POST /orders/:id/', ''),
     )
     expect(ids.sort()).toEqual([
