@@ -134,11 +134,21 @@ export class Confirmer {
     // Ask for all worlds in one batch, so that they can run in parallel.
     yield* this.worlds.separately(groups.flatMap(trialsOf), preparation)
     const repeats: Repeat[] = []
+    const changed: TrialResult[] = []
     for (const group of groups) {
       const [result, ...references] = yield* this.worlds.separately(trialsOf(group), preparation)
       const serial = new SerialRuns(this.knowledge.profile.spec, this.verdicts.masks, references)
-      const anomaly = judge(result!, serial).anomalies.find((one) => this.idOf(one) === this.idOf(group[0]))
+      const { anomalies } = judge(result!, serial)
+      const anomaly = anomalies.find((one) => this.idOf(one) === this.idOf(group[0]))
+      // With the full wait, a half-done write may turn into a repeated one. That is judged as a further trial.
+      if (anomaly === undefined && anomalies.length > 0 && !this.results.includes(result!)) changed.push(result!)
       repeats.push({ group, references, anomaly })
+    }
+
+    if (changed.length > 0) {
+      this.results.push(...unique(changed))
+      this.verdicts = this.judgeAll(this.verdicts)
+      return []
     }
 
     // A value that no serial run had may be generated on a path that only this trial takes. Twins of it can tell.

@@ -4,6 +4,7 @@ import { distinct, groupBy, unique } from '../data/lists.ts'
 import { type Excuse, type Excuses, NO_EXCUSES, type Origin } from '../data/masks.ts'
 import { OBSERVED, pathOf } from '../data/paths.ts'
 import type { TrialResult } from '../data/trial.ts'
+import { forEachLeaf, MIN_UNIQUE_LENGTH } from '../data/values.ts'
 import { Comparer, type FoundDifference, numberIn } from '../judge/comparer.ts'
 import { fingerprintOf } from '../judge/rows.ts'
 import { idCounters } from './id-counters.ts'
@@ -44,7 +45,7 @@ export function excusesOf(profile: Profile, origins: readonly Origin[], results:
       'id counter',
     ),
     ...excuse(jobQueueTables(profile, results), 'job queue'),
-    ...excuse(restart.paths, 'restart'),
+    ...excuse([...restart.paths, ...processReferences(profile, restart.paths)], 'restart'),
   ]
   const withPaths = { ...withRows, paths }
   return { ...withPaths, essential: essentialTables(profile, new Comparer(spec, { origins, excuses: withPaths })) }
@@ -148,6 +149,20 @@ function restartEffect(
     paths: effect.filter((one) => !isShared(one)).map(pathOf),
     rows: effect.filter(isShared).filter(isUnrelatedRow),
   }
+}
+
+/** The columns in which operations store the id of their process: the key of a row that a restart adds and a timer updates. */
+function processReferences({ idle, singles }: Profile, restartPaths: readonly string[]): readonly string[] {
+  const registers = Object.entries(idle.changes.tables).filter(([table]) => restartPaths.includes(table))
+  const keys = registers.flatMap(([, { key, removed }]) =>
+    removed.flatMap((row) => key.map((column) => String(row[column]))),
+  )
+  const processIds = new Set(keys.filter(({ length }) => length >= MIN_UNIQUE_LENGTH))
+  const paths: string[] = []
+  for (const [table, { added }] of singles.flatMap(({ changes }) => Object.entries(changes.tables)))
+    if (!restartPaths.includes(table))
+      forEachLeaf(added, table, (leaf, path) => processIds.has(String(leaf)) && paths.push(path))
+  return paths
 }
 
 /** The expiring tables that are all that some operation changes. */

@@ -277,6 +277,21 @@ describe('data is excused', () => {
     expect(excuses.idleRows).toHaveLength(1)
   })
 
+  test('if it holds the id under which a process has registered itself', () => {
+    const beat = { 'db/processes': update({ id: 'process-1', beats: 0 }, { beats: 1 }) }
+    const profile = profileOf(
+      [serial(['a'], { ...beat, ...log({ by: 'process-1', item: 'pen' }) })],
+      idleWith(beat, beat),
+    )
+    const excusedAfter = (restart: Tables) =>
+      paths(profile, [], [recorded('restart', [], restart)]).map(({ path }) => path)
+    const registered = { ...beat['db/processes'], added: [...beat['db/processes'].added, { id: 'process-2' }] }
+    expect([excusedAfter({ 'db/processes': registered }), excusedAfter(beat)]).toEqual([
+      ['db/processes', 'db/log.by'],
+      [],
+    ])
+  })
+
   test('not for expiring if it is all that a write changes', () => {
     const key = { 'cache/k': cached('k', '1') }
     const essential = (tables: Tables, read = false) =>
