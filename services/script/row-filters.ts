@@ -27,6 +27,8 @@ export interface RowAccess {
   readonly reads: readonly RowFilter[]
   /** The old and the new versions of the rows that it writes. */
   readonly writes: readonly RowFilter[]
+  /** If set, it only reads, and uses no column whose name in lower case is not among these. */
+  readonly names?: readonly string[]
 }
 
 /** A text that is the same for values that the server finds equal. Undefined if only the server can tell. */

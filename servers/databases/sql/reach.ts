@@ -54,6 +54,11 @@ export class Reach {
     this.isOpaque ||= callsUnknown || script.relations.some(isUnknown)
   }
 
+  /** Whether it reads only what its own text says, without views, routines or row security. */
+  get isDirectRead(): boolean {
+    return this.visited.size === 1 && this.writes.size === 0
+  }
+
   private run(script: Script, parameters: readonly Parameter[] = []): void {
     if (!this.isFirst(script)) return
     this.isOpaque ||= script.isOpaque

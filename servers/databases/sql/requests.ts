@@ -5,6 +5,10 @@ import type { Parameter } from './known-values.ts'
 import { Reach } from './reach.ts'
 import { type Boundary, parseRequest, type Script } from './script.ts'
 import type { Dialect } from './tokens.ts'
+import { usedNames } from './used-columns.ts'
+
+/** Scripts are cached by their text, so this saves reading a statement again in every run. */
+const namesByScript = new WeakMap<Script, readonly string[] | undefined>()
 
 /** One request with SQL, and the values of its parameters. */
 export class SqlRequest {
@@ -36,9 +40,17 @@ export class SqlRequest {
     if (reach.isOpaque || reach.coordinates) return WRITES_EVERYTHING
     // The query of a cursor was given in an earlier request.
     const usesCursor = script.keywords.has('move') || (script.keywords.has('fetch') && !script.keywords.has('select'))
-    const access = accessTo(widen(reach), reach.writes)
+    const byRows = accessTo(widen(reach), reach.writes)
+    const names = reach.isDirectRead ? this.usedNames() : undefined
+    const access = names === undefined ? byRows : { ...byRows, rows: byRows.rows!.map((one) => ({ ...one, names })) }
     const widened = usesCursor ? unionOf([access, READS_EVERYTHING]) : access
     return reach.hasSideEffect ? { ...widened, effect: 'commit' } : widened
+  }
+
+  private usedNames(): readonly string[] | undefined {
+    const { script } = this
+    if (!namesByScript.has(script)) namesByScript.set(script, usedNames(this.sql, this.dialect, script))
+    return namesByScript.get(script)
   }
 
   private accessWithoutCatalog(): DataAccess {

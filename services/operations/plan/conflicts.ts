@@ -1,5 +1,6 @@
 /** Decides which steps of two operations can affect each other. Where it cannot tell, they do. */
 import { hasTable, isSameTable, mayRead, mayWrite } from '../../script/data-access.ts'
+import type { RowAccess } from '../../script/row-filters.ts'
 import type { StoredRow } from '../../script/service-provider.ts'
 import { unique } from '../data/lists.ts'
 import { ID_RANGES, type Origin } from '../data/masks.ts'
@@ -10,8 +11,6 @@ export interface Conflicts {
   /** Whether this step of `own` and any step of `other` can see or undo each other's writes. */
   atStep(step: ProfiledStep, own: string, other: string): boolean
   between(a: string, b: string): boolean
-  /** Whether reads count that follow the last write of an operation. They can change only its response. */
-  readonly includesFinalReads: boolean
 }
 
 /** The old and the new version of a row that an operation changes. */
@@ -21,6 +20,8 @@ interface ChangedRow {
   readonly row: StoredRow
   /** True if its table has only gained rows. */
   readonly isInserted: boolean
+  /** For an updated row, the columns that differ between its versions, in lower case. */
+  readonly columns: readonly string[] | undefined
 }
 
 /** What an operation writes. */
@@ -43,7 +44,6 @@ export function tableConflicts(profile: Profile): Conflicts {
   const touches = memoized((label) => profile.touches(label))
   return {
     atStep: (step, _own, other) => overlaps(step.writtenData, touches(other)) || overlaps(step.readData, writes(other)),
-    includesFinalReads: true,
     between: (a, b) => overlaps(writes(a), touches(b)) || overlaps(writes(b), touches(a)),
   }
 }
@@ -62,7 +62,6 @@ export function rowConflicts(profile: Profile, origins: readonly Origin[]): Conf
       byTable.atStep(step, own, other) &&
       (isAffected(step, asOthersSeeIt(other)) ||
         notices(other, withOtherIds(partWrittenBy(step, footprintOf(own)), idPaths))),
-    includesFinalReads: false,
     between: (a, b) => byTable.between(a, b) && (notices(a, asOthersSeeIt(b)) || notices(b, asOthersSeeIt(a))),
   }
 }
@@ -72,12 +71,15 @@ function footprint(profile: Profile, label: string): Footprint {
   const changed = profile.changedTables(label)
   const rows = changed.flatMap((path) => {
     const service = serviceOf(path)
-    const { removed, added } = tables[path]!
+    const { removed, added, key } = tables[path]!
+    const columnsOf = (row: StoredRow): ChangedRow['columns'] =>
+      updatedColumns(row, removed.includes(row) ? added : removed, key)
     return [...removed, ...added].map((row) => ({
       service,
       table: path.slice(service.length + 1),
       row,
       isInserted: removed.length === 0,
+      columns: columnsOf(row),
     }))
   })
   const requests = profile.stepsOf(label).filter(({ kind }) => kind !== 'response')
@@ -89,6 +91,31 @@ function footprint(profile: Profile, label: string): Footprint {
     requests.filter(({ effect, writtenData }) => effect === 'commit' && writtenData.includes(table)).length > 1
   const changedWithoutStep = changedData.filter((table) => !written.includes(table))
   return { rows, wholeTables: [...written.filter(isUnpredictable), ...changedWithoutStep] }
+}
+
+/** Undefined if the row has no other version, because it was inserted or deleted. */
+function updatedColumns(
+  row: StoredRow,
+  others: readonly StoredRow[],
+  key: readonly string[],
+): readonly string[] | undefined {
+  const differs = (other: StoredRow, column: string): boolean =>
+    JSON.stringify(row[column]) !== JSON.stringify(other[column])
+  const version = key.length === 0 ? undefined : others.find((other) => !key.some((column) => differs(other, column)))
+  return (
+    version &&
+    Object.keys(row)
+      .filter((column) => differs(version, column))
+      .map((column) => column.toLowerCase())
+  )
+}
+
+/** Whether the step is a query that names none of the columns in which an updated row has changed. */
+function usesOtherColumns({ rows = [] }: ProfiledStep, { table, columns }: ChangedRow): boolean {
+  const uses = rows.filter((one) => isSameTable(one.table, table))
+  const isUnaffected = ({ names }: RowAccess): boolean =>
+    names !== undefined && columns?.some((column) => names.includes(column)) === false
+  return uses.length > 0 && uses.every(isUnaffected)
 }
 
 /** Serial runs in new worlds all get the same new ids, but two calls in one world never do. */
@@ -120,7 +147,7 @@ function isAffected(step: ProfiledStep, { rows, wholeTables }: Footprint): boole
   const writesBlindly = step.form !== 'sql'
   const touchesRow = ({ service, table, row }: ChangedRow): boolean =>
     service === step.to && (mayRead(step, table, row) || (writesBlindly && mayWrite(step, table, row)))
-  if (rows.some(touchesRow)) return true
+  if (rows.some((row) => touchesRow(row) && !usesOtherColumns(step, row))) return true
   if (writesBlindly) return overlaps([...step.readData, ...step.writtenData], wholeTables)
   const onlyAddedTo = tablesOnlyAddedTo(step)
   return overlaps(

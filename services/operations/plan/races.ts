@@ -54,9 +54,7 @@ function holdsOf(
   const sharesMemory = conflicts === undefined
   const { isRead } = profile.spec.operations[first]!
   const holdsReads = triesReads(profile, first) || isRead
-  const all = profile.stepsOf(first)
-  const endsWithWrites = !isRead && conflicts?.includesFinalReads === false
-  const steps = endsWithWrites ? all.slice(0, all.map(isWrite).lastIndexOf(true) + 1) : all
+  const steps = profile.stepsOf(first)
   const holds: ProfiledStep[] = []
   let hasConflicted = sharesMemory
   let hasCommitted = false

@@ -111,3 +111,27 @@ test('a row that satisfies a condition is never ruled out', () => {
 test('a PostgreSQL server that reports nothing fails its self-test', () => {
   expect(passesSelfTest({ query: () => undefined, reports: [] })).toBe(false)
 })
+
+test.each([
+  ['SELECT x.a FROM t AS x JOIN t y ON y.a = x.a WHERE x.a IN (1)', true],
+  ['SELECT count(*) FROM t', true],
+  ['SELECT "a" FROM public.t WHERE t.a = 1', true],
+  ['SELECT * FROM t', false],
+  ['SELECT x.* FROM t x', false],
+  ['SELECT t FROM t', false],
+  ['SELECT x::text FROM t x', false],
+  ['SELECT row_to_json(x) FROM t x', false],
+  ['SELECT c FROM t x (a, c)', false],
+  ['SELECT a FROM t NATURAL JOIN t y', false],
+  ['SELECT xmin FROM t', false],
+  ['SELECT a FROM t FOR UPDATE', false],
+  ['SELECT a FROM t ORDER BY b', false],
+  ['UPDATE t SET a = 1', false],
+])('%s is known not to use the column b: %s', (sql, expected) => {
+  expect(accessOf(sql, 'postgres').rows!.every(({ names }) => names?.includes('b') === false)).toBe(expected)
+})
+
+test('a query under row security may use any column', () => {
+  const catalog = new Catalog('postgres', [{ ...table, policies: ['b > 0'] }], [])
+  expect(new SqlRequest('postgres', 'SELECT a FROM t').access(catalog).rows![0]!.names).toBeUndefined()
+})

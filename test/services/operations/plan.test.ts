@@ -4,7 +4,17 @@ import type { SeenStep, Trial } from '../../../services/operations/data/trial.ts
 import type { Memory } from '../../../services/operations/learn/memory.ts'
 import type { Profile } from '../../../services/operations/learn/profile.ts'
 import { planTrials } from '../../../services/operations/plan/plan.ts'
-import { exchange, insert, profileOf, serial, specWith, stepsOf, type Tables, update } from './support/records.ts'
+import {
+  exchange,
+  insert,
+  keyed,
+  profileOf,
+  serial,
+  specWith,
+  stepsOf,
+  type Tables,
+  update,
+} from './support/records.ts'
 
 const NONE = { kind: 'none' } as Memory
 const STOCK: Tables = { 'db/stock': update({ n: 10 }, { n: 9 }) }
@@ -117,12 +127,7 @@ describe('the size of an operation', () => {
       ['commit stock', 'reply to commit stock'],
     ])
     expect(targets('race', small!)).toContain('read stock x')
-    expect(targets('race', large!)).toEqual(['commit stock', 'read t0', 'together'])
-  })
-
-  test('a read after the last write is held only without pruning', () => {
-    const holds = (prune: boolean) => targets('race', profileOf([single('a', padded(50))], {}, specWith({ prune })))
-    expect([true, false].map((prune) => holds(prune).includes('read stock y'))).toEqual([false, true])
+    expect(targets('race', large!)).toEqual(['commit stock', 'read stock y', 'read t0', 'together'])
   })
 
   test('does not matter for holding a read operation', () => {
@@ -147,6 +152,8 @@ describe('two operations conflict', () => {
   const reading = (id: number) => exchange('read stock', { rows: [{ table: 'stock', reads: where(id), writes: [] }] })
   const writing = (id: number, more = {}) =>
     exchange('commit stock', { rows: [{ table: 'stock', reads: where(id), writes: where(id) }], ...more })
+  const naming = (name: string) =>
+    exchange('read stock', { rows: [{ table: 'stock', reads: [[]], writes: [], names: [name] }] })
   const logging = exchange('commit log', { rows: [{ table: 'log', reads: [], writes: [[]] }] })
   const LOG = { 'db/log': insert({ what: 'x' }) }
   const blind = (id: number) =>
@@ -160,6 +167,15 @@ describe('two operations conflict', () => {
     ['write the same row', true, [writing(1), row(1)], [writing(1), row(1)]],
     ['read and write one row', true, [reading(1), {}], [writing(1), row(1)]],
     ['write and read one row', true, [writing(1), row(1)], [reading(1), {}]],
+    ['query other columns of an updated row', false, [naming('id'), {}], [writing(1), row(1)]],
+    ['query the updated column', true, [naming('n'), {}], [writing(1), row(1)]],
+    ['query other columns of a new row', true, [naming('x'), {}], [writing(1), { 'db/stock': keyed({ id: 1 }) }]],
+    [
+      'query other columns of a table without a key',
+      true,
+      [naming('x'), {}],
+      [writing(1), { 'db/stock': { ...row(1)['db/stock']!, key: [] } }],
+    ],
     ['read another row', false, [reading(2), {}], [writing(1), row(1)]],
     ['only read one row', false, [reading(1), {}], [reading(1), {}]],
     ['read rows that are not known', true, [stepsOf('read stock'), {}], [writing(1), row(1)]],
