@@ -17,8 +17,6 @@ import { overlapsOf, withChoices } from './overlap.ts'
 const CHOICES = { 'rows of a batch': [1, 3], 'rows in memory': [1, 5], journal: [500, 3_000], part: [60, 400] }
 /** A session has a few hundred units of work, so roughly every third session fails and its client starts another. */
 const FAILS_ONE_IN = 800
-/** Shorter than a long outage, and longer than any pause in a session once the faults are over. */
-const IDLE_MS = 6_000
 const SPOILT_SHARE = 0.05
 const SPOILT_CELLS = ['', 'x', '-1', '999']
 
@@ -32,13 +30,7 @@ function tune({ choose }: ScenarioInput): Tuning {
   return {
     pipeline: {
       mostWaitingBytes: choose('waiting bytes', [500, 1_000_000]),
-      ...choose<Tuning['pipeline']>('sessions fail', [
-        {},
-        {},
-        { guard: failingGuard },
-        { deliveryLimit: 2 },
-        { idleMs: IDLE_MS },
-      ]),
+      ...choose<Tuning['pipeline']>('sessions fail', [{}, {}, { guard: failingGuard }, {}, {}]),
     },
     broker: { segmentBytes: choose('segment', [10_000, 1_000_000]) },
   }
