@@ -1,8 +1,8 @@
-// Correct code. A login lasts for ten minutes, which is less than its trials need.
+// Correct code. A login lasts for four minutes, which is less than its trials need.
 export default {
   schema: 'CREATE TABLE likes AS SELECT 0 AS n',
   routes: ({ q, fail }) => ({
-    'POST /login': () => ({ until: Date.now() + 600_000 }),
+    'POST /login': () => ({ until: Date.now() + 240_000 }),
     'POST /likes': async ({ by }, { until }) => {
       if (Number(until) < Date.now()) fail(401)
       await q('UPDATE likes SET n = n + $1', by)
