@@ -3,6 +3,8 @@ import type { ExcuseReason, ValueSource } from '../../../checks/operation-result
 
 /** Id counters are moved to these ranges, so that ids of different tables are never equal. */
 export const ID_RANGES = { firstId: 710_000_000, spacing: 100_000, count: 800 }
+/** An `id` origin begins this far below the id that revealed it, to include those that other trials used before. */
+export const EARLIER_IDS = 1000
 
 /**
  * What a repeated run with one thing changed has shown about the values at a path.

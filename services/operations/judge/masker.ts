@@ -2,7 +2,7 @@
 import type { StoredRow } from '../../script/service-provider.ts'
 import { type Instant, timeOf } from '../data/instants.ts'
 import { groupBy } from '../data/lists.ts'
-import { ID_RANGES, type Origin } from '../data/masks.ts'
+import { EARLIER_IDS, ID_RANGES, type Origin } from '../data/masks.ts'
 import { coveredBy, keysPath, namedBy } from '../data/paths.ts'
 import type { Rules } from '../data/spec.ts'
 import type { Changes } from '../data/trial.ts'
@@ -95,11 +95,29 @@ export class Masker {
   constructor(index: OriginIndex, changes: Changes) {
     this.index = index
     this.changes = changes
-    this.oldValues = new Set(changes.oldValues)
     for (const [table, { removed }] of Object.entries(changes.tables))
       forEachLeaf(removed, table, (leaf, path) =>
         this.replaced.set(path, (this.replaced.get(path) ?? new Set<string>()).add(String(leaf))),
       )
+    const issued = this.issuedKeys()
+    this.oldValues = new Set(changes.oldValues.filter((value) => !issued.has(value)))
+  }
+
+  /** The keys of new rows that a counter has issued since `setup`. Old data can equal one only by coincidence. */
+  private issuedKeys(): ReadonlySet<string> {
+    const issued = new Set<string>()
+    for (const [table, { key, added }] of Object.entries(this.changes.tables))
+      for (const column of key) {
+        const path = `${table}.${column}`
+        const firstIds = this.index.at(path)?.firstIds ?? []
+        for (const text of added.map((row) => String(row[column]))) {
+          const isIssued = firstIds.some((first) =>
+            isBetween(Number(text), first + EARLIER_IDS, first + ID_RANGES.spacing),
+          )
+          if (isIssued && this.replaced.get(path)?.has(text) !== true) issued.add(text)
+        }
+      }
+    return issued
   }
 
   mask(value: StoredRow | unknown, path: string): Masked {
@@ -171,7 +189,7 @@ export class Masker {
     return text.replaceAll(QUANTITY, (quantity) => {
       const isOldPart = isOld || this.oldValues.has(quantity)
       const number = Number(quantity)
-      if (!isOldPart && firstIds.some((first) => number >= first && number < first + ID_RANGES.spacing)) {
+      if (!isOldPart && firstIds.some((first) => isBetween(number, first, first + ID_RANGES.spacing))) {
         // Small counters are not moved apart, so two of them may issue the same number.
         found.names.push({ column, name: String(number), isUnique: number >= ID_RANGES.firstId })
         return NEW
@@ -182,6 +200,10 @@ export class Masker {
       return TIME
     })
   }
+}
+
+function isBetween(number: number, from: number, below: number): boolean {
+  return number >= from && number < below
 }
 
 function fieldOf({ path, column, isInList }: Position, key: string): Position {

@@ -2,7 +2,7 @@
 import type { ValueSource } from '../../../checks/operation-results.ts'
 import { type Instant, isSameInstant, timeOf } from '../data/instants.ts'
 import { distinct, unique } from '../data/lists.ts'
-import type { Origin } from '../data/masks.ts'
+import { EARLIER_IDS, type Origin } from '../data/masks.ts'
 import type { Spec } from '../data/spec.ts'
 import type { Changes, TrialResult } from '../data/trial.ts'
 import { isWord, QUANTITY, tokensOf } from '../data/values.ts'
@@ -31,8 +31,6 @@ interface Change {
 
 /** A twin with other timing may have used a few more or fewer ids. */
 const MAX_ID_GAP = 100
-/** Ids that other trials have used before this one. */
-const EARLIER_IDS = 1000
 /** Covers a program that rounds the clock to the nearest second. */
 const CLOCK_SLACK_MS = 1000
 

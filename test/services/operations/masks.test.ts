@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import type { Origin } from '../../../services/operations/data/masks.ts'
+import { EARLIER_IDS, type Origin } from '../../../services/operations/data/masks.ts'
 import { Comparer } from '../../../services/operations/judge/comparer.ts'
 import { fingerprintOf } from '../../../services/operations/judge/rows.ts'
 import {
@@ -93,6 +93,17 @@ describe('two values', () => {
     ['roles in tokens', false, token('user', 'aa'), token('admin', 'bb'), [random(`${V}.signature`)]],
   ])('%s are equal: %s', (_, isEqual, one, other, origins) => {
     expect(compare(value(one), value(other), masksWith(origins)).length === 0).toBe(isEqual)
+  })
+
+  test.each([
+    ['the key that a counter has just issued', true, keyed({ id: ID }), keyed({ id: ID + 1 })],
+    ['a key that it issued during setup', false, keyed({ id: ID - 1 }), keyed({ id: ID + 1 })],
+    ['a reference', false, insert({ id: ID }), insert({ id: ID + 1 })],
+    ['the key of an updated row', false, update({ id: ID, n: 0 }, { n: 1 }), update({ id: ID + 1, n: 0 }, { n: 1 })],
+  ])('where old data equals %s, that value is new: %s', (_, isNew, one, other) => {
+    const masks = masksWith([id('db/t.id', ID - EARLIER_IDS)])
+    const differences = compare({ 'db/t': one }, { 'db/t': other }, masks, {}, { oldValues: [`${ID - 1}`, `${ID}`] })
+    expect(differences.length === 0).toBe(isNew)
   })
 
   test('a value from setup is not a new one, as a whole or as a part', () => {
