@@ -30,7 +30,7 @@ function tune({ choose }: ScenarioInput): Tuning {
   return {
     pipeline: {
       mostWaitingBytes: choose('waiting bytes', [500, 1_000_000]),
-      ...choose<Tuning['pipeline']>('sessions fail', [{}, {}, { guard: failingGuard }, {}, {}]),
+      ...choose<Tuning['pipeline']>('sessions fail', [{}, {}, { guard: failingGuard }, { deliveryLimit: 2 }, {}]),
     },
     broker: { segmentBytes: choose('segment', [10_000, 1_000_000]) },
   }

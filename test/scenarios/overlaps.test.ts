@@ -13,3 +13,10 @@ test.each(OVERLAPS)('$name passes, and a long sweep reaches every overlap', { ti
   expect(failures).toEqual([])
   if (EXTENDED) expect(neverSeen).toEqual([])
 })
+
+test('a stage forgets a session whose last notice has reached the delivery limit', { timeout: 120_000 }, async () => {
+  const scenario = await OVERLAPS.find(({ name }) => name === 'bike-rides-overlaps')!.load()
+  const merge = new SweepMerge(scenario, scenario.defaults)
+  merge.add(sweepSeeds(scenario, { settings: scenario.defaults }, 0xd4, 1))
+  expect(merge.totals().failures).toEqual([])
+})

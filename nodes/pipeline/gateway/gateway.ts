@@ -1,13 +1,14 @@
 import type { Machine } from '../../../sim/machine/machine.ts'
 import { brokerClient, type BrokerEvent, type Delivery } from '../../broker/client/client.ts'
-import { readParcel } from '../batches/parcel.ts'
+import { publishedTo } from '../batches/outgoing.ts'
+import { type Parcel, readParcel } from '../batches/parcel.ts'
 import type { Pipeline } from '../declaration/pipeline.ts'
 import { ANSWERS, gatewayQueue, planOf, topologyOf } from '../declaration/plan.ts'
 import { count, type KeptSession } from '../keeping/keeper.ts'
 import { writeRun } from '../keeping/runs.ts'
 import type { Places } from '../fencing/places.ts'
 import { openStore, toldEnding } from '../keeping/store.ts'
-import { confirmed, newConfirms } from '../worker/confirms.ts'
+import { confirmed, newConfirms, whenConfirmed } from '../worker/confirms.ts'
 import { PIPELINE_DEFAULTS, timingsOf } from '../worker/options.ts'
 import { answerClaim } from './claims.ts'
 import { takeBatch, tellTaken } from './intake.ts'
@@ -142,6 +143,19 @@ function spillSorted(
   }
 }
 
+/**
+ * The notice that a session or an epoch has ended can reach the delivery limit like a batch. Without it, a stage would keep
+ * the session until it expires. Returns whether the delivery was such a notice; it is acknowledged once it is sent again.
+ */
+function resendDeadNotice({ client, state, ctx }: Gateway, delivery: Delivery, parcel: Parcel): boolean {
+  const isNotice = parcel.kind === 'over' || parcel.kind === 'epoch'
+  if (delivery.death === undefined || !isNotice || parcel.epoch !== state.keeper.epoch) return false
+  const messages = [publishedTo(delivery.death.queue, parcel)]
+  whenConfirmed(state.confirms, messages, { kind: 'answered', claim: delivery })
+  client.publish(state.broker, ctx, messages)
+  return true
+}
+
 /** Handles the gateway's queue: result batches, session failures and workers' claims. */
 function collect(gateway: Gateway, deliveries: readonly Delivery[]): void {
   const { step, rules, client, state, ctx } = gateway
@@ -149,9 +163,11 @@ function collect(gateway: Gateway, deliveries: readonly Delivery[]): void {
   const touched = new Set<KeptSession>()
   const failed = new Map<string, string>()
   const others: Delivery[] = []
+  const resent: Delivery[] = []
   for (const delivery of deliveries) {
     const parcel = readParcel(delivery.body)
     if (parcel === undefined) others.push(delivery)
+    else if (resendDeadNotice(gateway, delivery, parcel)) resent.push(delivery)
     if (parcel === undefined || parcel.kind === 'epoch') continue
     const session = keeper.sessions.get(parcel.session)
     // The session has ended or belongs to an earlier epoch.
@@ -173,7 +189,8 @@ function collect(gateway: Gateway, deliveries: readonly Delivery[]): void {
   }
   rules.makeDurable(state.store, ctx.disk)
   for (const [session, reason] of failed) finish(gateway, session, reason)
-  client.ack(state.broker, ctx, others.length === 0 ? deliveries : deliveries.filter((one) => !others.includes(one)))
+  const waiting = [...others, ...resent]
+  client.ack(state.broker, ctx, waiting.length === 0 ? deliveries : deliveries.filter((one) => !waiting.includes(one)))
   for (const session of touched)
     if (keeper.sessions.has(session.session) && rules.isComplete(session, step)) answer(gateway, session)
   for (const delivery of others) answerClaim(gateway, delivery)

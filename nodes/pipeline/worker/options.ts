@@ -14,7 +14,10 @@ export interface PipelineOptions {
   readonly maxStageBytes?: number
   /** Size at which the journal is compacted. Default: 64 MiB. */
   readonly journalBytes?: number
-  /** A worker drops a session after this long without a batch or a keep-alive from the gateway. Default: 1 hour. */
+  /**
+   * A worker drops a session after this long without a batch or a keep-alive from the gateway. Only `selfChecks` sends
+   * keep-alives, so without it, this must exceed the longest session. Default: 1 hour.
+   */
   readonly idleMs?: Millis
   /** A batch that is requeued this often fails its session. Must be equal on all nodes. Default: 20. */
   readonly deliveryLimit?: number
