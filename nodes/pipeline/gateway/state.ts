@@ -67,7 +67,7 @@ export interface Served {
 }
 
 export type GatewayDue =
-  /** The reply to a worker's claim is confirmed, so the claim can be acknowledged. */
+  /** The reply to a worker's claim, or the copy of a dead-lettered notice, is confirmed, so it can be acknowledged. */
   | { readonly kind: 'answered'; readonly claim: Delivery }
   | TakenBatch
   /** The session's end is confirmed in all stages' queues. */
