@@ -106,6 +106,11 @@ describe('two values', () => {
     expect(differences.length === 0).toBe(isNew)
   })
 
+  test('a row that only one side has changed is named by its key', () => {
+    const changed = { 'db/t': update({ n: 1 }, { n: 2 }) }
+    expect([compare(changed, {}), compare({}, changed)]).toMatchObject([[{ row: 'id 1' }], [{ row: 'id 1' }]])
+  })
+
   test('a value from setup is not a new one, as a whole or as a part', () => {
     const masks = masksWith([random(V, 'to '), random('db/t.w'), id('db/t.x')])
     const differs = (one: object, other: object) =>

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import type { ValueSource } from '../../../checks/operation-results.ts'
+import { timeOf } from '../../../services/operations/data/instants.ts'
 import { classify, type Twin } from '../../../services/operations/learn/classify.ts'
 import { excusesOf } from '../../../services/operations/learn/excuses.ts'
 import {
@@ -134,6 +135,22 @@ describe('the origin of a value', () => {
       'data',
     )
     expect(originsOf('old-one', [twin('random', 'new-two')], ['old-one'])).toBe('<random>')
+    expect(originsOf('new-one', [twin('random', 'old-two', { oldValues: ['old-two'] })])).toBe('<random>')
+  })
+
+  test('in a long list is learned by position, and only if the twin has as many items', () => {
+    const list = (length: number, prefix: string) => Array.from({ length }, (_, index) => `${prefix}${index}`)
+    const originsWith = (length: number) => originsOf(list(201, 'a'), [twin('random', list(length, 'b'))])
+    expect([originsWith(201), originsWith(202)]).toEqual(['<random>', ''])
+  })
+
+  test.each([
+    ['seconds', `${NOW / 1000}`],
+    ['milliseconds', `${NOW}`],
+    ['microseconds', `${NOW}000`],
+    ['nanoseconds', `${NOW}000000`],
+  ])('can be a time in %s', (_, quantity) => {
+    expect(timeOf(quantity, NOW + HOUR)).toBe(NOW)
   })
 
   test('is learned for responses and for the later state too, and remembers both sides of a change', () => {
@@ -240,6 +257,16 @@ describe('data is excused', () => {
       counterIds: [{ path: 'cache/note:*.key', first: 5 }],
     })
     expect([excusesFor(() => 'note:5').paths, excusesFor((n) => `note:${n}`, false).paths]).toEqual([[], []])
+  })
+
+  test('not as a counter if one call already makes the key of the next, or if the key has several rows', () => {
+    const state = (values: number[], keys: number[]): Tables => ({
+      'cache/n': { ...insert(...values.map((n) => ({ key: 'n', value: `${n}` }))), canExpire: true },
+      'cache/note:*': { ...insert(...keys.map((n) => ({ key: `note:${n}` }))), canExpire: true },
+    })
+    const isCounter = (once: Tables) =>
+      paths(profileOf([serial(['a'], once)]), [], [serial(['a', 'a'], state([6], [5, 6]))]).length > 0
+    expect([state([5], [5]), state([5], [5, 6]), state([5, 9], [5])].map(isCounter)).toEqual([true, false, false])
   })
 
   test('if it belongs to a queue on which a worker blocks, and only scripts touch it', () => {

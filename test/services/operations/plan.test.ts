@@ -51,6 +51,17 @@ describe('races', () => {
     ])
   })
 
+  test('hold no previous response before a read outside SQL', () => {
+    const steps = ['read n', 'read n m', 'commit n'].flatMap((text) => exchange(text, { to: 'cache' }))
+    const holds = targets('race', profileOf([single('a', steps, { 'cache/n': insert({}) })]))
+    expect(holds).toEqual(['read n m', 'commit n', 'reply to read n m', 'together'])
+  })
+
+  test('delay no write of an operation that takes turns and also writes a file', () => {
+    const file = { ...exchange('commit notes.txt')[0]!, kind: 'file' } as const
+    expect(targets('delay', profileOf([single('a', [file, ...SELL])]))).toEqual([])
+  })
+
   test('hold every step of a service with state in memory, and its last response', () => {
     const everywhere: Memory = { kind: 'everywhere', cause: { kind: 'files' } }
     expect(targets('race', profileOf([single('a', SELL)]), 'a,a', everywhere)).toEqual([
