@@ -380,6 +380,11 @@ describe('recovery', () => {
     ['the next call does nothing', 'no effect afterwards', recorded('lose', ['a 500'], {}, then('a', {}))],
     ['a second call does nothing', 'no effect afterwards', recorded('lose', ['a'], sold(1), then('a', sold(1)))],
     ['the next call is refused', 'no effect afterwards', recorded('lose', ['a 500'], {}, then('a 409', {})), ONLY_ONCE],
+    [
+      'a second call is refused, and so has no effect',
+      'pass',
+      recorded('lose', ['a'], sold(1), then('a 409', sold(1))),
+    ],
     ['a job has taken away the chance', 'pass', recorded('lose', ['a 500'], {}, then('a 409', {})), tooLate],
     ['a limit has counted the retries', 'pass', recorded('lose', ['a 500', 'a 500'], {}, then('a 429', {}))],
     ['a limit of one has counted the failure', 'pass', recorded('lose', ['a 500'], {}, then('a 429', {})), limited],

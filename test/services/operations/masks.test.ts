@@ -251,6 +251,10 @@ describe('new ids', () => {
     ])
   })
 
+  test('are not followed in a table that may have duplicates', () => {
+    expect(compare(wrong, right, masks, { atLeastOnce: ['lines'] })).toEqual([])
+  })
+
   test('are followed although another table has an excused difference', () => {
     expect(counted({ ...wrong, 'cache/k': cached('k', '1') }, right, masks)).toMatchObject([{ isReference: true }])
     expect(counted({ ...wrong, 'cache/k': cached('k', '1'), 'db/x': insert({}) }, right, masks)).toMatchObject([

@@ -176,6 +176,18 @@ describe('data is excused', () => {
     expect(excuseWith(1014)).toEqual([{ path: 'db/accounts.n', reason: 'idle' }])
   })
 
+  test('up to the largest drift of any of its rows', () => {
+    const accounts = (...amounts: number[]): Tables => ({
+      'db/accounts': {
+        key: ['id'],
+        removed: amounts.map((_, id) => ({ id, n: 1000 })),
+        added: amounts.map((n, id) => ({ id, n })),
+      },
+    })
+    const profile = profileOf([serial(['a'], accounts(1499, 998))], idleWith(accounts(999, 998), accounts(998, 996)))
+    expect(paths(profile, [], [])).toEqual([{ path: 'db/accounts.n', reason: 'idle', maxDrift: 8 }])
+  })
+
   test('row by row if an idle system keeps adding the same row', () => {
     const excuses = excusesOf(profileOf([], idleWith(log({ v: 1 }), log({ v: 1 }, { v: 1 }))), [], [])
     expect(excuses).toMatchObject({ paths: [], idleRows: [{ table: 'db/log' }] })

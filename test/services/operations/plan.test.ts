@@ -106,6 +106,13 @@ describe('races', () => {
     ])
   })
 
+  test('stay within a scope', () => {
+    const spec = { ...specWith(), scope: { alone: ['c'], pairs: [['b', 'a'] as const] } }
+    const singles = ['a', 'b', 'c'].map((label) => single(label, SELL))
+    const races = trialsOf(profileOf(singles, {}, spec)).filter(({ kind }) => kind === 'race')
+    expect(new Set(races.map(({ operations }) => operations.join()))).toEqual(new Set(['c,c', 'a,b', 'b,a']))
+  })
+
   test('come first for an operation with itself, and last for two operations', () => {
     const { units, references } = planTrials(profileOf([single('a', SELL), single('b', SELL)]), {}, NONE)
     expect(units.map(([first]) => `${first!.kind} ${first!.operations.join()}`)).toEqual([
@@ -194,6 +201,7 @@ describe('two operations conflict', () => {
     ['read a table of that name elsewhere', false, [exchange('read stock', { to: 'cache' }), {}], [writing(1), row(1)]],
     ['append to a log', false, [logging, LOG], [logging, LOG]],
     ['append to a log twice', false, [[...logging, ...logging], LOG], [logging, LOG]],
+    ['update unknown rows and one known row', true, [stepsOf('commit stock'), {}], [writing(1), row(1)]],
     ['append to a log and read it', true, [logging, LOG], [stepsOf('read log'), {}]],
     ['overwrite one key', true, [blind(1), row(1)], [blind(1), row(1)]],
     ['overwrite other keys', false, [blind(1), row(1)], [blind(2), row(2)]],
