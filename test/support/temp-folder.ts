@@ -1,4 +1,5 @@
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, realpathSync, writeFileSync } from 'node:fs'
+import { rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterAll, onTestFinished } from 'vitest'
@@ -19,9 +20,9 @@ export function sharedFolder(files: Readonly<Record<string, string>> = {}): stri
   return folder
 }
 
-/** Retries, because a process that is shutting down may still be writing to the folder. */
-function remove(folder: string): void {
-  rmSync(folder, { recursive: true, force: true, maxRetries: 10 })
+/** Retries, because a process that is shutting down may still add a file. `rmSync` would not list the folder again. */
+async function remove(folder: string): Promise<void> {
+  await rm(folder, { recursive: true, force: true, maxRetries: 10 })
 }
 
 export function writeFiles(folder: string, files: Readonly<Record<string, string>>): void {
