@@ -99,7 +99,7 @@ async function importHar(path: string, options: RecordOptions): Promise<number> 
 }
 
 async function save(recording: Recording, folder: string, isComplete: boolean): Promise<void> {
-  const { journeys, overLimit } = await journeysOf(recording)
+  const { journeys, overLimit, keptCredentials } = await journeysOf(recording)
   const { written, unchanged, removed, rejected } = saveJourneys(folder, recording.name, journeys, isComplete)
   const requests = journeys.flatMap((journey) => journey.requests)
   const routes = unique(requests.map(routeNameOf))
@@ -109,6 +109,8 @@ async function save(recording: Recording, folder: string, isComplete: boolean): 
   if (overLimit > 0)
     say(`left out ${plural(overLimit, 'request')}: a journey has at most ${LIMITS.requestsPerJourney}.`)
   for (const reason of rejected) say(`left out a journey: ${reason}`)
+  if (keptCredentials > 0)
+    say(`the files hold ${plural(keptCredentials, 'credential')} that the service issued to an earlier test.`)
   const required = unique(journeys.flatMap(requiredSecrets))
   if (required.length > 0) say(`the check needs these secrets from its environment: ${required.join(', ')}.`)
   if (journeys.some(({ fixtures }) => fixtures !== undefined))

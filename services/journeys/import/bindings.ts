@@ -75,6 +75,11 @@ export class Bindings {
     return looksGenerated || (text.length >= 3 && this.handles.has(text))
   }
 
+  /** The response that gave the client a value which it did not have before. */
+  issuerOf(text: string): Source | undefined {
+    return this.own.has(text) || this.stored.has(text) ? undefined : this.sources.get(text)?.[0]
+  }
+
   sourceOf(value: Leaf, place: Place): Source | undefined {
     const text = place.part === 'path' ? percentDecoded(String(value)) : String(value)
     const sources = this.sources.get(text)

@@ -28,6 +28,11 @@ const AFTER_MARKER = /(?:\bBearer |:\/\/[^\s/:@"]{0,99}:(?=[^\s/@"]{1,200}@))([^
 /** A name and a value inside text: JSON, GraphQL, a URL or XML. */
 const NAMED_VALUE = /\b([\w-]{2,40})(?:["']?\s{0,9}[:=]\s{0,9}(?:"([^"\n]+)"|'([^'\n]+)')|=([^\s&"',;]+)|>([^<\n]+)<)/g
 
+/** Whether the value has the form of a provider's key. A response that shows one has probably not created it. */
+export function isWellKnownKey(value: string): boolean {
+  return [WELL_KNOWN_KEY, PRIVATE_KEY].some((pattern) => value.search(pattern) >= 0)
+}
+
 function looksRandom(value: string): boolean {
   if (value.length < 24 || value.length > MAX_RANDOM_LENGTH) return false
   const longestRun = Math.max(...value.split(/[-_/]/).map(({ length }) => length))

@@ -11,6 +11,7 @@ import { isObject, type Leaf, mapFixtures, mapLeaves, mapMessage, type Place } f
 import { type Filter, referenceText, SECRET } from '../format/references.ts'
 import { defaultRouteOf, graphqlOperationOf, PARAMETER } from '../format/routes.ts'
 import { Bindings, type Source } from './bindings.ts'
+import { credentialsIn } from './credentials.ts'
 import type { Draft } from './exchange.ts'
 import type { Secret, SecretTable } from './secret-table.ts'
 
@@ -88,6 +89,13 @@ export class JourneyBuilder {
       return this.refer(source, changesType ? (typeof value === 'number' ? 'number' : 'text') : undefined)
     }
     if (typeof value === 'number' || place.part === 'path') return this.conceal(value, place)
+    // A credential is bound whatever its characters are, and wherever the response had it.
+    for (const { value: credential } of credentialsIn(value, place)) {
+      const [at, issuer] = [value.indexOf(credential), this.bindings.issuerOf(credential)]
+      if (at < 0 || issuer === undefined) continue
+      const [before, after] = [value.slice(0, at), value.slice(at + credential.length)]
+      return `${this.rewrite(before, place)}${this.refer(issuer, undefined)}${this.rewrite(after, place)}`
+    }
     const pieces: string[] = []
     let copied = 0
     for (const { 0: all, 1: name = '', 2: word, index } of value.matchAll(EMBEDDED_VALUE)) {

@@ -17,6 +17,8 @@ export interface Imported {
   readonly journeys: readonly Journey[]
   /** The requests that did not fit into their journeys. */
   readonly overLimit: number
+  /** The credentials that a response gave and that a journey holds as they are. */
+  readonly keptCredentials: number
 }
 
 /** A new journey begins wherever something other than a request has changed the database. */
@@ -34,8 +36,11 @@ export async function journeysOf({ name, streams, environments, hashers = [] }: 
   )
   const kept = groups.map((drafts) => drafts.slice(0, LIMITS.requestsPerJourney))
   await rehashPasswords(table, kept, hashers)
+  const journeys = kept.map((drafts) => new JourneyBuilder(table, drafts).build(name))
+  const text = JSON.stringify(journeys)
   return {
-    journeys: kept.map((drafts) => new JourneyBuilder(table, drafts).build(name)),
+    journeys,
+    keptCredentials: [...table.issued].filter((value) => text.includes(JSON.stringify(value).slice(1, -1))).length,
     overLimit: groups.flat().length - kept.flat().length,
   }
 }

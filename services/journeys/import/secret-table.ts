@@ -6,7 +6,7 @@ import { decodeJwt, isSignedWith } from '../format/jwt.ts'
 import { type Leaf, leavesOf, mapFixtures, mapMessage, percentDecoded, percentEncoded } from '../format/leaves.ts'
 import type { Place } from '../format/leaves.ts'
 import { escapeBraces, type Filter } from '../format/references.ts'
-import { type Credential, credentialsIn, standInFor } from './credentials.ts'
+import { type Credential, credentialsIn, isWellKnownKey, standInFor } from './credentials.ts'
 import type { Draft } from './exchange.ts'
 
 export type Variables = Readonly<Record<string, string | undefined>>
@@ -46,6 +46,8 @@ function digestsOf(value: string): string[] {
 export class SecretTable {
   /** The hashes in fixtures that must change with the secrets that they were made from. */
   readonly newHashes = new Map<string, string>()
+  /** The credentials that a response gave. Outside the journey that has the response, they must stay as they are. */
+  readonly issued = new Set<string>()
   private readonly secrets = new Map<string, Secret>()
   private readonly signingKeys: Secret[] = []
   /** By their first characters, longest first. */
@@ -106,7 +108,7 @@ export class SecretTable {
     if (this.secrets.has(value)) return
     const jwt = decodeJwt(value)
     const key = jwt && this.signingKeys.find((one) => isSignedWith(value, jwt.header, one.value))
-    if (this.created.has(value) && key === undefined) return
+    if (this.created.has(value) && key === undefined && !isWellKnownKey(value)) return void this.issued.add(value)
     if (jwt !== undefined) return this.add({ ...credential, name: this.nextName('JOURNEY_TOKEN'), token: { key } })
     const name = this.nextName(isPassword ? 'JOURNEY_PASSWORD' : 'JOURNEY_SECRET')
     const standIn = standInFor(credential, name)

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import { describe, expect, test } from 'vitest'
 import { signJwt } from '../../../services/journeys/format/jwt.ts'
 import type { Exchange } from '../../../services/journeys/import/exchange.ts'
+import { journeysOf } from '../../../services/journeys/import/journeys-of.ts'
 import type { PasswordHasher } from '../../../services/journeys/import/password-hashes.ts'
 import { exchange, imported, RECORDED_MS } from './support.ts'
 
@@ -112,6 +113,33 @@ test('the hashes in a fixture accept the stand-ins', async () => {
   )
   const [password, token] = Object.values(journey!.secrets!).map(({ standIn }) => standIn!)
   expect(journey!.fixtures!.postgres!.tables['users']).toEqual([{ password: salted(password!), token: sha256(token!) }])
+})
+
+test.each<[string, string, (token: string) => Record<string, string>]>([
+  ['with a slash', 'Zq7planted9/Va1ue+xyz==', (token) => ({ authorization: `Bearer ${token}` })],
+  ['with a bar', '12|Zq7planted9Va1ueAbCd', (token) => ({ authorization: `Bearer ${token}` })],
+  ['that is sent as a cookie', 'Zq7planted9Va1ueAbCd', (token) => ({ cookie: `token=${token}` })],
+])('a token from a login %s becomes a reference', async (_, token, headersOf) => {
+  const exchanges = [exchange('POST /login', { answer: { token } }), exchange('POST /a', { headers: headersOf(token) })]
+  const text = await readable(exchanges)
+  expect(text).toContain('{{login.body.token}}')
+  expect(text).not.toContain('planted')
+})
+
+test("a provider's key stays out of later fixtures although a response showed it first", async () => {
+  const key = 'sk_live_Zq7planted9Va1ue'
+  const exchanges = [exchange('GET /settings', { answer: { key } }), exchange('POST /a', withRow({ api_key: key }))]
+  expect(await readable(exchanges)).not.toContain('planted')
+})
+
+test('the credentials that remain in a later journey are counted', async () => {
+  const token = 'Zq7planted9Va1ueAbCd'
+  const keptWith = async (more: object): Promise<number> => {
+    const call = exchange('POST /a', { ...more, headers: { authorization: `Bearer ${token}` } })
+    const streams = [[exchange('POST /login', { answer: { token } }), call]]
+    return (await journeysOf({ name: 'tests', streams, environments: [] })).keptCredentials
+  }
+  expect([await keptWith({}), await keptWith(withRow({}))]).toEqual([0, 1])
 })
 
 test('a session that an earlier test was given stays usable', async () => {
