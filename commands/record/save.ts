@@ -40,7 +40,8 @@ export function saveJourneys(
   }
 
   const outdated = [...earlier].filter(([, identity]) => !fresh.has(identity)).map(([name]) => name)
-  const taken = new Set(existing.filter((name) => !outdated.includes(name)))
+  // After an incomplete recording, a journey that looks outdated may belong to a test that was not reached.
+  const taken = new Set(existing.filter((name) => !isComplete || !outdated.includes(name)))
   const kept = new Set(earlier.values())
   const changed = [...fresh].filter(([identity]) => !kept.has(identity))
   for (const [, { stem, text }] of changed) {

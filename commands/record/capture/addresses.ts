@@ -46,13 +46,15 @@ export function withPassword(address: DatabaseAddress, environments: readonly Va
   const isSameServer = ({ kind, host, port, user }: DatabaseAddress): boolean =>
     kind === address.kind &&
     port === address.port &&
-    isLoopback(host) === isLoopback(address.host) &&
+    (host === address.host || (isLoopback(host) && isLoopback(address.host))) &&
     user === (address.user ?? user)
   const url = variables.flatMap(([, value = '']) => parseDatabaseUrl(value) ?? []).find(isSameServer)
   if (url !== undefined) {
     const authSource = url.authSource ?? url.database
     return { ...address, user: url.user, password: url.password, authSource }
   }
+  // A variable does not say which server its password is for, so that is never sent to another machine.
+  if (!isLoopback(address.host)) return address
   const password = variables.find(([name]) => PASSWORD_VARIABLES[address.kind].test(name))?.[1]
   return address.user === undefined ? address : { ...address, password }
 }

@@ -69,3 +69,10 @@ test('no bytes that a program sends make the search for a login throw', () => {
     ),
   )
 })
+
+test('a remote server gets only the password of a URL that names it', () => {
+  const address = parseDatabaseUrl('postgres://app@staging.example/app')!
+  const others = { PRODUCTION: 'postgres://app:other@production.example/app', DB_PASSWORD: 'other' }
+  expect(withPassword(address, [others]).password).toBeUndefined()
+  expect(withPassword(address, [others, { URL: 'postgres://app:own@staging.example/app' }]).password).toBe('own')
+})
