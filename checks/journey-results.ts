@@ -44,8 +44,12 @@ export interface JourneysResult {
   readonly unchecked: readonly { readonly route: string; readonly reason: UncheckedReason }[]
   /** The routes whose method may write, but that changed no data. They count as neither checked nor unchecked. */
   readonly unchanging: readonly string[]
+  /** The read routes that write only what other reads write too, such as a session's last use. They are not checked. */
+  readonly bookkeeping: readonly string[]
+  /** True if requests were tried only in the states in which they were recorded, because the data cannot be reset. */
+  readonly onlyRecordedStates: boolean
   readonly broken: readonly BrokenJourney[]
-  /** The requests that crashed a service in a state in which they were not recorded. */
+  /** The requests that crashed a service without a fault. */
   readonly crashes: readonly { readonly route: string; readonly journey: string; readonly message: string }[]
   /** The routes of the OpenAPI document that no journey has. Undefined without that option. */
   readonly unreached: readonly string[] | undefined

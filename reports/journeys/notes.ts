@@ -52,6 +52,10 @@ function notesOf(result: JourneysResult): string[] {
     ),
     ...Object.entries(UNCHECKED).flatMap(([reason, text]) => list(`Not checked, because ${text}`, routesWith(reason))),
     ...list('Changed no data', unchanging),
+    ...list('Not checked, because these reads write only what other reads write too', result.bookkeeping),
+    ...(result.onlyRecordedStates
+      ? ['Requests were tried only in their recorded states, because there is no database, or a store cannot be reset.']
+      : []),
     ...list('In the OpenAPI document, but in no journey', unreached),
     ...broken.slice(0, MAX_LISTED_JOURNEYS).map(brokenText),
     ...(unlisted > 0 ? [`${plural(unlisted, 'more journey')} did not replay. onSummary lists them.`] : []),

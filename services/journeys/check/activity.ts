@@ -29,21 +29,33 @@ export class ActivityWatcher {
   }
 
   async learnIdleWrites(): Promise<void> {
-    this.idleWrites = (await this.during(() => this.run.sleep(IDLE_WATCH_MS))).activity.writes
+    this.idleWrites = (await this.watch(() => this.run.sleep(IDLE_WATCH_MS))).activity.writes
   }
 
+  /** A service that crashes meanwhile is restarted. At any other time, a crash fails the run. */
   async during<Result>(work: () => Promise<Result>): Promise<{ result: Result; activity: Activity }> {
+    let crash: string | undefined
+    this.run.onCrash = (_node, error) => void (crash ??= messageOf(error).split('\n')[0])
+    try {
+      const { result, activity } = await this.watch(work)
+      return { result, activity: { ...activity, crash } }
+    } finally {
+      this.run.onCrash = undefined
+    }
+  }
+
+  private async watch<Result>(
+    work: () => Promise<Result>,
+  ): Promise<{ result: Result; activity: Omit<Activity, 'crash'> }> {
     const { run } = this
     const steps: Step[] = []
     const noticesOf = (): string[] => run.world.nodes.flatMap(({ notices }) => [...notices])
     const earlierNotices = noticesOf()
-    let crash: string | undefined
-    run.onCrash = (_node, error) => void (crash ??= messageOf(error).split('\n')[0])
     run.watcher = (step) => void (step.from !== TEST_NODE && step.kind !== 'response' && steps.push(step))
     try {
       const result = await work()
       const notice = noticesOf().find((one) => !earlierNotices.includes(one))
-      return { result, activity: { ...this.summaryOf(steps), crash, notice } }
+      return { result, activity: { ...this.summaryOf(steps), notice } }
     } finally {
       run.watcher = undefined
     }

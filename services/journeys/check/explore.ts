@@ -37,6 +37,8 @@ export interface ExploredState extends State {
 }
 
 export interface Exploration {
+  /** False without a database, or if some store cannot be reset. */
+  readonly isPossible: boolean
   readonly states: readonly ExploredState[]
   readonly crashes: JourneysResult['crashes']
 }
@@ -99,7 +101,7 @@ export class Explorer {
   async explore(stops: readonly Stop[], sim: Simulation): Promise<Exploration> {
     const states: ExploredState[] = []
     if (this.stores.length === 0 || this.stores.some(([, store]) => store.save === undefined))
-      return { states, crashes: [] }
+      return { states, crashes: [], isPossible: false }
     await sim.sleep(WARM_UP_MS)
     await this.watcher.learnIdleWrites()
     for (const [journey, own] of groupBy(stops, (stop) => stop.journey)) {
@@ -118,7 +120,7 @@ export class Explorer {
         })
       }
     }
-    return { states, crashes: this.crashes }
+    return { states, crashes: this.crashes, isPossible: true }
   }
 
   private async tryAll(player: Player, { journey, candidates }: Stop): Promise<Effect[]> {

@@ -1,5 +1,5 @@
 /** Replays journeys as they were recorded, to see which still work and what each request writes. */
-import type { BrokenJourney, MismatchCause } from '../../../checks/journey-results.ts'
+import type { BrokenJourney, JourneysResult, MismatchCause } from '../../../checks/journey-results.ts'
 import { messageOf } from '../../../programs/client-errors.ts'
 import { Secrets } from '../../../reports/activity/secrets.ts'
 import { unique } from '../../operations/data/lists.ts'
@@ -28,6 +28,7 @@ export interface Replay {
   /** Empty if the fixture could not be loaded. */
   readonly observations: readonly Observation[]
   readonly broken: BrokenJourney | undefined
+  readonly crashes: JourneysResult['crashes']
 }
 
 const MAX_QUOTE_LENGTH = 160
@@ -72,17 +73,20 @@ async function replayOne(
   } catch (error) {
     const cause = error instanceof Unresolved ? error.missing : undefined
     breakAt(entries[0]!, cause ?? { kind: 'fixture', message: quote(run, messageOf(error)) })
-    return { journey, observations: [], broken }
+    return { journey, observations: [], broken, crashes: [] }
   }
   await subject.setup.setup?.(sim)
 
   const observations: Observation[] = []
+  const crashes: Replay['crashes'][number][] = []
   for (const entry of entries) {
     try {
       const { result: answer, activity } = await watcher.during(() => player.play(entry.index))
       const { status, hasErrors = false } = entry.request
       const matches = answer.status === status && answer.hasErrors === hasErrors
       observations.push({ matches, isOk: answer.isOk, writes: activity.writes, ...tablesOf(activity) })
+      if (activity.crash !== undefined)
+        crashes.push({ route: entry.route, journey, message: quote(run, activity.crash) })
       if (matches) continue
       const cause = causeOf(entry, answer, activity, standInsOf(subject, player, entry))
       const masked = 'message' in cause ? { ...cause, message: quote(run, cause.message) } : cause
@@ -93,7 +97,7 @@ async function replayOne(
       breakAt(entry, error.missing)
     }
   }
-  return { journey, observations, broken }
+  return { journey, observations, broken, crashes }
 }
 
 function tablesOf({ access }: Activity): Pick<Observation, 'writtenTables' | 'usedTables'> {

@@ -89,7 +89,9 @@ export class JourneySearch {
       states: states.length,
       ...routeCoverage(catalogue, survey, states),
       broken: replays.flatMap(({ broken }) => broken ?? []),
-      crashes: distinct(explorations.flatMap(({ crashes }) => crashes)),
+      crashes: distinct([...replays, ...explorations].flatMap(({ crashes }) => crashes)),
+      bookkeeping: survey.bookkeeping,
+      onlyRecordedStates: explorations.some(({ isPossible }) => !isPossible),
     }
     return { operations: { ...merged, unknown: [...merged.unknown, ...(isCutShort ? [STOPPED_EARLY] : [])] }, journeys }
   }

@@ -1,5 +1,6 @@
 /** Chooses the states in which to try other requests, and those requests. Their number depends on the routes only. */
 import { groupBy, sortedBy, unique } from '../../operations/data/lists.ts'
+import { overlaps } from '../../operations/learn/profile.ts'
 import { isDeclaredRead } from '../format/routes.ts'
 import type { Catalogue, Choice, Entry } from './catalogue.ts'
 import type { Observation, Replay } from './replay.ts'
@@ -31,17 +32,14 @@ export function shapeOf(route: string, writes: readonly string[]): string {
   return JSON.stringify([route, writes])
 }
 
-function overlaps(one: readonly string[], other: readonly string[]): boolean {
-  const covers = (a: string, b: string): boolean => a === b || (a.endsWith('/') && b.startsWith(a))
-  return one.some((a) => other.some((b) => covers(a, b) || covers(b, a)))
-}
-
 /** What the replays have shown. */
 export class Survey {
   /** By journey. */
   readonly played: ReadonlyMap<string, readonly Played[]>
   /** The requests that may write, by route. */
   readonly writers: ReadonlyMap<string, readonly Played[]>
+  /** The read routes that write, but only what other reads write too. */
+  readonly bookkeeping: readonly string[]
   private readonly catalogue: Catalogue
   private readonly tables = new Map<string, Pick<Observation, 'writtenTables' | 'usedTables'>>()
 
@@ -72,6 +70,8 @@ export class Survey {
       played.filter(({ request, shape }) => shape !== undefined || !isDeclaredRead(request)),
       ({ route }) => route,
     )
+    const writingReads = unique(reads.filter(({ writes }) => writes.length > 0).map(({ route }) => route))
+    this.bookkeeping = writingReads.filter((route) => !this.writers.has(route)).sort()
     for (const [route, requests] of this.writers)
       this.tables.set(route, {
         writtenTables: unique(requests.flatMap(({ writtenTables }) => writtenTables)),

@@ -127,6 +127,33 @@ describe.runIf(POSTGRES_BINS.length > 0)('checkJourneys', { timeout: 600_000 }, 
   })
 })
 
+test('a result names the crash, the reads that write and the states that were left out', async () => {
+  const request = (method: string, path: string): object => ({ method, path, status: 200 })
+  const resultOf = async (...requests: object[]): Promise<[string, JourneysResult]> => {
+    let result: JourneysResult | undefined
+    const report = await reportOf(
+      checkJourneys({
+        name: 'coupons',
+        services: { api: { run: './apps/coupons.mjs' }, bank: { run: './apps/bank.mjs' } },
+        fakes: ['bank'],
+        known: [/POST \/pay/],
+        journeys: temporaryFolder({ 'a.json': JSON.stringify({ version: 1, requests }) }),
+        onSummary: (summary) => (result = summary.journeys),
+      }),
+    )
+    return [report, result!]
+  }
+  const usual = [request('GET', '/alpha'), request('GET', '/beta'), request('POST', '/pay')]
+  expect(await resultOf(...usual)).toMatchObject([
+    'it passed',
+    { crashes: [], bookkeeping: ['GET /alpha', 'GET /beta'], onlyRecordedStates: true },
+  ])
+  expect(await resultOf(...usual, request('POST', '/crash'))).toMatchObject([
+    expect.stringMatching(/unknown.*POST \/crash crashed a service/),
+    { crashes: [{ route: 'POST /crash', message: 'after the response' }] },
+  ])
+})
+
 test('petrel run checks journeys without a database, on workers and in shards', { timeout: 600_000 }, () => {
   const folder = paymentProject({
     'journeys/pay.json': JSON.stringify({
