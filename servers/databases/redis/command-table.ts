@@ -85,7 +85,10 @@ export class CommandTable {
     // Commands such as FLUSHDB and SCAN use the data without naming a key.
     if (keys.length === 0 && flags.includes('write')) return UNKNOWN_USE
     if (keys.length === 0 && flags.includes('readonly')) return { flags, keys: undefined, writtenKeys: [] }
-    return { flags, keys: keysOf(keys), writtenKeys: keysOf(keys.filter(({ isReadOnly }) => !isReadOnly)) }
+    const writable = keys.filter(({ isReadOnly }) => !isReadOnly)
+    // XREADGROUP is a write that calls its keys read-only, although it moves the cursor of a group.
+    const written = writable.length === 0 && flags.includes('write') ? keys : writable
+    return { flags, keys: keysOf(keys), writtenKeys: keysOf(written) }
   }
 
   private add(command: Fields): void {

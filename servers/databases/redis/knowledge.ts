@@ -66,7 +66,7 @@ export class Knowledge {
     const { flags, keys, writtenKeys } = this.sent(words)
     if (isFromScript && this.running !== undefined) {
       for (const key of keys ?? []) this.running.keys.add(key)
-      this.running.usesAnyKey ||= keys === undefined
+      this.running.usesAnyKey ||= keys === undefined || PUBLISH.test(words[0] ?? '')
       this.running.hasWritten ||= flags.includes('write')
     }
     return writtenKeys

@@ -33,8 +33,8 @@ const NOT_ALIASES = words(`where set on using join left right inner cross full n
   limit offset fetch for window returning lock use force ignore`)
 const SET = words('set')
 const UPDATE = words('update')
-/** An UPDATE after one of these words is part of a locking clause or an upsert. */
-const BEFORE_OTHER_UPDATE = words('for key do')
+/** An UPDATE after one of these words is part of a locking clause or an upsert. In MySQL, DO begins the body of a loop. */
+const BEFORE_OTHER_UPDATE = { postgres: words('for key do'), mysql: words('for key') }
 
 /** `isOutermost` is false for routines and definitions, in which a name may be a variable instead of a column. */
 export function mentionsIn(tokens: readonly Token[], dialect: Dialect, isOutermost: boolean): Mentions {
@@ -108,7 +108,7 @@ class Scanner {
     } else if (word === 'join' || word === 'table' || (word === 'straight_join' && this.verb !== undefined))
       this.beginList(joined)
     else if (word === 'using' && this.verb !== undefined) this.beginList(joined)
-    else if (word === 'update' && !BEFORE_OTHER_UPDATE.has(previous)) this.beginList('update')
+    else if (word === 'update' && !BEFORE_OTHER_UPDATE[this.dialect].has(previous)) this.beginList('update')
     else if (word === 'insert' && !isCall) this.beginList('insert')
     else if ((word === 'merge' || word === 'replace' || word === 'truncate') && !isCall) this.beginList('any')
     else if (AFTER_TABLES.has(word) && previous !== 'for') this.beginList(undefined)

@@ -96,11 +96,18 @@ class Lexer {
     const first = this.sql[this.at]
     // Double quotes enclose a name or a string, depending on sql_mode. As a name, it is never taken for a known value.
     if (first === '`' || first === '"') return tokenOf('name', this.quoted(first === '"'))
-    if (first === "'") return stringOf(this.quoted(true))
+    if (first === "'") return this.mysqlString()
     if (this.skip('?')) return tokenOf('parameter', String(this.parameters++))
     const word = this.take(MYSQL_WORD)
     if (word === undefined) return undefined
     return /^\d+$/.test(word) ? tokenOf('number', word) : tokenOf('word', asciiCase(word, 'lower'))
+  }
+
+  /** MySQL's catalog shows `'it''s'` in a routine as `'it's'`, after which code cannot be told from text. */
+  private mysqlString(): Token {
+    const token = stringOf(this.quoted(true))
+    this.isBroken ||= /\w/.test(this.sql[this.at] ?? '')
+    return token
   }
 
   /** Reads from the quote at the current position to its partner. Doubled quotes become one, and backslashes stay. */

@@ -245,6 +245,8 @@ test.runIf(REDIS_BIN)(
       [['XGROUP', 'CREATE', 's', 'g', '0', 'MKSTREAM'], 'commit s -> s'],
       [['EVAL', "redis.call('INCR', 'hidden' .. ARGV[1])", '1', 'a', '\n"é'], 'commit a,hidden\n"é -> a,hidden\n"é'],
       [['EVAL', "return redis.call('GET', 'a')", '0'], 'commit a -> a !'],
+      [['XREADGROUP', 'GROUP', 'g', 'c', 'STREAMS', 's', '>'], 'commit s -> s'],
+      [['EVAL', "return redis.call('PUBLISH', 'news', 'a')", '0'], 'commit all -> all'],
       [['SCAN', '0'], 'read all -> !'],
       [['FLUSHDB'], 'commit all -> all'],
       [['UNHEARD'], 'commit all -> all'],

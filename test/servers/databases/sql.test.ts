@@ -40,6 +40,15 @@ test.each(["SELECT 'a", 'SELECT (1', 'SELECT 1)', 'SELECT /*', `SELECT ${'('.rep
   },
 )
 
+test.each([
+  ['SELECT 1', []],
+  ['BEGIN WHILE i < 3 DO UPDATE t SET a = a + 1; END WHILE; END', ['t']],
+  ["BEGIN SET @a = 'it's'; UPDATE t SET a = 1; SET @b = 'that's'; END", 'all'],
+])('a call of the MySQL routine %s writes to %j', (body, writes) => {
+  const catalog = new Catalog('mysql', [table], [{ name: 'p', body }])
+  expect(new SqlRequest('mysql', 'CALL p()').access(catalog).writes).toEqual(writes)
+})
+
 test('any sequence of tokens gives an access in plain JSON', () => {
   const vocabulary = `select insert into update delete set values from join using where and or in any between case end as on
     conflict do default truncate begin commit t t t a b = = , , . ; ( ) ( ) (a) (1,2) [ ' " \` -- /* */ /*! $1 $$ ? :: 1 'x' null é \0`
