@@ -14,7 +14,6 @@ export interface PackageFile {
   readonly dependencies?: Readonly<Record<string, string>>
   readonly devDependencies?: Readonly<Record<string, string>>
   readonly prisma?: { readonly schema?: string }
-  readonly jest?: { readonly rootDir?: string; readonly testRegex?: unknown }
 }
 
 export function readPackage(root: string): PackageFile | undefined {

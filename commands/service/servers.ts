@@ -33,8 +33,9 @@ export interface Wiring {
 }
 
 const LOCAL = /^(?:localhost|127\.0\.0\.1|\[?::1\]?|host\.docker\.internal)$/
-/** URL parameters that a simulated server cannot honour, or that hold a secret. */
-const UNUSABLE_PARAMETER = /ssl|tls|password|^(?:host|port|socket|channel_binding|auth\w+|replicaSet)$/i
+/** The URL parameters that change how a client behaves. Any other may hold a secret, or ask for TLS or another host. */
+const HARMLESS_PARAMETER =
+  /timeout|pool|^(?:(?:current_?)?schema|search_path|connection_?limit|pgbouncer|charset|time_?zone|app(?:lication_)?name|multipleStatements|retry(?:Reads|Writes)|readPreference|w|db)$/i
 /** The user and the database that a simulated SQL server has by default. */
 const DEFAULTS: Readonly<Record<string, { readonly user: string; readonly database: string }>> = {
   postgres: { user: 'postgres', database: 'postgres' },
@@ -221,16 +222,21 @@ class Redirection {
     if (unset.length > 0) wiring.notes.push(`${key} refers to ${unset.join(', ')}, which no env file sets.`)
     const parameters = url.search.slice(1).split('&').filter(Boolean)
     const nameOf = (parameter: string): string => parameter.split('=')[0]!
-    const dropped = parameters.map(nameOf).filter((name) => UNUSABLE_PARAMETER.test(name))
+    const dropped = parameters.map(nameOf).filter((name) => !HARMLESS_PARAMETER.test(name))
     const kept = parameters.filter((parameter) => !dropped.includes(nameOf(parameter)))
     if (dropped.length > 0)
       wiring.notes.push(
-        `The test leaves these parameters out of ${key}: ${dropped.join(', ')}. Its server has no TLS or password.`,
+        `The test leaves these parameters out of ${key}: ${dropped.join(', ')}. Its server has no TLS or password. Add back any other that the service needs.`,
       )
     // Without a password of their own, the simulated SQL servers accept any.
     const defaults = DEFAULTS[kind.factory]
+    const database = unescape(url.pathname.slice(1))
     this.user ||= unescape(url.username) || (defaults?.user ?? '')
-    this.database ||= unescape(url.pathname.slice(1)) || (defaults?.database ?? '')
+    this.database ||= database || (defaults?.database ?? '')
+    if (defaults && database !== '' && database !== this.database)
+      wiring.notes.push(
+        `${key} names the database ${database}, but the test has only one on "${host}": ${this.database}.`,
+      )
     const login = defaults ? `${encodeURIComponent(this.user)}@` : ''
     const path = defaults ? `/${encodeURIComponent(this.database)}` : url.pathname
     const query = kept.length > 0 ? `?${kept.join('&')}` : ''

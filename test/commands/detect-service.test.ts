@@ -102,6 +102,17 @@ test('keeps the parameters of a database URL, and names those that it drops', ()
   expect(notes).toEqual([expect.stringContaining('DATABASE_URL: sslmode, password')])
 })
 
+test('copies no unknown parameter of a URL, which may be a secret', () => {
+  const { env } = detect(withPg({ '.env': 'DATABASE_URL=postgres://app@localhost/shop?api_key=one&pwd=two' }), true)
+  expect(env['DATABASE_URL']).toBe('postgres://app@db/shop')
+})
+
+test('says when two databases become one', () => {
+  const text = 'DATABASE_URL=postgres://app@localhost/shop\nAUDIT_URL=postgres://app@localhost/audit'
+  const { notes } = detect(withPg({ '.env.example': text }), true)
+  expect(notes).toEqual([expect.stringContaining('AUDIT_URL names the database audit')])
+})
+
 test('expands the variables in a database URL, and names those that are not set', () => {
   const text =
     'DB_USER=app\nDATABASE_URL=postgres://${DB_USER}:${SECRET}@${HOST:-localhost}:${DB_PORT}/${DB_NAME:-shop}'
