@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { readLabel } from '../../runtime/host/data/cluster-files.ts'
 import { CLUSTER_HEADER, KnownCluster } from '../../runtime/net/known-cluster.ts'
-import { type Fetch, isCertificateError } from '../../runtime/tls/node-fetch.ts'
+import type { Fetch } from '../../runtime/tls/node-fetch.ts'
 import type { Layout } from './layout.ts'
 import { printable } from './printable.ts'
 import type { Shown } from './system/system.ts'
@@ -12,6 +12,12 @@ export function knownClusterOf({ idFile }: Layout): KnownCluster | undefined {
   return label && new KnownCluster(label.id)
 }
 
+/** Whether another key has signed a node's certificate. One that has only expired says nothing about its cluster. */
+function hasOtherIssuer(error: unknown): boolean {
+  const { code = '' } = ((error as Error).cause ?? {}) as NodeJS.ErrnoException
+  return /SIGNATURE|ISSUER|SELF_SIGNED/.test(code)
+}
+
 /** Returns a `fetch` that nodes of other clusters refuse. Such a request rejects, as if the node were down. */
 export function checkedFetch(fetchFrom: Fetch, cluster: KnownCluster | undefined, keyFile?: string): Fetch {
   if (cluster === undefined) return fetchFrom
@@ -20,7 +26,7 @@ export function checkedFetch(fetchFrom: Fetch, cluster: KnownCluster | undefined
     if (protocol === 'data:') return fetchFrom(url, options)
     const headers = { ...(options?.headers as Record<string, string> | undefined), [CLUSTER_HEADER]: cluster.label.id }
     const response = await fetchFrom(url, { ...options, headers }).catch((error: unknown) => {
-      if (isCertificateError(error) && keyFile !== undefined && existsSync(keyFile)) cluster.admitsId(origin, null)
+      if (hasOtherIssuer(error) && keyFile !== undefined && existsSync(keyFile)) cluster.admitsId(origin, null)
       throw error
     })
     if (cluster.admitsId(origin, response.headers.get(CLUSTER_HEADER) ?? undefined)) return response

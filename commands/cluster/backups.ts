@@ -63,6 +63,11 @@ export function backupWork(
     )
 }
 
+/** Whether a request reads only files, and must therefore work with a damaged configuration. */
+export function isOffline([action]: readonly string[]): boolean {
+  return action === 'verify' || action === 'recover'
+}
+
 async function contentsOf(source: Source): Promise<Contents> {
   const { layout, system, client, address, cluster, timeoutMs = DEFAULT_RETRY_MS } = source
   if (system.membership === 'fixed') {

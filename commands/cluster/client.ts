@@ -17,7 +17,7 @@ import { ringClient } from './ring-client.ts'
 import { tlsFor, withTlsScheme } from '../../apps/cluster/tls.ts'
 import { readClient } from '../../apps/cluster/configuration.ts'
 import { knownClusterOf, refusalOf, withForeign } from '../../apps/cluster/other-cluster.ts'
-import { backupWork } from './backups.ts'
+import { backupWork, isOffline } from './backups.ts'
 
 export interface ClientOptions {
   readonly directory?: string
@@ -50,7 +50,8 @@ export async function clientCommand(name: string, words: readonly string[], opti
       address,
     })
   }
-  const place = { layout, system, client: options.name, timeoutMs: options.timeout, cluster: knownClusterOf(layout) }
+  const cluster = isOffline(words) ? undefined : knownClusterOf(layout)
+  const place = { layout, system, client: options.name, timeoutMs: options.timeout, cluster }
   if (options.http !== undefined) {
     if (words.length > 0)
       throw new UsageError('bad-request', `--http cannot be combined with a request ("${words.join(' ')}").`)

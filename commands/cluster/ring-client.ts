@@ -14,7 +14,7 @@ import { readKey } from '../../runtime/tls/key-file.ts'
 import { printable } from '../../apps/cluster/printable.ts'
 import { knownClusterOf, withForeign } from '../../apps/cluster/other-cluster.ts'
 import { exitingOnSignals } from '../../runner/terminal/interruption.ts'
-import { backupWork } from './backups.ts'
+import { backupWork, isOffline } from './backups.ts'
 
 /** A leaving node first hands over its data, which can take a long time. */
 const DEFAULT_TIMEOUT_MS = 120_000
@@ -37,7 +37,7 @@ export async function ringClient(
   words: readonly string[],
   { layout, hasDirectory, timeout, json, address }: RingClientOptions,
 ): Promise<number> {
-  const known = knownClusterOf(layout)
+  const known = isOffline(words) ? undefined : knownClusterOf(layout)
   // An address without a directory may be that of any cluster, whatever is in the default directory.
   const cluster = address === undefined || hasDirectory ? known : undefined
   const finish = async (work: () => Promise<Shown>): Promise<number> =>

@@ -56,7 +56,7 @@ export function refuseUnfinishedRestore(layout: Layout, system: string): void {
   const directory = quoted(layout.directory)
   throw new UsageError(
     'unfinished-restore',
-    `A restore into ${layout.directory} did not finish. Repeat it with petrel setup ${system} --restore FILE --directory ${directory}.`,
+    `A restore into ${layout.directory} did not finish. Repeat it with petrel setup ${system} --restore FILE --directory ${directory}. If no restore was begun there, delete that directory.`,
   )
 }
 

@@ -1,4 +1,4 @@
-import { cpSync, readFileSync, rmSync } from 'node:fs'
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { layoutOf } from '../../../apps/cluster/layout.ts'
@@ -33,6 +33,15 @@ test('the client of a restored Raft cluster cannot change the live one at the sa
     expect(await drill.petrel('client', ...request)).toMatchObject(refusal(live.directory))
   rmSync(layoutOf(drill.directory).idFile)
   expect(await drill.petrel('client', 'get', 'bird')).toMatchObject({ status: 0, stdout: 'petrel\n' })
+})
+
+test('a backup can be verified although the cluster id is damaged', async () => {
+  const cluster = await site(raftKvSystem, 1)
+  await cluster.start('n1')
+  const file = join(cluster.directory, 'backup')
+  await cluster.petrel('client', 'backup', file)
+  writeFileSync(layoutOf(cluster.directory).idFile, '')
+  expect(await cluster.petrel('client', 'verify', file)).toMatchObject({ status: 0 })
 })
 
 test('status fails and names the other cluster, while the majority still serves requests', async () => {
