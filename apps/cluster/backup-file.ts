@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { createReadStream, createWriteStream, existsSync, readdirSync, renameSync, rmSync, openSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
+import { pidExists } from '../../runtime/host/data/lock-holder.ts'
 import { pipeline } from 'node:stream/promises'
 import { z } from 'zod'
 import { MOST_TOKENS } from '../../nodes/dht/messages/member.ts'
@@ -73,15 +74,7 @@ function removeAbandoned(file: string): void {
   const folder = dirname(file)
   for (const name of readdirSync(folder)) {
     const [, target, pid] = /^(.*)\.(\d+)\.partial$/s.exec(name) ?? []
-    if (target === basename(file) && !isRunning(Number(pid))) rmSync(join(folder, name), { force: true })
-  }
-}
-
-function isRunning(pid: number): boolean {
-  try {
-    return process.kill(pid, 0)
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code !== 'ESRCH'
+    if (target === basename(file) && !pidExists(Number(pid))) rmSync(join(folder, name), { force: true })
   }
 }
 

@@ -96,10 +96,3 @@ export function mayWrite(access: DataAccess, table: string, row: StoredRow): boo
 export function mayTouch(access: DataAccess, table: string, row: StoredRow): boolean {
   return mayRead(access, table, row) || mayWrite(access, table, row)
 }
-
-/** Whether a step only adds rows, and no stored row can affect it: not even through a unique or a foreign key. */
-export function isPlainInsert({ reads, writes, rows = [] }: DataAccess): boolean {
-  const touched = unionOfTables([reads, writes])
-  if (touched === 'all' || writes.length === 0 || rows.some((one) => one.reads.length > 0)) return false
-  return touched.every((name) => rows.some(({ table }) => isSameTable(table, name)))
-}

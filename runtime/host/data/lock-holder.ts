@@ -35,7 +35,7 @@ export function lifeOf({ pid, started, place }: LockHolder): 'alive' | 'dead' | 
   return status.started === started && !'ZX'.includes(status.state) ? 'alive' : 'dead'
 }
 
-function pidExists(pid: number): boolean {
+export function pidExists(pid: number): boolean {
   try {
     process.kill(pid, 0)
     return true

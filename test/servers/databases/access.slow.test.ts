@@ -3,7 +3,7 @@ import { createConnection } from 'mysql2/promise'
 import { Client } from 'pg'
 import { describe, expect, test } from 'vitest'
 import { mongodb, mysql, postgres, redis } from '../../../runner/testing/index.ts'
-import { accessOf, type DataAccess, isPlainInsert, mayRead, mayWrite } from '../../../services/script/data-access.ts'
+import { accessOf, type DataAccess, mayRead, mayWrite } from '../../../services/script/data-access.ts'
 import type { StoredRow } from '../../../services/script/service-provider.ts'
 import { stepName } from '../../../services/script/step.ts'
 import { MONGODB_BIN, MYSQL_BINS, POSTGRES_BINS, REDIS_BIN } from '../../support/databases.ts'
@@ -150,9 +150,10 @@ describe.each(POSTGRES_BINS)('PostgreSQL in %s', (binaries) => {
         'slots VALUES (1)',
         'names VALUES (1)',
       ]
-      const arePlain: boolean[] = []
-      for (const rest of inserts) arePlain.push(isPlainInsert(await send(`INSERT INTO ${rest}`)))
-      expect(arePlain).toEqual([true, false, false, false, false])
+      const dependsOnRows = ({ rows }: DataAccess): boolean => rows?.some(({ reads }) => reads.length > 0) ?? true
+      const depending: boolean[] = []
+      for (const rest of inserts) depending.push(dependsOnRows(await send(`INSERT INTO ${rest}`)))
+      expect(depending).toEqual([false, true, true, true, true])
     }))
 })
 

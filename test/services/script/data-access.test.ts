@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { trackerOf } from '../../../services/script/change-tracker.ts'
-import { type DataAccess, isPlainInsert, mayRead, mayTouch, unionOf } from '../../../services/script/data-access.ts'
+import { type DataAccess, mayRead, mayTouch, unionOf } from '../../../services/script/data-access.ts'
 import type { Comparison } from '../../../services/script/row-filters.ts'
 import type { StoredRow } from '../../../services/script/service-provider.ts'
 
@@ -38,9 +38,8 @@ test('a table stays filtered only if every request filters it', () => {
 test('a plain insert writes rows and reads none', () => {
   const rows = [{ table: 't', reads: [], writes: [[]] }]
   const insert: DataAccess = { effect: 'commit', reads: ['t'], writes: ['t'], changed: ['t'], rows }
-  expect([isPlainInsert(insert), mayRead(insert, 't', {}), mayTouch(insert, 't', {})]).toEqual([true, false, true])
-  expect(isPlainInsert({ ...insert, rows: undefined })).toBe(false)
-  expect(isPlainInsert(unionOf([insert, reading('integer', '1')]))).toBe(false)
+  expect([mayRead(insert, 't', {}), mayTouch(insert, 't', {})]).toEqual([false, true])
+  expect(mayRead({ ...insert, rows: undefined }, 't', {})).toBe(true)
 })
 
 test('a service that has only snapshots is tracked by comparing them', async () => {
