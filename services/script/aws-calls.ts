@@ -8,6 +8,8 @@ export interface AwsCall extends RequestHead {
   /** The service that received it, and its port. */
   readonly to: string
   readonly port: number
+  /** The time of its arrival on the service's wall clock, which includes skipped time. */
+  readonly wallMs: number
   /** Sorts calls by when they took effect: by their response, or else by their arrival. */
   order: number
   /** Missing while the server has not answered, or if the connection broke before it could. */
@@ -20,6 +22,7 @@ export function awsCallReader(
   to: string,
   port: number,
   nextOrder: () => number,
+  wallMs: () => number,
 ): (message: HttpMessage) => void {
   const counts = { request: 0, response: 0, websocket: 0 }
   const unanswered = new Map<number, AwsCall>()
@@ -37,7 +40,7 @@ export function awsCallReader(
     const action = awsActionOf(message)
     if (action === undefined || isAwsRead(action)) return
     const { method, path, headers, body } = message
-    const call: AwsCall = { action, method, path, headers, body, to, port, order: nextOrder() }
+    const call: AwsCall = { action, method, path, headers, body, to, port, wallMs: wallMs(), order: nextOrder() }
     if (index < counts.response) call.response = early!
     else unanswered.set(index, call)
     calls.push(call)

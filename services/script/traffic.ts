@@ -311,6 +311,7 @@ export class Traffic {
           this.services.nameOf(server.node),
           server.port,
           () => this.awsEvents++,
+          () => server.node.clock.wallMs(this.world.nowUs),
         ),
         statuses: [],
         requests: 0,

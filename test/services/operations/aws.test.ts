@@ -12,7 +12,16 @@ function callOf(line: string, headers: object, body = '', answer: string | null 
   const [method, path] = line.split(' ') as [string, string]
   const head = { method, path, headers: Object.entries(headers) }
   const response = answer === null ? {} : { response: { status: 200, body: Buffer.from(answer) } }
-  return { ...head, ...response, action: awsActionOf(head)!, body: Buffer.from(body), to: 'aws', port: 80, order: 0 }
+  return {
+    ...head,
+    ...response,
+    action: awsActionOf(head)!,
+    body: Buffer.from(body),
+    to: 'aws',
+    port: 80,
+    wallMs: 0,
+    order: 0,
+  }
 }
 const s3 = (line: string, body = '', headers = {}, answer: string | null = '') =>
   callOf(line, { ...SIGNED, ...headers }, body, answer)
@@ -67,6 +76,11 @@ describe('a queue', () => {
       'deduplicates by id if it is FIFO',
       [send('a', 'a', fifo('1')), send('b', 'b', fifo('1')), send('a', 'c', fifo('2'))],
       ['a', 'a'],
+    ],
+    [
+      'deduplicates for only five minutes',
+      [0, 299_000, 301_000].map((wallMs) => ({ ...send(`at ${wallMs}`, 'a', fifo('1')), wallMs })),
+      ['at 0', 'at 301000'],
     ],
     ['leaves out the failures of a batch', [sqs('SendMessageBatch', batch, { Failed: [{ Id: 'b' }] })], ['a']],
     [

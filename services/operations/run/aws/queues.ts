@@ -16,6 +16,9 @@ interface Message {
   id: unknown
 }
 
+/** SQS's deduplication interval, which cannot be configured. */
+const DEDUPLICATION_MS = 5 * 60_000
+
 function fieldsOf(bytes: Uint8Array | undefined): Fields {
   const value = parsedIfJson(bytes === undefined ? '' : textOf(bytes))
   return isTree(value) ? value : {}
@@ -33,8 +36,8 @@ function queueName(url: string): string {
 export class Queues implements Contents {
   private messages: Message[] = []
   private readonly byReceipt = new Map<unknown, Message>()
-  /** What FIFO queues have accepted. A trial is shorter than the five minutes for which they deduplicate. */
-  private readonly deduplicated = new Set<string>()
+  /** When FIFO queues last accepted each message. */
+  private readonly acceptedMs = new Map<string, number>()
 
   apply(call: AwsCall): void {
     const [input, output] = [fieldsOf(call.body), fieldsOf(call.response?.body)]
@@ -85,7 +88,7 @@ export class Queues implements Contents {
       for (const message of saved.filter(isInChanged)) await send(requestFor('SendMessage', message, message.entry))
       saved = saved.map((message) => (isInChanged(message) ? { ...message, id: undefined } : message))
       this.messages = [...saved]
-      this.deduplicated.clear()
+      this.acceptedMs.clear()
     }
   }
 
@@ -94,12 +97,12 @@ export class Queues implements Contents {
   }
 
   private send(message: Message): void {
-    const { queueUrl, entry } = message
+    const { queueUrl, entry, call } = message
     const name = queueName(queueUrl)
     // Without an id, a FIFO queue either deduplicates by content or refuses the message.
     const identity = JSON.stringify([name, entry['MessageDeduplicationId'] ?? entry['MessageBody']])
-    if (this.deduplicated.has(identity)) return
-    if (name.endsWith('.fifo')) this.deduplicated.add(identity)
+    if (call.wallMs - (this.acceptedMs.get(identity) ?? -Infinity) < DEDUPLICATION_MS) return
+    if (name.endsWith('.fifo')) this.acceptedMs.set(identity, call.wallMs)
     this.messages.push(message)
   }
 
