@@ -44,7 +44,7 @@ import { recoveryBugs } from '../nodes/distrisearch/bugs/recovery.ts'
 import { searchNodeWords } from './summaries/distrisearch.ts'
 import { SETTLED_AFTER_MS, withRecoverySearches } from './plans/recovery-searches.ts'
 
-const CALM_AT = 0.36
+export const CALM_AT = 0.36
 const RETRY_AFTER_MS = [40, 120]
 const SUSPECT_AFTER_MS = 1_000
 const STATUS_PROPERTIES: readonly Property[] = statusProperties(SUSPECT_AFTER_MS)

@@ -3,12 +3,14 @@ import type { PlannedOperation, Scenario } from '../../explore/scenario/scenario
 import { COMMON_WORD, piecesOf, type SearchInput, uploadOf } from '../../nodes/distrisearch/client/operations.ts'
 import { sha256Of } from '../../nodes/distrisearch/files/version.ts'
 import type { FileRequest } from '../../nodes/distrisearch/messages/requests.ts'
+import { catchesUpAfterSilence } from '../../nodes/distrisearch/properties/catches-up.ts'
 import { searchState } from '../../nodes/distrisearch/properties/search-state.ts'
 import { checkpointsAreCuts } from '../../nodes/distrisearch/properties/sees-files.ts'
 import { checkpointSightings } from '../../nodes/distrisearch/properties/sightings.ts'
 import type { Millis, Random, Tagged } from '../../sim/machine/machine.ts'
 import { distriSearchCheckpoints, withAdministrator } from '../distrisearch-checkpoints.ts'
-import { AS_DEPLOYED, distriSearchRecovery, searchTopology } from '../distrisearch.ts'
+import { AS_DEPLOYED, CALM_AT, distriSearchRecovery, searchTopology } from '../distrisearch.ts'
+import { SILENCE_MS, withLongAbsence, withSearchBurst } from '../plans/long-absence.ts'
 import { withDashboard } from './dashboard.ts'
 import { storageOverlaps } from './dht-kv.ts'
 import { overlapsOf, serversOf, withChoices, withDecay, withSlowDisks } from './overlap.ts'
@@ -109,13 +111,19 @@ export const distriSearchOverlaps: Scenario = {
     }),
   topology: (input) => {
     const topology = searchTopology(withChoices(input, CHOICES), { ...AS_DEPLOYED, computer: 'host' })
-    return withDashboard(withAdministrator(input, topology), serversOf(input.settings), (random, id, upMs) =>
+    const servers = serversOf(input.settings)
+    const searched = withSearchBurst(topology, servers, input.settings.durationMs * CALM_AT)
+    return withDashboard(withAdministrator(input, searched), servers, (random, id, upMs) =>
       drawRequest(random, id, drawLateChunk(random, input.operations, upMs)),
     )
   },
-  adjustPlan: (plan, seed) => withSlowDisks(withDecay(plan, seed), seed, serversOf(plan.settings), MAX_SYNC_MS),
+  adjustPlan: (plan, seed) => {
+    const servers = serversOf(plan.settings)
+    return withSlowDisks(withDecay(withLongAbsence(plan, seed, servers), seed), seed, servers, MAX_SYNC_MS)
+  },
   properties: (settings) => [
     ...distriSearchRecovery.properties(settings),
+    catchesUpAfterSilence(SILENCE_MS),
     checkpointsAreCuts,
     ...checkpointSightings,
     ...OVERLAPS,

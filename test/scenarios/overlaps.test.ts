@@ -20,3 +20,15 @@ test('a stage forgets a session whose last notice has reached the delivery limit
   merge.add(sweepSeeds(scenario, { settings: scenario.defaults }, 0xd4, 1))
   expect(merge.totals().failures).toEqual([])
 })
+
+test('a node that answers searches right after a long partition is caught', async () => {
+  const scenario = await OVERLAPS.find(({ name }) => name === 'distrisearch-overlaps')!.load()
+  const failuresWith = (bug?: string) => {
+    const settings = { ...scenario.defaults, ...(bug && { bug }) }
+    const merge = new SweepMerge(scenario, settings)
+    merge.add(sweepSeeds(scenario, { settings }, 2, 1))
+    return merge.totals().failures
+  }
+  expect(failuresWith()).toEqual([])
+  expect(JSON.stringify(failuresWith('answers-before-catch-up'))).toContain('a node that was cut off catches up')
+})

@@ -4,6 +4,7 @@ import {
   type ClusterView,
   eventually,
   type EventuallyProperty,
+  type NodeView,
 } from '../../../checks/property.ts'
 import { isFullyHealed } from '../../failure-detection/ground-truth.ts'
 import { sha1OfText } from '../../ring/sha1.ts'
@@ -33,27 +34,69 @@ interface Traffic {
   readonly writes: Map<string, Write>
   /** The upload of each write request, by client and request id. */
   readonly requests: Map<string, string>
+  /** When each server last started, or came back from a silence. */
   readonly starts: Map<string, Start>
-  readonly queries: Map<string, { readonly arcs: readonly Arc[]; readonly startedMs: number }>
+  /** When each server last received a message from another. */
+  readonly heardMs: Map<string, number>
+  readonly queries: Map<string, Query>
+  /** For each server, the searches of clients that no other server can have contributed to, by client and request id. */
+  readonly ownSearches: Map<string, Map<string, Query>>
 }
+
+interface Query {
+  readonly arcs: readonly Arc[]
+  readonly startedMs: number
+}
+
+/** An arc that ends where it begins goes once around. */
+const WHOLE_RING: readonly Arc[] = [['', '']]
 
 /**
  * An eventual search trusts a single replica. A replica that calls its results complete must therefore reflect every
  * write that a client had seen acknowledged before the replica started.
  */
-export const catchesUpFirst: AlwaysProperty<Traffic> = always(
+export const catchesUpFirst: AlwaysProperty<Traffic> = catchesUp(
   'a restarted node catches up before it answers searches',
-  (view, traffic: Traffic, node) => {
-    const storage = searchState(node)?.storage
-    if (storage !== undefined && traffic.starts.get(node.id)?.incarnation !== node.incarnation) {
-      const ring = storage.inForce.length === 1 ? storage.inForce[0]!.view : undefined
-      traffic.starts.set(node.id, { incarnation: node.incarnation, atMs: view.nowMs, ring })
-    }
-    const received = view.truth?.received()
-    return received?.message && observe(view, traffic, received.from, node.id, received.message as SearchMessage)
-  },
-  () => ({ writes: new Map(), requests: new Map(), starts: new Map(), queries: new Map() }),
+  Infinity,
 )
+
+/** The same for a replica that has received nothing from any other for `silenceMs`, as in a partition. */
+export function catchesUpAfterSilence(silenceMs: number): AlwaysProperty<Traffic> {
+  return catchesUp('a node that was cut off catches up before it answers searches', silenceMs)
+}
+
+function catchesUp(name: string, silenceMs: number): AlwaysProperty<Traffic> {
+  return always(
+    name,
+    (view, traffic: Traffic, node) => {
+      const storage = searchState(node)?.storage
+      const received = view.truth?.received()
+      const isRestarted = traffic.starts.get(node.id)?.incarnation !== node.incarnation
+      const isFromPeer =
+        received?.message !== undefined && received.from !== node.id && traffic.starts.has(received.from)
+      const isBack = isFromPeer && view.nowMs - (traffic.heardMs.get(node.id) ?? Infinity) >= silenceMs
+      if (storage !== undefined && (isRestarted || isBack)) {
+        const ring = storage.inForce.length === 1 ? storage.inForce[0]!.view : undefined
+        traffic.starts.set(node.id, { incarnation: node.incarnation, atMs: view.nowMs, ring })
+      }
+      if (isFromPeer) traffic.heardMs.set(node.id, view.nowMs)
+      if (!received?.message) return undefined
+      const message = received.message as SearchMessage
+      return (
+        observeOwnSearch(view, traffic, received.from, node, message) ??
+        observe(view, traffic, received.from, node.id, message)
+      )
+    },
+    () => ({
+      writes: new Map(),
+      requests: new Map(),
+      starts: new Map(),
+      heardMs: new Map(),
+      queries: new Map(),
+      ownSearches: new Map(),
+    }),
+  )
+}
 
 function observe(
   view: ClusterView,
@@ -84,20 +127,50 @@ function observe(
     if (ring === message.view && !queries.has(query)) queries.set(query, { arcs: message.arcs, startedMs: atMs })
   } else if (message.type === 'Seen' && message.isWhole) {
     const query = queries.get(`${to} ${from} ${message.id} ${message.part} ${message.view}`)
-    if (query === undefined || view.nodes.some(({ role, diskHarmed }) => role === 'server' && diskHarmed === true))
-      return undefined
-    const all = [...writes.values()]
-    const missed = all.find(
-      (write) =>
-        write.acknowledgedMs < query.startedMs &&
-        covers(query.arcs, sha1OfText(write.key)) &&
-        !reflects(message, write, all),
-    )
-    return (
-      missed && `${from} answered a search without a change to ${missed.path} that was acknowledged before it started`
-    )
+    return query && staleness(view, writes, from, query, message.hits)
   }
   return undefined
+}
+
+/** A server that stores the whole ring answers a client without asking any other. */
+function observeOwnSearch(
+  view: ClusterView,
+  { writes, starts, ownSearches }: Traffic,
+  from: string,
+  node: NodeView,
+  message: SearchMessage,
+): string | undefined {
+  if (message.type === 'Request' && message.request.type === 'SEARCH' && message.request.isThorough === false) {
+    const start = starts.get(node.id)
+    if (start === undefined || start.ring !== searchState(node)?.storage.history.view) return undefined
+    const searches = ownSearches.get(node.id) ?? new Map<string, Query>()
+    const key = `${from} ${message.id}`
+    if (!searches.has(key)) searches.set(key, { arcs: WHOLE_RING, startedMs: start.atMs })
+    ownSearches.set(node.id, searches)
+  } else if (message.type === 'Seen') {
+    ownSearches.delete(node.id)
+  } else if (message.type === 'Answer' && message.answer.isWhole === true) {
+    const query = ownSearches.get(from)?.get(`${node.id} ${message.id}`)
+    return query && staleness(view, writes, from, query, message.answer.hits ?? [])
+  }
+  return undefined
+}
+
+function staleness(
+  view: ClusterView,
+  writes: Traffic['writes'],
+  server: string,
+  { arcs, startedMs }: Query,
+  hits: Seen['hits'],
+): string | undefined {
+  if (view.nodes.some(({ role, diskHarmed }) => role === 'server' && diskHarmed === true)) return undefined
+  const all = [...writes.values()]
+  const missed = all.find(
+    (write) => write.acknowledgedMs < startedMs && covers(arcs, sha1OfText(write.key)) && !reflects(hits, write, all),
+  )
+  return (
+    missed && `${server} answered a search without a change to ${missed.path} that was acknowledged before it started`
+  )
 }
 
 function covers(arcs: readonly Arc[], position: string): boolean {
@@ -107,7 +180,7 @@ function covers(arcs: readonly Arc[], position: string): boolean {
 }
 
 /** Whether the results show this write, or one that may have replaced it. */
-function reflects({ hits }: Seen, write: Write, all: readonly Write[]): boolean {
+function reflects(hits: Seen['hits'], write: Write, all: readonly Write[]): boolean {
   const shown = hits.find((hit) => fileKey(hit) === write.key)?.upload
   return all.some(
     (other) =>
