@@ -21,7 +21,9 @@ export function violationOf(given: OperationFinding): Omit<Violation, 'atMs' | '
 export function headlineOf(finding: OperationFinding): string {
   const tables = [...new Set(finding.differences.map(({ table }) => table))]
   const more = tables.length > MAX_HEADLINE_TABLES ? ` and ${tables.length - MAX_HEADLINE_TABLES} more` : ''
-  const data = tables.length === 0 ? '' : ` (${tables.slice(0, MAX_HEADLINE_TABLES).join(', ')}${more})`
+  // These tables often lack the effect, so they must not read as the part that remains.
+  const lead = finding.symptom.kind === 'half done' ? 'see ' : ''
+  const data = tables.length === 0 ? '' : ` (${lead}${tables.slice(0, MAX_HEADLINE_TABLES).join(', ')}${more})`
   return symptomText(finding) + data
 }
 
