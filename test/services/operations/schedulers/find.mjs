@@ -14,7 +14,9 @@ const post = (path) => () => fetch(`http://api:3000${path}`, { method: 'POST' })
 
 /** The beginning of the entry that a report must offer for `known`, which names the cause. */
 function expectedOf(job, scheduler, replicas) {
-  if (job === 'sweep') return 'race: pay || background (overwritten by background) in orders.state'
+  // With a second store, a table has the name of its service.
+  const orders = scheduler === 'bullmq' ? 'db/orders' : 'orders'
+  if (job === 'sweep') return `race: pay || background (overwritten by background) in ${orders}.state`
   // A queue gives each run of a schedule to one replica.
   const runsEverywhere = replicas > 1 && ['node-cron', 'nestjs'].includes(scheduler)
   return runsEverywhere ? 'repeated: remind (replicas) in mail/POST /send' : 'repeated: remind ('
