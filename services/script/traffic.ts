@@ -296,7 +296,7 @@ export class Traffic {
     const [client, server] = from.id > 0 ? [from, to] : [to, from]
     let connection = this.connections.get(client)
     if (connection === undefined) {
-      const { machine } = this.world.node(server.node.id)
+      const { machine, clock } = this.world.node(server.node.id)
       connection = {
         client: client.node.id,
         server: server.node.id,
@@ -311,7 +311,7 @@ export class Traffic {
           this.services.nameOf(server.node),
           server.port,
           () => this.awsEvents++,
-          () => server.node.clock.wallMs(this.world.nowUs),
+          () => clock.wallMs(this.world.nowUs),
         ),
         statuses: [],
         requests: 0,
