@@ -32,3 +32,10 @@ test('a node that answers searches right after a long partition is caught', asyn
   expect(failuresWith()).toEqual([])
   expect(JSON.stringify(failuresWith('answers-before-catch-up'))).toContain('a node that was cut off catches up')
 })
+
+test('a file is indexed although its first read after a restart fails', async () => {
+  const scenario = await OVERLAPS.find(({ name }) => name === 'distrisearch-overlaps')!.load()
+  const merge = new SweepMerge(scenario, scenario.defaults)
+  merge.add(sweepSeeds(scenario, { settings: scenario.defaults }, 0x302, 1))
+  expect(merge.totals().failures).toEqual([])
+})

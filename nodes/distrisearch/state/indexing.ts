@@ -30,8 +30,11 @@ export function indexChanges({ state, ctx, dht }: Pick<SearchNode, 'state' | 'ct
     changed.delete(position)
     const item = items.get(position)
     const siblings = item !== undefined && isFileKey(item.key) ? readItem(dht, position) : NOTHING
-    // A corrupt item is indexed once it has been repaired.
-    if (siblings === undefined) continue
+    if (siblings === undefined) {
+      // A corrupt item is indexed once it has been repaired. After a transient error there will be no repair.
+      if (!items.get(position)!.isLost) changed.add(position)
+      continue
+    }
     const version = latestOf(valuesOf(siblings))
     const file = version === undefined ? undefined : indexed(position, version)
     if (file === undefined) index.remove(position)
