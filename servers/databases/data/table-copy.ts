@@ -77,7 +77,11 @@ export class TableCopy {
 
   /** Takes the result of reading the whole table. */
   replace(found: readonly Entry[]): void {
-    this.update(this.entries.keys(), found)
+    if (this.entries.size > 0 || found.length === 0) return this.update(this.entries.keys(), found)
+    // The first read of a large table has nothing to compare.
+    for (const entry of found) this.add(entry)
+    this.isTouched = true
+    this.cachedRows = undefined
   }
 
   difference(): TableDifference {

@@ -3,12 +3,12 @@ import type { StoredRow } from '../../../services/script/service-provider.ts'
 import type { Entry, TableCopy } from '../data/table-copy.ts'
 import type { Table } from './catalog.ts'
 
-/** Three lists in the same order, which are null if there are no rows. */
+/** Three lists in the same order, which are null if there are no rows. `json` and `texts` are JSON arrays. */
 export interface RowsResult {
   readonly index: number
   readonly positions: string | null
   readonly json: string | null
-  readonly texts: readonly string[] | null
+  readonly texts: string | null
 }
 
 function atPositions(positions: Iterable<string>): string {
@@ -18,12 +18,26 @@ function atPositions(positions: Iterable<string>): string {
 /** Without `positions`, it reads all rows. */
 export function rowsQuery(index: number, { path }: Table, positions: Iterable<string> | undefined): string {
   return `SELECT ${index} AS index, string_agg(ctid::text, ' ') AS positions, json_agg(_r.*)::text AS json,
-    json_agg(ROW(_r.*)::text) AS texts FROM ONLY ${path} _r ${positions === undefined ? '' : atPositions(positions)}`
+    json_agg(ROW(_r.*)::text)::text AS texts FROM ONLY ${path} _r ${positions === undefined ? '' : atPositions(positions)}`
 }
 
 export function entriesOf({ shape }: Table, { positions, json, texts }: RowsResult): readonly Entry[] {
   const rows = parseRows(json ?? '[]')
-  return positions?.split(' ').map((id, at) => ({ id, shape, exact: texts![at]!, rows: [rows[at]!] })) ?? []
+  const exact = JSON.parse(texts ?? '[]') as readonly string[]
+  return positions?.split(' ').map((id, at) => ({ id, shape, exact: exact[at]!, rows: [rows[at]!] })) ?? []
+}
+
+/** Every world begins by reading all tables, and the large ones seldom differ from those of the previous world. */
+const latestReads = new WeakMap<Table, { readonly result: RowsResult; readonly entries: readonly Entry[] }>()
+
+/** Like `entriesOf`, for a result with all rows. */
+export function allEntriesOf(table: Table, result: RowsResult): readonly Entry[] {
+  const latest = latestReads.get(table)
+  const lists = ['positions', 'json', 'texts'] as const
+  if (latest !== undefined && lists.every((list) => latest.result[list] === result[list])) return latest.entries
+  const entries = entriesOf(table, result)
+  latestReads.set(table, { result, entries })
+  return entries
 }
 
 /** Numbers that a double cannot hold become strings. */

@@ -4,7 +4,7 @@ import type { Channel } from '../engine/driver.ts'
 import { CATALOG_QUERY, type CatalogRow, type Schema, SCHEMA_VERSION, schemaOf, type Table } from './catalog.ts'
 import type { Knowledge } from './knowledge.ts'
 import type { Access } from './reports.ts'
-import { entriesOf, type RowsResult, rowsQuery, restoration } from './rows.ts'
+import { allEntriesOf, entriesOf, type RowsResult, rowsQuery, restoration } from './rows.ts'
 
 const STATUS = `SELECT ${SCHEMA_VERSION} AS version,
   (SELECT json_object_agg(datname, oid::text ORDER BY oid) FROM pg_database
@@ -164,7 +164,8 @@ export class PostgresState extends MirroredState {
     for (const result of await channel.query<RowsResult[]>(queries.join(' UNION ALL '))) {
       const { table, positions } = reads[result.index]!
       const copy = this.copyOf(table.name)
-      copy.update(positions ?? copy.entries.keys(), entriesOf(table, result))
+      if (positions === undefined) copy.replace(allEntriesOf(table, result))
+      else copy.update(positions, entriesOf(table, result))
     }
   }
 

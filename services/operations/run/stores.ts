@@ -25,6 +25,19 @@ interface TrackedStore {
 /** The values in the latest starting state. Almost all worlds of a check have the same, and it may be large. */
 let latestStart: { readonly digest: number; readonly values: ReadonlySet<string> } | undefined
 
+/** By a table's first row. A store that finds a table unchanged returns the same objects in the next world. */
+const tableDigests = new WeakMap<object, { readonly rows: readonly object[]; readonly digest: number }>()
+
+function digestOf(rows: readonly object[]): number {
+  if (rows.length === 0) return 0
+  const known = tableDigests.get(rows[0]!)
+  if (known?.rows.length === rows.length && known.rows.every((row, index) => row === rows[index])) return known.digest
+  // A sum does not depend on the order of the rows.
+  const digest = rows.reduce((sum: number, row) => sum + (mixText(0, JSON.stringify(row)) >>> 0), 0)
+  tableDigests.set(rows[0]!, { rows, digest })
+  return digest
+}
+
 /** Presents the databases and fakes of a run alike, as tables of rows. */
 export class Stores {
   private readonly run: ScriptRun
@@ -73,8 +86,7 @@ export class Stores {
     }
     this.forgetCalls()
     const rows = tables.flat()
-    // A sum does not depend on the order of the rows.
-    const digest = rows.reduce((sum, row) => sum + (mixText(0, JSON.stringify(row)) >>> 0), 0)
+    const digest = tables.reduce((sum, table) => sum + digestOf(table), 0)
     if (latestStart?.digest !== digest) latestStart = { digest, values: valuesIn(rows) }
     this.oldValues = latestStart.values
     this.startRows = rows as StoredRow[]
