@@ -29,8 +29,8 @@ export function groupByCause(
     Number(anomaly.result.trial.target === undefined),
     Number(anomaly.result.trial.operations.some((label) => spec.operations[label]!.edit !== undefined)),
     Number(anomaly.retry?.repairs === true),
-    // If one call shows a stale read, a second only obscures it.
-    anomaly.result.trial.kind === 'lag' ? anomaly.result.calls.length : 0,
+    // If one call races with a worker or reads from a lagging replica, a second only obscures it.
+    checkOf(anomaly) === 'race' ? anomaly.result.calls.length : 0,
     -tablesOf(anomaly).length,
   ])
   const byKey = new Map<string, Anomaly[]>()

@@ -6,6 +6,7 @@ import type { Origin } from '../../../services/operations/data/masks.ts'
 import type { TrialResult } from '../../../services/operations/data/trial.ts'
 import { decoded, tokensOf } from '../../../services/operations/data/values.ts'
 import { findingOf } from '../../../services/operations/explain/finding.ts'
+import { groupByCause } from '../../../services/operations/explain/groups.ts'
 import { Adviser } from '../../../services/operations/explain/hints.ts'
 import { acceptingEntry, knownEntriesFor } from '../../../services/operations/explain/known.ts'
 import { isProbablyRepaired, missedSteps } from '../../../services/operations/explain/result.ts'
@@ -171,6 +172,18 @@ describe('an entry of known', () => {
     ])
     expect(accepts(['crash: api at api.mjs:19'], crash('x', 19))).toBe(true)
   })
+})
+
+test('a race with a worker heads its finding, although two calls show it too', () => {
+  const sold = (n: number): Tables => ({ 'db/stock': update({ n: 100 }, { n }) })
+  const references = [serial(['a'], sold(99)), serial(['a', 'a'], sold(98))]
+  const [twice, once] = [recorded('race', ['a', 'a'], STOCK), recorded('delay', ['a'], STOCK)]
+  const anomalies = [twice, once].map((result) => anomalyOf(result, references))
+  const adviser = { adviceFor: () => ({ hints: [], isPossiblyHarmless: false }), damageOf: () => 'data' as const }
+  const groups = groupByCause(specWith(), adviser, anomalies)
+  expect(groups.map((group) => group.map(({ symptom }) => symptom.kind))).toEqual([
+    ['depends on schedule', 'no serial order'],
+  ])
 })
 
 test('a finding shows no credential, in its text or its data', () => {
