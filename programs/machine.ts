@@ -190,7 +190,7 @@ function clockworkOf(program: Program, importModule: Clockwork['importModule']):
     random: () => random.float(),
     stackOf: (error, frames) => program.stackOf(error, frames.map(originalCallSite)),
     step: (weight) => program.step(weight),
-    search: (expression, text, find) => program.search(expression, text, find),
+    search: (expression, method, text, find) => program.search(expression, method, text, find),
     queueMicrotask: (callback) => {
       mustBeFunction(callback)
       program.step(20)

@@ -240,8 +240,8 @@ export class Program implements Running {
   }
 
   /** Runs a regular expression match, and fails the program on catastrophic backtracking. */
-  search(expression: RegExp, text: string, find: () => unknown): unknown {
-    const found = withinTime(text.length, find)
+  search(expression: RegExp, method: string, text: string, find: () => unknown): unknown {
+    const found = withinTime(expression, method, text, find)
     if (found !== undefined) return found.value
     return this.stop(`the regular expression ${String(expression)} goes back and forth for ever in ${inspect(text)}`)
   }

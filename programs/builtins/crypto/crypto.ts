@@ -4,6 +4,7 @@ import { promisify } from 'node:util'
 import type { Random } from '../../../sim/machine/machine.ts'
 import { refusal } from '../../host/errors.ts'
 import type { Later } from '../later.ts'
+import { DERIVED_KEYS } from './derived-keys.ts'
 import { generatePrivateKey, type KeyPairOptions, USE_A_FIXED_KEY } from './seeded-keys.ts'
 import { type NewPrivateKey, subtleOf } from './subtle.ts'
 
@@ -67,13 +68,14 @@ export function cryptoOf(random: Random, later: Later): object {
     randomUUID,
     subtle: subtleOf(later, draw, newPrivateKey),
   }
+  const blocking = { ...real, ...DERIVED_KEYS }
   return {
-    ...real,
+    ...blocking,
     // Not enumerable in Node 20, and removed later.
     createCipher: Reflect.get(real, 'createCipher'),
     createDecipher: Reflect.get(real, 'createDecipher'),
     ...Object.fromEntries(
-      THREADED.map((name) => [name, later.callback(Reflect.get(real, `${name}Sync`), `crypto.${name}`)]),
+      THREADED.map((name) => [name, later.callback(Reflect.get(blocking, `${name}Sync`), `crypto.${name}`)]),
     ),
     ...Object.fromEntries(
       OPTIONALLY_THREADED.map((name) => [name, later.maybe(Reflect.get(real, name), `crypto.${name}`)]),

@@ -22,7 +22,7 @@ export interface Clockwork {
   /** Counts work done without yielding, to detect infinite loops. */
   step(weight: number): void
   /** Runs a regular expression match under a time limit. */
-  search(expression: RegExp, text: string, find: () => unknown): unknown
+  search(expression: RegExp, method: string, text: string, find: () => unknown): unknown
 }
 
 /** Globals that use no clock, randomness or sockets. Programs share them with the host. */
@@ -146,18 +146,19 @@ const SETUP = new Script(
   Object.defineProperty(globalThis, 'petrelStep', { value: (weight) => clockwork.step(weight) })
   Object.defineProperty(globalThis, 'jitiImport', { value: (specifier) => clockwork.importModule(specifier) })
   const { exec, [Symbol.split]: split, [Symbol.matchAll]: matchAll } = RegExp.prototype
-  const find = (work) => ({
+  const find = (method, work) => ({
     value(text, ...more) {
       const string = String(text)
-      return clockwork.search(this, string, () => work.call(this, string, ...more))
+      const limit = typeof more[0] === 'number' ? more[0] : ''
+      return clockwork.search(this, method + limit, string, () => work.call(this, string, ...more))
     },
     configurable: true,
     writable: true,
   })
   const guards = {
-    exec: find(exec),
-    [Symbol.split]: find(split),
-    [Symbol.matchAll]: find(function (text) { return [...matchAll.call(this, text)].values() }),
+    exec: find('exec', exec),
+    [Symbol.split]: find('split', split),
+    [Symbol.matchAll]: find('matchAll', function (text) { return [...matchAll.call(this, text)].values() }),
   }
   // A program may have its own function named RegExp, and RegExp(frozen) returns its argument.
   const RegExpPrototype = RegExp.prototype
