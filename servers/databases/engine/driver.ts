@@ -116,6 +116,8 @@ export interface Driver {
   readonly maxStatementCpuMs: number
   /** Whether the server's timers matter even if no connection needs them. */
   readonly needsTimers: boolean
+  /** The statements with which clients watch a threaded server. They do not end its idle time, which is cheap. */
+  readonly heartbeat?: RegExp | undefined
   readonly lockTypes?: readonly string[]
   /** The server's version and a hash of its configuration. */
   describe(): string

@@ -165,7 +165,8 @@ export class DatabaseNode {
     if (text !== undefined) client.awaitsCommit = this.driver.needsTimers && /^(?:commit|end);?$/i.test(text)
     const { toServer, toClient } = client.gateway?.request(bytes) ?? { toServer: bytes }
     if (toClient !== undefined) this.ctx.kernel.write(socket, toClient)
-    if (toServer !== undefined) this.inOrder(socket, () => this.session.write(socket, toServer, text))
+    const isHeartbeat = this.driver.heartbeat?.test(text ?? '')
+    if (toServer !== undefined) this.inOrder(socket, () => this.session.write(socket, toServer, text, isHeartbeat))
   }
 
   /** Returns false if the connection is lost before the statement. */

@@ -39,6 +39,8 @@ export class Session {
   private readonly driver: Driver
   private perform: Perform
   private readonly unsent = new Map<number, Uint8Array>()
+  /** The connections whose latest statement is a heartbeat. */
+  private readonly heartbeats = new Set<number>()
   private readonly lastStatements = new Map<number, string>()
   private readonly observers = new Map<number, { readonly codec: QueryCodec; readonly pending: Query[] }>()
   private readonly channels = new Map<number, () => QueryCodec>()
@@ -84,7 +86,9 @@ export class Session {
   }
 
   /** Sends bytes to the server. `statement` appears in the error if the server hangs or crashes. */
-  write(connection: number, bytes: Uint8Array, statement: string | undefined): void {
+  write(connection: number, bytes: Uint8Array, statement: string | undefined, isHeartbeat = false): void {
+    if (isHeartbeat) this.heartbeats.add(connection)
+    else this.heartbeats.delete(connection)
     if (statement !== undefined) this.lastStatements.set(connection, statement)
     const earlier = this.unsent.get(connection)
     this.unsent.set(connection, earlier === undefined ? bytes : Buffer.concat([earlier, bytes]))
@@ -170,7 +174,8 @@ export class Session {
       hasProgressed = false
       for (const [connection, bytes] of this.unsent) {
         if (cause === PROPERTIES && connection !== cause) continue
-        const { written } = this.send({ kind: 'write', connection, bytes })
+        const value = Number(this.heartbeats.has(connection))
+        const { written } = this.send({ kind: 'write', connection, value, bytes })
         hasProgressed ||= written > 0
         if (written === bytes.length) this.unsent.delete(connection)
         else if (this.unsent.has(connection)) this.unsent.set(connection, bytes.subarray(written))
@@ -231,7 +236,7 @@ export class Session {
       query.outcome = {
         error: this.failure ?? new Error('The server closed the connection before the query finished.'),
       }
-    for (const map of [this.observers, this.unsent, this.lastStatements]) map.delete(connection)
+    for (const map of [this.observers, this.unsent, this.lastStatements, this.heartbeats]) map.delete(connection)
   }
 }
 

@@ -93,6 +93,8 @@ export function mongodb(options: MongodbOptions = {}): Database {
     keepAlive: { idleMs: 300_000, intervalMs: 1000, count: 9 },
     maxStatementCpuMs,
     needsTimers: true,
+    // The members of a replica set report the outcomes of their timers, such as elections, in these replies.
+    heartbeat: replicaSet === undefined ? /^(?:hello|ismaster)$/i : undefined,
     describe: () => `MongoDB ${installation().version}, schema ${digest.slice(0, 7)}`,
     createServer: (supervisor, name) =>
       startMongodb(supervisor, driver, name, installation().server, { settings, account, schema, migration }),

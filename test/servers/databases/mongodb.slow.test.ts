@@ -1,6 +1,9 @@
+import { connect } from 'node:net'
 import { Long, ObjectId } from 'mongodb'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { mongodb, type SimulationBody } from '../../../runner/testing/index.ts'
+import { ThreadedServer } from '../../../servers/databases/engine/threaded-server.ts'
+import { mongodbCodec } from '../../../servers/databases/mongodb/codec.ts'
 import { MONGODB_BIN as binaries } from '../../support/databases.ts'
 import { passes, runOnce } from './support/run.ts'
 import { withStore } from './support/store.ts'
@@ -49,6 +52,28 @@ const STORIES: Record<string, SimulationBody> = {
 describe.skipIf(binaries === '')('MongoDB', { timeout: 120_000 }, () => {
   test.each(Object.keys(STORIES))('%s', async (name) => {
     expect((await passes(mongodb({ binaries, schema }), STORIES[name]!)).verdict).toBe('ok')
+  })
+
+  test("stays idle during a driver's heartbeats, and still runs its timers", async () => {
+    const db = mongodb({ binaries, schema })
+    const send = vi.spyOn(ThreadedServer.prototype, 'send')
+    const ticksWith = async (command: string): Promise<number> => {
+      const { violations } = await runOnce(db, async (sim) => {
+        const indexes = [{ name: 'at', key: { at: 1 }, expireAfterSeconds: 1 }]
+        await sim.service('db').query('createIndexes t', [{ indexes }])
+        const [socket, codec] = [connect(27_017, 'db').resume(), mongodbCodec('test')]
+        send.mockClear()
+        for (let beat = 0; beat < 13; beat++) {
+          socket.write(codec.encode(command, []))
+          await sim.sleep('5s')
+        }
+        expect(await sim.service('db').query('find t')).toEqual([])
+      })
+      expect(violations).toEqual([])
+      return send.mock.calls.filter(([{ kind }]) => kind === 'tick').length
+    }
+    expect(await ticksWith('hello')).toBeLessThan(0.75 * (await ticksWith('listCommands')))
+    send.mockRestore()
   })
 
   test('saves and restores documents with their types', () =>

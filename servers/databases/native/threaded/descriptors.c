@@ -15,6 +15,7 @@ static struct file {
   int epoll, reported_events;
   struct epoll_event watch;
   bool is_nonblocking, has_ended, is_unanswered;
+  bool has_heartbeat; // the latest request only asked whether the server is there
   int64_t value; // the count of a COUNTER, deadline of a TIMER, family of a SOCKET or read timeout of a STREAM
 } files[MAX_FILES];
 static char inputs[MAX_FILES][CHUNK_BYTES];
@@ -138,6 +139,7 @@ static long transmit(struct file *file, const struct iovec *parts, long count) {
     for (size_t sent = 0, length; sent < parts->iov_len; sent += length) {
       if (file->has_ended) return -EPIPE;
       length = MIN(parts->iov_len - sent, CHUNK_BYTES);
+      if (!file->peer && !file->has_heartbeat) last_activity = now;
       if (!file->peer) reply(DATA, file->connection, 0, parts->iov_base + sent, length);
       else if (!(length = feed(&files[file->peer], parts->iov_base + sent, length))) work_for(MILLISECOND);
     }
@@ -161,10 +163,11 @@ static struct file *add_unaccepted(void) {
 
 void open_connection(int connection) { add_unaccepted()->connection = connection; }
 
-long write_to_connection(int connection, const void *bytes, long count) {
+long write_to_connection(int connection, const void *bytes, long count, bool is_heartbeat) {
   EACH_FILE(file) {
     if (file->connection != connection || file->has_ended) continue;
     file->is_unanswered = true;
+    file->has_heartbeat = is_heartbeat;
     return feed(file, bytes, count);
   }
   return count;
@@ -179,12 +182,12 @@ void close_connection(int connection) {
 }
 
 int64_t max_slack(void) {
-  bool is_listening = false, is_unanswered = false;
+  bool is_listening = false, is_watched = false;
   EACH_FILE(file) {
     is_listening |= file->kind == LISTENER;
-    is_unanswered |= file->is_unanswered;
+    is_watched |= file->is_unanswered || file->has_heartbeat;
   }
-  return !is_listening || unaccepted() ? 0 : is_unanswered ? SECOND : NEVER;
+  return !is_listening || unaccepted() ? 0 : is_watched ? SECOND : NEVER;
 }
 
 // mongod connects to the members of its replica set, and to itself to build an index.

@@ -11,7 +11,7 @@ enum { CONTROL_FD = WORLD_FD };
 static struct request request;
 static char output[2 * CHUNK_BYTES];
 static size_t output_bytes;
-static int64_t last_activity;
+int64_t last_activity;
 static bool is_replying;
 
 static void transfer(long number, void *bytes, long count) {
@@ -25,7 +25,6 @@ void reply(int kind, int connection, double value, const void *bytes, long lengt
   memcpy(output + output_bytes, &head, sizeof head);
   if (length > 0) memcpy(output + output_bytes + sizeof head, bytes, length);
   output_bytes += sizeof head + length;
-  if (kind == DATA) last_activity = now;
   if (kind == DONE || kind == ENDLESS || output_bytes + sizeof head > CHUNK_BYTES) {
     transfer(SYS_write, output, output_bytes);
     output_bytes = 0;
@@ -63,14 +62,15 @@ static void copy_process(bool is_observer) {
 static long handle(int kind, const char *bytes) {
   now = MAX(now, (int64_t)request.monotonic_us * MICROSECOND);
   wall_offset = (int64_t)(request.wall_us - request.monotonic_us) * MICROSECOND;
+  bool is_heartbeat = kind == WRITE && request.value;
   if (kind == TICK) now += (int64_t)request.value * MICROSECOND;
-  else last_activity = now;
+  else if (!is_heartbeat) last_activity = now;
   if (kind == START_THREADED || kind == RESTORE) {
     seed_randomness(request.value);
     seed_threads((uint32_t)(uint64_t)request.value); // The higher bits vary only the random numbers.
   } else if (kind == OPEN) open_connection(request.connection);
   else if (kind == CLOSE) close_connection(request.connection);
-  long written = kind == WRITE ? write_to_connection(request.connection, bytes, request.length) : 0;
+  long written = kind == WRITE ? write_to_connection(request.connection, bytes, request.length, is_heartbeat) : 0;
   if (kind == FREEZE) list_open_files();
   else if (kind != RESTORE) run_threads();
   return written;

@@ -63,7 +63,9 @@ long thread_call(struct call call);
 // descriptors.c
 long open_random_device(void);
 void open_connection(int connection);
-long write_to_connection(int connection, const void *bytes, long count);
+// The time of the latest request or response, other than a heartbeat.
+extern int64_t last_activity;
+long write_to_connection(int connection, const void *bytes, long count, bool is_heartbeat);
 void close_connection(int connection);
 int64_t max_slack(void); // how late a background timer may fire: not at all while the server starts
 long descriptor_call(struct call call);
