@@ -106,7 +106,7 @@ async function importHar(path: string, options: RecordOptions): Promise<number> 
 }
 
 async function save(recording: Recording, folder: string, isComplete: boolean): Promise<void> {
-  const { journeys, overLimit, keptCredentials } = await journeysOf(recording)
+  const { journeys, overLimit, keptCredentials, keptVariables } = await journeysOf(recording)
   const { written, unchanged, removed, kept, rejected } = saveJourneys(folder, recording.name, journeys, isComplete)
   const requests = journeys.flatMap((journey) => journey.requests)
   const routes = unique(requests.map(routeNameOf))
@@ -122,6 +122,10 @@ async function save(recording: Recording, folder: string, isComplete: boolean): 
   for (const reason of rejected) say(`left out a journey: ${reason}`)
   if (keptCredentials > 0)
     say(`the files hold ${plural(keptCredentials, 'credential')} that the service issued to an earlier test.`)
+  if (keptVariables.length > 0)
+    say(
+      `the files hold the value of ${keptVariables.join(', ')}, which is too short or common to tell from other data. If it is a real secret, record again with a longer one.`,
+    )
   const required = unique(journeys.flatMap(requiredSecrets))
   if (required.length > 0) say(`the check needs these secrets from its environment: ${required.join(', ')}.`)
   if (journeys.some(({ fixtures }) => fixtures !== undefined))

@@ -16,12 +16,20 @@ const WEBHOOK_KEY = /^https?:\/\/.+\/((?=[\w-]*\d)[\w-]{16,})$/
 
 const found = new WeakMap<Variables, ReadonlyMap<string, string>>()
 
+function wordsOf(name: string): string {
+  return asciiCase(name.replaceAll(/(?<=[a-z])(?=[A-Z])|[.-]/g, '_'), 'lower')
+}
+
+export function isSecretVariable(name: string): boolean {
+  return SECRET_WORD.test(wordsOf(name)) && !NOT_SECRET.test(wordsOf(name))
+}
+
 /** The values of variables that look secret, each with the name of its variable. */
 export function secretValues(variables: Variables): ReadonlyMap<string, string> {
   const values = new Map<string, string>()
   for (const [name, value = ''] of Object.entries(variables)) {
-    const words = asciiCase(name.replaceAll(/(?<=[a-z])(?=[A-Z])|[.-]/g, '_'), 'lower')
-    const isSecret = SECRET_WORD.test(words) && !NOT_SECRET.test(words)
+    const words = wordsOf(name)
+    const isSecret = isSecretVariable(name)
     const parts = [
       // Output is recorded line by line, and a list of keys is used one at a time.
       ...(isSecret ? [value, ...value.split(words.endsWith('keys') ? /, ?/ : /\r?\n|\\n/)] : []),

@@ -17,8 +17,15 @@ export interface FoundCredential extends Credential {
 export const PASSWORD_NAME = /pass(?:word|wd|phrase)|pwd|(?:^|[-_])(?:pass|pin|pw)$/i
 /** These names also hold harmless data, so their values must be long and have a digit. */
 const POSSIBLE_SECRET_NAME = /(?:key|sid|session|csrf|xsrf|sig|otp|bearer)$/i
-/** A shorter value of a field such as `token` is a symbol or a deliberately invalid one. */
-const MIN_TOKEN_LENGTH = 8
+/** A shorter value of a field such as `token` may be a symbol, such as that of a currency. */
+export const MIN_TOKEN_LENGTH = 8
+/** These names hold nothing but credentials, so a short value is one too. */
+const CERTAIN_NAME =
+  /(?:secret|jwt|session[-_]?id|(?:api|access|auth|private|secret|subscription)[-_]?key|(?:access|refresh|api|auth)[-_]?token)$/i
+/** Anything shorter is a flag, a count or a row's number. */
+const MIN_SHORT_LENGTH = 4
+/** These say that there is no credential, or are a scheme without one. */
+const NO_CREDENTIAL = /^(?:true|false|null|none|undefined|bearer|token|basic|apikey)\s*$/i
 const MIN_POSSIBLE_SECRET_LENGTH = 12
 /** A longer run of random characters is a file. */
 const MAX_RANDOM_LENGTH = 200
@@ -45,16 +52,28 @@ export function looksRandom(value: string): boolean {
   return (isMixed && longestRun >= 12) || /^[\da-f]{32,}$/.test(value)
 }
 
-function byName(name: string, value: string, at: number, isRow: boolean): FoundCredential[] {
+/** Whether a value is long enough to be a credential, if something else says that it is one. */
+export function mayBeCredential(value: string): boolean {
+  return value.length >= MIN_SHORT_LENGTH && !NO_CREDENTIAL.test(value)
+}
+
+export function mayNameCredential(name: string): boolean {
+  return isSecretName(name) || POSSIBLE_SECRET_NAME.test(name)
+}
+
+function byName(name: string, value: string, at: number, part: Place['part']): FoundCredential[] {
   if (value === '' || TIME.test(value)) return []
   const isToken = isSecretName(name) && !/pass(?:word|wd|phrase)(?:[-_]?hash)?$/i.test(name)
   if (PASSWORD_NAME.test(name) && !isToken) {
-    const isOtherData = isRow && (PASSWORD_HASH.test(value) || /^\d{1,3}$/.test(value))
+    const isOtherData = part === 'row' && (PASSWORD_HASH.test(value) || /^\d{1,3}$/.test(value))
     return isOtherData ? [] : [{ value, at, isPassword: true }]
   }
   const isPossible = POSSIBLE_SECRET_NAME.test(name) && value.length >= MIN_POSSIBLE_SECRET_LENGTH && /\d/.test(value)
   const token = value.replace(/^(?:Bearer|Token|JWT|Basic|ApiKey) +/i, '')
-  const isCredential = (isToken && token.length >= MIN_TOKEN_LENGTH) || isPossible
+  const isCertain =
+    CERTAIN_NAME.test(name) || (part === 'header' && isToken) || (part === 'cookie' && mayNameCredential(name))
+  const isCredential =
+    (isToken && token.length >= MIN_TOKEN_LENGTH) || (isCertain && mayBeCredential(token)) || isPossible
   return isCredential ? [{ value: token, at: at + value.length - token.length, isPassword: false }] : []
 }
 
@@ -69,9 +88,9 @@ export function credentialsIn(leaf: Leaf, { part, name }: Place): FoundCredentia
   const isRow = part === 'row'
   // The previous segment of a path is no reliable name: /auth/register has no secret.
   const isNamed = part !== 'path' || (/\d/.test(value) && value.length >= MIN_POSSIBLE_SECRET_LENGTH)
-  const named = isNamed ? byName(name.replace(/\]$/, '').replace(/.*\[/, ''), value, 0, isRow) : []
+  const named = isNamed ? byName(name.replace(/\]$/, '').replace(/.*\[/, ''), value, 0, part) : []
   if (typeof leaf === 'number') return isRow && value.length > 8 ? [] : named
-  const isSession = (part === 'cookie' || part === 'key') && value.length >= MIN_TOKEN_LENGTH
+  const isSession = part === 'key' ? mayBeCredential(value) : part === 'cookie' && value.length >= MIN_TOKEN_LENGTH
   const isRandom = !isRow && looksRandom(value)
   const tokens = [
     ...[JWT, WELL_KNOWN_KEY, PRIVATE_KEY, AFTER_MARKER].flatMap((pattern) =>
@@ -81,7 +100,7 @@ export function credentialsIn(leaf: Leaf, { part, name }: Place): FoundCredentia
   ]
   const embedded = [...value.matchAll(NAMED_VALUE)].flatMap((match) => {
     const { value: inner, at } = capturedBy(match)
-    return byName(match[1]!, inner, at, isRow)
+    return byName(match[1]!, inner, at, isRow ? 'row' : 'text')
   })
   return [...named, ...tokens.map((token) => ({ ...token, isPassword: false })), ...embedded]
 }

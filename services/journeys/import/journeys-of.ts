@@ -1,8 +1,12 @@
+import { isSecretVariable, secretValues } from '../../../sim/process/secret-variables.ts'
+import { unique } from '../../operations/data/lists.ts'
 import { type Journey, LIMITS } from '../format/journey.ts'
+import { leavesOf, mapFixtures, mapMessage } from '../format/leaves.ts'
+import { mayBeCredential } from './credentials.ts'
 import { type Draft, draftOf, type Exchange } from './exchange.ts'
 import { JourneyBuilder } from './journey-builder.ts'
 import { type PasswordHasher, rehashPasswords } from './password-hashes.ts'
-import { SecretTable, type Variables } from './secret-table.ts'
+import { positionsOfWord, SecretTable, type Variables } from './secret-table.ts'
 
 export interface Recording {
   readonly name: string
@@ -19,6 +23,8 @@ export interface Imported {
   readonly overLimit: number
   /** The credentials that a response gave and that a journey holds as they are. */
   readonly keptCredentials: number
+  /** The secret variables whose values are so short or common that a journey still holds them. */
+  readonly keptVariables: readonly string[]
 }
 
 /** A new journey begins wherever something other than a request has changed the database. */
@@ -41,6 +47,28 @@ export async function journeysOf({ name, streams, environments, hashers = [] }: 
   return {
     journeys,
     keptCredentials: [...table.issued].filter((value) => text.includes(JSON.stringify(value).slice(1, -1))).length,
+    keptVariables: variablesIn(journeys, environments),
     overLimit: groups.flat().length - kept.flat().length,
   }
+}
+
+function variablesIn(journeys: readonly Journey[], environments: readonly Variables[]): string[] {
+  const leaves = journeys.flatMap(({ fixtures = {}, requests }) => [
+    ...leavesOf((map) => mapFixtures(fixtures, map)),
+    ...requests.flatMap((request) => leavesOf((map) => mapMessage(request, map))),
+  ])
+  const fileNames = journeys
+    .flatMap(({ requests }) => requests.flatMap(({ multipart = [] }) => multipart))
+    .map(({ filename }) => filename)
+  const text = [...unique(leaves.flatMap(([leaf, { keys }]) => [leaf, ...keys])), ...fileNames]
+    .join('\n')
+    .replaceAll(/\{\{.*?\}\}/g, ' ')
+  const secrets = environments.flatMap((variables) => [
+    ...secretValues(variables),
+    ...Object.entries(variables).flatMap(([name, value = '']) =>
+      isSecretVariable(name) ? [[value, name] as const] : [],
+    ),
+  ])
+  const kept = secrets.filter(([value]) => mayBeCredential(value) && positionsOfWord(value, text).length > 0)
+  return unique(kept.map(([, name]) => name))
 }

@@ -1,6 +1,6 @@
 /** Finds the secrets of a whole recording, and replaces them wherever they occur. */
 import { createHash } from 'node:crypto'
-import { secretValues, spellingsOf } from '../../../sim/process/secret-variables.ts'
+import { isSecretVariable, secretValues, spellingsOf } from '../../../sim/process/secret-variables.ts'
 import { succeeded } from '../format/journey.ts'
 import { decodeJwt, isSignedWith } from '../format/jwt.ts'
 import {
@@ -14,7 +14,16 @@ import {
 } from '../format/leaves.ts'
 import type { Place } from '../format/leaves.ts'
 import { escapeBraces, type Filter } from '../format/references.ts'
-import { type Credential, credentialsIn, isWellKnownKey, PASSWORD_NAME, standInFor } from './credentials.ts'
+import {
+  type Credential,
+  credentialsIn,
+  isWellKnownKey,
+  mayBeCredential,
+  mayNameCredential,
+  MIN_TOKEN_LENGTH,
+  PASSWORD_NAME,
+  standInFor,
+} from './credentials.ts'
 import type { Draft } from './exchange.ts'
 import { isIdentifier, isOpaque, opaqueWordsOf, searchableText } from './opaque.ts'
 
@@ -54,8 +63,23 @@ function isWord(value: string): boolean {
   return value.length < PREFIX_LENGTH || /^[a-z]{1,11}$/i.test(value)
 }
 
+/** Whether a word is rare enough to stand for its secret wherever it occurs on its own. `root` and `1234` are not. */
+function isRareWord(value: string): boolean {
+  return value.length >= PREFIX_LENGTH || (mayBeCredential(value) && /\d/.test(value) && /[a-z]/i.test(value))
+}
+
 function leavesOfDraft({ fixtures = {}, request }: Draft): (readonly [Leaf, Place])[] {
   return [...leavesOf((map) => mapFixtures(fixtures, map)), ...leavesOf((map) => mapMessage(request, map))]
+}
+
+/** Where a word occurs without a letter or digit next to it. The digits of an escape such as `%20` do not count. */
+export function positionsOfWord(word: string, text: string): number[] {
+  const positions: number[] = []
+  for (let at = text.indexOf(word); at >= 0; at = text.indexOf(word, at + word.length)) {
+    const before = text.slice(Math.max(0, at - 3), at).replace(/%[\da-f]{2}$/i, ' ')
+    if (!/[a-z\d]/i.test(before.slice(-1) + text.charAt(at + word.length))) positions.push(at)
+  }
+  return positions
 }
 
 function digestsOf(value: string): string[] {
@@ -79,8 +103,14 @@ export class SecretTable {
   private readonly explained = new Set<string>()
   /** The fields, columns and routes that mention passwords. */
   private readonly passwordNames = new Set<string>()
-  /** The names of variables by their opaque values, such as the id of a provider's price. */
+  /** The names of variables by their opaque values, such as the id of a provider's price, or by their short secrets. */
   private readonly variableNames = new Map<string, string>()
+  /** The short values and words that first appeared in a response. */
+  private readonly answeredWords = new Set<string>()
+  /** The segments of paths that belong to routes, and are no data. */
+  private readonly routeWords = new Set<string>()
+  /** The secrets that are replaced only as whole words, because they may also be a part of other words. */
+  private readonly words: readonly Secret[] = []
   private readonly counts = new Map<string, number>()
 
   /** `drafts` are in the order of time. */
@@ -88,6 +118,11 @@ export class SecretTable {
     for (const draft of drafts) this.survey(draft)
     for (const variables of environments) this.addEnvironment(variables)
     for (const draft of drafts) this.scan(draft)
+    // A word that the service has refused is made up, as `invalid` is, and may have other uses.
+    const isReal = ({ value, standIn }: Secret): boolean => standIn === undefined || this.accepted.has(value)
+    this.words = [...this.secrets.values()].filter(
+      (secret) => isWord(secret.value) && isRareWord(secret.value) && !secret.isPassword && isReal(secret),
+    )
   }
 
   /** Whether a request with this secret has ever got past authentication. */
@@ -110,10 +145,18 @@ export class SecretTable {
       const name = nameOf(variable)
       if (value !== '' && /secret|key|jwt/i.test(variable)) this.signingKeys.push({ value, name, isPassword: false })
       if (isOpaque(value)) this.variableNames.set(value, name)
+      if (!isSecretVariable(variable) || value.length >= PREFIX_LENGTH || this.secrets.has(value)) continue
+      if (isRareWord(value)) this.add({ value, name, isPassword: false })
+      else this.variableNames.set(value, name)
     }
   }
 
   private survey(draft: Draft): void {
+    // A framework's pattern describes the end of the path. What comes before it is the prefix of a router.
+    const segments = draft.request.path.split('/').filter((segment) => segment !== '')
+    const tail = draft.pattern?.split('/').filter((segment) => segment !== '')
+    const prefix = segments.slice(0, tail === undefined ? 1 : Math.max(0, segments.length - tail.length))
+    for (const word of [...prefix, ...(tail ?? [])]) this.routeWords.add(word)
     for (const [leaf, place] of leavesOfDraft(draft)) {
       const text = String(leaf)
       if (place.part === 'row' && isIdentifier(place)) for (const word of opaqueWordsOf(text)) this.explained.add(word)
@@ -146,7 +189,11 @@ export class SecretTable {
     }
     for (const { filename = '' } of request.multipart ?? []) this.noteOpaqueWords(filename)
     for (const value of values.values()) {
-      if (typeof value !== 'string' || isWord(value) || this.seen.has(value)) continue
+      if (typeof value !== 'string' || this.seen.has(value)) continue
+      if (isWord(value)) {
+        this.answeredWords.add(value)
+        continue
+      }
       this.seen.add(value)
       const parts = [...(percentDecoded(value).match(SESSION_ID) ?? []), ...opaqueWordsOf(value)]
       const forms = [value, ...parts, ...digestsOf(value)]
@@ -165,6 +212,8 @@ export class SecretTable {
     const jwt = decodeJwt(value)
     const key = jwt && this.signingKeys.find((one) => isSignedWith(value, jwt.header, one.value))
     if (this.created.has(value) && key === undefined && !isWellKnownKey(value)) return void this.issued.add(value)
+    if (!isPassword && value.length < MIN_TOKEN_LENGTH && this.answeredWords.has(value))
+      return void this.issued.add(value)
     if (jwt !== undefined) {
       this.add({ ...credential, name: this.nextName('JOURNEY_TOKEN'), token: { key } })
       // The file holds the claims.
@@ -214,7 +263,14 @@ export class SecretTable {
     const newHash = place.part === 'row' ? this.newHashes.get(text) : undefined
     if (newHash !== undefined) return newHash
     const isRepetition = place.part !== 'path' && REPEATED_PASSWORD_NAME.test(place.name)
-    const named = [...credentialsIn(leaf, place), ...(isRepetition ? [{ value: text, at: 0 }] : [])]
+    const isStored =
+      place.part === 'row' && mayNameCredential(place.name) && this.secrets.get(text)?.isPassword === false
+    const isRoute = place.part === 'path' && this.routeWords.has(text)
+    const named = [
+      ...credentialsIn(leaf, place),
+      ...(isRepetition || isStored ? [{ value: text, at: 0 }] : []),
+      ...this.words.flatMap(({ value }) => (isRoute ? [] : positionsOfWord(value, text).map((at) => ({ value, at })))),
+    ]
     const own = named.flatMap(({ value, at }): NamedSpelling[] => {
       const secret = this.secrets.get(value)
       return secret === undefined ? [] : [{ text: value, secret, at }]

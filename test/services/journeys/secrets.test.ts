@@ -94,6 +94,55 @@ describe.each([
   })
 })
 
+describe.each(['opensesame', 'k3y9x'])('the short key %s', (secret) => {
+  // A key and a file name cannot hold a reference, and a stand-in would not decode like the key.
+  const unreachable = new Set(['a key of a body', 'a file name', 'a binary upload', 'any column', 'any field'])
+  const places = Object.entries({
+    ...NAMED,
+    ...UNNAMED,
+    'a sentence': (value: string) =>
+      exchange('POST /a', { ...withRow({ note: `use ${value}.` }), json: [`(${value})`] }),
+  }).filter(([place]) => !unreachable.has(place))
+
+  test.each(places)('of the environment stays out if it is in %s', async (_place, plant) => {
+    expect(await readable([plant(secret)], [{ PARTNER_API_KEY: secret }])).not.toContain(secret)
+  })
+
+  test.each(places)('that the service accepts in a header stays out if it is also in %s', async (_place, plant) => {
+    expect(await readable([NAMED['a header']!(secret), plant(secret)])).not.toContain(secret)
+  })
+})
+
+test.each(['a bearer token', 'the user of basic authentication', 'a header', 'a query', 'a row', 'JSON in a row'])(
+  'a short word stays out of the files if it is in %s',
+  async (place) => expect(await readable([NAMED[place]!('zebra')])).not.toContain('zebra'),
+)
+
+test('a short session has one stand-in in its cookie and its row', async () => {
+  const [journey] = await imported([
+    exchange('POST /a', { ...withRow({ sid: 'abcd' }), headers: { cookie: 'sid=abcd' } }),
+  ])
+  const sid = '{{secret.JOURNEY_SECRET_1}}'
+  expect(journey).toMatchObject({ ...withRow({ sid }), requests: [{ cookies: { sid } }] })
+})
+
+test('a word that is a secret does not change routes, longer words, symbols or refused values elsewhere', async () => {
+  const json = { kind: 'library2 sublibrary', token: 'USDC', state: 'invalid' }
+  const refused = exchange('POST /a', { headers: { authorization: 'Bearer invalid' }, status: 401 })
+  const [journey] = await imported([exchange('POST /api/library/books', { pattern: '/books', json }), refused], {
+    environments: [{ DB_PASSWORD: 'library' }],
+  })
+  expect(journey!.requests[0]).toMatchObject({ path: '/api/library/books', json })
+})
+
+test('the secret variables whose values remain are named', async () => {
+  const environments = [{ DB_PASSWORD: 'root', PIN_SECRET: 'admin', API_KEY: 'opensesame', JWT_SECRET: 'secret' }]
+  const keptIn = async (json: object): Promise<readonly string[]> =>
+    (await journeysOf({ name: 'tests', streams: [[exchange('POST /a', { json })]], environments })).keptVariables
+  expect(await keptIn({ role: 'admin', note: 'opensesame in the roots' })).toEqual(['PIN_SECRET'])
+  expect(await keptIn({ opensesame: 1 })).toEqual(['API_KEY'])
+})
+
 test('an unnamed credential has one stand-in in rows and requests', async () => {
   const key = 'Zq7planted9value'
   const [journey] = await imported([exchange(`POST /a?k=${key}`, withRow({ note: `use ${key}` }))])
