@@ -235,7 +235,13 @@ export type UnknownReason =
     }
   | { readonly kind: 'unconfirmed'; readonly id: string }
   /** The check was interrupted or ran out of time. `untried` is undefined if it had not planned its trials yet. */
-  | { readonly kind: 'stopped'; readonly untried: number | undefined; readonly operations: readonly string[] }
+  | {
+      readonly kind: 'stopped'
+      readonly untried: number | undefined
+      readonly operations: readonly string[]
+      /** In a check of journeys, those of `operations` that lack only races with other operations. */
+      readonly onlyInPairs?: readonly string[]
+    }
 
 /** Why trials needed more than a reset of the data. `response` is what the operation got after such a reset. */
 export type ResetCost =

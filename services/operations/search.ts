@@ -32,7 +32,11 @@ const MAX_WAVE_TRIALS = 1536
 
 const UNATTENDED: SearchControl = { elapsedMs: () => 0, isStopping: () => false, announce: () => {} }
 
-/** Returns undefined if a run has failed before the trials could be judged. That run reports the failure. */
+/**
+ * Returns undefined if a run has failed before the trials could be judged. That run reports the failure.
+ * A search with a `scope` may yield an empty batch when only races of different operations are left, so that its caller
+ * can do more urgent work first.
+ */
 export function* searchOperations(
   spec: Spec,
   seed: number,
@@ -46,7 +50,8 @@ export function* searchOperations(
     const dirty = memory.kind === 'some' ? [{ kind: 'memory', operations: memory.dirty } as const] : []
     const costs = memory.kind === 'everywhere' ? [memory.cause] : dirty
     const early = yield* checkWithExpiredCaches(worlds, knowledge, control)
-    const usual = early ?? (yield* checkAll(worlds, knowledge, preparation, costs, control))
+    const pauses = spec.scope !== undefined && background.jobs === undefined
+    const usual = early ?? (yield* checkAll(worlds, knowledge, preparation, costs, control, pauses))
     const result = { ...usual, omissions: distinct([...usual.omissions, ...background.omissions]) }
     if (background.jobs === undefined) return result
     return withPass(result, yield* confirmPass(worlds, yield* tryJobs(worlds, background.jobs, control.shard), control))
@@ -97,6 +102,7 @@ function* checkAll(
   preparation: Preparation,
   knownCosts: readonly ResetCost[],
   control: SearchControl,
+  pausesBeforePairs = false,
 ): Planning<OperationsResult> {
   const { memory } = learned
   const scheduler = new Scheduler(worlds, {
@@ -113,8 +119,9 @@ function* checkAll(
 
   const total = plan.references.length + trials.length
   const beganMs = control.elapsedMs()
+  let pausedMs = 0
   const progressFrom = (before: number): ((done: number, isRepeating: boolean) => string) => {
-    const msPerTrial = before === 0 ? undefined : (control.elapsedMs() - beganMs) / before
+    const msPerTrial = before === 0 ? undefined : (control.elapsedMs() - beganMs - pausedMs) / before
     return (done, isRepeating) =>
       progressText(before + done, total, isRepeating, msPerTrial && msPerTrial * (total - before - done))
   }
@@ -128,7 +135,12 @@ function* checkAll(
   const covered = new CoveredHolds()
   let [triedCount, coveredCount] = [0, 0]
   const untried: Trial[] = []
-  for (const wave of wavesOf(trials)) {
+  const isPair = ({ operations }: Trial): boolean =>
+    unique(operations.map((label) => worlds.derivations[label]?.from ?? label)).length > 1
+  const pairs = pausesBeforePairs ? trials.filter(isPair) : []
+  const pairWaves = wavesOf(pairs)
+  for (const wave of [...wavesOf(trials.filter((trial) => !pausesBeforePairs || !isPair(trial))), ...pairWaves]) {
+    if (wave === pairWaves[0]) pausedMs += yield* pause(control)
     const results = yield* scheduler.run(wave, progressFrom(references.length + triedCount))
     triedCount += results.length
     if (results.length < wave.length)
@@ -147,7 +159,7 @@ function* checkAll(
 
   const resetCosts = [...knownCosts, ...scheduler.costs]
   const prunedTrials = plan.prunedTrials + coveredCount
-  const unchecked = [...learned.unchecked, ...stoppedBefore(profile.spec, untried)]
+  const unchecked = [...learned.unchecked, ...stoppedBefore(profile.spec, untried, pairs)]
   const result = resultOf({ ...confirmed, ...plan, prunedTrials, profile, resetCosts, unchecked })
   if (patience.results.length === 0) return result
   const patient = { ...(yield* worlds.confirming(patience.references())), results: patience.results }
@@ -170,10 +182,22 @@ function* confirmPass(worlds: Worlds, pass: Pass, control: SearchControl): Plann
   return resultOf({ ...confirmed, profile, skippedPairs: [], prunedTrials: 0, resetCosts: [], unchecked })
 }
 
-function stoppedBefore(spec: Spec, untried: readonly Trial[]): UnknownReason[] {
-  const names = untried.flatMap((trial) => trial.operations.map((label) => spec.operations[label]!.name))
-  const operations = names.length === 0 ? [BACKGROUND_WORK] : unique(names)
-  return untried.length === 0 ? [] : [{ kind: 'stopped', untried: untried.length, operations }]
+/** Returns the real time that has passed, in milliseconds. */
+function* pause(control: SearchControl): Planning<number> {
+  const fromMs = control.elapsedMs()
+  yield []
+  return control.elapsedMs() - fromMs
+}
+
+/** `pairs` are the races of different operations, if they were tried after all others. */
+function stoppedBefore(spec: Spec, untried: readonly Trial[], pairs: readonly Trial[] = []): UnknownReason[] {
+  const namesOf = (trials: readonly Trial[]): string[] =>
+    unique(trials.flatMap((trial) => trial.operations.map((label) => spec.operations[label]!.name)))
+  const names = namesOf(untried)
+  const operations = names.length === 0 ? [BACKGROUND_WORK] : names
+  const onlyInPairs = minus(names, namesOf(minus(untried, pairs)))
+  const reason = { kind: 'stopped', untried: untried.length, operations } as const
+  return untried.length === 0 ? [] : [{ ...reason, ...(onlyInPairs.length > 0 && { onlyInPairs }) }]
 }
 
 /** Every shard runs all references, so that all judge alike. */

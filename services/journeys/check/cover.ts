@@ -1,6 +1,6 @@
 /** Picks few states in which each kind of write, and each conflicting pair of writes, is checked once. */
 import type { JourneysResult, UncheckedReason } from '../../../checks/journey-results.ts'
-import { distinct, unique } from '../../operations/data/lists.ts'
+import { distinct, sortedBy, unique } from '../../operations/data/lists.ts'
 import type { Choice } from './catalogue.ts'
 import type { ExploredState, Option } from './explore.ts'
 import { outlineOf, type State, type Survey } from './stops.ts'
@@ -67,9 +67,10 @@ export class Cover {
   private readonly open = new Map<string, JourneysResult['leftOut'][number]>()
   private readonly retries = new Map<string, number>()
   private readonly routesWithArguments = new Set<string>()
-  private latest:
-    | { readonly state: State; readonly ways: readonly Way[]; readonly labels: Map<Option, string> }
-    | undefined
+  private readonly planned = new Map<
+    StatePlan,
+    { readonly state: State; readonly ways: readonly Way[]; readonly labels: Map<Option, string> }
+  >()
 
   constructor(states: readonly ExploredState[]) {
     const pairsOf = ({ options, conflicts }: ExploredState): (Way & { isOnSameRow: boolean })[] =>
@@ -96,8 +97,24 @@ export class Cover {
     }
   }
 
+  /** Plans for all open goals. Those that add the most routes come first, because a check may run out of time. */
+  plans(): StatePlan[] {
+    const rest: StatePlan[] = []
+    for (let plan = this.next(); plan !== undefined; plan = this.next()) rest.push(plan)
+    const routesOf = (plan: StatePlan): string[] =>
+      unique(this.planned.get(plan)!.ways.flatMap(({ options: [a, b] }) => (b === undefined ? a!.route : [])))
+    const ordered: StatePlan[] = []
+    const reached = new Set<string>()
+    while (rest.length > 0) {
+      const [best] = sortedBy(rest, (plan) => [-routesOf(plan).filter((route) => !reached.has(route)).length])
+      for (const route of routesOf(best!)) reached.add(route)
+      ordered.push(...rest.splice(rest.indexOf(best!), 1))
+    }
+    return ordered
+  }
+
   /** The plan for the state that reaches the most open goals for its cost. Undefined if there are none. */
-  next(): StatePlan | undefined {
+  private next(): StatePlan | undefined {
     let best: { state: State; ways: Way[]; score: number } | undefined
     for (const [state, all] of this.ways) {
       const ways = this.openWays(all)
@@ -108,7 +125,6 @@ export class Cover {
     const { state, ways } = best
     for (const { goal } of ways) this.done.add(goal)
     const labels = labelsOf(unique(ways.flatMap(({ options }) => options)))
-    this.latest = { state, ways, labels }
     const operations = Array.from(labels, ([option, label]): PlannedOperation => {
       const isCheckedAlone = ways.some(({ options }) => options.length === 1 && options[0] === option)
       const derivesArguments = isCheckedAlone && !this.routesWithArguments.has(option.route)
@@ -117,14 +133,18 @@ export class Cover {
     const pairs = ways.flatMap(({ options: [a, b] }) =>
       b === undefined ? [] : [[labels.get(a!)!, labels.get(b)!] as const],
     )
-    return { journey: state.journey, prefix: state.prefix, operations, pairs }
+    const plan = { journey: state.journey, prefix: state.prefix, operations, pairs }
+    this.planned.set(plan, { state, ways, labels })
+    return plan
   }
 
-  /** Takes the outcome of the latest plan. A goal is planned again if one of its requests has failed in a new world. */
-  finish(problemOf: (label: string) => UncheckedReason | undefined): void {
-    const { state, ways, labels } = this.latest!
+  /** Takes the outcome of a plan. A goal is planned again if one of its requests has failed in a new world. */
+  finish(plan: StatePlan, problemOf: (label: string, isInPair: boolean) => UncheckedReason | undefined): void {
+    const { state, ways, labels } = this.planned.get(plan)!
     const problemsOf = ({ options }: Way): UncheckedReason[] =>
-      options.flatMap((option) => (labels.has(option) ? (problemOf(labels.get(option)!) ?? []) : []))
+      options.flatMap((option) =>
+        labels.has(option) ? (problemOf(labels.get(option)!, options.length > 1) ?? []) : [],
+      )
     for (const way of ways) {
       const [reason] = problemsOf(way)
       if (reason === undefined) this.open.delete(way.goal)

@@ -73,19 +73,12 @@ export class JourneySearch {
     const explored = explorations.flatMap(({ states }) => states)
 
     const cover = new Cover([...explored, ...recordedStates(survey, explored)])
-    const states: CheckedState[] = []
-    let plan = cover.next()
-    for (; plan !== undefined && this.control?.isStopping() !== true; plan = cover.next()) {
-      const result = yield* this.check(plan, states.length + 1)
-      if (result === undefined) break
-      states.push({ plan, result })
-      cover.finish((label) => problemOf(catalogue, states.at(-1)!, label))
-    }
+    const { states, isComplete } = yield* this.checkStates(cover)
 
     const causes = groupSightings(this.sightings)
     if (causes.length > 0) yield causes.map((cause) => reportingRun(cause[0].run, factsOfCause(cause)))
     const merged = mergeResults(commonSpec(this.subject).settleMs, states, causes)
-    const isCutShort = plan !== undefined && !merged.unknown.some(({ kind }) => kind === 'stopped')
+    const isCutShort = !isComplete && !merged.unknown.some(({ kind }) => kind === 'stopped')
     const coverage = routeCoverage(catalogue, survey, states)
     const journeys = {
       journeys: catalogue.files.length,
@@ -154,6 +147,36 @@ export class JourneySearch {
       : (lessons.filter((lesson) => lesson !== SKIPPED) as readonly Lesson[])
   }
 
+  /** Gives every write its faults and its races with itself before any pair is raced, since those find most bugs. */
+  private *checkStates(cover: Cover): Planning<{ states: readonly CheckedState[]; isComplete: boolean }> {
+    const states: CheckedState[] = []
+    for (let plans = cover.plans(); plans.length > 0; plans = cover.plans()) {
+      const first = states.length
+      const searches = plans.map((plan, index) => ({ plan, search: this.check(plan, first + index + 1) }))
+      const paused: typeof searches = []
+      let hasFailed = false
+      const finish = (plan: StatePlan, result: OperationsResult | undefined): void => {
+        if (result === undefined) return void (hasFailed = true)
+        states.push({ plan, result })
+        cover.finish(plan, (label, isInPair) => problemOf(this.subject.catalogue, { plan, result }, label, isInPair))
+      }
+      const mayBegin = (): boolean => !hasFailed && this.control?.isStopping() !== true
+      const hasOwnWork = ({ plan }: (typeof searches)[number]): boolean =>
+        plan.operations.some(({ isCheckedAlone }) => isCheckedAlone)
+      for (const one of searches.filter(hasOwnWork)) {
+        const outcome = mayBegin() ? yield* untilPause(one.search) : undefined
+        if (outcome?.done === true) finish(one.plan, outcome.value)
+        else if (outcome !== undefined) paused.push(one)
+      }
+      // A paused search goes on even after a stop, to report what it has found.
+      for (const { plan, search } of paused) finish(plan, yield* search)
+      for (const { plan, search } of searches.filter((one) => !hasOwnWork(one)))
+        if (mayBegin()) finish(plan, yield* search)
+      if (states.length < first + plans.length) return { states, isComplete: false }
+    }
+    return { states, isComplete: true }
+  }
+
   /** Runs the search of `checkOperations` from one state. */
   private *check(state: StatePlan, number: number): Planning<OperationsResult | undefined> {
     const spec = stateSpec(this.subject, state)
@@ -178,6 +201,13 @@ export class JourneySearch {
     }
     return batch.value
   }
+}
+
+/** Runs a search until it ends, or pauses with an empty batch. */
+function* untilPause<Result>(search: Planning<Result>): Planning<IteratorResult<unknown, Result>> {
+  let batch = search.next([])
+  while (batch.done !== true && batch.value.length > 0) batch = search.next(yield batch.value)
+  return batch
 }
 
 /** Repeats the run that confirmed a finding, as one that fails with it. */

@@ -22,20 +22,30 @@ function isAboutOneOperation(reason: UnknownReason): reason is OperationProblem 
   return reason.kind === 'fails alone' || reason.kind === 'no effect' || reason.kind === 'steps missed'
 }
 
-/** Why the check of a state says nothing about one of its operations. */
+/** Why the check of a state says nothing about one of its operations, on its own or in a pair. */
 export function problemOf(
   catalogue: Catalogue,
   { plan, result: { unknown } }: CheckedState,
   label: string,
+  isInPair = false,
 ): UncheckedReason | undefined {
   const { route } = catalogue.entry(plan.operations.find((one) => one.label === label)!.choice)
   const own = unknown.filter(isAboutOneOperation).find(({ operation }) => operation === label)
-  const isCutShort = unknown.some((reason) =>
-    reason.kind === 'stopped'
-      ? reason.untried === undefined || reason.operations.includes(route)
-      : reason.kind === 'setup varies',
-  )
+  const isCutShort = unknown.some((reason) => {
+    if (reason.kind !== 'stopped') return reason.kind === 'setup varies'
+    if (reason.untried === undefined) return true
+    return reason.operations.includes(route) && (isInPair || reason.onlyInPairs?.includes(route) !== true)
+  })
   return own?.kind ?? (isCutShort ? 'not finished' : undefined)
+}
+
+/** A stop cuts many states short at once. The routes of those that had no plan yet are listed as unchecked. */
+function withOneStop(reasons: readonly UnknownReason[]): UnknownReason[] {
+  const stops = reasons.filter((reason) => reason.kind === 'stopped').filter(({ untried }) => untried !== undefined)
+  if (stops.length === 0) return distinct(reasons)
+  const untried = stops.reduce((sum, stop) => sum + stop.untried!, 0)
+  const operations = unique(stops.flatMap((stop) => stop.operations))
+  return [...distinct(reasons.filter(({ kind }) => kind !== 'stopped')), { kind: 'stopped', untried, operations }]
 }
 
 export function mergeResults(
@@ -62,7 +72,7 @@ export function mergeResults(
     repaired: unique(results.flatMap(({ repaired }) => repaired)),
     omissions: distinct(results.flatMap(({ omissions }) => omissions)),
     remarks: distinct(results.flatMap(({ remarks }) => remarks)),
-    unknown: distinct(results.flatMap(({ unknown }) => unknown.filter((reason) => !isAboutOneOperation(reason)))),
+    unknown: withOneStop(results.flatMap(({ unknown }) => unknown.filter((reason) => !isAboutOneOperation(reason)))),
   }
 }
 

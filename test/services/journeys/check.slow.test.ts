@@ -1,7 +1,11 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test, vi } from 'vitest'
-import { checkJourneys, type JourneysResult, postgres } from '../../../runner/testing/index.ts'
+import { SweepMerge, sweepSeeds } from '../../../explore/sweep/sweep.ts'
+import { outsidePromises } from '../../../programs/host/microtasks.ts'
+import { finiteSweep } from '../../../runner/sweep/directed.ts'
+import { checkJourneys, defineJourneys, type JourneysResult, postgres } from '../../../runner/testing/index.ts'
+import type { Experiment } from '../../../services/operations/data/trial.ts'
 import { petrel } from '../../cli/support/petrel.ts'
 import { POSTGRES_BINS } from '../../support/databases.ts'
 import { EXTENDED } from '../../support/extended.ts'
@@ -72,6 +76,50 @@ describe.runIf(POSTGRES_BINS.length > 0)('checkJourneys', { timeout: 600_000 }, 
     vi.stubEnv('PETREL_REPLAY', /PETREL_REPLAY=(\S+)/.exec(report)![1]!)
     expect((await check(journeys)).report).toMatch(/end like no serial order.*Journey: \w+\.json, after its fixture/)
     expect((await check(journeys, { services: servicesOf('1') })).report).toBe('it passed')
+  })
+
+  test('tries all routes before any pair, and a stop in between is no pass', async () => {
+    const signUp = { method: 'POST', path: '/users', json: { name: 'ada' }, status: 201 }
+    const journeys = folderOf({
+      'refund.json': suiteTest(7, 'refunds'),
+      'ship.json': suiteTest(8, 'shipments', { lineId: 1 }),
+      'sign-up.json': { requests: [signUp] },
+    })
+    const scenario = defineJourneys({ name: 'shop', services: servicesOf('1'), journeys })
+    const isPair = ({ kind, operations }: Experiment['trials'][number]): boolean =>
+      kind === 'race' && new Set(operations.map((label) => label.replace(/ \(.*/, ''))).size > 1
+    let hasReachedPairs = false
+    const start: NonNullable<typeof scenario.search>['start'] = function* (seed, control) {
+      const search = scenario.search!.start(seed, control)
+      let batch = search.next([])
+      for (; batch.done !== true; batch = search.next(yield batch.value))
+        hasReachedPairs ||= batch.value.some(({ script }) =>
+          (script.experiment as Partial<Experiment>).trials?.some(isPair),
+        )
+      return batch.value
+    }
+    const merge = new SweepMerge(scenario, scenario.defaults)
+    await scenario.prepare?.()
+    await finiteSweep(
+      {
+        scenario: { ...scenario, search: { ...scenario.search!, start } },
+        request: { settings: scenario.defaults },
+        range: { firstSeed: 1, runs: Infinity },
+        parallel: 1,
+        run: (request, position) => outsidePromises(() => sweepSeeds(scenario, request, position, 1)),
+        isInterrupted: () => hasReachedPairs,
+        announce: () => {},
+      },
+      merge,
+    )
+    const { verdict, coverage } = merge.totals()
+    const routes = ['POST /orders/:id/refunds', 'POST /orders/:id/shipments']
+    expect(verdict).toBe('unknown')
+    expect(coverage!.operations!.unknown).toMatchObject([{ kind: 'stopped' }])
+    expect(coverage!.journeys).toMatchObject({
+      checked: [...routes, 'POST /users'],
+      leftOut: expect.arrayContaining([{ routes, reason: 'not finished' }]),
+    })
   })
 
   test('is UNKNOWN if most writing routes were not checked, and says why for each', async () => {
