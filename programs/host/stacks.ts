@@ -5,6 +5,10 @@ import { frameText, parseFrame } from '../../sim/process/stack.ts'
 
 const PETREL = fileURLToPath(new URL('../..', import.meta.url))
 const OWN = /^(?:sim|explore|programs|services|servers|runner)[\\/]/
+/** These have no source. ORMs take the path of an entity's built file from their frames, and name caches after it. */
+const DECORATOR_HELPER = /^__(?:decorate|esDecorate)$/
+/** The wrapper around a module with a source map counts as its first line. */
+const WRAPPER_LINES = 1
 
 export type StackOf = (error: unknown, frames: readonly NodeJS.CallSite[]) => string
 
@@ -21,8 +25,11 @@ export function stacksOf(place: Place): StackOf {
       const isOwn = file.startsWith(PETREL) && OWN.test(file.slice(PETREL.length))
       if (isOwn || /^(?:node|petrel):/.test(file)) return []
       const [line, column] = [frame.getLineNumber() ?? 0, frame.getColumnNumber() ?? 0]
-      // Line 0 is the wrapper around a module.
-      const source = originalPosition(file, line, column)
+      const mapped = originalPosition(file, line, column)
+      const isBuiltHelper =
+        mapped.line === 0 && DECORATOR_HELPER.test(frame.getFunctionName() ?? '') && /\.[cm]?js$/.test(file)
+      const source = isBuiltHelper ? { file, line: line - WRAPPER_LINES, column } : mapped
+      // Line 0 is the wrapper around a module, or other code that has no source.
       if (source.line === 0) return []
       const position = `${place.seen(source.file)}:${source.line}:${source.column}`
       if (frame.getFunctionName() === 'petrelModule') return [`\n    at ${position}`]

@@ -125,4 +125,14 @@ describe('source maps', () => {
     })
     expect((await runIn(folder, ['n1'], { extension: 'js' })).findings[0]!.thrownAt).toBe(`${folder}/src/main.ts:5:3`)
   })
+
+  test("leave the frame of TypeScript's decorator helper in the built file, as Node does", async () => {
+    const folder = project({
+      'n1.js': `var __decorate = function () { console.log(new Error().stack) }\n__decorate()\n//# sourceMappingURL=n1.js.map\n`,
+      'n1.js.map': JSON.stringify({ version: 3, sources: ['src/main.ts'], mappings: ';AAIE' }),
+    })
+    expect(output(await runIn(folder, ['n1'], { extension: 'js' })).join()).toMatch(
+      /at __decorate \(\/app\/n1\.js:1:44\).*\/app\/src\/main\.ts:5:3/s,
+    )
+  })
 })
