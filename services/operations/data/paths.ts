@@ -4,6 +4,8 @@ import { isProgram, isReadReplica, type Spec } from './spec.ts'
 
 /** The table that holds the result of the user's `observe` function. */
 export const OBSERVED = 'observe'
+/** The table of the mails that a fake has accepted over SMTP. */
+export const MAILS = 'mails'
 /** Stands for the service in the path of a response body. */
 export const RESPONSE = 'response'
 

@@ -1,6 +1,6 @@
 /** Several replicas must not repeat what one replica does once. The serial runs are from worlds with one replica. */
 import { groupBy } from '../data/lists.ts'
-import { pathOf, serviceOf } from '../data/paths.ts'
+import { MAILS, pathOf, serviceOf } from '../data/paths.ts'
 import type { Changes, TrialResult } from '../data/trial.ts'
 import { forEachLeaf, valuesIn } from '../data/values.ts'
 import type { Ruling } from './anomaly.ts'
@@ -58,14 +58,16 @@ function namesItsWriter({ table, now }: FoundDifference, label: string | undefin
 
 /**
  * Without a call, replicas also announce themselves and send metrics. A job works on stored data instead: it changes a
- * row that `setup` left, or passes a stored value on to another system.
+ * row that `setup` left, passes a stored value on to another system, or sends mail.
  */
 function pendingWorkIn(idle: TrialResult, serial: SerialRuns): (difference: FoundDifference) => boolean {
   const once = serial.comparer.differences(idle.changes, { ...idle.changes, tables: {} })
   const changesOldRow = once.some(({ serial: old }) => old !== undefined)
   return (difference) => {
     if (changesOldRow && once.some((one) => pathOf(one) === pathOf(difference))) return true
-    if (difference.column !== undefined || !serial.spec.fakes.includes(serviceOf(difference.table))) return false
+    const service = serviceOf(difference.table)
+    if (difference.column !== undefined || !serial.spec.fakes.includes(service)) return false
+    if (difference.table === `${service}/${MAILS}`) return true
     const values = new Set<string>()
     forEachLeaf(difference.now, '', (leaf) => valuesIn(leaf, values))
     return idle.changes.oldValues.some((value) => values.has(value))

@@ -4,6 +4,7 @@ import { digestOf } from '../../script/mail.ts'
 import type { StoredRow } from '../../script/service-provider.ts'
 import type { ReceivedMail, ServiceRequest } from '../../script/types.ts'
 import { argumentsOf, listArguments } from '../data/arguments.ts'
+import { MAILS } from '../data/paths.ts'
 
 /** One effect on the outside system. `route` is its table, such as `POST /charges`. */
 export interface FakeEffect {
@@ -27,9 +28,6 @@ const KEY_NAMES = [
 const QUERY_KEY_NAME = 'requestid'
 const READING_METHODS = new Set(['GET', 'HEAD', 'OPTIONS'])
 const OVERWRITING_METHODS = new Set(['PUT', 'DELETE'])
-
-/** The table of the mails that a fake has accepted. */
-const MAILS = 'mails'
 
 function normalized(name: string): string {
   return name.toLowerCase().replaceAll(/[-_]/g, '')

@@ -178,6 +178,14 @@ describe('replicas', () => {
     const state = (count: number) => ({ changes: changesOf({ ...mails(count), ...rows }, { oldValues }) })
     expect(idsOf(recorded('replicas', [], {}, state(2)), [serial([], {}, state(1))])).toEqual(expected)
   })
+
+  test.each([
+    [2, ['repeated: background work']],
+    [1, []],
+  ])('that without a call or a stored value send %i mails over SMTP', (count, expected) => {
+    const sent = (times: number) => ({ 'bank/mails': mails(times)['bank/POST /mail']! })
+    expect(idsOf(recorded('replicas', [], sent(count)), [serial([], sent(1))])).toEqual(expected)
+  })
 })
 
 test.each([
