@@ -34,7 +34,7 @@ function roundOf(round) {
 const journeys = mkdtempSync(join(tmpdir(), 'journeys-'))
 for (let index = 0; index < total / perJourney; index++) {
   const requests = Array.from({ length: perJourney / ROUTES }, (_, round) => roundOf(round + 1)).flat()
-  const fixtures = { postgres: { tables: { notes: [{ id: 1, name: `fixture ${index}`, votes: 0 }] } } }
+  const fixtures = { postgres: { tables: { notes: [{ id: 1000, name: `fixture ${index}`, votes: 0 }] } } }
   writeFileSync(join(journeys, `${index}.json`), JSON.stringify({ version: 1, fixtures, requests }))
 }
 const schema = TABLES.map((table) => `CREATE TABLE ${table} (id serial PRIMARY KEY, name text, votes int DEFAULT 0)`)
