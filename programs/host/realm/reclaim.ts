@@ -1,7 +1,8 @@
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 
-const MIN_GROWTH_BYTES = 400_000_000
+/** Keeps a check on two workers below 1 GiB. Less costs time, because each collection visits all loaded code. */
+const MIN_GROWTH_BYTES = 250_000_000
 
 let collect: (() => void) | undefined
 let liveBytes = 0
