@@ -10,6 +10,8 @@ export interface Sighting {
   readonly finding: OperationFinding
   /** The routes of its operations. In a race, the one that waits is first. */
   readonly routes: readonly string[]
+  /** How many requests lead to its state. */
+  readonly depth: number
   readonly run: DirectedRun
 }
 
@@ -55,6 +57,7 @@ export function groupSightings(sightings: readonly Sighting[]): Cause[] {
     Number(one.finding.isPossiblyHarmless),
     DAMAGES.indexOf(one.finding.damage),
     Number(!isSelfRace(one)),
+    one.depth,
   ])
   const causes: [Sighting, ...Sighting[]][] = []
   for (const sighting of ranked) {

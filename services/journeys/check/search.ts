@@ -195,7 +195,7 @@ export class JourneySearch {
         const routes = finding.trial.operations.map(
           (label) => spec.operations[derivations?.[label]?.from ?? label]!.name,
         )
-        this.sightings.push({ finding, routes, run })
+        this.sightings.push({ finding, routes, depth: state.prefix.length, run })
       }
       batch = search.next(lessons)
     }

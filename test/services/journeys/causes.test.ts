@@ -39,3 +39,8 @@ test.each<[string, Details, number]>([
 ])("a route's race with itself, and one with a rival that shows %s", (_case, details, findings) => {
   expect(groupSightings([race('pay', { read: 'SELECT wallets' }), race('cancel', details)])).toHaveLength(findings)
 })
+
+test('a cause is shown in the state that needs the fewest requests', () => {
+  const sightings = [3, 1, 2].map((depth) => ({ ...race('pay', { read: 'SELECT wallets' }), depth }))
+  expect(groupSightings(sightings).map(([first]) => first.depth)).toEqual([1])
+})
