@@ -39,8 +39,8 @@ interface Traffic {
   /** When each server last received a message from another. */
   readonly heardMs: Map<string, number>
   readonly queries: Map<string, Query>
-  /** For each server, the searches of clients that no other server can have contributed to, by client and request id. */
-  readonly ownSearches: Map<string, Map<string, Query>>
+  /** For each server, the searches of clients, by client and request id. Undefined once another may have contributed. */
+  readonly ownSearches: Map<string, Map<string, Query | undefined>>
 }
 
 interface Query {
@@ -143,12 +143,14 @@ function observeOwnSearch(
   if (message.type === 'Request' && message.request.type === 'SEARCH' && message.request.isThorough === false) {
     const start = starts.get(node.id)
     if (start === undefined || start.ring !== searchState(node)?.storage.history.view) return undefined
-    const searches = ownSearches.get(node.id) ?? new Map<string, Query>()
+    const searches = ownSearches.get(node.id) ?? new Map<string, Query | undefined>()
     const key = `${from} ${message.id}`
     if (!searches.has(key)) searches.set(key, { arcs: WHOLE_RING, startedMs: start.atMs })
     ownSearches.set(node.id, searches)
   } else if (message.type === 'Seen') {
-    ownSearches.delete(node.id)
+    // The keys stay, so that a duplicate of a request does not make a merged answer look like the server's own.
+    const searches = ownSearches.get(node.id)
+    for (const key of searches?.keys() ?? []) searches!.set(key, undefined)
   } else if (message.type === 'Answer' && message.answer.isWhole === true) {
     const query = ownSearches.get(from)?.get(`${node.id} ${message.id}`)
     return query && staleness(view, writes, from, query, message.answer.hits ?? [])
