@@ -1,4 +1,4 @@
-/** The contents of a journey file. docs/guides/journeys.md describes them for users. */
+/** The contents of a journey file. docs/reference/journey-files.md describes them for users. */
 import { type Fixture, MAX_FIXTURE_ROWS } from '../../script/service-provider.ts'
 
 export const JOURNEY_VERSION = 1
