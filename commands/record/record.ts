@@ -5,19 +5,17 @@ import { plural } from '../../reports/text/words.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { warn } from '../../runner/terminal/output.ts'
 import { styleFor } from '../../runner/terminal/style-for.ts'
-import { DATABASE_KINDS, type Journey, LIMITS } from '../../services/journeys/format/journey.ts'
+import { DATABASE_KINDS, LIMITS } from '../../services/journeys/format/journey.ts'
 import { readLimitedFile } from '../../services/journeys/format/read.ts'
-import { routeNameOf } from '../../services/journeys/format/routes.ts'
 import { parseHar } from '../../services/journeys/import/har.ts'
 import { slugOf } from '../../services/journeys/import/identity.ts'
-import { journeysOf, type Recording } from '../../services/journeys/import/journeys-of.ts'
 import { groupBy, unique } from '../../services/operations/data/lists.ts'
 import { isLoopback, parseDatabaseUrl, STORES } from '../../servers/databases/stores.ts'
 import { type DatabaseAddress, hasFixtures, type Problem } from './capture/protocol.ts'
-import { environmentFiles, passwordHashers } from './project.ts'
+import { environmentFiles } from './project.ts'
 import type { RecordOptions } from './record-options.ts'
 import { captureCommand } from './run-command.ts'
-import { saveJourneys } from './save.ts'
+import { saveRecording } from './save.ts'
 
 /** Later arguments vary, and may be secret. */
 const WORDS_IN_NAME = 3
@@ -81,7 +79,7 @@ async function recordProcesses(command: readonly string[], options: RecordOption
     options.name ?? (slugOf(words.slice(0, firstOption < 0 ? undefined : firstOption).join(' ')) || 'command')
   const recording = { name, streams, environments: [...environments, process.env, ...files] }
   // A run that failed or was interrupted may not have reached all tests.
-  await save({ ...recording, hashers: passwordHashers(process.cwd()) }, options.output, exitCode === 0)
+  await saveRecording(recording, options, exitCode === 0, say)
   return exitCode
 }
 
@@ -102,43 +100,13 @@ async function importHar(path: string, options: RecordOptions): Promise<number> 
   if (har.skipped.includes('missing body'))
     say(`browsers omit the body of an upload from a HAR file. ${RECORD_THE_SERVER}`)
   const name = options.name ?? (slugOf(basename(path)) || 'har')
-  await save(
+  await saveRecording(
     { name, streams: [har.exchanges], environments: [process.env, ...environmentFiles('.')] },
-    options.output,
+    options,
     true,
+    say,
   )
   return ExitCode.pass
-}
-
-async function save(recording: Recording, folder: string, isComplete: boolean): Promise<void> {
-  const { journeys, overLimit, keptCredentials, keptVariables } = await journeysOf(recording)
-  const { written, unchanged, removed, kept, rejected } = saveJourneys(folder, recording.name, journeys, isComplete)
-  const requests = journeys.flatMap((journey) => journey.requests)
-  const routes = unique(requests.map(routeNameOf))
-  say(
-    `recorded ${plural(requests.length, 'request')} to ${plural(routes.length, 'route')} in ${folder}: ${plural(written, 'journey')} written, ${unchanged} unchanged, ${removed} removed.`,
-  )
-  if (kept > 0)
-    say(
-      `kept ${plural(kept, 'earlier journey')} of this recording, because the command failed or was interrupted. Delete those that are outdated.`,
-    )
-  if (overLimit > 0)
-    say(`left out ${plural(overLimit, 'request')}: a journey has at most ${LIMITS.requestsPerJourney}.`)
-  for (const reason of rejected) say(`left out a journey: ${reason}`)
-  if (keptCredentials > 0)
-    say(`the files hold ${plural(keptCredentials, 'credential')} that the service issued to an earlier test.`)
-  if (keptVariables.length > 0)
-    say(
-      `the files hold the value of ${keptVariables.join(', ')}, which is too short or common to tell from other data. If it is a real secret, record again with a longer one.`,
-    )
-  const required = unique(journeys.flatMap(requiredSecrets))
-  if (required.length > 0) say(`the check needs these secrets from its environment: ${required.join(', ')}.`)
-  if (journeys.some(({ fixtures }) => fixtures !== undefined))
-    say("fixtures hold the test database's rows. Review the files before you commit them.")
-}
-
-function requiredSecrets({ secrets = {} }: Journey): string[] {
-  return Object.keys(secrets).filter((name) => secrets[name]!.standIn === undefined && secrets[name]!.jwt === undefined)
 }
 
 function remoteText(host: string): string {

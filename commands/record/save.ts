@@ -1,76 +1,49 @@
-/** Writes a recording's journeys, and leaves the files alone whose journeys are the same as before. */
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { UsageError } from '../../explore/usage-error.ts'
+/** Turns a recording into journey files, and says what they hold. */
+import { plural } from '../../reports/text/words.ts'
 import { type Journey, LIMITS } from '../../services/journeys/format/journey.ts'
-import { parseJourney, readLimitedFile } from '../../services/journeys/format/read.ts'
-import { journeyText } from '../../services/journeys/format/write.ts'
-import { fileStemOf, identityOf } from '../../services/journeys/import/identity.ts'
-
-export interface Saved {
-  readonly written: number
-  readonly unchanged: number
-  readonly removed: number
-  /** The earlier journeys that an incomplete recording did not repeat. */
-  readonly kept: number
-  /** Why each of the journeys that exceed a limit was left out. */
-  readonly rejected: readonly string[]
-}
+import { routeNameOf } from '../../services/journeys/format/routes.ts'
+import { journeysOf, type Recording } from '../../services/journeys/import/journeys-of.ts'
+import { unique } from '../../services/operations/data/lists.ts'
+import { saveJourneys } from './journey-folder.ts'
+import { passwordHashers } from './project.ts'
+import type { RecordOptions } from './record-options.ts'
 
 /** `isComplete`: the journeys that this recording no longer has can be removed. */
-export function saveJourneys(
-  folder: string,
-  recording: string,
-  journeys: readonly Journey[],
+export async function saveRecording(
+  recording: Recording,
+  { output: folder }: RecordOptions,
   isComplete: boolean,
-): Saved {
-  mkdirSync(folder, { recursive: true })
-  const existing = readdirSync(folder).filter((name) => name.endsWith('.json'))
-  const earlier = new Map(existing.flatMap((name) => identityIfOwn(folder, name, recording)))
-  const rejected: string[] = []
-  const fresh = new Map<string, { stem: string; text: string }>()
-  for (const journey of journeys) {
-    const [stem, text] = [fileStemOf(journey), journeyText(journey)]
-    try {
-      if (Buffer.byteLength(text) > LIMITS.fileBytes) throw new UsageError('too-large', `${stem} is too large.`)
-      const identity = identityOf(parseJourney(text, stem))
-      if (!fresh.has(identity)) fresh.set(identity, { stem, text })
-    } catch (error) {
-      if (!(error instanceof UsageError)) throw error
-      rejected.push(error.message)
-    }
-  }
-
-  const outdated = [...earlier].filter(([, identity]) => !fresh.has(identity)).map(([name]) => name)
-  // After an incomplete recording, a journey that looks outdated may belong to a test that was not reached.
-  const taken = new Set(existing.filter((name) => !isComplete || !outdated.includes(name)))
-  const identities = new Set(earlier.values())
-  const changed = [...fresh].filter(([identity]) => !identities.has(identity))
-  for (const [, { stem, text }] of changed) {
-    let name = `${stem}.json`
-    for (let count = 2; taken.has(name); count++) name = `${stem}-${count}.json`
-    taken.add(name)
-    writeFileSync(join(folder, name), text)
-  }
-  const removed = isComplete ? outdated.filter((name) => !taken.has(name)) : []
-  for (const name of removed) rmSync(join(folder, name))
-  const unchanged = fresh.size - changed.length
-  return {
-    written: changed.length,
-    unchanged,
-    removed: removed.length,
-    kept: isComplete ? 0 : outdated.length,
-    rejected,
-  }
+  say: (message: string) => void,
+): Promise<void> {
+  const { journeys, overLimit, keptCredentials, keptVariables } = await journeysOf({
+    ...recording,
+    hashers: passwordHashers(process.cwd()),
+  })
+  const { written, unchanged, removed, kept, rejected } = saveJourneys(folder, recording.name, journeys, isComplete)
+  const requests = journeys.flatMap((journey) => journey.requests)
+  const routes = unique(requests.map(routeNameOf))
+  say(
+    `recorded ${plural(requests.length, 'request')} to ${plural(routes.length, 'route')} in ${folder}: ${plural(written, 'journey')} written, ${unchanged} unchanged, ${removed} removed.`,
+  )
+  if (kept > 0)
+    say(
+      `kept ${plural(kept, 'earlier journey')} of this recording, because the command failed or was interrupted. Delete those that are outdated.`,
+    )
+  if (overLimit > 0)
+    say(`left out ${plural(overLimit, 'request')}: a journey has at most ${LIMITS.requestsPerJourney}.`)
+  for (const reason of rejected) say(`left out a journey: ${reason}`)
+  if (keptCredentials > 0)
+    say(`the files hold ${plural(keptCredentials, 'credential')} that the service issued to an earlier test.`)
+  if (keptVariables.length > 0)
+    say(
+      `the files hold the value of ${keptVariables.join(', ')}, which is too short or common to tell from other data. If it is a real secret, record again with a longer one.`,
+    )
+  const required = unique(journeys.flatMap(requiredSecrets))
+  if (required.length > 0) say(`the check needs these secrets from its environment: ${required.join(', ')}.`)
+  if (journeys.some(({ fixtures }) => fixtures !== undefined))
+    say("fixtures hold the test database's rows. Review the files before you commit them.")
 }
 
-/** A file that is no valid journey of this recording belongs to the user. */
-function identityIfOwn(folder: string, name: string, recording: string): (readonly [name: string, identity: string])[] {
-  try {
-    const journey = parseJourney(readLimitedFile(join(folder, name), LIMITS.fileBytes), name)
-    return journey.recording === recording ? [[name, identityOf(journey)]] : []
-  } catch (error) {
-    if (error instanceof UsageError) return []
-    throw error
-  }
+function requiredSecrets({ secrets = {} }: Journey): string[] {
+  return Object.keys(secrets).filter((name) => secrets[name]!.standIn === undefined && secrets[name]!.jwt === undefined)
 }

@@ -71,7 +71,14 @@ export interface Fixture {
   readonly tables: Readonly<Record<string, readonly StoredRow[]>>
   /** The last value of each PostgreSQL sequence that has been used. */
   readonly sequences?: Readonly<Record<string, number>> | undefined
+  /** By table and column, for the columns that do not accept any text. Only a dump has it. */
+  readonly columnTypes?: Readonly<Record<string, Readonly<Record<string, ColumnType>>>> | undefined
+  /** The tables whose rows a dump could not read, or only in part, because of row security. */
+  readonly hiddenTables?: readonly string[] | undefined
 }
+
+/** The values of an `other` column, such as an enum or a time, cannot be replaced by made-up ones. */
+export type ColumnType = 'bytes' | 'uuid' | 'number' | 'json' | 'list' | 'other'
 
 /** Fixtures are committed, and loaded for each journey. */
 export const MAX_FIXTURE_ROWS = 20_000

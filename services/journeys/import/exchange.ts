@@ -6,9 +6,17 @@ import { HEADER_NAME } from '../format/read.ts'
 import { hasGraphqlErrors, type HeaderList, responseValues } from '../format/response-values.ts'
 import { graphqlOperationOf, isDeclaredRead, redirectOf } from '../format/routes.ts'
 
-/** Header names are in lower case, and bodies are not compressed. */
+/**
+ * Headers are as they arrived, in order and with their names in lower case. Bodies are not compressed.
+ * Between the exchanges of a recording, an unchanged row is the same object, and an unchanged table the same array.
+ */
 export interface Exchange {
+  /** By the real clock. */
   readonly startedMs: number
+  /** What `Date.now()` gave the service, if a test had replaced the clock. */
+  readonly fakedMs?: number | undefined
+  /** True if a process of the recorded command sent it. Any other client may be a person with real credentials. */
+  readonly isFromSuite?: boolean | undefined
   readonly method: string
   /** The path with its query. */
   readonly target: string
@@ -21,7 +29,11 @@ export interface Exchange {
   readonly pattern?: string | undefined
   /** The rows before the request, if something other than the previous requests has written them. */
   readonly fixtures?: Fixtures | undefined
+  /** The rows before the request, whoever has written them. Undefined if it overlapped another request. */
+  readonly rowsBefore?: Fixtures | undefined
   readonly changedRows?: boolean | undefined
+  /** The messages that the service sent by SMTP from the start of this request to that of the next, with their headers. */
+  readonly mails?: readonly string[] | undefined
 }
 
 /** An exchange in the form of a journey, still with its recorded values. */

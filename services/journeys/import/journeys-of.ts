@@ -1,6 +1,6 @@
 import { isSecretVariable, secretValues } from '../../../sim/process/secret-variables.ts'
 import { unique } from '../../operations/data/lists.ts'
-import { type Journey, LIMITS } from '../format/journey.ts'
+import { type Fixtures, type Journey, LIMITS } from '../format/journey.ts'
 import { leavesOf, mapFixtures, mapMessage } from '../format/leaves.ts'
 import { mayBeCredential } from './credentials.ts'
 import { type Draft, draftOf, type Exchange } from './exchange.ts'
@@ -14,6 +14,8 @@ export interface Recording {
   readonly streams: readonly (readonly Exchange[])[]
   /** The variables whose secret values must stay out of the journeys. */
   readonly environments: readonly Variables[]
+  /** What each database held before the command first used it. Default: the first fixture of each stream. */
+  readonly initialRows?: readonly Fixtures[] | undefined
   readonly hashers?: readonly PasswordHasher[]
 }
 

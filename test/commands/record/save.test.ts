@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { saveJourneys } from '../../../commands/record/save.ts'
+import { saveJourneys } from '../../../commands/record/journey-folder.ts'
 import type { Journey } from '../../../services/journeys/format/journey.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 
