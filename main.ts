@@ -35,6 +35,13 @@ import { end, examples } from './commands/shared-options.ts'
 
 const BUG_REPORT = 'This is a bug in Petrel or in a scenario. Set PETREL_STACK=1 to see the stack trace.'
 
+const FIRST_STEPS = `Deterministic simulation testing for Node.js services and distributed protocols.
+
+To check your service:
+  1. petrel test -- npm test     Find races and half-done writes, with no set-up
+  2. petrel record -- npm test   Simulate it, for kills, jobs and exact replay
+  3. petrel init --service       Write your own operations or assertions`
+
 const EXIT_CODES = `
 Exit codes:
   0  Passed                          64   Invalid usage or input
@@ -54,7 +61,7 @@ export async function main(argv: readonly string[]): Promise<number> {
 /** Declares every command and option. */
 export function createProgram(): Command {
   const program = new Command('petrel')
-    .description('Deterministic simulation testing for Node.js services and distributed protocols.')
+    .description(FIRST_STEPS)
     .version(petrelVersion(), '-v, --version', 'Print the version number')
     .helpOption('-h, --help', 'Show help')
     .helpCommand('help [command]', 'Show help for a command')
@@ -62,49 +69,48 @@ export function createProgram(): Command {
     .exitOverride()
     .configureOutput({ outputError: (text, write) => write(text.replace(/^error: /, 'petrel: ')) })
     .showHelpAfterError('See petrel --help.')
-    .addHelpText(
-      'after',
-      examples(
-        'demo',
-        'test -- npm test',
-        'record -- npm test',
-        'run',
-        'run raft-kv --bug R14 --bail',
-        'replay --help',
-      ),
-    )
+    .addHelpText('after', examples('demo', 'test -- npm test', 'run', 'run raft-kv --bug R14 --bail', 'replay --help'))
     .addHelpText('after', EXIT_CODES)
   addCommands(program)
   // Declared again so that only the top-level help command is in this group: subcommands share the first one.
-  return program.commandsGroup('Get started:').helpCommand('help [command]', 'Show help for a command')
+  return program.commandsGroup('Learn:').helpCommand('help [command]', 'Show help for a command')
 }
 
 /** Implementations import their option types, so they are loaded here: the option files doing it would be a cycle. */
 function addCommands(program: Command): void {
-  program.commandsGroup('Get started:')
-  addInit(program).action(async (folder, options) =>
-    end((await import('./commands/init.ts')).initCommand(folder, options)),
-  )
-  const run = addRun(program).action(async (scenarios, options) => {
-    if (options.exhaustive === true)
-      return end((await import('./commands/run/exhaustive.ts')).exhaustiveCommand(scenarios, options))
-    refuseBounds(options)
-    return end((await import('./commands/run/run.ts')).runCommand(scenarios, options))
-  })
+  program.commandsGroup('Check a service:')
   addTest(program).action(async (command, options) =>
     end((await import('./commands/test/test.ts')).testCommand(command, options)),
   )
   addRecord(program).action(async (command, options) =>
     end((await import('./commands/record/record.ts')).recordCommand(command, options)),
   )
-  addDemo(program).action(async (folder) => end((await import('./commands/demo.ts')).demoCommand(folder, run.opts())))
-  addList(program).action(async (options) => end((await import('./commands/list.ts')).listCommand(options)))
-  addLearn(program).action(async (lesson, options) =>
-    end((await import('./commands/learn/learn.ts')).learnCommand(lesson, options)),
+  addInit(program).action(async (folder, options) =>
+    end((await import('./commands/init.ts')).initCommand(folder, options)),
   )
-  addLab(program)
+  addFindings(program).action(async (folder, options) =>
+    end((await import('./commands/findings/findings.ts')).findingsCommand(folder, options)),
+  )
+  addAccept(program).action(async (folder, options) =>
+    end((await import('./commands/findings/accept.ts')).acceptCommand(folder, options)),
+  )
+  addDemo(program).action(async (folder) => end((await import('./commands/demo.ts')).demoCommand(folder, run.opts())))
 
-  program.commandsGroup('Debug a failure:')
+  program.commandsGroup('Simulate a protocol:')
+  const run = addRun(program).action(async (scenarios, options) => {
+    if (options.exhaustive === true)
+      return end((await import('./commands/run/exhaustive.ts')).exhaustiveCommand(scenarios, options))
+    refuseBounds(options)
+    return end((await import('./commands/run/run.ts')).runCommand(scenarios, options))
+  })
+  addList(program).action(async (options) => end((await import('./commands/list.ts')).listCommand(options)))
+  addCorpus(program)
+  addMerge(program).action(async (files, options) =>
+    end((await import('./commands/run/merge.ts')).mergeCommand(files, options)),
+  )
+  addFleet(program)
+
+  program.commandsGroup('Debug a simulated run:')
   addReplay(program).action(async (token, options) =>
     end((await import('./commands/replay/replay.ts')).replayCommand(token, options)),
   )
@@ -120,19 +126,6 @@ function addCommands(program: Command): void {
   addDiff(program).action(async (first, second, options) =>
     end((await import('./commands/failures/diff.ts')).diffCommand(first, second, options)),
   )
-
-  program.commandsGroup('Test in CI:')
-  addFindings(program).action(async (folder, options) =>
-    end((await import('./commands/findings/findings.ts')).findingsCommand(folder, options)),
-  )
-  addAccept(program).action(async (folder, options) =>
-    end((await import('./commands/findings/accept.ts')).acceptCommand(folder, options)),
-  )
-  addCorpus(program)
-  addMerge(program).action(async (files, options) =>
-    end((await import('./commands/run/merge.ts')).mergeCommand(files, options)),
-  )
-  addFleet(program)
 
   program.commandsGroup('Other kinds of testing:')
   addCheck(program).action(async (files, options) =>
@@ -155,6 +148,12 @@ function addCommands(program: Command): void {
   addCluster(program)
   addData(program)
   addCompute(program)
+
+  program.commandsGroup('Learn:')
+  addLearn(program).action(async (lesson, options) =>
+    end((await import('./commands/learn/learn.ts')).learnCommand(lesson, options)),
+  )
+  addLab(program)
 }
 
 function exitCodeFor(error: unknown): number {

@@ -12,7 +12,7 @@ const FOLDER = 'Folder of the reports (default: PETREL_REPORT_DIR, or petrel-rep
 export function addFindings(program: Command): Command {
   return program
     .command('findings')
-    .description('Export the findings of the latest checks of operations and journeys')
+    .description('Print the latest findings again, or export them for CI')
     .addHelpText(
       'after',
       examples('findings', 'findings --reporter sarif --output-file petrel.sarif', 'findings --reporter github'),

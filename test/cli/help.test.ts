@@ -18,9 +18,12 @@ function optionsOf(line: string): OptionValues | undefined {
   return options
 }
 
-test('help groups all commands under headings, starting with init and run', async () => {
+test('help leads with the steps to check a service, and groups all commands under headings', async () => {
   const { stdout } = await petrelInProcess(ROOT, ['--help'])
-  expect(stdout).toMatch(/Show help\n\nGet started:\n {2}init .*\n {2}run /)
+  const steps = stdout.match(/(?<=^ {2}\d\. petrel ).*?(?= {2})/gm) ?? []
+  expect(steps).toEqual(['test -- npm test', 'record -- npm test', 'init --service'])
+  for (const step of steps) expect(optionsOf(step)).toBeDefined()
+  expect(stdout).toMatch(/Show help\n\nCheck a service:\n {2}test /)
   expect(stdout).not.toContain('Commands:')
 })
 
