@@ -27,20 +27,21 @@ const ENTRY_POINTS = /^(?:cli|checks\/index|runtime\/index|(?:apps|commands)\/[\
 
 /** Rewrites the compiled files in `dist`. */
 export async function bundle(dist) {
-  await bundleAgent(dist)
+  await bundleAgent(dist, 'suite/agent/agent.js', 'agent.cjs')
+  await bundleAgent(dist, 'commands/record/capture/agent.js', 'recorder.cjs')
   await mergeModules(dist)
   await mergeZod(dist)
 }
 
-/** `petrel test` loads its agent with --require, which on some supported versions of Node cannot load an ES module. */
-async function bundleAgent(dist) {
+/** `petrel test` and `petrel record` load their agents with --require, which on some supported versions of Node cannot load an ES module. */
+async function bundleAgent(dist, input, name) {
   await build({
-    input: join(dist, 'suite', 'agent', 'agent.js'),
-    // The agent only recognises stores. What their definitions load on demand runs in the hub.
+    input: join(dist, input),
+    // The agent only recognises stores. What their definitions load on demand runs in the hub, or in a thread of its own.
     plugins: [{ name: 'static imports only', resolveDynamicImport: () => false }],
     platform: 'node',
     tsconfig: false,
-    output: { file: join(dist, 'suite', 'agent', 'agent.cjs'), format: 'cjs', comments: false },
+    output: { file: join(dist, 'suite', 'agent', name), format: 'cjs', comments: false },
   })
 }
 

@@ -1,15 +1,21 @@
-/** Makes every Node process of a command load the agent. The files that this takes hold nothing secret. */
+/** Makes every Node process of a command load an agent: that of `petrel test` or that of `petrel record`. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, delimiter, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { AgentSettings } from './protocol.ts'
 
-export interface SuiteEnvironment {
-  readonly hubPath: string
+export interface AgentEnvironment<Settings> {
+  /** What the agent's `start` is given. */
+  readonly settings: Settings
   readonly variables: NodeJS.ProcessEnv
   remove(): void
 }
+
+export type SuiteEnvironment = AgentEnvironment<AgentSettings> & Pick<AgentSettings, 'hubPath'>
+
+/** Made by bundle.mjs. */
+const AGENT_FILES = { test: 'agent/agent.cjs', record: 'agent/recorder.cjs' }
 
 const IS_WINDOWS = process.platform === 'win32'
 /** The path of a Unix socket has at most 103 bytes on macOS, of which Petrel's own part takes 23. */
@@ -40,16 +46,26 @@ exec "$(PATH=$rest command -v node || echo ${shellLiteral(process.execPath)})" "
 }
 
 export function prepareEnvironment(allowsRemoteDatabase: boolean): SuiteEnvironment {
+  const environment = prepareAgent('test', (folder, preloadOption): AgentSettings => {
+    const hubPath = IS_WINDOWS ? `\\\\.\\pipe\\${basename(folder)}` : join(folder, 'hub')
+    return { hubPath, preloadOption, allowsRemoteDatabase }
+  })
+  return { ...environment, hubPath: environment.settings.hubPath }
+}
+
+/** `settingsOf` is given a temporary folder that only its owner can open. */
+export function prepareAgent<Settings>(
+  command: keyof typeof AGENT_FILES,
+  settingsOf: (folder: string, preloadOption: string) => Settings,
+): AgentEnvironment<Settings> {
   const parent = IS_WINDOWS || Buffer.byteLength(tmpdir()) <= MAX_TEMPORARY_PATH_BYTES ? tmpdir() : '/tmp'
-  // Only its owner can open the folder, and so the socket.
-  const folder = mkdtempSync(join(parent, 'petrel-test-'))
+  const folder = mkdtempSync(join(parent, `petrel-${command}-`))
   const [preload, shims] = [join(folder, 'preload.cjs'), join(folder, 'bin')]
-  const hubPath = IS_WINDOWS ? `\\\\.\\pipe\\${basename(folder)}` : join(folder, 'hub')
   // Unlike --import, --require leaves the loading of the entry file as it is, which tools such as ts-node depend on.
   const preloadOption = `--require ${JSON.stringify(preload)}`
   // The settings are in the file, because Turborepo passes on NODE_OPTIONS but few other variables.
-  const settings: AgentSettings = { hubPath, preloadOption, allowsRemoteDatabase }
-  const agent = fileURLToPath(new URL('agent/agent.cjs', import.meta.url))
+  const settings = settingsOf(folder, preloadOption)
+  const agent = fileURLToPath(new URL(AGENT_FILES[command], import.meta.url))
   writeFileSync(preload, `require(${JSON.stringify(agent)}).start(${JSON.stringify(settings)})\n`)
   mkdirSync(shims)
   writeFileSync(join(shims, 'node'), nodeShim(shims, preloadOption), { mode: 0o755 })
@@ -59,5 +75,5 @@ export function prepareEnvironment(allowsRemoteDatabase: boolean): SuiteEnvironm
     NODE_OPTIONS: `${preloadOption} ${process.env['NODE_OPTIONS'] ?? ''}`,
     ...(!IS_WINDOWS && { PATH: shims + delimiter + (process.env['PATH'] ?? '') }),
   }
-  return { hubPath, variables, remove: () => rmSync(folder, { recursive: true, force: true, maxRetries: 3 }) }
+  return { settings, variables, remove: () => rmSync(folder, { recursive: true, force: true, maxRetries: 3 }) }
 }

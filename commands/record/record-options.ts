@@ -9,6 +9,7 @@ export interface RecordOptions {
   readonly database?: readonly string[]
   readonly allowRemoteDatabase?: boolean
   readonly fixtures: boolean
+  readonly trpcPath?: string
 }
 
 export function addRecord(program: Command): Command {
@@ -30,5 +31,6 @@ export function addRecord(program: Command): Command {
       (url: string, earlier: readonly string[] = []) => [...earlier, url],
     )
     .option('--allow-remote-database', 'Also read a database that is not on a loopback address')
+    .option('--trpc-path <path>', 'Path at which the server has its tRPC router (default: detected)')
     .option('--no-fixtures', 'Do not read any database')
 }

@@ -1,7 +1,6 @@
 import { basename } from 'node:path'
 import { UsageError } from '../../explore/usage-error.ts'
 import { safe } from '../../reports/text/text.ts'
-import { plural } from '../../reports/text/words.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { warn } from '../../runner/terminal/output.ts'
 import { styleFor } from '../../runner/terminal/style-for.ts'
@@ -11,11 +10,13 @@ import { parseHar } from '../../services/journeys/import/har.ts'
 import { slugOf } from '../../services/journeys/import/identity.ts'
 import { groupBy, unique } from '../../services/operations/data/lists.ts'
 import { isLoopback, parseDatabaseUrl, STORES } from '../../servers/databases/stores.ts'
-import { type DatabaseAddress, hasFixtures, type Problem } from './capture/protocol.ts'
+import { type DatabaseAddress, hasFixtures } from './capture/protocol.ts'
+import { NO_DATABASE, NOTHING_RECORDED, omissionTexts, problemTexts, remoteText } from './gaps.ts'
 import { environmentFiles } from './project.ts'
 import type { RecordOptions } from './record-options.ts'
 import { captureCommand } from './run-command.ts'
 import { saveRecording } from './save.ts'
+import { withTrpcPath } from './trpc-path.ts'
 
 /** Later arguments vary, and may be secret. */
 const WORDS_IN_NAME = 3
@@ -54,33 +55,37 @@ export function databasesOf({ database, allowRemoteDatabase, fixtures }: RecordO
 
 async function recordProcesses(command: readonly string[], options: RecordOptions): Promise<number> {
   const files = environmentFiles('.')
-  const settings = {
+  const order = {
     databases: databasesOf(options),
     allowsRemote: options.allowRemoteDatabase === true,
     environments: files,
+    needsSchema: false,
   }
-  const { exitCode, streams, environments, problems } = await captureCommand(command, settings)
-  for (const message of unique(problems.map((problem) => problemText(problem, problems)))) say(message)
-  if (streams.flat().length === 0) {
-    say(
-      'no requests were recorded. They must reach an HTTP/1 server in a Node.js process that the command starts, which calls such as fastify.inject() bypass.',
-    )
+  return await captureCommand(command, order, async (capture) => {
+    const { exitCode, wasInterrupted, initialRows, problems } = capture
+    const { streams, omissions } = withTrpcPath(capture, options.trpcPath)
+    const exchanges = streams.flat()
+    for (const message of [...omissionTexts(omissions), ...problemTexts(problems)]) say(message)
+    if (exchanges.length === 0) {
+      say(NOTHING_RECORDED)
+      return exitCode === 0 ? ExitCode.unknown : exitCode
+    }
+    const hasDatabase = exchanges.some(({ rowsBefore }) => rowsBefore !== undefined)
+    if (options.fixtures && !hasDatabase && problems.every(({ kind }) => kind === 'mock')) say(NO_DATABASE)
+    const served = unique(exchanges.map(({ program }) => program)).map(({ variables }) => variables)
+    const environments = [...served, process.env, ...files]
+    const recording = { name: options.name ?? nameOf(command), streams, environments, initialRows }
+    // Ctrl+C is how the recording of a server ends. A suite that failed or was interrupted may not have reached all tests.
+    const isComplete = wasInterrupted ? !exchanges.some(({ isFromSuite }) => isFromSuite) : exitCode === 0
+    await saveRecording(recording, options, isComplete, say)
     return exitCode
-  }
-  if (
-    options.fixtures &&
-    problems.every(({ kind }) => kind === 'upgrade') &&
-    !streams.flat().some(({ fixtures }) => fixtures !== undefined)
-  )
-    say('no database was seen, so the journeys have no fixtures. If the tests insert rows, pass --database URL.')
+  })
+}
+
+function nameOf(command: readonly string[]): string {
   const words = command.slice(0, WORDS_IN_NAME).map((word) => basename(word))
   const firstOption = words.findIndex((word) => !/^\w[\w:.-]*$/.test(word))
-  const name =
-    options.name ?? (slugOf(words.slice(0, firstOption < 0 ? undefined : firstOption).join(' ')) || 'command')
-  const recording = { name, streams, environments: [...environments, process.env, ...files] }
-  // A run that failed or was interrupted may not have reached all tests.
-  await saveRecording(recording, options, exitCode === 0, say)
-  return exitCode
+  return slugOf(words.slice(0, firstOption < 0 ? undefined : firstOption).join(' ')) || 'command'
 }
 
 async function importHar(path: string, options: RecordOptions): Promise<number> {
@@ -107,23 +112,4 @@ async function importHar(path: string, options: RecordOptions): Promise<number> 
     say,
   )
   return ExitCode.pass
-}
-
-function remoteText(host: string): string {
-  return `the database at ${host} is not on a loopback address, so it is not read. To copy its rows into the journeys, pass --allow-remote-database.`
-}
-
-function problemText(problem: Problem, all: readonly Problem[]): string {
-  switch (problem.kind) {
-    case 'large body':
-      return `left out requests with a body of more than ${LIMITS.bodyBytes / 2 ** 20} MiB.`
-    case 'undecodable body':
-      return 'left out requests whose target or compression could not be read.'
-    case 'upgrade':
-      return `left out ${plural(all.filter(({ kind }) => kind === 'upgrade').length, 'WebSocket connection')}. To check what their messages write, send them in checkOperations.`
-    case 'remote database':
-      return remoteText(problem.host)
-    case 'unreadable database':
-      return `fixtures are missing, because the database ${problem.database} could not be read: ${problem.reason}. If it needs a password, pass --database URL.`
-  }
 }

@@ -18,6 +18,8 @@ export interface DatabaseAddress {
   /** The database in which the user is defined, for a server that has users for each. */
   readonly authSource?: string | undefined
   readonly usesTls?: boolean | undefined
+  /** The schema that a client has chosen for names without one. */
+  readonly schema?: string | undefined
 }
 
 export type ServerAddress = Pick<DatabaseAddress, 'host' | 'port'>
@@ -51,10 +53,28 @@ export interface FixtureFormat {
   load(query: StoreQuery, fixture: Fixture): Promise<void>
 }
 
+export interface ConnectOptions {
+  readonly isReadOnly?: boolean
+  /** Whole seconds. Default: `TIMEOUT_MS`. */
+  readonly lockTimeoutMs?: number
+}
+
 export interface StoreClient {
-  connect(address: DatabaseAddress, options?: { readonly isReadOnly: boolean }): Promise<Connection>
+  connect(address: DatabaseAddress, options?: ConnectOptions): Promise<Connection>
   open(address: DatabaseAddress): Promise<LiveDatabase>
   readonly fixtures?: FixtureFormat
+  /** For the `schema` of the check that `petrel record` writes: SQL, or the JSON of a list of commands. Only reads. */
+  dumpSchema?(address: DatabaseAddress, query: StoreQuery): Promise<string>
+}
+
+/** What `petrel record` reads from the traffic of a connection that has a login and a state of its own. */
+export interface SessionReader {
+  /** False for a client's write that belongs to its login or its goodbye. */
+  isStatement(bytes: Buffer): boolean
+  /** Undefined unless these bytes of the server tell. */
+  isInTransaction(bytes: Buffer): boolean | undefined
+  /** The schema that this write of a client chooses for names without one. */
+  schemaChosenBy?(bytes: Buffer): string | undefined
 }
 
 /** How `petrel init` recognises a server in a project. */
@@ -93,6 +113,7 @@ export interface StoreDefinition {
   readonly project: ProjectConventions
   /** Returns a reader if these bytes, which are among a client's first, are in this store's protocol. */
   recognise(bytes: Buffer): LoginReader | undefined
+  readonly session?: SessionReader
   /**
    * For `petrel test`: whether these bytes, which are the first from their side, begin this store's protocol. After a
    * `greeting` of the server, the client's answer decides.

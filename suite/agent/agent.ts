@@ -4,20 +4,15 @@
  */
 import { syncBuiltinESMExports } from 'node:module'
 import type { AgentSettings, HubMessage } from '../protocol.ts'
+import { captureRequests } from './capture.ts'
 import { openChannel, send } from './channel.ts'
 import { METHODS } from './checks.ts'
-import { preloadInChildren } from './children.ts'
 import { watchEmbeddedDatabases } from './embedded.ts'
-import { watchHono, watchRouteFile } from './entries/fetch-handlers.ts'
-import { watchHttp } from './entries/node-http.ts'
-import { release } from './entries/originals.ts'
-import { watchProcedure } from './entries/trpc.ts'
 import { raiseFences } from './fences.ts'
-import { editAsLoaded } from './loading/loaders.ts'
-import { beforeSinonCall, nextImplementation, watchNodeMocks } from './mocks/libraries.ts'
+import { HUB_OBSERVER, release } from './held-requests.ts'
 import { type AnyFunction, nextTick } from './native.ts'
 import { deliver, watchSockets } from './sockets.ts'
-import { origins, state } from './state.ts'
+import { state } from './state.ts'
 import { pausedMs, setPaused, watchTimers } from './timers.ts'
 
 let hasHubFinished = false
@@ -28,32 +23,12 @@ export function start(settings: AgentSettings): void {
   const receiveLater = (message: HubMessage): void => nextTick(receive, message)
   // Without its hub, a process has no database, and may be in the middle of a trial.
   openChannel(settings.hubPath, receiveLater, () => void (hasHubFinished || kill(process.pid, 'SIGKILL')))
-  editAsLoaded({
-    watchHono,
-    watchRouteFile,
-    watchProcedure,
-    nextImplementation,
-    beforeSinonCall,
-    keepOrigin,
-    pausedMs,
-    unknownVersion,
-  })
+  captureRequests(HUB_OBSERVER, settings.preloadOption, { pausedMs, unknownVersion })
   watchSockets(settings)
-  watchHttp()
   watchTimers()
-  watchNodeMocks()
-  preloadInChildren(settings.preloadOption)
   raiseFences()
   watchEmbeddedDatabases()
   syncBuiltinESMExports()
-}
-
-function keepOrigin(callback: unknown): unknown {
-  if (typeof callback !== 'function') return callback
-  const origin = origins.getStore()
-  return function (this: unknown, ...parameters: unknown[]): unknown {
-    return origins.run(origin, () => callback.apply(this, parameters))
-  }
 }
 
 function unknownVersion(subject: string): void {

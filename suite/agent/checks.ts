@@ -1,9 +1,9 @@
 /** What the agent does for the hub during a check. */
 import { secretValues } from '../../sim/process/secret-variables.ts'
 import type { AgentMethods } from '../protocol.ts'
-import { admitWaitingRequests, originalOf } from './entries/originals.ts'
 import { fenceForCheck } from './fences.ts'
 import { traceLines } from './frames.ts'
+import { admitWaitingRequests, originalOf } from './held-requests.ts'
 import { forgetTrialCalls, takeMockCalls } from './mocks/calls.ts'
 import { setImmediate } from './native.ts'
 import { endPretendedConnections, isConnecting } from './sockets.ts'

@@ -11,6 +11,8 @@ export interface Origin extends OriginId {
   /** True once the test has its response, or the trial has ended. */
   isOver: boolean
   pattern?: string | undefined
+  /** Is told of each call to a mock. The name may be empty. */
+  onMockCall?: ((mock: object, name: string) => void) | undefined
 }
 
 export const origins = new AsyncLocalStorage<Origin | undefined>()

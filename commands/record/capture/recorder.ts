@@ -1,120 +1,219 @@
-import type { IncomingMessage, Server, ServerResponse } from 'node:http'
-import type { DatabaseKind, Fixtures } from '../../../services/journeys/format/journey.ts'
-import { fixturesOf, FixtureSource, hasSameRows, type Snapshot } from './fixture-source.ts'
-import { KnownValues } from './looked-up.ts'
-import type { CaptureEvent, DatabaseAddress, Settings } from './protocol.ts'
-import {
-  type BodyCopy,
-  requestHeaders,
-  sentHeaders,
-  tapRequest,
-  tapResponse,
-} from '../../../suite/agent/entries/bodies.ts'
+/** Records the requests that the applications of one thread receive, with the rows before and after each. */
+import type { DatabaseAddress as StoreAddress } from '../../../servers/databases/definition.ts'
+import type { DatabaseKind } from '../../../services/journeys/format/journey.ts'
+import type { Answer, Entry, Observer, Original } from '../../../suite/agent/entries/originals.ts'
+import { ownFramesOf, stackHolder } from '../../../suite/agent/frames.ts'
+import { origins, state } from '../../../suite/agent/state.ts'
+import type { ConnectionListener, Transaction } from './connections.ts'
+import { FixtureSource, hasSameRows, idsOf, type Snapshot } from './fixture-source.ts'
+import { type CaptureEvent, hasFixtures, type Problem, type Settings, SUFFIXES, type UsedStore } from './protocol.ts'
+import { SharedFolder } from './shared-folder.ts'
+import { wireFormOf } from './wire-form.ts'
 
-/** A request that has no response yet. */
-interface Pending {
-  readonly response: ServerResponse
-  readonly application: unknown
+/** `service`: it was sent for another request, as to a fake provider. `outside`: not by a Node.js process of the command. */
+type Sender = 'suite' | 'service' | 'outside'
+
+interface OpenRequest {
+  readonly sequence: number
+  readonly startedMs: number
+  readonly fakedMs: number | undefined
+  readonly isFromSuite: boolean
   /** The rows that the previous request left, and those that this one found. Empty if requests overlap. */
-  readonly previous: Snapshot
+  previous: Snapshot
   readonly before: Snapshot
   readonly usedKinds: Set<DatabaseKind>
+  readonly transactions: Set<Transaction>
+  readonly mocks: Map<object, Problem>
 }
 
 /** Tests may replace the global clock later. */
 const { now } = Date
+/** A smaller difference from the real clock is that of a clock which a test has only stopped. */
+const MIN_FAKED_MS = 5000
+/** The packages that hold the native engine of Prisma 6 and earlier. */
+const PRISMA_ENGINE = /prisma|query_engine/
 
-/** Records the requests that the servers of one thread receive. */
-export class Recorder {
-  private readonly emit: (event: CaptureEvent) => void
+export class Recorder implements Observer, ConnectionListener {
+  private readonly folder: SharedFolder
   private readonly fixtures: FixtureSource
-  private readonly pending = new Set<Pending>()
-  private readonly known = new KnownValues()
+  private readonly requests = new WeakMap<object, OpenRequest>()
+  /** Those that have no response yet. A stream that has begun is not among them, as it may stay open for other tests. */
+  private readonly pending = new Set<OpenRequest>()
+  private readonly stores = new Map<string, UsedStore>()
+  /** The servers whose statements wait, because their rows are being read. */
+  private readonly heldStatements = new Map<DatabaseKind, { readonly port: number; readonly until: Promise<void> }>()
+  /** Set while rows are being read. No request starts meanwhile. */
+  private reading: Promise<void> | undefined
   private latest: Snapshot = new Map()
-  private sequence = 0
-  private environmentJson = ''
+  private count = 0
+  private programJson = ''
 
-  constructor(settings: Settings, emit: (event: CaptureEvent) => void) {
-    this.emit = emit
-    this.fixtures = new FixtureSource(settings, (problem) => emit({ type: 'problem', problem }))
+  constructor(settings: Settings) {
+    this.folder = new SharedFolder(settings.folder)
+    this.fixtures = new FixtureSource(settings, (event) => this.emit(event))
   }
 
-  /** A pool may first connect during a request. The rows are then read before its first query is sent. */
-  usedDatabase(address: DatabaseAddress): void {
+  isActive(): boolean {
+    return true
+  }
+
+  isServing(): boolean {
+    return this.pending.size > 0
+  }
+
+  upgraded(): void {
+    this.emit({ type: 'began' }, { type: 'omission', omission: 'upgrade' })
+  }
+
+  sentMail(text: string): void {
+    this.emit({ type: 'mail', sequence: this.count - 1, text })
+  }
+
+  /** The server may be in another process. */
+  beforeHttpRequest(clientPort: number, serverPort: number): void {
+    const sender: Sender = origins.getStore() === undefined ? 'suite' : 'service'
+    this.folder.write(senderFile(clientPort, serverPort), sender)
+  }
+
+  /** A pool may first connect during a request. The rows are then read before its first statement is sent. */
+  beforeStatement(address: StoreAddress, transaction: Transaction | undefined): Promise<void> | undefined {
+    const { kind, database, user, schema } = address
+    this.stores.set(kind, { kind, database, user, schema })
+    if (!hasFixtures(address)) return undefined
+    if (transaction !== undefined) this.requests.get(origins.getStore() ?? this)?.transactions.add(transaction)
+    const held = this.heldStatements.get(address.kind)
+    if (held?.port === address.port) return held.until
+    // A proxy in this thread passes on Petrel's own statements too, which must not wait for themselves.
+    if (held !== undefined || this.reading !== undefined) return undefined
     const isNew = this.fixtures.use(address)
     const [first] = this.pending
-    if (first === undefined || first.usedKinds.has(address.kind)) return
-    first.usedKinds.add(address.kind)
-    if (isNew) for (const [kind, dump] of this.fixtures.snapshot(address.kind)) first.before.set(kind, dump)
+    const lacksRows = isNew && first?.usedKinds.has(address.kind) === false
+    first?.usedKinds.add(address.kind)
+    const initial = this.fixtures.readInitialRows(address)
+    if (initial === undefined && !lacksRows) return undefined
+    const read = async (): Promise<void> => {
+      await initial
+      if (lacksRows) for (const [key, dump] of await this.fixtures.snapshot(address.kind)) first.before.set(key, dump)
+      this.heldStatements.delete(address.kind)
+    }
+    const until = read()
+    this.heldStatements.set(address.kind, { port: address.port, until })
+    return until
   }
 
-  began(request: IncomingMessage, response: ServerResponse, server: Server): void {
-    // A stream that has begun, such as server-sent events, may stay open while other tests run.
-    for (const other of this.pending) if (other.response.headersSent) this.pending.delete(other)
-    const [application] = server.listeners('request')
-    // A request to another application during one's own is the service calling a fake.
-    if ([...this.pending].some((other) => other.application !== application)) return
-
-    const startedMs = now()
-    const sequence = this.sequence++
-    const { method = 'GET', url: target = '/' } = request
-    const headers = requestHeaders(request)
-    const before: Snapshot = this.pending.size === 0 ? this.fixtures.snapshot() : new Map()
-    const entry: Pending = { response, application, previous: this.latest, before, usedKinds: new Set() }
-    this.pending.add(entry)
-    const received = tapRequest(request)
-    let changedRows = false
-    const finish = (sent: BodyCopy): void => {
-      const body = received.decoded(headers)
-      if (body === undefined || !target.startsWith('/')) {
-        this.emit({ type: 'problem', problem: { kind: received.isTooLarge ? 'large body' : 'undecodable body' } })
-        this.latest = new Map()
-        return
-      }
-      const responseHeaders = sentHeaders(response)
-      const responseText = sent.decoded(responseHeaders)?.toString() ?? ''
-      const fixtures = this.fixturesFor(entry, `${target} ${headers.join()} ${body.toString()}`)
-      this.known.add(`${responseHeaders.join()} ${responseText}`)
-      const { path } = (request as { route?: { path?: unknown } }).route ?? {}
-      const pattern = typeof path === 'string' ? path : undefined
-      const status = response.statusCode === 304 ? 200 : response.statusCode
-      const common = { sequence, startedMs, method, target, headers, status, responseHeaders, responseText }
-      this.noteEnvironment()
-      const bodyBase64 = body.toString('base64')
-      this.emit({ type: 'exchange', exchange: { ...common, pattern, fixtures, changedRows, bodyBase64 } })
+  began(original: Original): Promise<void> | undefined {
+    this.emit({ type: 'began' })
+    const sender = this.senderOf(original.entry)
+    if (sender === 'service') return void this.emit({ type: 'omission', omission: 'sent by the service' })
+    const [startedMs, testMs] = [now(), state.realm.Date.now()]
+    const request: OpenRequest = {
+      sequence: this.count++,
+      startedMs,
+      fakedMs: Math.abs(testMs - startedMs) < MIN_FAKED_MS ? undefined : testMs,
+      isFromSuite: sender === 'suite',
+      previous: new Map(),
+      before: new Map(),
+      usedKinds: new Set(),
+      transactions: new Set(),
+      mocks: new Map(),
     }
-    const sent = tapResponse(response, {
-      beforeEnd: () => {
-        this.pending.delete(entry)
-        if (this.pending.size > 0) return
-        this.latest = this.fixtures.snapshot()
-        const wasAlone = this.sequence === sequence + 1
-        changedRows = wasAlone && !hasSameRows(this.latest, before)
-      },
-      afterEnd: () => finish(sent),
-    })
-    // What an abandoned request has written becomes part of the next fixture.
-    response.once('close', () => {
-      if (this.pending.delete(entry)) this.latest = new Map()
+    original.onMockCall = (mock, name) => {
+      if (!request.mocks.has(mock))
+        request.mocks.set(mock, { kind: 'mock', name, caller: ownFramesOf(stackHolder())[0] })
+    }
+    this.requests.set(original, request)
+    this.pending.add(request)
+    // This may add a database.
+    this.embeddedDatabase()
+    if (this.pending.size > 1 || !this.fixtures.hasDatabases) return this.reading
+    return this.whileReading(async () => {
+      request.previous = this.latest
+      for (const [kind, dump] of await this.fixtures.snapshot()) request.before.set(kind, dump)
     })
   }
 
-  /** A new journey begins if the request depends on rows that a replay of the earlier requests would not give. */
-  private fixturesFor({ previous, before }: Pending, request: string): Fixtures | undefined {
-    const rowsJson = Array.from(before.values(), ({ fixtureJson }) => fixtureJson).join()
-    const isNew = !hasSameRows(previous, before) || this.known.lacksValueOf(request, rowsJson)
-    if (isNew) {
-      this.known.clear()
-      this.known.add(rowsJson)
-    }
-    this.known.add(request)
-    return isNew ? fixturesOf(before) : undefined
+  async answered(original: Original, answer: Answer): Promise<void> {
+    const request = this.requests.get(original)
+    if (request === undefined) return
+    this.pending.delete(request)
+    // What a request writes that is not recorded becomes part of the next fixture.
+    if (answer.obstacle?.kind !== 'stream') await this.finish(original, request, answer)
   }
 
-  /** The process may have loaded secrets that `petrel record` does not know. */
-  private noteEnvironment(): void {
-    const json = JSON.stringify(process.env)
-    if (json !== this.environmentJson) this.emit({ type: 'environment', variables: process.env })
-    this.environmentJson = json
+  streamEnded(original: Original, answer: Answer): void {
+    const request = this.requests.get(original)
+    if (request !== undefined) void this.finish(original, request, answer)
   }
+
+  private async finish(original: Original, request: OpenRequest, answer: Answer): Promise<void> {
+    const { sequence, startedMs, fakedMs, isFromSuite, before } = request
+    const problems = this.problemsOf(request)
+    const wasAlone = this.count === sequence + 1 && this.pending.size === 0
+    const form = await wireFormOf(original, answer)
+    if (typeof form === 'string') return this.emit({ type: 'omission', omission: form })
+    let after: Snapshot = new Map()
+    if (this.pending.size === 0 && this.fixtures.hasDatabases)
+      await this.whileReading(async () => void (this.latest = after = await this.fixtures.snapshot()))
+    const exchange = {
+      ...form,
+      sequence,
+      startedMs,
+      fakedMs,
+      isFromSuite,
+      isProcedure: original.entry.kind === 'procedure',
+      rowsBefore: idsOf(before),
+      hasNewRows: !hasSameRows(request.previous, before),
+      changedRows: wasAlone && before.size > 0 && after.size > 0 && !hasSameRows(after, before),
+    }
+    this.noteProgram()
+    this.emit({ type: 'exchange', exchange }, ...problems.map((problem) => ({ type: 'problem', problem }) as const))
+  }
+
+  private problemsOf({ mocks, transactions }: OpenRequest): Problem[] {
+    const packageName = this.embeddedDatabase()
+    return [
+      ...mocks.values(),
+      ...([...transactions].some(({ isOpen }) => isOpen) ? [{ kind: 'open transaction' } as const] : []),
+      ...(packageName === undefined ? [] : [{ kind: 'embedded database', packageName } as const]),
+    ]
+  }
+
+  /** Prisma's native engine talks to a server without Node's sockets, so that database is found by its variable. */
+  private embeddedDatabase(): string | undefined {
+    const packageName = state.obstacle?.kind === 'embedded database' ? state.obstacle.subject : undefined
+    const isPrisma = PRISMA_ENGINE.test(packageName ?? '')
+    return isPrisma && this.fixtures.useUrl(state.realm.process.env['DATABASE_URL']) ? undefined : packageName
+  }
+
+  private whileReading(read: () => Promise<void>): Promise<void> {
+    const reading: Promise<void> = Promise.resolve(this.reading)
+      .then(read)
+      .finally(() => {
+        if (this.reading === reading) this.reading = undefined
+      })
+    this.reading = reading
+    return reading
+  }
+
+  private senderOf(entry: Entry): Sender {
+    if (entry.kind !== 'socket' || entry.clientPort === undefined || entry.serverPort === undefined) return 'suite'
+    return (this.folder.read(senderFile(entry.clientPort, entry.serverPort)) as Sender | undefined) ?? 'outside'
+  }
+
+  /** The process may have loaded secrets that `petrel record` does not know. Jest gives each test file its own variables. */
+  private noteProgram(): void {
+    const variables = { ...state.realm.process.env }
+    const program = { variables, cwd: process.cwd(), command: process.argv.slice(1), stores: [...this.stores.values()] }
+    const json = JSON.stringify(program)
+    if (json !== this.programJson) this.emit({ type: 'program', program })
+    this.programJson = json
+  }
+
+  private emit(...events: readonly CaptureEvent[]): void {
+    this.folder.append(SUFFIXES.events, events)
+  }
+}
+
+function senderFile(clientPort: number, serverPort: number): string {
+  return `${clientPort}-${serverPort}.sender`
 }

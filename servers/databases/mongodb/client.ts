@@ -10,6 +10,7 @@ import {
 import { commandFor, EXACT, outcomeOf } from './codec.ts'
 import { mongodbFixtures } from './fixtures.ts'
 import { Knowledge } from './knowledge.ts'
+import { dumpSchema } from './schema-dump.ts'
 import { MongodbState } from './state.ts'
 import { MongodbSteps } from './steps.ts'
 
@@ -46,4 +47,4 @@ async function open(address: DatabaseAddress): Promise<LiveDatabase> {
   return { ...connection, steps: () => new MongodbSteps(knowledge), state, save: () => state().save() }
 }
 
-export const mongodbClient: StoreClient = { connect, open, fixtures: mongodbFixtures }
+export const mongodbClient: StoreClient = { connect, open, fixtures: mongodbFixtures, dumpSchema }

@@ -2,6 +2,7 @@ import { createConnection } from 'mysql2/promise'
 import type { StoreQuery } from '../../../services/script/service-provider.ts'
 import {
   type Connection,
+  type ConnectOptions,
   type DatabaseAddress,
   type LiveDatabase,
   prepared,
@@ -12,10 +13,12 @@ import { readSchema, readTables } from './catalog.ts'
 import { withParameters } from './codec.ts'
 import { mysqlFixtures } from './fixtures.ts'
 import { Knowledge } from './knowledge.ts'
+import { dumpSchema } from './schema-dump.ts'
 import { MysqlState } from './state.ts'
 import { MysqlSteps } from './steps.ts'
 
-async function connect(address: DatabaseAddress, { isReadOnly } = { isReadOnly: false }): Promise<Connection> {
+async function connect(address: DatabaseAddress, options: ConnectOptions = {}): Promise<Connection> {
+  const { isReadOnly = false, lockTimeoutMs = TIMEOUT_MS } = options
   const { host, port, database, user = 'root', password = '', usesTls } = address
   const client = await createConnection({
     ...(host.startsWith('/') ? { socketPath: host } : { host, port }),
@@ -40,7 +43,7 @@ async function connect(address: DatabaseAddress, { isReadOnly } = { isReadOnly: 
   await prepared(connection, async () => {
     await query(`SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED, READ ${isReadOnly ? 'ONLY' : 'WRITE'};
       SET NAMES utf8mb4, autocommit = 1, time_zone = '+00:00', sql_mode = REPLACE(@@sql_mode, 'NO_BACKSLASH_ESCAPES', ''),
-        lock_wait_timeout = ${TIMEOUT_MS / 1000}, innodb_lock_wait_timeout = ${TIMEOUT_MS / 1000}`)
+        lock_wait_timeout = ${lockTimeoutMs / 1000}, innodb_lock_wait_timeout = ${lockTimeoutMs / 1000}`)
     // MySQL, unlike MariaDB, caches the counters of tables for a day.
     const cacheSettings = await query<unknown[]>("SHOW VARIABLES LIKE 'information_schema_stats_expiry'")
     if (cacheSettings.length > 0) await query('SET information_schema_stats_expiry = 0')
@@ -75,4 +78,4 @@ async function open(address: DatabaseAddress): Promise<LiveDatabase> {
   }
 }
 
-export const mysqlClient: StoreClient = { connect, open, fixtures: mysqlFixtures }
+export const mysqlClient: StoreClient = { connect, open, fixtures: mysqlFixtures, dumpSchema }

@@ -1,4 +1,4 @@
-import type { LoginReader, StoreDefinition } from '../definition.ts'
+import type { LoginReader, SessionReader, StoreDefinition } from '../definition.ts'
 
 const LOGIN = { connectWithDatabase: 0x8, protocol41: 0x200, userOffset: 36, fillerOffset: 13, fillerBytes: 19 }
 
@@ -32,6 +32,20 @@ const opening: StoreDefinition['opening'] = (side, bytes) => {
   return capabilities & TLS ? 'encrypted' : capabilities & COMPRESSION ? undefined : 'plain'
 }
 
+/** The OK packet that answers BEGIN, COMMIT and ROLLBACK: the first of its reply, with no rows and no id. */
+const PLAIN_OK = Buffer.from([0, 1, 0, 0, 0])
+const STATUS_OFFSET = 7
+const IN_TRANSACTION = 1
+
+const session: SessionReader = {
+  // The packets of a login continue the numbering of the greeting.
+  isStatement: (bytes) => bytes[3] === 0,
+  isInTransaction: (bytes) =>
+    bytes.subarray(2, STATUS_OFFSET).equals(PLAIN_OK)
+      ? ((bytes[STATUS_OFFSET] ?? 0) & IN_TRANSACTION) !== 0
+      : undefined,
+}
+
 export const MYSQL: StoreDefinition = {
   kind: 'mysql',
   name: 'MySQL',
@@ -48,6 +62,7 @@ export const MYSQL: StoreDefinition = {
     sqlAccount: { user: 'root', database: 'test' },
   },
   recognise,
+  session,
   opening,
   hashesPassword: true,
   relay: async (server) => (await import('./relay/server.ts')).relayMysql(server),

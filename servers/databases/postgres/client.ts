@@ -4,6 +4,7 @@ import { UsageError } from '../../../sim/validation/usage-error.ts'
 import type { StoreQuery } from '../../../services/script/service-provider.ts'
 import {
   type Connection,
+  type ConnectOptions,
   type DatabaseAddress,
   type LiveDatabase,
   prepared,
@@ -14,6 +15,7 @@ import { catalogQuery, type CatalogRow, quoted, schemaOf } from './catalog.ts'
 import { parserOf } from './codec.ts'
 import { postgresFixtures } from './fixtures.ts'
 import { Knowledge } from './knowledge.ts'
+import { dumpSchema } from './schema-dump.ts'
 import { saveSequences } from './sequences.ts'
 import { ONE_DATABASE, PostgresState } from './state.ts'
 import { postgresSteps } from './steps.ts'
@@ -34,7 +36,8 @@ export function clientOptions({ host, port, database, user, password, usesTls }:
   }
 }
 
-async function connect(address: DatabaseAddress, { isReadOnly } = { isReadOnly: false }): Promise<Connection> {
+async function connect(address: DatabaseAddress, options: ConnectOptions = {}): Promise<Connection> {
+  const { isReadOnly = false, lockTimeoutMs = TIMEOUT_MS } = options
   // The next query reports a lost connection.
   const client = new pg.Client(clientOptions(address)).on('error', () => {})
   await client.connect()
@@ -49,7 +52,7 @@ async function connect(address: DatabaseAddress, { isReadOnly } = { isReadOnly: 
   const connection = { query, close: () => client.end() }
   await prepared(connection, () =>
     query(`SET default_transaction_read_only = ${isReadOnly}; SET default_transaction_isolation = 'read committed';
-      SET lock_timeout = ${TIMEOUT_MS}; SET statement_timeout = 0; SET jit = off; SET synchronous_commit = off;
+      SET lock_timeout = ${lockTimeoutMs}; SET statement_timeout = 0; SET jit = off; SET synchronous_commit = off;
       SET TimeZone = 'UTC'; SET DateStyle = 'ISO'; SET bytea_output = 'hex'; SET extra_float_digits = 1`),
   )
   return connection
@@ -94,4 +97,4 @@ async function open(address: DatabaseAddress): Promise<LiveDatabase> {
   }
 }
 
-export const postgresClient: StoreClient = { connect, open, fixtures: postgresFixtures }
+export const postgresClient: StoreClient = { connect, open, fixtures: postgresFixtures, dumpSchema }

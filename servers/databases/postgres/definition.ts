@@ -1,4 +1,4 @@
-import type { StoreDefinition } from '../definition.ts'
+import type { SessionReader, StoreDefinition } from '../definition.ts'
 
 const PROTOCOL_VERSION = 3
 const SSL_REQUEST = Buffer.from('0000000804d2162f', 'hex')
@@ -9,6 +9,26 @@ export function startupParameters(body: Uint8Array): ReadonlyMap<string, string>
     .toString()
     .matchAll(/([^\0]+)\0([^\0]*)\0/gy)
   return new Map(Array.from(pairs, ([, name, value]) => [name!.toLowerCase(), value!]))
+}
+
+/** The first bytes of a startup message, a password and Terminate. */
+const NOT_STATEMENTS = Buffer.from('\0pX')
+/** ReadyForQuery, without its last byte, which is `I` outside a transaction. */
+const READY = Buffer.from('Z\0\0\0\x05')
+/** As a parameter of the startup message, among its options, or in a statement. Takes the first schema. */
+const SEARCH_PATH =
+  /(?:\0search_path\0|-c ?search_path=|--search_path=|\bset (?:session )?(?:search_path ?(?:=|to )|schema ))\s*(?:['"]([^'",]+)|([\w$]+))/i
+
+const session: SessionReader = {
+  isStatement: (bytes) => !NOT_STATEMENTS.includes(bytes[0] ?? 0),
+  isInTransaction: (bytes) =>
+    bytes.subarray(-READY.length - 1, -1).equals(READY)
+      ? bytes.toString('latin1', bytes.length - 1) !== 'I'
+      : undefined,
+  schemaChosenBy: (bytes) => {
+    const [, quoted, plain] = SEARCH_PATH.exec(bytes.toString()) ?? []
+    return quoted ?? plain?.toLowerCase()
+  },
 }
 
 export const POSTGRES: StoreDefinition = {
@@ -35,6 +55,7 @@ export const POSTGRES: StoreDefinition = {
     if (user === undefined) return undefined
     return () => ({ kind: 'postgres', user, database: parameters.get('database') || user })
   },
+  session,
   opening: (side, bytes) => {
     if (side === 'server') return undefined
     if (bytes.equals(SSL_REQUEST)) return 'encrypted'

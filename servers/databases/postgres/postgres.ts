@@ -1,5 +1,3 @@
-import fs from 'node:fs'
-import { join } from 'node:path'
 import { aFlag, fits, mustPass, record } from '../../../sim/validation/checked.ts'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { DATABASE_OPTIONS, databaseOf, DEFAULT_MAX_STATEMENT_CPU_MS, rejectReservedSettings } from '../database.ts'
@@ -11,6 +9,7 @@ import { EXTERNAL_OPTIONS, externalServerOf } from '../external/external-server.
 import type { Database, DatabaseOptions, ExternalServerOptions, SetUpOptions } from '../types.ts'
 import { postgresCodec } from './codec.ts'
 import { POSTGRES } from './definition.ts'
+import { usualDirectories } from './directories.ts'
 import { externalDriver } from './external/driver.ts'
 import { postgresFixtures } from './fixtures.ts'
 import { postgresGateway } from './gateway.ts'
@@ -46,11 +45,7 @@ export const PRODUCT: Product = {
   external: { variable: POSTGRES.serverVariable!, example: 'postgres://postgres:PASSWORD@localhost:5432' },
   minVersion: 15,
   installCommands: packageCommands('postgresql', 'postgresql-server'),
-  usualDirectories: () => [
-    ...versionsIn('/usr/lib/postgresql', ''),
-    ...versionsIn('/usr', 'pgsql-'),
-    '/usr/local/pgsql/bin',
-  ],
+  usualDirectories,
 }
 
 const OPTIONS = record({
@@ -152,12 +147,4 @@ function withStandbys(driver: Driver, options: DatabaseOptions, standbyDrivers: 
     },
   }
   return primary
-}
-
-/** The newest first. */
-function versionsIn(parent: string, prefix: string): readonly string[] {
-  return (fs.existsSync(parent) ? fs.readdirSync(parent) : [])
-    .filter((name) => name.startsWith(prefix))
-    .sort((a, b) => Number(b.slice(prefix.length)) - Number(a.slice(prefix.length)))
-    .map((name) => join(parent, name, 'bin'))
 }

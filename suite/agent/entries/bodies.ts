@@ -1,7 +1,5 @@
 /** Copies the bodies of a request and its response, without consuming or delaying either. */
-import { EventEmitter } from 'node:events'
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { Server } from 'node:net'
 import { brotliDecompressSync, unzipSync } from 'node:zlib'
 import { LIMITS } from '../../../services/journeys/format/journey.ts'
 import type { HeaderList } from '../../../services/journeys/format/response-values.ts'
@@ -26,15 +24,18 @@ export class BodyCopy {
 
   /** Undefined if it is too large or cannot be decompressed. */
   decoded(headers: HeaderList): Buffer | undefined {
-    if (this.isTooLarge) return undefined
-    const bytes = Buffer.concat(this.chunks)
-    const encoding = headers.find(([name]) => name === 'content-encoding')?.[1] ?? 'identity'
-    if (encoding === 'identity') return bytes
-    try {
-      return (encoding === 'br' ? brotliDecompressSync : unzipSync)(bytes, { maxOutputLength: LIMITS.bodyBytes })
-    } catch {
-      return undefined
-    }
+    return this.isTooLarge ? undefined : decompressed(Buffer.concat(this.chunks), headers)
+  }
+}
+
+/** Undefined if the result is too large, or the bytes are not what the headers say. */
+export function decompressed(bytes: Buffer, headers: HeaderList): Buffer | undefined {
+  const encoding = headers.find(([name]) => name === 'content-encoding')?.[1] ?? 'identity'
+  if (encoding === 'identity') return bytes
+  try {
+    return (encoding === 'br' ? brotliDecompressSync : unzipSync)(bytes, { maxOutputLength: LIMITS.bodyBytes })
+  } catch {
+    return undefined
   }
 }
 
@@ -55,7 +56,11 @@ function copyCalls(object: object, name: string): BodyCopy {
   return copy
 }
 
-export function tapRequest(request: IncomingMessage): BodyCopy {
+export function tapRequest(request: IncomingMessage, onEnd: () => void): BodyCopy {
+  wrap(request, 'push', (call, chunk) => {
+    if (chunk === null) onEnd()
+    return call()
+  })
   return copyCalls(request, 'push')
 }
 
@@ -71,14 +76,6 @@ export function tapResponse(response: ServerResponse, hooks: Record<'beforeEnd' 
     return result
   })
   return copy
-}
-
-/** No diagnostics channel reports an upgrade, and a listener of our own would change how a server answers one. */
-export function tapUpgrades(onUpgrade: () => void): void {
-  Server.prototype.emit = function (this: Server, event: string, ...parameters: unknown[]): boolean {
-    if (event === 'upgrade') onUpgrade()
-    return EventEmitter.prototype.emit.call(this, event, ...parameters)
-  }
 }
 
 export function requestHeaders({ rawHeaders }: IncomingMessage): HeaderList {

@@ -2,7 +2,7 @@
 import { fromBase64, type HttpResponse, toBase64 } from '../../protocol.ts'
 import { type AnyFunction, type Arguments, clearTimeout, intercept, isThenable, setTimeout } from '../native.ts'
 import { origins, state } from '../state.ts'
-import { isNewRequest, Original } from './originals.ts'
+import { isNewRequest, Original, type RouteContext } from './originals.ts'
 
 interface Hono {
   readonly router: { match(method: string, path: string): [[[unknown, { method: string; path: string }]][]] }
@@ -14,6 +14,7 @@ interface HandlerCall {
   readonly pattern: string | undefined
   /** A test may call a route handler without one, or with an object that only resembles one. */
   readonly request: Request | undefined
+  readonly context?: RouteContext
   readonly handle: (request: Request | undefined) => unknown
 }
 
@@ -44,7 +45,8 @@ export function watchRouteFile(exports: Record<string, unknown>, pattern: string
     const value = new Proxy(exports[method] as AnyFunction, {
       apply: (handler, self, [request, ...rest]: Arguments) => {
         const handle = (one: Request | undefined): unknown => handler.call(self, one, ...rest)
-        return isNewRequest() ? capture({ app: state.realm, method, pattern, request, handle }) : handle(request)
+        if (!isNewRequest()) return handle(request)
+        return capture({ app: state.realm, method, pattern, request, context: rest[0] ?? {}, handle })
       },
     })
     descriptors[method] = { value, enumerable: true, configurable: true, writable: true }
@@ -52,12 +54,13 @@ export function watchRouteFile(exports: Record<string, unknown>, pattern: string
   return Object.defineProperties(isChangeable ? exports : {}, descriptors)
 }
 
-function capture({ app, method, pattern, request, handle }: HandlerCall): unknown {
+function capture({ app, method, pattern, request, context, handle }: HandlerCall): unknown {
   const isReal = typeof request?.clone === 'function'
   const url = new URL(isReal ? request.url : 'http://localhost')
   const head = { method, path: url.pathname + url.search, headers: isReal ? [...request.headers] : [] }
   const requestBody = isReal ? bodyOf(request) : ''
-  const original = new Original(app, async ({ request: { path, headers, body } }) => {
+  const entry = { kind: 'handler', host: url.host, isImitation: !isReal && request !== undefined, context } as const
+  const original = new Original(app, entry, async ({ request: { path, headers, body } }) => {
     const init = {
       method: request?.method ?? method,
       headers: headers.map((field) => [...field]),

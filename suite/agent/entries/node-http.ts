@@ -4,12 +4,11 @@ import http from 'node:http'
 import https from 'node:https'
 import type { Socket } from 'node:net'
 import { type HttpResponse, toBase64 } from '../../protocol.ts'
-import { isConnected, send } from '../channel.ts'
 import { type AnyFunction, bytesOf, clearTimeout, intercept, setImmediate, setTimeout } from '../native.ts'
 import { origins } from '../state.ts'
 import { requestHeaders, sentHeaders, tapRequest, tapResponse } from './bodies.ts'
 import { privateServers, repeaterFor } from './in-memory-http.ts'
-import { isNewRequest, Original } from './originals.ts'
+import { type Answer, type Entry, isNewRequest, observer, Original } from './originals.ts'
 
 /** What Express adds to a request. */
 type Request = http.IncomingMessage & { readonly baseUrl?: string; readonly route?: { readonly path: unknown } }
@@ -30,20 +29,30 @@ interface FastifyRequest {
 /** Starts to keep a response from the test. `onBytes` is told when the application sends some. Returns the release. */
 type Hold = (onBytes: () => void) => () => void
 
+interface Arrival {
+  readonly app: object
+  readonly entry: Entry
+  readonly listener: http.RequestListener
+  readonly request: Request
+  readonly response: http.ServerResponse
+  readonly hold: Hold
+}
+
 /** A response that has begun and not ended for this long is a stream, which the test may be waiting for. */
 const STREAM_MS = 250
 
 export function watchHttp(): void {
   for (const { prototype } of [http.Server, https.Server])
     intercept(prototype, 'emit', (proceed, [event, request, response], server) => {
-      if (event === 'upgrade') send({ type: 'upgrade', path: request.url })
-      if (event !== 'request' || privateServers.has(server) || !isConnected()) return proceed()
+      if (event === 'upgrade') observer.upgraded(request.url)
+      if (event !== 'request' || privateServers.has(server) || !observer.isActive()) return proceed()
       const listener: http.RequestListener = (...pair) => void proceed([event, ...pair])
       // supertest makes a server for each request, around the same application.
       const app = server.listeners('request')[0] ?? server
-      return capture(app, listener, request, response, (onBytes) => holdBytes(request.socket, onBytes)).start(() =>
-        proceed(),
-      )
+      const { socket } = request as Request
+      const entry = { kind: 'socket', clientPort: socket.remotePort, serverPort: socket.localPort } as const
+      const hold: Hold = (onBytes) => holdBytes(socket, onBytes)
+      return capture({ app, entry, listener, request, response, hold }).start(() => proceed())
     })
   subscribe('fastify.initialization', (message) => watchFastify((message as { fastify: Fastify }).fastify))
 }
@@ -57,55 +66,63 @@ function watchFastify(fastify: Fastify): void {
       done()
     }
     if (!('_lightMyRequest' in response && isNewRequest())) return proceed()
-    void capture(fastify, fastify.routing, request, response, () => holdEnd(response)).start(proceed)
+    const hold: Hold = () => holdEnd(response)
+    const entry = { kind: 'inject' } as const
+    void capture({ app: fastify, entry, listener: fastify.routing, request, response, hold }).start(proceed)
   })
 }
 
-function capture(
-  app: object,
-  listener: http.RequestListener,
-  request: Request,
-  response: http.ServerResponse,
-  hold: Hold,
-): Original {
-  const original = new Original(app, repeaterFor(listener, request.socket))
+function capture({ app, entry, listener, request, response, hold }: Arrival): Original {
+  const original = new Original(app, entry, repeaterFor(listener, request.socket))
   const head = { method: request.method!, path: request.url!, headers: requestHeaders(request) }
   const clientPort = request.socket.remotePort
-  const requestBody = tapRequest(request)
   let streamTimer: NodeJS.Timeout | undefined
   let isReported = false
-  const release = hold(() => (streamTimer ??= setTimeout(() => report(false), STREAM_MS)))
+  let hasEnded = false
+  const requestBody = tapRequest(request, () => hasEnded && setImmediate(reportUnlessDone))
+  const release = hold(() => (streamTimer ??= setTimeout(reportUnlessDone, STREAM_MS)))
 
-  const report = (isWhole: boolean): void => {
-    clearTimeout(streamTimer)
-    if (isReported) return
-    isReported = true
+  const answer = (): Answer => {
     const headers = sentHeaders(response)
-    const answer: HttpResponse = {
+    const sent: HttpResponse = {
       status: response.statusCode,
       headers,
       body: toBase64(responseBody.decoded(headers) ?? ''),
     }
     const body = requestBody.decoded([])
-    const kind = body === undefined ? 'large body' : isWhole ? undefined : 'stream'
-    const facts = { request: { ...head, body: toBase64(body ?? '') }, response: answer, clientPort }
-    void original.answered({ ...facts, obstacle: kind && { kind } }).then(() => origins.run(undefined, release))
+    const kind = body === undefined ? 'large body' : hasEnded ? undefined : 'stream'
+    return { request: { ...head, body: toBase64(body ?? '') }, response: sent, clientPort, obstacle: kind && { kind } }
+  }
+  function reportUnlessDone(): void {
+    clearTimeout(streamTimer)
+    if (isReported) return
+    isReported = true
+    void original.answered(answer()).then(() => origins.run(undefined, release))
   }
   const responseBody = tapResponse(response, {
-    beforeEnd: () => void (original.pattern ??= expressPatternOf(request, head.path)),
-    // A handler that answers at once has not been given the body yet.
-    afterEnd: () => void setImmediate(report, true),
+    beforeEnd: () => {
+      if (original.pattern !== undefined || typeof request.route?.path !== 'string') return
+      original.routerPattern = request.route.path
+      original.pattern = withRouterPrefix(request.route.path, head.path)
+    },
+    afterEnd: () => {
+      hasEnded = true
+      if (isReported) return observer.streamEnded?.(original, answer())
+      // A handler that answers at once has not been given the body yet. The timer ends the wait for the rest of it.
+      streamTimer ??= setTimeout(reportUnlessDone, STREAM_MS)
+      setImmediate(() => (entry.kind === 'inject' || request.complete) && reportUnlessDone())
+    },
   })
-  response.once('close', () => setImmediate(report, false))
+  // A response closes as soon as it has been written, unless its client has left before.
+  response.once('close', () => hasEnded || setImmediate(reportUnlessDone))
   // The parser emits the body outside the context of the listener.
   intercept(request, 'emit', (proceed) => original.run(() => proceed()))
   return original
 }
 
 /** An error handler has left the router, so `baseUrl` may be gone. The start of the path has it too. */
-function expressPatternOf({ route }: Request, path: string): string | undefined {
-  if (typeof route?.path !== 'string') return undefined
-  const [own, all] = [route.path, path.split('?')[0]!].map((text) => text.split('/').filter(Boolean))
+function withRouterPrefix(pattern: string, path: string): string {
+  const [own, all] = [pattern, path.split('?')[0]!].map((text) => text.split('/').filter(Boolean))
   return `/${[...all!.slice(0, Math.max(0, all!.length - own!.length)), ...own!].join('/')}`
 }
 

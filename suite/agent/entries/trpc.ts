@@ -2,7 +2,7 @@
 import { STATUS_CODES } from 'node:http'
 import { fromBase64, type HttpResponse, toBase64 } from '../../protocol.ts'
 import { state } from '../state.ts'
-import { isNewRequest, Original } from './originals.ts'
+import { isNewRequest, Original, type Transformer } from './originals.ts'
 
 /** Version 10 has `rawInput`, and version 11 `getRawInput`. */
 interface ProcedureCall {
@@ -24,6 +24,13 @@ const STATUSES = new Map([
   ['PARSE_ERROR', 400],
 ])
 
+/** That of the router for which a caller was last made. A procedure does not know its own. */
+let transformer: Transformer | undefined
+
+export function watchRouter(router: { readonly _def?: { readonly _config?: { transformer?: Transformer } } }): void {
+  transformer = router._def?._config?.transformer
+}
+
 /** Returns undefined if the procedure should run as it is. */
 export function watchProcedure(procedure: Procedure, call: ProcedureCall | undefined): Promise<unknown> | undefined {
   const isRequest = call?.type === 'mutation' || call?.type === 'query'
@@ -31,8 +38,9 @@ export function watchProcedure(procedure: Procedure, call: ProcedureCall | undef
 }
 
 async function capture(procedure: Procedure, call: ProcedureCall): Promise<unknown> {
-  const body = jsonOf((await call.getRawInput?.()) ?? call.rawInput)
-  const original = new Original(state.realm, ({ request }) => {
+  const input = (await call.getRawInput?.()) ?? call.rawInput
+  const body = jsonOf(input)
+  const original = new Original(state.realm, { kind: 'procedure', input, transformer }, ({ request }) => {
     // The original input may have dates and other values that JSON loses.
     if (request.body === body) return responseOf(procedure(call))
     const rawInput: unknown = JSON.parse(fromBase64(request.body).toString())

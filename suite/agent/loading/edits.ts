@@ -68,6 +68,11 @@ const EDITS: readonly Edit[] = [
     ],
     requiredIf: 'function createProcedureCaller',
   },
+  {
+    name: '@trpc/server',
+    file: /^@trpc\/server\/dist\//,
+    changes: [[/function createCaller(?:Inner)?\((router)\) \{/, `$& ${HOOKS}?.watchRouter($1);`]],
+  },
   { name: 'pg', file: /^pg-pool\/index\.js$/, changes: [[/\bconnect ?\((cb)\) \{/, KEEP_ORIGIN]] },
   {
     name: 'mysql2',

@@ -15,9 +15,10 @@ const ANONYMOUS = new Set(['', 'jest.fn()', 'vi.fn()', 'spy', 'stub', 'fake'])
 
 const used = new Map<object, UsedMock>()
 
-export function noteOriginalCall(mock: object, implementation: AnyFunction | undefined): void {
+export function noteOriginalCall(mock: object, name: string, implementation: AnyFunction | undefined): void {
   const origin = origins.getStore()
   if (origin === undefined || origin.isOver) return
+  origin.onMockCall?.(mock, ANONYMOUS.has(name) ? '' : name)
   if (!origin.implementations.has(mock)) origin.implementations.set(mock, [])
   origin.implementations.get(mock)!.push(implementation)
 }

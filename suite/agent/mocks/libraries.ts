@@ -26,7 +26,7 @@ const TINYSPY = Symbol.for('tinyspy:spy')
 /** Takes the place of `queue.shift()` in jest and vitest, which have just recorded a call. */
 export function nextImplementation(queue: AnyFunction[], mock: JestMock): AnyFunction | undefined {
   if (!isInTrial()) {
-    noteOriginalCall(mock, queue[0] ?? mock.getMockImplementation())
+    noteOriginalCall(mock, mock.getMockName(), queue[0] ?? mock.getMockImplementation())
     return queue.shift()
   }
   return noteTrialCall(mock, mock.getMockName(), () => {
@@ -41,7 +41,7 @@ export function nextImplementation(queue: AnyFunction[], mock: JestMock): AnyFun
 
 /** sinon keeps all its records in properties of the fake. */
 export function beforeSinonCall(fake: SinonFake): void {
-  if (!isInTrial()) return
+  if (!isInTrial()) return noteOriginalCall(fake, fake.displayName ?? '', undefined)
   noteTrialCall(fake, fake.displayName ?? '', () => {
     const saved = [fake, ...(fake.fakes ?? [])].flatMap((owner) =>
       Object.entries(Object.getOwnPropertyDescriptors(owner))
@@ -84,7 +84,7 @@ function shielded(mock: NodeMock, first: AnyFunction, name: string): NodeMock {
     apply: (_mock, self, parameters: Arguments) => {
       if (isInTrial()) return (noteTrialCall(mock, name, () => () => {}) ?? usual).apply(self, parameters)
       const call = mock.mock.callCount()
-      noteOriginalCall(mock, byCall.get(call) ?? usual)
+      noteOriginalCall(mock, name, byCall.get(call) ?? usual)
       byCall.delete(call)
       return Reflect.apply(mock, self, parameters)
     },

@@ -1,0 +1,40 @@
+/** The part of the agent that `petrel test` and `petrel record` share: it catches requests, however they are sent. */
+import { preloadInChildren } from './children.ts'
+import { watchHono, watchRouteFile } from './entries/fetch-handlers.ts'
+import { watchHttp } from './entries/node-http.ts'
+import { type Observer, setObserver } from './entries/originals.ts'
+import { watchProcedure, watchRouter } from './entries/trpc.ts'
+import { editAsLoaded } from './loading/loaders.ts'
+import { beforeSinonCall, nextImplementation, watchNodeMocks } from './mocks/libraries.ts'
+import { origins } from './state.ts'
+
+/** What edited packages call, and the two commands answer differently. */
+export interface CommandHooks {
+  pausedMs(): number
+  unknownVersion(packageName: string): void
+}
+
+export function captureRequests(observer: Observer, preloadOption: string, hooks: CommandHooks): void {
+  setObserver(observer)
+  editAsLoaded({
+    watchHono,
+    watchRouteFile,
+    watchProcedure,
+    watchRouter,
+    nextImplementation,
+    beforeSinonCall,
+    keepOrigin,
+    ...hooks,
+  })
+  watchHttp()
+  watchNodeMocks()
+  preloadInChildren(preloadOption)
+}
+
+function keepOrigin(callback: unknown): unknown {
+  if (typeof callback !== 'function') return callback
+  const origin = origins.getStore()
+  return function (this: unknown, ...parameters: unknown[]): unknown {
+    return origins.run(origin, () => callback.apply(this, parameters))
+  }
+}
