@@ -22,6 +22,8 @@ export interface BrokenJourney {
   /** The status or the error, and the beginning of the body. Undefined if the request could not be sent. */
   readonly response: string | undefined
   readonly cause: MismatchCause
+  /** The columns of its fixture that have stand-ins, which may be the cause too. */
+  readonly maskedColumns?: readonly string[] | undefined
 }
 
 /** Why a route that may write was not checked. */

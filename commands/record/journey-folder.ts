@@ -1,9 +1,11 @@
 /** Writes a recording's journeys, and leaves the files alone whose journeys are the same as before. */
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { UsageError } from '../../explore/usage-error.ts'
 import { type Journey, LIMITS } from '../../services/journeys/format/journey.ts'
-import { parseJourney, readLimitedFile } from '../../services/journeys/format/read.ts'
+import { decodedText, readLimitedFile } from '../../services/journeys/format/limited-file.ts'
+import { parseJourney } from '../../services/journeys/format/read.ts'
+import { shareTables, TABLE_FILE, TableReader, TABLES_FOLDER } from '../../services/journeys/format/shared-tables.ts'
 import { journeyText } from '../../services/journeys/format/write.ts'
 import { fileStemOf, identityOf } from '../../services/journeys/import/identity.ts'
 
@@ -26,14 +28,18 @@ export function saveJourneys(
 ): Saved {
   mkdirSync(folder, { recursive: true })
   const existing = readdirSync(folder).filter((name) => name.endsWith('.json'))
-  const earlier = new Map(existing.flatMap((name) => identityIfOwn(folder, name, recording)))
+  const earlier = identitiesOf(folder, existing, recording)
+  const { stored, files } = shareTables(journeys)
+  if (files.size > 0) mkdirSync(join(folder, TABLES_FOLDER), { recursive: true })
+  for (const [path, text] of files) writeFileSync(join(folder, path), text)
+  const tables = new TableReader()
   const rejected: string[] = []
   const fresh = new Map<string, { stem: string; text: string }>()
-  for (const journey of journeys) {
-    const [stem, text] = [fileStemOf(journey), journeyText(journey)]
+  for (const [index, journey] of journeys.entries()) {
+    const [stem, text] = [fileStemOf(journey), journeyText(stored[index]!)]
     try {
       if (Buffer.byteLength(text) > LIMITS.fileBytes) throw new UsageError('too-large', `${stem} is too large.`)
-      const identity = identityOf(parseJourney(text, stem))
+      const identity = identityOf(parseJourney(text, join(folder, stem), tables))
       if (!fresh.has(identity)) fresh.set(identity, { stem, text })
     } catch (error) {
       if (!(error instanceof UsageError)) throw error
@@ -54,6 +60,7 @@ export function saveJourneys(
   }
   const removed = isComplete ? outdated.filter((name) => !taken.has(name)) : []
   for (const name of removed) rmSync(join(folder, name))
+  removeUnusedTables(folder)
   const unchanged = fresh.size - changed.length
   return {
     written: changed.length,
@@ -64,13 +71,36 @@ export function saveJourneys(
   }
 }
 
-/** A file that is no valid journey of this recording belongs to the user. */
-function identityIfOwn(folder: string, name: string, recording: string): (readonly [name: string, identity: string])[] {
-  try {
-    const journey = parseJourney(readLimitedFile(join(folder, name), LIMITS.fileBytes), name)
-    return journey.recording === recording ? [[name, identityOf(journey)]] : []
-  } catch (error) {
-    if (error instanceof UsageError) return []
-    throw error
+/** By the names of the files. One that is no valid journey of this recording belongs to the user. */
+function identitiesOf(folder: string, names: readonly string[], recording: string): Map<string, string> {
+  const tables = new TableReader()
+  const identities = new Map<string, string>()
+  for (const name of names) {
+    const path = join(folder, name)
+    let text = ''
+    try {
+      text = readLimitedFile(path, LIMITS.fileBytes)
+      const journey = parseJourney(text, path, tables)
+      if (journey.recording === recording) identities.set(name, identityOf(journey))
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error
+      // It has lost its rows, so it equals no other journey and is replaced.
+      if (error.code === 'missing-rows' && JSON.parse(text).recording === recording) identities.set(name, name)
+    }
   }
+  return identities
+}
+
+/** Keeps each file of rows that any journey mentions, even one of another recording or one that has a mistake. */
+function removeUnusedTables(folder: string): void {
+  const tablesFolder = join(folder, TABLES_FOLDER)
+  if (!existsSync(tablesFolder)) return
+  let unused = readdirSync(tablesFolder).filter((name) => TABLE_FILE.test(name))
+  for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
+    if (!name.endsWith('.json') || unused.length === 0) continue
+    const text = decodedText(readFileSync(join(folder, name)))
+    unused = unused.filter((file) => !text.includes(file))
+  }
+  for (const name of unused) rmSync(join(tablesFolder, name))
+  if (unused.length > 0 && readdirSync(tablesFolder).length === 0) rmdirSync(tablesFolder)
 }

@@ -1,10 +1,12 @@
-/** What the recorded project itself can contribute: its variables and its libraries for hashing passwords. */
+/** What the recorded project itself can contribute: its variables, its source and its libraries for hashing passwords. */
+import { spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { join } from 'node:path'
+import { join, relative, resolve as resolvePath } from 'node:path'
 import { parse } from 'dotenv'
-import type { PasswordHasher } from '../../services/journeys/import/password-hashes.ts'
-import type { Variables } from '../../services/journeys/import/secret-table.ts'
+import type { PasswordHasher } from '../../services/journeys/import/secrets/password-hashes.ts'
+import type { CommittedSource } from '../../services/journeys/import/secrets/secret.ts'
+import type { Variables } from '../../sim/process/secret-variables.ts'
 
 interface Bcrypt {
   compareSync(password: string, hash: string): boolean
@@ -64,4 +66,65 @@ export function passwordHashers(folder: string): PasswordHasher[] {
     },
   ]
   return hashers.filter((hasher) => hasher !== undefined)
+}
+
+/** Bounds the time that it takes to try each of them on a signature. */
+const MAX_KEYS = 2000
+const MAX_OUTPUT_BYTES = 256 * 2 ** 20
+/** The time that git needs grows with the number of values, and any that is not looked up is replaced. */
+const MAX_VALUES = 1000
+/** The exit code of git for anything worse than finding nothing. */
+const FATAL = 128
+const STRING = /(["'`])([^\s"'`][^"'`\n]{2,199})\1/g
+
+/**
+ * Reads the last commit of the repository that `folder` is in. Without one, nothing counts as committed. Neither do the
+ * journeys in `output` and HAR files, which would vouch for their own credentials.
+ */
+export function committedSource(folder: string, output: string): CommittedSource {
+  const excluded = [':(top,exclude,icase)*.har', ':(top,exclude)*/node_modules/*']
+  const journeys = relative(folder, resolvePath(folder, output))
+  const grep = (options: readonly string[], files: readonly string[], input = ''): string[] => {
+    const run = (more: readonly string[]) =>
+      spawnSync(
+        'git',
+        [
+          'grep',
+          '-I',
+          '-h',
+          '--no-color',
+          '--no-line-number',
+          '--no-column',
+          ...options,
+          'HEAD',
+          '--',
+          ...files,
+          ...excluded,
+          ...more,
+        ],
+        {
+          cwd: folder,
+          input,
+          encoding: 'utf8',
+          maxBuffer: MAX_OUTPUT_BYTES,
+        },
+      )
+    const first = run([`:(exclude,literal)${journeys || '.'}`])
+    // Git refuses to exclude a folder that is outside the repository.
+    const { status, stdout } = first.status === FATAL && journeys.startsWith('..') ? run([]) : first
+    return status === 0 ? stdout.split(/\r?\n/) : []
+  }
+  return {
+    having(values) {
+      const lines = values.filter((value) => !/[\r\n\0]/.test(value)).slice(0, MAX_VALUES)
+      // They are passed on standard input, because other users can see the arguments of a process.
+      return new Set(lines.length === 0 ? [] : grep(['-o', '-w', '-F', '-f', '-'], [':/'], lines.join('\n')))
+    },
+    keys() {
+      const lines = grep(['-i', '-E', '-e', 'secret|key|sign|hmac'], [':(top,glob)**/*.*[jt]s'])
+      const likeliestFirst = [...lines.filter((line) => /secret/i.test(line)), ...lines]
+      const strings = likeliestFirst.flatMap((line) => Array.from(line.matchAll(STRING), ([, , text]) => text!))
+      return [...new Set(strings)].slice(0, MAX_KEYS)
+    },
+  }
 }

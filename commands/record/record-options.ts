@@ -10,6 +10,12 @@ export interface RecordOptions {
   readonly allowRemoteDatabase?: boolean
   readonly fixtures: boolean
   readonly trpcPath?: string
+  readonly keep?: readonly string[]
+  readonly mask?: readonly string[]
+}
+
+function collect(value: string, earlier: readonly string[] = []): string[] {
+  return [...earlier, value]
 }
 
 export function addRecord(program: Command): Command {
@@ -28,9 +34,19 @@ export function addRecord(program: Command): Command {
     .option(
       '--database <url>',
       'Database to read fixtures from, once for each kind (default: those that the command connects to)',
-      (url: string, earlier: readonly string[] = []) => [...earlier, url],
+      collect,
     )
     .option('--allow-remote-database', 'Also read a database that is not on a loopback address')
     .option('--trpc-path <path>', 'Path at which the server has its tRPC router (default: detected)')
     .option('--no-fixtures', 'Do not read any database')
+    .option(
+      '--keep <field>',
+      'Field, column or variable whose values stay in the files, e.g. users.api_key (repeatable)',
+      collect,
+    )
+    .option(
+      '--mask <field>',
+      'Field, column or variable whose values are replaced, e.g. body.email (repeatable)',
+      collect,
+    )
 }

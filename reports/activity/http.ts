@@ -3,7 +3,8 @@ import { concat, type Decoded, integerOf } from '../../sim/protocols/decoder.ts'
 import { headerOf, type HttpHeaders, type HttpMessage } from '../../sim/protocols/http.ts'
 import { plural } from '../text/words.ts'
 import { type Exchange, MAX_PAYLOAD_BYTES, type Part, payloadOf, payloadText, spanOf } from './exchange.ts'
-import { FENCING_TOKEN, isSecretName, type Secrets } from './secrets.ts'
+import { isSecretName } from '../../sim/secrets/policy.ts'
+import { FENCING_TOKEN, type Secrets } from './secrets.ts'
 
 const CONTROL_FRAMES: Readonly<Record<number, string>> = { 8: ' close', 9: ' ping', 10: ' pong' }
 /** The four bytes that a sender removes (RFC 7692), and an empty final block. */

@@ -3,7 +3,8 @@ import { bytesToHex } from '@noble/hashes/utils.js'
 import type { Decoded } from '../../sim/protocols/decoder.ts'
 import type { RedisMessage, RedisValue } from '../../sim/protocols/redis.ts'
 import { type Exchange, type Part, payloadText, spanOf } from './exchange.ts'
-import { isSecretName, type Secrets } from './secrets.ts'
+import { isSecretName } from '../../sim/secrets/policy.ts'
+import type { Secrets } from './secrets.ts'
 
 const ROUTINE = new Set(['AUTH', 'CLIENT', 'COMMAND', 'HELLO', 'INFO', 'PING', 'QUIT', 'SCRIPT', 'SELECT'])
 const MAX_ITEMS = 200

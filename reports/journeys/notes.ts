@@ -26,10 +26,14 @@ export function brokenJourneyNotes({ broken }: JourneysResult): string[] {
 }
 
 function brokenText(broken: BrokenJourney): string {
-  const { journey, position, route, recordedStatus, recordedRedirect, response, cause } = broken
+  const { journey, position, route, recordedStatus, recordedRedirect, response, cause, maskedColumns } = broken
   const recorded = `${recordedStatus}${recordedRedirect === undefined ? '' : ` ${recordedRedirect}`}`
   const outcome = response === undefined ? 'was not sent' : `got "${response}" instead of ${recorded}`
-  return `${journey} does not replay: request ${position}, ${route}, ${outcome}. ${causeText(cause)}`
+  const masked =
+    maskedColumns === undefined || response === undefined
+      ? ''
+      : ` Its fixture has stand-ins in ${maskedColumns.join(', ')}. If the service needs the real values, record with --keep.`
+  return `${journey} does not replay: request ${position}, ${route}, ${outcome}. ${causeText(cause)}${masked}`
 }
 
 function causeText(cause: MismatchCause): string {

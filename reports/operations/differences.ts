@@ -1,6 +1,7 @@
 /** Shows how the data of a trial differs from that of a serial run. */
 import type { Difference, OperationFinding } from '../../checks/operation-results.ts'
-import { FENCING_TOKEN, isSecretName, Secrets } from '../activity/secrets.ts'
+import { isSecretName } from '../../sim/secrets/policy.ts'
+import { FENCING_TOKEN, Secrets } from '../activity/secrets.ts'
 import { durationText } from './words.ts'
 
 type ShownDifference = OperationFinding['differences'][number]

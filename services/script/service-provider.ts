@@ -69,8 +69,10 @@ export type StoredRow = Readonly<Record<string, unknown>>
 /** All rows of a database. A table that is not listed is empty. */
 export interface Fixture {
   readonly tables: Readonly<Record<string, readonly StoredRow[]>>
-  /** The last value of each PostgreSQL sequence that has been used. */
+  /** The last value of each sequence of PostgreSQL or MariaDB that has been used. */
   readonly sequences?: Readonly<Record<string, number>> | undefined
+  /** The materialized views of PostgreSQL that had been filled. They are refreshed once the rows are there. */
+  readonly views?: readonly string[] | undefined
   /** By table and column, for the columns that do not accept any text. Only a dump has it. */
   readonly columnTypes?: Readonly<Record<string, Readonly<Record<string, ColumnType>>>> | undefined
   /** The tables whose rows a dump could not read, or only in part, because of row security. */

@@ -1,6 +1,6 @@
 import { asciiCase } from '../protocols/decoder.ts'
 
-type Variables = Readonly<Record<string, string | undefined>>
+export type Variables = Readonly<Record<string, string | undefined>>
 
 const SECRET_WORD =
   /(?:secrets?|pass(?:word|wd|phrase)|tokens?|credentials?|authorization|(?:api|access|secret|private|signing|encryption|master)_?key|(?:db|pg)pass)(?:_|\d*$)|(?:^|_)(?:keys?|pass|pw|salt|pepper|jwt|auth|dsn|cookie)(?:_?\d+|_base(?:64)?|_hex|_pem)?$|_pwd$/

@@ -9,7 +9,6 @@ import type { Message } from '../../services/journeys/format/journey.ts'
 import { responseValues } from '../../services/journeys/format/response-values.ts'
 import { type Draft, draftOf } from '../../services/journeys/import/exchange.ts'
 import { JourneyBuilder } from '../../services/journeys/import/journey-builder.ts'
-import { SecretTable } from '../../services/journeys/import/secret-table.ts'
 import { Lineage } from '../../services/journeys/rivals/instances.ts'
 import { headerOf } from '../../sim/protocols/http.ts'
 import type { ObservedRequest } from '../hub/requests.ts'
@@ -29,7 +28,7 @@ const JOURNEY = 'test'
 export async function instanceGoals(test: readonly ObservedRequest[]): Promise<Goal[]> {
   const drafts = await Promise.all(test.map(draftFrom))
   // The journey never leaves memory, so nothing in it is replaced.
-  const journey = new JourneyBuilder(new SecretTable([], []), drafts).build(JOURNEY)
+  const journey = new JourneyBuilder(drafts).build(JOURNEY)
   const catalogue = new Catalogue([{ name: JOURNEY, path: JOURNEY, journey }])
   const builder = new RequestBuilder(catalogue, JOURNEY, (_journey, name) => name)
   for (const [index, { values }] of drafts.entries()) builder.responses.set(index, values)
@@ -104,7 +103,7 @@ function draftFrom({ captured: { request, response, pattern }, answeredAtMs }: O
 
 function sendableOf(original: ObservedRequest, message: Message): Sendable {
   const host = headerOf(original.captured.request.headers, 'host') ?? 'localhost'
-  const { target: path, headers, body = '' } = encodeMessage(`http://${host}`, message)
+  const { target: path, headers, body = '' } = encodeMessage({ baseUrl: `http://${host}`, nowMs: Date.now() }, message)
   const request = { method: message.method, path, headers: Object.entries({ host, ...headers }), body: toBase64(body) }
   return { ...asSent(original), request }
 }

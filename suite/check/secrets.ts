@@ -1,5 +1,5 @@
 /** Collects the credentials that a report could quote, so that it can mask them wherever they appear. */
-import { isSecretName } from '../../reports/activity/secrets.ts'
+import { isSecretName } from '../../sim/secrets/policy.ts'
 import { forEachLeaf } from '../../services/operations/data/values.ts'
 import { bodyOf, type ObservedRequest } from '../hub/requests.ts'
 

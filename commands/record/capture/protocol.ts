@@ -3,9 +3,8 @@ import type { StoreKind } from '../../../checks/finding-cause.ts'
 import type { DatabaseAddress as StoreAddress } from '../../../servers/databases/definition.ts'
 import { DATABASE_KINDS, type DatabaseKind } from '../../../services/journeys/format/journey.ts'
 import type { Exchange } from '../../../services/journeys/import/exchange.ts'
+import type { Variables } from '../../../sim/process/secret-variables.ts'
 import type { Frame } from '../../../suite/protocol.ts'
-
-export type Variables = Readonly<Record<string, string | undefined>>
 
 /** The address of a database whose rows journeys can hold. */
 export type DatabaseAddress = StoreAddress & { readonly kind: DatabaseKind }

@@ -1,5 +1,5 @@
 /** Aims a request of another test at the user and the rows of a request that works in this state. */
-import { isSecretName } from '../../../reports/activity/secrets.ts'
+import { isSecretName } from '../../../sim/secrets/policy.ts'
 import type { JourneyRequest, Message } from '../format/journey.ts'
 import { type Leaf, type LeafMapper, leavesOf, mapMessage, type Place } from '../format/leaves.ts'
 import { defaultRouteOf, PARAMETER } from '../format/routes.ts'

@@ -69,6 +69,15 @@ export class Catalogue {
     return entry
   }
 
+  /** The paths of the references that other requests have to this one. */
+  pathsTakenFrom(id: RequestId): string[] {
+    const { as } = this.entry(id).request
+    const takers = this.entriesOf(id.journey).filter(({ needs }) => needs.includes(id.index))
+    return takers
+      .flatMap(({ request }) => referencesOf(request))
+      .flatMap(({ source, path }) => (source === as ? path : []))
+  }
+
   /** Forms report failure with a redirect too, so only a target that a test has seen means success. */
   isRecordedTarget(route: string, target: string): boolean {
     const redirects = this.entries.filter(

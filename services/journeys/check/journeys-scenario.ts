@@ -8,7 +8,7 @@ import { Place } from '../../../programs/modules/place.ts'
 import { describeCheck } from '../../../reports/operations/check-text.ts'
 import { violationOf } from '../../../reports/operations/finding.ts'
 import { EPOCH_MS } from '../../../sim/node/clock.ts'
-import { aText, type Fields, fits, listOf, mustPass, oneOf } from '../../../sim/validation/checked.ts'
+import { aFunction, aText, type Fields, fits, listOf, mustPass, oneOf } from '../../../sim/validation/checked.ts'
 import { withAccepted } from '../../operations/baseline.ts'
 import { unique } from '../../operations/data/lists.ts'
 import { checkResultOf } from '../../operations/explain/route-results.ts'
@@ -23,6 +23,7 @@ import { scriptScenario } from '../../script/script-scenario.ts'
 import type { Simulation } from '../../script/types.ts'
 import { isObject } from '../format/leaves.ts'
 import { readJourneys } from '../format/read.ts'
+import { TableReader } from '../format/shared-tables.ts'
 import { Catalogue } from './catalogue.ts'
 import { Explorer } from './explore.ts'
 import { unreachedRoutes } from './openapi.ts'
@@ -45,6 +46,7 @@ export const JOURNEYS_FIELDS: Readonly<Record<'required' | 'optional', Fields>> 
       'an object of strings',
       (value) => isObject(value) && Object.values(value).every((secret) => typeof secret === 'string'),
     ),
+    signRequest: aFunction,
     retryable: listOf(aText),
     exclude: listOf(aText),
     openapi: aText,
@@ -58,7 +60,8 @@ function locate(path: string, testFile: string): string {
 
 /** Relative paths start at `testFile`, or else at the root of its project. */
 export function journeysScenario(name: string, setup: JourneysSetup<unknown>, testFile: string): Scenario {
-  const files = readJourneys(locate(setup.journeys, testFile))
+  const tables = new TableReader()
+  const files = readJourneys(locate(setup.journeys, testFile), tables)
   const catalogue = new Catalogue(files, setup.exclude)
   const secretNames = files.flatMap(({ journey }) => Object.keys(journey.secrets ?? {}))
   const variables = Object.fromEntries(secretNames.map((secret) => [secret, process.env[secret]]))
@@ -89,7 +92,7 @@ export function journeysScenario(name: string, setup: JourneysSetup<unknown>, te
   const scenario: Scenario = {
     ...base,
     about: `A check of the journeys in ${setup.journeys}`,
-    sourceFiles: [...base.sourceFiles!, ...files.map(({ path }) => path)],
+    sourceFiles: [...base.sourceFiles!, ...files.map(({ path }) => path), ...tables.paths],
     search: {
       start: search,
       describe: describeCheck,

@@ -4,7 +4,7 @@ import type * as yaml from 'yaml'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { LIMITS } from '../format/journey.ts'
 import { isObject, percentDecoded } from '../format/leaves.ts'
-import { readLimitedFile } from '../format/read.ts'
+import { readLimitedFile } from '../format/limited-file.ts'
 import { defaultRouteOf, matchesRoute, PARAMETER } from '../format/routes.ts'
 import type { Catalogue } from './catalogue.ts'
 

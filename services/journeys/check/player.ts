@@ -1,6 +1,7 @@
 /** Plays one journey in one world. */
 import { messageOf } from '../../../programs/client-errors.ts'
 import { processOf } from '../../../programs/machine.ts'
+import type { Variables } from '../../../sim/process/secret-variables.ts'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { HANG_MS } from '../../operations/data/trial.ts'
 import { within } from '../../operations/simulated/call.ts'
@@ -10,11 +11,11 @@ import type { StoreQuery } from '../../script/service-provider.ts'
 import type { Replica } from '../../script/services.ts'
 import type { Simulation } from '../../script/types.ts'
 import { DATABASE_KINDS, type Message } from '../format/journey.ts'
-import { type Leaf, mapFixtures } from '../format/leaves.ts'
+import { type Leaf, mapFixtures, mapLeaves } from '../format/leaves.ts'
+import { MAIL_PATH, mailValues } from '../format/mail-values.ts'
 import { filling } from '../format/references.ts'
 import { hasGraphqlErrors, responseValues } from '../format/response-values.ts'
 import { graphqlOperationOf, redirectOf } from '../format/routes.ts'
-import type { Variables } from '../import/secret-table.ts'
 import type { Catalogue, Choice } from './catalogue.ts'
 import { RequestBuilder } from './request-builder.ts'
 import { SecretValues, Unresolved } from './secrets.ts'
@@ -41,6 +42,8 @@ export interface Answer {
 
 /** Lets a service finish what it does right after a response. */
 const AFTER_REQUEST_MS = 200
+/** A job that sends mail polls its queue more often than this. */
+const MAX_MAIL_DELAY_MS = 10_000
 /** Lets a service connect, and create its indexes or tables, before its data is replaced. */
 export const WARM_UP_MS = 2000
 
@@ -80,6 +83,7 @@ export class Player {
   private readonly run: ScriptRun
   private readonly name: string
   private readonly baseUrl: string
+  private readonly replica: Replica
   private readonly builder: RequestBuilder
 
   constructor(subject: Subject, run: ScriptRun, journey: string) {
@@ -89,6 +93,7 @@ export class Player {
     this.run = run
     this.name = journey
     this.baseUrl = url
+    this.replica = replica
     this.secrets = new SecretValues(subject.setup.secrets ?? {}, serviceVariables, subject.variables)
     this.builder = new RequestBuilder(subject.catalogue, journey, (owner, name, resolve) => {
       const given = this.secrets.given(name)
@@ -117,7 +122,14 @@ export class Player {
   }
 
   send(message: Message): Promise<Response> {
-    return send(this.baseUrl, message)
+    const { catalogue, setup } = this.subject
+    const headers = mapLeaves(
+      catalogue.journey(this.name).headers,
+      'header',
+      filling(this.builder.resolverFor(this.name)),
+    )
+    const nowMs = this.replica.node.clock.wallMs(this.run.world.nowUs)
+    return send({ baseUrl: this.baseUrl, headers, nowMs }, message, setup.signRequest)
   }
 
   /** Sends a message, and waits for the work that follows its response. */
@@ -148,10 +160,39 @@ export class Player {
     return answer ?? failed('no response')
   }
 
+  /** If a later request takes a value from a mail, this waits for the mail, as a user would. */
+  private async callAndReadMail(message: Message, index: number): Promise<Answer> {
+    const paths = this.subject.catalogue
+      .pathsTakenFrom({ journey: this.name, index })
+      .filter((path) => path.startsWith(MAIL_PATH))
+    if (paths.length === 0) return await this.call(message)
+    const { run } = this
+    const earlier = run.traffic.mails().length
+    const answer = await this.call(message)
+    const read = (): Promise<Map<string, string>> =>
+      mailValues(
+        run.traffic
+          .mails()
+          .slice(earlier)
+          .map(({ content }) => content),
+      )
+    let mailed = await read()
+    run.extendTimeLimit(MAX_MAIL_DELAY_MS)
+    for (
+      let waitedMs = 0;
+      answer.isOk && waitedMs < MAX_MAIL_DELAY_MS && !paths.every((path) => mailed.has(path));
+      waitedMs += AFTER_REQUEST_MS
+    ) {
+      await run.sleep(AFTER_REQUEST_MS)
+      mailed = await read()
+    }
+    return { ...answer, values: new Map([...answer.values, ...mailed]) }
+  }
+
   /** Sends a request of this journey, and keeps its response for later ones. Throws `Unresolved`. */
   async play(index: number): Promise<Answer> {
     const id = { journey: this.name, index }
-    const answer = await this.call(this.messageOf(id))
+    const answer = await this.callAndReadMail(this.messageOf(id), index)
     this.builder.responses.set(index, answer.values)
     return answer
   }
@@ -169,9 +210,9 @@ export class Player {
   }
 
   async repeatAll(indexes: readonly number[] = []): Promise<void> {
-    await this.builder.repeatAll(indexes, (message) => {
+    await this.builder.repeatAll(indexes, (message, index) => {
       this.run.extendTimeLimit(HANG_MS)
-      return this.call(message)
+      return this.callAndReadMail(message, index)
     })
   }
 

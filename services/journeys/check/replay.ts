@@ -81,7 +81,8 @@ async function replayOne(
   let broken: BrokenJourney | undefined
   const breakAt = ({ index, route, request }: Entry, cause: MismatchCause, response?: string): void => {
     const { status: recordedStatus, redirect: recordedRedirect } = request
-    broken ??= { journey, position: index + 1, route, recordedStatus, recordedRedirect, response, cause }
+    const { maskedColumns } = subject.catalogue.journey(journey)
+    broken ??= { journey, position: index + 1, route, recordedStatus, recordedRedirect, response, cause, maskedColumns }
   }
   run.extendTimeLimit((entries.length + 1) * HANG_MS)
   try {
@@ -147,9 +148,14 @@ export function tablesOf({ access }: Activity): Pick<Observation, 'writtenTables
 
 function standInsOf({ catalogue }: Subject, player: Player, { journey, request }: Entry): string[] {
   const { secrets = {} } = catalogue.journey(journey)
-  const names = referencesOf(request).flatMap(({ source, path }) => (source === SECRET ? path : []))
+  const names = referencesOf({ ...request, signature: undefined }).flatMap(({ source, path }) =>
+    source === SECRET ? path : [],
+  )
   return unique(names).filter(
-    (name) => secrets[name]!.standIn !== undefined && player.secrets.given(name) === undefined,
+    (name) =>
+      secrets[name]!.standIn !== undefined &&
+      secrets[name]!.jwt === undefined &&
+      player.secrets.given(name) === undefined,
   )
 }
 

@@ -1,11 +1,11 @@
 /** Gives the secrets of journeys their values in one run. */
 import { EPOCH_MS } from '../../../sim/node/clock.ts'
+import type { Variables } from '../../../sim/process/secret-variables.ts'
 import type { Journey, TokenRecipe } from '../format/journey.ts'
 import { signJwt } from '../format/jwt.ts'
 import { mapLeaves, mapValues } from '../format/leaves.ts'
 import { filling, type Resolver } from '../format/references.ts'
-import { UNKNOWN_SIGNING_KEY } from '../import/journey-builder.ts'
-import type { Variables } from '../import/secret-table.ts'
+import { UNKNOWN_SIGNING_KEY } from '../import/secrets/find-secrets.ts'
 
 /** A request cannot be built, because a secret or a value of an earlier response is missing. */
 export class Unresolved extends Error {
@@ -44,9 +44,15 @@ export class SecretValues {
   /** `resolve` gives the values of the references in a token's claims. */
   valueOf(journey: Journey, name: string, resolve: Resolver): string {
     const { standIn, jwt } = journey.secrets![name]!
-    const value = this.given(name) ?? standIn ?? (jwt && this.sign(journey, jwt, resolve)) ?? this.derived(name)
+    // Without its key, a token that the tests made is sent as it was recorded.
+    const isSigned = jwt !== undefined && (standIn === undefined || this.hasKey(jwt.key))
+    const value = this.given(name) ?? (isSigned ? this.sign(journey, jwt, resolve) : standIn) ?? this.derived(name)
     if (value === undefined) throw new Unresolved({ kind: 'missing secret', name })
     return value
+  }
+
+  private hasKey(name: string): boolean {
+    return (this.given(name) ?? this.derived(name)) !== undefined
   }
 
   /** If the recording did not see the key of its tokens, the replay shows whether the service's only JWT secret is it. */
@@ -56,13 +62,13 @@ export class SecretValues {
     return keys.length === 1 ? this.serviceVariables[keys[0]!] : undefined
   }
 
-  private sign(journey: Journey, { header, claims, key }: TokenRecipe, resolve: Resolver): string {
+  private sign(journey: Journey, { header, claims, key, keyEncoding }: TokenRecipe, resolve: Resolver): string {
     const startSeconds = Math.floor(startMsOf(journey) / 1000)
     const dated = mapValues(mapLeaves(claims, 'json', filling(resolve)), (value, claim) => {
       const isRelative = typeof value === 'number' && Math.abs(value) < MAX_RELATIVE_SECONDS
       if (!isRelative || !TIME_CLAIMS.has(claim)) return value
       return startSeconds + value + (value > 0 && claim !== 'iat' ? YEAR_SECONDS : 0)
     })
-    return signJwt(header, dated, this.valueOf(journey, key, resolve))
+    return signJwt(header, dated, this.valueOf(journey, key, resolve), keyEncoding)
   }
 }

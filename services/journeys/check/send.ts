@@ -1,13 +1,27 @@
-import type { FormFields, Message, Part } from '../format/journey.ts'
+import { FIXED_HEADERS } from '../../../programs/builtins/http/fetch/exchange.ts'
+import type { Message, Part } from '../format/journey.ts'
+import { encodedFields } from '../format/leaves.ts'
+import { signatureHeaders } from '../format/signature.ts'
+import type { RequestSigner } from './types.ts'
+
+type Headers = Readonly<Record<string, string>>
+
+/** Where and how the requests of a journey are sent. */
+export interface Destination {
+  readonly baseUrl: string
+  /** Those of the journey. */
+  readonly headers?: Headers | undefined
+  /** The time of the service's clock. */
+  readonly nowMs: number
+}
+
+export interface EncodedMessage {
+  readonly target: string
+  readonly headers: Headers
+  readonly body: string | Buffer | undefined
+}
 
 const BOUNDARY = 'petrel-journey-boundary'
-
-function encoded(fields: FormFields): string {
-  const pairs = Object.entries(fields).flatMap(([name, values]) =>
-    [values].flat().map((value): [string, string] => [name, value]),
-  )
-  return String(new URLSearchParams(pairs))
-}
 
 function multipartBody(parts: readonly Part[]): Buffer {
   const quoted = (text: string): string => `"${text.replaceAll(/["\r\n]/g, encodeURIComponent)}"`
@@ -25,7 +39,7 @@ function multipartBody(parts: readonly Part[]): Buffer {
 
 function bodyOf({ json, form, multipart, text, base64 }: Message): { body?: string | Buffer; type?: string } {
   if (json !== undefined) return { body: JSON.stringify(json), type: 'application/json' }
-  if (form !== undefined) return { body: encoded(form), type: 'application/x-www-form-urlencoded' }
+  if (form !== undefined) return { body: encodedFields(form), type: 'application/x-www-form-urlencoded' }
   if (multipart !== undefined)
     return { body: multipartBody(multipart), type: `multipart/form-data; boundary=${BOUNDARY}` }
   if (base64 !== undefined) return { body: Buffer.from(base64, 'base64') }
@@ -33,32 +47,53 @@ function bodyOf({ json, form, multipart, text, base64 }: Message): { body?: stri
   return text === undefined ? {} : { body: Buffer.from(text) }
 }
 
-/** An `Origin` or a `Referer` that is only a path means the service itself. */
-function headerFor(baseUrl: string, [given, value]: readonly [string, string]): [string, string] {
-  const name = given.toLowerCase()
-  if (!value.startsWith('/') || (name !== 'origin' && name !== 'referer')) return [name, value]
-  return [name, new URL(baseUrl).origin + (name === 'origin' ? '' : value)]
+/** An `Origin` or a `Referer` that is only a path means the host to which the request is addressed. */
+function withOwnOrigin(headers: Headers, baseUrl: string): Headers {
+  const { host, origin, referer } = headers
+  const own = host === undefined ? new URL(baseUrl).origin : `http://${host}`
+  return {
+    ...headers,
+    ...(origin?.startsWith('/') === true && { origin: own }),
+    ...(referer?.startsWith('/') === true && { referer: own + referer }),
+  }
 }
 
-export function encodeMessage(
-  baseUrl: string,
-  message: Message,
-): { target: string; headers: Record<string, string>; body: string | Buffer | undefined } {
-  const { method, path, query, cookies, basicAuth } = message
+function inLowerCase(headers: Headers = {}): Headers {
+  return Object.fromEntries(Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]))
+}
+
+/** The references of the message have been filled in. */
+export function encodeMessage(destination: Destination, message: Message): EncodedMessage {
+  const { method, path, query, cookies, basicAuth, signature } = message
   const { body, type } = method === 'GET' || method === 'HEAD' ? {} : bodyOf(message)
   const cookie = Object.entries(cookies ?? {}).map(([name, value]) => `${name}=${value}`)
   const credentials = basicAuth && Buffer.from(`${basicAuth.user}:${basicAuth.password}`).toString('base64')
-  const headers = {
-    ...(type !== undefined && { 'content-type': type }),
-    ...(cookie.length > 0 && { cookie: cookie.join('; ') }),
-    ...(credentials !== undefined && { authorization: `Basic ${credentials}` }),
-    ...Object.fromEntries(Object.entries(message.headers ?? {}).map((header) => headerFor(baseUrl, header))),
+  const headers = withOwnOrigin(
+    {
+      ...(type !== undefined && { 'content-type': type }),
+      ...(cookie.length > 0 && { cookie: cookie.join('; ') }),
+      ...(credentials !== undefined && { authorization: `Basic ${credentials}` }),
+      ...inLowerCase(destination.headers),
+      ...inLowerCase(message.headers),
+    },
+    destination.baseUrl,
+  )
+  const signed =
+    signature && signatureHeaders(signature, { headers, body: Buffer.from(body ?? ''), timeMs: destination.nowMs })
+  return {
+    target: query === undefined ? path : `${path}?${encodedFields(query)}`,
+    headers: { ...headers, ...inLowerCase(signed) },
+    body,
   }
-  return { target: query === undefined ? path : `${path}?${encoded(query)}`, headers, body }
 }
 
-/** Sends a message whose references have been filled in. Redirects are requests of their own in a journey. */
-export function send(baseUrl: string, message: Message): Promise<Response> {
-  const { target, headers, body = null } = encodeMessage(baseUrl, message)
-  return fetch(baseUrl + target, { method: message.method, headers, body, redirect: 'manual' })
+/** Redirects are requests of their own in a journey. */
+export async function send(destination: Destination, message: Message, sign?: RequestSigner): Promise<Response> {
+  const { method } = message
+  const { target, headers: own, body = null } = encodeMessage(destination, message)
+  const added =
+    sign && (await sign({ method, path: target, headers: own, body: Buffer.from(body ?? ''), now: destination.nowMs }))
+  const { host, 'sec-fetch-mode': mode, ...headers } = { ...own, ...inLowerCase(added) }
+  const options = { method, headers, body, redirect: 'manual' as const, [FIXED_HEADERS]: { host, mode } }
+  return await fetch(destination.baseUrl + target, options)
 }

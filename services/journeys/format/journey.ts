@@ -1,12 +1,15 @@
 /** The contents of a journey file. docs/reference/journey-files.md describes them for users. */
 import { type Fixture, MAX_FIXTURE_ROWS } from '../../script/service-provider.ts'
 
-export const JOURNEY_VERSION = 1
+/** Format 2 added shared tables, common headers, signatures, and references in the names of fields. */
+export const JOURNEY_VERSION = 2
 
 const MIB = 1024 * 1024
 
 export const LIMITS = {
   fileBytes: 32 * MIB,
+  /** Of the rows of one table that journeys share. */
+  tableFileBytes: 128 * MIB,
   harBytes: 256 * MIB,
   bodyBytes: MIB,
   requestsPerJourney: 10_000,
@@ -37,6 +40,27 @@ export interface Part {
   readonly base64?: string | undefined
 }
 
+export const SIGNATURE_ALGORITHMS = ['sha1', 'sha256', 'sha512'] as const
+export const SIGNATURE_ENCODINGS = ['hex', 'base64', 'base64url'] as const
+export const KEY_ENCODINGS = ['base64', 'hex'] as const
+/** How to turn the text of a key into bytes. Default: UTF-8. */
+export type KeyEncoding = (typeof KEY_ENCODINGS)[number]
+
+/** An HMAC that is computed each time the request is sent, as that of a webhook must be. */
+export interface Signature {
+  /** A reference to a secret. */
+  readonly key: string
+  readonly keyEncoding?: KeyEncoding | undefined
+  readonly algorithm: (typeof SIGNATURE_ALGORITHMS)[number]
+  readonly encoding: (typeof SIGNATURE_ENCODINGS)[number]
+  /** What is signed, such as `<seconds>.<body>`. It can also have `<milliseconds>` and `<header:NAME>`. */
+  readonly content: string
+  /** The headers that have `<signature>` or the time. */
+  readonly headers: Readonly<Record<string, string>>
+  /** How far the signed time lies in the past, if a test chose one that is not the present. */
+  readonly ageSeconds?: number | undefined
+}
+
 /** What a client sends. It has at most one kind of body. In a journey, its strings may contain references. */
 export interface Message {
   readonly method: string
@@ -51,6 +75,7 @@ export interface Message {
   readonly multipart?: readonly Part[] | undefined
   readonly text?: string | undefined
   readonly base64?: string | undefined
+  readonly signature?: Signature | undefined
 }
 
 export interface JourneyRequest extends Message {
@@ -73,11 +98,12 @@ export interface TokenRecipe {
   readonly claims: Row
   /** The name of the secret that signs it. */
   readonly key: string
+  readonly keyEncoding?: KeyEncoding | undefined
 }
 
 /** Without either field, the value must come from the environment. */
 export interface SecretDeclaration {
-  /** The value to use unless the environment has one. */
+  /** The value to use unless the environment has one, or the key with which to sign `jwt`. */
   readonly standIn?: string | undefined
   readonly jwt?: TokenRecipe | undefined
 }
@@ -89,6 +115,10 @@ export interface Journey {
   /** An ISO time, at which the simulated clocks start. */
   readonly recordedAt?: string | undefined
   readonly secrets?: Readonly<Record<string, SecretDeclaration>> | undefined
+  /** Sent with each request that does not have them itself. They describe the client and the address that it used. */
+  readonly headers?: Readonly<Record<string, string>> | undefined
+  /** The columns of the fixtures in which stand-ins have replaced values, as `table.column`. */
+  readonly maskedColumns?: readonly string[] | undefined
   readonly fixtures?: Fixtures | undefined
   readonly requests: readonly JourneyRequest[]
 }

@@ -1,12 +1,12 @@
-/** Visits the values in JSON data, requests and fixtures. Keys are never changed. */
-import { type Fixtures, LIMITS, type Message } from './journey.ts'
+/** Visits the values in JSON data, requests and fixtures. The name of a field counts as a value only if it has a reference. */
+import { type Fixtures, type FormFields, LIMITS, type Message } from './journey.ts'
 
 export type Leaf = string | number
 
 /** Where a value is. */
 export interface Place {
   /** `key` is the user of basic authentication without a password, which is how some APIs send their keys. */
-  readonly part: 'key' | 'path' | 'query' | 'header' | 'cookie' | 'json' | 'form' | 'text' | 'row'
+  readonly part: 'key' | 'path' | 'query' | 'header' | 'cookie' | 'json' | 'form' | 'text' | 'signature' | 'row'
   /** The nearest field name, or the previous segment of a path. */
   readonly name: string
   /** The field names and indexes that lead to it. */
@@ -46,10 +46,24 @@ export function mapLeaves<Data>(data: Data, part: Place['part'], map: LeafMapper
     if (typeof value === 'string' || typeof value === 'number') return map(value, { part, name, keys })
     if (Array.isArray(value)) return value.map((item: unknown, index) => visit(item, name, [...keys, String(index)]))
     if (!isObject(value)) return value
-    // MongoDB's wrappers and operators, such as $oid, do not name their values.
-    return mapValues(value, (item, key) => visit(item, key.startsWith('$') ? name : key, [...keys, key]))
+    const fields = Object.entries(value).map(([key, item]) => {
+      const hasReference = part !== 'row' && key.includes('{{')
+      // MongoDB's wrappers and operators, such as $oid, do not name their values.
+      const mapped = visit(item, key.startsWith('$') ? name : key, [...keys, key])
+      return [hasReference ? String(map(key, { part, name, keys: [...keys, key, 'name'] })) : key, mapped]
+    })
+    return Object.fromEntries(fields)
   }
   return visit(data, '', []) as Data
+}
+
+/** Changes the names of fields, at any depth. `parent` is the name of the field that holds them. */
+export function mapNames<Data>(data: Data, map: (name: string, parent: string) => string, parent = ''): Data {
+  if (Array.isArray(data)) return data.map((item: unknown) => mapNames(item, map, parent)) as Data
+  if (!isObject(data)) return data
+  return Object.fromEntries(
+    Object.entries(data).map(([name, item]) => [map(name, parent), mapNames(item, map, name)]),
+  ) as Data
 }
 
 /** Only the values of a JSON body can become something other than a string. */
@@ -59,7 +73,7 @@ export function mapMessage<Request extends Message>(request: Request, map: LeafM
   const path = segments.map((segment, index) =>
     segment === '' ? '' : asText(segment, { part: 'path', name: segments[index - 1] ?? '', keys: [String(index)] }),
   )
-  const { query, headers, cookies, basicAuth, json, form, multipart, text } = request
+  const { query, headers, cookies, basicAuth, json, form, multipart, text, signature } = request
   return {
     ...request,
     path: path.join('/'),
@@ -74,6 +88,7 @@ export function mapMessage<Request extends Message>(request: Request, map: LeafM
       text: part.text && asText(part.text, { part: 'form', name: part.name, keys: [part.name] }),
     })),
     text: mapLeaves(text, 'text', asText),
+    signature: signature && { ...signature, key: asText(signature.key, { part: 'signature', name: 'key', keys: [] }) },
   }
 }
 
@@ -103,4 +118,11 @@ export function percentDecoded(text: string): string {
 /** A lone surrogate, which JSON allows and `encodeURIComponent` rejects, becomes U+FFFD. */
 export function percentEncoded(text: string): string {
   return encodeURIComponent(Buffer.from(text).toString())
+}
+
+export function encodedFields(fields: FormFields): string {
+  const pairs = Object.entries(fields).flatMap(([name, values]) =>
+    [values].flat().map((value): [string, string] => [name, value]),
+  )
+  return String(new URLSearchParams(pairs))
 }

@@ -1,12 +1,34 @@
 /** Reads and validates journey files, which users may have edited. */
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
+import { existsSync, readdirSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { aFlag, anyText, aText, type Check, fits, listOf, mustPass, record } from '../../../sim/validation/checked.ts'
+import {
+  aFlag,
+  aNumber,
+  anyText,
+  aText,
+  type Check,
+  fits,
+  listOf,
+  mustPass,
+  oneOf,
+  record,
+} from '../../../sim/validation/checked.ts'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
-import { DATABASE_KINDS, type Journey, JOURNEY_VERSION, LIMITS } from './journey.ts'
+import {
+  DATABASE_KINDS,
+  type Journey,
+  JOURNEY_VERSION,
+  KEY_ENCODINGS,
+  LIMITS,
+  type Row,
+  SIGNATURE_ALGORITHMS,
+  SIGNATURE_ENCODINGS,
+} from './journey.ts'
 import { JWT_ALGORITHM } from './jwt.ts'
-import { isObject, isTooDeep, type LeafMapper, leavesOf, mapFixtures, mapLeaves, mapMessage } from './leaves.ts'
-import { hasMalformedReference, referencesIn, SECRET, SOURCE_NAME } from './references.ts'
+import { isObject, isTooDeep, type LeafMapper, leavesOf, mapLeaves, mapMessage, mapNames, mapValues } from './leaves.ts'
+import { readLimitedFile } from './limited-file.ts'
+import { escapeBraces, hasMalformedReference, referencesIn, SECRET, SOURCE_NAME } from './references.ts'
+import { ROW_RANGE, type StoredJourney, TableReader } from './shared-tables.ts'
 
 export interface JourneyFile {
   /** The path within the folder of journeys. */
@@ -49,6 +71,17 @@ const someHeaders = fits(
     ),
 )
 
+const SIGNATURE = record({
+  required: {
+    key: aText,
+    algorithm: oneOf(SIGNATURE_ALGORITHMS),
+    encoding: oneOf(SIGNATURE_ENCODINGS),
+    content: aText,
+    headers: someHeaders,
+  },
+  optional: { keyEncoding: oneOf(KEY_ENCODINGS), ageSeconds: aNumber },
+})
+
 const REQUEST = record({
   required: {
     method: matching(/^[A-Z-]+$/, 'a method in upper case'),
@@ -75,30 +108,40 @@ const REQUEST = record({
     ),
     text: anyText,
     base64: someBase64,
+    signature: SIGNATURE,
     redirect: aText,
     hasErrors: aFlag,
     changedRows: aFlag,
   },
 })
 
+const someRows = fits(
+  'a row, or lines of a file such as "tables/users.jsonl:1-20"',
+  (value) => isObject(value) || (typeof value === 'string' && ROW_RANGE.test(value)),
+)
+
 const FIXTURE = record({
-  required: { tables: objectOf(listOf(anObject)) },
-  optional: { sequences: objectOf(fits('an integer', Number.isSafeInteger)) },
+  required: { tables: objectOf(listOf(someRows)) },
+  optional: { sequences: objectOf(fits('an integer', Number.isSafeInteger)), views: listOf(aText) },
 })
 
 const TOKEN = record({
   required: {
     header: fits(
-      'an object whose alg is HS256, HS384, HS512, RS256, RS384 or RS512',
+      'an object whose alg is HS256, HS384, HS512, RS256, RS384, RS512 or EdDSA',
       (value) => isObject(value) && typeof value['alg'] === 'string' && JWT_ALGORITHM.test(value['alg']),
     ),
     claims: anObject,
     key: aText,
   },
+  optional: { keyEncoding: oneOf(KEY_ENCODINGS) },
 })
 
 const JOURNEY = record({
-  required: { version: fits(String(JOURNEY_VERSION), (value) => value === JOURNEY_VERSION), requests: listOf(REQUEST) },
+  required: {
+    version: fits(`1 or ${JOURNEY_VERSION}`, (value) => value === 1 || value === JOURNEY_VERSION),
+    requests: listOf(REQUEST),
+  },
   optional: {
     recording: aText,
     recordedAt: fits(
@@ -106,11 +149,14 @@ const JOURNEY = record({
       (value) => typeof value === 'string' && /^20\d\d-\d\d-\d\dT[\d:.]+Z$/.test(value) && Date.parse(value) > 0,
     ),
     secrets: objectOf(record({ optional: { standIn: anyText, jwt: TOKEN } })),
+    headers: someHeaders,
+    maskedColumns: listOf(aText),
     fixtures: record({ optional: Object.fromEntries(DATABASE_KINDS.map((kind) => [kind, FIXTURE])) }),
   },
 })
 
-export function parseJourney(text: string, name: string): Journey {
+/** `name` is the path of the file, from which those of its shared tables start. */
+export function parseJourney(text: string, name: string, tables: TableReader = new TableReader()): Journey {
   const fail = (problem: string): never => {
     throw new UsageError('bad-journey', `${name} ${problem}`)
   }
@@ -123,10 +169,47 @@ export function parseJourney(text: string, name: string): Journey {
   if (isTooDeep(data, LIMITS.depth + FILE_DEPTH)) fail(`has data that is nested more than ${LIMITS.depth} levels deep.`)
   if (isObject(data) && 'log' in data) fail('is a HAR file. Import it with petrel record --from.')
   if (isObject(data) && typeof data['version'] === 'number' && data['version'] > JOURNEY_VERSION)
-    fail(`has format ${data['version']}, and this version of Petrel reads format ${JOURNEY_VERSION}. Upgrade Petrel.`)
+    fail(
+      `has format ${data['version']}, and this version of Petrel reads formats 1 and ${JOURNEY_VERSION}. Upgrade Petrel.`,
+    )
   mustPass(JOURNEY, data, 'bad-journey', name)
-  const problem = sizeProblem(data as Journey) ?? referenceProblem(data as Journey)
-  return problem === undefined ? (data as Journey) : fail(problem)
+  const journey = withRows(data as StoredJourney, name, tables)
+  const current = journey.version === 1 ? withEscapedNames(journey) : journey
+  const problem = sizeProblem(current) ?? referenceProblem(current)
+  return problem === undefined ? current : fail(problem)
+}
+
+function withRows(journey: StoredJourney, path: string, reader: TableReader): Journey {
+  if (journey.fixtures === undefined) return journey as Journey
+  const fixtures = mapValues(journey.fixtures, (fixture) => ({
+    ...fixture,
+    tables: mapValues(fixture!.tables, (table) => reader.rowsOf(table, path)),
+  }))
+  return { ...journey, fixtures }
+}
+
+/** In format 1, braces in the name of a field were never a reference. */
+function withEscapedNames(journey: Journey): Journey {
+  const { requests, secrets } = journey
+  return {
+    ...journey,
+    requests: mapNames(requests, escapeBraces),
+    ...(secrets && { secrets: mapNames(secrets, escapeBraces) }),
+  }
+}
+
+const valuesWithBraces = new WeakMap<Row, readonly string[]>()
+
+/** Journeys share their rows, so each is searched once. */
+function bracesIn(row: Row): readonly string[] {
+  if (!valuesWithBraces.has(row)) {
+    const texts = leavesOf((map) => mapLeaves(row, 'row', map)).map(([value]) => String(value))
+    valuesWithBraces.set(
+      row,
+      texts.filter((text) => text.includes('{{')),
+    )
+  }
+  return valuesWithBraces.get(row)!
 }
 
 function sizeProblem({ requests, fixtures = {} }: Journey): string | undefined {
@@ -139,7 +222,7 @@ function sizeProblem({ requests, fixtures = {} }: Journey): string | undefined {
   return isLarge ? `has a fixture of more than ${LIMITS.rowsPerFixture} rows.` : undefined
 }
 
-function referenceProblem({ requests, secrets = {}, fixtures = {} }: Journey): string | undefined {
+function referenceProblem({ requests, headers, secrets = {}, fixtures = {} }: Journey): string | undefined {
   const names = new Set<string>()
   const problemIn = (owner: string, visit: (map: LeafMapper) => unknown, allowsTokens = true): string | undefined => {
     for (const [value] of leavesOf(visit)) {
@@ -156,7 +239,11 @@ function referenceProblem({ requests, secrets = {}, fixtures = {} }: Journey): s
     }
     return undefined
   }
-  const problems = [problemIn('a fixture', (map) => mapFixtures(fixtures, map))]
+  const cells = Object.values(fixtures).flatMap(({ tables }) => Object.values(tables).flat().flatMap(bracesIn))
+  const problems = [
+    problemIn('a fixture', (map) => mapLeaves(cells, 'row', map)),
+    problemIn('"headers"', (map) => mapLeaves(headers, 'header', map)),
+  ]
   for (const [index, request] of requests.entries()) {
     problems.push(problemIn(`request ${index + 1}`, (map) => mapMessage(request, map)))
     if (request.as === undefined) continue
@@ -172,19 +259,12 @@ function referenceProblem({ requests, secrets = {}, fixtures = {} }: Journey): s
   return problems.find((problem) => problem !== undefined)
 }
 
-export function readLimitedFile(path: string, maxBytes: number): string {
-  const stats = statSync(path, { throwIfNoEntry: false })
-  if (stats?.isFile() !== true) throw new UsageError('no-such-file', `${path} is not a file.`)
-  if (stats.size > maxBytes) throw new UsageError('too-large', `${path} is larger than ${maxBytes / 2 ** 20} MiB.`)
-  return readFileSync(path, 'utf8')
-}
-
 /** Reads one file, or all JSON files in a folder and its subfolders. */
-export function readJourneys(location: string): JourneyFile[] {
+export function readJourneys(location: string, tables: TableReader = new TableReader()): JourneyFile[] {
   const read = (name: string, path: string): JourneyFile => ({
     name,
     path,
-    journey: parseJourney(readLimitedFile(path, LIMITS.fileBytes), path),
+    journey: parseJourney(readLimitedFile(path, LIMITS.fileBytes), path, tables),
   })
   if (existsSync(location) && !statSync(location).isDirectory()) return [read(basename(location), location)]
   const entries = existsSync(location) ? readdirSync(location, { recursive: true, encoding: 'utf8' }) : []

@@ -9,9 +9,9 @@ const BRACES = '{{braces}}'
 
 export const SOURCE_NAME = /^[a-z][\w-]*$/i
 export const VALUE_PATH = /^[\w$@:.-]+$/
-const REFERENCE = /\{\{(?:braces|([a-z][\w-]*)\.([\w$@:.-]+)(?: \| (text|number|url|base64))?)\}\}/gi
+const REFERENCE = /\{\{(?:braces|([a-z][\w-]*)\.([\w$@:.-]+)(?: \| (text|number|url|base64url|base64|json))?)\}\}/gi
 
-export type Filter = 'text' | 'number' | 'url' | 'base64'
+export type Filter = 'text' | 'number' | 'url' | 'base64' | 'base64url' | 'json'
 
 export interface Reference {
   /** The `as` of an earlier request, or `secret`. */
@@ -41,13 +41,14 @@ export function referencesOf(request: Message): Reference[] {
 
 /** Whether two opening braces begin something that is not a reference. */
 export function hasMalformedReference(value: Leaf): boolean {
-  return String(value).replaceAll(REFERENCE, '').includes('{{')
+  return String(value).replaceAll(REFERENCE, ' ').includes('{{')
 }
 
-function filtered(value: Leaf, filter: string | undefined): Leaf {
+export function filtered(value: Leaf, filter: string | undefined): Leaf {
   if (filter === 'number') return Number(value)
   if (filter === 'url') return percentEncoded(String(value))
-  if (filter === 'base64') return Buffer.from(String(value)).toString('base64')
+  if (filter === 'base64' || filter === 'base64url') return Buffer.from(String(value)).toString(filter)
+  if (filter === 'json') return JSON.stringify(String(value)).slice(1, -1)
   return filter === 'text' ? String(value) : value
 }
 

@@ -1,3 +1,4 @@
+import { Parser } from 'htmlparser2'
 import { isObject, type Leaf, leavesOf, mapLeaves, parseJson, percentDecoded } from './leaves.ts'
 import { VALUE_PATH } from './references.ts'
 
@@ -6,7 +7,7 @@ export type HeaderList = readonly (readonly [name: string, value: string])[]
 /** A longer response that is not JSON is a page rather than a value. */
 const MAX_PLAIN_LENGTH = 2000
 const HEADER_WITH_VALUE = /^(?:etag|authorization|x-.*|.*token.*)$/
-const LINK_TARGET = /\s(?:href|action|formaction|hx-\w{1,9})=["']([^"']*)/gi
+const LINK_ATTRIBUTE = /^(?:href|action|formaction|hx-\w+)$/
 /** A UUID, or an id of MongoDB. */
 const GENERATED_ID = /\b[\da-f]{8}(?:(?:-[\da-f]{4}){3}-[\da-f]{12}|[\da-f]{16})\b/gi
 
@@ -33,15 +34,36 @@ function bodyValues(text: string): (readonly [string, Leaf])[] {
       ['body', ...keys].join('.'),
       value,
     ])
-  const fields = [...text.matchAll(/<(?:input|meta)\b[^<>]*>/gi)].flatMap(([tag]) => {
-    const name = /\sname=["']([^"']*)/i.exec(tag)?.[1]
-    const value = /\s(?:value|content)=["']([^"']*)/i.exec(tag)?.[1]
-    return name === undefined || value === undefined ? [] : [[`html.${name}`, value] as const]
-  })
-  const targets = Array.from(text.matchAll(LINK_TARGET), ([, target]) => target!)
+  const { fields, targets } = readPage(text)
   const ids = new Set(targets.flatMap((target) => target.match(GENERATED_ID) ?? []))
   const links = Array.from(ids, (id, index) => [`html.link.${index}`, id] as const)
   return [...fields, ...links, ...(text.length <= MAX_PLAIN_LENGTH ? [['body', text.trim()] as const] : [])]
+}
+
+/** The named values of a page, the targets of its links and forms, and its text. Entities are decoded. */
+export function readPage(html: string): { fields: (readonly [string, string])[]; targets: string[]; text: string } {
+  const page: ReturnType<typeof readPage> = { fields: [], targets: [], text: '' }
+  let isInStyle = false
+  const parser = new Parser({
+    onopentag(tag, attributes) {
+      isInStyle = tag === 'style'
+      page.text += ' '
+      const { name, value = attributes['content'] } = attributes
+      if ((tag === 'input' || tag === 'meta') && name !== undefined && value !== undefined)
+        page.fields.push([`html.${name}`, value])
+      for (const [attribute, target] of Object.entries(attributes))
+        if (LINK_ATTRIBUTE.test(attribute)) page.targets.push(target)
+    },
+    ontext(text) {
+      if (!isInStyle) page.text += text
+    },
+    onclosetag() {
+      isInStyle = false
+      page.text += ' '
+    },
+  })
+  parser.end(html)
+  return page
 }
 
 function cookieValues(header: string): (readonly [string, Leaf])[] {

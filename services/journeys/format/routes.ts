@@ -1,15 +1,14 @@
+import { type GraphqlOperation, operationIn } from './graphql.ts'
 import type { JourneyRequest, Message } from './journey.ts'
 import { isObject, parseJson } from './leaves.ts'
 
 export const PARAMETER = ':id'
 
-/** Captures the type and the name of an operation, and its first field without any alias. */
-const GRAPHQL_OPERATION = /(?:^|\})\s*(?:(query|mutation|subscription)\b(?: +(\w+)\b)?[^{]*)?\{\s*(?:\w+\s*:\s*)?(\w+)/g
 /** A segment that is longer, or has other characters, is taken for a value. */
 const FIXED_SEGMENT = /^[a-z_.-]{0,20}$/i
 
 /** A batch counts as its first request. An upload has its request in the field `operations`. */
-export function graphqlOperationOf({ json, multipart }: Message): { isMutation: boolean; field: string } | undefined {
+export function graphqlOperationOf({ json, multipart }: Message): GraphqlOperation | undefined {
   const upload = multipart?.find(({ name }) => name === 'operations')?.text
   const [request] = [upload === undefined ? json : parseJson(upload)].flat() as unknown[]
   if (!isObject(request)) return undefined
@@ -19,9 +18,7 @@ export function graphqlOperationOf({ json, multipart }: Message): { isMutation: 
     const isPersisted = isObject(extensions) && 'persistedQuery' in extensions && typeof operationName === 'string'
     return isPersisted ? { isMutation: true, field: operationName } : undefined
   }
-  const operations = [...query.replaceAll(/^[ \t]*#.*/gm, '').matchAll(GRAPHQL_OPERATION)]
-  const [, type, , field] = operations.find(([, , name]) => name && name === operationName) ?? operations[0] ?? []
-  return field === undefined ? undefined : { isMutation: type === 'mutation', field }
+  return operationIn(query, operationName)
 }
 
 /** The target of a redirect without its host and its values, such as `/orders/*?error`. */

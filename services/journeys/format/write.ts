@@ -1,10 +1,10 @@
-import type { Journey } from './journey.ts'
 import { isObject } from './leaves.ts'
+import type { StoredJourney } from './shared-tables.ts'
 
 const MAX_COLUMNS = 120
 
 /** Formats a journey for review: whatever fits on one line stays on one line. */
-export function journeyText(journey: Journey): string {
+export function journeyText(journey: StoredJourney): string {
   return `${format(JSON.parse(JSON.stringify(journey)), '', 0)}\n`
 }
 

@@ -1,6 +1,7 @@
 /** Decides which values of a request came from earlier responses. */
-import { type Fixtures, succeeded } from '../format/journey.ts'
-import { type Leaf, leavesOf, mapFixtures, mapMessage, percentDecoded, type Place } from '../format/leaves.ts'
+import { type Row, succeeded } from '../format/journey.ts'
+import { type Leaf, leavesOf, mapLeaves, mapMessage, percentDecoded, type Place } from '../format/leaves.ts'
+import { MAIL_PATH } from '../format/mail-values.ts'
 import { isDeclaredRead, PARAMETER } from '../format/routes.ts'
 import type { Draft } from './exchange.ts'
 
@@ -22,6 +23,11 @@ const SMALL_NUMBER = /^\d{1,7}$/
 /** The objects that only wrap a result. */
 const WRAPPERS = /^(?:body|location|data|results?|items|rows|edges|node|\d+)$/
 const MIN_GENERATED_LENGTH = 8
+const MIN_CODE_LENGTH = 4
+
+function isMailed({ path }: Source): boolean {
+  return path.startsWith(MAIL_PATH)
+}
 
 /** `productId`, `products` and `product_ids` all give `product`. */
 function nounOf(name: string): string {
@@ -40,14 +46,24 @@ export class Bindings {
   private readonly sources = new Map<string, Source[]>()
   /** The values that the client had before any response contained them. */
   private readonly own = new Set<string>()
-  private readonly stored = new Set<string>()
+  /** The rows of the fixture that have a value. */
+  private readonly rowsWith: (text: string) => readonly Row[]
   private readonly handles = new Set<string>()
 
-  constructor(fixtures: Fixtures = {}) {
-    for (const [value, { name }] of leavesOf((map) => mapFixtures(fixtures, map))) {
-      this.stored.add(String(value))
-      if (HANDLE_NAME.test(name)) this.handles.add(String(value))
-    }
+  constructor(rowsWith: (text: string) => readonly Row[]) {
+    this.rowsWith = rowsWith
+  }
+
+  private isStored(text: string): boolean {
+    return this.rowsWith(text).length > 0
+  }
+
+  private isHandle(text: string): boolean {
+    const hasHandle = (row: Row): boolean =>
+      leavesOf((map) => mapLeaves(row, 'row', map)).some(
+        ([value, { name }]) => String(value) === text && HANDLE_NAME.test(name),
+      )
+    return this.handles.has(text) || this.rowsWith(text).some(hasHandle)
   }
 
   /** Call this after the request's own values have been looked up. */
@@ -64,7 +80,7 @@ export class Bindings {
       const text = String(value)
       if (!this.sources.has(text)) this.sources.set(text, [])
       this.sources.get(text)!.push({ index, path, value, owner, isFromWrite })
-      if (HANDLE_NAME.test(path) && !path.startsWith('location')) this.handles.add(text)
+      if (HANDLE_NAME.test(path) && !path.startsWith('location') && !path.startsWith(MAIL_PATH)) this.handles.add(text)
     }
   }
 
@@ -72,12 +88,12 @@ export class Bindings {
   isParameter(segment: string): boolean {
     const text = percentDecoded(segment)
     const looksGenerated = /^\d+$|@/.test(text) || (/\d/.test(text) && text.length >= 12)
-    return looksGenerated || (text.length >= 3 && this.handles.has(text))
+    return looksGenerated || (text.length >= 3 && this.isHandle(text))
   }
 
   /** The response that gave the client a value which it did not have before. */
   issuerOf(text: string): Source | undefined {
-    return this.own.has(text) || this.stored.has(text) ? undefined : this.sources.get(text)?.[0]
+    return this.own.has(text) || this.isStored(text) ? undefined : this.sources.get(text)?.[0]
   }
 
   sourceOf(value: Leaf, place: Place): Source | undefined {
@@ -86,15 +102,20 @@ export class Bindings {
     if (sources === undefined) return undefined
     if (VERSION_NAME.test(place.name)) return findLast(sources, ({ path }) => VERSION_NAME.test(path))
     if (place.part === 'cookie') return findLast(sources, ({ path }) => path === `cookie.${place.name}`)
+    // A code in a mail is often a small number too.
+    const mailed = this.own.has(text) || this.isStored(text) ? undefined : sources.find(isMailed)
+    if (mailed === sources[0] && text.length >= MIN_CODE_LENGTH && /\d|[A-Z].*[A-Z]/.test(text)) return mailed
     if (SMALL_NUMBER.test(text)) return this.sourceOfId(text, place, sources)
-    if (this.own.has(text) || this.stored.has(text)) return undefined
+    if (this.own.has(text) || this.isStored(text)) return undefined
     const looksGenerated = text.length >= MIN_GENERATED_LENGTH && /\d|[a-z][A-Z].*[A-Z]/.test(text)
-    return looksGenerated || this.handles.has(text) || place.part === 'path' ? sources[0] : undefined
+    return looksGenerated || this.handles.has(text) || place.part === 'path'
+      ? sources.find((source) => !isMailed(source))
+      : undefined
   }
 
   /** A small number is an id only where names say so, and order 1 must not become user 1. */
   private sourceOfId(text: string, { part, name }: Place, sources: readonly Source[]): Source | undefined {
-    const isStored = this.stored.has(text)
+    const isStored = this.isStored(text)
     const ids = sources.filter(({ path, isFromWrite }) => ID_NAME.test(path) && (isFromWrite || !isStored))
     const noun = name === 'sub' ? 'user' : nounOf(name)
     const named = ids.filter(({ owner }) => noun !== '' && owner !== '' && owner.endsWith(noun))

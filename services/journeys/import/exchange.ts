@@ -1,7 +1,8 @@
 /** A request with its response as it was captured, and its conversion to the fields of a journey. */
 import { isUtf8 } from 'node:buffer'
 import type { Fixtures, FormFields, JourneyRequest, Message, Part } from '../format/journey.ts'
-import { type Leaf, parseJson } from '../format/leaves.ts'
+import { encodedFields, type Leaf, parseJson } from '../format/leaves.ts'
+import { mailValues } from '../format/mail-values.ts'
 import { HEADER_NAME } from '../format/read.ts'
 import { hasGraphqlErrors, type HeaderList, responseValues } from '../format/response-values.ts'
 import { graphqlOperationOf, isDeclaredRead, redirectOf } from '../format/routes.ts'
@@ -37,44 +38,54 @@ export interface Exchange {
 }
 
 /** An exchange in the form of a journey, still with its recorded values. */
-export interface Draft extends Pick<Exchange, 'startedMs' | 'pattern' | 'fixtures'> {
+export interface Draft extends Pick<
+  Exchange,
+  'startedMs' | 'body' | 'pattern' | 'fixtures' | 'rowsBefore' | 'isFromSuite'
+> {
+  /** The time as the service saw it. */
+  readonly clockMs: number
   readonly request: JourneyRequest
+  /** Those of its response, and of the mails that followed it. */
   readonly values: ReadonlyMap<string, Leaf>
 }
 
-/** These describe the connection or the client, or have a field of their own. */
+export const SIGNATURE_HEADER = /signature|hmac|(?:^|-)sig(?:-|$)/
+/** These describe the connection, the browser or a trace, or have a field of their own. */
 const DROPPED_HEADER =
-  /^(?:host|connection|keep-alive|te|upgrade.*|expect|content-(?:length|encoding)|transfer-encoding|accept-(?:encoding|language)|user-agent|sec-.*|postman-token|cache-control|pragma|priority|dnt|if-none-match|if-modified-since|cookie|proxy-.*|traceparent|tracestate|baggage|sentry-trace)$/
+  /^(?:connection|keep-alive|te|upgrade.*|expect|content-(?:length|encoding)|transfer-encoding|accept-encoding|sec-ch-.*|postman-token|priority|cookie|proxy-.*|traceparent|tracestate|baggage|sentry-trace)$/
+/** A replay has no cache, so it asks for the whole response. */
+const CACHE_HEADER = /^if-(?:none-match|modified-since)$/
+/** Node.js keeps only the first of each of these, and joins any other header that is repeated. */
+const SINGLE_HEADER =
+  /^(?:authorization|content-type|from|host|if-(?:un)?modified-since|max-forwards|referer|user-agent)$/
 /** JavaScript would round such a number. */
 const LONG_NUMBER = /[:,[]\s*-?\d{16,}/
-const JSON_TYPE = /^application\/json(?:; ?charset=utf-8)?$/i
+/** The types that a replay sends anyway. */
+const IMPLIED_TYPES = { json: 'application/json', form: 'application/x-www-form-urlencoded' }
 
 export async function draftOf(exchange: Exchange): Promise<Draft> {
-  const { startedMs, pattern, fixtures, method, target, headers, status, responseHeaders, responseText } = exchange
+  const { startedMs, fakedMs, method, target, headers, status, responseHeaders, responseText, mails = [] } = exchange
   const [path = '/', search = ''] = target.split('#')[0]!.split(/\?(.*)/s)
   const type = headers.find(([name]) => name === 'content-type')?.[1] ?? ''
-  const body = await bodyOf(exchange.body, type)
+  const isSigned = headers.some(([name]) => SIGNATURE_HEADER.test(name))
+  const body = await bodyOf(exchange.body, type, isSigned)
   const basicAuth = basicAuthOf(headers)
   const redirect = redirectOf(status, responseHeaders.find(([name]) => name === 'location')?.[1])
-  const host = headers.find(([name]) => name === 'host')?.[1]
   const isImplied = ([name, value]: HeaderList[number]): boolean => {
-    if (name === 'accept') return value.includes('*/*') && !value.includes('html') && !value.includes('json')
-    // A service may redirect back to the page of a form.
-    if (name === 'referer') return redirect === undefined || method === 'GET'
+    if (name === 'accept') return value === '*/*'
+    if (name === 'accept-language') return value === '*'
     if (name === 'authorization') return basicAuth !== undefined
     if (name === 'content-type')
-      return body.form !== undefined || body.multipart !== undefined || ('json' in body && JSON_TYPE.test(value))
+      return 'multipart' in body || Object.entries(IMPLIED_TYPES).some(([kind, own]) => kind in body && value === own)
+    if (CACHE_HEADER.test(name)) return method === 'GET' || method === 'HEAD'
     // A service that closes connections itself would otherwise break the next request.
     return DROPPED_HEADER.test(name) && !(name === 'connection' && value === 'close')
   }
-  const kept = headers.filter((header) => HEADER_NAME.test(header[0]) && !isImplied(header))
   const message: Message = {
     method,
     path,
     query: search === '' ? undefined : fieldsOf(search),
-    headers: objectOf(
-      kept.map(([name, value]) => [name, portableValue(name, value, host).replaceAll(/[\r\n\0]/g, ' ')]),
-    ),
+    headers: headersOf(headers.filter((header) => HEADER_NAME.test(header[0]) && !isImplied(header))),
     cookies: cookiesOf(headers),
     basicAuth,
     ...body,
@@ -82,15 +93,33 @@ export async function draftOf(exchange: Exchange): Promise<Draft> {
   const hasErrors = graphqlOperationOf(message) !== undefined && hasGraphqlErrors(responseText)
   // What changes during a read is often the work of a job, or happens only now and then, as a renewed session does.
   const changedRows = (exchange.changedRows === true && !isDeclaredRead(message)) || undefined
-  const request = { ...message, status, redirect, hasErrors: hasErrors || undefined, changedRows }
-  return { startedMs, pattern, fixtures, request, values: responseValues(responseHeaders, responseText) }
+  const { pattern, fixtures, rowsBefore, isFromSuite } = exchange
+  return {
+    startedMs,
+    clockMs: fakedMs ?? startedMs,
+    body: exchange.body,
+    pattern,
+    fixtures,
+    rowsBefore,
+    isFromSuite,
+    request: { ...message, status, redirect, hasErrors: hasErrors || undefined, changedRows },
+    values: new Map([...responseValues(responseHeaders, responseText), ...(await mailValues(mails))]),
+  }
 }
 
-/** The value of a header without what is particular to one browser, or to the address at which the service ran. */
-function portableValue(name: string, value: string, host: string | undefined): string {
-  if (name === 'accept' && value.startsWith('text/html,application/xhtml+xml')) return 'text/html,*/*;q=0.8'
-  const url = (name === 'origin' || name === 'referer') && URL.canParse(value) ? new URL(value) : undefined
-  return url !== undefined && url.host === host ? url.pathname + url.search : value
+function headersOf(list: HeaderList): Message['headers'] {
+  const headers = new Map<string, string>()
+  for (const [name, given] of list) {
+    const [earlier, value] = [headers.get(name), given.replaceAll(/[\r\n\0]/g, ' ')]
+    if (earlier === undefined) headers.set(name, value)
+    else if (!SINGLE_HEADER.test(name)) headers.set(name, `${earlier}, ${value}`)
+  }
+  // As paths, these follow the host. A request then also suits a journey that was recorded at another port.
+  const own = `http://${headers.get('host')}`
+  if (headers.get('origin') === own) headers.set('origin', '/')
+  if (headers.get('referer')?.startsWith(`${own}/`) === true)
+    headers.set('referer', headers.get('referer')!.slice(own.length))
+  return objectOf([...headers])
 }
 
 function objectOf(entries: HeaderList): Record<string, string> | undefined {
@@ -130,15 +159,27 @@ function contentOf(bytes: Uint8Array): Pick<Part, 'text' | 'base64'> {
   return isUtf8(buffer) && !buffer.includes(0) ? { text: buffer.toString() } : { base64: buffer.toString('base64') }
 }
 
-async function bodyOf(bytes: Uint8Array, type: string): Promise<Omit<Message, 'method' | 'path'>> {
+/** A body that `isSigned` is taken apart only if putting it together gives the same bytes. */
+async function bodyOf(bytes: Uint8Array, type: string, isSigned: boolean): Promise<Omit<Message, 'method' | 'path'>> {
   if (bytes.length === 0) return {}
-  const multipart = /^multipart\/form-data/i.test(type) ? await partsOf(bytes, type) : undefined
+  const multipart = /^multipart\/form-data/i.test(type) && !isSigned ? await partsOf(bytes, type) : undefined
   if (multipart !== undefined) return { multipart }
   const content = contentOf(bytes)
-  if (content.text === undefined) return content
-  if (/x-www-form-urlencoded/i.test(type)) return { form: fieldsOf(content.text) }
-  const json = /json/i.test(type) && !LONG_NUMBER.test(content.text) ? parseJson(content.text) : undefined
-  return json === undefined ? content : { json }
+  const { text } = content
+  if (text === undefined) return content
+  if (/x-www-form-urlencoded/i.test(type)) {
+    const form = fieldsOf(text)
+    return isSigned && encodedFields(form) !== text ? content : { form }
+  }
+  const json = /json/i.test(type) && !LONG_NUMBER.test(text) ? parseJson(text) : undefined
+  return json === undefined || (isSigned && JSON.stringify(json) !== text) ? content : { json }
+}
+
+/** `FormData` forgets the type of a part that is no file, and gives one to a file that has none. */
+function partTypesOf(bytes: Uint8Array, type: string): (string | undefined)[] {
+  const boundary = /boundary="?([^";]+)/i.exec(type)?.[1]
+  const parts = `\r\n${Buffer.from(bytes).toString('latin1')}`.split(`\r\n--${boundary}`).slice(1)
+  return parts.map((part) => /^content-type: *(.+)$/im.exec(part.split('\r\n\r\n', 1)[0]!)?.[1])
 }
 
 /** Undefined if the body is malformed, as a test may intend. */
@@ -149,11 +190,16 @@ async function partsOf(bytes: Uint8Array, type: string): Promise<Part[] | undefi
   } catch {
     return undefined
   }
+  const types = partTypesOf(bytes, type)
   const parts: Part[] = []
   for (const [name, value] of form) {
-    if (typeof value === 'string') parts.push({ name, text: value })
-    else
-      parts.push({ name, filename: value.name, type: value.type, ...contentOf(Buffer.from(await value.arrayBuffer())) })
+    const content = typeof value === 'string' ? { text: value } : contentOf(Buffer.from(await value.arrayBuffer()))
+    parts.push({
+      name,
+      filename: typeof value === 'string' ? undefined : value.name,
+      type: types[parts.length],
+      ...content,
+    })
   }
   return parts
 }

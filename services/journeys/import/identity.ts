@@ -1,8 +1,9 @@
 /** Recognises a journey that has been recorded before, although its generated values differ. */
 import { createHash } from 'node:crypto'
-import type { Journey } from '../format/journey.ts'
-import { type LeafMapper, mapFixtures, mapLeaves, mapMessage, mapValues } from '../format/leaves.ts'
+import type { Journey, Row } from '../format/journey.ts'
+import { type LeafMapper, mapLeaves, mapMessage, mapValues } from '../format/leaves.ts'
 import { isDeclaredRead, routeNameOf } from '../format/routes.ts'
+import { opaqueWordsOf } from './secrets/opaque.ts'
 
 const GENERATED = [
   /\d{4}-\d\d-\d\d[T ][\d:.]+(?:Z|[+-]\d\d(?::\d\d)?)?/g,
@@ -11,21 +12,35 @@ const GENERATED = [
   /\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b|[\da-f]{16,}|\d{10,}/gi,
   /\b(?=[\w-]{0,99}\d)(?=[\w-]{0,99}[A-Z])(?=[\w-]{0,99}[a-z])[\w-]{20,}/g,
   /\{\{secret\.JOURNEY_SECRET_\d+\}\}|(?<=JOURNEY_[A-Z]+_)\d+/g,
-  /(?<=(?:localhost|127\.0\.0\.1):)\d+/g,
+  /(?<=(?:localhost|127\.0\.0\.1|\[::1?\]):)\d+/g,
 ]
 const COUNTER_NAME = /(?:^|_)id$|[a-z]Id$|^(?:sub|iat|nbf|exp)$/
 const MAX_SLUG_LENGTH = 50
 
 const masked: LeafMapper = (value, { part, name }) => {
   if (/^-?\d+$/.test(String(value)) && (part === 'path' || COUNTER_NAME.test(name))) return '*'
-  return GENERATED.reduce((text, pattern) => text.replaceAll(pattern, '*'), String(value))
+  const text = GENERATED.reduce((rest, pattern) => rest.replaceAll(pattern, '*'), String(value))
+  // A test that makes up its passwords and keys is still the same test. Another may differ only in their length.
+  return opaqueWordsOf(text).reduce((rest, word) => rest.replace(word, `*${word.length}`), text)
+}
+
+const maskedRows = new WeakMap<Row, string>()
+const tableDigests = new WeakMap<readonly Row[], string>()
+
+function maskedRow(row: Row): string {
+  if (!maskedRows.has(row)) maskedRows.set(row, JSON.stringify(mapLeaves(row, 'row', masked)))
+  return maskedRows.get(row)!
+}
+
+function digestOfTable(rows: readonly Row[]): string {
+  if (!tableDigests.has(rows))
+    tableDigests.set(rows, createHash('sha256').update(rows.map(maskedRow).sort().join('\n')).digest('hex'))
+  return tableDigests.get(rows)!
 }
 
 /** Equal for two recordings of the same test. */
-export function identityOf({ requests, fixtures = {}, secrets = {} }: Journey): string {
-  const rows = mapValues(mapFixtures(fixtures, masked), ({ tables }) =>
-    mapValues(tables, (table) => table.map((row) => JSON.stringify(row)).sort()),
-  )
+export function identityOf({ version, requests, headers, fixtures = {}, secrets = {} }: Journey): string {
+  const rows = mapValues(fixtures, ({ tables }) => mapValues(tables, digestOfTable))
   const tokens = Object.values(secrets).flatMap(({ jwt }) => {
     const isExpired = Number(jwt?.claims['exp']) <= 0
     return jwt === undefined ? [] : JSON.stringify([mapLeaves(jwt, 'json', masked), isExpired])
@@ -36,7 +51,14 @@ export function identityOf({ requests, fixtures = {}, secrets = {} }: Journey): 
   )
   const messages = requests.map((request) => mapMessage(request, masked))
   // Whether two tokens are equal depends on the second in which they were signed.
-  return JSON.stringify([messages, rows, [...new Set(tokens)].sort(), standIns.sort()])
+  return JSON.stringify([
+    version,
+    mapLeaves(headers, 'header', masked),
+    messages,
+    rows,
+    [...new Set(tokens)].sort(),
+    standIns.sort(),
+  ])
 }
 
 export function slugOf(text: string): string {

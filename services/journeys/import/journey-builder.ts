@@ -1,4 +1,5 @@
 /** Turns the drafts of one journey into a file's contents: with references, routes and no secrets. */
+import { replaceFound } from '../../../sim/secrets/value-finder.ts'
 import {
   type Journey,
   JOURNEY_VERSION,
@@ -7,26 +8,37 @@ import {
   type TokenRecipe,
 } from '../format/journey.ts'
 import { decodeJwt } from '../format/jwt.ts'
-import { isObject, type Leaf, mapFixtures, mapLeaves, mapMessage, type Place } from '../format/leaves.ts'
+import { type Leaf, mapLeaves, mapMessage, mapNames, type Place } from '../format/leaves.ts'
 import { type Filter, referenceText, SECRET } from '../format/references.ts'
 import { defaultRouteOf, graphqlOperationOf, PARAMETER } from '../format/routes.ts'
 import { Bindings, type Source } from './bindings.ts'
-import { credentialsIn } from './credentials.ts'
+import { commonHeadersOf, withoutHeaders } from './common-headers.ts'
 import type { Draft } from './exchange.ts'
-import type { Secret, SecretTable } from './secret-table.ts'
+import { RowIndex } from './rows.ts'
+import type { ConcealedRows } from './secrets/concealed-rows.ts'
+import { credentialsAt } from './secrets/credentials.ts'
+import type { Secret } from './secrets/secret.ts'
+import { SecretTable } from './secrets/secret-table.ts'
+import type { SignedRequest } from './secrets/signing.ts'
 
-/** Stands for a key that no variable held while recording. */
-export const UNKNOWN_SIGNING_KEY = 'JOURNEY_SIGNING_KEY'
-/** Signs the tokens that the service never accepted. */
-const WRONG_SIGNING_KEY = 'JOURNEY_WRONG_KEY'
+/** What takes the secrets out of the journeys of one recording. */
+export interface Concealment {
+  readonly table: SecretTable
+  readonly rows?: ConcealedRows
+  readonly signatures?: ReadonlyMap<Draft, SignedRequest>
+}
+
 /** A claim of this size is a time in seconds, between 2001 and 2286. */
 const EPOCH_SECONDS = /^\d{10}(?:\.\d+)?$/
 /** In a token, a plain id is that of the user, whatever was created last. */
 const SUBJECT_CLAIM = /^_?u?id$/
+/** A shorter value of a cookie is a preference, which a response has by coincidence. */
+const MIN_SESSION_LENGTH = 8
 /** A value within text, with its name if it has one: an argument in GraphQL, a token after its scheme, or a part of a URL. */
-const EMBEDDED_VALUE = /(?:\b(\w{1,40})"?\s{0,9}[:=]\s{0,9}"?)?([\w.~+%-]+=*)/g
+const EMBEDDED_VALUE = /(?<=\b(\w{1,40})"?\s{0,9}[:=]\s{0,9}"?|)[\w.~+%-]+=*/g
 
 export class JourneyBuilder {
+  private readonly concealment: Concealment
   private readonly table: SecretTable
   private readonly drafts: readonly Draft[]
   private readonly bindings: Bindings
@@ -36,41 +48,94 @@ export class JourneyBuilder {
   private readonly names = new Map<number, string>()
   private nowMs: number
 
-  constructor(table: SecretTable, drafts: readonly Draft[]) {
-    this.table = table
+  /** Without `concealment`, nothing is replaced. Such a journey must not leave memory. */
+  constructor(
+    drafts: readonly Draft[],
+    rows: RowIndex = new RowIndex([]),
+    concealment: Concealment = { table: new SecretTable() },
+  ) {
+    this.concealment = concealment
+    this.table = concealment.table
     this.drafts = drafts
-    this.bindings = new Bindings(drafts[0]!.fixtures)
-    this.nowMs = drafts[0]!.startedMs
+    this.bindings = new Bindings(rows.within(drafts[0]!.fixtures))
+    this.nowMs = drafts[0]!.clockMs
   }
 
   build(recording: string): Journey {
-    const { startedMs, fixtures } = this.drafts[0]!
-    const concealed = fixtures && mapFixtures(fixtures, (value, place) => this.conceal(value, place))
-    const requests = this.drafts.map((draft, index) => this.requestOf(draft, index))
-    const recordedAt = new Date(startedMs).toISOString()
-    const journey: Journey = {
+    const { clockMs, fixtures } = this.drafts[0]!
+    const rows = fixtures && this.concealment.rows?.of(fixtures)
+    for (const secret of rows?.secrets ?? []) this.declare(secret)
+    const common = commonHeadersOf(this.drafts.map(({ request }) => request))
+    const headers = mapLeaves(common, 'header', (value, place) => this.conceal(value, place))
+    const requests = this.drafts.map((draft, index) =>
+      this.requestOf({ ...draft, request: withoutHeaders(this.signed(draft), common) }, index),
+    )
+    const recordedAt = new Date(clockMs).toISOString()
+    return {
       version: JOURNEY_VERSION,
       recording,
       recordedAt: recordedAt.startsWith('20') ? recordedAt : undefined,
       secrets: this.declarations.size === 0 ? undefined : Object.fromEntries(this.declarations),
-      fixtures: concealed,
+      headers: Object.keys(headers).length === 0 ? undefined : headers,
+      maskedColumns: rows?.columns.length ? [...rows.columns].sort() : undefined,
+      fixtures: rows?.data,
       requests: requests.map((request, index) => ({ as: this.names.get(index), ...request })),
     }
-    return this.blanked(journey) as Journey
+  }
+
+  /** The request with the recipe for its signature in place of the headers that have one. */
+  private signed(draft: Draft): JourneyRequest {
+    const { signature, key } = this.concealment.signatures?.get(draft) ?? {}
+    if (signature === undefined) return draft.request
+    this.declare(key!)
+    const headers = Object.entries(draft.request.headers!).filter(([name]) => !Object.hasOwn(signature.headers, name))
+    return { ...draft.request, headers: Object.fromEntries(headers), signature }
   }
 
   private requestOf(draft: Draft, index: number): JourneyRequest {
-    this.nowMs = draft.startedMs
+    this.nowMs = draft.clockMs
     const parameters = this.parametersOf(draft)
-    const { method, path, ...rest } = mapMessage(draft.request, (value, place) => {
-      const isFixed = place.part === 'path' && !parameters[Number(place.keys[0])]
-      return isFixed ? this.conceal(value, place) : this.rewrite(value, place)
-    })
+    // The names that have braces count as values.
+    const { method, path, ...rest } = this.withRewrittenNames(
+      mapMessage(draft.request, (value, place) => {
+        if (place.part === 'signature') return value
+        const isFixed = place.part === 'path' && !parameters[Number(place.keys[0])]
+        return isFixed ? this.conceal(value, place) : this.rewrite(value, place)
+      }),
+    )
     const segments = defaultRouteOf(path).split('/')
     const route = segments.map((segment, at) => (parameters[at] === true ? PARAMETER : segment)).join('/')
     this.routes.push(route)
     this.bindings.add(index, draft, route)
     return { method, path, route: route === defaultRouteOf(path) ? undefined : route, ...rest }
+  }
+
+  /** An id can be the name of a field, as in `{ "quantities": { "ID": 2 } }`. Other names and bytes only lose their secrets. */
+  private withRewrittenNames(request: JourneyRequest): JourneyRequest {
+    const { table } = this
+    const rewriteName = (name: string, parent: string): string => {
+      if (name.includes('{{')) return name
+      const place: Place = { part: 'text', name: parent, keys: [] }
+      return /\d|[a-z][A-Z].*[A-Z]/.test(name) ? this.bind(name, place, (text) => table.blank(text)) : table.blank(name)
+    }
+    const blank = <Text extends string | undefined>(text: Text): Text => (text && table.blank(text)) as Text
+    const blankBytes = (base64: string | undefined): string | undefined => base64 && table.blankBytes(base64, 'base64')
+    return {
+      ...request,
+      query: mapNames(request.query, rewriteName),
+      headers: mapNames(request.headers, blank),
+      cookies: mapNames(request.cookies, blank),
+      json: mapNames(request.json, rewriteName),
+      form: mapNames(request.form, rewriteName),
+      multipart: request.multipart?.map((part) => ({
+        ...part,
+        name: blank(part.name),
+        filename: blank(part.filename),
+        base64: blankBytes(part.base64),
+      })),
+      base64: blankBytes(request.base64),
+      redirect: blank(request.redirect),
+    }
   }
 
   /** For each segment of the path, whether it is a parameter. The framework's pattern decides, as far as it reaches. */
@@ -92,23 +157,28 @@ export class JourneyBuilder {
     }
     if (typeof value === 'number' || place.part === 'path') return this.conceal(value, place)
     // A credential is bound whatever its characters are, and wherever the response had it.
-    for (const { value: credential } of credentialsIn(value, place)) {
-      const [at, issuer] = [value.indexOf(credential), this.bindings.issuerOf(credential)]
-      if (at < 0 || issuer === undefined) continue
+    const session = place.part === 'cookie' && value.length >= MIN_SESSION_LENGTH ? [{ value, at: 0 }] : []
+    for (const { value: credential, at } of [...session, ...credentialsAt(value, place)]) {
+      const issuer = this.bindings.issuerOf(credential)
+      if (issuer === undefined) continue
       const [before, after] = [value.slice(0, at), value.slice(at + credential.length)]
       return `${this.rewrite(before, place)}${this.refer(issuer, undefined)}${this.rewrite(after, place)}`
     }
-    const pieces: string[] = []
-    let copied = 0
-    for (const { 0: all, 1: name = '', 2: word, index } of value.matchAll(EMBEDDED_VALUE)) {
-      const inner = all === value && name === '' ? undefined : this.bindings.sourceOf(word!, { ...place, name })
-      // A word of ordinary text may equal a handle by coincidence.
-      if (inner === undefined || (name === '' && !/\d/.test(word!))) continue
-      const start = index + all.length - word!.length
-      pieces.push(String(this.conceal(value.slice(copied, start), place)), this.refer(inner, undefined))
-      copied = index + all.length
-    }
-    return pieces.join('') + this.conceal(value.slice(copied), place)
+    return this.bind(value, place, (text) => String(this.conceal(text, place)))
+  }
+
+  /** Replaces the values of earlier responses within a text. `plain` is applied to the rest. */
+  private bind(text: string, place: Place, plain: (text: string) => string): string {
+    const found = [...text.matchAll(EMBEDDED_VALUE)].flatMap(({ 0: all, 1: name = '', index: at }) =>
+      // The signs at its end may be the padding of base64, or may belong to the text.
+      [all, all.replace(/[.=]+$/, '')].flatMap((word) => {
+        const source = this.bindings.sourceOf(word, word === text ? place : { ...place, name })
+        // A word of ordinary text may equal a handle by coincidence.
+        if (source === undefined || (name === '' && word !== text && !/\d/.test(word))) return []
+        return [{ at, length: word.length, label: source }]
+      }),
+    )
+    return replaceFound(text, found, (source) => this.refer(source, undefined), plain)
   }
 
   private refer({ index, path }: Source, filter: Filter | undefined): string {
@@ -126,43 +196,27 @@ export class JourneyBuilder {
 
   private conceal(value: Leaf, place: Place): Leaf {
     return this.table.conceal(value, place, (secret, filter) => {
-      if (!this.declarations.has(secret.name))
-        this.declarations.set(secret.name, { standIn: secret.standIn, jwt: secret.token && this.recipeOf(secret) })
+      this.declare(secret)
       return referenceText({ source: SECRET, path: secret.name }, filter)
     })
   }
 
+  private declare(secret: Secret): void {
+    const { name, standIn, signedWith } = secret
+    if (!this.declarations.has(name)) this.declarations.set(name, { standIn, jwt: signedWith && this.recipeOf(secret) })
+  }
+
   /** Times become seconds from the token's first use, which keeps it as valid or as expired as it was then. */
-  private recipeOf(secret: Secret): TokenRecipe {
-    const { header, claims } = decodeJwt(secret.value)!
-    const key = secret.token!.key?.name ?? (this.table.wasAccepted(secret) ? UNKNOWN_SIGNING_KEY : WRONG_SIGNING_KEY)
-    this.declarations.set(key, key === WRONG_SIGNING_KEY ? { standIn: 'not the key of the service' } : {})
+  private recipeOf({ value: token, signedWith }: Secret): TokenRecipe {
+    const { header, claims } = decodeJwt(token)!
+    this.declare(signedWith!.secret)
     const rewritten = mapLeaves(claims, 'json', (value, place) => {
       const isTime = typeof value === 'number' && EPOCH_SECONDS.test(String(value))
       if (isTime && /^(?:iat|nbf|exp)$/.test(place.keys.join('.'))) return Math.ceil(value - this.nowMs / 1000)
       // Tokens are not nested.
-      if (this.table.secretOf(String(value))?.token !== undefined) return ''
+      if (this.table.secretOf(String(value))?.signedWith !== undefined) return ''
       return this.rewrite(value, SUBJECT_CLAIM.test(place.name) ? { ...place, name: 'sub' } : place)
     })
-    return { header, claims: rewritten, key }
-  }
-
-  /** The last line of defence, for the places that references cannot reach. */
-  private blanked(value: unknown, key = ''): unknown {
-    if (Array.isArray(value)) return value.map((item: unknown) => this.blanked(item))
-    if (isObject(value))
-      return Object.fromEntries(
-        Object.entries(value).map(([name, item]) => [this.table.blank(name), this.blanked(item, name)]),
-      )
-    if (typeof value !== 'string') return value
-    const [, prefix, digits] = /^(\\x|0x)((?:[\da-f]{2})+)$/i.exec(value) ?? []
-    if (digits !== undefined) return this.blankedBytes(value, digits, 'hex', prefix)
-    return key === 'base64' ? this.blankedBytes(value, value, 'base64') : this.table.blank(value)
-  }
-
-  private blankedBytes(whole: string, encoded: string, encoding: 'hex' | 'base64', prefix = ''): string {
-    const bytes = Buffer.from(encoded, encoding).toString('latin1')
-    const blanked = this.table.blank(bytes)
-    return blanked === bytes ? whole : prefix + Buffer.from(blanked, 'latin1').toString(encoding)
+    return { header, claims: rewritten, key: signedWith!.secret.name, keyEncoding: signedWith!.encoding }
   }
 }

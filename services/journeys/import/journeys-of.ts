@@ -1,14 +1,21 @@
-import { isSecretVariable, secretValues } from '../../../sim/process/secret-variables.ts'
+import type { Variables } from '../../../sim/process/secret-variables.ts'
 import { unique } from '../../operations/data/lists.ts'
-import { type Fixtures, type Journey, LIMITS } from '../format/journey.ts'
-import { leavesOf, mapFixtures, mapMessage } from '../format/leaves.ts'
-import { mayBeCredential } from './credentials.ts'
-import { type Draft, draftOf, type Exchange } from './exchange.ts'
-import { JourneyBuilder } from './journey-builder.ts'
-import { type PasswordHasher, rehashPasswords } from './password-hashes.ts'
-import { positionsOfWord, SecretTable, type Variables } from './secret-table.ts'
+import { type Fixtures, type Journey, LIMITS, succeeded } from '../format/journey.ts'
+import { leavesOf, mapMessage } from '../format/leaves.ts'
+import { type Draft, draftOf, type Exchange, SIGNATURE_HEADER } from './exchange.ts'
+import { type Concealment, JourneyBuilder } from './journey-builder.ts'
+import { RowIndex } from './rows.ts'
+import { ConcealedRows } from './secrets/concealed-rows.ts'
+import { type FieldChoices, FieldRules } from './secrets/field-rules.ts'
+import { findSecrets } from './secrets/find-secrets.ts'
+import { type PasswordHasher, rehashPasswords } from './secrets/password-hashes.ts'
+import { type Review, reviewOf } from './secrets/review.ts'
+import type { CommittedSource } from './secrets/secret.ts'
+import { SecretTable } from './secrets/secret-table.ts'
+import { keyVariablesOf } from './secrets/variables.ts'
+import { splitIntoJourneys } from './split.ts'
 
-export interface Recording {
+export interface Recording extends FieldChoices {
   readonly name: string
   /** The exchanges of each process, in order. */
   readonly streams: readonly (readonly Exchange[])[]
@@ -17,60 +24,58 @@ export interface Recording {
   /** What each database held before the command first used it. Default: the first fixture of each stream. */
   readonly initialRows?: readonly Fixtures[] | undefined
   readonly hashers?: readonly PasswordHasher[]
+  readonly source?: CommittedSource | undefined
 }
 
-export interface Imported {
+export interface Imported extends Review {
   readonly journeys: readonly Journey[]
   /** The requests that did not fit into their journeys. */
   readonly overLimit: number
-  /** The credentials that a response gave and that a journey holds as they are. */
-  readonly keptCredentials: number
-  /** The secret variables whose values are so short or common that a journey still holds them. */
-  readonly keptVariables: readonly string[]
+  /** The patterns of `keep` and `mask` that name no field. */
+  readonly unusedPatterns: readonly string[]
+  /** The columns that the user masks, but whose type has no stand-ins. */
+  readonly unmaskable: readonly string[]
+  /** The headers of accepted requests that are named as signatures, but that no known key and scheme explain. */
+  readonly unknownSignatures: readonly string[]
+  /** The tables that row security has hidden from the recorder. */
+  readonly hiddenTables: readonly string[]
 }
 
-/** A new journey begins wherever something other than a request has changed the database. */
-export async function journeysOf({ name, streams, environments, hashers = [] }: Recording): Promise<Imported> {
+export async function journeysOf(recording: Recording): Promise<Imported> {
+  const { name, streams, environments, source, hashers = [] } = recording
+  const keys = keyVariablesOf(environments).map(({ value }) => value)
   const groups: Draft[][] = []
-  for (const stream of streams)
-    for (const [index, exchange] of stream.entries()) {
-      if (index === 0 || exchange.fixtures !== undefined) groups.push([])
-      groups.at(-1)!.push(await draftOf(exchange))
-    }
+  for (const stream of streams) groups.push(...splitIntoJourneys(await Promise.all(stream.map(draftOf)), keys))
   groups.sort(([a], [b]) => a!.startedMs - b!.startedMs)
-  const table = new SecretTable(
-    environments,
-    groups.flat().sort((a, b) => a.startedMs - b.startedMs),
-  )
-  const kept = groups.map((drafts) => drafts.slice(0, LIMITS.requestsPerJourney))
-  await rehashPasswords(table, kept, hashers)
-  const journeys = kept.map((drafts) => new JourneyBuilder(table, drafts).build(name))
-  const text = JSON.stringify(journeys)
+  const kept = groups.map((group) => group.slice(0, LIMITS.requestsPerJourney))
+  const drafts = kept.flat().sort((a, b) => a.startedMs - b.startedMs)
+  const fixtures = kept.map(([first]) => first!.fixtures ?? {})
+  const initialRows =
+    recording.initialRows ?? streams.flatMap((stream) => stream.find((one) => one.fixtures)?.fixtures ?? [])
+
+  const rows = new RowIndex(fixtures)
+  const rules = new FieldRules(recording)
+  const found = findSecrets({ drafts, rows, initialRows, rules, source, keys }, environments)
+  await rehashPasswords(found, drafts, rows, hashers)
+  const table = new SecretTable(found.secrets, rules)
+  const leaves = drafts.flatMap(({ request }) => leavesOf((map) => mapMessage(request, map)))
+  const sent = new Set([...found.origins.sent.keys(), ...leaves.map(([value]) => String(value))])
+  const concealedRows = new ConcealedRows(table, found.newHashes, ({ value }) => sent.has(value))
+  const concealment: Concealment = { table, rows: concealedRows, signatures: found.signatures }
+  const journeys = kept.map((group) => new JourneyBuilder(group, rows, concealment).build(name))
+
+  const unsigned = drafts.filter((draft) => succeeded(draft.request) && !found.signatures.has(draft))
   return {
     journeys,
-    keptCredentials: [...table.issued].filter((value) => text.includes(JSON.stringify(value).slice(1, -1))).length,
-    keptVariables: variablesIn(journeys, environments),
-    overLimit: groups.flat().length - kept.flat().length,
-  }
-}
-
-function variablesIn(journeys: readonly Journey[], environments: readonly Variables[]): string[] {
-  const leaves = journeys.flatMap(({ fixtures = {}, requests }) => [
-    ...leavesOf((map) => mapFixtures(fixtures, map)),
-    ...requests.flatMap((request) => leavesOf((map) => mapMessage(request, map))),
-  ])
-  const fileNames = journeys
-    .flatMap(({ requests }) => requests.flatMap(({ multipart = [] }) => multipart))
-    .map(({ filename }) => filename)
-  const text = [...unique(leaves.flatMap(([leaf, { keys }]) => [leaf, ...keys])), ...fileNames]
-    .join('\n')
-    .replaceAll(/\{\{.*?\}\}/g, ' ')
-  const secrets = environments.flatMap((variables) => [
-    ...secretValues(variables),
-    ...Object.entries(variables).flatMap(([name, value = '']) =>
-      isSecretVariable(name) ? [[value, name] as const] : [],
+    ...reviewOf(journeys, found, environments, rules),
+    overLimit: groups.flat().length - drafts.length,
+    unusedPatterns: [...rules.unused],
+    unmaskable: found.origins.unmaskable,
+    unknownSignatures: unique(unsigned.flatMap(({ request }) => Object.keys(request.headers ?? {}))).filter((header) =>
+      SIGNATURE_HEADER.test(header),
     ),
-  ])
-  const kept = secrets.filter(([value]) => mayBeCredential(value) && positionsOfWord(value, text).length > 0)
-  return unique(kept.map(([, name]) => name))
+    hiddenTables: unique(
+      fixtures.flatMap((one) => Object.values(one)).flatMap(({ hiddenTables = [] }) => hiddenTables),
+    ),
+  }
 }

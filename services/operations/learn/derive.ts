@@ -3,7 +3,7 @@
  * that one of them loses cannot be seen.
  */
 import type { ArgumentEdit } from '../../../checks/operation-results.ts'
-import { isSecretName } from '../../../reports/activity/secrets.ts'
+import { isSecretName } from '../../../sim/secrets/policy.ts'
 import { type Argument, listArguments, otherValue, type Scalar } from '../data/arguments.ts'
 import { distinct, minus } from '../data/lists.ts'
 import { withDerivations } from '../data/spec.ts'

@@ -27,7 +27,7 @@ test("a browser's form keeps its link, its origin and its redirect, whatever the
   expect(journey!.requests[1]).toEqual({
     method: 'POST',
     path: '/posts/{{home.html.link.0}}/likes',
-    headers: { origin: '/', referer: '/home', accept: 'text/html,*/*;q=0.8' },
+    headers: { ...headers, origin: '/', referer: '/home' },
     status: 303,
     redirect: '/posts/*?new',
   })
@@ -36,6 +36,7 @@ test("a browser's form keeps its link, its origin and its redirect, whatever the
 test.each<[string, object]>([
   ['a named operation', { json: { query: 'query A { posts } mutation B { star { id } }', operationName: 'B' } }],
   ['a batch', { json: [{ query: 'mutation { first: star }' }] }],
+  ['a fragment', { json: { query: '# {\nmutation($a: In = { b: 1 }) { ...F } fragment F on Mutation { star }' } }],
   ['a persisted query', { json: { operationName: 'star', extensions: { persistedQuery: { version: 1 } } } }],
   ['an upload', { multipart: [{ name: 'operations', text: '{"query":"mutation($f: Upload!) { star(file: $f) }"}' }] }],
 ])('the GraphQL mutation of %s has its own route', (_form, body) => {

@@ -180,7 +180,7 @@ describe('a journey file', () => {
   })
 
   test.each([
-    [{ version: 2 }, /has format 2.*Upgrade Petrel/],
+    [{ version: 3 }, /has format 3.*Upgrade Petrel/],
     [{ log: {} }, /is a HAR file/],
     [withRequest({ stauts: 200 }), /requests\[0\].stauts.*did you mean status/],
     [withRequest({ path: '@elsewhere/' }), /a path that starts with a slash/],

@@ -1,9 +1,10 @@
-import { createHash } from 'node:crypto'
+import { createHash, createHmac } from 'node:crypto'
 import { describe, expect, test } from 'vitest'
+import type { Journey, Row } from '../../../services/journeys/format/journey.ts'
 import { signJwt } from '../../../services/journeys/format/jwt.ts'
 import type { Exchange } from '../../../services/journeys/import/exchange.ts'
-import { journeysOf } from '../../../services/journeys/import/journeys-of.ts'
-import type { PasswordHasher } from '../../../services/journeys/import/password-hashes.ts'
+import { journeysOf, type Recording } from '../../../services/journeys/import/journeys-of.ts'
+import type { PasswordHasher } from '../../../services/journeys/import/secrets/password-hashes.ts'
 import { exchange, imported, RECORDED_MS } from './support.ts'
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64')
@@ -12,6 +13,13 @@ const sha256 = (text: string): string => createHash('sha256').update(text).diges
 const withRow = (row: Record<string, unknown>): Pick<Exchange, 'fixtures'> => ({
   fixtures: { postgres: { tables: { users: [row] } } },
 })
+/** As a test suite sends it, against rows that it has inserted itself. */
+const fromSuite = (exchanges: readonly Exchange[], more: Partial<Recording> = {}): Promise<Journey[]> =>
+  imported(
+    exchanges.map((one) => ({ ...one, isFromSuite: true })),
+    { initialRows: [], ...more },
+  )
+const rowsOf = ([journey]: readonly Journey[]): unknown => journey!.fixtures!.postgres!.tables['users']
 const FORM = { 'content-type': 'application/x-www-form-urlencoded' }
 const multipart = (head: string, content: string): Exchange =>
   exchange('POST /a', {
@@ -65,32 +73,196 @@ const UNNAMED: typeof NAMED = {
 }
 
 describe.each(['Zq7planted9value', 'pl4nted/va+lue=x9'])('the secret %s', (secret) => {
-  test.each(Object.entries(NAMED))('stays out of the files if it is in %s', async (_place, plant) => {
-    expect(await readable([plant(secret)])).not.toMatch(/pl.nted/)
+  test.each(Object.entries(NAMED))(
+    'of another client or of earlier rows stays out if it is in %s',
+    async (_place, plant) => {
+      expect(await readable([plant(secret)])).not.toMatch(/pl.nted/)
+    },
+  )
+
+  test.each(Object.entries(NAMED))('of the suite is test data if it is in %s', async (_place, plant) => {
+    const [journey] = await fromSuite([plant(secret)])
+    expect(journey!.secrets).toBeUndefined()
+    expect(JSON.stringify(journey)).toMatch(/pl.nted/)
+  })
+
+  test.each(Object.entries(NAMED))('is test data if the source has it and it is in %s', async (_place, plant) => {
+    const source = { having: (values: readonly string[]) => new Set(values), keys: () => [] }
+    expect(JSON.stringify(await imported([plant(secret)], { source }))).toMatch(/pl.nted/)
   })
 
   test.each(Object.entries({ ...NAMED, ...UNNAMED }))(
     'of the environment stays out if it is in %s',
     async (_place, plant) => {
-      expect(await readable([plant(secret)], [{ PARTNER_API_KEY: secret }])).not.toMatch(/pl.nted/)
+      expect(await readable([{ ...plant(secret), isFromSuite: true }], [{ PARTNER_API_KEY: secret }])).not.toMatch(
+        /pl.nted/,
+      )
     },
   )
 })
 
-describe.each([
-  'Zq7planted9value',
-  'PLANTED_key_abc123XYZ',
-  'kQzRtXbNwLpYcVmHsJdF',
-  'xkqzrtwbnmlpycvhsjdfgauq',
-  '9f86d081884c7d659a2feaa0c55ad015',
-  '0b9f3c52-7e41-4d8a-b6c3-5a1e9d27f480',
-  'wJalrXUtnFEMI/K7MDENG+bPxRfiCYq8zT3kLm0=',
-])('the credential %s without a name or a variable', (secret) => {
-  // Changing the random parts of a file would damage it.
-  const places = Object.entries(UNNAMED).filter(([place]) => place !== 'a binary upload')
-  test.each(places)('stays out of the files if it is in %s', async (_place, plant) => {
-    const text = await readable([plant(secret)])
-    for (const part of [secret.slice(0, 10), secret.slice(-10)]) expect(text).not.toContain(part)
+// They are put together here, so that no scanner takes this file for a leak.
+test.each(['sk_live_', 'ghp_', 'whsec_', 'xoxb-'])(
+  "a provider's key that begins with %s never stays",
+  async (prefix) => {
+    const key = `${prefix}Zq7planted9Va1ue`
+    const source = { having: (values: readonly string[]) => new Set(values), keys: () => [] }
+    const [journey] = await fromSuite(
+      [exchange('POST /a', { ...withRow({ note: key }), json: { note: `use ${key}.` } })],
+      { source },
+    )
+    expect(JSON.stringify(journey)).not.toContain('planted')
+    expect(journey!.secrets!['JOURNEY_SECRET_1']!.standIn).toMatch(new RegExp(`^${prefix}\\w{16}$`))
+  },
+)
+
+test('what only looks random is listed and not changed, whoever sends it', async () => {
+  const json = {
+    preset: 'H264_1080P_60FPS',
+    voucher: 'E2E_7F3A9C1B_SALE',
+    iban: 'GB00TEST00000012345678',
+    sha256: sha256('hello there'),
+    packageId: 'spkg_Zq7a81Kd0w9Xb2',
+    script: 'npm_package_version sk-learn-something-today',
+  }
+  const row = { id: json.packageId, key: 'i18n_word_quota', share: 'kQzRtXbNwLpYcVmHsJdF' }
+  const request = exchange('POST /a', { ...withRow(row), json, headers: { cookie: 'pricing=wholesale' } })
+  const { journeys, randomFields, namedFields } = await journeysOf({
+    name: 'tests',
+    streams: [[request]],
+    environments: [],
+  })
+  expect(journeys[0]).toMatchObject({
+    ...withRow(row),
+    secrets: undefined,
+    requests: [{ json, cookies: { pricing: 'wholesale' } }],
+  })
+  expect(randomFields).toEqual(expect.arrayContaining(['body.sha256', 'body.voucher', 'users.share']))
+  expect(randomFields).not.toContain('body.packageId')
+  expect(namedFields).toEqual([])
+})
+
+test("the suite's own credentials are listed", async () => {
+  const request = exchange('POST /a', {
+    isFromSuite: true,
+    headers: { authorization: 'Bearer dev:member' },
+    json: { password: 'a-b-c-d' },
+  })
+  const { journeys, namedFields } = await journeysOf({ name: 'tests', streams: [[request]], environments: [] })
+  expect(journeys[0]!.requests[0]!.headers).toEqual({ authorization: 'Bearer dev:member' })
+  expect(namedFields).toEqual(['body.password', 'header.authorization'])
+})
+
+describe('in rows that were there beforehand', () => {
+  const token = 'Zq7sent9byTheSuite'
+  const scrypt = createHash('shake256', { outputLength: 96 }).digest('base64')
+
+  test.each<[string, Row]>([
+    ['a hash in JSON', { details: JSON.stringify({ password: scrypt }) }],
+    ['a hash with its salt', { password: `${sha256('salt').slice(0, 32)}:${sha256('a')}` }],
+    ['a hash that names its algorithm', { token: `$argon2id$v=19$m=65536,t=3,p=4$${scrypt.slice(0, 40)}` }],
+    ['a token next to its salt', { token: sha256('a'), salt: 'abcdef12' }],
+    ['the hash of a token that is sent', { api_key: sha256(token) }],
+    ['its HMAC', { access_key: createHmac('sha512', 'salt-of-the-tokens').update(token).digest('hex') }],
+    ['the name of a setting', { key: 'plugin_i18n_default_locale', value: '"en"' }],
+    ['a schema', { fields: { password: 'string', sessionToken: 'string', email: 'string' } }],
+    ['a translation', { texts: '{"password":"Your password","token":"Ticket"}', note: 'Use Bearer authentication.' }],
+    ['a policy', { password_policy: 'strict', auth_password_policy: '/^.{8,}$/', token_count: 12_345, token: 12_345 }],
+    ["the project's name, which is its database's password too", { key: 'orchard_schema', plugin: 'orchard' }],
+  ])('%s stays', async (_, row) => {
+    const environments = [
+      { API_TOKEN_SALT: 'salt-of-the-tokens', DATABASE_URL: 'postgres://app:orchard@localhost/orchard' },
+    ]
+    const request = exchange('POST /a', { ...withRow(row), headers: { authorization: `Bearer ${token}` } })
+    expect(rowsOf(await fromSuite([request], { initialRows: [request.fixtures!], environments }))).toEqual([row])
+  })
+
+  test.each<[string, Row, RegExp]>([
+    ['a code', { password_reset_code: sha256('a') }, /^[\da-f]{64}$/],
+    ['bytes', { totp_secret: `\\x${sha256('a')}` }, /^\\x[\da-f]{64}$/],
+    [
+      'a UUID',
+      { token: '0b9f3c52-7e41-4d8a-b6c3-5a1e9d27f480' },
+      /^[\da-f]{8}-[\da-f]{4}-4[\da-f]{3}-b[\da-f]{3}-[\da-f]{12}$/,
+    ],
+    ['a key with words', { api_key: 'pat_eu_Zq7planted9Va1ue' }, /^pat_eu_[A-Z][a-z]\d\w{13}$/],
+    ['a key in upper case', { totp_secret: 'JBSWY3DPEHPK3PXP' }, /^[A-Z2-7]{16}$/],
+    ['an array', { recovery_codes: '{k7d2-x9q4,"a1 b2",m3n4-p5q6}' }, /^\{\w{4}-\w{4},"a1 b2",\w{4}-\w{4}\}$/],
+    ['JSON', { credentials: '{"on":true,"smtp":{"pass":"Zq7planted"}}' }, /^\{"on":true,"smtp":\{"pass":"\w{10}"\}\}$/],
+    ['the value of a setting', { value: 'Zq7planted9value', key: 'mail_api_key' }, /^\w{16}$/],
+  ])('%s gets a stand-in of the same form', async (_, row, form) => {
+    const [[column, value]] = Object.entries(row) as [[string, string]]
+    const fixtures = {
+      postgres: { tables: { users: [row] }, columnTypes: { users: { recovery_codes: 'list' as const } } },
+    }
+    const journeys = await fromSuite([exchange('POST /a', { fixtures })], { initialRows: [fixtures] })
+    const standIn = (rowsOf(journeys) as Row[])[0]![column]
+    expect(standIn).toMatch(form)
+    expect(standIn).not.toBe(value)
+    expect(journeys[0]!.maskedColumns).toEqual([`users.${column}`])
+  })
+
+  test('an enum stays, even under the name of a secret', async () => {
+    const row = { secret: 'strict' }
+    const fixtures = { postgres: { tables: { users: [row] }, columnTypes: { users: { secret: 'other' as const } } } }
+    const recording = {
+      name: 'tests',
+      streams: [[exchange('POST /a', { fixtures })]],
+      environments: [],
+      mask: ['secret'],
+    }
+    const { journeys, unmaskable } = await journeysOf(recording)
+    expect([rowsOf(journeys), unmaskable]).toEqual([[row], ['users.secret']])
+  })
+
+  test('a key has the same stand-in where the suite sends it', async () => {
+    const request = exchange('POST /a', { ...withRow({ token }), headers: { authorization: `Bearer ${token}` } })
+    const [journey] = await fromSuite([request], { initialRows: [request.fixtures!] })
+    const reference = '{{secret.JOURNEY_SECRET_1}}'
+    expect(journey).toMatchObject({
+      ...withRow({ token: reference }),
+      requests: [{ headers: { authorization: `Bearer ${reference}` } }],
+    })
+  })
+})
+
+describe('the user', () => {
+  const row = { email: 'ada@clinic.example', api_key: 'Zq7planted9value', profile: '{"born":"Lyon","pin":"4711"}' }
+  const request = exchange('POST /a', {
+    ...withRow(row),
+    json: { user: { email: row.email, age: 47 } },
+    headers: { 'x-api-key': row.api_key },
+  })
+
+  test('can keep a field, whose value then stays everywhere, and a variable', async () => {
+    const [journey] = await imported([request], {
+      keep: ['users.api_key', 'PROFILE', 'mail_secret'],
+      environments: [{ MAIL_SECRET: row.email }],
+    })
+    expect(journey).toMatchObject({ ...withRow(row), requests: [{ headers: { 'x-api-key': row.api_key } }] })
+  })
+
+  test('can mask any field, whose value then has one stand-in everywhere', async () => {
+    const [journey] = await fromSuite([request], { mask: ['users.email', 'profile.born', 'body.*.age'] })
+    expect(JSON.stringify(journey)).not.toMatch(/ada|clinic|Lyon|"age":47/)
+    const [stored] = rowsOf([journey!]) as Row[]
+    expect(journey!.requests[0]!.json).toEqual({
+      user: { email: stored!['email'], age: expect.stringMatching(/\| number\}\}$/) },
+    })
+    expect(stored).toMatchObject({ api_key: row.api_key, profile: expect.stringContaining('"pin":"4711"') })
+  })
+
+  test('can make an exception, and is told of a name that fits nothing', async () => {
+    const choices = { mask: ['users', 'emial'], keep: ['users.profile'] }
+    const { journeys, unusedPatterns } = await journeysOf({
+      name: 'tests',
+      streams: [[request]],
+      environments: [],
+      ...choices,
+    })
+    expect(JSON.stringify(journeys)).not.toContain('clinic')
+    expect(rowsOf(journeys)).toMatchObject([{ profile: row.profile }])
+    expect(unusedPatterns).toEqual(['emial'])
   })
 })
 
@@ -141,21 +313,6 @@ test('the secret variables whose values remain are named', async () => {
     (await journeysOf({ name: 'tests', streams: [[exchange('POST /a', { json })]], environments })).keptVariables
   expect(await keptIn({ role: 'admin', note: 'opensesame in the roots' })).toEqual(['PIN_SECRET'])
   expect(await keptIn({ opensesame: 1 })).toEqual(['API_KEY'])
-})
-
-test('an unnamed credential has one stand-in in rows and requests', async () => {
-  const key = 'Zq7planted9value'
-  const [journey] = await imported([exchange(`POST /a?k=${key}`, withRow({ note: `use ${key}` }))])
-  expect(journey).toMatchObject({
-    ...withRow({ note: 'use {{secret.JOURNEY_SECRET_1}}' }),
-    requests: [{ query: { k: '{{secret.JOURNEY_SECRET_1}}' } }],
-  })
-})
-
-test('a random value of any variable has the name of that variable, so that the service can supply it', async () => {
-  const plan = 'price_1NxQ7r2eZvKYlo2C'
-  const [journey] = await imported([exchange('POST /a', { json: { plan } })], { environments: [{ PRO_PLAN: plan }] })
-  expect(journey!.requests[0]!.json).toEqual({ plan: '{{secret.PRO_PLAN}}' })
 })
 
 test('ids, names, times, files and what a service derives are not taken for credentials', async () => {
@@ -257,16 +414,6 @@ test("a provider's key stays out of later fixtures although a response showed it
   expect(await readable(exchanges)).not.toContain('planted')
 })
 
-test('the credentials that remain in a later journey are counted', async () => {
-  const token = 'Zq7planted9Va1ueAbCd'
-  const keptWith = async (more: object): Promise<number> => {
-    const call = exchange('POST /a', { ...more, headers: { authorization: `Bearer ${token}` } })
-    const streams = [[exchange('POST /login', { answer: { token } }), call]]
-    return (await journeysOf({ name: 'tests', streams, environments: [] })).keptCredentials
-  }
-  expect([await keptWith({}), await keptWith(withRow({}))]).toEqual([0, 1])
-})
-
 test('a session that an earlier test was given stays usable', async () => {
   const cookie = 's%3Asession0123456789ab.signature42'
   const [, journey] = await imported([
@@ -279,7 +426,7 @@ test('a session that an earlier test was given stays usable', async () => {
   })
 })
 
-test('a token that a test signed becomes its claims, with the name of its key', async () => {
+test('a token that a client signed becomes its claims, with the name of its key', async () => {
   const call = (key: string, lifetimeSeconds: number, status: number): Exchange => {
     const token = signJwt({ alg: 'HS256' }, { sub: 3, exp: RECORDED_MS / 1000 + lifetimeSeconds }, key)
     return exchange('POST /a', { headers: { authorization: `Bearer ${token}` }, status })
@@ -289,6 +436,7 @@ test('a token that a test signed becomes its claims, with the name of its key', 
     call('secret', -60, 401),
     call('wrong', 60, 401),
     call('in the source', 60, 200),
+    call('in the source', 30, 404),
   ]
   const [journey] = await imported(exchanges, { environments: [{ JWT_SECRET: 'secret' }] })
   const tokens = Object.values(journey!.secrets!).flatMap(({ jwt }) =>
@@ -299,6 +447,7 @@ test('a token that a test signed becomes its claims, with the name of its key', 
     ['JWT_SECRET', -60],
     ['JOURNEY_WRONG_KEY', 60],
     ['JOURNEY_SIGNING_KEY', 60],
+    ['JOURNEY_SIGNING_KEY', 30],
   ])
   expect(JSON.stringify(journey)).not.toContain('eyJ')
 })

@@ -79,7 +79,7 @@ export class Connection {
     }
   }
 
-  private async send({ method, path, host, headers, body }: Asked): Promise<void> {
+  private async send({ method, path, host, hostHeader = host, headers, body }: Asked): Promise<void> {
     let lines = ''
     let length: string | undefined
     for (let index = 0; index < headers.length; index += 2) {
@@ -89,7 +89,7 @@ export class Connection {
       else lines += `${name}: ${headers[index + 1]!}\r\n`
     }
     const kept = this.isLast ? 'close' : 'keep-alive'
-    let head = `${method} ${path} HTTP/1.1\r\nhost: ${host}\r\nconnection: ${kept}\r\n${lines}`
+    let head = `${method} ${path} HTTP/1.1\r\nhost: ${hostHeader}\r\nconnection: ${kept}\r\n${lines}`
     if (body === undefined || body instanceof Uint8Array) {
       const bytes = body?.length ?? 0
       if (bytes > 0 || WITH_BODY.has(method)) head += `content-length: ${bytes}\r\n`

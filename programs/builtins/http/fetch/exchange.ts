@@ -1,7 +1,18 @@
+/** An option of `fetch` for the replay of a recorded request. It sets the headers that `fetch` otherwise chooses. */
+export const FIXED_HEADERS: unique symbol = Symbol.for('petrel.fixedHeaders')
+
+export interface FixedHeaders {
+  readonly host?: string | undefined
+  /** The value of `Sec-Fetch-Mode`. */
+  readonly mode?: string | undefined
+}
+
 /** An outgoing HTTP request. */
 export interface Asked {
-  /** The value of the `Host` header, such as `n1:3000`. */
+  /** Where it goes, such as `n1:3000`. */
   readonly host: string
+  /** Default: `host`. */
+  readonly hostHeader?: string | undefined
   readonly isHttps?: boolean
   readonly path: string
   readonly method: string

@@ -1,7 +1,15 @@
 import type { Transform } from 'node:stream'
 import type zlib from 'node:zlib'
 import { type Connections, isLoopback } from './connections.ts'
-import { type Asked, type Exchange, type Head, type Listener, undiciError } from './exchange.ts'
+import {
+  type Asked,
+  type Exchange,
+  FIXED_HEADERS,
+  type FixedHeaders,
+  type Head,
+  type Listener,
+  undiciError,
+} from './exchange.ts'
 import type { HeldAnswer } from './held-answer.ts'
 import { type Controller, type Handler, handlerOf } from './node-handler.ts'
 
@@ -31,7 +39,8 @@ export async function nodeFetch(
     const handler = handlerOf(given)
     refuseHeaders(asked.headers)
     const listener = new Forwarder(handler, library)
-    if (known === undefined) listener.start(connections.ask(requestOf(asked), listener))
+    if (known === undefined)
+      listener.start(connections.ask(requestOf(asked, Reflect.get(init, FIXED_HEADERS)), listener))
     else {
       listener.start(known.exchange)
       known.handTo(listener)
@@ -59,11 +68,15 @@ function refuseHeaders(headers: Dispatched['headers']): void {
   }
 }
 
-function requestOf({ origin, path, method, headers: given, body }: Dispatched): Asked {
+function requestOf({ origin, path, method, headers: given, body }: Dispatched, fixed: FixedHeaders = {}): Asked {
   const { host, hostname } = new URL(origin)
-  const headers = Object.entries(given).filter(([name]) => name !== 'sec-fetch-mode' || isLoopback(hostname))
+  const headers = Object.entries(given).filter(
+    ([name]) => name !== 'sec-fetch-mode' || (isLoopback(hostname) && fixed.mode === undefined),
+  )
+  if (fixed.mode !== undefined) headers.push(['sec-fetch-mode', fixed.mode])
   return {
     host,
+    hostHeader: fixed.host,
     isHttps: String(origin).startsWith('https:'),
     path,
     method,
