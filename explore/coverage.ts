@@ -107,6 +107,11 @@ export class Coverage {
     ]
   }
 
+  /** What the simulator itself has to say about the runs, such as what a database engine leaves out. */
+  notices(): readonly string[] {
+    return this.list('notice').map(([notice]) => notice)
+  }
+
   summary(): SimulationSummary {
     const writes = new Set([...this.list('write'), ...this.list('late write')].map(([step]) => step))
     const { check } = this
@@ -137,7 +142,7 @@ export class Coverage {
         ...Object.fromEntries(this.list('known').map(([entry]) => [entry, this.count('known', entry)])),
         ...check?.operations.known,
       },
-      notes: [...new Set([...this.checkText.notes, ...this.list('notice').map(([notice]) => notice)])],
+      notes: [...new Set([...this.checkText.notes, ...this.notices()])],
       warnings: this.warnings(),
       ...(check && { routes: check.routes, operations: check.operations }),
       ...(check?.journeys && { journeys: check.journeys }),

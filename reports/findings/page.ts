@@ -5,7 +5,7 @@ import { escapeMarkup } from '../charts/markup.ts'
 import { adviceHtml, causeHtml, FINDING_STYLE, frameHtml } from '../operations/finding-html.ts'
 import { partsOf } from '../operations/parts.ts'
 import { patternOf } from '../operations/patterns.ts'
-import { type CheckFailure, type CheckReport, reportTitle, VERDICT_WORDS } from './report.ts'
+import { allNotesOf, type CheckFailure, type CheckReport, reportTitle, VERDICT_WORDS } from './report.ts'
 import { type RouteOutcome, type RouteRow, routeRows, severityOf, totalsOf } from './routes.ts'
 
 const TRIAL_TITLES: Readonly<Partial<Record<TrialKind, string>>> = {
@@ -102,12 +102,12 @@ function section(report: CheckReport, failure: CheckFailure, number: number): st
 }
 
 export function reportPage(report: CheckReport): string {
-  const { notes, warnings, problems, failures } = report
+  const { warnings, problems, failures } = report
   const title = `${VERDICT_WORDS[report.verdict]} ${reportTitle(report)}`
   const totals = totalsOf(report).map(([label, text]) => `<span><b>${label}</b> ${escapeMarkup(text)}</span>`)
   const body = `<body><h1>${escapeMarkup(title)}</h1><div class="totals">${totals.join('')}<a href="#notes">Masks and limits</a></div>
 ${routesHtml(report)}${list([...problems, ...warnings])}
 ${failures.map((failure, index) => section(report, failure, index + 1)).join('\n')}
-<h2 id="notes">Masks and limits</h2>${list(notes)}</body>`
+<h2 id="notes">Masks and limits</h2>${list(allNotesOf(report))}</body>`
   return htmlFile({ title, policy: "default-src 'none'; style-src 'unsafe-inline'", style: STYLE, body })
 }

@@ -37,7 +37,7 @@ export interface CheckReport extends CheckText {
   readonly result: CheckResult
   /** Worst first. */
   readonly failures: readonly CheckFailure[]
-  /** Those notes that come from the simulator, such as what a database engine leaves out. A pass always shows them. */
+  /** From the simulator, such as what a database engine leaves out. Unlike the `notes` of the check, a pass shows them. */
   readonly notices?: readonly string[]
   readonly undeclared?: readonly UndeclaredCall[] | undefined
   readonly reportPath?: string | undefined
@@ -47,6 +47,10 @@ export interface CheckReport extends CheckText {
 }
 
 export const VERDICT_WORDS = { ok: 'PASS', violated: 'FAIL', unknown: 'UNKNOWN' } as const
+
+export function allNotesOf({ notes, notices = [] }: CheckReport): readonly string[] {
+  return [...notes, ...notices]
+}
 
 export function failureOfFinding(finding: OperationFinding, replay?: string): CheckFailure {
   return { violation: { ...violationOf(finding), atMs: 0, operations: [] }, token: '', replay }
@@ -72,11 +76,10 @@ export function checkReport(name: string, result: CheckResult, failures: readonl
 export function simulatedReport(name: string, coverage: Coverage, stories: readonly Story[]): CheckReport | undefined {
   if (coverage.check === undefined) return undefined
   const report = checkReport(name, coverage.check, stories.map(failureOfStory))
-  const { notes, warnings, undeclared } = coverage.summary()
+  const { warnings, undeclared } = coverage.summary()
   const problems = coverage.gaps()
   const verdict = report.verdict === 'ok' && problems.length > 0 ? 'unknown' : report.verdict
-  const notices = notes.filter((note) => !report.notes.includes(note))
-  return { ...report, verdict, notes, notices, warnings, problems, undeclared }
+  return { ...report, verdict, notices: coverage.notices(), warnings, problems, undeclared }
 }
 
 /** A failure of the services or the setup comes first, and warnings last. */

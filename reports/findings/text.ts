@@ -10,7 +10,7 @@ import { colours, type Style } from '../text/style.ts'
 import { wrap } from '../text/text.ts'
 import { plural } from '../text/words.ts'
 import { withUndeclared } from '../undeclared.ts'
-import { type CheckFailure, type CheckReport, reportTitle, VERDICT_WORDS } from './report.ts'
+import { allNotesOf, type CheckFailure, type CheckReport, reportTitle, VERDICT_WORDS } from './report.ts'
 import { type RouteOutcome, routeRows, severityOf, totalsOf } from './routes.ts'
 
 export interface TextOptions {
@@ -98,7 +98,8 @@ function tableLines(report: CheckReport, style: Style, isVerbose: boolean): read
 /** The report without its first line. */
 export function reportBody(report: CheckReport, style: Style, options: TextOptions = {}): readonly string[] {
   const { isVerbose = false, verboseSwitch = '--verbose' } = options
-  const { result, notes, warnings, problems, reportPath } = report
+  const { result, warnings, problems, reportPath } = report
+  const notes = allNotesOf(report)
   const labelled = (label: string, text: string): string => `${label.padStart(LABEL_WIDTH)}  ${text}`
   const wrapped = (label: string, text: string): readonly string[] =>
     wrap(labelled(label, shown(text, style)), FINDING_COLUMNS, LABEL_WIDTH + 2)
