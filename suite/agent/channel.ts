@@ -2,6 +2,7 @@
 import { connect, type Socket } from 'node:net'
 import { type AgentMessage, fromBase64, type HubMessage, messageReader, toBase64 } from '../protocol.ts'
 import { nextTick } from './native.ts'
+import { suiteClock } from './suite-clock.ts'
 
 let socket: Socket | undefined
 const outbox: AgentMessage[] = []
@@ -10,7 +11,11 @@ const holders = new Set<object>()
 export function openChannel(path: string, receive: (message: HubMessage) => void, onClose: () => void): void {
   // 'close' follows every error.
   socket = connect(path).on('error', () => {})
-  socket.setEncoding('utf8').on('data', messageReader(receive)).unref()
+  const read = messageReader<HubMessage>((message) => {
+    suiteClock.noteReceived(message)
+    receive(message)
+  })
+  socket.setEncoding('utf8').on('data', read).unref()
   socket.on('close', () => {
     socket = undefined
     onClose()
@@ -24,6 +29,7 @@ export function isConnected(): boolean {
 
 /** What a driver writes in one tick is one message, so that a statement is not split by chance. */
 export function send(message: AgentMessage): void {
+  suiteClock.noteSent(message)
   const last = outbox.at(-1)
   const isDiverted = message.type === 'diverted' && last?.type === 'diverted'
   if (isDiverted && last.socket === message.socket && last.origin?.id === message.origin?.id) {

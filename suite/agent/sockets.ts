@@ -10,7 +10,7 @@ import { tracedFrames } from './frames.ts'
 import { inputsHashedBy } from './hashed-inputs.ts'
 import { type Arguments, bytesOf, intercept, setImmediate } from './native.ts'
 import { hashesPassword, isStoreGreeting, nameOf, recognisePeer, type Target, targetOf, unknownPeer } from './peers.ts'
-import { idOf, isInTrial, type Origin, origins, state } from './state.ts'
+import { idOf, isBackground, isInTrial, type Origin, origins, state } from './state.ts'
 
 type Socket = net.Socket & {
   readonly _handle?: { readStop(): void; hasRef?(): boolean } | null
@@ -63,8 +63,11 @@ export function watchSockets(settings: AgentSettings): void {
 /** A queue can lose the origin of its work. So during a check, only the runner's pipes and the tests' own requests pass. */
 function isFenced(target: Target): boolean {
   if (isInTrial()) return true
-  const isWithinSuite = target.port === 0 || (isLoopback(target.host) && state.listeningPorts.has(target.port))
-  return state.isChecking && (!isWithinSuite || providers.has(nameOf(target)))
+  return state.isChecking && (!isWithinSuite(target) || providers.has(nameOf(target)))
+}
+
+function isWithinSuite({ host, port }: Target): boolean {
+  return port === 0 || (isLoopback(host) && state.listeningPorts.has(port))
 }
 
 export function deliver(message: Extract<HubMessage, { socket: number }>): void {
@@ -176,6 +179,7 @@ class SocketTap {
       socket._unrefTimer?.()
       return done()
     }
+    state.callsInBackground ||= isBackground(this.origin) && !isWithinSuite(target)
     if (this.origin !== undefined) {
       providers.add(nameOf(target))
       this.report('client', bytes())

@@ -24,6 +24,8 @@ interface AgentState {
   realm: typeof globalThis
   /** Why no trial may run in this thread. */
   obstacle: Obstacle | undefined
+  /** True once something other than a current request has called a server outside this process, as a heartbeat does. */
+  callsInBackground: boolean
   readonly listeningPorts: Set<number>
 }
 
@@ -31,12 +33,18 @@ export const state: AgentState = {
   isChecking: false,
   realm: globalThis,
   obstacle: undefined,
+  callsInBackground: false,
   listeningPorts: new Set(),
 }
 
 /** Whether the running code works for a trial, even one that has ended. */
 export function isInTrial(): boolean {
   return origins.getStore()?.isTrial === true
+}
+
+/** Whether work with this origin belongs to no request that a test is still waiting for. */
+export function isBackground(origin: Origin | undefined): boolean {
+  return origin === undefined || origin.isOver
 }
 
 export function idOf(origin: Origin | undefined): OriginId | undefined {

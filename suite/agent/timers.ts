@@ -4,7 +4,8 @@ import type { Frame } from '../protocol.ts'
 import { isOwnFile, nearFrames } from './frames.ts'
 import { leaveOutOfDurations, MOCHA_RUNNABLE } from './mocha.ts'
 import * as native from './native.ts'
-import { isInTrial, type Origin, origins, state } from './state.ts'
+import { isBackground, isInTrial, type Origin, origins, state } from './state.ts'
+import { suiteClock } from './suite-clock.ts'
 
 /** The fields that Node has kept on its timers since version 11. */
 interface Timeout extends NodeJS.Timeout {
@@ -12,7 +13,7 @@ interface Timeout extends NodeJS.Timeout {
   _idleTimeout: number
   readonly _idleStart: number
   readonly _timerArgs: native.Arguments | undefined
-  readonly _repeat: number | null
+  _repeat: number | null
   readonly _destroyed: boolean
 }
 
@@ -30,6 +31,8 @@ const MIN_TIMEOUT_MS = 500
  * relaying. Without a limit, a test that polls would keep the very timer from firing that it waits for.
  */
 const MAX_STRETCH = 2
+/** Keeps a timer that is almost due from spinning while the suite's clock stands still. */
+const MIN_WAIT_MS = 10
 const TIMER_MODULE = /^node:(?:internal\/)?(?:timers|async_hooks)/
 /** These read the clock before they run a job, so firing their timers early would show nothing. */
 const SCHEDULER =
@@ -51,6 +54,7 @@ export function watchTimers(): void {
 }
 
 export function setPaused(isPaused: boolean): void {
+  suiteClock.setPaused(isPaused)
   totalPausedMs = pausedMs()
   pausedSinceMs = isPaused ? native.nowMs() : undefined
 }
@@ -68,14 +72,17 @@ function adopt(timer: Timeout): void {
   known.add(timer)
   if (typeof callback !== 'function') return
   const origin = origins.getStore()
-  const frame = origin !== undefined || repeatMs !== null || delayMs >= MIN_TIMEOUT_MS ? callerOfTimer() : undefined
+  const mayBeJob = state.callsInBackground && isBackground(origin)
+  const needsFrame = origin !== undefined || repeatMs !== null || delayMs >= MIN_TIMEOUT_MS
+  const frame = needsFrame || mayBeJob ? callerOfTimer() : undefined
   const isOwn = frame !== undefined && isOwnFile(frame.file)
-  if (frame !== undefined && (isOwn || SCHEDULER.test(frame.file)))
+  if (needsFrame && frame !== undefined && (isOwn || SCHEDULER.test(frame.file)))
     if (tracked.push({ timer, callback, origin, frame }) % SWEEP_INTERVAL === 0) pending()
   if (frame !== undefined && MOCHA_RUNNABLE.test(frame.file)) leaveOutOfDurations(frame.file, pausedMs)
   if (state.isChecking) return
-  if (repeatMs !== null) return leavePausesOutOf(timer)
+  if (repeatMs !== null) return keepIntervalToSuiteClock(timer)
 
+  const fire = mayBeJob && isOwn ? keepTimeoutToSuiteClock(timer) : callback
   const mayBeTimeout = delayMs >= MIN_TIMEOUT_MS && !(isOwn && origin !== undefined)
   let pausedBeforeMs = pausedMs()
   let unpausedMs = 0
@@ -87,25 +94,45 @@ function adopt(timer: Timeout): void {
     if (timer._idleStart !== restartedAtMs) unpausedMs = 0
     unpausedMs += delayMs - interruptionMs
     const isPostponed = mayBeTimeout && interruptionMs > 0 && unpausedMs < MAX_STRETCH * delayMs
-    if (!state.isChecking && !isPostponed) callback.apply(timer, parameters)
+    if (!state.isChecking && !isPostponed) fire.apply(timer, parameters)
     else restartedAtMs = timer.refresh()._idleStart
   }
 }
 
-/** An interval may call a provider, so it must not fire more often because this or another process runs trials. */
-function leavePausesOutOf(interval: Timeout): void {
+/**
+ * An interval may call a provider, so it must not fire more often because Petrel makes the suite last longer. A short one
+ * may instead pace the work that Petrel is waiting for, and keeps real time unless the process makes such calls.
+ */
+function keepIntervalToSuiteClock(interval: Timeout): void {
   const { _onTimeout: callback, _idleTimeout: periodMs } = interval
-  let pausedBeforeMs = pausedMs()
-  let unpausedMs = 0
+  let dueMs = suiteClock.nowMs() + periodMs
   interval._onTimeout = (...parameters) => {
-    unpausedMs += Math.max(0, periodMs - (pausedMs() - pausedBeforeMs))
-    pausedBeforeMs = pausedMs()
-    // A pause begins with a wait for the rest of a request's work, which a short interval may be pacing.
-    const isDue = unpausedMs >= periodMs || periodMs < MIN_TIMEOUT_MS
-    if (state.isChecking || !isDue) return
-    unpausedMs %= periodMs
+    const keepsRealTime = periodMs < MIN_TIMEOUT_MS && !state.callsInBackground
+    const waitMs = keepsRealTime ? undefined : waitUntil(dueMs)
+    interval._repeat = waitMs ?? periodMs
+    if (state.isChecking || waitMs !== undefined) return
+    dueMs = suiteClock.nowMs() + periodMs
     callback.apply(interval, parameters)
   }
+}
+
+/** The same for a job that sets a new timeout after each turn. Returns the callback. */
+function keepTimeoutToSuiteClock(timer: Timeout): native.AnyFunction {
+  const { _onTimeout: callback, _idleTimeout: delayMs } = timer
+  const dueMs = suiteClock.nowMs() + delayMs
+  return (...parameters) => {
+    const waitMs = waitUntil(dueMs)
+    if (waitMs === undefined) return callback.apply(timer, parameters)
+    timer._idleTimeout = waitMs
+    timer.refresh()._idleTimeout = delayMs
+    return undefined
+  }
+}
+
+/** Undefined if the suite's clock has reached that time. */
+function waitUntil(dueMs: number): number | undefined {
+  const leftMs = Math.floor(dueMs - suiteClock.nowMs())
+  return leftMs <= 0 ? undefined : Math.max(leftMs, MIN_WAIT_MS)
 }
 
 function pending(): readonly TrackedTimer[] {

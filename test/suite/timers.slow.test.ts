@@ -6,8 +6,10 @@ import { ROOT } from '../support/compiler.ts'
 
 /** The hook on timers cannot be removed, so each case has a process of its own. */
 async function outputOf(program: string) {
-  const timers = pathToFileURL(join(ROOT, 'dist/suite/agent/timers.js'))
-  const source = `import { setPaused, watchTimers } from '${timers}'; watchTimers(); ${program}`
+  const agent = pathToFileURL(join(ROOT, 'dist/suite/agent'))
+  const source = `import { setPaused, watchTimers } from '${agent}/timers.js'
+    import { state } from '${agent}/state.js'
+    watchTimers(); ${program}`
   return (await spawn(process.execPath, ['--input-type=module', '-e', source]).stdout.toArray()).join('')
 }
 
@@ -34,4 +36,24 @@ test('an interval does not count the time for which another process runs trials'
     let ticks = 0
     const pause = setInterval(() => { if (++ticks < 4) return; console.log('resumed'); setPaused(false); clearInterval(pause) }, 300)`)
   expect(output).toBe('resumed\nfired\n')
+})
+
+test.each([
+  ['setInterval', true, 'resumed\nfired\n'],
+  ['setTimeout', true, 'resumed\nfired\n'],
+  ['setInterval', false, 'fired\nresumed\n'],
+  ['setTimeout', false, 'fired\nresumed\n'],
+])('a short %s waits for a pause if the process calls a server in the background: %s', async (set, calls, expected) => {
+  const output = await outputOf(`
+    setPaused(true)
+    state.callsInBackground = ${calls}
+    const job = ${set}(() => { console.log('fired'); clearInterval(job) }, 20)
+    const { setTimeout: delay } = await import('node:timers/promises')
+    state.callsInBackground = false
+    const pause = delay(100)
+    state.callsInBackground = ${calls}
+    await pause
+    console.log('resumed')
+    setPaused(false)`)
+  expect(output).toBe(expected)
 })
