@@ -101,7 +101,7 @@ export interface AgentMethods {
   /** The values of the secret variables, each with its name. */
   secrets(): readonly (readonly [value: string, name: string])[]
   endCheck(): void
-  beginTrial(options: { readonly tracesLines: boolean }): void
+  beginTrial(options: { readonly tracesLines: boolean; readonly staysInOneSecond: boolean }): void
   endTrial(): void
   /** Returns the response, or the message of an error. */
   sendCopy(order: CopyOrder): HttpResponse | string

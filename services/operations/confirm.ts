@@ -27,7 +27,7 @@ import { type Anomaly, checkOf, identityOf, idOf, namesIn } from './judge/anomal
 import { judge, type Judgement } from './judge/judge.ts'
 import { SerialRuns } from './judge/serial-runs.ts'
 import { type Knowledge, masksOf } from './learn/learn.ts'
-import { lateSingle, serialPairs } from './learn/serial-trials.ts'
+import { lateSingle, pairsBySecond, serialPairs } from './learn/serial-trials.ts'
 import { aroundJob } from './plan/jobs.ts'
 import type { Planning, Worlds } from './run/worlds.ts'
 
@@ -145,6 +145,7 @@ export class Confirmer {
    * taught more about the values, it returns none, and all trials are judged again.
    */
   private *repeat(groups: readonly Group[]): Planning<readonly Repeat[]> {
+    if (yield* this.addClockReferences(groups)) return []
     const { preparation, learner } = this.knowledge
     const { spec } = this.knowledge.profile
     const trialsOf = ([first]: Group): readonly Trial[] => [
@@ -239,6 +240,27 @@ export class Confirmer {
     }
   }
 
+  /**
+   * A value that is made from the current second is equal for some pairs of calls, and two rows may then become one. On a real
+   * clock, chance decides that for a race as for a serial run, so the race is compared with both possibilities.
+   */
+  private clockReferencesOf({ result: { trial } }: Anomaly): readonly Trial[] {
+    const mayUseClock = this.verdicts.masks.origins.some(({ kind }) => kind === 'time' || kind === 'opaque')
+    if (this.worlds.executor.hasRealClock !== true || trial.kind !== 'race' || !mayUseClock) return []
+    return pairsBySecond(this.knowledge.profile, trial.operations[0]!, trial.operations[1]!)
+  }
+
+  /** Returns true if there were new ones, with which all trials have been judged again. */
+  private *addClockReferences(groups: readonly Group[]): Planning<boolean> {
+    const trials = groups.flatMap(([first]) => this.clockReferencesOf(first))
+    const references = yield* this.worlds.separately(trials, this.knowledge.preparation)
+    const added = unique(references).filter((result) => !this.results.includes(result))
+    if (added.length === 0) return false
+    this.results.push(...added)
+    this.verdicts = this.judgeAll()
+    return true
+  }
+
   private referencesOf(anomaly: Anomaly): readonly Trial[] {
     const { profile } = this.knowledge
     const { trial } = anomaly.result
@@ -254,6 +276,7 @@ export class Confirmer {
       ...(profile.observations.hasPendingWork ? labels.map((label) => lateSingle(profile, label)) : []),
       ...aroundJob(profile, trial),
       ...serialPairs(profile, a, b!, 'full'),
+      ...this.clockReferencesOf(anomaly),
       ...(isRetried ? [{ ...serialTrial(a, a), gapMs: profile.spec.settleMs }] : []),
     ])
   }

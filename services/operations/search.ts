@@ -48,6 +48,7 @@ export function* searchOperations(
     const background = yield* learnBackground(worlds, yield* learn(spec, worlds))
     const { knowledge } = background
     const { memory, preparation } = knowledge
+    if (memory.kind === 'none') executor.keepOrigins?.(knowledge.learner.origins)
     const dirty = memory.kind === 'some' ? [{ kind: 'memory', operations: memory.dirty } as const] : []
     const costs = memory.kind === 'everywhere' ? [memory.cause] : dirty
     const early = yield* checkWithExpiredCaches(worlds, knowledge, control)

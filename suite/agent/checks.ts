@@ -5,7 +5,8 @@ import { fenceForCheck } from './fences.ts'
 import { traceLines } from './frames.ts'
 import { admitWaitingRequests, originalOf } from './held-requests.ts'
 import { forgetTrialCalls, takeMockCalls } from './mocks/calls.ts'
-import { setImmediate } from './native.ts'
+import { setImmediate, wallMs } from './native.ts'
+import { stayInThisSecond } from './one-second.ts'
 import { endPretendedConnections, isConnecting } from './sockets.ts'
 import { type Origin, origins, state } from './state.ts'
 import { bypassFakeTimers, cancelTrialTimers, nextTimerMs, runIntervals, runNextTimer, waitingJob } from './timers.ts'
@@ -24,6 +25,7 @@ const PENDING_WORK = /^(?:Immediate|FSReq|GetAddrInfo)/
 
 const copies: Origin[] = []
 const undoings: (() => void)[] = []
+let releaseDate: (() => void) | undefined
 
 async function untilIdle(): Promise<void> {
   const isBusy = (): boolean =>
@@ -61,12 +63,15 @@ export const METHODS: Implementation = {
     // The hub must learn of the end before it gets their statements.
     setImmediate(admitWaitingRequests)
   },
-  beginTrial: ({ tracesLines }) => {
+  beginTrial: ({ tracesLines, staysInOneSecond }) => {
     takeMockCalls()
     traceLines(tracesLines)
+    if (staysInOneSecond) releaseDate = stayInThisSecond(wallMs())
   },
   endTrial: () => {
     traceLines(false)
+    releaseDate?.()
+    releaseDate = undefined
     cancelTrialTimers()
     for (const copy of copies.splice(0)) copy.isOver = true
   },

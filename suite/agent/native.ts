@@ -4,6 +4,7 @@ import timers from 'node:timers'
 export const { setTimeout, clearTimeout, setInterval, clearInterval, setImmediate } = timers
 export const { nextTick } = process
 export const nowMs: () => number = performance.now.bind(performance)
+export const wallMs: () => number = Date.now
 
 // oxlint-disable-next-line typescript/no-explicit-any -- each hook knows the parameters of the function that it wraps
 export type Arguments = any[]

@@ -17,6 +17,7 @@ import { TrialDatabases } from '../trials/databases.ts'
 import { type ConfirmedFinding, SuiteExecutor } from '../trials/executor.ts'
 import { doubtAbout } from './doubts.ts'
 import type { Goal } from './goals.ts'
+import type { KnownOrigins } from './known-origins.ts'
 import { cachedTable, counterInMemory } from './memory.ts'
 import { labelled, specFor, type SuiteRules } from './options.ts'
 import type { KnownSecrets } from './secrets.ts'
@@ -39,6 +40,7 @@ export interface AttemptOptions {
   readonly watcher: Watcher
   readonly rules: SuiteRules
   readonly secrets: KnownSecrets
+  readonly origins: KnownOrigins
   readonly control: SearchControl
   /** The writes of the test so far. Their bodies show which other fields an update may set. */
   readonly setupRequests: readonly SentRequest[]
@@ -71,6 +73,7 @@ async function inState(goal: Goal, state: SavedState, options: AttemptOptions): 
   await databases.add(state)
   const requests = labelled(goal.requests)
   const spec = specFor(rules, requests, databases.services)
+  const routes = goal.requests.map(({ original }) => original.route)
   const executor = new SuiteExecutor({
     ...options,
     hub,
@@ -79,6 +82,8 @@ async function inState(goal: Goal, state: SavedState, options: AttemptOptions): 
     spec,
     requests,
     isStopping: control.isStopping,
+    knownOrigins: options.origins.of(routes),
+    keepOrigins: (origins) => options.origins.add(routes, origins),
   })
 
   await watcher.untilAtRest(false)

@@ -155,6 +155,7 @@ export class Checker implements RequestListener {
         watcher,
         rules: ledger.rules,
         secrets: ledger.secrets,
+        origins: ledger.origins,
         control,
         setupRequests: this.test.filter(isWriting).map(({ captured }) => parsed(captured.request)),
         injectsFaults: ledger.injectsFaults(goal),

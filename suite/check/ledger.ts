@@ -12,6 +12,7 @@ import type { ObservedRequest } from '../hub/requests.ts'
 import type { Attempt } from './attempt.ts'
 import type { Goal } from './goals.ts'
 import { Hindsight } from './hindsight.ts'
+import { KnownOrigins } from './known-origins.ts'
 import { isExcluded, specFor, type SuiteRules } from './options.ts'
 import { KnownSecrets } from './secrets.ts'
 
@@ -72,6 +73,7 @@ export class Ledger {
   /** One request of each kind. */
   readonly kinds = new Map<string, ObservedRequest>()
   readonly secrets = new KnownSecrets()
+  readonly origins = new KnownOrigins()
   readonly hindsight = new Hindsight()
   requests = 0
   /** Counts from 1. */

@@ -10,6 +10,7 @@ import type {
   ExperimentRequest,
   Planning,
 } from '../../services/operations/data/executor.ts'
+import type { Origin } from '../../services/operations/data/masks.ts'
 import { type Spec, withDerivations } from '../../services/operations/data/spec.ts'
 import {
   type Experiment,
@@ -19,7 +20,7 @@ import {
   type Trial,
   type TrialResult,
 } from '../../services/operations/data/trial.ts'
-import type { Frame } from '../protocol.ts'
+import type { Frame, MockCalls } from '../protocol.ts'
 import type { Send, Sendable } from './calls.ts'
 import { MockEffects } from './mock-effects.ts'
 import type { Stage } from './traffic.ts'
@@ -31,6 +32,8 @@ export interface ExecutorOptions extends Stage {
   readonly requests: Map<string, Sendable>
   readonly setupRequests: readonly SentRequest[]
   readonly injectsFaults: boolean
+  readonly knownOrigins: readonly Origin[] | undefined
+  readonly keepOrigins: (origins: readonly Origin[]) => void
   readonly isStopping: () => boolean
   readonly onTrial: (trial: Trial) => void
 }
@@ -49,7 +52,10 @@ const START = { canReset: true, digest: 0, setupEvents: 0, replicas: [] }
 
 export class SuiteExecutor implements Executor {
   readonly seed = 0
+  readonly hasRealClock = true
   readonly capabilities: readonly Capability[]
+  readonly knownOrigins: ExecutorOptions['knownOrigins']
+  readonly keepOrigins: ExecutorOptions['keepOrigins']
   readonly findings: ConfirmedFinding[] = []
   /** Whether each trial seems to come from another client. A session may be bound to its address, though. */
   variesAddress = true
@@ -58,12 +64,16 @@ export class SuiteExecutor implements Executor {
   laterTimerMs: number | undefined
   private readonly options: ExecutorOptions
   private readonly mocks = new MockEffects()
+  /** By their trial: the runs of `tryAlone`, which the search would otherwise begin by repeating. */
+  private readonly unusedSingles = new Map<string, { result: TrialResult; mockCalls: readonly MockCalls[] }>()
   private beganWallMs = Date.now()
   private lastPlainRunMs = 0
   private usualRepeats = 0
 
   constructor(options: ExecutorOptions) {
     this.options = options
+    this.knownOrigins = options.knownOrigins
+    this.keepOrigins = options.keepOrigins
     this.capabilities = options.injectsFaults ? ['hold commits', 'fail steps', 'answer errors'] : ['hold commits']
   }
 
@@ -89,12 +99,14 @@ export class SuiteExecutor implements Executor {
   /** Sends one request in a new world. */
   async tryAlone(label: string): Promise<TrialResult> {
     await this.options.databases.load(0)
-    const trial = this.trialFor({ idleMs: 0, trials: [] }, serialTrial(label))
+    const planned = serialTrial(label)
+    const trial = this.trialFor({ idleMs: 0, trials: [planned] }, planned)
     const result = await trial.execute()
     const [obstacle] = trial.traffic.obstacles
     if (obstacle !== undefined) throw new Obstructed(obstacle.kind, obstacle.subject)
     this.usualRepeats = Math.max(this.usualRepeats, trial.traffic.log.mostRepeats(0))
     this.laterTimerMs ??= result.timers[0]?.delayMs
+    this.unusedSingles.set(JSON.stringify([planned]), { result, mockCalls: trial.mockCalls })
     return result
   }
 
@@ -110,6 +122,9 @@ export class SuiteExecutor implements Executor {
     // Durations differ in every real run, so the other twins show them too.
     if (variation?.elapsed !== undefined && variation.random === undefined)
       return { status: 'done', result: { start: undefined, results: [], checks: [], costs: [] } }
+    const start = { ...START, setupRequests: this.options.setupRequests }
+    const single = this.takeSingle(experiment)
+    if (single !== undefined) return { status: 'done', result: { start, results: [single], checks: [], costs: [] } }
     if (variation?.clock !== undefined)
       await delay(Math.max(0, this.lastPlainRunMs + CLOCK_TWIN_MS - performance.now()))
     await databases.load(variation?.ids ?? 0)
@@ -128,12 +143,20 @@ export class SuiteExecutor implements Executor {
     }
     if (variation === undefined) this.lastPlainRunMs = performance.now()
     const result = {
-      start: { ...START, setupRequests: this.options.setupRequests },
+      start,
       results: results.slice(0, trials.length),
       checks: results.slice(trials.length),
       costs: [],
     }
     return { status: 'done', result: { ...result, ...judged } }
+  }
+
+  private takeSingle({ trials, checks, variation, confirms, settleMs }: Experiment): TrialResult | undefined {
+    if ([checks, variation, confirms, settleMs].some((setting) => setting !== undefined)) return undefined
+    const key = JSON.stringify(trials)
+    const single = this.unusedSingles.get(key)
+    this.unusedSingles.delete(key)
+    return single && this.mocks.addTo(single.result, single.mockCalls)
   }
 
   /** A call that nobody answers is only a further fault. Anything else means that the trial has not run as planned. */

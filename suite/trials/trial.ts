@@ -1,4 +1,5 @@
 /** Carries out one trial on the application of a running suite. */
+import { setTimeout as delay } from 'node:timers/promises'
 import { Obstructed } from '../../checks/suite-results.ts'
 import type { Period } from '../../services/operations/data/instants.ts'
 import type { Operation, Spec } from '../../services/operations/data/spec.ts'
@@ -35,6 +36,13 @@ const POLLING_REPEATS = 3
 const MAX_TIMERS = 20
 /** A call that is silent for this long hangs. It exceeds the backoff of common retries. */
 const HANG_MS = 8000
+
+const SECOND_MS = 1000
+
+async function untilNextSecond(): Promise<void> {
+  const nextMs = (Math.floor(Date.now() / SECOND_MS) + 1) * SECOND_MS
+  while (Date.now() < nextMs) await delay(nextMs - Date.now())
+}
 
 export class SuiteTrial implements Caller {
   readonly traffic: TrialTraffic
@@ -102,6 +110,7 @@ export class SuiteTrial implements Caller {
 
   async call(operation: string): Promise<CallResult> {
     const { spec, requestOf } = this.setting
+    if (this.trial.seconds === 'different' && this.endsMs.length > 0) await untilNextSecond()
     const beganMs = this.endsMs.at(-1) ?? 0
     const response = await this.send(requestOf(operation), spec.operations[operation]!.edit)
     return { operation, durationMs: this.traffic.elapsedMs - beganMs, ...classify(requestOf(operation), response) }
@@ -155,7 +164,10 @@ export class SuiteTrial implements Caller {
   private async inControl<Result>(work: () => Promise<Result>): Promise<Result> {
     const { process, tracesLines } = this.setting
     process.trial = this.traffic
-    await process.call('beginTrial', { tracesLines })
+    const staysInOneSecond = this.trial.seconds === 'same'
+    // The clock of a database cannot be stopped, so the calls get as much of a second as possible.
+    if (staysInOneSecond) await untilNextSecond()
+    await process.call('beginTrial', { tracesLines, staysInOneSecond })
     try {
       const result = await work()
       // The remaining timers may clean up memory. What else they do comes too late to matter.

@@ -38,6 +38,8 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
         ['outbound-tls', { suite: 'passed', findings: expect.arrayContaining([RACE]), obstacles: [] }],
         ['idle-connection-closed', PASSES],
         ['full-pool', { ...PASSES, record: { routes: [{ name: 'GET /take', gaps: [] }] } }],
+        ['signed-second-slowly', PASSES],
+        ['signed-second-racy', { code: 1, findings: expect.arrayContaining([RACE]) }],
         ['counter', skips('memory')],
         ['limit-by-user', { ...skips('not repeatable'), suite: 'disturbed' }],
         ['no-database', skips('no database')],
@@ -85,6 +87,14 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
   )('judges %s under vitest with %s', async (hazard, pool, expected) => {
     const result = await (await project(server())).check(hazard, [...VITEST, `--pool=${pool}`, 'globals.spec'])
     expect(result, `${result.stderr}`).toMatchObject(expected)
+  })
+
+  test.each([
+    ['an interval makes no call while Petrel holds a response', 'heartbeat'],
+    ['a value that is made from the current second is no race', 'signed-second'],
+  ])('%s', async (_name, hazard) => {
+    const result = await (await project(server())).check(hazard)
+    expect(result, `${result.stderr}`).toMatchObject(PASSES)
   })
 
   test('another worker keeps its rows in the same database', async () => {

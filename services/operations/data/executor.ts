@@ -22,6 +22,12 @@ export interface Executor {
   readonly capabilities: readonly Capability[]
   /** Recorded in confirmations, so that they can be replayed. */
   readonly seed: number
+  /** True if it carries out `Trial.seconds`, because its calls take real time. */
+  readonly hasRealClock?: boolean
+  /** Set if earlier searches have examined all operations. It spares twins wherever it explains all values. */
+  readonly knownOrigins?: readonly Origin[] | undefined
+  /** Gets what the serial runs of this search have shown, unless the operations keep state in memory. */
+  keepOrigins?(origins: readonly Origin[]): void
 }
 
 export interface ExperimentRequest {

@@ -64,6 +64,8 @@ export interface Trial {
   readonly isSpread?: boolean
   /** The replicas of its world start one after another, instead of together. */
   readonly startsInTurn?: boolean
+  /** On a real clock: whether the calls of a serial trial see the same second. Otherwise that is left to chance. */
+  readonly seconds?: 'same' | 'different'
 }
 
 /** How much a world differs from the usual one in each source of values. `variation.ts` defines the units. */

@@ -92,6 +92,8 @@ function* learnFromRepeats(
     return { profile, memory: { kind: 'everywhere', cause: obstacle } }
   }
 
+  if (yield* isKnownPair(worlds, known)) return { profile, memory: { kind: 'none' } }
+
   // Twins repeat the same sequence of trials, so they are comparable even if a reset leaves state behind.
   const twice = labels.map((label) => serialPairs(profile, label, label, 'quick').at(-1)!)
   const groups = groupsOf(
@@ -117,6 +119,18 @@ function* learnFromRepeats(
   yield* learnInNewWorlds(suspects)
   const check = resetCheckOf(profile, masksOf(known, results))
   return { profile, memory: yield* learnMemory(worlds, profile, preparation, check) }
+}
+
+/** Whether each operation has had a search of its own, whose origins explain all that varies in this state too. */
+function* isKnownPair(
+  worlds: Worlds,
+  known: Pick<Knowledge, 'profile' | 'learner' | 'preparation'>,
+): Planning<boolean> {
+  const { profile, preparation } = known
+  if (worlds.executor.knownOrigins === undefined || profile.spec.scope?.alone.length !== 0) return false
+  const check = resetCheckOf(profile, masksOf(known))
+  const [repeat] = yield* worlds.run([{ ...preparation, trials: profile.labels.map(check.trialOf) }])
+  return repeat!.results.every(check.passes)
 }
 
 /** Whether a call with a short wait differs from one with the full wait only in tables that a job works on. */

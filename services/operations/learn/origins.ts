@@ -26,7 +26,7 @@ const SOURCES = Object.keys(AMOUNTS) as readonly ValueSource[]
 
 /** Collects the origins of values. They only ever grow. */
 export class OriginLearner {
-  origins: readonly Origin[] = []
+  origins: readonly Origin[]
   private readonly spec: Spec
   private readonly worlds: Worlds
   private readonly preparation: Preparation
@@ -39,6 +39,7 @@ export class OriginLearner {
     this.spec = spec
     this.worlds = worlds
     this.preparation = preparation
+    this.origins = worlds.executor.knownOrigins ?? []
   }
 
   /** A learner for other worlds, which starts with what this one knows. */

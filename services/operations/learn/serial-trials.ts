@@ -31,3 +31,11 @@ export function serialPairs(profile: Profile, a: string, b: string, wait: Wait):
     return gapsMs.map((gapMs): Trial => ({ kind: 'serial', operations, gapMs, waitMs }))
   })
 }
+
+/** The serial pairs with both calls in one second of the clock, and in different ones. */
+export function pairsBySecond(profile: Profile, a: string, b: string): readonly Trial[] {
+  return serialPairs(profile, a, b, 'full').flatMap((trial): Trial[] => [
+    { ...trial, seconds: 'same' },
+    { ...trial, seconds: 'different' },
+  ])
+}
