@@ -1,22 +1,17 @@
 import { fileURLToPath } from 'node:url'
 import { existsSync, mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
-import { stripVTControlCharacters } from 'node:util'
 import { UsageError } from '../explore/usage-error.ts'
 import { ExitCode } from '../runner/terminal/exit-code.ts'
 import { print, printJson } from '../runner/terminal/output.ts'
 import { devContainerScaffold } from './init-dev-container.ts'
 import { CONFIG, MODULE_FOLDER, PACKAGE, SYSTEM, TEST } from './init-templates.ts'
 import { type PackageFile, readPackage } from './service/package-file.ts'
-import { recordCommandOf } from './service/record-offer.ts'
+import { type PackageManager, packageManagerOf, testCommandOf } from './service/package-manager.ts'
 import { type Scaffold, serviceScaffold } from './service/scaffold.ts'
-import type { Trial } from './service/repair.ts'
+import { trialText } from './service/trial-text.ts'
 
-const SERVICE_ADVICE = [
-  'Edit the request and the last assertion in the test to check something that must hold for your service.',
-  'Add petrel-reports/ to .gitignore: failed tests write their reports there.',
-  '',
-]
+const REPORTS_ADVICE = ['Add petrel-reports/ to .gitignore: failed tests write their reports there.', '']
 
 /** Adds a starter test and its supporting files to a project. Existing files are never overwritten. */
 export async function initCommand(
@@ -38,45 +33,40 @@ export async function initCommand(
   const kept: string[] = []
   for (const [path, text] of scaffold.files) (write(join(root, path), text) ? written : kept).push(path)
   const install = missingPackages(project, scaffold.packages)
-  const commands = [
-    ...(install.length === 0 ? [] : [`npm install --save-dev ${install.join(' ')}`]),
-    ...scaffold.commands,
-  ]
+  const manager = packageManagerOf(root)
   const inside = relative(process.cwd(), root)
-  const next = inside === '' ? commands : [`cd ${inside}`, ...commands]
+  const setUp = [...(inside === '' ? [] : [`cd ${inside}`]), ...(install.length === 0 ? [] : [`${manager.add} ${install.join(' ')}`])]
+  const commands = scaffold.commands.map((command) => command.replace(/^npx\b/, manager.exec))
   const { trial, notes } = scaffold
-  if (options.json !== true && trial) print(trialText(trial))
-  const record = trial && recordCommandOf(project)
-  const found = trial && { obstacles: trial.obstacles, notes: [...trial.notes], record }
-  if (options.json === true) printJson({ schema: 1, command: 'init', written, kept, next, notes, ...found })
-  else print(words(written, kept, trial ? [...SERVICE_ADVICE, ...recordAdvice(record)] : (notes ?? []), next))
-  if (options.json !== true && options.service === undefined && project?.scripts?.['start'] !== undefined)
-    print('To test your own service, run: npx petrel init --service')
+  const tests = testCommandOf(project, manager)
+  const [test, record] = ['test', 'record'].map((name) => tests && `${manager.exec} petrel ${name} -- ${tests}`)
+  if (options.json === true) {
+    const found = trial && { obstacles: trial.obstacles, notes: [...trial.notes], test, record }
+    printJson({ schema: 1, command: 'init', written, kept, next: [...setUp, ...commands], notes, ...found })
+  } else if (trial === undefined) {
+    print(words(written, kept, notes ?? [], [...setUp, ...commands]))
+    if (project?.scripts?.['start'] !== undefined)
+      print(`To check your own service, run: ${test ?? `${manager.exec} petrel init --service`}`)
+  } else {
+    print(trialText(trial))
+    print(words(written, kept, REPORTS_ADVICE, [...setUp, ...serviceSteps(manager, tests, commands)]))
+  }
   return ExitCode.pass
 }
 
-function recordAdvice(command: string | undefined): readonly string[] {
-  if (command === undefined) return []
+/** The steps from the least work to the most. Comments keep the lines fit for a shell. */
+function serviceSteps({ exec }: PackageManager, tests: string | undefined, commands: readonly string[]): string[] {
+  const own = 'Edit the request and the last assertion in the test, or list your own operations there.'
+  if (tests === undefined) return [`# ${own}`, ...commands]
   return [
-    'This project has tests. If they call its API, record their requests instead of listing operations by hand:',
-    `  ${command}`,
-    'checkJourneys then checks them for races and faults: node_modules/petrel/docs/guides/journeys.md',
-    '',
+    '# 1. Look for races and half-done writes in the requests that your tests send.',
+    `${exec} petrel test -- ${tests}`,
+    '# 2. For kills, background jobs and exact replay, record those requests and run the check that this writes.',
+    `${exec} petrel record -- ${tests}`,
+    'node journeys/check.mjs',
+    `# 3. ${own}`,
+    ...commands,
   ]
-}
-
-function trialText({ obstacles, notes, port, status }: Trial): string {
-  const item = (text: string): string =>
-    `  - ${stripVTControlCharacters(text)
-      .replaceAll(/[^\P{Cc}\n]/gu, ' ')
-      .replaceAll('\n', '\n    ')}`
-  return [
-    ...(obstacles.length === 0
-      ? [`The service starts in simulation, and answers GET / on port ${port} with status ${status}.`]
-      : ['The test cannot pass yet. Still in the way:', ...obstacles.map(item)]),
-    ...(notes.size === 0 ? [] : ['Notes:', ...[...notes].map(item)]),
-    '',
-  ].join('\n')
 }
 
 function exampleScaffold(project: PackageFile | undefined): Scaffold {

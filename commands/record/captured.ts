@@ -19,6 +19,7 @@ import { type RowLine, RowReader } from './capture/row-files.ts'
 export interface RecordedExchange extends Exchange {
   /** True if the target lacks the path at which the server has its tRPC router. */
   readonly isProcedure: boolean
+  readonly isFromOtherProcess: boolean
   /** What has served it. */
   readonly program: Program
 }

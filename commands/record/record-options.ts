@@ -10,6 +10,8 @@ export interface RecordOptions {
   readonly allowRemoteDatabase?: boolean
   readonly fixtures: boolean
   readonly trpcPath?: string
+  readonly service?: string
+  readonly check?: boolean
   readonly keep?: readonly string[]
   readonly mask?: readonly string[]
 }
@@ -38,6 +40,8 @@ export function addRecord(program: Command): Command {
     )
     .option('--allow-remote-database', 'Also read a database that is not on a loopback address')
     .option('--trpc-path <path>', 'Path at which the server has its tRPC router (default: detected)')
+    .option('--service <file>', 'File that starts the service, for the check that is written (default: detected)')
+    .option('--no-check', 'Do not write a check, or update its schema')
     .option('--no-fixtures', 'Do not read any database')
     .option(
       '--keep <field>',

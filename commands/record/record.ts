@@ -10,11 +10,13 @@ import { parseHar } from '../../services/journeys/import/har.ts'
 import { slugOf } from '../../services/journeys/import/identity.ts'
 import { groupBy, unique } from '../../services/operations/data/lists.ts'
 import { isLoopback, parseDatabaseUrl, STORES } from '../../servers/databases/stores.ts'
+import type { Variables } from '../../sim/process/secret-variables.ts'
 import { type DatabaseAddress, hasFixtures } from './capture/protocol.ts'
+import { checkPlanOf } from './check/check-plan.ts'
 import { NO_DATABASE, NOTHING_RECORDED, omissionTexts, problemTexts, remoteText } from './gaps.ts'
 import { environmentFiles } from './project.ts'
 import type { RecordOptions } from './record-options.ts'
-import { captureCommand } from './run-command.ts'
+import { type Capture, captureCommand } from './run-command.ts'
 import { saveRecording } from './save.ts'
 import { withTrpcPath } from './trpc-path.ts'
 
@@ -23,8 +25,8 @@ const WORDS_IN_NAME = 3
 const RECORD_THE_SERVER = 'To record everything, use the browser with petrel record -- node server.js.'
 
 /** All messages go to standard error, so that standard output is that of the command alone. */
-function say(message: string): void {
-  warn(safe(message, styleFor({})))
+function say(...lines: readonly string[]): void {
+  warn(lines.map((line) => safe(line, styleFor({}))).join('\n'))
 }
 
 export async function recordCommand(command: readonly string[], options: RecordOptions): Promise<number> {
@@ -55,31 +57,42 @@ export function databasesOf({ database, allowRemoteDatabase, fixtures }: RecordO
 
 async function recordProcesses(command: readonly string[], options: RecordOptions): Promise<number> {
   const files = environmentFiles('.')
+  const plan = checkPlanOf(options)
   const order = {
     databases: databasesOf(options),
     allowsRemote: options.allowRemoteDatabase === true,
     environments: files,
-    needsSchema: false,
+    needsSchema: plan !== undefined,
   }
-  return await captureCommand(command, order, async (capture) => {
-    const { exitCode, wasInterrupted, initialRows, problems } = capture
-    const { streams, omissions } = withTrpcPath(capture, options.trpcPath)
-    const exchanges = streams.flat()
-    for (const message of [...omissionTexts(omissions), ...problemTexts(problems)]) say(message)
-    if (exchanges.length === 0) {
-      say(NOTHING_RECORDED)
-      return exitCode === 0 ? ExitCode.unknown : exitCode
-    }
-    const hasDatabase = exchanges.some(({ rowsBefore }) => rowsBefore !== undefined)
-    if (options.fixtures && !hasDatabase && problems.every(({ kind }) => kind === 'mock')) say(NO_DATABASE)
-    const served = unique(exchanges.map(({ program }) => program)).map(({ variables }) => variables)
-    const environments = [...served, process.env, ...files]
-    const recording = { name: options.name ?? nameOf(command), streams, environments, initialRows }
-    // Ctrl+C is how the recording of a server ends. A suite that failed or was interrupted may not have reached all tests.
-    const isComplete = wasInterrupted ? !exchanges.some(({ isFromSuite }) => isFromSuite) : exitCode === 0
-    await saveRecording(recording, options, isComplete, say)
-    return exitCode
-  })
+  const name = options.name ?? nameOf(command)
+  const { capture, isStopping } = await captureCommand(command, order, (seen) => save(seen, name, files, options))
+  if (capture.streams.flat().length === 0) return capture.exitCode === 0 ? ExitCode.unknown : capture.exitCode
+  if (plan !== undefined && !isStopping) {
+    // This loads the simulator.
+    const { writeCheck } = await import('./check/write-check.ts')
+    await writeCheck(plan, capture, options, say)
+  }
+  return capture.exitCode
+}
+
+/** Returns the capture without what has been left out. */
+async function save(seen: Capture, name: string, files: readonly Variables[], options: RecordOptions): Promise<Capture> {
+  const capture = { ...seen, ...withTrpcPath(seen, options.trpcPath) }
+  const { exitCode, wasInterrupted, streams, initialRows, omissions, problems } = capture
+  const exchanges = streams.flat()
+  for (const message of [...omissionTexts(omissions), ...problemTexts(problems)]) say(message)
+  if (exchanges.length === 0) {
+    say(NOTHING_RECORDED)
+    return capture
+  }
+  const hasDatabase = exchanges.some(({ rowsBefore }) => rowsBefore !== undefined)
+  if (options.fixtures && !hasDatabase && problems.every(({ kind }) => kind === 'mock')) say(NO_DATABASE)
+  const served = unique(exchanges.map(({ program }) => program)).map(({ variables }) => variables)
+  const environments = [...served, process.env, ...files]
+  // Ctrl+C is how the recording of a server ends. A suite that failed or was interrupted may not have reached all tests.
+  const isComplete = wasInterrupted ? !exchanges.some(({ isFromSuite }) => isFromSuite) : exitCode === 0
+  await saveRecording({ name, streams, environments, initialRows }, options, isComplete, say)
+  return capture
 }
 
 function nameOf(command: readonly string[]): string {

@@ -1,6 +1,7 @@
 /** Runs the user's command with the recorder, and collects what its processes have captured. */
 import type { ChildProcess } from 'node:child_process'
 import { constants } from 'node:os'
+import { setImmediate } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { UsageError } from '../../explore/usage-error.ts'
 import { wishes } from '../../runner/terminal/interruption.ts'
@@ -23,13 +24,13 @@ const SIGNAL_EXIT_BASE = 128
 
 /**
  * Signals go to the command while it runs. After that, the first one lets `save` finish, and a second one exits.
- * `save` is told whether there has been one.
+ * `isStopping` is true if there has been one.
  */
-export async function captureCommand<Result>(
+export async function captureCommand(
   command: readonly string[],
   order: RecordOrder,
-  save: (capture: Capture, isStopping: () => boolean) => Promise<Result>,
-): Promise<Result> {
+  save: (capture: Capture) => Promise<Capture>,
+): Promise<{ readonly capture: Capture; readonly isStopping: boolean }> {
   const dumpWorkerFile = fileURLToPath(new URL('capture/dump-worker.js', import.meta.url))
   const { settings, variables, remove } = prepareAgent('record', (folder, preloadOption): Settings => ({
     ...order,
@@ -58,7 +59,10 @@ export async function captureCommand<Result>(
     const exitCode = await exitCodeOf(child, command[0]!)
     const captured = await readCaptured(settings.folder)
     remove()
-    return await save({ ...captured, exitCode, wasInterrupted }, () => isStopping)
+    const capture = await save({ ...captured, exitCode, wasInterrupted })
+    // Node handles a signal that came during synchronous work in the next turn of its loop.
+    await setImmediate()
+    return { capture, isStopping }
   } finally {
     remove()
     process.off('exit', remove)

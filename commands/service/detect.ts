@@ -5,9 +5,12 @@ import { isInside, Place } from '../../programs/modules/place.ts'
 import { resolveFile } from '../../programs/modules/resolve-file.ts'
 import { type NodeProgramOptions, readEnvFile } from '../../programs/program-options.ts'
 import { type Container, readCompose } from './compose.ts'
-import { dependenciesOf, startablePackages } from './package-file.ts'
+import { withStandaloneBuild } from './next-project.ts'
+import { containersOf, type Observed, withObservedSchema } from './observed.ts'
+import { dependenciesOf, startablePackages, usedPackages } from './package-file.ts'
+import { packageManagerOf } from './package-manager.ts'
 import { readPrisma } from './prisma-project.ts'
-import { type Command, generatingScripts, migrationCommands, startCommands } from './scripts.ts'
+import { type Command, distinct, generatingScripts, migrationCommands, startCommands } from './scripts.ts'
 import { hasSchema, isServer, type Server, wireServers } from './servers.ts'
 import type { Variables } from './variables.ts'
 
@@ -36,6 +39,12 @@ export interface Detected {
 /** Which candidate to take, counting from the likeliest. */
 export type Choices = Readonly<Record<'entry' | 'envFile' | 'migration', number>>
 
+export class NoEntryFile extends UsageError {
+  constructor(message: string) {
+    super('no-such-file', message)
+  }
+}
+
 export const LIKELIEST: Choices = { entry: 0, envFile: 0, migration: 0 }
 
 /** In order of preference. `.env` comes after all examples, because it holds real credentials and is missing in CI. */
@@ -44,11 +53,11 @@ const EXAMPLE_MARK = /[.-](?:example|sample|template|dist)(?=\.|$)/
 const OTHER_EXAMPLE = /^\.?env[.-].*(?:example|sample|template|dist)|^\.env\.dev(?:elopment)?$/
 
 /** Reads a project's scripts, env files, Prisma schema and Compose file. */
-export function detect(top: string, given: string | true, choices: Choices = LIKELIEST): Detected {
-  const [root, commands] = entryOf(top, given)
+export function detect(top: string, given: string | true, choices: Choices = LIKELIEST, observed?: Observed): Detected {
+  const [root, commands] = entryOf(top, given, observed?.entries ?? [])
   const command = commands[choices.entry]!
-  const folders = [...new Set([root, new Place(join(root, 'package.json')).workspace])]
-  const envCandidates = envCandidatesOf(folders, command, ownContainer(readCompose(folders, {}), root))
+  const folders = [...new Set([root, workspaceOf(root)])]
+  const envCandidates = envCandidatesOf(folders, command, ownContainer(readCompose(folders, {}), root), observed)
   const envFiles = envCandidates[choices.envFile] ?? []
   const fromFiles = Object.assign({}, ...envFiles.map((path) => readEnvFile(path))) as Variables
   // Values from .env must not end up in a file that is committed.
@@ -56,51 +65,86 @@ export function detect(top: string, given: string | true, choices: Choices = LIK
   const shareable = Object.entries(fromFiles).filter(
     ([key]) => !isPrivate || /(?:PORT|HOST|USER|NAME|DB|DATABASE)$/.test(key),
   )
-  const containers = readCompose(folders, Object.fromEntries(shareable))
+  const containers = observed ? containersOf(observed) : readCompose(folders, Object.fromEntries(shareable))
   const own = ownContainer(containers, root)
-  const settings: Variables = { ...(fromFiles['PORT'] ? {} : { PORT: '3000' }), ...own?.env, ...command.env }
+  // Compose and the start script describe production, whose rate limits and costly hashes the tests turn off.
+  const isForTests = observed !== undefined || envFiles.some((path) => basename(path).includes('test'))
+  const production = Object.entries({ ...own?.env, ...command.env }).filter(([key]) => !(isForTests && key in fromFiles))
+  const port = Number(fromFiles['PORT']) > 0 ? {} : { PORT: '3000' }
+  const settings: Variables = { ...port, ...Object.fromEntries(production), ...observed?.env }
   const wiring = wireServers({
     variables: { ...fromFiles, ...settings },
     containers: containers.filter((container) => container !== own),
     dependencies: dependenciesOf(root),
     prisma: readPrisma(root),
+    logins: observed?.stores ?? [],
   })
-  const programOf = ({ file, arguments: items = [], preload = [] }: Command): DetectedProgram => {
+  const programOf = ({ file, folder = root, arguments: items = [], preload = [] }: Command): DetectedProgram => {
     const from = (path: string): string => relative(new Place(file).root, path).replaceAll(sep, '/')
     return {
       run: file,
       ...(items.length > 0 && { arguments: items }),
-      ...(from(root) !== '' && { cwd: from(root) }),
+      ...(from(folder) !== '' && { cwd: from(folder) }),
       ...(preload.length > 0 && { preload }),
       ...(envFiles.length > 0 && { envFile: envFiles.length === 1 ? from(envFiles[0]!) : envFiles.map(from) }),
     }
   }
-  const migrated = wiring.servers.find(hasSchema)
-  const migrations = migrated === undefined ? [] : migrationCommands(root)
-  const migration = migrations[choices.migration]
+  const migrations = migrationCommands([...new Set([...folders, ...usedPackages(root)])]).map(programOf)
+  const schemas = schemaCandidates(wiring.servers, migrations, observed)
+  const servers = schemas[choices.migration] ?? wiring.servers
+  const isDumped = observed?.schemas.some((schema) => 'file' in schema) === true && choices.migration === 0
   return {
     api: programOf(command),
     env: { ...settings, ...wiring.env },
     fromFiles,
     wired: Object.keys(wiring.env),
-    servers: wiring.servers.map((server) =>
-      server === migrated && migration ? { ...server, migrate: programOf(migration) } : server,
-    ),
+    servers,
     fakes: [],
     notes: [
-      ...composeNotes(containers, own, wiring.servers),
+      ...composeNotes(containers, own, servers),
       ...wiring.notes,
+      ...(isDumped ? [] : wiring.schemaNotes),
+      ...(wiring.schemaNotes.length > 0 ? [] : emptySchemaNotes(servers)),
       ...(isPrivate
         ? ['The test loads your local env file, which CI will not have. Copy what it needs to .env.test.']
         : []),
     ],
     advice: [
       ...copiesToMake(root),
-      ...generatingScripts(root).map((name) => `If a generated file is missing, run: npm run ${name}`),
+      ...generatingScripts(root).map((name) => `If a generated file is missing, run: ${packageManagerOf(root).name} run ${name}`),
       ...wiring.advice,
     ],
-    candidates: { entry: commands.length, envFile: envCandidates.length, migration: migrations.length },
+    candidates: { entry: commands.length, envFile: envCandidates.length, migration: schemas.length },
   }
+}
+
+function workspaceOf(root: string): string {
+  return new Place(join(root, 'package.json')).workspace
+}
+
+/** The servers with each way to create their tables, likeliest first. */
+function schemaCandidates(
+  servers: readonly Server[],
+  migrations: readonly DetectedProgram[],
+  observed: Observed | undefined,
+): readonly Detected['servers'][] {
+  const migrated = servers.find(hasSchema)
+  const dumped = servers.map((server) => observed && withObservedSchema(server, observed))
+  const withMigration = (migrate: DetectedProgram): Detected['servers'] =>
+    servers.map((server) => (server === migrated ? { ...server, migrate } : server))
+  return [
+    ...(dumped.some(Boolean) ? [servers.map((server, at) => dumped[at] ?? server)] : []),
+    ...(migrated === undefined ? [] : migrations.map(withMigration)),
+  ]
+}
+
+function emptySchemaNotes(servers: Detected['servers']): readonly string[] {
+  return servers
+    .filter((server) => hasSchema(server) && server.schemaFiles.length === 0 && server.migrate === undefined)
+    .map(
+      ({ host }) =>
+        `The database "${host}" starts without tables. Unless the service creates them itself, give it a "schema" or a "migrate".`,
+    )
 }
 
 function isPrivateFile(path: string): boolean {
@@ -124,6 +168,7 @@ function envCandidatesOf(
   folders: readonly string[],
   command: Command,
   own: Container | undefined,
+  observed: Observed | undefined,
 ): readonly (readonly string[])[] {
   const isFile = (path: string): boolean => existsSync(path) && statSync(path).isFile()
   const named = [command.envFiles ?? [], own?.envFiles ?? []].map((paths) =>
@@ -135,7 +180,9 @@ function envCandidatesOf(
       .sort()
     return [...ENV_FILES, ...others, '.env'].map((name) => [join(folder, name)].filter(isFile))
   })
-  const sets = [...named, ...usual, command.envFiles ?? []].filter((paths) => paths.length > 0)
+  const found = [...named, ...usual, command.envFiles ?? []].filter((paths) => paths.length > 0)
+  // The tests may not load the modules that need the other variables.
+  const sets = observed ? [[], ...found].map((paths) => [...new Set([...paths, ...observed.envFiles])]) : found
   return [...new Map(sets.map((paths) => [JSON.stringify(paths), paths])).values()]
 }
 
@@ -169,16 +216,18 @@ function composeNotes(
   })
 }
 
-function entryOf(root: string, given: string | true): readonly [root: string, commands: readonly Command[]] {
+function entryOf(root: string, given: string | true, observed: readonly Command[]): readonly [root: string, commands: readonly Command[]] {
   const file = given === true ? undefined : resolveFile(resolve(root, given))
-  const commands = given === true || file ? startCommands(root, file) : []
+  const scripted = given === true || file ? startCommands(root, file) : []
+  // A start script knows what to preload.
+  const seen = observed.map((entry) => scripted.find((one) => one.file === entry.file) ?? entry)
+  const commands = given === true ? withStandaloneBuild(root, workspaceOf(root), distinct([...seen, ...scripted])) : scripted
   if (commands.length > 0) return [root, commands]
   const packages = given === true ? startablePackages(root).filter((folder) => folder !== root) : []
-  if (packages.length === 1) return entryOf(packages[0]!, true)
+  if (packages.length === 1) return entryOf(packages[0]!, true, observed)
   const choices = packages.map((folder) => `\n  petrel init ${relative(process.cwd(), folder)} --service`).join('')
   const problem = given === true ? `Found no entry file in ${root}` : `There is no file ${resolve(root, given)}`
-  throw new UsageError(
-    'no-such-file',
+  throw new NoEntryFile(
     choices
       ? `This workspace has several services. Choose one:${choices}`
       : `${problem}. Name the file that starts your service: petrel init --service src/server.ts`,

@@ -8,6 +8,7 @@ import { readText } from '../../runner/project/read-text.ts'
 /** The fields of package.json that `petrel init` reads. */
 export interface PackageFile {
   readonly type?: string
+  readonly packageManager?: string
   readonly workspaces?: readonly string[] | { readonly packages?: readonly string[] }
   readonly main?: string
   readonly scripts?: Readonly<Record<string, string>>
@@ -45,17 +46,20 @@ export function installed(folder: string, name: string): string | undefined {
   return folder === dirname(folder) ? undefined : installed(dirname(folder), name)
 }
 
-/** The dependencies of a package, including those of the workspace packages that it uses. */
-export function dependenciesOf(root: string): ReadonlySet<string> {
-  const names = new Set<string>()
+/** The folder of a package, and those of the workspace packages that it uses. */
+export function usedPackages(root: string): readonly string[] {
   const folders = new Set([root])
   for (const folder of folders)
     for (const name of Object.keys(readPackage(folder)?.dependencies ?? {})) {
-      names.add(name)
       const path = installed(folder, name)
       if (path !== undefined && !isInPackage(realpathSync(path))) folders.add(realpathSync(path))
     }
-  return names
+  return [...folders]
+}
+
+/** The dependencies of a package, including those of the workspace packages that it uses. */
+export function dependenciesOf(root: string): ReadonlySet<string> {
+  return new Set(usedPackages(root).flatMap((folder) => Object.keys(readPackage(folder)?.dependencies ?? {})))
 }
 
 /** The packages of a workspace that have a start script. */

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
 import { type Choices, detect, type Detected, LIKELIEST } from './detect.ts'
+import type { Observed } from './observed.ts'
 import { shapeOf, type Start, startService } from './trial.ts'
 import { placeholderFor, type Variables, variablesNamedIn } from './variables.ts'
 
@@ -31,17 +32,19 @@ type Repair = Partial<Omit<Attempt, 'start'>>
 
 /** A large service takes some seconds to start, so this keeps a hopeless search to a few minutes. */
 const MAX_STARTS = 24
+/** A recording leaves less to guess, and its user has not asked for a search. */
+const MAX_STARTS_AFTER_RECORDING = 12
 const NODE_ENVS = ['development', 'production', 'test']
 /** Other names, such as one with an underscore, cannot be the name of a service. */
 const HOST_NAME = /^[a-z\d][a-z\d.-]*$/i
 
 /** Searches for a configuration with which the service comes up. If there is none, returns the likeliest. */
-export async function bringUp(root: string, given: string | true): Promise<{ detected: Detected; trial: Trial }> {
-  const search = new Search(root, given, mkdtempSync(join(tmpdir(), 'petrel-init-')))
+export async function bringUp(root: string, given: string | true, observed?: Observed): Promise<{ detected: Detected; trial: Trial }> {
+  const search = new Search(root, given, observed, mkdtempSync(join(tmpdir(), 'petrel-init-')))
   try {
     const first = await search.repaired(LIKELIEST)
     let best = first
-    for (const variant of variantsOf(first)) {
+    for (const variant of variantsOf(first, observed)) {
       if (!search.hasStartsLeft || best.start.failure === undefined || best.start.failure.of === 'host') break
       const attempt = await search.repaired(variant)
       if (progressOf(attempt) > progressOf(best)) best = attempt
@@ -63,28 +66,30 @@ class Search {
   starts = 0
   private readonly root: string
   private readonly given: string | true
+  private readonly observed: Observed | undefined
 
-  constructor(root: string, given: string | true, scratch: string) {
+  constructor(root: string, given: string | true, observed: Observed | undefined, scratch: string) {
+    this.observed = observed
     this.root = root
     this.given = given
     this.scratch = scratch
   }
 
   get hasStartsLeft(): boolean {
-    return this.starts < MAX_STARTS
+    return this.starts < (this.observed === undefined ? MAX_STARTS : MAX_STARTS_AFTER_RECORDING)
   }
 
   /** Starts a variant, and keeps each repair that changes how it fails. */
   async repaired({ nodeEnv, ...choices }: Variant): Promise<Attempt> {
-    const found = detect(this.root, this.given, choices)
+    const found = detect(this.root, this.given, choices, this.observed)
     const detected = nodeEnv === undefined ? found : { ...found, env: { ...found.env, NODE_ENV: nodeEnv } }
     let current = await this.attempt({ detected, placeholders: {}, refused: new Map() })
-    for (let repairs = repairsFor(current); repairs.length > 0 && this.hasStartsLeft;) {
+    for (let repairs = repairsFor(current, this.observed?.spareVariables); repairs.length > 0 && this.hasStartsLeft;) {
       const next = await this.attempt({ ...current, ...repairs.shift() })
       const isSame = shapeOf(next.start.failure?.text ?? '') === shapeOf(current.start.failure!.text)
       if (isSame || progressOf(next) < progressOf(current)) continue
       current = next
-      repairs = repairsFor(current)
+      repairs = repairsFor(current, this.observed?.spareVariables)
     }
     return current
   }
@@ -102,7 +107,7 @@ function progressOf({ start: { failure, port } }: Attempt): number {
 }
 
 /** The repairs that a failure suggests, the most specific first. */
-function repairsFor({ detected, placeholders, refused, start: { failure, unknownHosts, port } }: Attempt): Repair[] {
+function repairsFor({ detected, placeholders, refused, start: { failure, unknownHosts, port } }: Attempt, spare: Readonly<Variables> = {}): Repair[] {
   if (failure === undefined || failure.of === 'host') return []
   const unsupported = /modules: \{ '([^']+)'/.exec(failure.text)?.[1]
   if (unsupported !== undefined && unsupported !== 'name' && !refused.has(unsupported))
@@ -110,7 +115,7 @@ function repairsFor({ detected, placeholders, refused, start: { failure, unknown
   const variables = { ...detected.fromFiles, ...detected.env }
   const filling = (names: readonly string[]): Repair[] => {
     const open = names.filter((name) => !(name in placeholders) && !detected.wired.includes(name))
-    const values = Object.fromEntries(open.map((name) => [name, placeholderFor(name)]))
+    const values = Object.fromEntries(open.map((name) => [name, spare[name] ?? placeholderFor(name)]))
     return open.length === 0 ? [] : [{ placeholders: { ...placeholders, ...values } }]
   }
   const named = variablesNamedIn(failure.text)
@@ -131,11 +136,13 @@ function repairsFor({ detected, placeholders, refused, start: { failure, unknown
 }
 
 /** The other variants, those closest to the likeliest first. */
-function variantsOf({ detected: { candidates, env, fromFiles }, start }: Attempt): readonly Variant[] {
+function variantsOf({ detected: { candidates, env, fromFiles }, start }: Attempt, observed: Observed | undefined): readonly Variant[] {
   const upTo = (count: number): number[] => Array.from({ length: Math.max(1, count) }, (_, index) => index)
   const nodeEnvs = [undefined, ...NODE_ENVS.filter((name) => name !== (env['NODE_ENV'] ?? fromFiles['NODE_ENV']))]
   // Only a migration that has failed is replaced. One past the last candidate is none at all.
-  const migrations = upTo(start.failure?.of === 'servers' ? candidates.migration + 1 : 1)
+  // A dumped schema may also fail a service that creates its own tables.
+  const mayBeSchema = start.failure?.of === 'servers' || (observed?.schemas.length ?? 0) > 0
+  const migrations = upTo(mayBeSchema ? candidates.migration + 1 : 1)
   const variants = migrations.flatMap((migration) =>
     upTo(candidates.entry).flatMap((entry) =>
       upTo(candidates.envFile).flatMap((envFile) =>
@@ -173,11 +180,15 @@ function repairNotes(
     notes.push(
       `The test has no "migrate", so its database may lack tables. The project's migration failed:\n${first.start.failure.text}`,
     )
+  const schemaFiles = ({ servers: all }: Detected): string[] => all.flatMap((server) => server.schemaFiles)
+  const [unused] = schemaFiles(first.detected).filter((file) => !schemaFiles(detected).includes(file))
+  if (unused !== undefined)
+    notes.push(`The test does not use ${relative(root, unused)}, with which the service did not come up:\n${first.start.failure?.text}`)
   if (Object.keys(placeholders).length > 0)
     notes.push(
       `These variables were blank, missing or rejected, and have placeholders in "env": ${Object.keys(placeholders).join(', ')}.`,
     )
-  if (fakes.length > 0) notes.push(`A fake that answers {} to everything stands in for ${fakes.join(', ')}.`)
+  if (fakes.length > 0) notes.push(`httpFake() answers {} to every request for ${fakes.join(', ')}. Give it the responses that the service expects.`)
   if (start.failure === undefined) return notes
   const blank = Object.keys(fromFiles).filter(
     (name) => fromFiles[name] === '' && !(name in env) && !(name in placeholders),

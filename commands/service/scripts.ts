@@ -7,6 +7,8 @@ import { installed, readPackage } from './package-file.ts'
 /** A Node.js program that a script of package.json runs. Paths are absolute. */
 export interface Command {
   readonly file: string
+  /** Where it runs, if not in the package of the service. */
+  readonly folder?: string
   readonly arguments?: readonly string[]
   readonly preload?: readonly string[]
   readonly envFiles?: readonly string[]
@@ -36,8 +38,12 @@ export function startCommands(root: string, given?: string): readonly Command[] 
   return distinct([...scripted, ...files.map((file) => ({ file }))])
 }
 
-/** The commands that may create the schema, likeliest first. */
-export function migrationCommands(root: string): readonly Command[] {
+/** The commands of these packages that may create the schema, likeliest first. */
+export function migrationCommands(folders: readonly string[]): readonly Command[] {
+  return distinct(folders.flatMap((folder) => migrationsOf(folder).map((command) => ({ ...command, folder }))))
+}
+
+function migrationsOf(root: string): readonly Command[] {
   const named = Object.keys(readPackage(root)?.scripts ?? {}).filter((name) => MIGRATION_SCRIPT.test(name))
   const before = [...commandsOf(root, 'prestart'), ...commandsOf(root, 'start').slice(0, -1)]
   return distinct([
@@ -51,7 +57,7 @@ export function generatingScripts(root: string): readonly string[] {
   return Object.keys(readPackage(root)?.scripts ?? {}).filter((name) => GENERATING_SCRIPT.test(name))
 }
 
-function distinct(commands: readonly Command[]): readonly Command[] {
+export function distinct(commands: readonly Command[]): readonly Command[] {
   const keys = commands.map(({ file, arguments: items = [] }) => JSON.stringify([file, items]))
   return commands.filter((_command, index) => keys.indexOf(keys[index]!) === index)
 }

@@ -11,7 +11,7 @@ export interface Server {
   readonly host: string
   /** An export of `petrel/testing`. */
   readonly factory: string
-  readonly options: Readonly<Record<string, string | undefined>>
+  readonly options: Readonly<Record<string, unknown>>
   /** SQL that runs before the schema files. */
   readonly preamble?: string | undefined
   readonly schemaFiles: readonly string[]
@@ -23,6 +23,8 @@ export interface Clues {
   readonly containers: readonly Container[]
   readonly dependencies: ReadonlySet<string>
   readonly prisma: PrismaProject | undefined
+  /** The logins that a recording has seen. A project may have them in its source. */
+  readonly logins: readonly { readonly kind: string; readonly database: string; readonly user?: string | undefined }[]
 }
 
 /** The servers, and the variables that point the service at them. */
@@ -30,6 +32,8 @@ export interface Wiring {
   readonly servers: Server[]
   readonly env: Variables
   readonly notes: string[]
+  /** What the schema from the project's files lacks. */
+  readonly schemaNotes: string[]
   /** What to do if the service does not come up. */
   readonly advice: string[]
 }
@@ -78,7 +82,7 @@ export function wireServers(clues: Clues): Wiring {
   const sqlKinds = kinds.filter(hasSchema)
   const sql = sqlKinds.find(isPrismas) ?? sqlKinds.find(isConfigured) ?? sqlKinds[0]
   const unused = sqlKinds.filter((kind) => kind !== sql && !isConfigured(kind))
-  const wiring: Wiring = { servers: [], env: {}, notes: [], advice: [] }
+  const wiring: Wiring = { servers: [], env: {}, notes: [], schemaNotes: [], advice: [] }
   if (unused.length > 0)
     wiring.notes.push(
       `The project has several SQL drivers. The test uses ${sql!.factory}(): check that "env" selects it.`,
@@ -130,6 +134,9 @@ class Redirection {
     const urls = Object.entries(clues.variables).filter(([key, value]) => this.redirectUrl(key, value))
     const hosts = Object.entries(clues.variables).filter(([key, value]) => this.redirectHost(key, value))
     const { usualVariable: usualKey, usualUrl } = kind
+    const seen = hasSchema(kind) ? clues.logins.find((login) => login.kind === kind.factory) : undefined
+    this.user ||= seen?.user ?? ''
+    this.database ||= seen?.database ?? ''
     if (clues.prisma !== undefined) {
       const { urlVariable = usualKey, directUrlVariable = urlVariable } = clues.prisma
       if (!(urlVariable in wiring.env)) this.redirectUrl(urlVariable, this.withLogin(usualUrl))
@@ -138,7 +145,7 @@ class Redirection {
       const blank = Object.keys(clues.variables).find(
         (key) => /UR[LI]$/.test(key) && this.isNamed(key.replace(/UR[LI]$/, '')),
       )
-      this.redirectUrl(blank ?? usualKey, usualUrl)
+      this.redirectUrl(blank ?? usualKey, this.withLogin(usualUrl))
       const login = hasSchema(kind) ? `, user ${this.user} and database ${this.database}` : ''
       if (blank === undefined)
         wiring.advice.push(
@@ -163,9 +170,9 @@ class Redirection {
     const initFiles = container?.initFiles ?? []
     const skipped = initFiles.filter((path) => !path.endsWith('.sql')).map((path) => basename(path))
     if (skipped.length > 0)
-      wiring.notes.push(`The test does not run these initialization files of "${this.host}": ${skipped.join(', ')}.`)
+      wiring.schemaNotes.push(`The test does not run these initialization files of "${this.host}": ${skipped.join(', ')}.`)
     if (clues.prisma?.migrations.length === 0)
-      wiring.notes.push(
+      wiring.schemaNotes.push(
         'Prisma has no migrations. For "schema", print the SQL with: npx prisma migrate diff --from-empty --script …',
       )
     return [...initFiles.filter((path) => path.endsWith('.sql')), ...(clues.prisma?.migrations ?? [])]

@@ -31,21 +31,13 @@ export interface Failure {
   readonly text: string
 }
 
-/** The source of the service that stands in for an outside host. */
-export const FAKE_HOST = `// Stands in for an outside system. Give it the responses that your service expects.
-import http from 'node:http'
-import https from 'node:https'
-
-const respond = (_request, response) => response.setHeader('content-type', 'application/json').end('{}')
-
-http.createServer(respond).listen(80)
-https.createServer(respond).listen(443)
-`
 /** The source of a stub module that accepts any use. It replaces an unsupported package, to reveal the next problem. */
 const ANYTHING = `const anything = () => new Proxy(function () {}, { apply: anything, construct: anything,
   get: (target, key) => key === Symbol.toPrimitive ? () => '' : key === 'then' || typeof key === 'symbol' || key in target ? target[key] : anything() })
 module.exports = anything()`
 const SHOWN_LINES = 10
+/** A frame of a stack, or the bytes of a buffer in a printed error. */
+const NOISE = /^\s+at |<Buffer /
 
 /** Starts the service once, with stubs for some packages. `scratch` is a folder for temporary files. */
 export async function startService(detected: Detected, stubbed: readonly string[], scratch: string): Promise<Start> {
@@ -96,9 +88,8 @@ function servicesOf(
   stubbed: readonly string[],
   scratch: string,
 ): Record<string, testing.ServiceOptions | testing.ServiceProvider> {
-  const [stub, fake] = [join(scratch, 'anything.cjs'), join(scratch, 'fake.mjs')]
+  const stub = join(scratch, 'anything.cjs')
   writeFileSync(stub, ANYTHING)
-  writeFileSync(fake, FAKE_HOST)
   const common = { env, modules: Object.fromEntries(stubbed.map((name) => [name, stub])) }
   const services: Record<string, testing.ServiceOptions | testing.ServiceProvider> = { api: { ...api, ...common } }
   for (const { host, factory, options, preamble, schemaFiles, migrate } of servers) {
@@ -109,7 +100,7 @@ function servicesOf(
       ...(migrate && { migrate: { ...migrate, ...common } }),
     })
   }
-  for (const host of fakes) services[host] = { run: fake }
+  for (const host of fakes) services[host] = testing.httpFake()
   return services
 }
 
@@ -127,7 +118,7 @@ function failureText(report: readonly string[], output: readonly string[]): stri
   const lines = withoutRepeats(report.flatMap((text) => text.split('\n')))
   const shapes = lines.map(shapeOf)
   const printed = withoutRepeats(output).filter(
-    (line) => !/^\s+at /.test(line) && !shapes.some((shown) => shown.includes(shapeOf(line))),
+    (line) => !NOISE.test(line) && !shapes.some((shown) => shown.includes(shapeOf(line))),
   )
   return [...lines, ...printed.slice(-SHOWN_LINES).map((line) => `api printed: ${line}`)].join('\n')
 }

@@ -6,6 +6,7 @@ import { isInPackage, resolveFile, TYPESCRIPT_OR_JSX } from './resolve-file.ts'
 import { jiti } from './jiti.ts'
 import { resolveAlias } from './tsconfig.ts'
 import { resolveSubpathImport } from './subpath-imports.ts'
+import { unbuiltPackageText } from './unbuilt-package.ts'
 
 /** Results by importing file and specifier. Every restart asks again, also for optional packages that are missing. */
 const imported = new Map<string, Map<string, string | Error>>()
@@ -22,6 +23,8 @@ export function resolveModule(from: string, specifier: string, isImport: boolean
     try {
       result = search(from, specifier, isImport)
     } catch (error) {
+      const unbuilt = unbuiltPackageText(from, specifier)
+      if (unbuilt !== undefined) throw Object.assign(new Error(unbuilt), { code: 'MODULE_NOT_FOUND', requireStack: [from] })
       if (!isInPackage(from) || (error as NodeJS.ErrnoException).code !== 'MODULE_NOT_FOUND') throw error
       result = error as Error
     }

@@ -65,6 +65,8 @@ export interface StoreClient {
   readonly fixtures?: FixtureFormat
   /** For the `schema` of the check that `petrel record` writes: SQL, or the JSON of a list of commands. Only reads. */
   dumpSchema?(address: DatabaseAddress, query: StoreQuery): Promise<string>
+  /** The schemas with the same tables as that of the address. They belong to other test workers. */
+  copiesOfSchema?(address: DatabaseAddress, query: StoreQuery): Promise<readonly string[]>
 }
 
 /** What `petrel record` reads from the traffic of a connection that has a login and a state of its own. */

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
-import { recordCommandOf } from '../../commands/service/record-offer.ts'
+import { testCommandOf } from '../../commands/service/package-manager.ts'
 import { bringUp } from '../../commands/service/repair.ts'
 import { ROOT } from '../support/compiler.ts'
 import { temporaryFolder } from '../support/temp-folder.ts'
@@ -59,9 +59,21 @@ test('init --service prints the next steps and writes a test with a placeholder 
     'server.js': '',
   })
   expect(petrel(folder, ['init', '--service']).stdout).toMatch(
-    /Edit the request.*\nAdd petrel-reports\/ to \.gitignore[^]*npx petrel record -- npm test/,
+    /starts without tables[^]*Add petrel-reports\/ to \.gitignore[^]*npx petrel test -- npm test[^]*npx petrel record -- npm test\n {2}node journeys\/check\.mjs\n.*Edit the request/,
   )
   expect(readFileSync(join(folder, 'test/simulation.test.mjs'), 'utf8')).toContain('db: postgres({ schema: [/* SQL')
+})
+
+test('in a pnpm workspace, init prints the commands of pnpm', () => {
+  const folder = temporaryFolder({
+    'pnpm-workspace.yaml': 'packages: [api]',
+    'api/package.json': '{ "scripts": { "start": "node server.js", "test": "mocha" } }',
+    'api/server.js': "fetch('https://keys.example.com').then(() => require('http').createServer((_, r) => r.end()).listen(3000))",
+  })
+  const { next, record, written } = petrelJson(folder, ['init', 'api', '--service'])
+  expect([next[1], record]).toEqual([expect.stringMatching(/^pnpm add --save-dev \//), 'pnpm exec petrel record -- pnpm test'])
+  expect(written).toEqual(['test/simulation.test.mjs'])
+  expect(readFileSync(join(folder, 'api', written[0]), 'utf8')).toMatch(/\{ checkOperations, httpFake,[^]*'keys.example.com': httpFake\(\)/)
 })
 
 test('init names the page for coding agents, which is in the manual', () => {
@@ -82,12 +94,12 @@ test.each([
 })
 
 test.each([
-  [{ test: 'jest', 'test:e2e': 'jest --config e2e.json' }, 'npx petrel record -- npm run test:e2e'],
-  [{ test: 'echo start && mocha' }, 'npx petrel record -- npm test'],
+  [{ test: 'jest', 'test:e2e': 'jest --config e2e.json' }, 'npm run test:e2e'],
+  [{ test: 'echo start && mocha' }, 'npm test'],
   [{ test: 'echo "Error: no test specified" && exit 1' }, undefined],
   [{}, undefined],
-])('init --service offers to record the tests of %j', (scripts, command) => {
-  expect(recordCommandOf({ scripts })).toBe(command)
+])('init --service offers to check the tests of %j', (scripts, command) => {
+  expect(testCommandOf({ scripts })).toBe(command)
 })
 
 test.each([

@@ -1,3 +1,4 @@
+import { symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
@@ -22,6 +23,7 @@ test.each([
     'src/web.ts': '',
     'a.env': '',
     'node_modules/.bin/next': '',
+    '.next/BUILD_ID': '',
   })
   expect(detect(folder, true)).toMatchObject({ api: { run: join(folder, run), ...options }, env })
 })
@@ -88,18 +90,19 @@ test.each([
   }
   expect(detect(project(files), true)).toMatchObject({
     servers: [{ factory }],
-    notes: [expect.stringContaining('several SQL drivers')],
+    notes: [expect.stringContaining('several SQL drivers'), expect.stringContaining('starts without tables')],
   })
 })
 
 const withPg = (files: Readonly<Record<string, string>>): string =>
   project({ 'package.json': manifest({}, { dependencies: { pg: '*' } }), 'server.js': '', ...files })
+const NO_TABLES = expect.stringContaining('starts without tables')
 
 test('keeps the parameters of a database URL, and names those that it drops', () => {
   const url = 'postgres://app@localhost/shop?schema=billing&sslmode=require&statement_timeout=2000&password=hunter2'
   const { env, notes } = detect(withPg({ '.env.example': `DATABASE_URL=${url}` }), true)
   expect(env['DATABASE_URL']).toBe('postgres://app@db/shop?schema=billing&statement_timeout=2000')
-  expect(notes).toEqual([expect.stringContaining('DATABASE_URL: sslmode, password')])
+  expect(notes).toEqual([expect.stringContaining('DATABASE_URL: sslmode, password'), NO_TABLES])
 })
 
 test('copies no unknown parameter of a URL, which may be a secret', () => {
@@ -110,7 +113,7 @@ test('copies no unknown parameter of a URL, which may be a secret', () => {
 test('says when two databases become one', () => {
   const text = 'DATABASE_URL=postgres://app@localhost/shop\nAUDIT_URL=postgres://app@localhost/audit'
   const { notes } = detect(withPg({ '.env.example': text }), true)
-  expect(notes).toEqual([expect.stringContaining('AUDIT_URL names the database audit')])
+  expect(notes).toEqual([expect.stringContaining('AUDIT_URL names the database audit'), NO_TABLES])
 })
 
 test('expands the variables in a database URL, and names those that are not set', () => {
@@ -119,7 +122,7 @@ test('expands the variables in a database URL, and names those that are not set'
   const { env, servers, notes } = detect(withPg({ '.env.example': text }), true)
   expect(env['DATABASE_URL']).toBe('postgres://app@db/shop')
   expect(servers).toMatchObject([{ options: { user: 'app', database: 'shop' } }])
-  expect(notes).toEqual([expect.stringContaining('SECRET, DB_PORT')])
+  expect(notes).toEqual([expect.stringContaining('SECRET, DB_PORT'), NO_TABLES])
 })
 
 test('expansion ends on any text, and leaves text without a dollar sign alone', () => {
@@ -177,4 +180,43 @@ test.each([
     env: { SHOP_URL: 'mysql://root@mysql/test' },
     servers: [{ factory: 'mysql', schemaFiles: [join(folder, place, 'migrations/1_init/migration.sql')] }],
   })
+})
+
+test("a workspace's service gets the migration of the root, and the settings of .env.test over those of Compose", () => {
+  const folder = project({
+    'package.json': manifest({ 'db:migrate': 'node migrate.js' }, { workspaces: ['packages/*'] }),
+    'migrate.js': '',
+    '.env.test': 'NODE_ENV=test\nDATABASE_URL=postgres://postgres@localhost/notes',
+    'compose.yml': 'services: { api: { build: ., environment: { NODE_ENV: production, REGION: eu } } }',
+    'packages/api/package.json': manifest({ start: 'node server.js' }),
+    'packages/api/server.js': '',
+  })
+  const { env, fromFiles, servers, notes } = detect(folder, true)
+  expect({ ...fromFiles, ...env }).toMatchObject({ NODE_ENV: 'test', REGION: 'eu' })
+  expect(servers[0]!.migrate).toEqual({ run: join(folder, 'migrate.js'), envFile: '.env.test' })
+  expect(notes).toEqual([])
+})
+
+test('a workspace package that has not been built is named with its missing file', async () => {
+  const folder = project({
+    'package.json': manifest({}, { type: 'module' }),
+    'server.js': "import 'store'",
+    'packages/store/package.json': JSON.stringify({ exports: { '.': { types: './a.d.ts', import: './dist/index.js' } } }),
+    'node_modules/.keep': '',
+  })
+  symlinkSync(join(folder, 'packages/store'), join(folder, 'node_modules/store'))
+  const { obstacles } = (await bringUp(folder, true)).trial
+  expect(obstacles.join()).toContain('dist/index.js of the package store is missing. Build that package first.')
+})
+
+test('a Next.js project with a configuration in TypeScript runs its standalone build, or is asked for one', () => {
+  const files = {
+    'package.json': manifest({ start: 'next start', dev: 'next dev' }),
+    'next.config.ts': '',
+    '.next/BUILD_ID': '',
+    'node_modules/.bin/next': '',
+  }
+  expect(() => detect(project(files), true)).toThrow("Set output: 'standalone'")
+  const folder = project({ ...files, '.next/standalone/server.js': '', '.next/standalone/package.json': '{}' })
+  expect(detect(folder, true)).toMatchObject({ api: { run: join(folder, '.next/standalone/server.js') }, candidates: { entry: 1 } })
 })

@@ -47,7 +47,8 @@ async function read(order: DumpOrder): Promise<Fixture> {
   const reader =
     earlier?.reader ?? (await client.connect(address, { isReadOnly: true, lockTimeoutMs: LOCK_TIMEOUT_MS }))
   try {
-    const fixture = await client.fixtures!.dump(reader.query)
+    const whole = await client.fixtures!.dump(reader.query)
+    const fixture = without(whole, (await client.copiesOfSchema?.(address, reader.query)) ?? [])
     if (needsSchema) await saveSchema(client, address, reader, Object.keys(fixture.tables))
     const closeIdle = (): void => {
       readers.delete(key)
@@ -63,6 +64,15 @@ async function read(order: DumpOrder): Promise<Fixture> {
   }
 }
 
+function without(fixture: Fixture, schemas: readonly string[]): Fixture {
+  if (schemas.length === 0) return fixture
+  const isOwn = (name: string): boolean => !schemas.some((schema) => name.startsWith(`${schema}.`))
+  const ownOf = <Value>(byName: Readonly<Record<string, Value>>): Record<string, Value> =>
+    Object.fromEntries(Object.entries(byName).filter(([name]) => isOwn(name)))
+  const { tables, sequences, views } = fixture
+  return { ...fixture, tables: ownOf(tables), sequences: sequences && ownOf(sequences), views: views?.filter(isOwn) }
+}
+
 /** The tests may drop their database when they end, so it is read now, and again if it gets other tables. */
 async function saveSchema(
   client: StoreClient,
@@ -70,7 +80,7 @@ async function saveSchema(
   reader: Connection,
   tables: readonly string[],
 ): Promise<void> {
-  const { kind, database, user, schema } = address
+  const { kind, schema } = address
   const isDefined = (): boolean => tables.every((table) => definedTables.has(`${kind} ${table}`))
   if (schemaDumps >= MAX_SCHEMA_DUMPS || (tables.length > 0 && isDefined())) return
   const name = kind + SUFFIXES.schema
@@ -80,7 +90,7 @@ async function saveSchema(
   for (const table of [...mentioned, ...(saved?.tables ?? [])]) definedTables.add(`${kind} ${table}`)
   if (saved !== null && isDefined()) return
   schemaDumps++
-  const head = { kind, address: { kind, database, user, schema } }
+  const head = { kind, schema }
   const dumped: DumpedSchema = await client.dumpSchema!(address, reader.query).then(
     (text) => ({ ...head, text, tables }),
     (error: Error) => ({ ...head, failure: error.message }),

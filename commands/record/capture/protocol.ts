@@ -1,5 +1,4 @@
 /** What passes between `petrel record` and the processes that it records. */
-import type { StoreKind } from '../../../checks/finding-cause.ts'
 import type { DatabaseAddress as StoreAddress } from '../../../servers/databases/definition.ts'
 import { DATABASE_KINDS, type DatabaseKind } from '../../../services/journeys/format/journey.ts'
 import type { Exchange } from '../../../services/journeys/import/exchange.ts'
@@ -45,6 +44,7 @@ export interface CapturedExchange extends Omit<Exchange, 'body' | 'fixtures' | '
   readonly hasNewRows: boolean
   /** True for the call of a tRPC procedure, whose target lacks the path at which the server has its router. */
   readonly isProcedure: boolean
+  readonly isFromOtherProcess: boolean
 }
 
 /** Why a request is not in the journeys. */
@@ -82,9 +82,9 @@ export interface Program {
   readonly stores: readonly UsedStore[]
 }
 
-export type UsedStore = Pick<StoreAddress, 'database' | 'user' | 'schema'> & { readonly kind: StoreKind }
+export type UsedStore = Pick<StoreAddress, 'kind' | 'port' | 'database' | 'user' | 'schema'>
 
-export type DumpedSchema = { readonly kind: DatabaseKind; readonly address: UsedStore } & (
+export type DumpedSchema = { readonly kind: DatabaseKind; readonly schema: string | undefined } & (
   | { readonly text: string; readonly tables: readonly string[] }
   | { readonly failure: string }
 )

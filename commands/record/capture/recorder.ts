@@ -10,14 +10,18 @@ import { type CaptureEvent, hasFixtures, type Problem, type Settings, SUFFIXES, 
 import { SharedFolder } from './shared-folder.ts'
 import { wireFormOf } from './wire-form.ts'
 
-/** `service`: it was sent for another request, as to a fake provider. `outside`: not by a Node.js process of the command. */
-type Sender = 'suite' | 'service' | 'outside'
+/** A Node.js process of the command that has sent a request. */
+interface Sender {
+  readonly pid: number
+  /** True if it was sent for another request, as to a fake provider. */
+  readonly isService: boolean
+}
 
 interface OpenRequest {
   readonly sequence: number
   readonly startedMs: number
   readonly fakedMs: number | undefined
-  readonly isFromSuite: boolean
+  readonly sender: Sender | undefined
   /** The rows that the previous request left, and those that this one found. Empty if requests overlap. */
   previous: Snapshot
   readonly before: Snapshot
@@ -71,14 +75,14 @@ export class Recorder implements Observer, ConnectionListener {
 
   /** The server may be in another process. */
   beforeHttpRequest(clientPort: number, serverPort: number): void {
-    const sender: Sender = origins.getStore() === undefined ? 'suite' : 'service'
-    this.folder.write(senderFile(clientPort, serverPort), sender)
+    const sender: Sender = { pid: process.pid, isService: origins.getStore() !== undefined }
+    this.folder.write(senderFile(clientPort, serverPort), JSON.stringify(sender))
   }
 
   /** A pool may first connect during a request. The rows are then read before its first statement is sent. */
   beforeStatement(address: StoreAddress, transaction: Transaction | undefined): Promise<void> | undefined {
-    const { kind, database, user, schema } = address
-    this.stores.set(kind, { kind, database, user, schema })
+    const { kind, port, database, user, schema } = address
+    this.stores.set(kind, { kind, port, database, user, schema })
     if (!hasFixtures(address)) return undefined
     if (transaction !== undefined) this.requests.get(origins.getStore() ?? this)?.transactions.add(transaction)
     const held = this.heldStatements.get(address.kind)
@@ -104,13 +108,13 @@ export class Recorder implements Observer, ConnectionListener {
   began(original: Original): Promise<void> | undefined {
     this.emit({ type: 'began' })
     const sender = this.senderOf(original.entry)
-    if (sender === 'service') return void this.emit({ type: 'omission', omission: 'sent by the service' })
+    if (sender?.isService === true) return void this.emit({ type: 'omission', omission: 'sent by the service' })
     const [startedMs, testMs] = [now(), state.realm.Date.now()]
     const request: OpenRequest = {
       sequence: this.count++,
       startedMs,
       fakedMs: Math.abs(testMs - startedMs) < MIN_FAKED_MS ? undefined : testMs,
-      isFromSuite: sender === 'suite',
+      sender,
       previous: new Map(),
       before: new Map(),
       usedKinds: new Set(),
@@ -146,7 +150,7 @@ export class Recorder implements Observer, ConnectionListener {
   }
 
   private async finish(original: Original, request: OpenRequest, answer: Answer): Promise<void> {
-    const { sequence, startedMs, fakedMs, isFromSuite, before } = request
+    const { sequence, startedMs, fakedMs, sender, before } = request
     const problems = this.problemsOf(request)
     const wasAlone = this.count === sequence + 1 && this.pending.size === 0
     const form = await wireFormOf(original, answer)
@@ -159,7 +163,8 @@ export class Recorder implements Observer, ConnectionListener {
       sequence,
       startedMs,
       fakedMs,
-      isFromSuite,
+      isFromSuite: sender !== undefined,
+      isFromOtherProcess: sender?.pid !== process.pid,
       isProcedure: original.entry.kind === 'procedure',
       rowsBefore: idsOf(before),
       hasNewRows: !hasSameRows(request.previous, before),
@@ -195,9 +200,12 @@ export class Recorder implements Observer, ConnectionListener {
     return reading
   }
 
-  private senderOf(entry: Entry): Sender {
-    if (entry.kind !== 'socket' || entry.clientPort === undefined || entry.serverPort === undefined) return 'suite'
-    return (this.folder.read(senderFile(entry.clientPort, entry.serverPort)) as Sender | undefined) ?? 'outside'
+  private senderOf(entry: Entry): Sender | undefined {
+    if (entry.kind !== 'socket') return { pid: process.pid, isService: false }
+    // A Unix socket has no ports, and no browser can connect to one.
+    if (entry.clientPort === undefined || entry.serverPort === undefined) return { pid: process.pid, isService: false }
+    const text = this.folder.read(senderFile(entry.clientPort, entry.serverPort))
+    return text === undefined ? undefined : (JSON.parse(text) as Sender)
   }
 
   /** The process may have loaded secrets that `petrel record` does not know. Jest gives each test file its own variables. */

@@ -15,7 +15,7 @@ import { catalogQuery, type CatalogRow, quoted, schemaOf } from './catalog.ts'
 import { parserOf } from './codec.ts'
 import { postgresFixtures } from './fixtures.ts'
 import { Knowledge } from './knowledge.ts'
-import { dumpSchema } from './schema-dump.ts'
+import { dumpSchema, copiesOfSchema } from './schema-dump.ts'
 import { saveSequences } from './sequences.ts'
 import { ONE_DATABASE, PostgresState } from './state.ts'
 import { postgresSteps } from './steps.ts'
@@ -97,4 +97,4 @@ async function open(address: DatabaseAddress): Promise<LiveDatabase> {
   }
 }
 
-export const postgresClient: StoreClient = { connect, open, fixtures: postgresFixtures, dumpSchema }
+export const postgresClient: StoreClient = { connect, open, fixtures: postgresFixtures, dumpSchema, copiesOfSchema }

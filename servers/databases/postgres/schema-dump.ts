@@ -10,24 +10,26 @@ import { usualDirectories } from './directories.ts'
 
 const TABLES = `SELECT schemaname AS schema, tablename AS name FROM pg_tables
   WHERE schemaname NOT IN ('pg_catalog', 'information_schema') ORDER BY 1, 2`
+/** Another worker may not have created all its tables yet. */
+const COPIES = `SELECT schemaname AS name FROM pg_tables WHERE schemaname NOT IN ($1, 'public') GROUP BY 1
+  HAVING array_agg(tablename) <@ ARRAY(SELECT tablename FROM pg_tables WHERE schemaname = $1)`
 /** A subscription holds the password of another server. */
 const FLAGS = ['--no-password', '--no-owner', '--no-privileges', '--no-subscriptions', '--no-tablespaces']
 /** These lines differ between two dumps of one schema, or hold the password of another server. */
 const LEFT_OUT = /^(?:\\(?:un)?restrict |-- Dumped (?:from|by) ).*\n|^CREATE USER MAPPING [^]*?;\n/gm
 const MAX_OUTPUT_BYTES = 2 ** 26
 
+export async function copiesOfSchema({ schema }: DatabaseAddress, query: StoreQuery): Promise<readonly string[]> {
+  if (schema === undefined || schema === 'public') return []
+  return (await query<{ name: string }[]>(COPIES, [schema])).map(({ name }) => name)
+}
+
 export async function dumpSchema(address: DatabaseAddress, query: StoreQuery): Promise<string> {
   const tables = await query<{ schema: string; name: string }[]>(TABLES)
-  const own = new Set(tables.filter(({ schema }) => schema === address.schema).map(({ name }) => name))
-  // These are the copies of other test workers.
-  const copies = new Set(
-    tables
-      .filter(({ schema, name }) => own.has(name) && schema !== address.schema && schema !== 'public')
-      .map(({ schema }) => schema),
-  )
-  const exclusions = [...copies].map((schema) => `--exclude-schema=${quoted(schema)}`)
+  const copies = await copiesOfSchema(address, query)
+  const exclusions = copies.map((schema) => `--exclude-schema=${quoted(schema)}`)
   const migrationTables = tables
-    .filter(({ schema, name }) => listsMigrations(name) && !copies.has(schema))
+    .filter(({ schema, name }) => listsMigrations(name) && !copies.includes(schema))
     .map(({ schema, name }) => `--table=${quoted(schema)}.${quoted(name)}`)
   const parts = [await pgDump(address, ['--schema-only', ...exclusions])]
   if (migrationTables.length > 0) parts.push(await pgDump(address, ['--data-only', '--inserts', ...migrationTables]))

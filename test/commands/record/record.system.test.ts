@@ -3,13 +3,15 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { createConnection } from 'mysql2/promise'
 import { Client } from 'pg'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { checkJourneys, type Database, mongodb, mysql, postgres } from '../../../runner/testing/index.ts'
 import { endedBy, petrel } from '../../cli/support/petrel.ts'
 import { reportOf, useVerboseReports } from '../../services/script/support.ts'
+import { startPetrel } from '../../suite/support.ts'
 import { ROOT } from '../../support/compiler.ts'
 import { MONGODB_BIN, MYSQL_BINS, POSTGRES_BINS } from '../../support/databases.ts'
 import { EXTENDED } from '../../support/extended.ts'
+import { reservePorts } from '../../support/ports.ts'
 import { startMongodb, startMysql, startPostgres } from '../../support/real-databases.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 
@@ -64,6 +66,43 @@ describe('petrel record', () => {
     )
     expect(status).toBe(130)
     expect(Object.keys(journeysIn(folder))).toEqual([expect.stringMatching(/^post-notes-/)])
+  })
+
+  test('Ctrl+C completes the recording of a server for other clients, and its check runs that server', async () => {
+    const serve = `require('node:http').createServer((_, response) => response.end()).listen(process.env.PORT, '127.0.0.1', () => process.env.READY && require('node:fs').writeFileSync(process.env.READY, ''))`
+    const folder = temporaryFolder({ 'package.json': '{}', 'a.cjs': serve })
+    for (const path of ['old', 'new']) {
+      const PORT = String(await reservePorts(1))
+      const { child, ended } = startPetrel(folder, ['record', '--', NODE, 'a.cjs'], { PORT, READY: path })
+      await vi.waitUntil(() => readdirSync(folder).includes(path), { timeout: 60_000 })
+      await fetch(`http://127.0.0.1:${PORT}/${path}`, { method: 'POST' })
+      child.kill('SIGINT')
+      await ended
+    }
+    expect(Object.keys(journeysIn(folder))).toEqual(['check.mjs', expect.stringMatching(/^post-new-/)])
+    expect(journeysIn(folder)['check.mjs']).toContain("api: { run: '../a.cjs'")
+  })
+
+  test('a signal just after the command has ended neither loses the journeys nor leaves the raw recording', () => {
+    // The watcher is no child of Petrel. It signals once the command has been reaped.
+    const watcher = "'while kill -0 ' + process.pid + '; do :; done; kill -INT ' + process.ppid"
+    const end = `require('node:child_process').spawn('sh', ['-c', ${watcher}], { stdio: 'ignore' }); process.exit(0)`
+    const folder = temporaryFolder({ 'a.cjs': program("for (let n = 0; n < 100; n++) await post('/notes')", end) })
+    const temporary = temporaryFolder()
+    expect(petrel(folder, ['record', '--', NODE, 'a.cjs'], { TMPDIR: temporary }).stderr).toContain('recorded 100 requests')
+    expect(readdirSync(temporary).filter((name) => name.startsWith('petrel-record'))).toEqual([])
+  })
+
+  test('reaches a script that replaces NODE_OPTIONS, behind a runner that drops variables, without require(esm)', () => {
+    const runner = `const { PATH, NODE_OPTIONS } = process.env
+      require('node:child_process').execSync('NODE_OPTIONS=--no-experimental-require-module node a.cjs', { env: { PATH, NODE_OPTIONS } })`
+    const folder = temporaryFolder({ 'a.cjs': program("await post('/notes')"), 'runner.cjs': runner })
+    expect(petrel(folder, ['record', '--', NODE, 'runner.cjs']).stderr).toContain('recorded 1 request')
+  })
+
+  test('a command that passes without a request is no success', () => {
+    const { status, stderr } = petrel(temporaryFolder(), ['record', '--', NODE, '-e', '1'])
+    expect([status, stderr]).toEqual([2, expect.stringContaining('no requests were recorded')])
   })
 
   test('replaces only the files of the same recording', () => {
